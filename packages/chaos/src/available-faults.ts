@@ -1,4 +1,4 @@
-/** Which of the chosen faults this machine can inject. */
+/** Determines which of the chosen kinds of fault this machine can inject. */
 import { buildFailingDisk } from '@mendlog/testing/failing-disk';
 import { DISK_KINDS, type FaultKind } from './fault.js';
 

@@ -1,6 +1,6 @@
 /**
- * One workload client: makes one call at a time on a few keys shared by all clients. Results go into the
- * history, and scans go to the scan judge.
+ * One workload client: makes one call at a time on a few keys shared by all clients. Results go into the history, and
+ * scan results to the ScanJudge, which checks them against the writes.
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { type Client, MendlogError, type Partition, textCodec } from '@mendlog/client';
@@ -24,7 +24,7 @@ const WEIGHTS: readonly (readonly [kind: OperationKind | 'scan', weight: number]
 const THINKING_MS_MAX = 3;
 /** Pause after a failure, so that a cluster without a quorum is not flooded with requests. */
 const PAUSE_AFTER_FAILURE_MS = 50;
-/** How far back most scans reach. */
+/** How many appends back a scan may start, unless it reads the whole partition. */
 const RECENT_APPENDS_MAX = 400;
 /** The size of the client's first scan page. */
 const PAGE_RECORDS = 1000;
@@ -52,7 +52,7 @@ export class Tally {
   readonly unexpected: string[] = [];
   readonly #isRolling: boolean;
 
-  /** In a rolling restart, no read or write of records may fail. */
+  /** With `isRolling` (a rolling restart), every failed read or write of records counts as unexpected. */
   constructor(isRolling = false) {
     this.#isRolling = isRolling;
   }

@@ -17,13 +17,13 @@ const HEALTH_TIMEOUT_MS = 500;
 export const NODE_OPTIONS: Omit<NodeOptions, 'id'> = {
   listen: '127.0.0.1:0',
   replicationFactor: 3,
-  // Short, so that more outcomes are unknown.
+  // Short timeouts, so that more calls end with an unknown outcome.
   writeTimeoutMs: 1000,
   readTimeoutMs: 1000,
   hints: { backoffMs: 200, backoffMaxMs: 2000 },
-  // So that retention runs while a clock is wrong.
+  // Run retention often, so that it runs while a clock is wrong.
   retention: { intervalMs: 300 },
-  // So that restored nodes have missed purges.
+  // Purge tombstones often, so that a restored node has missed some purges.
   tombstones: { purgeIntervalMs: 2000 },
 };
 
@@ -114,7 +114,7 @@ export class ChaosNode {
     rmSync(backupOf(dataDir), { recursive: true });
   }
 
-  /** Whether its store is in sync, and all peers have had the chance to dispute that. */
+  /** Whether this node sees all nodes as up and in sync, so that every peer has had the chance to detect stale data. */
   async isInSync(): Promise<boolean> {
     const nodes = await this.#health();
     return (
@@ -127,7 +127,7 @@ export class ChaosNode {
     return (await this.#health()).some(({ id, status }) => id === nodeId && status === 'UP');
   }
 
-  /** Returns an empty list if the node does not respond. */
+  /** Returns this node's view of all nodes, or an empty list if it does not respond. */
   async #health(): Promise<Health['nodes']> {
     try {
       const response = await fetch(`${this.#url}/api/health`, {
@@ -152,7 +152,7 @@ export class ChaosNode {
     this.#running?.continue();
   }
 
-  /** Sets the offset from the real time. It persists across restarts. */
+  /** Sets the offset of the node's clock from the real time. The offset persists across restarts. */
   shiftClock(shiftMs: number): void {
     this.#clockShiftMs = shiftMs;
     this.#running?.shiftClock(shiftMs);

@@ -84,7 +84,7 @@ export class Cluster implements AsyncDisposable {
     }
   }
 
-  /** Killed nodes restart in the background, so the next fault can hit one during startup. */
+  /** Ends a fault. Killed nodes restart in the background, so the next fault can hit one during startup. */
   async end(fault: Fault): Promise<void> {
     this.#active.delete(fault);
     const nodes = this.#nodesOf(fault);
@@ -128,7 +128,10 @@ export class Cluster implements AsyncDisposable {
     await this.network[Symbol.asyncDispose]();
   }
 
-  /** Loses a disk only if the previous loss is repaired: data held only by lost disks is not guaranteed. */
+  /**
+   * Kills a node, and wipes, restores or rolls back its data. The data is left alone if another node is still
+   * recovering from such a loss, because records that only the lost disks held are not guaranteed to survive.
+   */
   async #loseDisk(node: ChaosNode, kind: 'wipe' | 'restore' | 'rollback'): Promise<void> {
     const last = this.#lastWiped;
     const peers = this.nodes.filter((peer) => peer !== node);
@@ -141,7 +144,8 @@ export class Cluster implements AsyncDisposable {
     this.#lastWiped = node;
     if (kind === 'wipe') node.wipe();
     else if (kind === 'restore') await node.restore();
-    // Detecting a rollback needs a peer that saw the node's later state, whichever peer it meets first.
+    // A node detects its rollback only if the first peer that it meets saw its later state. So unless all peers did,
+    // start it with `recover`.
     else node.rollBack({ recover: witnesses.includes(false) });
   }
 
@@ -179,7 +183,7 @@ export class Cluster implements AsyncDisposable {
   }
 }
 
-/** Spreads clients over the nodes. Each client shares the network links of its node. */
+/** Returns the node whose network links a client shares. Clients are spread evenly over the nodes. */
 export function neighbourOf(client: number): NodeId {
   return NODE_IDS[client % NODE_IDS.length] ?? 'node1';
 }

@@ -13,7 +13,9 @@ export interface FaultRun {
 
 const ROLLING_PAUSE_MS = 500;
 
-/** Resolves to the number of faults of each kind when the time is up. Rejects if the signal aborts. */
+/**
+ * Injects the scheduled faults. When the time is up, resolves to the number of each kind. Rejects if the signal aborts.
+ */
 export async function runFaults(run: FaultRun): Promise<Map<FaultKind, number>> {
   const { cluster, faults, lengthMs, signal, say } = run;
   const counts = new Map<FaultKind, number>();
@@ -33,7 +35,7 @@ export async function runFaults(run: FaultRun): Promise<Map<FaultKind, number>> 
   return counts;
 }
 
-/** Restarts the nodes in turn, each once all see each other again. Resolves like runFaults(). */
+/** Restarts the nodes one after another, each once all nodes are in sync again. Resolves to the number of restarts. */
 export async function runRollingRestart(run: Omit<FaultRun, 'faults'>): Promise<Map<FaultKind, number>> {
   const { cluster, lengthMs, signal, say } = run;
   const startedMs = performance.now();

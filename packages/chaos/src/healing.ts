@@ -17,7 +17,9 @@ export interface Healed {
   readonly records: number;
 }
 
-/** Rejects with READ_TIMEOUT and the last observed state if the nodes do not converge in time. */
+/**
+ * Waits until the nodes have converged. Rejects with READ_TIMEOUT and the last observed state if that takes too long.
+ */
 export async function untilHealed(nodes: readonly ChaosNode[], signal: AbortSignal): Promise<Healed> {
   const startedMs = performance.now();
   const healing = new Healing(nodes, signal, startedMs + HEALING_MAX_MS);
@@ -88,7 +90,7 @@ class Healing {
           signal: AbortSignal.any([this.#signal, timeout]),
         });
         const text = await response.text();
-        // This use also keeps Node.js 20 from collecting the signal before it fires.
+        // Using `timeout` here also keeps Node.js 20 from garbage-collecting the signal before it fires.
         timeout.throwIfAborted();
         if (!response.ok)
           throw new MendlogError(

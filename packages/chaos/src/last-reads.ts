@@ -6,7 +6,10 @@ import type { Recorder } from './recorder.js';
 
 const ALL = { consistency: 'ALL' } as const;
 
-/** `number` identifies the client; `kept` lists the append-only partitions. Rejects if a call fails. */
+/**
+ * Reads the final state into the history. `number` is the client's number there, and `kept` lists the append-only
+ * partitions of the partition workloads. Rejects if a call fails.
+ */
 export async function readEverything(
   client: Client,
   { number, kept, recorder }: { number: number; kept: readonly string[]; recorder: Recorder },

@@ -45,7 +45,9 @@ export class Network implements AsyncDisposable {
     });
   }
 
-  /** The URLs of all nodes as seen from one node, including itself, and from the clients next to it. */
+  /**
+   * Returns the URLs through which a node, and the clients that share its links, reach every node, including itself.
+   */
   urlsFor(node: NodeId): Record<string, string> {
     const mine = this.#links.filter(({ from }) => from === node);
     return Object.fromEntries(mine.map(({ to, port }) => [to, `http://${HOST}:${port}`]));

@@ -1,6 +1,7 @@
 /**
- * Adds and removes up to two nodes and changes the replication factor, while the faults hit the first three. It also
- * kills the added nodes and aborts changes. It acts on the status alone, since a failed command may have taken effect.
+ * A simulated operator, which adds and removes up to two nodes and changes the replication factor while the faults hit
+ * the three original nodes. It also kills the added nodes and aborts changes. It decides from the cluster's status
+ * alone, since a failed command may have taken effect.
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { type Client, createClient, type MembershipOptions } from '@mendlog/client';
@@ -15,7 +16,9 @@ export interface OperatorOptions {
   readonly cluster: Cluster;
   readonly folder: string;
   readonly seeded: Seeded;
-  /** Whether nodes are also lost for good, which is safe only if no disk is. */
+  /**
+   * Whether added nodes may also be killed and removed as permanently gone. This is safe only if no fault loses a disk.
+   */
   readonly losesNodes: boolean;
   readonly say: (line: string) => void;
   readonly onLost: (why: MendlogError) => void;
@@ -31,7 +34,7 @@ export class Operator implements AsyncDisposable {
   readonly #client: Client;
   readonly #added = new Map<string, AddedNode>();
   readonly #outcomes = new Map<number, string>();
-  /** The node that was started last, until a change has taken it. */
+  /** The most recently started node, until a membership change has included it. */
   #candidate: AddedNode | undefined;
   #epoch = 0;
 
@@ -41,7 +44,7 @@ export class Operator implements AsyncDisposable {
     this.#client = createClient({ nodes, timeoutMs: CALL_TIMEOUT_MS });
   }
 
-  /** How the changes have ended. */
+  /** A line that says how many membership changes were committed and aborted. */
   get summary(): string {
     const count = (outcome: string) => [...this.#outcomes.values()].filter((one) => one === outcome).length;
     return `membership changes: ${count('committed')} committed, ${count('aborted')} aborted`;
@@ -55,7 +58,10 @@ export class Operator implements AsyncDisposable {
     }
   }
 
-  /** Returns to the first three nodes, on which the final checks run. Rejects with READ_TIMEOUT. */
+  /**
+   * Removes the added nodes, because the final checks run on the original three. Rejects with READ_TIMEOUT if the
+   * membership does not settle.
+   */
   async shrink(signal: AbortSignal): Promise<void> {
     const deadlineMs = performance.now() + SHRINKING_MS_MAX;
     for (let last: MembershipStatus | undefined; ; await delay(STEP_MS, undefined, { signal })) {
@@ -74,7 +80,10 @@ export class Operator implements AsyncDisposable {
     await Promise.all([this.#client.close(), ...[...this.#added.values()].map((node) => node.kill())]);
   }
 
-  /** Starts the added nodes that are members, and stops those that have left. Undefined without a current status. */
+  /**
+   * Fetches the membership status, starts the added nodes that are members, and stops those that have left. Returns the
+   * status, or undefined if it is unavailable or stale.
+   */
   async #observe(): Promise<MembershipStatus | undefined> {
     const status = await this.#client.cluster.status().catch(() => undefined);
     if (status === undefined || status.epoch < this.#epoch) return undefined;
@@ -123,7 +132,10 @@ export class Operator implements AsyncDisposable {
     return node;
   }
 
-  /** Stops waiting once the change has begun. Faults make many changes fail, which the summary shows. */
+  /**
+   * Requests a membership change, and waits only until it has begun. Errors are ignored: faults make many changes fail,
+   * which the summary shows.
+   */
   async #begin(change: MembershipOptions): Promise<void> {
     const begun = new AbortController();
     const onProgress = (): void => {

@@ -14,11 +14,11 @@ export interface ChaosOptions {
   readonly schedule: Schedule;
   /** The kinds of fault to inject. */
   readonly faults: readonly FaultKind[];
-  /** Whether an operator adds and removes nodes meanwhile. */
+  /** Whether a simulated operator adds and removes nodes during the run. */
   readonly members: boolean;
   /** Runs all features at once, with faults and checks of its own (combined/). */
   readonly combined: boolean;
-  /** For a combined run, the `mendlog` command of another build. */
+  /** For a combined run, the path of the `mendlog` program to test instead of this build's. */
   readonly command: string | undefined;
 }
 

@@ -24,7 +24,7 @@ const WEIGHTS: readonly (readonly [step: Step, weight: number])[] = [
 ];
 const PARTITIONS_EACH = 3;
 const PAUSE_MS_MAX = 20;
-/** Longer than any run, so a record removed by retention counts as lost. */
+/** A retention period longer than any run, so a record that retention removes counts as lost. */
 const RETENTION = { maxAgeMs: 2 * 86_400_000 };
 
 export interface PartitionWorkloadOptions {
@@ -142,7 +142,10 @@ export class PartitionWorkload {
   }
 }
 
-/** Null if the responding node still has records: it has yet to learn how far the drop reaches. */
+/**
+ * Returns the counter up to which a drop removed records. Returns null if there was no response, or if the responding
+ * node still has records and so has yet to learn how far the drop reaches.
+ */
 function droppedTo(state: PartitionState | undefined): number | null {
   return state === undefined || state.records > 0 ? null : state.trimmedTo;
 }

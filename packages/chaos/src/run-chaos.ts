@@ -1,4 +1,7 @@
-/** One run: a cluster, its clients and its faults; then healing, the last reads, and the verdicts. */
+/**
+ * One chaos run: starts a cluster and its clients, injects faults, waits for healing, reads the final state, and checks
+ * the history.
+ */
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { type Client, createClient } from '@mendlog/client';
@@ -19,14 +22,14 @@ import { keptBy, PartitionWorkload } from './partition-workload.js';
 import { Recorder } from './recorder.js';
 import { oneOfEach, randomSchedule, withCalmSpells } from './schedule.js';
 
-/** Longer than the nodes' own timeouts, so that they respond first if they can. */
+/** The clients' timeout. It is longer than the nodes' own timeouts, so that the nodes respond first if they can. */
 const CALL_TIMEOUT_MS = 2500;
 /** The final reads are large, and run against a healed cluster. */
 const LAST_READS_TIMEOUT_MS = 30_000;
-/** Newly started nodes find each other within a second or two. */
+/** How often the first request is retried. Newly started nodes need a second or two to find each other. */
 const FIRST_TRIES_MAX = 100;
 const FIRST_PAUSE_MS = 100;
-/** Longer than the longest run. */
+/** The retention period of the partition that has one. It is longer than the longest run. */
 const KEPT_MS = 2 * 86_400_000;
 
 export interface ChaosResult {
@@ -47,7 +50,7 @@ export interface ChaosRun {
   readonly say: (line: string) => void;
 }
 
-/** Rejects if the run cannot be performed or the signal aborts. Leaves no process running. */
+/** Performs a chaos run, and leaves no process running. Rejects if the run cannot be performed or the signal aborts. */
 export async function runChaos(run: ChaosRun): Promise<ChaosResult> {
   const { options, folder, historyFile, signal, say } = run;
   await using recorder = await Recorder.open(historyFile);
@@ -92,7 +95,7 @@ export async function runChaos(run: ChaosRun): Promise<ChaosResult> {
         return caller.run(untilOver);
       }),
     ]);
-    // `work` is still awaited below.
+    // End the run early if a client fails. `work` is still awaited below.
     work.catch((thrown: unknown) => lost.abort(thrown));
     const lengthMs = options.seconds * 1000;
     const schedule =
@@ -128,7 +131,9 @@ export async function runChaos(run: ChaosRun): Promise<ChaosResult> {
   return { history, faults, tally, reports: [...checkHistory(history), ...judge.reports()], failures };
 }
 
-/** Enables retention on one partition. It has nothing to remove unless a wrong clock misleads it. */
+/**
+ * Enables retention on one partition, with a period so long that it removes nothing unless a wrong clock misleads it.
+ */
 async function keepForDays(cluster: Cluster, signal: AbortSignal): Promise<void> {
   const calls = new PartitionCalls(cluster.nodes[0]?.url ?? '', CALL_TIMEOUT_MS);
   for (let left = FIRST_TRIES_MAX; ; left--) {

@@ -7,7 +7,7 @@
 import { Seeded } from '@mendlog/core/conformance';
 import { canProgress, type Fault, type FaultKind, NODE_IDS, occupies } from './fault.js';
 
-/** No faults at first, while the clients discover the nodes. */
+/** How long the start of a run stays free of faults, while the clients discover the nodes. */
 const CALM_MS = 500;
 /** Time allowed for nodes to reconnect after a fault. A missing heartbeat is detected after 1.5 s. */
 const RECOVERY_MS = 1500;
@@ -41,7 +41,7 @@ const WEIGHTS: Readonly<Record<FaultKind, number>> = {
 const GRADUAL: readonly FaultKind[] = ['throttle', 'hung-disk', 'slow-disk'];
 const SECOND_MS = 1000;
 const HOUR_MS = 3_600_000;
-/** Ranges from a month of clock drift to a wrong date. */
+/** The offsets of clock faults, ranging from a month's worth of clock drift to a wrong date. */
 const CLOCK_SHIFTS_MS = [5 * SECOND_MS, 2 * 60 * SECOND_MS, 4 * HOUR_MS, 72 * HOUR_MS];
 
 export function randomSchedule(seed: number, lengthMs: number, kinds: readonly FaultKind[]): Fault[] {
@@ -72,12 +72,15 @@ export function oneOfEach(lengthMs: number, kinds: readonly FaultKind[]): Fault[
   }));
 }
 
-/** A membership change waits until all nodes are up, so half of the time no fault begins. */
+/**
+ * Drops the faults that begin in every other period of SPELL_MS. A membership change waits until all nodes are up, so
+ * it needs such calm periods.
+ */
 export function withCalmSpells(faults: readonly Fault[]): Fault[] {
   return faults.filter(({ atMs }) => Math.floor(atMs / SPELL_MS) % 2 === 1);
 }
 
-/** Returns undefined if no candidate is compatible with the earlier faults. */
+/** Draws the next random fault. Returns undefined if no candidate is compatible with the earlier faults. */
 function nextFault(
   seeded: Seeded,
   faults: readonly Fault[],
@@ -129,7 +132,7 @@ export function subjectOf(seeded: Seeded, kind: FaultKind): Omit<Fault, 'kind' |
   }
 }
 
-/** Two faults must not affect the same process at once, such as a kill and a pause. */
+/** Whether two faults would affect the same process at once, such as a kill and a pause, which is not allowed. */
 function conflicts(earlier: Fault, fault: Fault): boolean {
   if (earlier.atMs + earlier.forMs < fault.atMs) return false;
   return fault.nodes.some((node) => occupies(earlier, node) && occupies(fault, node));

@@ -10,7 +10,7 @@ Load it from your shell's startup file:
   mendlog completion fish >~/.config/fish/completions/mendlog.fish
 Bash requires the bash-completion package.`;
 
-/** Call this last: completion covers only the commands registered so far. */
+/** Adds the `completion` command. Call this last: completion covers only the commands registered so far. */
 export function addCompletion(program: Command): void {
   completionOf(program, { completionCommandName: NAME });
   program.commands

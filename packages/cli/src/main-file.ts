@@ -1,4 +1,7 @@
 import { fileURLToPath } from 'node:url';
 
-/** The `mendlog` program. This file stays beside it, as every chunk of the bundled command does. */
+/**
+ * The path of the `mendlog` entry point. This module must stay in the same directory as main.js, which is also where
+ * the bundler puts every chunk.
+ */
 export const MAIN: string = fileURLToPath(new URL('./main.js', import.meta.url));

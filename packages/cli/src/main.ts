@@ -9,7 +9,10 @@ if (word !== undefined && !word.startsWith('-') && !isCommand(word))
   program.error(`unknown command '${word}'`);
 await program.parseAsync();
 
-/** The demo is the default command, so a mistyped command would otherwise become its argument. */
+/**
+ * Whether a word names a command. The demo is the default command, so without this check a mistyped command would
+ * become its argument.
+ */
 function isCommand(word: string): boolean {
   return word === 'help' || program.commands.some((command) => command.name() === word);
 }

@@ -14,7 +14,7 @@ export const program = new Command('mendlog')
   .description('a self-healing replicated log')
   .version(RELEASE_VERSION);
 
-// Subcommands inherit this, so it must be set before they are added.
+// Subcommands inherit the output configuration, so it must be set before they are added.
 program.configureOutput({ outputError: (text, write) => write(usageSentence(text)) });
 program.allowExcessArguments().hook('preAction', (_, command) => {
   // Commander's own error only counts the extra arguments, and may name a command the user never typed.
@@ -201,7 +201,7 @@ function withLocalCluster(command: Command): Command {
     .option('--config <file>', 'configuration file (default: mendlog.json, if it exists)');
 }
 
-/** Only collects: peers are parsed and validated together with the other settings. */
+/** Collects the `--peer` values as text. They are parsed and validated later, together with the other settings. */
 function collectPeer(text: string, peers: readonly string[] = []): readonly string[] {
   return [...peers, text];
 }

@@ -4,8 +4,8 @@ import type { Run } from './run.js';
 const APPEND_INTERVAL_MS = 20;
 
 /**
- * Appends at a fixed rate while `during` runs, and resolves to the longest pause in ms. A pause that outlasts it counts
- * until the next acknowledgement.
+ * Appends at a fixed rate while `during` runs, and resolves to the longest gap between acknowledgements, in ms. A gap
+ * that is still open when `during` ends counts until the next acknowledgement.
  */
 export async function longestPause(
   run: Run,

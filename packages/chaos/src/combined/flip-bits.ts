@@ -4,14 +4,20 @@ import { join } from 'node:path';
 import type { Seeded } from '@mendlog/core/conformance';
 
 const WINDOW_BYTES = 256;
-/** Random bytes have about 162 distinct values in a window, and text or tables far fewer. */
+/**
+ * The number of distinct byte values from which a window looks compressed. Random bytes have about 162, and text or
+ * tables far fewer.
+ */
 const DENSE_VALUES_MIN = 140;
-/** Smaller files identify the directory, and need an operator if they are corrupt. */
+/**
+ * The size of the smallest file to corrupt. Smaller ones identify the data directory, and only an operator can fix
+ * them.
+ */
 const FILE_BYTES_MIN = 16 * 1024;
 
 /**
- * Flips a few bits in any data of one file, or many in what looks compressed: that holds most records and takes
- * little space. Returns what it did.
+ * Flips bits in one file: either a few anywhere in its data, or many in the parts that look compressed, which hold most
+ * records but take little space. Returns a description of what it did.
  */
 export function flipBits(dataDir: string, seeded: Seeded): string {
   const files = readdirSync(dataDir, { recursive: true, encoding: 'utf8' })
@@ -35,7 +41,10 @@ export function flipBits(dataDir: string, seeded: Seeded): string {
   return 'no file';
 }
 
-/** The offsets of the windows with this many distinct bytes. Space that is only reserved has none. */
+/**
+ * Returns the offsets of a file's windows that have at least `valuesMin` distinct byte values. Preallocated space,
+ * which is all zeros, never qualifies.
+ */
 function windowsOf(path: string, valuesMin: number): number[] {
   const bytes = readFileSync(path);
   const starts: number[] = [];

@@ -1,4 +1,6 @@
-/** The model: the records that a partition has acknowledged, and what a reader has made of them. */
+/**
+ * The reference model of a combined run: the records that a partition has acknowledged, and those a reader has seen.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import type { TailGap } from '@mendlog/client';
 
@@ -8,7 +10,7 @@ export interface Line {
   readonly stack?: string;
 }
 
-/** The counter of each record, by its number. */
+/** The counter that the partition assigned to each acknowledged record, keyed by the record's `Line.n`. */
 export type Acknowledged = ReadonlyMap<number, number>;
 
 export function lineOf(n: number): Line {
@@ -27,12 +29,14 @@ export class Reading {
     else this.#altered = line;
   }
 
-  /** Notes that the reader was told of a trim, so the records in the gap may be missing. */
+  /** Records that a trim was reported to the reader, so the records in the gap may be missing. */
   excuse(gap: Pick<TailGap, 'from' | 'to'>): void {
     this.#gaps.push(gap);
   }
 
-  /** Undefined if each record was read or is excused. */
+  /**
+   * Describes an altered or missing record. Returns undefined if each acknowledged record was read intact or trimmed.
+   */
   problemWith(acknowledged: Acknowledged): string | undefined {
     if (this.#altered !== undefined)
       return `got an altered record: ${JSON.stringify(this.#altered).slice(0, 200)}`;
@@ -44,7 +48,10 @@ export class Reading {
     return `missed ${missing.length} of ${acknowledged.size} acknowledged records, with counters from ${missing[0]} to ${missing.at(-1)}`;
   }
 
-  /** Call once the records below this number, and up to this counter, are no longer checked. */
+  /**
+   * Frees what is tracked for records with `n` below `belowNumber`, and for gaps up to `upToCounter`. Call it once
+   * those records will not be checked again.
+   */
   forget(belowNumber: number, upToCounter: number): void {
     for (const n of this.#seen) if (n < belowNumber) this.#seen.delete(n);
     this.#gaps = this.#gaps.filter(({ to }) => to > upToCounter);

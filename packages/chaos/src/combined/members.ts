@@ -1,4 +1,7 @@
-/** Three nodes that stay, and a fourth that is added and removed in turn. Only the three have faulty links and disks. */
+/**
+ * The nodes of a combined run: three permanent ones, and a fourth that is alternately added and removed. Only the
+ * permanent nodes have faulty links and disks.
+ */
 import { join } from 'node:path';
 import { type Client, createClient } from '@mendlog/client';
 import { freePort, freePorts } from '@mendlog/node/free-ports';
@@ -9,7 +12,7 @@ import type { Network } from '../network.js';
 import type { Run } from './run.js';
 import { ServedNode } from './served-node.js';
 
-/** A change takes four epochs, and three more if a busy node makes it start over once. */
+/** The most epochs that a membership change may take: four, and three more if a busy node makes it start over once. */
 const EPOCHS_MAX = 7;
 
 interface Hardware {
@@ -49,7 +52,7 @@ export class Members implements AsyncDisposable {
     this.client = createClient({ nodes: this.founders.map(({ url }) => url) });
   }
 
-  /** Loses all nodes with their disks, and starts an empty cluster at the same addresses. */
+  /** Kills all nodes, deletes their data, and starts an empty cluster at the same addresses. */
   async found(): Promise<void> {
     await Promise.all([this.#dismissExtra(), ...this.founders.map((node) => node.stop())]);
     for (const node of this.founders) node.wipe();
@@ -86,7 +89,7 @@ export class Members implements AsyncDisposable {
     await this.#extra.start();
   }
 
-  /** Begins the planned change if necessary. Rejects with its state unless it is committed. */
+  /** Begins the planned membership change if necessary. Unless it is committed, rejects with its current state. */
   async advance(): Promise<void> {
     const id = this.#extra?.id ?? '';
     const { change, epoch, nodes } = await this.client.cluster.status();

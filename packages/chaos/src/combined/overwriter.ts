@@ -5,14 +5,17 @@ import { type Client, jsonCodec } from '@mendlog/client';
 import type { Run } from './run.js';
 
 const KEYS = 40;
-/** The batches of one partition would be written in step, with pauses between them. */
+/**
+ * The number of partitions to spread writers over. In a single one, their batches would be written in lockstep, with
+ * idle time between them.
+ */
 const PARTITIONS = 6;
 const NUMBERS = { codec: jsonCodec<number>() };
 
 export class Overwriter {
   readonly #partition: Partition<number>;
   readonly #keys: readonly string[];
-  /** A put that has failed may take effect at any time. */
+  /** The values of failed puts. A key may legitimately have one, because a failed put may take effect at any time. */
   readonly #failed = new Set<number>();
   #written = 0;
   #acknowledged = 0;

@@ -19,12 +19,12 @@ export const PARTIAL_KINDS: readonly FaultKind[] = [
   'hung-disk',
   'slow-disk',
 ];
-/** Enough for each node to be the first replica of some. */
+/** How many probe partitions to try: enough for each node to be the first replica of one. */
 const PARTITIONS = 64;
 
 interface Plan {
   readonly kinds: readonly FaultKind[];
-  /** Whether a round has all kinds, instead of the next one. */
+  /** Whether each round injects all kinds of fault, instead of only the next kind in the list. */
   readonly isOneOfEach: boolean;
   readonly seeded: Seeded;
 }

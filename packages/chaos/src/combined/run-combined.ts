@@ -1,7 +1,9 @@
 /**
- * Runs all features at once, through public interfaces. The writers never pause, except while the cluster is replaced.
+ * A combined chaos run, which uses all features at once through public interfaces. The writers never pause, except
+ * while the cluster is replaced.
  *
- *   faults, beside a membership change, searches, erasures, wipes and backups --> all is checked --> next round
+ * Each round injects faults while a membership change, searches, erasures, wipes and backups are running. Then the
+ * faults stop and everything is checked.
  */
 
 import { rmSync } from 'node:fs';
@@ -23,9 +25,9 @@ import { ServedNode } from './served-node.js';
 import { CONSUMER, Stream, type StreamPlan } from './stream.js';
 
 const PLANS: readonly StreamPlan[] = [
-  // Long enough to be compressed.
+  // This partition keeps enough records for some to be compressed.
   { name: 'logs', options: { retention: { maxRecords: 60_000 } }, batchRecords: 300, handlerMs: 0 },
-  // Both consumers fall behind retention.
+  // In the next two partitions, the consumer is slower than retention. Only in `held` does retention wait for it.
   { name: 'brief', options: { retention: { maxRecords: 500 } }, batchRecords: 50, handlerMs: 8000 },
   {
     name: 'held',
@@ -37,7 +39,7 @@ const PLANS: readonly StreamPlan[] = [
 const BATCH_PAUSE_MS = 300;
 const ROUNDS_PER_CLUSTER = 6;
 
-/** Leaves no process running. A violation is in `run.failure`. */
+/** Performs a combined run, and leaves no process running. A violation is reported in `run.failure`. */
 export async function runCombined(run: Run, options: ChaosOptions): Promise<void> {
   const chosen = options.faults.filter((kind) => PARTIAL_KINDS.includes(kind));
   const { kinds, failingDisk } = await availableFaults(chosen, run.folder, run.say);
@@ -96,7 +98,10 @@ class Combined {
     }
   }
 
-  /** The victim is the node that readers of one partition prefer. */
+  /**
+   * Creates the fault injector. Its victim, whose data gets corrupted, is the node that readers of one partition
+   * prefer.
+   */
   async #faults(): Promise<Faults> {
     const { client, founders: nodes } = this.#members;
     const name = this.#seeded.of(['logs', 'logs', 'held']);
@@ -118,7 +123,7 @@ class Combined {
     ];
     await faults.round();
     const stopped = Promise.all(beside.map((stop) => stop()));
-    // Last, so that consumers meet it before a search or backup has repaired it.
+    // Flip bits last, so that consumers meet the corruption before a search or backup has repaired it.
     await faults.flip();
     this.#run.say('the faults have stopped');
     for (const stream of streams) stream.isHurried = true;
@@ -151,7 +156,10 @@ class Combined {
     for (const { stream, acknowledged } of before) await stream.checkProgress(acknowledged);
   }
 
-  /** The client and its consumers keep running, and later backups go to the same location. */
+  /**
+   * Backs up the cluster, destroys it, and restores the backup into a new one. The client and its consumers keep
+   * running, and later backups go to the same location.
+   */
   async #replaceCluster(): Promise<void> {
     const run = this.#run;
     run.say('the cluster is lost, and restored from its backup');
@@ -173,7 +181,10 @@ class Combined {
     );
   }
 
-  /** Returns a function that stops it, and waits for the step in flight. A rejected step fails the run. */
+  /**
+   * Runs a step repeatedly, with pauses. Returns a function that stops the loop and waits for the step in flight. A
+   * rejected step fails the run.
+   */
   #repeat(step: () => Promise<void>, pauseMs: number): () => Promise<void> {
     let isStopped = false;
     let inFlight: Promise<void> | undefined;

@@ -1,4 +1,4 @@
-/** What the parts of a combined run share. It ends at the first violation. */
+/** The state shared by the parts of a combined chaos run. The run ends at the first violation. */
 import { setMaxListeners } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
 import { messageOf } from '@mendlog/core';
@@ -9,7 +9,7 @@ const POLL_MS = 200;
 
 export class Run {
   readonly folder: string;
-  /** The file of the `mendlog` command. */
+  /** The path of the `mendlog` program that the nodes run. */
   readonly command: string;
   readonly counts = new Map<string, number>();
   /** The longest pause in acknowledged appends, by kind of fault. */

@@ -1,4 +1,7 @@
-/** Logs values with markers, erases some and wipes the cluster, all while the faults run. */
+/**
+ * Tests erasure under faults: appends values with unique markers, erases some of them (the secrets), wipes the cluster,
+ * and checks that no read or file still has an erased marker.
+ */
 import { readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type Client, jsonCodec } from '@mendlog/client';
@@ -12,7 +15,10 @@ const VALUES = { codec: jsonCodec<{ readonly marker: string; readonly isSecret: 
 export class Secrets {
   readonly #run: Run;
   readonly #client: Client;
-  /** Markers by what has been acknowledged about them. Those of `#unerased` have their versions. */
+  /**
+   * The acknowledged markers: `#kept` must stay, `#unerased` are secrets still to be erased, each with its record's
+   * version, and `#erased` must be gone.
+   */
   readonly #kept = new Set<string>();
   readonly #unerased = new Map<string, string>();
   readonly #erased = new Set<string>();
@@ -55,14 +61,17 @@ export class Secrets {
     this.#run.count(outcome.status === 'fulfilled' ? 'wipes among faults' : 'wipes refused');
   }
 
-  /** Call when no step is running. Erases the remaining secrets by filter, wipes, and searches every file. */
+  /**
+   * Erases the remaining secrets by filter, wipes the cluster, and searches every file for erased markers. Call it only
+   * when no `step()` is running.
+   */
   async checkDisks(dataDirs: readonly string[]): Promise<void> {
     const [run, client] = [this.#run, this.#client];
     await this.checkScan(client);
     await run.until('an erasure', async () => (await client.erase(PARTITION, 'isSecret:true')).isComplete);
     this.#noteErased([...this.#unerased.keys()]);
     await run.until('a wipe', async () => {
-      // What the wipe asks of an operator.
+      // Do what a wipe requires of an operator: repair corrupt records, and remove damaged stores that were set aside.
       await client.cluster.verify({ deep: true });
       for (const dataDir of dataDirs) await rm(join(dataDir, 'set-aside'), { recursive: true, force: true });
       return await client.cluster.wipe({ waitMs: 20_000, signal: run.signal });
@@ -76,7 +85,10 @@ export class Secrets {
       }
   }
 
-  /** Checks the cluster, or a copy from a backup that began after the last step. */
+  /**
+   * Checks that a scan returns every kept marker and no erased one. `client` may be that of a cluster restored from a
+   * backup, if that backup began after the last `step()`.
+   */
   async checkScan(client: Client): Promise<void> {
     const found = new Set<string>();
     await this.#run.until('a scan of the secrets', async () => {

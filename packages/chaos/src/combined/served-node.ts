@@ -11,7 +11,7 @@ const SETTINGS = {
   MENDLOG_RETENTION_INTERVAL_MS: '3000',
   MENDLOG_TOMBSTONES_PURGE_INTERVAL_MS: '20000',
   MENDLOG_HINTS_BACKOFF_MAX_MS: '2000',
-  // Readers meet corruption first, and the scrub finds the rest.
+  // Scrub rarely, so that readers meet corruption first and the scrub finds only the rest.
   MENDLOG_SCRUB_PAUSE_MS: '30000',
 };
 
@@ -47,7 +47,7 @@ export class ServedNode implements AsyncDisposable {
   async start(...flags: string[]): Promise<void> {
     const run = this.#run;
     run.signal.throwIfAborted();
-    // A node refuses to set aside more than a few stores.
+    // Remove the damaged stores of earlier faults, because a node refuses to set aside more than a few.
     rmSync(join(this.dataDir, 'set-aside'), { recursive: true, force: true });
     const log = openSync(`${this.disk}.log`, 'a');
     const child = spawn(
@@ -83,7 +83,7 @@ export class ServedNode implements AsyncDisposable {
     rmSync(this.dataDir, { recursive: true, force: true });
   }
 
-  /** Rejects unless it sees all members as up and in sync. */
+  /** Rejects unless this node sees all members as up and in sync. */
   async expectHealthy(): Promise<true> {
     const { nodes }: Health = JSON.parse(await this.#get('/api/health'));
     const ill = nodes.find(({ status, withoutVote }) => status !== 'UP' || withoutVote !== undefined);

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { statfsSync } from 'node:fs';
 
 const VARIABLE = 'MENDLOG_CHAOS_HAS_MOUNTS';
-/** Small enough that a node reserves space for trims. */
+/** The size of each disk: small enough that a node reserves space, so that trims still work when the disk is full. */
 const DISK_BYTES = 1024 ** 3;
 const UNSHARE = ['--map-root-user', '--mount'];
 
@@ -34,7 +34,7 @@ export function unmountDisk(path: string): void {
   execFileSync('umount', ['--lazy', path]);
 }
 
-/** Returns false if the files grew meanwhile. */
+/** Fills a disk by shrinking it to the space in use. Returns false if that fails because the files grew meanwhile. */
 export function fillDisk(path: string): boolean {
   const { blocks, bfree, bsize } = statfsSync(path);
   return spawnSync('mount', ['-o', `remount,size=${(blocks - bfree) * bsize}`, path]).status === 0;

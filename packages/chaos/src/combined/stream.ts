@@ -16,7 +16,10 @@ export interface StreamPlan {
 
 const LINES = { codec: jsonCodec<Line>() };
 export const CONSUMER = 'archive';
-/** A retried append may count twice until the replicas have met. */
+/**
+ * The fraction of `maxRecords` that retention must keep. It is below 1, because a retried append may count twice until
+ * the replicas have synchronized.
+ */
 const KEPT_SHARE_MIN = 0.9;
 
 export class Stream {
@@ -39,7 +42,7 @@ export class Stream {
     this.#partition = client.partition(plan.name, LINES);
   }
 
-  /** A copy. */
+  /** A snapshot of the records that have been acknowledged so far. */
   get acknowledged(): Acknowledged {
     return new Map(this.#acknowledged);
   }
@@ -52,7 +55,10 @@ export class Stream {
     });
   }
 
-  /** Now and then it is a few puts, which keep the appends around them from being indexed as a run. */
+  /**
+   * Writes a batch of appends. Every fifth batch is a few puts instead, so that the store cannot index the appends
+   * around them as one contiguous range.
+   */
   async writeBatch(): Promise<void> {
     const isKeyed = ++this.#batches % 5 === 0;
     const lines = Array.from({ length: isKeyed ? 3 : this.#plan.batchRecords }, () => lineOf(this.#next++));
@@ -65,7 +71,7 @@ export class Stream {
     }
   }
 
-  /** Runs until the run ends. */
+  /** Runs the partition's long-lived consumer until the chaos run ends. */
   consume(): Promise<void> {
     const { options, handlerMs } = this.#plan;
     const reported = this.#reportingTo(this.#consumed);
@@ -75,12 +81,12 @@ export class Stream {
         for (const { value } of records) this.#consumed.add(value);
         await this.#run.pause(this.isHurried ? 0 : handlerMs);
       },
-      // A gap is no excuse for the consumer that retention waits for.
+      // If retention waits for this consumer, ignore reported gaps, so that a record it misses counts as a violation.
       { ...reported, ...(options.waitFor && { onGap() {} }), batchWaitMs: 250, signal: this.#run.signal },
     );
   }
 
-  /** A new consumer has every record at the moment when it is told that it has caught up. */
+  /** Checks that a new consumer has received every record by the time that `onCaughtUp` is called. */
   async checkNewConsumer(client: Client): Promise<void> {
     const [run, acknowledged, reading] = [this.#run, this.acknowledged, new Reading()];
     await run.until(`a reset in ${this.name}`, () =>
@@ -105,7 +111,10 @@ export class Stream {
     this.#expectAll('a consumer that has caught up', reading, acknowledged);
   }
 
-  /** `client` may be that of a restored cluster. */
+  /**
+   * Checks that a scan returns every acknowledged record that is not trimmed. `client` may be that of a restored
+   * cluster.
+   */
   async checkScan(acknowledged: Acknowledged, client = this.#client): Promise<void> {
     const what = client === this.#client ? 'a scan' : 'a restored copy';
     const reading = await this.#read(what, client, () =>
@@ -120,7 +129,10 @@ export class Stream {
     this.#expectAll('a search', await this.#read('a search', this.#client, search), errors);
   }
 
-  /** The writer, the consumer and retention all get past these records. Then the trimmed ones are forgotten. */
+  /**
+   * Checks that the writer, the consumer and retention all get past these records, then stops tracking the trimmed
+   * ones.
+   */
   async checkProgress(acknowledged: Acknowledged): Promise<void> {
     const run = this.#run;
     await run.until(`a write to ${this.name}`, () => this.#acknowledged.size > acknowledged.size);
@@ -151,7 +163,7 @@ export class Stream {
     return reading;
   }
 
-  /** Rejects if retention has trimmed more than it should. */
+  /** Marks the trimmed records as allowed to be missing from a reading. Rejects if retention has trimmed too many. */
   async #excuseTrimmed(reading: Reading, client: Client): Promise<void> {
     const to = await this.#run.until(`the watermark of ${this.name}`, () => this.#trimmedTo(client));
     const [lastTrimmed] = [...this.#acknowledged].findLast(([, counter]) => counter <= to) ?? [];
@@ -165,7 +177,7 @@ export class Stream {
     reading.excuse({ from: 0, to });
   }
 
-  /** The highest among the replicas, since the coordinator trims last. */
+  /** Returns the highest trim watermark among the replicas. One node's may lag, since the coordinator trims last. */
   async #trimmedTo(client: Client): Promise<number> {
     const { nodes } = await client.cluster.status();
     const lists = await Promise.allSettled(
@@ -181,7 +193,8 @@ export class Stream {
   #reportingTo(reading: Reading): ConsumeOptions {
     return {
       onError() {},
-      // An unacknowledged record may have had only the copy that was corrupted. A loss excuses no other.
+      // A reported loss is only counted: an unacknowledged record may have had only the copy that was corrupted. An
+      // acknowledged record that is missing is still a violation.
       onLost: () => this.#run.count('losses reported'),
       onGap: (gap) => {
         if (gap.cause !== 'trim') return;

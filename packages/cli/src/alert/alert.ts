@@ -1,4 +1,4 @@
-/** `mendlog alert`: checks a rule at intervals, and prints, saves and posts what is new. */
+/** `mendlog alert`: checks a rule at intervals, prints and posts its notifications, and saves its progress. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { warn } from '../search/partition-argument.js';
 import { Checker, NO_PROGRESS } from './checker.js';
@@ -34,7 +34,7 @@ export async function runAlert(
     const startMs = performance.now();
     const { finding, news } = await checker.check();
     const error = finding.state === 'unknown' ? finding.error : undefined;
-    // These are mistakes in the command, which no later check can correct.
+    // BAD_CONFIG and BAD_REQUEST on the first check mean a mistake in the command, which no later check can correct.
     if (isFirst && (error?.code === 'BAD_CONFIG' || error?.code === 'BAD_REQUEST')) throw error;
     for (const { subject, samples } of news)
       webhook?.enqueue(webhookBody(rule, subject, { samples, consoleUrl: consoleUrl ?? calls.url }));

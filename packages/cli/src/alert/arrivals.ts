@@ -1,4 +1,7 @@
-/** Reads the records that have arrived since the last check, and matches them here: a query selects only by event time. */
+/**
+ * Reads the records that have arrived since an alert's last check, and matches them against the rule in this process. A
+ * query on the cluster cannot find them, because it selects by event time and not by arrival.
+ */
 import { bytesCodec, type ReadRecord, type ScanOptions } from '@mendlog/client';
 import { encodeFrame, packItems, parseRecordId, VERSION_LOWEST } from '@mendlog/core';
 import { loadMatcher } from '@mendlog/merkle';
@@ -20,7 +23,7 @@ export interface Position {
   run?: Run | undefined;
 }
 
-/** The highest counter, and the size, which also changes with a record that has a lower one. */
+/** A partition's highest counter and its size. The size also reveals a new record that has a lower counter. */
 interface Head {
   readonly head: number;
   readonly bytes: number;
@@ -32,7 +35,7 @@ type Batch = ReadRecord<Uint8Array>[];
 
 interface Pass {
   readonly late: LateLines;
-  /** The write time from which a partition without a position is read. */
+  /** The write time at which reading starts in a partition that has no position yet. */
   readonly sinceMs: number;
   /** The deadline for reading, on the `performance.now()` clock. */
   readonly untilMs: number;

@@ -18,13 +18,14 @@ import { missedReadings } from './missed-checks.js';
 import { AlertQueries } from './queries.js';
 import { type AlertRule, type Finding, type LateNotice, periodOf, type Reading } from './rule.js';
 
-/** What a check needs to know of the earlier ones. */
+/** The state that each check of an alert passes on to the next. */
 export interface Progress {
   readonly judgement: Judgement;
-  /** The time of the last count, or else of the first attempt. */
+  /** When the matches were last counted or, if no count has succeeded yet, when the first was attempted. */
   readonly checkedMs?: number | undefined;
   /**
-   * When the partitions were last listed to look for late lines. Those that existed then have an entry in `positions`.
+   * When the partitions were last listed to look for late lines. Each partition that existed then has an entry in
+   * `positions`.
    */
   readonly listedMs?: number | undefined;
   readonly positions: readonly [partition: string, Position][];
@@ -87,7 +88,10 @@ export class Checker {
     return { judgement: this.#judgement, checkedMs: this.#checkedMs, listedMs: this.#listedMs, positions };
   }
 
-  /** Rejects only if the command is interrupted. */
+  /**
+   * Runs one check, and returns the alert's current state (`finding`) and the notifications to send (`news`). Rejects
+   * only if the command is interrupted.
+   */
   async check(): Promise<{ readonly finding: Finding; readonly news: readonly News[] }> {
     const { intervalMs, timeoutMs, signal } = this.#options;
     const { overMs } = this.#rule;

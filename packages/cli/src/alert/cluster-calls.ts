@@ -1,4 +1,7 @@
-/** The connection of an alert. It keeps its client, which knows the other nodes when the first one fails. */
+/**
+ * An alert's connection to the cluster. One client serves all checks, because it has discovered the other nodes and can
+ * fail over if the first one fails.
+ */
 import { setMaxListeners } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Client } from '@mendlog/client';
@@ -28,7 +31,7 @@ export class ClusterCalls implements AsyncDisposable {
     this.#signal = signal;
   }
 
-  /** Undefined until a node or gateway has responded. */
+  /** The URL of the node or gateway that responded first, or undefined until one has responded. */
   get url(): string | undefined {
     return this.#cluster?.url;
   }

@@ -2,11 +2,13 @@
 import type { AlertRule, Finding, Reading } from './rule.js';
 
 export interface Judgement {
-  /** The state of the latest message. */
+  /** The state that the latest notification announced. */
   readonly announced: 'ok' | 'firing' | 'unknown';
-  /** By the latest count. Unlike `announced`, it outlasts failed checks. */
+  /**
+   * Whether the alert was firing at the latest successful count. Unlike `announced`, a failed check leaves it as it is.
+   */
   readonly isFiring: boolean;
-  /** Every count since then has been beyond a threshold. */
+  /** The time since which every count has been beyond a threshold. Undefined if the latest count was not. */
   readonly beyondSinceMs?: number | undefined;
 }
 
@@ -29,7 +31,8 @@ export function judge(
   const sinceMs = Math.min(before.beyondSinceMs ?? timeMs, timeMs);
   const isFiring = isBeyond && (before.isFiring || timeMs - sinceMs >= forMs);
   const state = isFiring ? 'firing' : isBeyond ? 'pending' : 'ok';
-  // That an outage began quietly must not be announced as Resolved, ahead of the errors during it.
+  // A replayed check (`missed`) is announced only if firing starts or stops. Otherwise a normal count at the start of
+  // an outage would be announced as Resolved, ahead of the errors logged during that outage.
   const isNews = state !== 'pending' && (missed ? isFiring !== before.isFiring : state !== before.announced);
   const announced = isNews ? state : before.announced;
   const after = { announced, isFiring, beyondSinceMs: isBeyond ? sinceMs : undefined };

@@ -1,6 +1,7 @@
 /**
- * Decides which matches are late: dated so that the check after their arrival did not count them. Those that arrive
- * in a partition without a pause are a run, such as an old file or a sender's backlog, and a run gets one notice.
+ * Decides which of an alert's matches are late. A match is late if its event time is outside the window that the first
+ * check after its arrival counted. Late matches that arrive in one partition without a pause, such as an old file or a
+ * sender's backlog, form a run, and each run gets one notification.
  */
 import { joinTimes, NO_TIME } from '@mendlog/query';
 import { type LateNotice, SAMPLES_MAX } from './rule.js';
@@ -11,7 +12,10 @@ export interface Arrival {
   text(): string;
 }
 
-/** In write times. */
+/**
+ * A series of late matches in one partition: the write times of its first match, which was announced, and of its
+ * latest.
+ */
 export interface Run {
   readonly noticedMs: number;
   readonly lastMs: number;
@@ -27,10 +31,14 @@ export interface Coverage {
   readonly countedFromMs: number;
 }
 
-/** A line that is dated less far ahead is counted soon enough. */
+/**
+ * How far in the future an event time may be before its line counts as late. Up to this, a check counts it soon enough.
+ */
 const LEAD_MS_MAX = 60_000;
 const PAUSE_MS_MAX = 60_000;
-/** A host in the wrong zone may never pause. */
+/**
+ * How long a run of late matches lasts before it is announced again. A host with the wrong time zone may never pause.
+ */
 const RUN_MS_MAX = 3_600_000;
 
 /** The late matches that one check finds. */
@@ -53,7 +61,7 @@ export class LateLines {
       : { timeMs: this.#coverage.timeMs, late: this.#count, dated: this.#dated };
   }
 
-  /** Returns the partition's run after this match. */
+  /** Counts a match if it is late, and returns the partition's updated run of late matches. */
   add(partition: string, run: Run | undefined, arrival: Arrival): Run | undefined {
     if (!this.#isLate(arrival)) return run;
     const { writtenMs, eventMs } = arrival;
@@ -73,7 +81,8 @@ export class LateLines {
   #isLate({ writtenMs, eventMs }: Arrival): boolean {
     const { overMs, intervalMs, timeMs, previousMs, countedFromMs } = this.#coverage;
     if (eventMs >= countedFromMs) return eventMs > timeMs + Math.min(overMs, LEAD_MS_MAX);
-    // A line that arrived before the previous check was due to be counted within an interval.
+    // The event time is before the counted window. A line written before the previous check is late only if it was
+    // already too old, when written, to be counted within one interval.
     return writtenMs >= previousMs || eventMs < writtenMs + Math.min(intervalMs, overMs / 2) - overMs;
   }
 }

@@ -1,10 +1,13 @@
-/** Words an alert, for a terminal and for Slack. Text from logs, queries and errors cannot become markup. */
+/**
+ * Formats an alert's notifications for a terminal and for Slack. Text from logs, queries and errors is escaped, so that
+ * it cannot become markup.
+ */
 import { safeJson, safeText } from '../terminal/terminal-text.js';
 import { type AlertRule, type Finding, type LateNotice, periodOf } from './rule.js';
 
 type Subject = Finding | LateNotice;
 
-/** With five samples, these keep a message below the 4,000 characters at which Slack may split it. */
+/** Length limits that keep a message with five sample lines below the 4,000 characters at which Slack may split it. */
 const LINE_LENGTH_MAX = 350;
 const LINK_LENGTH_MAX = 1200;
 
@@ -21,7 +24,10 @@ const UNITS = [
   ['m', 60_000],
   ['s', 1000],
 ] as const;
-/** Slack has no escape for a backtick, which could end the code block, so it is written as in JSON. */
+/**
+ * Escapes for Slack's markup. A backtick could end the code block and has no escape in Slack, so it is written as in
+ * JSON.
+ */
 const ESCAPES: Readonly<Record<string, string>> = { '&': '&amp;', '<': '&lt;', '>': '&gt;', '`': '\\u0060' };
 
 export function textLines(rule: AlertRule, subjects: readonly Subject[]): string {
@@ -30,7 +36,10 @@ export function textLines(rule: AlertRule, subjects: readonly Subject[]): string
     .join('');
 }
 
-/** Every line has a state, so late notices become fields of the current finding. */
+/**
+ * Formats notifications as JSON Lines. Every line must have an alert state, so a notice about late matches is merged
+ * into the line of the current finding.
+ */
 export function jsonLines(subjects: readonly Subject[], current: Finding): string {
   const lines = new Map<Finding, object>();
   for (const one of subjects) {
@@ -76,7 +85,7 @@ export function webhookBody(
       .find(({ length }) => length <= LINK_LENGTH_MAX);
     lines.push(`<${link ?? consoleUrl}|Open the console>`);
   }
-  // A preview would make Slack fetch a URL from a log line.
+  // Disable link previews, which would make Slack fetch a URL from a log line.
   return JSON.stringify({ text: lines.join('\n'), unfurl_links: false, unfurl_media: false });
 }
 

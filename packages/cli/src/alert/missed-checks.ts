@@ -1,8 +1,8 @@
-/** Makes up for the checks that were missed while the alert or the cluster was down, from counts per bucket of time. */
+/** Replays the checks that were missed while the alert or the cluster was down, using match counts per time bucket. */
 import { MendlogError, type TimeWindow, toMendlogError } from '@mendlog/core';
 import type { Reading } from './rule.js';
 
-/** Resolves to the number of matches by the start of each bucket. Buckets start at multiples of their width. */
+/** Counts matches per time bucket, keyed by each bucket's start time. Buckets start at multiples of their width. */
 type CountBuckets = (window: TimeWindow, widthMs: number) => Promise<ReadonlyMap<number, number>>;
 
 interface Gap extends TimeWindow {
@@ -12,10 +12,15 @@ interface Gap extends TimeWindow {
 
 export const MISSED_CHECKS_MAX = 100_000;
 const CHECKS_PER_QUERY = 1000;
-/** A check is never quite on time. */
+/**
+ * The shortest gap, in check intervals, that counts as a missed check. It exceeds 1 because checks run slightly late.
+ */
 const GAP_INTERVALS_MIN = 1.5;
 
-/** The readings between two checks, oldest first. Time that it cannot cover becomes a reading with an error. */
+/**
+ * Returns the results of the checks that were missed in a gap, oldest first. A period that cannot be counted, because
+ * it is too long ago or a query fails, becomes one result with an error.
+ */
 export async function missedReadings(gap: Gap, countBuckets: CountBuckets): Promise<Reading[]> {
   const { fromMs, toMs, overMs, intervalMs } = gap;
   if (toMs - fromMs < GAP_INTERVALS_MIN * intervalMs) return [];
@@ -42,7 +47,10 @@ export async function missedReadings(gap: Gap, countBuckets: CountBuckets): Prom
   return readings;
 }
 
-/** A divisor of the period that is close to the interval. */
+/**
+ * Returns the time between replayed checks: a divisor of the rule's window (`overMs`) that is close to the check
+ * interval.
+ */
 function stepOf({ overMs, intervalMs }: Gap): number {
   let buckets = Math.min(Math.ceil(overMs / intervalMs), CHECKS_PER_QUERY);
   while (buckets > 1 && overMs % buckets !== 0) buckets--;

@@ -22,7 +22,10 @@ export interface AlertOptions extends CheckOptions {
 const DAY_MS = 86_400_000;
 const DEFAULT_INTERVAL_MS_MAX = 30_000;
 
-/** Also throws BAD_REQUEST, for the query. */
+/**
+ * Builds an alert rule from the command line. Throws BAD_REQUEST for an invalid query, and BAD_CONFIG for invalid
+ * options.
+ */
 export function ruleOf(names: string, query: string, options: AlertOptions): AlertRule {
   expectFilter(query);
   const { over: overMs, for: forMs, below, above = below === undefined ? 0 : undefined } = options;

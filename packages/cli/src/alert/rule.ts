@@ -14,7 +14,7 @@ export interface AlertRule {
 
 interface Checked {
   readonly timeMs: number;
-  /** The check was due at `timeMs`, and has been made up for since. */
+  /** Set if the check was due at `timeMs` but was missed, and has been replayed later. */
   readonly missed?: true;
 }
 
@@ -27,17 +27,22 @@ export type Finding =
   | (Count & { readonly state: 'ok' | 'pending' | 'firing' })
   | (Failure & { readonly state: 'unknown' });
 
-/** The number of late matches and their event times, or why they cannot be found. It is not a state. */
+/**
+ * A notification about late matches: their number and the range of their event times, or the error that prevented
+ * looking for them. It does not affect the alert's state.
+ */
 export type LateNotice = (Checked & { readonly late: number; readonly dated: TimeWindow }) | Failure;
 
-/** The lines that a message shows. */
+/** The maximum number of sample log lines in a notification. */
 export const SAMPLES_MAX = 5;
 
 export function periodOf({ overMs }: AlertRule, timeMs: number): TimeWindow {
   return { fromMs: Math.max(0, timeMs - overMs), toMs: timeMs };
 }
 
-/** Throws BAD_REQUEST. */
+/**
+ * Throws BAD_REQUEST unless the query suits an alert: no relative time range, and only pipes that filter or add fields.
+ */
 export function expectFilter(query: string): void {
   const pipeline = parsePipeline(query);
   if (hasAges(pipeline))

@@ -1,6 +1,6 @@
 /**
- * What `--state` keeps. The file is named after the rule, so alerts can share a directory, and an edited alert does not
- * inherit a state that would keep it silent.
+ * The file in which `mendlog alert --state` saves its progress and unsent messages. The file is named after a hash of
+ * the rule, so alerts can share a directory, and an edited alert does not inherit a state that would keep it silent.
  */
 import { join } from 'node:path';
 import { MendlogError, messageOf } from '@mendlog/core';
@@ -29,7 +29,8 @@ export class StateFile implements Disposable {
   ) {
     if (given === '') throw new MendlogError('BAD_CONFIG', '--state is empty: expected a directory');
     const directory = expandPath(given);
-    // What a run without a webhook has printed is still to be posted.
+    // `hasWebhook` is part of the name, so that notifications that a run without a webhook has only printed are still
+    // posted by a run with one.
     const identity = [patterns, query, overMs, above, below, forMs, hasWebhook];
     const name = `alert-${sha256(JSON.stringify(identity)).slice(0, 16)}`;
     this.#file = new LockedState(join(directory, `${name}.state`), {
@@ -45,7 +46,7 @@ export class StateFile implements Disposable {
     return saved?.state;
   }
 
-  /** Never throws, because a full disk is a bad time for an alert to stop. */
+  /** Saves the state. A failure only prints a warning, because an alert must keep running when the disk is full. */
   save(state: SavedState): void {
     try {
       this.#file.save(state);

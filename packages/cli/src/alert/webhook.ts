@@ -6,7 +6,7 @@ import { codeOf, MendlogError, messageOf } from '@mendlog/core';
 const WEBHOOK_LIMITS = { timeoutMs: 10_000, retryMs: 1000, retryMsMax: 60_000, waitingMax: 100 };
 /** The HTTP statuses that refuse the message itself, so a retry would only hold up the later ones. */
 const FINAL_STATUSES = [400, 413, 422];
-/** A post that is in flight at a stop may still be confirmed, so that a restart does not repeat it. */
+/** How long shutdown waits for a post in flight to be confirmed, so that a restart does not repeat it. */
 const STOP_MS_MAX = 3000;
 
 interface WebhookOptions extends Partial<typeof WEBHOOK_LIMITS> {
@@ -22,7 +22,7 @@ export class Webhook implements AsyncDisposable {
   readonly #url: URL;
   readonly #headers: Record<string, string> = { 'content-type': 'application/json' };
   readonly #options: Required<WebhookOptions>;
-  /** The first is the one being sent. */
+  /** The queue of unconfirmed messages. The first is the one being sent. */
   readonly #unsent: string[] = [];
   readonly #closed = new AbortController();
   #sending: Promise<void> | undefined;
@@ -41,7 +41,7 @@ export class Webhook implements AsyncDisposable {
     return this.#unsent;
   }
 
-  /** Returns at once, so that a slow webhook delays no check. */
+  /** Queues a message without waiting for its delivery, so that a slow webhook delays no check. */
   enqueue(body: string): void {
     const { waitingMax, warn } = this.#options;
     if (this.#unsent.push(body) > waitingMax + 1) {
@@ -51,19 +51,19 @@ export class Webhook implements AsyncDisposable {
     if (this.#unsent.length === 1) this.#sending = this.#sendAll();
   }
 
-  /** Without retries: resolves when sending has ended, to the first error if there was one. */
+  /** Waits until sending has ended, and resolves to the first error, if any. For use with `retries: false`. */
   async settled(): Promise<MendlogError | undefined> {
     await this.#sending;
     return this.#failure;
   }
 
-  /** Tries once, and resolves to the error if that fails. */
+  /** Posts a message once, and resolves to the error if that fails. */
   async post(body: string): Promise<MendlogError | undefined> {
     const timeout = AbortSignal.timeout(this.#options.timeoutMs);
     const signal = AbortSignal.any([this.#closed.signal, timeout]);
     const name = `the webhook at ${this.#url.origin}`;
     try {
-      // After a redirect, fetch would send a GET without the message, and report success.
+      // Do not follow redirects: fetch would send a GET without the message, and report success.
       const response = await fetch(this.#url, {
         method: 'POST',
         headers: this.#headers,
@@ -99,7 +99,10 @@ export class Webhook implements AsyncDisposable {
     }
   }
 
-  /** Resolves to false if the message is still to be sent. */
+  /**
+   * Posts a message, with retries if enabled. Resolves to true if it was confirmed or permanently refused, and to false
+   * if it is still to be sent.
+   */
   async #deliver(body: string): Promise<boolean> {
     const { warn, retries, retryMs, retryMsMax } = this.#options;
     const signal = AbortSignal.any([this.#options.signal, this.#closed.signal]);

@@ -21,7 +21,10 @@ const FILE_BYTES_MAX = 1024 * 1024;
 /** Settings from the command line. Omitted options are undefined. */
 export type GivenSettings = Readonly<Partial<Record<SettingKey, unknown>>>;
 
-/** Throws BAD_CONFIG with one sentence that says what is wrong and where. */
+/**
+ * Merges the settings of the command line, the environment and the configuration file. Throws BAD_CONFIG with one
+ * sentence that says what is wrong and where.
+ */
 export function readConfig(given: GivenSettings, configFile: string | undefined): Config {
   const sources = [settingsOfOptions(given), settingsOfEnvironment(process.env)].map((source) =>
     withPaths(source, (name) => expandPath(name)),

@@ -8,7 +8,10 @@ const OUTCOME_UNKNOWN = 3;
 export const PARTLY_WRITTEN = 3;
 export const TRY_AGAIN = 4;
 
-/** `details.isPartlyWritten` means that some writes may have succeeded, so a rerun could duplicate them. */
+/**
+ * Returns the exit status for an error. A retryable error with `details.isPartlyWritten` gets its own status: some
+ * writes may have succeeded, so a rerun could duplicate them.
+ */
 export function exitStatusOf(error: MendlogError): number {
   if (error.code === 'NOT_FOUND') return NOT_FOUND;
   if (isOutcomeUnknown(error)) return OUTCOME_UNKNOWN;

@@ -1,4 +1,7 @@
-/** A file in a `--state` directory, for one process at a time. Each entry is a line of JSON followed by its SHA-256. */
+/**
+ * A state file in a `--state` directory, locked so that only one process uses it. It holds a full state, and then any
+ * appended updates. Each entry is a line of JSON followed by a line with its SHA-256.
+ */
 import { createHash } from 'node:crypto';
 import { appendFileSync, closeSync, mkdirSync, openSync, readFileSync } from 'node:fs';
 import { dirname, join, parse } from 'node:path';
@@ -10,7 +13,7 @@ import { outputFailure } from './signals.js';
 interface StateOptions {
   readonly format: number;
   readonly lockedMessage: string;
-  /** What to do about a corrupt file. */
+  /** The advice that ends the error message for a corrupt file. */
   readonly remedy: string;
 }
 
@@ -36,7 +39,7 @@ export class LockedState<State extends object, Update = never> implements Dispos
     throw new MendlogError('DATA_DIR_LOCKED', options.lockedMessage);
   }
 
-  /** Returns undefined if nothing was saved yet. */
+  /** Returns the saved state and the updates appended to it, or undefined if nothing was saved yet. */
   load(): { state: State; updates: Update[] } | undefined {
     let text: string;
     try {
@@ -67,7 +70,7 @@ export class LockedState<State extends object, Update = never> implements Dispos
     this.#saved = json;
   }
 
-  /** Adds to the state that this object saved last. */
+  /** Appends an update to the file. Call `save()` on this object first: the update applies to that state. */
   append(update: Update): void {
     this.#write(JSON.stringify(update), (entry) => appendFileSync(this.path, entry, { flush: true }));
   }

@@ -2,7 +2,7 @@
 import { MendlogError } from '@mendlog/core';
 import { LOG_FORMAT_LENGTHS_MAX, type LogFormat, type SettingsPatch } from '@mendlog/core/cluster';
 
-/** The `--no-` form of a flag gives false. */
+/** The parsed flags of a log format. A flag given in its `--no-` form has the value false. */
 type FormatFlags = { readonly [Name in keyof LogFormat]?: string | false | undefined };
 
 function partsOf(flags: FormatFlags) {
@@ -29,7 +29,7 @@ export function formatPatchOf(
   return Object.fromEntries(parts);
 }
 
-/** Quoted for a POSIX shell. */
+/** Returns the command-line flags that specify a log format, quoted for a POSIX shell. */
 export function formatFlags(format: LogFormat): string {
   const flagOf = (name: string): string => name.replace(/[A-Z]/, '-$&').toLowerCase();
   return partsOf(format)

@@ -1,7 +1,10 @@
 /** Detects options that npm consumed, as in `npm start --input x.log`, where they would be silently lost. */
 import type { Command } from 'commander';
 
-/** npm has these options too. It sets some for every script, and the user may have meant others for it. */
+/**
+ * Options that npm shares with mendlog, and that are not reported: npm sets some of them for every script, and the user
+ * may have meant the others for npm.
+ */
 const NPM_OPTIONS: readonly string[] = ['--json', '--version', '--help', '--yes', '--prefix'];
 
 /** Returns an error message with the correct command, or undefined if npm consumed no option. */
@@ -10,7 +13,8 @@ export function npmFlagsError(
   env: Readonly<Record<string, string | undefined>>,
 ): string | undefined {
   const script = env.npm_lifecycle_event;
-  // An application's scripts may set variables with these names and pass them on deliberately.
+  // Check only Mendlog's own npm scripts. An application's scripts may set the same `npm_config_` variables and pass
+  // them on deliberately.
   if (script === undefined || env.npm_package_name !== 'mendlog') return undefined;
   const names = optionsBelow(program);
   const kept = names.find(

@@ -4,7 +4,7 @@ import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { codeOf, MendlogError, messageOf } from '@mendlog/core';
 import { whyUnreadable } from './file-errors.js';
 
-/** Returns an empty string if the file does not exist. Throws BAD_CONFIG. */
+/** Returns a file's trimmed text, or an empty string if it does not exist. Throws BAD_CONFIG if it is unreadable. */
 export function readPrivateFile(file: string): string {
   try {
     return readFileSync(file, 'utf8').trim();

@@ -8,7 +8,10 @@ const VARIABLE = 'MENDLOG_CLUSTER_SECRET';
 /** Node.js decodes every invalid UTF-8 byte in an environment variable to this character. */
 const UNDECODED = '\ufffd';
 
-/** The bytes of a file, or the text of the variable. Throws BAD_CONFIG. */
+/**
+ * Returns the cluster secret from the file, if one is given, or else from the environment variable. Returns undefined
+ * if neither is set. Throws BAD_CONFIG if the file is unreadable.
+ */
 export function readSecret(
   secretFile: string | undefined,
   variable = VARIABLE,
@@ -32,12 +35,18 @@ export function readPreviousSecret(secretFile: string | undefined): string | Uin
   return readSecret(secretFile, 'MENDLOG_PREVIOUS_SECRET') || undefined;
 }
 
-/** Returns all interpretations of the secret, for offline commands. Throws BAD_CONFIG if it is invalid. */
+/**
+ * Returns the cluster secret for offline commands, both as this release decodes it (`meant`) and as earlier releases do
+ * (`earlier`). Throws BAD_CONFIG if it is invalid.
+ */
 export function readSecrets(secretFile: string | undefined): DecodedSecret {
   return clusterSecrets(readSecret(secretFile), '127.0.0.1');
 }
 
-/** Like readSecrets(), followed by those of the previous secret, for data that predates a rotation. */
+/**
+ * Returns the secrets with which stored data may have been written: the decodings of the current secret and, for data
+ * that predates a rotation, those of the previous secret.
+ */
 export function readSecretsOfData(config: {
   readonly secretFile?: string | undefined;
   readonly previousSecretFile?: string | undefined;

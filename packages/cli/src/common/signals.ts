@@ -30,14 +30,17 @@ export function untilSignal(): AbortSignal {
   }
   whenNpxEnds(() => controller.abort(new Interrupted('SIGTERM')));
   process.stdout.on('error', (cause) => {
-    // A node keeps serving if its stdout goes to a full disk.
+    // Only a broken pipe stops the command: a node must keep serving if its stdout goes to a full disk.
     const failure = outputFailure('standard output', cause);
     if (failure instanceof Interrupted) controller.abort(failure);
   });
   return controller.signal;
 }
 
-/** npx passes SIGTERM to the shell that runs the command, which exits without passing it on. */
+/**
+ * Under npx, calls `onEnd` when the parent process exits. npx passes SIGTERM to the shell that runs the command, which
+ * exits without passing it on.
+ */
 function whenNpxEnds(onEnd: () => void): void {
   const { npm_command: command, npm_lifecycle_script: script = '' } = process.env;
   if (command !== 'exec' || !/^['"]?mendlog['"]?$/.test(script)) return;

@@ -3,7 +3,7 @@ import type { NodePool } from '@mendlog/client/internal';
 import { draftsOfAttempt, encodeDrafts, MendlogError, newAppendDrafts } from '@mendlog/core';
 import type { WriteLevel } from '@mendlog/core/quorum';
 
-/** Every attempt carries the same append keys, so one copy remains. */
+/** Sends one attempt of a batch. All attempts carry the same idempotency keys, so only one copy of a record remains. */
 export type SendBatch = (attempt: number) => Promise<void>;
 
 const FLOORS_MAX = 10_000;
@@ -11,7 +11,10 @@ const FLOORS_MAX = 10_000;
 export class BatchSender {
   readonly #pool: NodePool;
   readonly #consistency: WriteLevel | undefined;
-  /** The last counter written to each partition. It keeps batches in order at levels below a majority. */
+  /**
+   * The last counter written to each partition. The next batch asks for higher counters, which keeps batches in order
+   * at consistency levels below a majority.
+   */
   readonly #floors = new Map<string, number>();
 
   constructor(pool: NodePool, consistency: WriteLevel | undefined) {

@@ -22,17 +22,20 @@ export interface ClusterOptions {
 export interface RunningCluster extends AsyncDisposable {
   /** URL of the node or gateway that responded first. */
   readonly url: string;
-  /** The URL that responded first, and the others that the user gave. The nodes may be reachable only through them. */
+  /**
+   * The URL that responded first, and the other URLs that the user gave. The nodes may be reachable only through these
+   * addresses.
+   */
   readonly addresses: readonly string[];
   readonly health: Health;
   readonly client: Client;
 }
 
 const VARIABLE = 'MENDLOG_CLUSTER';
-/** The gateway of the demo, then its nodes. */
+/** The number of consecutive local ports to try: that of the demo's gateway, then those of its three nodes. */
 const LOCAL_PORTS = 4;
 const HEALTH_TIMEOUT_MS = 5000;
-/** A node that is cut off reports the cluster as DOWN, so the others get this long to respond. */
+/** How long to wait for other nodes after one reports the cluster as DOWN, as an isolated node does. */
 const SECOND_OPINION_MS = 500;
 const HINTS: Partial<Record<ErrorCode, string>> = {
   UNREACHABLE: 'start one with mendlog dev, or specify its address with --cluster',
@@ -41,7 +44,7 @@ const HINTS: Partial<Record<ErrorCode, string>> = {
 const SILENCE_HINT = 'it may be frozen or behind a firewall, so try another node with --cluster';
 const DNS_HINT = 'its DNS lookup has failed, so check the name and the name server';
 
-/** Rejects with UNREACHABLE if no address responds. */
+/** Connects to the cluster through the first address that responds. Rejects with UNREACHABLE if none does. */
 export async function connectCluster(
   options: ClusterOptions,
   signal: AbortSignal,
@@ -49,7 +52,7 @@ export async function connectCluster(
 ): Promise<RunningCluster> {
   const { secretFile, cluster } = options;
   const config = readConfig({ secretFile }, options.config);
-  // Most likely an unset shell variable: do not fall back to a different cluster.
+  // An empty --cluster most likely comes from an unset shell variable: do not fall back to a different cluster.
   if (cluster?.length === 0)
     throw new MendlogError('BAD_CONFIG', '--cluster is empty: expected a URL such as http://127.0.0.1:8080');
   const given = cluster ?? listed(process.env[VARIABLE] ?? '');
@@ -70,7 +73,8 @@ export async function connectCluster(
           'UNAUTHORIZED',
           `refusing to send the token to ${url} without TLS: pass the secret with --secret-file, or the address with --cluster`,
         );
-  // A default port may belong to another cluster, and the client finds the peers by itself.
+  // Add the other URLs only if the user gave them: a default port may belong to another cluster, and the client
+  // discovers the peers by itself.
   const addresses = [...new Set([url, ...(isNamed ? urls : [])])];
   const client = createClient({ nodes: addresses, ...(isAnonymous ? {} : credentials), timeoutMs });
   return { url, addresses, health, client, [Symbol.asyncDispose]: () => client.close() };
@@ -80,7 +84,7 @@ function localUrls(basePort: number): string[] {
   return Array.from({ length: LOCAL_PORTS }, (_, i) => `http://127.0.0.1:${basePort + i}`);
 }
 
-/** Also accepts an address without a scheme, such as `localhost:8080`. */
+/** Normalizes a `--cluster` value to a URL. Also accepts an address without a scheme, such as `localhost:8080`. */
 function urlOf(text: string): string {
   const url = /^[a-z]+:\/\//.test(text) ? text : `http://${text}`;
   if (/^https?:/.test(url) && URL.canParse(url)) return url.replace(/\/+$/, '');

@@ -1,4 +1,7 @@
-/** Credentials for a cluster: MENDLOG_TOKEN, or else a proof of the secret (only over TLS or loopback). */
+/**
+ * Credentials for a cluster: MENDLOG_TOKEN, or else a bearer token derived from the cluster secret, which is sent only
+ * over TLS or loopback.
+ */
 import { decodeSecret, MendlogError } from '@mendlog/core';
 import { isLoopback, ownerProof } from '@mendlog/node/config';
 import { environmentToken, TOKEN_VARIABLE } from './token-variable.js';
@@ -10,7 +13,10 @@ export interface Credentials {
   readonly isNamed?: boolean;
 }
 
-/** A token grants less than the secret, so it takes precedence when both are set. */
+/**
+ * Returns the secret together with the token from the environment, if there is one. The token takes precedence when
+ * both are set, because it grants less than the secret.
+ */
 export function credentialsWith(secret: Credentials['secret']): Credentials {
   const token = environmentToken();
   return token ? { token, secret } : { secret };
@@ -25,7 +31,7 @@ export function authorizationFor(url: string, { token, secret, isNamed }: Creden
   return `Bearer ${proofOf(secret)}`;
 }
 
-/** The bearer token that stands for a secret. */
+/** Derives the bearer token that proves knowledge of the cluster secret. */
 export function proofOf(secret: string | Uint8Array): string {
   return ownerProof(decodeSecret(secret).meant);
 }

@@ -6,7 +6,7 @@ import { credentialsWith, needsToken } from './credentials.js';
 import { restCall, useCredentials } from './rest-call.js';
 
 const HOST = '127.0.0.1';
-/** The gateway's port, then those of the nodes. Any of them can list the others. */
+/** The number of consecutive ports to try: the gateway's, then the nodes'. Any of these servers can list the nodes. */
 const PORTS_PROBED = 4;
 const TIMEOUT_MS = 5000;
 
@@ -15,7 +15,10 @@ export interface RunningCluster {
   readonly client: Client;
 }
 
-/** Rejects with UNREACHABLE, UNAUTHORIZED, or UNAVAILABLE (no quorum). The caller must close the client. */
+/**
+ * Returns a client for the local cluster at `basePort`, which the caller must close. Rejects with UNREACHABLE,
+ * UNAUTHORIZED, or UNAVAILABLE (no quorum).
+ */
 export async function findLocalCluster(
   basePort: number,
   { signal, secret, consistency }: Pick<ClientOptions, 'consistency' | 'secret'> & { signal: AbortSignal },
@@ -41,7 +44,7 @@ export async function findLocalCluster(
   );
 }
 
-/** Returns undefined if nothing responds, or if the server is not Mendlog. */
+/** Fetches a server's health report. Returns undefined if nothing responds, or if the server is not Mendlog. */
 async function healthAt(url: string, signal: AbortSignal): Promise<Health | undefined> {
   const response = await restCall<Health>(`${url}/api/health`, { signal, timeoutMs: TIMEOUT_MS }).catch(
     (thrown: unknown) => {

@@ -15,12 +15,12 @@ export interface TextRequest {
 
 const REDIRECTS: readonly unknown[] = [301, 302, 303, 307, 308];
 
-/** Resolves to the body, whatever the status. */
+/** Sends a request, and resolves to the response body whatever the HTTP status. */
 export async function requestText(url: string, request: TextRequest): Promise<string> {
   const { body, ...options } = request;
   const target = new URL(url);
   const headers = {
-    // As fetch() sends it. Some proxies refuse a request without one.
+    // The same User-Agent that fetch() sends. Some proxies refuse a request without one.
     'user-agent': 'node',
     ...options.headers,
     // Without a length, Node.js would not announce the body of a DELETE.
@@ -33,7 +33,8 @@ export async function requestText(url: string, request: TextRequest): Promise<st
       .end(body);
   });
   if (!REDIRECTS.includes(response.statusCode)) return await text(response);
-  // Only a proxy redirects, so no node has seen the request. fetch() knows which headers may follow it.
+  // Only a proxy redirects, so no node has seen the request and it is safe to repeat. Use fetch(), which knows which
+  // headers may be sent to the redirect's target.
   response.destroy();
   return await (await fetch(url, request)).text();
 }

@@ -20,13 +20,17 @@ export function useCredentials(credentials: Credentials): void {
   currentCredentials = credentials;
 }
 
-/** Rejects with the error that the server returns, or with UNREACHABLE. */
+/**
+ * Sends a request and returns its JSON response. Rejects with the error that the server returns, with UNREACHABLE, or
+ * with BAD_CONFIG if the server's certificate is not trusted.
+ */
 export async function restCall<Body extends object>(
   url: string,
   { method = 'GET', body, signal, timeoutMs = TIMEOUT_MS }: RestCall,
 ): Promise<Body> {
   const authorization = authorizationFor(url, currentCredentials);
-  // Node.js 20 collects a timeout signal that only AbortSignal.any() refers to, and then it never fires.
+  // Keep a reference: Node.js 20 garbage-collects a timeout signal that only AbortSignal.any() refers to, and then it
+  // never fires.
   const timeout = AbortSignal.timeout(timeoutMs);
   let text: string;
   try {

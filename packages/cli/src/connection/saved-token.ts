@@ -4,7 +4,10 @@ import { MendlogError } from '@mendlog/core';
 import { readPrivateFile, writePrivateFile } from '../common/private-file.js';
 import { retryDuringStartup } from './startup-retry.js';
 
-/** Keeps a valid token, whatever its permissions. Rejects with BAD_CONFIG if the file is not a token. */
+/**
+ * Returns the token in the file if it is still valid, even if its permissions differ from `options`. Otherwise creates
+ * a token and saves it there. Rejects with BAD_CONFIG if the file contains something other than a token.
+ */
 export async function ensureSavedToken(
   client: Client,
   file: string,

@@ -1,4 +1,4 @@
-/** A cluster that has just started rejects some requests until its processes have connected. */
+/** Retries requests to a cluster that has just started, which rejects some until its processes have connected. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { codeOf, type ErrorCode } from '@mendlog/core';
 

@@ -1,4 +1,4 @@
-/** The token in the environment. It has a file of its own because every command loads it. */
+/** Reads the access token from the environment. This is a separate, small module because every command loads it. */
 import { MendlogError } from '@mendlog/core';
 
 export const TOKEN_VARIABLE = 'MENDLOG_TOKEN';
@@ -7,7 +7,10 @@ export function environmentToken(): string | undefined {
   return process.env[TOKEN_VARIABLE]?.trim() || undefined;
 }
 
-/** Rethrows an error. A refusal also says where the token came from, because an export is easily forgotten. */
+/**
+ * Rethrows an error. If MENDLOG_TOKEN is set, an UNAUTHORIZED or FORBIDDEN error also names it as the source of the
+ * token, because an exported variable is easily forgotten.
+ */
 export function namingTokenSource(error: unknown): never {
   const isRefusal =
     error instanceof MendlogError && (error.code === 'UNAUTHORIZED' || error.code === 'FORBIDDEN');

@@ -48,7 +48,10 @@ export class DemoActions {
     }
   }
 
-  /** One at a time, so that quick clicks cannot corrupt every copy of a block. */
+  /**
+   * Runs an action that needs all three nodes to be up. Rejects while another such action runs, so that quick clicks
+   * cannot corrupt every copy of a block.
+   */
   async #withAllNodes<Result>(work: () => Promise<Result>): Promise<Result> {
     const stopped = NODE_IDS.filter((id) => !this.#cluster.isRunning(id));
     if (stopped.length > 0)

@@ -10,13 +10,13 @@ import { requestText } from '../connection/http-text.js';
 import type { ClusterProcesses, NodeId } from '../local-cluster/cluster-processes.js';
 import type { Traffic } from './traffic.js';
 
-/** By default, an hour passes between two scrubs. */
+/** Node settings that make the scrub find a corrupt block within seconds. By default, scrubs are an hour apart. */
 export const EAGER_SCRUB = {
   MENDLOG_SCRUB_PAUSE_MS: '2000',
   MENDLOG_SCRUB_BYTES_PER_SECOND_MAX: String(64 * 1024 * 1024),
 };
 
-/** About 1 MB. A checkpoint writes a segment file after 8 MiB at the latest. */
+/** Lines per batch (about 1 MB) appended to force a new segment file. A checkpoint writes one after at most 8 MiB. */
 const BATCH_LINES = 4000;
 const BATCHES_MAX = 12;
 const POLL_MS = 250;
@@ -40,7 +40,7 @@ export class BlockCorrupter {
     this.#signal = signal;
   }
 
-  /** Resolves to a description of the result, once the node has dealt with the block. */
+  /** Corrupts a block of a node, waits a limited time for its repair, and resolves to a description of the result. */
   async corrupt(node: NodeId): Promise<string> {
     const deadlineMs = performance.now() + WAIT_MS_MAX;
     const file = await this.#intactSegment(node, deadlineMs);
@@ -55,14 +55,17 @@ export class BlockCorrupter {
       if (now.unrepaired > 0) continue;
       if (now.found > before.found)
         return `${done} Its scrub found the block, and the records were replaced from another replica.`;
-      // The first of these passes may have been beyond the block already.
+      // Wait for two scrub passes: the first may already have been past the block when the bit was flipped.
       if (now.passes >= before.passes + 2)
         return `${done} Its scrub found no corrupt record: a read repaired it first, or no record used that bit.`;
     }
     return `${done} It has not been repaired yet.`;
   }
 
-  /** Takes the newest file, because older ones may hold trimmed or replaced blocks, which nothing reads. */
+  /**
+   * Returns the node's newest segment file, first appending records if there is none that is still uncorrupted. Older
+   * files may hold trimmed or replaced blocks, which nothing reads.
+   */
   async #intactSegment(node: NodeId, deadlineMs: number): Promise<string> {
     const dataDir = this.#cluster.dataDirOf(node);
     for (let batches = 0; performance.now() < deadlineMs; batches++) {
@@ -97,7 +100,10 @@ export class BlockCorrupter {
   }
 }
 
-/** A segment file starts with a block. Other offsets may fall in a search filter, which a node rebuilds by itself. */
+/**
+ * Flips a bit in the first byte of a segment file, which belongs to a block of records. Other offsets may fall in a
+ * search filter, which a node rebuilds by itself.
+ */
 async function flipBit(path: string): Promise<void> {
   await using file = await open(path, 'r+');
   const { buffer } = await file.read(Buffer.alloc(1), 0, 1, 0);

@@ -21,7 +21,10 @@ export interface DemoOptions extends LocalClusterOptions {
   readonly json?: boolean;
 }
 
-/** Returns 0 only if the replicas are equal and no acknowledged record is missing or altered. */
+/**
+ * Runs the demo. With `--exit`, returns 0 only if the replicas are equal and no acknowledged record is missing or
+ * altered.
+ */
 export async function runDemo(options: DemoOptions, signal: AbortSignal): Promise<number> {
   const printer = new MessagePrinter();
   printer.say('Mendlog: three nodes, one of them about to die.');
@@ -30,7 +33,8 @@ export async function runDemo(options: DemoOptions, signal: AbortSignal): Promis
   if (given !== undefined) makeDataDir(given);
   const keptDir = given === undefined ? undefined : resolve(given);
   const dataDir = keptDir ?? mkdtempSync(join(tmpdir(), 'mendlog-'));
-  // A directory that the user named may hold other data, now or later.
+  // Offer the console's demo actions, which corrupt data, only in a temporary directory. One that the user named may
+  // hold other data, now or later.
   const hasActions = keptDir === undefined && !options.exit;
   const cluster = clusterIn(dataDir, hasActions ? { env: { ...process.env, ...EAGER_SCRUB } } : {});
   try {

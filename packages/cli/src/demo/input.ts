@@ -11,7 +11,7 @@ import { whyUnreadable } from '../common/file-errors.js';
 import type { Lines } from '../local-cluster/write-tracker.js';
 import { logText } from './log-text.js';
 
-/** The partition is named after the file, sanitised and made unique among the inputs. */
+/** An input file and its lines. Its partition is named after the file, sanitised and made unique among the inputs. */
 export interface InputFile extends Lines {
   readonly path: string;
 }
@@ -80,7 +80,7 @@ function namesIn(folder: string): string[] {
   }
 }
 
-/** Throws BAD_REQUEST. */
+/** Reads the lines of a file. Throws BAD_REQUEST if it is unreadable, or if a line exceeds the record size limit. */
 function readLines(path: string): Uint8Array[] {
   const lines = splitLines(readInput(path));
   const tooLong = lines.find((line) => line.length > LIMITS.valueBytesMax);

@@ -5,7 +5,10 @@ import { compressionOf, isUtf16Log, messageOf, textOf } from '@mendlog/core';
 const GZIP = '1f8b';
 const MARK_UTF8 = 'efbbbf';
 
-/** Returns other input unchanged. Throws if the input cannot be decoded. */
+/**
+ * Converts gzipped or UTF-16 input to plain UTF-8, and drops a byte-order mark. Returns other input unchanged. Throws
+ * if the input cannot be decoded.
+ */
 export function logText(bytes: Uint8Array, bytesMax: number): Uint8Array {
   const packing = compressionOf(bytes);
   if (packing !== undefined) throw new Error(`it is compressed with ${packing}: decompress it first`);

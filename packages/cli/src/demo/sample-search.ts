@@ -11,7 +11,10 @@ export interface SearchAnswer {
 const COMPARED_MAX = 1000;
 const SAMPLED_LINES_MAX = 1000;
 
-/** `error` if the first lines contain it, otherwise their first word, otherwise the query for all records. */
+/**
+ * Chooses a query that matches the start of the input: `error` if those lines contain it, otherwise their first word of
+ * 4 to 20 letters between spaces or quotes, otherwise `*`.
+ */
 export function sampleQuery(files: readonly InputFile[], share: number): string {
   const lines = files.flatMap(({ lines }) =>
     lines.slice(0, Math.min(Math.round(lines.length * share), SAMPLED_LINES_MAX)),

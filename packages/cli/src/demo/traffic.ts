@@ -1,4 +1,7 @@
-/** Made-up log lines, which give a killed node something to miss. Retention and a time limit bound their disk space. */
+/**
+ * Writes synthetic log lines during the demo, so that a killed node misses some writes. Retention and a time limit
+ * bound their disk space.
+ */
 import { type Client, textCodec } from '@mendlog/client';
 
 export const TRAFFIC = {
@@ -30,7 +33,7 @@ export class Traffic {
     return this.#ticks !== undefined;
   }
 
-  /** Creates the partition, or restores its retention. */
+  /** Creates the traffic partition or, if it exists, resets its retention limit. */
   async prepare(): Promise<void> {
     await this.#client.ensurePartition(TRAFFIC.partition, {
       retention: { maxRecords: TRAFFIC.recordsMax },
@@ -72,7 +75,7 @@ export class Traffic {
 
   async #tick(): Promise<void> {
     this.#isAppending = true;
-    // Writes fail while the visitor keeps two nodes down, and resume afterwards.
+    // Ignore failures: writes fail while the user keeps two nodes down, and resume afterwards.
     await this.append(TRAFFIC.linesPerSecond / TICKS_PER_SECOND).catch(() => {});
     this.#isAppending = false;
   }

@@ -1,4 +1,4 @@
-/** What the commands that operate on a running cluster have in common. */
+/** Options and helpers shared by the commands that operate on a running cluster. */
 import { CONSISTENCY_LEVELS, WRITE_LEVELS } from '@mendlog/core/quorum';
 import { type Command, Help, Option } from 'commander';
 import { exitStatusOf } from '../common/exit-status.js';
@@ -38,7 +38,7 @@ export function examples(...lines: readonly string[]): string {
   return `\nExamples:\n${lines.map((line) => `  ${line}`).join('\n')}`;
 }
 
-/** Exits with status 0 if the reader closes the pipe early, as `head` does. */
+/** Runs a cluster command and sets its exit status, which is 0 if the reader closes the pipe early, as `head` does. */
 export function exec(command: CommandRun): Promise<void> {
   return run((signal) => command(signal).catch(namingTokenSource), {
     statusOf: exitStatusOf,

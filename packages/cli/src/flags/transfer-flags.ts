@@ -18,7 +18,10 @@ const BACKUP = [
 const FROM = ['--from <location>', 'directory or s3://bucket/prefix with the backups of a cluster'] as const;
 const MIRRORED_FILE = /\d{16}-[0-9a-f]{24}\.ndjson(\.gz)?$/;
 
-/** MENDLOG_CLUSTER and the configuration do not count, so that scripts for stopped nodes keep working. */
+/**
+ * Creates the `--cluster` option, which alone makes a transfer command use a running cluster. MENDLOG_CLUSTER and the
+ * configuration file do not, so that scripts for stopped nodes keep working.
+ */
 function clusterOption(...conflicts: string[]): Option {
   return new Option('--cluster <url>', 'use the running cluster at these URLs')
     .argParser(listed)
@@ -195,12 +198,18 @@ export function addTransferCommands(program: Command): void {
     );
 }
 
-/** Also with a mistyped address, which must not pass for a directory. */
+/**
+ * Whether a location is meant to be in S3. A mistyped address such as `s3:/bucket` counts too, so that it is not taken
+ * for a directory.
+ */
 function isS3(location: string): boolean {
   return /^s3:/i.test(location);
 }
 
-/** A node's backup has a manifest of its own, unless it is incomplete. */
+/**
+ * Whether a location holds backups of a cluster rather than of one node. A node's backup has a top-level manifest
+ * unless it is incomplete, so a `backups` or `chunks` directory is required too.
+ */
 function isClusterBackup(location: string): boolean {
   const has = (name: string) => existsSync(join(location, name));
   return isS3(location) || (!has('manifest.json') && (has('backups') || has('chunks')));

@@ -36,7 +36,7 @@ export function regularExpression(text: string): RegExp {
 const UNITS_MS = { ms: 1, s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000, y: 365 * 86_400_000 } as const;
 const DURATION = /^([0-9]{1,12})(ms|s|m|h|d|y)$/;
 
-/** `90s`, `15m`, `2h`, `7d`, `1y`, in milliseconds. */
+/** Parses a duration such as `90s`, `15m`, `2h`, `7d` or `1y` into milliseconds. */
 export function durationMs(text: string): number {
   const ms = durationOf(text);
   if (ms === undefined || ms === 0)
@@ -72,7 +72,7 @@ export function pastTimeMs(text: string): number {
 
 const SIZES = { '': 1, K: 1024, M: 1024 ** 2, G: 1024 ** 3, T: 1024 ** 4 } as const;
 
-/** `1000000`, `500M`, `2GB` or `2GiB`, in bytes. All units are powers of 1,024. */
+/** Parses a size such as `1000000`, `500M`, `2GB` or `2GiB` into bytes. All units are powers of 1,024. */
 export function byteCount(text: string): number {
   const [, count, unit = ''] = /^([0-9]{1,15})(?:([KMGT])(?:i?B)?)?$/.exec(text) ?? [];
   const bytes = Number(count) * SIZES[unit as keyof typeof SIZES];

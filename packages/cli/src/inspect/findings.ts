@@ -1,4 +1,4 @@
-/** Reads sampled records as a query would, and sums up what it finds. */
+/** Parses sampled records as a query would, and summarizes their formats, times, levels and fields. */
 import { encodeFrame, packItems, VERSION_LOWEST } from '@mendlog/core';
 import {
   BUILT_IN_FIELDS,
@@ -18,7 +18,7 @@ const TEXT_LENGTH_MAX = 200;
 
 export interface Findings {
   readonly records: number;
-  /** The number of records of each. */
+  /** The number of records per detected format and, in `levels`, per log level. */
   readonly formats: Readonly<Record<string, number>>;
   readonly levels: Readonly<Record<string, number>>;
   /** The number and time range of the records that state a time. */
@@ -78,7 +78,7 @@ function readerOf(plan: CompiledPlan, reading: Reading): (record: SampledRecord)
       encodeFrame({ version: { ...VERSION_LOWEST, counter: 1 }, timeMs, value }),
     ]);
     const { _fit, _format, ...row } = plan.rows(frames, reporting).rows[0] ?? {};
-    // A time that states its zone is the same in any other.
+    // Parse the time with two default zones. If the results are equal, the record states its own zone.
     const stated = utc?.match(frames).timesMs[0] === elsewhere?.match(frames).timesMs[0] ? 'zoned' : 'local';
     const time = row._time_fallback === undefined ? stated : 'none';
     const fits = (bit: number): boolean => (Number(_fit) & bit) !== 0;
@@ -112,7 +112,7 @@ function fieldsOf(lines: readonly Line[]): Pick<Findings, 'fields' | 'hasMoreFie
   return { fields: sorted.slice(0, FIELDS_MAX), hasMoreFields: sorted.length > FIELDS_MAX };
 }
 
-/** The most frequent first. */
+/** Counts how often each name occurs, the most frequent first. */
 function tally(names: readonly string[]): Record<string, number> {
   const counts = new Map<string, number>();
   for (const name of names) counts.set(name, (counts.get(name) ?? 0) + 1);

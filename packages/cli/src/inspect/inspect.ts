@@ -33,7 +33,7 @@ export async function runInspect(
   signal: AbortSignal,
 ): Promise<number> {
   const tried = formatOf(options);
-  // A mistake in the flags is reported before anything is read.
+  // Validate the flags, so that a mistake is reported before anything is read.
   readingOf({ timeZone: options.timeZone, logFormat: tried });
   const source = await sourceOf(name, options, signal);
   const logFormat = formatOf({ ...source.logFormat, ...tried });

@@ -19,7 +19,7 @@ export interface SampledRecord {
 
 export interface Sample {
   readonly records: readonly SampledRecord[];
-  /** False if the source has more. */
+  /** Whether the sample covers the whole file or partition. */
   readonly isComplete: boolean;
   readonly hints: readonly string[];
 }
@@ -30,7 +30,7 @@ interface SampleOptions {
   readonly signal: AbortSignal;
 }
 
-/** The first records. `-` is standard input. Throws BAD_REQUEST. */
+/** Samples the first records of a file, or of standard input for `-`. Throws BAD_REQUEST if it is unreadable. */
 export async function sampleFile(path: string, { limit, multiline, signal }: SampleOptions): Promise<Sample> {
   const [records, hints]: [SampledRecord[], Set<string>] = [[], new Set()];
   const timeMs = Date.now();
@@ -70,7 +70,7 @@ export async function sampleFile(path: string, { limit, multiline, signal }: Sam
   return { records: records.slice(0, limit), isComplete: !isFull(), hints: [...hints] };
 }
 
-/** The last records, oldest first. */
+/** Samples the last records of a partition, oldest first. */
 export async function samplePartition(
   client: Client,
   name: string,

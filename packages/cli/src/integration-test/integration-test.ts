@@ -10,7 +10,7 @@ import { MessagePrinter } from '../terminal/message-printer.js';
 import { playScenario } from './scenario.js';
 import { StepFailed, Steps } from './steps.js';
 
-/** Returns 0 if every step passes. */
+/** Runs the integration test, and returns exit status 0 if every step passes. */
 export async function runIntegrationTest(signal: AbortSignal): Promise<number> {
   const printer = new MessagePrinter();
   printer.say('Mendlog: an integration test on a temporary cluster.');

@@ -11,7 +11,7 @@ import {
 } from '@mendlog/core';
 import { openStoppedNode } from '../offline/stopped-node.js';
 
-/** Per partition and version, a digest of the value's bytes. */
+/** A digest of each record's value, keyed by `partition/version`. */
 export type ReplicaRecords = ReadonlyMap<string, string>;
 
 export async function readReplica(dataDir: string, partitions: readonly string[]): Promise<ReplicaRecords> {

@@ -25,7 +25,7 @@ interface CallResult {
 
 const LIVE_INTERVAL_MS = 1000;
 
-/** Returns 0 if any write was acknowledged and no read found a record missing or altered. */
+/** Runs the load test. Returns 0 if any write was acknowledged and no read found a record missing or altered. */
 export async function runLoadTest(options: LoadTestOptions, signal: AbortSignal): Promise<number> {
   const printer = new MessagePrinter();
   const { basePort, secretFile } = options;

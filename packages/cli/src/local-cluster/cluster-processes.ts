@@ -27,7 +27,7 @@ export type NodeId = (typeof NODE_IDS)[number];
 export interface ClusterOptions {
   readonly basePort: number;
   readonly dataDir: string;
-  /** Passed on to every process. */
+  /** The secret file. It and `configFile` are passed on to every process. */
   readonly secretFile?: string | undefined;
   readonly configFile?: string | undefined;
   /** Environment of the children. Defaults to that of this process. */
@@ -79,10 +79,10 @@ export class ClusterProcesses {
 
   /** Whether nodes can be killed and started from the console. */
   isControlled = false;
-  /** The console's further actions. Set only if the data is temporary. */
+  /** The demo's other console actions, such as corrupting a block. Set only if the data is temporary. */
   demoActions: Pick<Required<Supervisor>, 'demo' | 'act'> | undefined;
 
-  /** Sends SIGKILL: no graceful shutdown, no flush. */
+  /** Kills a process with SIGKILL, which allows no graceful shutdown or flush, and waits for it to exit. */
   async kill(name: string): Promise<void> {
     const running = this.#running.get(name);
     running?.child.kill('SIGKILL');
@@ -185,7 +185,10 @@ function errorMessageIn(errors: string): string | undefined {
   return sentence?.slice('mendlog: '.length);
 }
 
-/** A node that finds space for its store can still be killed if another takes that space before it does. */
+/**
+ * Describes an exit without an error message, and mentions a full disk if that may be the cause. A node that has found
+ * space for its store can still be killed if another node takes that space first.
+ */
 function silentExit(ending: string | number | null, dataDir: string): string {
   const exited = `it exited (${ending}) without an error message`;
   try {

@@ -15,18 +15,23 @@ const SECRET_BYTES = 32;
 const ALL = ['*'];
 const EVERYTHING = { read: ALL, append: ALL, put: ALL, delete: ALL, administer: ALL, operate: true };
 
-/** The data directory is usually inside a project, and the secret and token must not be committed. */
+/**
+ * Makes Git ignore the secret and the token, because the data directory is usually inside a project. If the directory
+ * is empty, everything in it is ignored.
+ */
 export function keepOutOfGit(dataDir: string): void {
   const file = join(dataDir, '.gitignore');
   if (existsSync(file) && /^(\*|\/token)$/m.test(readFileSync(file, 'utf8'))) return;
-  // A new repository has only Git's own files, and must not ignore all that is added later.
+  // A directory with Git's own files does not count as empty: it may be a new repository, which must not ignore all
+  // that is added later.
   const isEmpty = readdirSync(dataDir).every((name) => isForeignFile(name) && !name.startsWith('.git'));
   appendFileSync(file, isEmpty ? '*\n' : '\n/secret\n/token\n');
 }
 
 /**
- * An open cluster also gets a secret, because it may require tokens later and the secret of existing data
- * cannot change. Returns undefined for data written with the development key, which can only be served open.
+ * Returns the path of the secret file in the data directory, and creates the file for a new cluster. An open cluster
+ * (`--open`) also gets a secret, because it may require tokens later and the secret of existing data cannot change.
+ * Returns undefined for data written with the development key, which can only be served with `--open`.
  */
 export function devSecretFile(
   dataDir: string,

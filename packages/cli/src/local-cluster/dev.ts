@@ -46,7 +46,10 @@ export async function runDev(
   }
 }
 
-/** Always uses temporary data, whatever the configuration: the demo writes local logs and kills a node. */
+/**
+ * Runs the demo for `dev --exit`. It uses a temporary directory whatever the configuration says, because the demo
+ * stores this machine's logs and kills a node.
+ */
 async function runTemporaryDemo(options: DevOptions, signal: AbortSignal): Promise<number> {
   const data = mkdtempSync(join(tmpdir(), 'mendlog-'));
   try {

@@ -7,13 +7,13 @@ type Job = Jobs['jobs'][number];
 
 const POLL_MS = 50;
 const WAIT_MAX_MS = 60_000;
-/** A wait that takes longer may be due to a full disk, which would never let it end. */
+/** How long a wait lasts before it also checks for a full disk, which would never let it end. */
 const DISK_CHECK_MS = 3000;
 
 export class GatewayApi {
   readonly #url: string;
   readonly #signal: AbortSignal;
-  /** Used to ignore the jobs of earlier runs on the same data. */
+  /** When this object was created. Older jobs belong to earlier runs on the same data, and are ignored. */
   readonly #since = new Date().toISOString();
 
   constructor(url: string, signal: AbortSignal) {
@@ -93,7 +93,8 @@ export class GatewayApi {
   /** Resumes repair jobs, triggers one per partition, and waits for all of them to finish. */
   async reconcile(onProgress: (left: number) => void): Promise<Job[]> {
     await this.#request('POST', '/api/coordinator/resume', {});
-    // A job that waits at a former leader would copy the same records as the triggered one.
+    // Let queued jobs finish first: one that is queued on a partition's former repair leader would copy the same
+    // records as the newly triggered job.
     await this.#endedJobs(0, onProgress);
     const { jobIds } = await this.#request<{ jobIds: string[] }>('POST', '/api/coordinator/trigger', {});
     return await this.#endedJobs(jobIds.length, onProgress);

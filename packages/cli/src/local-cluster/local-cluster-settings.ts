@@ -20,7 +20,10 @@ export interface LocalCluster {
   clusterIn(dataDir: string, options?: Pick<ClusterOptions, 'secretFile' | 'env'>): ClusterProcesses;
 }
 
-/** Checks the ports and the secret first, so that a failure leaves no directory or process behind. */
+/**
+ * Loads the settings of a local cluster. Checks the ports and the secret before anything is created, so that a failure
+ * leaves no directory or process behind.
+ */
 export async function localCluster(
   { basePort, data, secretFile, config: configFile }: LocalClusterOptions,
   signal: AbortSignal,

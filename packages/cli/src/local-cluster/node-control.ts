@@ -47,7 +47,10 @@ export function controlNodes(gateway: ChildProcess, supervisor: Required<Supervi
   });
 }
 
-/** Runs in the gateway. Returns undefined if it has no IPC channel. */
+/**
+ * Runs in the gateway: returns a supervisor that forwards each request to the parent process, or undefined if there is
+ * no IPC channel.
+ */
 export function parentSupervisor(): Supervisor | undefined {
   if (process.send === undefined) return undefined;
   // The channel must not keep the process alive.

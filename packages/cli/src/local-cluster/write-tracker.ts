@@ -9,10 +9,16 @@ import { toMendlogError } from '@mendlog/core';
 import { type AppendBudget, decideRetry, FIRST_SEND } from '@mendlog/core/quorum';
 
 const OUTSTANDING_MAX = 256;
-/** Each call of `append()` has a new key, so only a line of which nothing was written is appended again. */
+/**
+ * The retry budget of a line. Each call of `append()` uses a new idempotency key, so a line is appended again only if
+ * it is certain that nothing was written.
+ */
 const BUDGET: AppendBudget = { sendsMax: 5, attemptsMax: 1, waitsOut: ({ retryable }) => retryable };
 
-/** A client that resolves unknown outcomes even on a slow machine, so that every line is acknowledged. */
+/**
+ * Creates a client that retries long enough to resolve writes with an unknown outcome even on a slow machine, so that
+ * every line is acknowledged.
+ */
 export function createPatientClient(nodes: readonly string[]): Client {
   const backoff = { firstMs: 100, maxMs: 500 };
   return createClientWithRetries({ nodes }, { backoff, budgetAfter: () => ({ sendsMax: 20 }) });

@@ -10,7 +10,10 @@ import { type FolderOptions, openStoppedNode, warnOfSetAsideStores } from './sto
 /** Maximum number of findings to print. */
 const SHOWN_MAX = 20;
 
-/** Returns 1 if anything is corrupt, or a loss is not acknowledged. Opening the store rebuilds a corrupt index. */
+/**
+ * Checks a stopped node's store. Returns 1 if anything is corrupt, or a loss is not acknowledged. Opening the store
+ * rebuilds a corrupt index.
+ */
 export async function runCheck(
   options: FolderOptions & { readonly partitions?: boolean },
   signal: AbortSignal,
@@ -24,7 +27,8 @@ export async function runCheck(
       if (records > 0) process.stdout.write(`${partition}\n`);
     return 0;
   }
-  // Corrupt records are counted below, and damage that this opening has found is reported already.
+  // Find the unacknowledged losses that the node recorded earlier. Corrupt records are left out, because they are
+  // counted below. The losses are listed only if opening the store reported no damage, which would appear twice.
   const earlier = node.store.losses.entries.filter(
     (loss) => isOpenLoss(loss) && loss.node === undefined && loss.cause !== 'corrupt records',
   );

@@ -8,7 +8,7 @@ import { TargetDirectory } from '@mendlog/storage/backup';
 import { counted } from '../terminal/format-numbers.js';
 import { type FolderOptions, storeOptionsOf } from './stopped-node.js';
 
-/** Consumer positions and retention rules, which cannot be imported. */
+/** The prefix of the internal partitions for consumer positions and retention rules, which cannot be imported. */
 const RESERVED_PREFIX = '__mendlog.';
 
 export async function runSalvage(
@@ -43,7 +43,7 @@ export async function runSalvage(
   }
 }
 
-/** Returns the number of files. */
+/** Writes an export file for each salvaged partition that has records, and returns the number of files. */
 async function writeExports(
   store: LmdbStore,
   { unassigned }: SalvageReport,

@@ -31,7 +31,10 @@ export interface StoppedNode extends AsyncDisposable {
   readonly store: LmdbStore;
 }
 
-/** Throws BAD_CONFIG for a missing data directory or a wrong secret, and DATA_DIR_LOCKED if it is in use. */
+/**
+ * Opens a stopped node's store, and migrates it if its format is older. Throws BAD_CONFIG for a missing data directory
+ * or a wrong secret, and DATA_DIR_LOCKED if the directory is in use.
+ */
 export async function openStoppedNode(options: FolderOptions, onDamage = warn): Promise<StoppedNode> {
   const storeOptions = storeOptionsOf(options, onDamage);
   const { format } = readMeta(storeOptions.dataDir);
@@ -46,7 +49,10 @@ export async function openStoppedNode(options: FolderOptions, onDamage = warn): 
   return { nodeId, dataDir, store, [Symbol.asyncDispose]: () => store.close() };
 }
 
-/** For commands that read the store: without this, one that started empty would look complete. */
+/**
+ * Warns about each damaged store, or part of one, that the node has set aside. Without this warning, the empty store
+ * that replaced it would look complete.
+ */
 export function warnOfSetAsideStores({ dataDir }: StoppedNode): void {
   for (const place of damagedPlaces(dataDir))
     warn(
@@ -54,7 +60,10 @@ export function warnOfSetAsideStores({ dataDir }: StoppedNode): void {
     );
 }
 
-/** For a command that can use a running cluster instead. Throws like openStoppedNode(). */
+/**
+ * Calls openStoppedNode() for a command that could use a running cluster instead. If no data directory is set, the
+ * error also suggests `--cluster`.
+ */
 export function openInsteadOfCluster(options: FolderOptions): Promise<StoppedNode> {
   if (readConfig({ dataDir: options.data }, options.config).dataDir !== undefined)
     return openStoppedNode(options);

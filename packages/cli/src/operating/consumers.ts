@@ -57,7 +57,10 @@ export async function runRestrict(
   return 0;
 }
 
-/** Takes IDs or names. An administrator of a partition may be unable to list tokens, so an unknown ID is only a warning. */
+/**
+ * Resolves token IDs or names to IDs. An unknown ID causes only a warning, because the administrator of a partition may
+ * be unable to list tokens.
+ */
 async function tokenIds(client: Client, given: readonly string[], signal: AbortSignal): Promise<string[]> {
   const valid = (await client.tokens({ signal }).catch(() => [])).filter(({ state }) => state === 'valid');
   return given.map((text) => {

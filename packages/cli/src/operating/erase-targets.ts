@@ -110,7 +110,7 @@ export function receiptsIn(backups: string): EraseTarget {
   };
 }
 
-/** For a filter that looks for one text, the filter that finds that text anywhere. */
+/** If a filter searches for a single text or field value, returns a wider filter that finds it anywhere in a record. */
 function substringFilterOf(text: string): string | undefined {
   const { filter } = parsePipeline(text);
   if (filter.kind === 'text') return `*${quote(filter.text)}*`;

@@ -1,7 +1,9 @@
 /**
- * `mendlog erase`: shows what it would erase, asks, erases and wipes.
+ * `mendlog erase`: shows the matching records, asks for confirmation, erases them, and wipes their bytes from all
+ * disks.
  *
- * A wipe first delivers all hints, which may reveal matches that no replica had. So the command then looks again.
+ * A wipe first delivers all hints, which may reveal matches that no replica had. So the command searches for matches
+ * again after a wipe.
  */
 
 import { addAbortSignal } from 'node:stream';
@@ -85,7 +87,11 @@ async function readFilter(signal: AbortSignal): Promise<string> {
   return filter.trim();
 }
 
-/** Receipts have no effect in a mistyped location, or with the names that a token with a prefix uses. */
+/**
+ * Checks that erase receipts saved in `from` would take effect on a restore. Rejects if the client uses a token,
+ * because a token with a prefix would put the wrong partition names in them. Warns if the location has no backups, as
+ * it may be mistyped.
+ */
 async function checkBackups(client: Client, from: string, signal: AbortSignal): Promise<void> {
   await poolOf(client).read('', ({ call }) => call.transfer.founders.query({}), signal);
   const found = await listBackups({ from, signal }).catch((thrown: unknown) => {

@@ -9,7 +9,7 @@ interface Kernels {
   readonly unreachable?: readonly string[];
 }
 
-/** An address, and the nodes for which it responds. */
+/** A URL, and the IDs of the nodes that its responses cover. */
 interface Route {
   url: string;
   readonly ids: readonly string[];
@@ -34,7 +34,8 @@ export class EveryNode {
     const first = await routeAt(url, signal);
     if (first.ids.length >= health.nodes.length) return new EveryNode([first], cluster, signal);
     const alive = health.nodes.filter(({ status }) => status !== 'DOWN');
-    // Nodes are listed with http:// even if they serve HTTPS. On another port, the HTTPS is that of a proxy.
+    // Nodes are listed with http:// even if they serve HTTPS. Assume that they do only if the user's HTTPS URL has a
+    // node's port: on another port, a proxy provides the HTTPS.
     const { protocol, port } = new URL(url);
     const isSecured =
       protocol === 'https:' && alive.some((node) => new URL(shownUrl(node.url, true)).port === port);
@@ -47,7 +48,10 @@ export class EveryNode {
     return [...this.#missing].sort();
   }
 
-  /** Rejects with UNREACHABLE if no node responds, or with the error that a node returns. */
+  /**
+   * Sends a request to all nodes, and returns the responses. Rejects with UNREACHABLE if no node responds, or with the
+   * error that a node returns.
+   */
   async request<Body extends object>(path: string, call: Omit<RestCall, 'signal'> = {}): Promise<Body[]> {
     const responses = await Promise.all(
       this.#routes.map(async (route) => {
@@ -75,7 +79,7 @@ export class EveryNode {
       );
   }
 
-  /** Moves the route to another given address that responds for the same nodes, if there is one. */
+  /** Switches a route to another of the user's addresses that covers the same nodes. Returns false if there is none. */
   async #reroute(route: Route): Promise<boolean> {
     for (const url of this.#addresses.filter((address) => address !== route.url)) {
       const other = await routeAt(url, this.#signal).catch(() => this.#signal.throwIfAborted());
@@ -87,7 +91,7 @@ export class EveryNode {
   }
 }
 
-/** Uses the cheapest request that shows whether a URL responds for all nodes or only for itself. */
+/** Finds out which nodes a URL responds for, all or only itself, with the cheapest request that shows this. */
 async function routeAt(url: string, signal: AbortSignal): Promise<Route> {
   const { nodes, unreachable = [] } = await restCall<Kernels>(`${url}/api/merkle/health`, { signal });
   return { url, ids: [...nodes.map(({ node }) => node), ...unreachable].sort() };

@@ -43,7 +43,7 @@ export async function runHistory(
   });
   const notes = [...warnings];
   if (incidents.length === 0) {
-    // This rejects a misspelt name, and needs no quorum and no permission to read.
+    // Call proof() only to reject a misspelt partition name: it needs no quorum and no permission to read.
     if (partition !== undefined) await running.client.cluster.proof({ partition, signal });
     notes.push('No incidents were found.');
   } else if (options.entries)

@@ -67,7 +67,7 @@ function print(result: object, text: string, { json }: ClusterOptions): void {
   process.stdout.write(`${json ? JSON.stringify(result) : text}\n`);
 }
 
-/** Such as `25 % of 20000, 500/s, 30 s left`. */
+/** Describes a job's progress, as in `25 % of 20000, 500/s, 30 s left`. */
 export function progressOf({ status, recordsRepaired, progress }: ShownJob): string {
   if (!progress?.recordsTotal) return '';
   const { recordsTotal, recordsPerSecond, timeLeftMs } = progress;
@@ -78,7 +78,7 @@ export function progressOf({ status, recordsRepaired, progress }: ShownJob): str
   ].join(', ');
 }
 
-/** Scripts read these by position, so new ones go last. */
+/** The columns of the job list. Scripts read them by position, so new ones go last. */
 const COLUMNS = {
   created: ({ createdAt }: ShownJob) => createdAt,
   partition: ({ partitionId }: ShownJob) => partitionId,

@@ -36,7 +36,7 @@ export async function runAcknowledge(
   return 0;
 }
 
-/** For the commands that report on the cluster. */
+/** Prints the summary and advice of each data loss on stderr, for the commands that report on the cluster. */
 export function warnOfLosses({ losses = [] }: { readonly losses?: Losses['losses'] | undefined }): void {
   for (const { summary, advice } of losses)
     process.stderr.write(`${safeText(summary)}\n${safeText(advice)}\n`);

@@ -21,7 +21,7 @@ export interface ChangeCommandOptions extends ClusterOptions {
 type Change = Pick<MembershipOptions, 'add' | 'remove' | 'gone' | 'replicationFactor'>;
 type Node = MembershipStatus['nodes'][number];
 
-/** Joining nodes need a moment to connect, which is no problem to report. */
+/** How long node problems must last before they are reported, because joining nodes need a moment to connect. */
 const CONNECTING_MS = 2500;
 
 const COLUMNS = {
@@ -47,7 +47,7 @@ export async function runAbort(options: ClusterOptions, signal: AbortSignal): Pr
   throw new MendlogError('NOT_FOUND', 'the change was committed before it could be aborted');
 }
 
-/** Throws BAD_CONFIG without a secret. */
+/** Prints the bearer token derived from the cluster secret. Throws BAD_CONFIG if no secret is given. */
 export function runProof({ secretFile, config }: ClusterOptions): number {
   const secret = readSecret(readConfig({ secretFile }, config).secretFile);
   if (secret === undefined)

@@ -31,7 +31,7 @@ type Setting =
   | 'timeZone'
   | keyof LogFormat;
 
-/** The `--no-` form of a flag gives false. */
+/** The options of `partitions update`. A flag given in its `--no-` form has the value false. */
 export type UpdateCommandOptions = ClusterOptions & { readonly logFormat?: boolean } & {
   readonly [Name in Setting]?: SettingsCommandOptions[Name] | false;
 };
@@ -132,7 +132,10 @@ export async function runTrim(
   return 0;
 }
 
-/** Trimmed records are unreadable at once, but are counted until a node has removed them in the background. */
+/**
+ * Waits a few seconds at most for a partition's counts to reflect a trim, and returns its latest details. Trimmed
+ * records are unreadable at once, but are counted until a node has removed them in the background.
+ */
 async function afterRemoval(
   partition: Partition<unknown>,
   trimmed: PartitionDetails,

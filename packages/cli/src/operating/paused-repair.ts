@@ -5,7 +5,7 @@ export function warnIfPaused({ isRepairPaused, nodes }: Health): void {
   if (!isRepairPaused) return;
   const paused = nodes.filter((node) => node.isRepairPaused).map(({ id }) => id);
   const lines = [
-    // The caller may not see the nodes.
+    // The node list is empty if the caller lacks the permission to see it.
     ...(nodes.length === 0 ? ['Repair is paused.'] : []),
     ...(paused.length > 0
       ? [`Repair is paused on ${paused.join(', ')}. To continue: mendlog jobs resume`]

@@ -16,7 +16,7 @@ export interface RuleCommandOptions extends ClusterOptions {
   readonly yes?: boolean;
 }
 
-/** A preview looks at every matching partition. */
+/** The request timeout, which is long because a preview examines every matching partition. */
 const TIMEOUT_MS = 60_000;
 
 const RULE_COLUMNS: Columns<RetentionRule> = {
@@ -114,7 +114,10 @@ function limitsInWords({ maxAgeMs, maxTotalBytes }: Omit<RetentionRule, 'pattern
   ].join(' and ');
 }
 
-/** False for a dry run. Rejects with BAD_REQUEST if the user declines, or cannot be asked. */
+/**
+ * Asks for confirmation unless `--yes` is given, and returns whether to make the change: false for a dry run. Rejects
+ * with BAD_REQUEST if the user declines, or cannot be asked.
+ */
 async function isConfirmed({ dryRun, yes }: RuleCommandOptions, signal: AbortSignal): Promise<boolean> {
   if (dryRun === true) {
     say('This was a dry run: nothing was changed.');

@@ -38,7 +38,8 @@ export async function runStatus(
     warnOfExpiry(nodes);
     for (const { task, error } of health.failingGatewayTasks ?? [])
       process.stderr.write(`the gateway's task ${task} keeps failing: ${error}\n`);
-    // The proof of the secret is never sent in plaintext, so the node list may be missing.
+    // The node list needs credentials, and the token derived from the secret is never sent to a remote host without
+    // TLS.
     if (nodes.length === 0)
       process.stderr.write(`${health.status}; to list the nodes, use HTTPS or run this command on a node\n`);
     else if (process.stdout.isTTY) {

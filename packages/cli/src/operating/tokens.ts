@@ -22,7 +22,10 @@ export interface CreateCommandOptions extends ClusterOptions {
   readonly keep?: string;
 }
 
-/** The token is the last line, so that a script can take it with `tail -n 1`. */
+/**
+ * Creates an access token. Unless it is saved to a file, it is printed on the last line, so that a script can take it
+ * with `tail -n 1`.
+ */
 export async function runCreate(options: CreateCommandOptions, signal: AbortSignal): Promise<number> {
   await using cluster = await connectCluster(options, signal);
   const { name = 'unnamed', read, append, put, administer, observe, operate } = options;

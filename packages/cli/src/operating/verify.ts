@@ -39,7 +39,7 @@ export async function runVerify(
   if (options.json) process.stdout.write(`${JSON.stringify(result)}\n`);
   else {
     if (result.deep !== undefined) process.stdout.write(`${readingOf(result.deep)}\n`);
-    // A loss, and a node's own problem, is stated once instead of for each replica.
+    // Omit rows that would only repeat a data loss or a problem of a whole node, which are reported once below.
     const lost = new Set(
       result.losses?.flatMap(({ partitions }) => partitions.map(({ partitionId }) => partitionId)),
     );
@@ -56,7 +56,7 @@ export async function runVerify(
   return result.isEqual ? 0 : 1;
 }
 
-/** Unlike `verify`, it succeeds whatever it finds. */
+/** Lists how many records each replica lacks, for `repair --preview`. Unlike `verify`, returns 0 whatever it finds. */
 export async function runPreview(
   partition: string | undefined,
   options: ClusterOptions,

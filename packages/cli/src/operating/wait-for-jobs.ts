@@ -5,7 +5,7 @@ import { progressOf, type ShownJob } from './jobs.js';
 
 const POLL_MS = 200;
 const POLL_MS_MAX = 5000;
-/** After this long without progress, prints what the jobs are waiting for. */
+/** How long the jobs may make no progress before the command prints what they are waiting for. */
 const SILENCE_MS = 2000;
 
 export interface EndedJobs {

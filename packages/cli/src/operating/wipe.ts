@@ -1,4 +1,6 @@
-/** `mendlog wipe`: removes the bytes of removed values from all nodes. */
+/**
+ * `mendlog wipe`: removes the bytes of erased, deleted, overwritten, trimmed and dropped values from all nodes' disks.
+ */
 import type { Client, WipeStatus } from '@mendlog/client';
 import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
 import { Progress } from '../terminal/progress.js';
@@ -22,7 +24,7 @@ export async function runWipe(options: WipeCommandOptions, signal: AbortSignal):
   return 0;
 }
 
-/** Prints each wiped node and each obstacle once. Rejects unless the wipe completes. */
+/** Runs a wipe, and prints each wiped node and each reason for waiting once. Rejects unless the wipe completes. */
 export async function wipeWithProgress(
   client: Client,
   { wait: waitMs }: WipeCommandOptions,

@@ -1,4 +1,4 @@
-/** Appends standard input: decodes it, splits it into lines, joins those of one event, and reports. */
+/** Appends standard input: decodes it, splits it into lines, joins multi-line events, and reports what was written. */
 
 import { fstatSync } from 'node:fs';
 import { MendlogError, messageOf } from '@mendlog/core';
@@ -47,7 +47,7 @@ export async function appendInput(
   const beganMs = performance.now();
   const unreadable = await appendLines(appender, joiner, options).then(
     () => undefined,
-    // Otherwise the error comes from our own stdin.destroy().
+    // Once the appender has stopped, a read error comes from our own stdin.destroy(), so ignore it.
     (cause) => (appender.mayProceed ? readFailure(appender, cause) : undefined),
   );
   await appender.allEnded();

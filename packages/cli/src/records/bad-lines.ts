@@ -1,4 +1,4 @@
-/** `--keep-going`: stores an invalid line in the nearest format that can hold it, and counts the rest. */
+/** `--keep-going`: stores an invalid line as text or else as bytes, skips an overlong line, and counts each outcome. */
 import { isUtf8 } from 'node:buffer';
 import { LIMITS } from '@mendlog/core';
 import { counted } from '../terminal/format-numbers.js';
@@ -10,14 +10,14 @@ const OUTCOMES = {
 } as const;
 type Outcome = keyof typeof OUTCOMES;
 
-/** Lines reported individually, per outcome. After that, only the 100th, the 1000th and so on. */
+/** How many lines are reported individually, per outcome. After that, only the 100th, the 1000th and so on are. */
 const REPORTED_MAX = 10;
 
 export class BadLines {
   readonly counts: Record<Outcome, number> = { storedAsText: 0, storedAsBytes: 0, skipped: 0 };
   readonly #warn: (message: string) => void;
 
-  /** Warnings are immediate, because a live pipe may never reach the summary. */
+  /** `warn` is called as bad lines are found, because a live pipe may never end and so never reach the summary. */
   constructor(warn: (message: string) => void) {
     this.#warn = warn;
   }
@@ -37,7 +37,7 @@ export class BadLines {
     return line;
   }
 
-  /** Phrases such as `2 lines skipped`. */
+  /** Returns a phrase for each outcome that has occurred, such as `2 lines skipped`. */
   summary(): string[] {
     return (Object.keys(OUTCOMES) as Outcome[])
       .filter((outcome) => this.counts[outcome] > 0)

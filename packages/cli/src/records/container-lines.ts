@@ -7,18 +7,21 @@ export interface ContainerLine {
   readonly time?: string | undefined;
   /** What the application printed. */
   readonly text: string;
-  /** The runtime has split a long line, whose rest follows. */
+  /** Whether the container runtime has split a long line here, so that its rest follows in the next line. */
   readonly isPartial: boolean;
-  /** The stored bytes before the text, of it, and after it. */
+  /** The line's raw bytes in three parts: the envelope before the text, the text, and the envelope after it. */
   readonly parts: readonly [head: Buffer, body: Buffer, tail: Buffer];
-  /** What stands between this body and the next. */
+  /** The bytes to insert between this line's body and the next one's when they are joined. */
   readonly separator: Buffer;
 }
 
 const TIME = String.raw`\d{4}-\d\d-\d\dT[\d:.]+(?:Z|[+-][\d:]+)`;
 const COLOUR = String.raw`(?:\x1b\[[\d;]*m)?`;
 const CRI = new RegExp(`^${TIME} (stdout|stderr) ([FP])(?: |$)`);
-/** A name that ends in a number or is padded, and the time of `logs --timestamps`. */
+/**
+ * Matches the prefix of a Docker Compose line: a container name that ends in a number or is padded with spaces, a `|`,
+ * and optionally the time that `logs --timestamps` adds.
+ */
 const COMPOSE = new RegExp(
   String.raw`^${COLOUR}([a-z][\w.@-]{0,200})(?:(?<=\d) | {2,200})\|${COLOUR}(?: |$)${COLOUR}(?:[\d-]{10}T[\d:]{8}\.\d{9}Z )?`,
 );
@@ -26,7 +29,10 @@ const DOCKER_HEAD = '{"log":"';
 const DOCKER_TAIL = '","stream":"';
 const [LF, NOTHING] = [Buffer.from('\n'), Buffer.alloc(0)];
 
-/** Takes a line as bytes and as text. One without an envelope has an empty source. */
+/**
+ * Separates a line from its container envelope. `line` and `text` are the same line, as bytes and decoded. A line
+ * without an envelope gets an empty `source`.
+ */
 export function unwrapLine(line: Buffer, text: string): ContainerLine {
   const docker = text.startsWith(DOCKER_HEAD) ? unwrapDocker(line, text) : undefined;
   if (docker !== undefined) return docker;
@@ -46,7 +52,7 @@ export function plainLine(line: Buffer, text: string): ContainerLine {
   return { source: '', text, isPartial: false, parts: [NOTHING, line, NOTHING], separator: LF };
 }
 
-/** Puts the lines into the envelope of the first. */
+/** Joins lines into one record, which has the envelope of the first line. */
 export function joinLines(lines: readonly ContainerLine[]): Buffer {
   const [head = NOTHING, , tail = NOTHING] = lines[0]?.parts ?? [];
   const bodies = lines.flatMap(({ parts, separator }) => [parts[1], separator]).slice(0, -1);
@@ -58,7 +64,10 @@ export function joinLines(lines: readonly ContainerLine[]): Buffer {
   ]);
 }
 
-/** Undefined if the line has other members, which joining would lose. */
+/**
+ * Parses a line of Docker's JSON log format. Returns undefined if it is malformed, or has other JSON members, which
+ * joining would lose.
+ */
 function unwrapDocker(line: Buffer, text: string): ContainerLine | undefined {
   const end = line.indexOf(DOCKER_TAIL, DOCKER_HEAD.length);
   const [, source, time] =

@@ -15,12 +15,12 @@ const UTF32 = /^(fffe0000|0000feff)/;
 const ZEROS = /^00000000/;
 const LF = 10;
 
-/** Throws an error that names the cause if the input cannot be decoded. */
+/** Yields the input decompressed and in UTF-8. Throws an error that names the cause if it cannot be decoded. */
 export async function* decodedInput(input: Chunks, onZerosSkipped: (count: number) => void): Chunks {
   let source = await peeked(input);
   if (GZIP.test(source.magic)) source = await peeked(gunzipped(source.chunks));
   const compression = GZIP.test(source.magic) ? 'gzip twice' : compressionOf(source.head);
-  // The magic number of bzip2 is ordinary text.
+  // The magic number of bzip2 is ordinary text, so input that is valid UTF-8 does not count as compressed.
   if (compression !== undefined && !isUtf8(source.head))
     throw new Error(`it is compressed with ${compression}; decompress it first`);
   if (ZEROS.test(source.magic)) source = await peeked(afterZeros(source.chunks, onZerosSkipped));
@@ -28,7 +28,10 @@ export async function* decodedInput(input: Chunks, onZerosSkipped: (count: numbe
   yield* isUtf16Log(source.head) ? fromUtf16(source.chunks, /^(fe|00)/.test(source.magic)) : source.chunks;
 }
 
-/** Reads the first bytes without consuming them. A short first line does not wait for the second. */
+/**
+ * Reads the first bytes of a stream without consuming them. If the first line is very short, returns without waiting
+ * for a second one.
+ */
 async function peeked(input: Chunks): Promise<{ head: Buffer; magic: string; chunks: Chunks }> {
   const iterator = input[Symbol.asyncIterator]();
   let head = Buffer.alloc(0);
@@ -90,7 +93,10 @@ async function* fromUtf16(input: Chunks, isBigEndian: boolean): Chunks {
   if (rest.length > 0) throw new Error('it ends in the middle of a UTF-16 character');
 }
 
-/** A lone surrogate is encoded as in WTF-8, so that its line is reported as invalid instead of altered. */
+/**
+ * Encodes text as UTF-8. A lone surrogate is encoded as in WTF-8, so that its line is reported as invalid instead of
+ * being altered.
+ */
 function utf8Of(text: string): Buffer {
   return Buffer.concat(
     text.split(/(\p{Surrogate})/u).map((part, i) => {

@@ -9,8 +9,8 @@ const CR = 13;
 const MARK = Buffer.of(0xef, 0xbb, 0xbf);
 
 /**
- * A line over the size limit is yielded as far as it was read. It ends the input, unless `keepGoing` is set:
- * then the rest of it is discarded.
+ * Yields the complete lines of each input chunk. A line over the record size limit is yielded as far as it was read,
+ * and ends the input. With `keepGoing`, the rest of that line is discarded instead, and reading continues.
  */
 export async function* inputLines(
   input: AsyncIterable<Uint8Array>,

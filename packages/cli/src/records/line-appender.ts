@@ -14,7 +14,7 @@ export interface BatchTarget {
 }
 
 interface Batch {
-  /** The number of its first line. */
+  /** The line number of the batch's first line. */
   readonly number: number;
   readonly values: Uint8Array[];
   bytes: number;
@@ -41,7 +41,7 @@ const DRAIN_MS = 2000;
 
 export interface LineAppenderOptions {
   readonly format: ValueFormat;
-  /** Called at the first failure, or when it is stopped: no more lines are wanted. */
+  /** Called when no more lines are wanted: at the first failure, or when the appender is stopped. */
   readonly onEnough?: () => void;
   /** Returns the value to store for an invalid line, or undefined to skip it. By default the line fails. */
   readonly onInvalid?: ((line: Uint8Array, number: number) => Uint8Array | undefined) | undefined;
@@ -106,7 +106,7 @@ export class LineAppender {
     if (wasRunning) this.#onEnough?.();
   }
 
-  /** `lineCount` is the number of input lines that were joined into this one. */
+  /** Queues a line as one record. `lineCount` is the number of input lines that were joined into it. */
   append(line: Uint8Array, lineCount = 1): void {
     if (!this.mayProceed) return;
     const number = this.#lines + 1;
@@ -134,7 +134,7 @@ export class LineAppender {
     await this.#until(() => !this.mayProceed || !this.isFull);
   }
 
-  /** Resolves once the outcome of all is known, or a while after a stop. */
+  /** Resolves once all queued lines have been written or have failed, or at most DRAIN_MS after `stop()`. */
   async allEnded(): Promise<void> {
     await this.#until(() => !this.#isSending || this.#isOver);
     clearTimeout(this.#drainTimer);
@@ -151,7 +151,8 @@ export class LineAppender {
 
   async #sendAll(): Promise<void> {
     for (let batch = this.#batches.shift(); batch && !this.#isOver; batch = this.#batches.shift()) {
-      // Later, so that the next lines are prepared while this batch is on its way.
+      // Wake the input reader only after this batch is sent, so that it prepares the next lines while the batch is in
+      // flight.
       setImmediate(() => this.#wakeWaiter());
       try {
         await this.#send(batch.values);
@@ -197,7 +198,7 @@ export class LineAppender {
     this.#waiting = undefined;
   }
 
-  /** Supports only one waiter at a time. */
+  /** Waits until a condition holds. Supports only one waiter at a time. */
   async #until(until: () => boolean): Promise<void> {
     if (until()) return;
     await new Promise<void>((resolve) => {

@@ -28,13 +28,13 @@ export class LineJoiner {
   #trace: TraceState | undefined;
   #hasMatched: boolean;
 
-  /** `hasMatched` continues an input in which an earlier line has matched. */
+  /** Pass `hasMatched` to resume an input in which an earlier line has already matched `firstLine`. */
   constructor(
     firstLine: Multiline,
     onRecord: (record: Uint8Array, lineCount: number) => void,
     hasMatched = false,
   ) {
-    // A pattern that backtracks exponentially on some line then continues in linear time.
+    // With this flag, V8 switches to a linear-time engine if the user's pattern backtracks excessively on some line.
     setFlagsFromString('--enable-experimental-regexp-engine-on-excessive-backtracks');
     this.#firstLine = firstLine;
     this.#onRecord = onRecord;
@@ -49,7 +49,7 @@ export class LineJoiner {
     const bytes = Buffer.from(line.buffer, line.byteOffset, line.length);
     const text = bytes.toString();
     const inner = this.#firstLine === 'auto' ? unwrapLine(bytes, text) : plainLine(bytes, text);
-    // The two quotes account for the escaped line break.
+    // The two quotes that JSON.stringify() adds are as long as the escaped line break between joined lines.
     const storedBytes = Buffer.byteLength(JSON.stringify(text));
     const isFirst = this.#firstLine === 'auto' ? !this.#continuesWith(inner) : this.#firstLine.test(text);
     this.#hasMatched ||= isFirst;
@@ -68,7 +68,7 @@ export class LineJoiner {
       this.#trace ?? startRecord(this.#lines.map((part) => part.text).join('')),
       text,
     );
-    // A live input would have ended the record after such a pause.
+    // Also end the record at a long gap between the envelopes' timestamps, as a pause in a live input would.
     return this.#trace !== undefined && !(Date.parse(time) - Date.parse(last.time ?? '') > WAIT_MS_MAX);
   }
 
@@ -92,7 +92,7 @@ export class LineJoiner {
       clearTimeout(timer);
       clearImmediate(immediate);
     };
-    // Timers run before I/O. After a stall of this process, input that has arrived is read first.
+    // Timers run before I/O, so defer the flush: after a stall of this process, input that has arrived is read first.
     const expire = () => {
       immediate = setImmediate(() => this.flush());
     };

@@ -1,8 +1,11 @@
-/** Notices input whose lines are not its events. They are still stored line by line, as scripts rely on. */
+/**
+ * Warns about input that does not have one event per line. Such input is still stored line by line, because scripts
+ * rely on that.
+ */
 
 const CR = 13;
 
-/** Judges the input by its first line. */
+/** Warns if the first line suggests indented JSON, or lines that end with a carriage return alone. */
 export function warnAboutLines(first: Uint8Array, warn: (message: string) => void): void {
   if (/^(\[|\{|\[ ?\{)\s*$/.test(Buffer.from(first.subarray(0, 100)).toString()))
     warn(

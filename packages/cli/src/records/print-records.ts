@@ -18,7 +18,7 @@ export interface PrintedRecord {
   readonly id: number;
   readonly timeMs: number;
   readonly key?: string;
-  /** Undefined if the key was deleted. */
+  /** The stored value, or undefined if the record is the deletion of a key. */
   readonly value?: Uint8Array;
   readonly partition?: string;
   readonly eventTimeMs?: number;
@@ -100,7 +100,7 @@ function isoTime(timeMs: number): string {
   return new Date(timeMs).toISOString();
 }
 
-/** As `2026-11-24 13:00:00`. */
+/** Formats a time in the local zone, as in `2026-11-24 13:00:00`. */
 function localTime(timeMs: number): string {
   return new Date(timeMs - new Date(timeMs).getTimezoneOffset() * 60_000)
     .toISOString()

@@ -14,7 +14,7 @@ export interface PutCommandOptions extends WriteCommandOptions {
   readonly format: ValueFormat;
 }
 
-/** Without a value argument, stores all of stdin. */
+/** Sets a key to the value argument or, if there is none, to all of stdin. */
 export async function runPut(
   [name, key, value]: readonly [name: string, key: string, value: string | undefined],
   options: PutCommandOptions,

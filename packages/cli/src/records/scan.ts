@@ -41,7 +41,10 @@ export async function runScan(
   return 0;
 }
 
-/** Returns undefined for a partial range, whose size is unknown, or if the lookup fails. */
+/**
+ * Returns how many records the scan should print, for the progress bar. Returns undefined for a partial range, whose
+ * size is unknown, or if the lookup fails.
+ */
 async function expectedCount(
   partition: Partition<Uint8Array>,
   { from, to, fromTime, toTime, limit = Number.POSITIVE_INFINITY }: ScanCommandOptions,

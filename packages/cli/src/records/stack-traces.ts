@@ -5,7 +5,7 @@
  * cuts the file as if it had never stopped.
  */
 
-/** How far a record has come. */
+/** Which part of a log message or stack trace a record's latest line is in. This decides which lines may follow. */
 type Phase =
   | 'closed'
   | 'heading'
@@ -25,13 +25,13 @@ export interface TraceState {
   readonly phase: Phase;
 }
 
-/** The start of a line decides, which bounds the work of the expressions. */
+/** How many characters at the start of a line are examined. This bounds the work of the regular expressions. */
 const EXAMINED_LENGTH = 300;
 
 const STAMPED = /^.{0,60}?\d:\d\d:\d\d/;
 const ENTRY =
   /^ {0,4}\[?(?:(?:TRACE|DEBUG|INFO|WARN|WARNING|ERROR|FATAL|CRITICAL)\b|[\d/.-]{6,10}[T ]\d\d?:\d\d)/;
-/** A log line without a time of day near its start: one with a level, a Unix time, or a request. */
+/** Matches a log line that has no time of day near its start, but has a level, a Unix time, or an HTTP request. */
 const OTHER_ENTRY =
   /^\[?(?:debug|info|warn|warning|error|fatal)[\]:]|(?:^| )(?:level|lvl|ts|time)=|^\[?1\d{9}|^<\d+>|\b(?:GET|POST|PUT|PATCH|DELETE|HEAD|OPTIONS) +\/\S* .{0,20}?\b[1-5]\d\d\b|\bCompleted \d{3} /;
 const ROUTINE = /^.{0,80}?\b(?:info|debug|trace|notice)\b| HTTP\/[\d.]+" [1-4]\d\d /i;
@@ -45,13 +45,13 @@ const FRAMES_TITLE = /^(?:(?:\[[^\]]+\] )?PHP )?Stack trace:\s*$|^\[stacktrace\]
 const FRAMES_END = /^["}\]][\s"{}[\]),]*$|^\.\.\. \d+ (?:more|common)|^Node\.js v\d|^Emitted 'error' event/;
 const JAVA_EXCEPTION =
   /^(?:[a-z]\w*\.)+[\w$]*(?:Exception|Error|Throwable|Failure|Fault)[\w$]*(?::|$)|^(?:[a-z]\w*\.){2,}[A-Z][\w$]*(?::|$)/;
-/** java.util.logging writes the time on one line, and the level and the message on the next. */
+/** Matches the first line of a java.util.logging entry, which has the time. The level and message are on the next. */
 const JAVA_HEADING = /^\w{3} \d\d, \d{4} [\d:]+\s[AP]M [\w$]+\.[\w.$]+ \S+$/;
 const EXCEPTION = /^(?:Uncaught |\[)?[\w\\.]*(?:Error|Exception)(?: \[\w+\])?(?::|$)/;
 const TRACEBACK = /^(?:Traceback|Stack) \(most recent call last\):/;
 const CHAIN = /^(?:During handling of the above exception|The above exception was the direct cause)/;
 const RAISED = /^[A-Za-z_][\w.<>]*(?::|$)/;
-/** Node.js prints the place and the source line of an uncaught error first. */
+/** Matches the `file:line` that Node.js prints first for an uncaught error, before the source line. */
 const LOCATION = /^(?:node:[\w/]+|(?:file:|\/|[A-Z]:\\)\S*\.[cm]?[jt]s|\[eval\]):\d+$/;
 const PANIC = /^(?:panic|fatal error): /;
 const GOROUTINE = /^goroutine \d+ (?:gp=.* )?\[|^runtime stack:|^\[signal SIG/;
@@ -61,7 +61,7 @@ const INDENTED = /^(?:\s|$)/;
 /** The state of a record that starts with this line. */
 export function startRecord(line: string): TraceState {
   const first = startOf(line);
-  // With more lines, it would no longer be JSON.
+  // An empty line or a complete JSON object takes no further lines, which would make the JSON invalid.
   if (first === '' || (first.startsWith('{') && line.trimEnd().endsWith('}')))
     return { first, phase: 'closed' };
   if (JAVA_HEADING.test(first)) return { first, phase: 'heading' };
@@ -69,7 +69,7 @@ export function startRecord(line: string): TraceState {
   return { first, phase: openedBy(first)?.phase ?? nextPhase({ first, phase: 'text' }, first) ?? 'text' };
 }
 
-/** The state of the record with this line, or undefined if the line starts the next one. */
+/** Returns a record's state after adding this line, or undefined if the line starts the next record. */
 export function continueRecord(state: TraceState, line: string): TraceState | undefined {
   const phase = nextPhase(state, startOf(line));
   return phase && { first: state.first, phase };
@@ -102,7 +102,10 @@ function nextPhase({ first, phase }: TraceState, line: string): Phase | undefine
   return phase === 'exception' && /^Require stack:|^[-+] /.test(line) ? phase : undefined;
 }
 
-/** The first lines of traces. A crash does not belong to whatever was logged before it. */
+/**
+ * Patterns for the first line of a stack trace. Given the current record's first line, `follows` says whether the trace
+ * continues that record: a crash does not belong to whatever was logged before it.
+ */
 const OPENINGS: readonly { line: RegExp; phase: Phase; follows: (first: string) => boolean }[] = [
   { line: TRACEBACK, phase: 'traceback', follows: () => true },
   { line: JAVA_EXCEPTION, phase: 'exception', follows: () => true },
@@ -123,7 +126,7 @@ const [TAB, SPACE, HASH] = [9, 32, 35];
 export const MULTILINE_HINT =
   'the input has stack traces, whose lines become separate records without a time or level; to keep each with its error, use --multiline auto';
 
-/** Rules out most lines by their first byte. */
+/** Whether a line is certainly a stack frame. For speed, most lines are ruled out by their first byte. */
 export function isStackFrame(line: Uint8Array): boolean {
   const byte = line[0];
   return (

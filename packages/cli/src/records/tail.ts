@@ -10,7 +10,10 @@ export interface TailCommandOptions extends ClusterOptions, RecordFormat {
   readonly follow?: boolean;
 }
 
-/** A failover repeats a second of records at most, and no terminal prints this many in a second. */
+/**
+ * How many printed versions are remembered, to drop duplicates. A failover repeats at most a second of records, and no
+ * terminal prints this many in a second.
+ */
 const REMEMBERED_MAX = 500_000;
 
 export async function runTail(

@@ -3,13 +3,13 @@ import { isUtf8 } from 'node:buffer';
 import { LIMITS, MendlogError } from '@mendlog/core';
 
 /**
- * text: stored as a JSON string, which the client's default codec decodes. json: validated and stored
- * verbatim. bytes: stored unchanged.
+ * The input formats of a value. `text` is stored as a JSON string, which the client's default codec decodes. `json` is
+ * validated and stored verbatim. `bytes` is stored unchanged.
  */
 export const VALUE_FORMATS = ['text', 'json', 'bytes'] as const;
 export type ValueFormat = (typeof VALUE_FORMATS)[number];
 
-/** Throws BAD_REQUEST or TOO_LARGE if the value is invalid. */
+/** Returns the bytes to store for an input value. Throws BAD_REQUEST or TOO_LARGE if the value is invalid. */
 export function storedValue(given: Uint8Array, format: ValueFormat): Uint8Array {
   // Oversized input may have been truncated, so do not report it as invalid JSON.
   const isTooLong = given.length > LIMITS.valueBytesMax;

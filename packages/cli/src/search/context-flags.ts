@@ -10,7 +10,11 @@ export interface ContextFlags {
   readonly limit?: number;
 }
 
-/** With lines around them, `--limit` counts matches instead of rows, so it becomes a pipe too. Throws BAD_REQUEST. */
+/**
+ * Rewrites a query so that `-A`, `-B` and `-C` become a `stream_context` pipe. With context lines, `--limit` counts
+ * matches instead of rows, so it becomes a pipe too. Throws BAD_REQUEST if the flags are too large or conflict with the
+ * query.
+ */
 export function withContext(
   query: string,
   flags: ContextFlags,

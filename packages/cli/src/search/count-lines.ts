@@ -26,7 +26,7 @@ export function printCounts({ total, groups }: CountResult, { by, every, json, r
   }
 }
 
-/** The value is copied as text, because parsing could round a large number. */
+/** Formats a group as a line of JSON. Its value is copied as text, because parsing could round a large number. */
 function jsonLine(group: CountGroup): string {
   const time = group.timeMs === undefined ? '' : `"time":"${timeOf(group)}",`;
   const value = group.value === undefined ? '' : `"value":${jsonOf(group.value)},`;

@@ -1,11 +1,11 @@
-/** `mendlog query -f`: evaluates new records here, as a replica would. */
+/** `mendlog query -f`: evaluates the query on each new record in this process, as a replica would. */
 
 import type { Client } from '@mendlog/client';
 import { loadMatcher } from '@mendlog/merkle';
 import { planQuery, type QueryRow, type Reading, readingOf } from '@mendlog/query';
 import { type FollowOptions, follow } from './follow.js';
 
-/** A change of a partition's `timeZone` or `logFormat` shows within this time. */
+/** How long a partition's `timeZone` and `logFormat` are cached, and so how soon a change takes effect. */
 const READING_TTL_MS = 10_000;
 
 export function followRows(
@@ -18,7 +18,7 @@ export function followRows(
   const currentReading = async (partition: string): Promise<Reading> => {
     const known = readings.get(partition);
     if (known !== undefined && performance.now() < known.untilMs) return known.reading;
-    // A tail outlasts the loss of a quorum, which this call does not.
+    // A tail keeps working without a quorum, but details() does not, so fall back to the cached or default settings.
     const reading = await client
       .partition(partition)
       .details({ signal: options.signal })

@@ -1,6 +1,7 @@
 /**
- * `-f`: the latest matches, oldest first, and then each new one as it arrives. The tails begin before the search,
- * so that no record falls between the two. A record that both deliver is printed once.
+ * Implements `--follow`: yields the latest matches, oldest first, and then each new one as it arrives. The partitions
+ * are tailed before the search for earlier matches starts, so that no record falls between the two. A record that both
+ * deliver is printed once.
  */
 import type { Client, TailedRecord } from '@mendlog/client';
 import {
@@ -19,7 +20,7 @@ export interface FollowOptions {
   readonly patterns: readonly string[];
   readonly query: string;
   readonly fromTimeMs: number | undefined;
-  /** Number of earlier matches. */
+  /** The maximum number of earlier matches to print before the new ones. */
   readonly limit: number | undefined;
   readonly signal: AbortSignal;
 }
@@ -33,7 +34,7 @@ interface Earlier<Item> {
 
 interface Source<Item> {
   newest(limit: number): AsyncIterable<Earlier<Item>>;
-  /** `frames` holds the one record. Returns undefined unless it matches. */
+  /** Returns the item to print for a new record, or undefined unless it matches. `frames` is that record, encoded. */
   select(
     frames: PackedGroup,
     window: TimeWindow,
@@ -41,13 +42,15 @@ interface Source<Item> {
   ): Item | undefined | Promise<Item | undefined>;
 }
 
-/** A search returns the newest match first, so the history is held in memory to reverse it. */
+/** Limits on the earlier matches. A search returns the newest first, so they are held in memory to reverse them. */
 const HISTORY_RECORDS_MAX = 10_000;
 const HISTORY_BYTES_MAX = 64 * 1024 * 1024;
-/** A failover repeats a second of records at most. */
+/** How many printed records are remembered, to drop duplicates. A failover repeats at most a second of records. */
 const REMEMBERED_MAX = 500_000;
 
-/** Ends only by throwing, such as the signal's reason. */
+/**
+ * Yields the earlier matches as one batch, and then each new match. Ends only by throwing, such as the signal's reason.
+ */
 export async function* follow<Item>(
   client: Client,
   options: FollowOptions,
@@ -58,7 +61,7 @@ export async function* follow<Item>(
   using tails = new PartitionTails(client, patterns, signal);
   await tails.begin();
   const history = await historyOf(source.newest(Math.min(limit, HISTORY_RECORDS_MAX + 1)));
-  // Never forgotten: one partition's tail may be far behind the others.
+  // The earlier matches are remembered without a time limit, because one partition's tail may be far behind the others.
   const inHistory = new Set(history.map(({ partition, version }) => `${partition} ${version}`));
   yield history.splice(0).map(({ item }) => item);
   const printed = new RecentVersions(REMEMBERED_MAX);

@@ -1,4 +1,4 @@
-/** The partitions that `search` and `query` are given. */
+/** Parses and checks the partition argument of `search` and `query`. */
 
 import { MendlogError } from '@mendlog/core';
 import { listed } from '../flags/value-parsers.js';
@@ -13,7 +13,10 @@ export function patternsOf(names: string, query: string): readonly string[] {
   return patterns;
 }
 
-/** A mistyped name must not look like a search without matches. */
+/**
+ * Throws NOT_FOUND if no partition was found, and warns about each named one that is missing. A mistyped name must not
+ * look like a search without matches.
+ */
 export function expectPartitions(patterns: readonly string[], found: readonly string[]): void {
   if (found.length === 0)
     throw new MendlogError('NOT_FOUND', `there is no partition ${patterns.join(' or ')}`);
@@ -21,7 +24,7 @@ export function expectPartitions(patterns: readonly string[], found: readonly st
     if (!name.endsWith('*') && !found.includes(name)) warn(`there is no partition ${name}`);
 }
 
-/** A warning may quote the name of a stored field. */
+/** Prints a warning on stderr. Control characters are escaped, because it may quote the name of a stored field. */
 export function warn(message: string): void {
   process.stderr.write(`${safeText(message)}\n`);
 }

@@ -21,7 +21,7 @@ export class PartitionTails implements Disposable {
   readonly #disposed = new AbortController();
   readonly #signal: AbortSignal;
   readonly #followed = new Set<string>();
-  /** Holds at most one event per tail, so a slow consumer slows the tails. */
+  /** The queue of undelivered events. It holds at most one per tail, so a slow consumer slows the tails. */
   readonly #events: Event[] = [];
   #wake = () => {};
 
@@ -32,14 +32,14 @@ export class PartitionTails implements Disposable {
     setMaxListeners(0, this.#signal);
   }
 
-  /** Once this resolves, every record that is appended will be delivered. */
+  /** Starts the tails. Once this resolves, every record that is appended will be delivered. */
   async begin(): Promise<void> {
     const names = await this.#newPartitions();
     await Promise.all(names.map((name) => this.#follow(name, 'now')));
     if (this.#patterns.some(isPattern)) this.#discover().catch((error) => this.#push({ error }));
   }
 
-  /** Throws the first error of any tail. */
+  /** Yields the records of all tails as they arrive. Throws the first error of any tail. */
   async *records(): AsyncGenerator<Arrival> {
     for (;;) {
       const event = this.#events.shift();
@@ -59,7 +59,7 @@ export class PartitionTails implements Disposable {
     this.#disposed.abort();
   }
 
-  /** Resolves once a tail from `now` has begun, or has failed. */
+  /** Starts tailing a partition. With `from: 'now'`, resolves once the tail has begun or has failed. */
   #follow(partition: string, from: 'now' | 'start'): Promise<void> {
     this.#followed.add(partition);
     return new Promise((onBegin) => {
@@ -119,7 +119,7 @@ function isPattern(name: string): boolean {
   return name.endsWith('*');
 }
 
-/** The next listing finds what this one missed. */
+/** Returns no partitions for a transient error, since the next listing finds any that were missed. Rethrows others. */
 function unlessTransient(thrown: unknown): string[] {
   const { retryable, code } = toMendlogError(thrown);
   if (retryable || code === 'CONNECTION_LOST') return [];

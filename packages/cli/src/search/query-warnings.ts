@@ -5,12 +5,15 @@ import { warn } from './partition-argument.js';
 
 const UNTIMED_COUNT = /(?<=have their write time: )(\d+) of .*/;
 
-/** Equal for two warnings that differ only in the records that they count. */
+/** Strips the record counts from a warning, so that warnings that differ only in those counts compare equal. */
 export function kindOf(warning: string): string {
   return warning.replace(UNTIMED_COUNT, '');
 }
 
-/** Each page counts its own records without a time. This prints the first count, and then the total. */
+/**
+ * Prints the warnings of a paged query. Each page warns about its own records without an event time, so only the first
+ * such warning is printed, and the total at the end.
+ */
 export class PageWarnings {
   #pages = 0;
   #untimed = 0;

@@ -36,7 +36,7 @@ export async function runQuery(
 ): Promise<number> {
   const { fromTime: fromTimeMs, toTime: toTimeMs, timeZone, consistency } = options;
   const { query, limit } = withContext(typed, options);
-  // A mistake in the query needs no cluster.
+  // Plan the query before connecting, so that a mistake is reported even without a cluster.
   const { paging } = planQuery(query, { timeZone });
   const pipeline = parsePipeline(query);
   const { columns, removed } = fieldUse(pipeline);

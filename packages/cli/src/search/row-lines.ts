@@ -14,9 +14,9 @@ export interface RowFormat {
 }
 
 interface Layout extends RowFormat {
-  /** The names and patterns that the query selects. Undefined for whole rows. */
+  /** The field names and patterns that the query selects, or undefined if it returns all fields. */
   readonly columns: readonly string[] | undefined;
-  /** Fields that are shown beside the usual columns of whole rows. */
+  /** Fields that the query's pipes add. If `columns` is undefined, they are shown beside the default columns. */
   readonly extracted: readonly string[];
   readonly removed: readonly string[];
   /** The rows come from `stream_context`. */
@@ -34,7 +34,7 @@ export class RowLines {
   readonly #table = new Table(
     Math.max(CELL_WIDTH_MIN, Math.floor((process.stdout.columns ?? 0) * CELL_WIDTH_SHARE)),
   );
-  /** Fixed by the first rows. */
+  /** The output columns, which are chosen from the first batch of rows and then stay fixed. */
   #columns: string[] | undefined;
   #hasWarned = false;
   #group: unknown;

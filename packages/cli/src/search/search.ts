@@ -29,7 +29,7 @@ export async function runSearch(
   signal: AbortSignal,
 ): Promise<number> {
   const { fromTime: fromTimeMs, toTime: toTimeMs, limit, by, every: everyMs, consistency } = options;
-  // A syntax error needs no cluster.
+  // Parse the query before connecting, so that a syntax error is reported even without a cluster.
   const parsed = parseQuery(query);
   const hint = noMatchHint(parsed);
   const warned = new Set<string>();

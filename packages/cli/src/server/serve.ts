@@ -43,7 +43,7 @@ export async function runServe(options: ServeOptions, signal: AbortSignal): Prom
   );
   const nodeOptions = nodeOptionsOf(config);
   letHeapGrow();
-  // A migration may take minutes, and the next start resumes it.
+  // Exit at once on a signal during a store migration, which may take minutes. The next start resumes it.
   signal.addEventListener('abort', () => needsMigration(nodeOptions.dataDir ?? '') && process.exit(0));
   await using node = await createNode({
     ...nodeOptions,

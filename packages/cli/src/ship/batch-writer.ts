@@ -1,6 +1,6 @@
 /**
- * Writes batches, one at a time for each partition, for as long as an outage lasts.
- * The client's append() would give up its keys after four attempts.
+ * Writes a shipper's batches, one at a time for each partition, and retries for as long as an outage lasts. It does not
+ * use the client's append(), which would stop after four attempts and discard the idempotency keys.
  */
 import { setMaxListeners } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -17,7 +17,10 @@ export interface WriterOptions extends ClusterOptions {
   readonly consistency?: WriteLevel;
 }
 
-/** A batch is closed at any of these. The margin to the protocol's limit holds the parts of a split line. */
+/**
+ * The limits of a batch, which is complete when it reaches any of them. The margin to the protocol's limit leaves room
+ * for the parts of a line that is split into several records.
+ */
 export const BATCH = { records: 4000, bytes: 1024 * 1024, partitions: 64 } as const;
 
 const TIMEOUT_MS = 20_000;
@@ -50,9 +53,9 @@ export class BatchWriter implements AsyncDisposable {
   }
 
   /**
-   * Resolves to true once the values are acknowledged; an empty batch only connects. Resolves to false a while
-   * after a stop, or earlier if `mayGiveUp` allows it and nothing was stored. Rejects if waiting cannot help.
-   * The first write must end before others begin.
+   * Writes a batch, and resolves to true once it is acknowledged; an empty batch only connects. Resolves to false
+   * DRAIN_MS after a stop, or earlier if `mayGiveUp` returns true and nothing was stored. Rejects on an error that
+   * retrying cannot fix. The first write, which connects, must end before others begin.
    */
   async write(
     values: readonly Uint8Array[],
@@ -85,7 +88,7 @@ export class BatchWriter implements AsyncDisposable {
         const error = toMendlogError(thrown);
         const { action, next } = decideRetry(error, send, BUDGET);
         if (next.unknown === undefined) setInDoubt(0);
-        // The refusal says what to correct, and `inDoubt` reports an earlier unknown outcome.
+        // Throw the latest error, which says what to correct. An earlier unknown outcome is reported through `inDoubt`.
         if (action !== 'retry') throw error;
         if (send.sends > 1 && performance.now() - (this.#reportedMs ?? -REPORT_MS) >= REPORT_MS) {
           this.#reportedMs = performance.now();
@@ -110,7 +113,8 @@ export class BatchWriter implements AsyncDisposable {
       await poolOf(client).ready();
       return new BatchSender(poolOf(client), this.#options.consistency);
     } catch (thrown) {
-      // Without --cluster, the client knows only the address that responded first until it is ready.
+      // Discard the client, so that the next attempt tries all addresses again. Without --cluster, a client that is not
+      // ready yet knows only the address that responded first.
       await client.close();
       throw thrown;
     }

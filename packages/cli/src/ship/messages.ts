@@ -10,7 +10,7 @@ export function warn(message: string): void {
   process.stderr.write(`${safeText(message)}\n`);
 }
 
-/** Reports each subject once an hour. */
+/** Prints a warning, but only once an hour for each subject. */
 export function warnRarely(message: string, subject: string = message): void {
   if (performance.now() - clearedMs >= REPEAT_MS) {
     reported.clear();

@@ -10,7 +10,10 @@ export interface Dialogue {
   readonly signal: AbortSignal;
 }
 
-/** Returns undefined on Ctrl-D. Rejects with Interrupted on Ctrl-C, which raises no signal at a prompt. */
+/**
+ * Prompts for a line and returns it, or undefined on Ctrl-D. Rejects with Interrupted on Ctrl-C, which raises no signal
+ * at a prompt.
+ */
 export async function promptForLine(
   question: string,
   { input, output, signal }: Dialogue,
@@ -32,12 +35,12 @@ export async function promptForLine(
   }
 }
 
-/** Anything but y or yes declines. Rejects like promptForLine(). */
+/** Asks a question, and returns whether the reply is y or yes. Rejects with Interrupted on Ctrl-C. */
 export async function answersYes(question: string, dialogue: Dialogue): Promise<boolean> {
   return /^y(es)?$/i.test((await promptForLine(question, dialogue))?.trim() ?? '');
 }
 
-/** Asks at the terminal. Rejects with BAD_REQUEST if the user declines, or if there is no terminal. */
+/** Asks for confirmation at the terminal. Rejects with BAD_REQUEST if the user declines, or if there is no terminal. */
 export async function expectConfirmation(question: string, signal: AbortSignal): Promise<void> {
   const { stdin: input, stderr: output } = process;
   if (!input.isTTY || !output.isTTY)

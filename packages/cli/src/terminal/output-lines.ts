@@ -15,7 +15,9 @@ export class OutputLines {
     this.#signal = signal;
   }
 
-  /** Resolves when ready for more. Rejects with the signal's reason, which includes a broken pipe. */
+  /**
+   * Buffers a line, and resolves when stdout can take more. Rejects with the signal's reason, such as a broken pipe.
+   */
   async add(line: string | Uint8Array): Promise<void> {
     if (typeof line === 'string') this.#text += `${line}\n`;
     else {
@@ -37,7 +39,7 @@ export class OutputLines {
     if (process.stdout.writableNeedDrain) await this.#drained();
   }
 
-  /** Call after the last line. Rejects if the output could not be written. */
+  /** Flushes the buffer; call it after the last line. Rejects if the output could not be written. */
   async end(): Promise<void> {
     await new Promise<void>((resolve, reject) => {
       process.stdout.write(this.#take(), (cause) => {

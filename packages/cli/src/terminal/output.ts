@@ -7,8 +7,9 @@ import { outputFailure, unlessAborted } from '../common/signals.js';
 type Write = (chunk: string) => Promise<void>;
 
 /**
- * Never overwrites a file, and flushes it at the end. If a write fails, the file is removed. If `work` fails,
- * the partial output is kept, unless it is empty.
+ * Runs `work` with a function that writes to `path`, or to stdout if the path is undefined or `-`. Never overwrites a
+ * file, and flushes it at the end. If a write fails, the file is removed. If `work` fails, the partial output is kept,
+ * unless it is empty.
  */
 export async function writingTo(
   path: string | undefined,

@@ -20,7 +20,7 @@ export class Progress implements Disposable {
     return this.#printer !== undefined;
   }
 
-  /** `share` is the completed fraction, from 0 to 1, if known. */
+  /** Shows a count and its rate. With `share`, the completed fraction from 0 to 1, adds a bar and the time left. */
   show(count: number, share?: number): void {
     if (this.#printer === undefined) return;
     const seconds = (performance.now() - this.#beganMs) / 1000;

@@ -1,12 +1,12 @@
 /**
- * Escapes stored text for a terminal, where escape sequences could move the cursor, set the title or inject a
- * command. JSON escapes only the C0 controls. This pattern also matches the other control characters, line
- * and paragraph separators, and bidirectional marks.
+ * Escapes stored text for a terminal, where escape sequences could move the cursor, set the title or inject a command.
+ * JSON escapes only the C0 controls. This module also escapes the other control characters, line and paragraph
+ * separators, and bidirectional marks.
  */
 
 const LEFT_BY_JSON = /[\p{Cc}\p{Zl}\p{Zp}\p{Bidi_Control}]/gu;
 
-/** Escapes those characters in single-line JSON without changing its meaning. */
+/** Escapes control characters, line separators and bidirectional marks in single-line JSON, keeping its meaning. */
 export function safeJson(json: string): string {
   return json.replace(
     LEFT_BY_JSON,

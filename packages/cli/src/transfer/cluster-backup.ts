@@ -16,7 +16,7 @@ interface BackupChoice {
   readonly backup?: string;
 }
 
-/** A page of a backup may take a while on a busy cluster. */
+/** Client options for transfers. The timeout is long, because a page of a backup may take a while on a busy cluster. */
 export const TRANSFER_CLIENT = { timeoutMs: 30_000 };
 
 export async function runClusterBackup(
@@ -64,7 +64,10 @@ export async function runVerifyClusterBackup(
   return 0;
 }
 
-/** A catch handler that rethrows. After Ctrl-C, which prints no error, it says what is left behind. */
+/**
+ * Returns a catch handler that rethrows. After Ctrl-C, which prints no error, it first prints `warning` to say what is
+ * left incomplete.
+ */
 export function ifInterrupted(signal: AbortSignal, warning: string): (thrown: unknown) => never {
   return (thrown) => {
     if (signal.aborted) new MessagePrinter(process.stderr).say(`warning: ${warning}`);
@@ -72,7 +75,7 @@ export function ifInterrupted(signal: AbortSignal, warning: string): (thrown: un
   };
 }
 
-/** Shows the progress and then the warnings, on stderr. */
+/** Runs a backup, restore or verification, showing its progress and then its warnings on stderr. */
 async function shown<Summary extends BackupSummary>(
   work: (onProgress: (progress: TransferProgress) => void) => Promise<Summary>,
 ): Promise<Summary> {

@@ -47,7 +47,8 @@ export async function runImport(
   }
   printer.clear();
   process.stdout.write(`${inWords(result)}\n`);
-  // An archive is imported for the sake of records that have been trimmed.
+  // Fail if records were left out. For a mirror's archive this includes records in the trimmed range, since getting
+  // those back is the purpose of importing it.
   if (result.fencedTo > 0 || (result.trimmedTo > 0 && path !== undefined && isArchive(path)))
     throw new MendlogError(
       'BAD_REQUEST',

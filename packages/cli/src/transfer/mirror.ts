@@ -19,7 +19,7 @@ export interface MirrorCommandOptions extends ClusterOptions {
   readonly sasl?: NonNullable<KafkaOptions['sasl']>['mechanism'];
 }
 
-/** All partitions fail together when the target is down. */
+/** How long an identical warning is suppressed. When the target is down, all partitions fail with the same error. */
 const REPEAT_MS = 10_000;
 
 export async function runMirror(
@@ -35,7 +35,8 @@ export async function runMirror(
     );
   // On a large machine, V8 would let garbage grow to several times the batches in memory.
   setFlagsFromString('--heap-growing-percent=30');
-  // The archive's batches are larger. The Kafka client makes so many short-lived buffers that this would halve its rate.
+  // Optimize for memory only with S3, whose batches are larger. The Kafka client makes so many short-lived buffers that
+  // this flag would halve its rate.
   if (to.startsWith('s3://')) setFlagsFromString('--optimize-for-size');
   const kafka = { tls: options.tls, sasl: saslOf(options) };
   await using cluster = await connectCluster(options, signal);
@@ -84,7 +85,9 @@ async function unmatched(
   return left;
 }
 
-/** The credentials come from the environment, since other users can read a command line. */
+/**
+ * Returns Kafka's SASL options. The credentials come from the environment, since other users can read a command line.
+ */
 function saslOf({ sasl: mechanism }: MirrorCommandOptions): KafkaOptions['sasl'] {
   if (mechanism === undefined) return undefined;
   const { KAFKA_USERNAME: username, KAFKA_PASSWORD: password } = process.env;

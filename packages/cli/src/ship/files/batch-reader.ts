@@ -1,11 +1,14 @@
-/** Fills batches. Logs take turns, and the generations of each are read in order. */
+/**
+ * Fills batches with records from the log files. Logs are read round-robin, and the generations of each log (its
+ * contents between two rotations) in order.
+ */
 import { BATCH } from '../batch-writer.js';
 import { byOrigin, type Generation } from './generation.js';
 import type { LogFile } from './log-file.js';
 import { partitionFor } from './partition-names.js';
 import { type ReadOptions, RecordReader } from './record-reader.js';
 
-/** The share of a batch that goes to one partition. */
+/** The part of a batch that goes to one partition. */
 export interface BatchPart {
   readonly partition: string;
   readonly values: Uint8Array[];
@@ -14,14 +17,16 @@ export interface BatchPart {
 }
 
 export interface BatchOptions extends ReadOptions {
-  /** May contain {name}. */
+  /** The partition name, which may contain placeholders such as {name}. */
   readonly partition: string;
 }
 
 export class BatchReader {
   readonly #options: BatchOptions;
   readonly #readers = new WeakMap<Generation, RecordReader>();
-  /** The logs that have not had their turn in this round, the next one last. */
+  /**
+   * The logs not yet read in this round-robin pass, each as a list of its generations. The next log is the last entry.
+   */
   #round: Generation[][] = [];
   #lastGzip: Generation | undefined;
 
@@ -49,7 +54,7 @@ export class BatchReader {
     return [...parts.values()];
   }
 
-  /** The rest of this round, and then one more. */
+  /** Yields the files to read: those left in the current round-robin pass, and then those of one more pass. */
   *#turns(generations: readonly Generation[]): Generator<[Generation, LogFile]> {
     yield* this.#restOfRound();
     this.#round = unreadLogs(generations).reverse();
@@ -61,7 +66,7 @@ export class BatchReader {
       for (const generation of log) {
         const { source } = generation;
         if (source === undefined || !generation.hasUnread) continue;
-        // Each decompression keeps a window in memory, so one ends before the next begins.
+        // Each decompression keeps a window in memory, so finish one log's gzip file before starting another log's.
         const busy = this.#lastGzip;
         if (source.isGzip && busy?.source?.isDecompressing && !log.includes(busy)) break;
         if (source.isGzip) this.#lastGzip = generation;
@@ -73,7 +78,7 @@ export class BatchReader {
 
 function unreadLogs(generations: readonly Generation[]): Generation[][] {
   const logs = byOrigin(generations.filter(({ hasUnread }) => hasUnread));
-  // A rotation can be found later than the file that has replaced it.
+  // Sort each log's live file last, because a rotated file can be discovered later than the file that replaced it.
   const rank = ({ isRotated, main }: Generation): number => Number(!isRotated && main.status === 'listed');
   return [...logs.values()].map((log) => log.sort((a, b) => rank(a) - rank(b)));
 }

@@ -1,4 +1,4 @@
-/** Examines the files that belong to no generation yet. */
+/** Fingerprints newly found files, which are not yet assigned to a generation (a log's contents between rotations). */
 import { isUtf8 } from 'node:buffer';
 import { closeSync, fstatSync } from 'node:fs';
 import { codeOf, compressionOf } from '@mendlog/core';
@@ -22,12 +22,12 @@ export interface Examined {
   readonly postponed: ListedFile[];
 }
 
-/** An error says why the content cannot be decompressed. */
+/** A file's fingerprints, or an error that says why the file cannot be decompressed. */
 type Contents = Pick<SavedFile, 'seen' | 'gunzipped'> | Error;
 
 export class Examiner {
   readonly #context: FileContext;
-  /** The compressed files of the last scan, so that each is decompressed only once. */
+  /** The results for the compressed files of the last scan, cached so that each is decompressed only once. */
   #compressed = new Map<string, Contents | undefined>();
 
   constructor(context: FileContext) {
@@ -40,7 +40,7 @@ export class Examiner {
     this.#compressed = new Map();
     if (files.length === 0) return examined;
     const times = new Map([...all].map(({ path, modifiedMs }) => [path, modifiedMs]));
-    // Live logs come last, so that none looks shorter than its copy.
+    // Examine live logs after rotated files, so that a growing log never looks shorter than a copy of it.
     for (const listed of files.toSorted((a, b) => Number(b.isRotation) - Number(a.isRotation))) {
       const { path, id, modifiedMs, createdMs } = listed;
       const key = `${path} ${stampOf(listed)}`;
@@ -77,7 +77,8 @@ export class Examiner {
       const head = readAt(fd, 0, SAMPLE_BYTES);
       if (head.toString('hex', 0, 3) === '1f8b08')
         return { seen: readFingerprint(fd, size), gunzipped: await gzipContent(fd, this.#context.signal) };
-      // The magic number of bzip2 is ordinary text.
+      // The magic number of bzip2 is ordinary text, so a file that starts with valid UTF-8 does not count as
+      // compressed.
       const compression = isUtf8(head)
         ? undefined
         : (compressionOf(head) ?? COMPRESSED.exec(listed.path)?.[1]);

@@ -1,4 +1,4 @@
-/** Saves a tracker's state: all of it after a scan, and only the new offsets after a batch. */
+/** Saves the file tracker's state to disk: all of it after a scan, and only the new offsets after a batch. */
 import type { BatchPart } from './batch-reader.js';
 import type { FileTracker } from './file-tracker.js';
 import type { Generation } from './generation.js';
@@ -7,7 +7,7 @@ import type { Offsets, StateDirectory } from './state-directory.js';
 export class Checkpoints {
   readonly #directory: StateDirectory;
   readonly #tracker: FileTracker;
-  /** The place of each followed generation in the saved state. */
+  /** The index of each followed generation in the `files` array of the saved state. */
   #indexes = new Map<Generation, number>();
 
   constructor(directory: StateDirectory, tracker: FileTracker) {
@@ -22,7 +22,7 @@ export class Checkpoints {
 
   acknowledge(parts: readonly BatchPart[]): void {
     const ends = parts.flatMap((part) => [...part.ends]);
-    // An offset must not be saved without the holes that it has passed.
+    // If an offset has passed a hole (a run of zeros that may be filled later), save the full state, which lists it.
     const hasPassedHole = ends.some(([{ holes, acknowledged }]) =>
       holes.ranges.some(([, to]) => to > acknowledged),
     );

@@ -25,7 +25,7 @@ export interface CutOptions {
 
 export interface Cut {
   readonly values: Uint8Array[];
-  /** The bytes of the window that the values cover. */
+  /** The number of bytes at the start of the window that `values` cover. */
   bytes: number;
   hasMatched: boolean;
   hasSplit: boolean;
@@ -38,7 +38,10 @@ export function encodingOf(head: Buffer): Encoding {
   return head[0] === 0xfe || head[0] === 0 ? 'utf16be' : 'utf16le';
 }
 
-/** A window of this size holds the longest line with a byte-order mark and CRLF, and always makes progress. */
+/**
+ * Returns how many bytes to read at a time. A window of this size holds the longest line with a byte-order mark and
+ * CRLF, so reading always makes progress.
+ */
 export function windowBytes(encoding: Encoding): number {
   return (valueBytesMax + 5) * NEWLINES[encoding].length;
 }
@@ -86,7 +89,10 @@ export function cutRecords(window: Buffer, options: CutOptions): Cut {
   return cut;
 }
 
-/** A writer that keeps its offset through a truncation leaves zeros before its next line. */
+/**
+ * Counts the zero bytes at the start of a buffer, in whole code units. A writer that keeps its offset when its file is
+ * truncated leaves such zeros before its next line.
+ */
 function leadingZeros(window: Buffer, unit: number): number {
   let count = 0;
   while (count < window.length && window[count] === 0) count++;

@@ -1,11 +1,12 @@
 /**
- * Keeps track of which files hold which generation. Each scan
+ * Tracks which files hold each generation, which is the lines that a log received between two rotations. Each scan
  *
  *   1. finds the known files by their inodes, and checks their content;
- *   2. recognizes each other file by its content, as a successor, a copy or a new generation;
- *   3. continues in a copy where a main file is gone, or reports a possible loss.
+ *   2. classifies each other file by its content: as the successor of a generation's main file (such as its gzipped
+ *      form), as a copy, or as a new generation;
+ *   3. continues reading in a copy if a generation's main file is gone, or reports a possible loss.
  *
- * A rotation can happen in the middle of a scan, so a doubtful case is left to the next one.
+ * A rotation can happen in the middle of a scan, so a doubtful case is left to the next scan.
  */
 import { existsSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
@@ -24,9 +25,9 @@ import { firstWord, unpacked } from './rotated-names.js';
 import type { Position, ShipState } from './state-directory.js';
 import { Unreadable } from './unreadable.js';
 
-/** Generations without a file that are remembered, of the absent and of the ended ones. */
+/** How many generations without a file are remembered. The limit applies separately to `absent` and `ended` ones. */
 const REMEMBERED_MAX = 1000;
-/** Scans that look for a successor before a main file is given up. */
+/** How many scans look for a file with the content of a vanished main file, before the search is given up. */
 const SEARCHES_MAX = 6;
 
 export class FileTracker implements Disposable {
@@ -82,7 +83,7 @@ export class FileTracker implements Disposable {
     return !this.#hasPostponed && this.generations.every(isDone);
   }
 
-  /** Whether lines were reported as possibly lost, or as unreadable since the last scan began. */
+  /** Whether any lines were reported as possibly lost, or any file as unreadable since the last scan began. */
   get isIncomplete(): boolean {
     return this.possibleLosses + this.#context.unreadable.paths.size > 0;
   }
@@ -119,11 +120,11 @@ export class FileTracker implements Disposable {
     for (const generation of this.generations) generation.close();
   }
 
-  /** Returns the ids of the files that still belong to their generations. */
+  /** Updates the known files from a listing, and returns the IDs of those that still belong to their generations. */
   #observe(listed: ReadonlyMap<string, ListedFile>): Set<string> {
     const claimed = new Set<string>();
     const find = (id: string) => (claimed.has(id) ? undefined : listed.get(id));
-    // A missing file comes last: it must not take back an inode that has been reused since.
+    // Handle missing files last, so that none takes back an inode that another tracked file has reused since.
     const missing = this.followed.filter(({ main }) => main.status === 'missing');
     const present = this.followed.filter(({ main }) => !main.isGone).reverse();
     const dropped = new Set<Generation>();
@@ -132,7 +133,7 @@ export class FileTracker implements Disposable {
       const { size, path } = main;
       const file = find(main.saved.id);
       generation.observe(file);
-      // A file that was empty may turn out to be a copy.
+      // Drop the generation of an empty file that now has content, so that it is examined again: it may be a copy.
       const isFilled = main.size > 0 && file?.path === path && file.isMatch;
       if (size === 0 && (main.isGone || isFilled)) dropped.add(generation);
       else if (!main.isGone) claimed.add(main.saved.id);
@@ -154,7 +155,10 @@ export class FileTracker implements Disposable {
     return isMatch || (path !== origin && modifiedMs >= this.#sinceMs);
   }
 
-  /** Selects the files that are not wanted for themselves, but may continue one that is gone. */
+  /**
+   * Returns a test for files that would not be shipped otherwise, but that may hold the content of a main file that has
+   * left its path, judging by name or inode and by modification time.
+   */
   #successorFilter(listing: Listing): (file: ListedFile) => boolean {
     const sinceMs = new Map<string, number>();
     for (const { main } of this.followed.filter(({ main }) => main.status !== 'listed'))
@@ -211,7 +215,7 @@ export class FileTracker implements Disposable {
     for (const [file, cause] of failures) {
       const log = logs.get(file.origin) ?? [];
       const shipped = log.findIndex((generation) => isShippedArchive(file, generation));
-      // A generation accounts for one archive.
+      // An unreadable archive of a shipped generation is no loss, but each generation explains only one such archive.
       if (shipped !== -1) log.splice(shipped, 1);
       else if (this.#isWanted(file)) this.#context.unreadable.report(file.path, cause);
     }
@@ -221,7 +225,8 @@ export class FileTracker implements Disposable {
     const gone = new Set<Generation>();
     for (const generation of this.generations.filter(({ isSearching }) => isSearching)) {
       const { main, longestCopy, origin } = generation;
-      // The scan that misses a file may not have listed its successor, which can be longer than a known copy.
+      // Switch to a copy only from the second scan on. The scan that first misses a file may not have listed its
+      // successor, which can be longer than a known copy.
       if (++generation.searches > 1 && longestCopy?.size === main.size) generation.continueIn(longestCopy);
       else if (generation.searches >= SEARCHES_MAX) {
         const loss = lossOf(generation);
@@ -230,7 +235,7 @@ export class FileTracker implements Disposable {
         if (longestCopy === undefined) gone.add(generation);
       }
     }
-    // Those that have been gone for the longest are forgotten first.
+    // Of the generations without a file, forget first those that have been gone the longest.
     const counts = { followed: 0, absent: 0, ended: 0 };
     this.generations = [...this.generations.filter((generation) => !gone.has(generation)), ...gone]
       .reverse()
@@ -261,7 +266,7 @@ function lossOf({ main, longestCopy, acknowledged, isRotated }: Generation): str
   return `${path} was ${event}, and no readable copy was found; ${acknowledged} of at least ${counted(size, 'byte')} had been shipped`;
 }
 
-/** Among files with the same time, app.log.2 is older than app.log.1. */
+/** Orders generations by modification time. Among files with the same time, app.log.2 is older than app.log.1. */
 function oldestFirst({ main: a }: Generation, { main: b }: Generation): number {
   return a.saved.modifiedMs - b.saved.modifiedMs || (a.path < b.path ? 1 : -1);
 }

@@ -1,6 +1,6 @@
 /**
- * Recognizes content. An inode cannot: it survives a truncation, is reused after a deletion, and changes with a
- * copy. Neither can the first bytes alone, which many logs share.
+ * Fingerprints that identify a file by its content. An inode is not enough: it survives a truncation, is reused after a
+ * deletion, and changes with a copy. Nor are the first bytes alone, which many logs share.
  */
 import { readSync } from 'node:fs';
 import { crc32 } from 'node:zlib';
@@ -22,7 +22,10 @@ export function fingerprintOf(size: number, first: Buffer, last: Buffer): Finger
   return { size, head, tail: crc32(last) };
 }
 
-/** Describes no content if the file is shorter, as when it was truncated after its size was read. */
+/**
+ * Fingerprints the first `size` bytes of a file. Returns an empty fingerprint if the file is shorter, as when it was
+ * truncated after its size was read.
+ */
 export function readFingerprint(fd: number, size: number): Fingerprint {
   const bytes = Math.min(size, SAMPLE_BYTES);
   const [first, last] = [readAt(fd, 0, bytes), readAt(fd, size - bytes, bytes)];
@@ -43,7 +46,7 @@ export function holds(fd: number, content: Fingerprint): boolean {
   return isSame(content, readFingerprint(fd, content.size));
 }
 
-/** Returns fewer bytes at the end of the file. */
+/** Reads `length` bytes at an offset, or fewer at the end of the file. */
 export function readAt(fd: number, offset: number, length: number): Buffer {
   const bytes = Buffer.allocUnsafe(length);
   return bytes.subarray(0, readSync(fd, bytes, 0, length, offset));

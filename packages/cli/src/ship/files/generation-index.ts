@@ -4,14 +4,20 @@ import type { Fingerprint } from './fingerprint.js';
 import type { Generation } from './generation.js';
 import { unpacked } from './rotated-names.js';
 
-/** Thousands of logs can begin alike. Beyond this number, a copy is found only by its name or its whole content. */
+/**
+ * The most generations indexed under one key. Thousands of logs can begin with the same bytes; beyond this number, a
+ * copy is found only by its name or its whole content.
+ */
 const PER_KEY_MAX = 16;
 
 export class GenerationIndex {
-  /** Numbers are checksums. A collision only costs a comparison. */
+  /**
+   * Generations by path, file ID or content. Numeric keys are checksums of a prefix; a collision only costs a
+   * comparison.
+   */
   readonly #byKey = new Map<string | number, Generation[]>();
 
-  /** Later ones displace earlier ones. */
+  /** Indexes a generation. Under a key that is full, it displaces the generation that was added first. */
   add(generation: Generation): void {
     const { origin, main, files } = generation;
     const head = main.content?.head ?? [];
@@ -26,8 +32,8 @@ export class GenerationIndex {
   }
 
   /**
-   * The generations that a file may be: those with a related name, the same content, content that may be longer, and
-   * content that may be shorter.
+   * Returns the generations that a file may belong to. In order, those with a related name, with the same content, with
+   * content that may extend the file's, and with content that the file may extend.
    */
   near({ path, origin, id, content }: Candidate): Generation[] {
     const { head } = content;

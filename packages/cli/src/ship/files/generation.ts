@@ -1,6 +1,7 @@
 /**
- * The lines that a log received between two rotations, and how far they are shipped. Several files can hold them. The
- * main file holds all that was seen, and only it may grow. A copy holds all or the start of it.
+ * A generation: the lines that a log received between two rotations, and how far they are shipped. Several files can
+ * hold these lines. The main file holds all that have been seen, and is the only one that may grow. A copy holds all of
+ * them, or a prefix.
  */
 import { basename } from 'node:path';
 import { Holes } from './holes.js';
@@ -11,10 +12,16 @@ import type { Position } from './state-directory.js';
 
 /** How long a writer may take to finish with a file that was rotated or deleted. */
 export const WRITER_IDLE_MS = 5000;
-/** Copies that are remembered after they are gone. */
+/** How many copies a generation remembers after their files are gone. */
 const GONE_COPIES_MAX = 8;
 
-/** followed: its main file exists or is searched for. absent: that file may return to its path. ended: it will not. */
+/**
+ * The state of a generation:
+ *
+ *   followed   Its main file exists, or is being searched for.
+ *   absent     The main file is gone, but may return to its path.
+ *   ended      The main file is gone, and will not return.
+ */
 type Phase = 'followed' | 'absent' | 'ended';
 
 export class Generation {
@@ -28,7 +35,7 @@ export class Generation {
   acknowledged: number;
   /** The content before this offset is acknowledged or part of a batch. */
   offset: number;
-  /** Scans that have found no successor for the main file. */
+  /** The number of scans that have found no replacement for the main file since it vanished. */
   searches = 0;
 
   constructor(position: Position, context: FileContext) {
@@ -106,7 +113,9 @@ export class Generation {
     this.prioritize();
   }
 
-  /** Tells the open files what closing the main file would risk. */
+  /**
+   * Sets the main file's priority for staying open (see OpenFiles): the more that closing it would risk, the higher.
+   */
   prioritize(): void {
     const { main } = this;
     const isListed = main.status === 'listed';
@@ -134,7 +143,10 @@ export class Generation {
     this.main.end('missing');
   }
 
-  /** Earlier releases counted reserved space as shipped. Returns whether the position was in it. */
+  /**
+   * Moves an acknowledged offset that is beyond the content back to its end, and returns whether it did. A state file
+   * from an earlier release can have such an offset, because it counts preallocated zeros as shipped.
+   */
   rewind(): boolean {
     const { size, isGzip } = this.main;
     if (this.acknowledged <= size || isGzip) return false;

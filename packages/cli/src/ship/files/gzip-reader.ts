@@ -13,7 +13,7 @@ export class GzipReader implements Disposable {
   /** The offset at which `#bytes` ends. */
   #end = 0;
 
-  /** The caller closes the file. */
+  /** The caller owns `fd`, and must close it. */
   constructor(fd: number) {
     // An error of either stream is thrown by the iteration.
     pipeline(Readable.from(this.#compressed(fd), { objectMode: false }), this.#stream, () => {});
@@ -47,13 +47,16 @@ export class GzipReader implements Disposable {
   }
 }
 
-/** Describes the content, without its reserved space. Rejects if the file is incomplete or corrupt. */
+/**
+ * Fingerprints a gzipped file's decompressed content, without trailing preallocated zeros. Rejects if the file is
+ * incomplete or corrupt.
+ */
 export async function gzipContent(fd: number, signal: AbortSignal): Promise<Fingerprint> {
   const { all, end } = await survey(fd, Infinity, signal);
   return end === all.size ? all : await gzipFingerprint(fd, end, signal);
 }
 
-/** Describes the first `size` bytes of the content. */
+/** Fingerprints the first `size` bytes of a gzipped file's decompressed content. */
 export async function gzipFingerprint(fd: number, size: number, signal: AbortSignal): Promise<Fingerprint> {
   return (await survey(fd, size, signal)).all;
 }

@@ -1,17 +1,26 @@
-/** Runs of zeros that reading has passed. A logger that fills its reserved space out of order may yet write there. */
+/**
+ * Tracks holes: runs of zero bytes that the shipper has read past. A logger that fills its preallocated space out of
+ * order may still write there.
+ */
 import { warnRarely } from '../messages.js';
 import { SAMPLE_BYTES } from './fingerprint.js';
 import type { LogFile } from './log-file.js';
 import { type Range, SHORTEST_HOLE } from './reserved-space.js';
 
 const HOLES_MAX = 256;
-/** Between two searches, a scan reads only the start of each hole. */
+/**
+ * The minimum time between two full searches of the holes for new content. In between, a scan reads only the start of
+ * each hole.
+ */
 const SEARCH_MS = 10_000;
-/** A hole can take gigabytes, so searches are spaced out to take a hundredth of the time. */
+/**
+ * The pause after a full search, as a multiple of its duration. A hole can be gigabytes long, so searches are limited
+ * to a hundredth of the time.
+ */
 const PAUSE_FACTOR = 100;
 
 export class Holes {
-  /** In ascending order. */
+  /** The byte ranges of the holes, in ascending order. */
   ranges: Range[];
   #searchAtMs = 0;
 
@@ -21,7 +30,7 @@ export class Holes {
       .map(([from, to]) => [from, Math.min(to, acknowledged)]);
   }
 
-  /** Adds the holes in bytes that were read at this offset. */
+  /** Records the holes found in `bytes`, which were read at `offset` of the file. */
   note(bytes: Buffer, offset: number, path: string): void {
     for (let from = bytes.indexOf(SHORTEST_HOLE); from !== -1; ) {
       let to = from;

@@ -1,6 +1,7 @@
 /**
- * When equal bytes are the same lines. Programs print the same banner at each start and the same message each night,
- * so short content also needs a name or time that explains it. In doubt, lines are repeated rather than lost.
+ * Rules that decide whether two files with equal bytes hold the same log lines. Programs print the same banner at each
+ * start and the same message each night, so short content also needs a file name or time that explains the match. In
+ * doubt, lines are shipped twice rather than lost.
  */
 import { basename, dirname } from 'node:path';
 import type { Candidate } from './candidate.js';
@@ -10,24 +11,25 @@ import type { ListedFile } from './list-files.js';
 import type { LogFile } from './log-file.js';
 import { COMPRESSED, familyOf, firstWord, unpacked } from './rotated-names.js';
 
-/** Less content than this may well be written twice. */
+/** The size from which equal content is taken to be the same lines. Less may well be written twice by coincidence. */
 const DISTINCT_BYTES = 1024;
-/** Compressors keep the modification time, but some round it. */
+/** The tolerance in comparing modification times. Compressors keep the original's time, but some round it. */
 export const TIME_SLACK_MS = 2000;
 /** The times of concurrent writes to two files can be out of order by this much. */
 const CLOCK_TICK_MS = 100;
-/** A file that appears this soon after another has gone may have been made from it. */
+/** The period after a file has gone in which a new file may be its compressed or decompressed form. */
 const REPACK_MS = 5000;
 
 /** The paths at which logs are written. A new file there is the log's next generation. */
 export type LivePaths = ReadonlySet<string>;
 
-/** Whether a file that starts with all of a generation takes the place of its main file. */
+/** Whether a file that starts with a generation's whole content may replace that generation's main file. */
 export function maySucceed(candidate: Candidate, generation: Generation, livePaths: LivePaths): boolean {
   const { main, phase, isRotated } = generation;
   const isDistinct = main.size >= DISTINCT_BYTES;
   if (main.status === 'listed' || main.size === 0) return false;
-  // An open file may still be written to. It is left only for a replacement, as an editor or rsync creates one.
+  // The main file was moved or deleted, but is open and may still be written to. Leave it only for a replacement at its
+  // path, such as an editor or rsync creates.
   if (!main.isGone) return candidate.path === main.path && (isDistinct || isReplacement(candidate, main));
   if (phase === 'ended' && !isDistinct) return isNamedAfter(candidate, main) && hasTimeOf(candidate, main);
   if (candidate.path === main.path) return isDistinct || isRotated || isReplacement(candidate, main);
@@ -43,11 +45,15 @@ export function maySucceed(candidate: Candidate, generation: Generation, livePat
     );
   if (candidate.modifiedMs < main.saved.modifiedMs - TIME_SLACK_MS) return false;
   if (isNamedAfter(candidate, main) || (isUnchanged && hasTimeOf(candidate, main))) return true;
-  // The oldest rotation is deleted just when a new one appears.
+  // The oldest rotated file is deleted just when a new one appears, so another rotated file counts as the successor of
+  // a rotated one only if it is the gzipped form of a plain file.
   return isRotationOf(candidate, generation) && (!isRotated || (candidate.file.isGzip && !main.isGzip));
 }
 
-/** Whether a file with all or the start of a generation's content is a copy, for as long as it adds nothing. */
+/**
+ * Whether a file with all or the start of a generation's content may be treated as a copy, for as long as it does not
+ * grow.
+ */
 export function mayBeCopy(candidate: Candidate, generation: Generation, livePaths: LivePaths): boolean {
   const { path, content } = candidate;
   if (content.size === 0) return false;
@@ -62,7 +68,10 @@ export function mayBeCopy(candidate: Candidate, generation: Generation, livePath
   );
 }
 
-/** `cp -p`, `rsync -a` and gzip give a new file the time of its original. A logger's own file is never older than its inode. */
+/**
+ * Whether a file's times show that it is a copy. `cp -p`, `rsync -a` and gzip give a new file the modification time of
+ * its original, whereas a logger's own file is never modified before it is created.
+ */
 function isDatedAsCopy(candidate: Candidate, { files }: Generation): boolean {
   const { createdMs, modifiedMs, content } = candidate;
   return (
@@ -73,7 +82,7 @@ function isDatedAsCopy(candidate: Candidate, { files }: Generation): boolean {
 
 export function isNamedAsCopy(candidate: Candidate, generation: Generation): boolean {
   const { main, files, phase, isRotated } = generation;
-  // A rotation that was complete before the log was created is an earlier generation.
+  // A rotated file that was last written before the live log was created is an earlier generation, not a copy.
   const isEarlier =
     !isRotated && candidate.modifiedMs < (main.saved.createdMs ?? 0) && !hasTimeOf(candidate, main);
   if (phase === 'followed' && !isEarlier) {
@@ -89,14 +98,17 @@ export function isNamedAsCopy(candidate: Candidate, generation: Generation): boo
   );
 }
 
-/** Whether a file was copied before the last lines were written. The original is gone, so only the start is compared. */
+/**
+ * Whether a file is a copy of a log that was made before the log's last lines were written. The original is gone, so
+ * only the start of the content is compared.
+ */
 export function isEarlyCopy(
   candidate: Candidate,
   { main, copies, origin, isSearching, isRotated }: Generation,
 ): boolean {
   const { content, isRotation, modifiedMs, createdMs } = candidate;
   if (!isSearching || isRotated || !isRotation || candidate.origin !== origin) return false;
-  // The log's own inode is old too, but holds what was written after a truncation.
+  // The log's own inode also existed before, but is no copy: it holds what was written after a truncation.
   if (candidate.id === main.saved.id) return false;
   const existedBefore =
     createdMs < Math.floor(main.saved.modifiedMs) || copies.some((copy) => isNamedAfter(candidate, copy));
@@ -109,7 +121,7 @@ export function isEarlyCopy(
   );
 }
 
-/** Whether a file that cannot be decompressed was made from one that is shipped. */
+/** Whether a compressed file that cannot be decompressed was made from a file that is already fully shipped. */
 export function isShippedArchive(listed: ListedFile, { main, acknowledged }: Generation): boolean {
   const isShipped = main.status !== 'listed' && acknowledged >= main.size;
   return isShipped && COMPRESSED.test(listed.path) && hasTimeOf(listed, main);
@@ -123,7 +135,10 @@ function isReplacement(candidate: Candidate, former: LogFile): boolean {
   return isSameInode || candidate.content.size > former.size || hasTimeOf(candidate, former);
 }
 
-/** As app.log.1.gz and app.log.1.bak are named after app.log.1, and that after app.log.1.gz. */
+/**
+ * Whether a file's name derives from another's. app.log.1.gz and app.log.1.bak derive from app.log.1. Compression
+ * extensions are ignored, so app.log.1 also derives from app.log.1.gz.
+ */
 function isNamedAfter({ path }: ListedFile, original: LogFile): boolean {
   const stem = unpacked(original.path);
   return path.startsWith(stem) && /^([._~-]|$)/.test(path.slice(stem.length));

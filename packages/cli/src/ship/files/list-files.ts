@@ -1,4 +1,4 @@
-/** Lists the files that match the patterns, and the rotations beside them. */
+/** Lists the files that match the patterns, and the rotated files in the same directories. */
 import { type BigIntStats, closeSync, constants, fstatSync, lstatSync, openSync, readdirSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { warnRarely } from '../messages.js';
@@ -18,7 +18,7 @@ export interface ListedFile extends Place {
 }
 
 export class Listing {
-  /** By id. */
+  /** The listed files by ID, which is the device and inode number. */
   readonly files = new Map<string, ListedFile>();
   readonly #matches: Matches;
   readonly #unreadable: Unreadable;
@@ -45,12 +45,12 @@ export class Listing {
     if (known.some(({ id }) => !this.files.has(id))) this.addOthers();
   }
 
-  /** Adds the rest of the directories, to find a file under any new name. */
+  /** Also lists all other files in the same directories, to find a known file under any new name. */
   addOthers(): void {
     for (const path of this.#others.splice(0)) this.#add(path, undefined);
   }
 
-  /** The log of which the path is a rotation. */
+  /** Returns the path of the log from which this file was rotated, or undefined if there is none. */
   #originOf(path: string): string | undefined {
     const names = formerNames(basename(path));
     if (names.length === 0) return undefined;
@@ -85,7 +85,7 @@ export class Listing {
   }
 }
 
-/** Returns undefined if the path no longer leads to the file. */
+/** Opens a listed file. Returns undefined if its path is missing, or now leads to another inode. */
 export function openListed({ path, id }: Pick<ListedFile, 'path' | 'id'>): number | undefined {
   try {
     const fd = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
@@ -97,7 +97,7 @@ export function openListed({ path, id }: Pick<ListedFile, 'path' | 'id'>): numbe
   return undefined;
 }
 
-/** Changes whenever the file is written, except through a memory map. */
+/** Returns a string that changes whenever the file is written, except through a memory map. */
 export function stampOf({ id, size, modifiedMs }: ListedFile): string {
   return `${id} ${size} ${modifiedMs}`;
 }

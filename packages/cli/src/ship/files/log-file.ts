@@ -20,7 +20,7 @@ import { contentEnd, contentEndAfter, hasContent, type Range } from './reserved-
 import type { SavedFile } from './state-directory.js';
 import type { Unreadable } from './unreadable.js';
 
-/** How often all the reserved space of a changing file is searched. */
+/** How often all the preallocated space (trailing zeros) of a changing file is searched for new content. */
 const RESERVE_SEARCH_MS = 10_000;
 
 /** What the files of one shipper share. */
@@ -31,8 +31,14 @@ export interface FileContext {
 }
 
 /**
- * listed: it is at its path. moved, deleted: it is not, but is still open. In the other states it is gone: it was
- * deleted and then read to its end, is not found, or has other content.
+ * The state of a file. In the last three states, it counts as gone.
+ *
+ *   listed      It is at its path.
+ *   moved       It is not at its path, but is still open.
+ *   deleted     It was deleted, but is still open.
+ *   drained     It was deleted, and then read to its end.
+ *   missing     It is not found.
+ *   truncated   It has other content now.
  */
 type Status = 'listed' | 'moved' | 'deleted' | 'drained' | 'missing' | 'truncated';
 
@@ -47,7 +53,10 @@ export class LogFile {
   #stamp = '';
   #grownMs: number;
   #endedMs = 0;
-  /** Set while the file ends with reserved space: when it was searched, and the modification time then. */
+  /**
+   * When the file's preallocated space was last searched in full, and its modification time then. Set only while the
+   * file ends with such space.
+   */
   #reserve: { readonly searchedMs: number; readonly mtimeMs: number } | undefined;
 
   constructor(saved: SavedFile, context: FileContext) {
@@ -60,12 +69,12 @@ export class LogFile {
     return this.saved.path;
   }
 
-  /** The size of the content. */
+  /** The size of the content: decompressed if the file is gzipped, and without trailing preallocated zeros. */
   get size(): number {
     return this.saved.gunzippedBytes ?? this.saved.seen.size;
   }
 
-  /** Earlier releases did not save this for a gzipped file. */
+  /** The fingerprint of the decompressed content. Undefined for a gzipped file whose state an earlier release saved. */
   get content(): Fingerprint | undefined {
     return this.isGzip ? this.saved.gunzipped : this.saved.seen;
   }
@@ -107,7 +116,10 @@ export class LogFile {
     if (this.isGone) this.saved.path = path;
   }
 
-  /** A copy that grows may be a log of its own, so it counts as gone and is examined like a new file. */
+  /**
+   * Like observe(), for a copy. A copy that grows may be a log of its own, so it counts as gone and is examined like a
+   * new file.
+   */
   observeAsCopy(listed: ListedFile | undefined): void {
     const { seen, modifiedMs } = this.saved;
     this.observe(listed);
@@ -136,13 +148,15 @@ export class LogFile {
     return isIntact === true;
   }
 
-  /** Completes what an earlier release saved of a gzipped file. */
+  /** Computes a gzipped file's content fingerprint, which a state file from an earlier release lacks. */
   async learnContent(): Promise<void> {
     const gunzipped = await this.#read((fd) => gzipContent(fd, this.#context.signal));
     if (gunzipped !== undefined) Object.assign(this.saved, { gunzipped, gunzippedBytes: gunzipped.size });
   }
 
-  /** Resolves to undefined if the answer needs a read, and that fails. */
+  /**
+   * Whether the content starts with the fingerprinted bytes. Resolves to undefined if that needs a read, which fails.
+   */
   async startsWith(start: Fingerprint): Promise<boolean | undefined> {
     const { content } = this;
     if (content === undefined || start.size > content.size || !startsLike(start, content)) return false;
@@ -154,7 +168,10 @@ export class LogFile {
     );
   }
 
-  /** Offsets must not descend. Resolves to undefined if the file is gone or unreadable. */
+  /**
+   * Reads a window of the content at an offset, which must not decrease between calls. Resolves to undefined if the
+   * file is gone or unreadable.
+   */
   readWindow(offset: number): Promise<{ window: Buffer; encoding: Encoding } | undefined> {
     return this.#read(async (fd) => {
       if (this.#gzip === undefined) {
@@ -167,7 +184,10 @@ export class LogFile {
     });
   }
 
-  /** The ascending ranges that do not start with `bytesMax` zeros. Undefined if the read fails. */
+  /**
+   * Returns those of `ranges`, which must ascend, that have a non-zero byte in their first `bytesMax` bytes. Resolves
+   * to undefined if the read fails.
+   */
   filledAmong(ranges: readonly Range[], bytesMax: number): Promise<Range[] | undefined> {
     return this.#read(async (fd) => {
       using gzip = this.isGzip ? new GzipReader(fd) : undefined;
@@ -196,7 +216,10 @@ export class LogFile {
     this.#context.openFiles.remove(this);
   }
 
-  /** Unless the file is open, its inode under another name may be a new file. */
+  /**
+   * Whether a listed file with this one's inode may be a new file that has reused it. That is suspected only under
+   * another name, and is impossible while this file is open.
+   */
   #mayBeReused({ path, createdMs }: ListedFile): boolean {
     if (this.#fd !== undefined || path === this.path) return false;
     return this.size === 0 || createdMs !== (this.saved.createdMs ?? createdMs);

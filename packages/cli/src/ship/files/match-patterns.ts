@@ -1,15 +1,24 @@
-/** Expands the patterns. A glob library alone would hide what it may not list, and logs that have only rotations left. */
+/**
+ * Expands the shipper's file patterns. A glob library alone would silently skip unreadable directories, and logs of
+ * which only rotated files are left.
+ */
 import { accessSync, constants, type Dirent, existsSync, readdirSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, parse, posix, resolve, sep } from 'node:path';
 import { globSync, isDynamicPattern } from 'tinyglobby';
 import { formerNames } from './rotated-names.js';
 import type { Unreadable } from './unreadable.js';
 
-/** Symbolic links are resolved, because a file is rotated in the directory where it is stored. */
+/**
+ * The paths that match the patterns. Symbolic links are resolved, because a file is rotated in the directory where it
+ * is stored.
+ */
 export interface Matches {
-  /** The name under which each path matches. */
+  /** For each resolved path, the file name that matched the pattern, which may be that of a link. */
   readonly names: Map<string, string>;
-  /** The log names of paths that would match, and of which only rotations exist. A link may lead to the current one. */
+  /**
+   * The file names of logs that would match but of which only rotated files exist, by path. A matching link may lead to
+   * the current one of these files.
+   */
   readonly vacant: Map<string, string>;
 }
 
@@ -34,7 +43,10 @@ export function matchPatterns(patterns: readonly string[], unreadable: Unreadabl
   return matches;
 }
 
-/** If a link leads to a dated or numbered file, the path of which that file and its predecessors are rotations. */
+/**
+ * If a link leads to a dated or numbered file, returns that file's path without the date or number. The file and its
+ * predecessors are treated as rotations of that path.
+ */
 function linkedLog(link: string, target: string): string | undefined {
   const name = basename(target);
   if (name === link) return undefined;
@@ -54,16 +66,20 @@ function expand(pattern: string, unreadable: Unreadable): string[] {
       }
     },
   });
-  // From the working directory, the search would have to list the ancestors of the pattern too.
+  // Search from the root: from the working directory, the glob would have to list the pattern's ancestors too.
   const paths = globSync(pattern, { ...GLOB, cwd: parse(pattern).root, fs: { readdirSync: list } });
-  // The library also enters directories in which nothing can match.
+  // Report only unreadable directories that the pattern leads through. The glob library also enters directories in
+  // which nothing can match.
   if (hasFailed)
     for (const directory of directoriesOf(pattern.endsWith('**') ? `${pattern}/*` : pattern))
       unreadable.attempt(resolve(directory), () => accessSync(directory, constants.R_OK | constants.X_OK));
   return paths;
 }
 
-/** Adds, as files, the former names of rotations and the links that cannot be followed. */
+/**
+ * Lists a directory for the glob library. Adds file entries for the names that rotated files had before their rotation,
+ * and for links that cannot be followed, so that patterns match those too.
+ */
 function entriesOf(directory: string): Entry[] {
   const entries = readdirSync(directory, { withFileTypes: true });
   const names = new Set(entries.flatMap((entry) => (entry.isFile() ? formerNames(entry.name) : [])));

@@ -3,7 +3,9 @@
 const OPEN_FILES_MAX = 256;
 
 interface OpenFile {
-  /** What closing the file would risk. The lowest is closed first, and among equals the least recently used. */
+  /**
+   * How important it is to keep the file open. The lowest is closed first, and among equals the least recently used.
+   */
   readonly priority: number;
   close(): void;
 }

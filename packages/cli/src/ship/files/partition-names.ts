@@ -3,7 +3,7 @@ import { dirname, sep } from 'node:path';
 import { crc32 } from 'node:zlib';
 import { unpacked } from './rotated-names.js';
 
-/** {dir} is the log's directory, {dir2} the one above it, and so on. */
+/** Matches a placeholder: {name} is the log's name, {dir} its directory, {dir2} the one above that, and so on. */
 export const PLACEHOLDER = /\{(?:name|dir([1-9])?)\}/g;
 const PARTITION_LENGTH_MAX = 200;
 const DATE = /(?<=.)[._-](19|20)\d\d-?[01]\d-?[0-3]\d([._T-][\d._:TZ-]*|\d{2,6})?$/;
@@ -14,7 +14,10 @@ export function logName(fileName: string): string {
   return unpacked(fileName).replace(DATE, '').replace(EXTENSION, '').replace(DATE, '');
 }
 
-/** Returns a valid partition name for any log. A checksum keeps names apart that lose letters on the way. */
+/**
+ * Fills in the placeholders of a template, giving a valid partition name for any log. If the name is too long, or the
+ * values are not printable ASCII, a checksum is appended so that different logs stay apart.
+ */
 export function partitionFor(template: string, log: string, path = ''): string {
   const values = new Map<string, string>();
   const partition = template.replace(PLACEHOLDER, (placeholder, level = 1) => {
@@ -29,7 +32,7 @@ export function partitionFor(template: string, log: string, path = ''): string {
   return partition.slice(0, PARTITION_LENGTH_MAX - checksum.length) + checksum;
 }
 
-/** A notice if placeholders give the logs of two directories the same partition. */
+/** Returns a warning if the template gives logs from two different directories the same partition. */
 export function collisionIn(
   template: string,
   logs: readonly { name: string; origin: string }[],

@@ -1,4 +1,7 @@
-/** Compares the candidates of one scan with the known generations. identity-rules.ts says what a match means. */
+/**
+ * Compares the files that a scan has newly found with the known generations (a log's contents between rotations).
+ * identity-rules.ts decides whether matching content means the same lines.
+ */
 import { warnRarely } from '../messages.js';
 import type { Candidate } from './candidate.js';
 import { isSame } from './fingerprint.js';
@@ -27,7 +30,10 @@ export class Recognizer {
     this.#index.add(generation);
   }
 
-  /** Continues generations in the files that succeed theirs. Returns the others, each original before its copies. */
+  /**
+   * Makes each candidate that takes over from a generation's main file, such as its gzipped form, the new main file.
+   * Returns the other candidates, each original before its copies.
+   */
   async assignSuccessors(candidates: readonly Candidate[]): Promise<Candidate[]> {
     const left = new Set(candidates.toSorted((a, b) => this.#originalFirst(a, b)));
     const offers = new Map<Generation, Candidate[]>();
@@ -35,12 +41,12 @@ export class Recognizer {
       for (const generation of this.#index.near(candidate)) {
         if (!offers.has(generation)) {
           offers.set(generation, []);
-          // It may have grown, been copied and been truncated since this scan saw it.
+          // The main file may have grown, been copied and been truncated since this scan saw it.
           generation.main.refresh();
         }
         if (maySucceed(candidate, generation, this.#livePaths)) offers.get(generation)?.push(candidate);
       }
-    // The longest content is the strongest evidence.
+    // Assign the generations with the longest content first, because a longer match is stronger evidence.
     for (const [generation, offered] of [...offers].sort(
       ([{ main: a }], [{ main: b }]) => b.size - a.size || b.saved.modifiedMs - a.saved.modifiedMs,
     )) {
@@ -56,7 +62,10 @@ export class Recognizer {
     return [...left];
   }
 
-  /** Adds the file to the generation of which it is a copy. It is in doubt if an original goes during the comparison. */
+  /**
+   * Adds a file to the generation of which it is a copy, or returns 'new' if there is none. Returns 'in doubt' if an
+   * original disappears during the comparison.
+   */
   async assignCopy(candidate: Candidate): Promise<'copy' | 'new' | 'in doubt'> {
     const { content, file, path } = candidate;
     for (const generation of this.#index.near(candidate)) {
@@ -88,7 +97,10 @@ export class Recognizer {
   }
 }
 
-/** If the content is both in a rotation and at the log's path, the log has merely begun alike. */
+/**
+ * Returns the offered file that starts with the generation's whole content. A rotated file is preferred to one at the
+ * log's own path: if both match, the new log has merely begun with the same bytes.
+ */
 async function successorAmong(
   offered: readonly Candidate[],
   generation: Generation,
@@ -110,7 +122,10 @@ async function successorAmong(
   return replacement;
 }
 
-/** Earlier releases saved only the size of a gzipped file's content. */
+/**
+ * Whether a candidate is a generation's gzipped main file, or its decompressed form, judging by name or compressed
+ * bytes. For state from an earlier release, which has only the size of the decompressed content.
+ */
 function isFormerGzip({ path, file }: Candidate, { main }: Generation): boolean {
   return path === unpacked(main.path) || isSame(file.saved.seen, main.saved.seen);
 }

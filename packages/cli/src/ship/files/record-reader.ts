@@ -21,7 +21,7 @@ export class RecordReader {
   readonly #options: ReadOptions;
   #hasMatched = false;
   #hasSeenTrace = false;
-  /** The size and flush mode with which the rest of the file was found incomplete. */
+  /** The file size and flush mode of the last read, if it found no complete record. That read is not repeated. */
   #incomplete = '';
 
   constructor(generation: Generation, options: ReadOptions) {
@@ -73,7 +73,10 @@ export class RecordReader {
     return bytes === 0 ? undefined : { values, bytes: window.length };
   }
 
-  /** A buffered writer can pause in the middle of a line for hours, so a live log's partial line has no timeout. */
+  /**
+   * Decides whether a record or partial line at the end of the file counts as complete. A buffered writer can pause in
+   * the middle of a line for hours, so a live log's partial line has no timeout.
+   */
   #flushMode({ isGzip, idleMs, status }: LogFile): CutOptions['flush'] {
     const { isRotated, phase } = this.#generation;
     if (isGzip || phase !== 'followed') return 'line';

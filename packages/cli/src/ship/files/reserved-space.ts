@@ -1,12 +1,15 @@
-/** Some loggers reserve space, which reads as zeros, and fill it later. A file's content ends before those zeros. */
+/**
+ * Finds the end of a file's content. Some loggers reserve (preallocate) space, which reads as zeros, and fill it later.
+ * The content ends before those zeros.
+ */
 import { isUtf16Log } from '@mendlog/core';
 import { readAt, SAMPLE_BYTES } from './fingerprint.js';
 
 const ZEROS = Buffer.alloc(128 * 1024);
-/** Text in UTF-16 can have two zero bytes in a row. */
+/** The shortest run of zeros that counts as unwritten space. Text in UTF-16 can have two zero bytes in a row. */
 export const SHORTEST_HOLE: Buffer = Buffer.alloc(3);
 
-/** The offsets from the first up to the second. */
+/** A range of byte offsets, including the first and excluding the second. */
 export type Range = readonly [number, number];
 
 export async function hasContent(
@@ -23,12 +26,14 @@ export function lengthWithoutZeros(bytes: Buffer): number {
   return bytes.findLastIndex((byte) => byte !== 0) + 1;
 }
 
-/** In UTF-16, the last character may end with a zero byte. */
+/**
+ * Rounds the end of the content up to a whole code unit in UTF-16, where the last character may end with a zero byte.
+ */
 export function characterEnd(head: Buffer, end: number, size: number): number {
   return end % 2 === 1 && end < size && isUtf16Log(head) ? end + 1 : end;
 }
 
-/** Searches backward from the end of the file, and so reads all its reserved space. */
+/** Returns the offset at which a file's content ends. Searches backward, and so reads all of its reserved space. */
 export function contentEnd(fd: number, size: number): number {
   for (let [to, step] = [size, 2]; to > 0; [to, step] = [to - step, ZEROS.length]) {
     const from = Math.max(0, to - step);
@@ -39,7 +44,10 @@ export function contentEnd(fd: number, size: number): number {
   return 0;
 }
 
-/** Searches forward from an earlier end, and so misses content behind a long run of zeros. */
+/**
+ * Returns the offset at which a file's content ends, searching forward from an earlier end. This is cheaper than
+ * contentEnd(), but misses content behind a long run of zeros.
+ */
 export function contentEndAfter(fd: number, earlier: number, size: number): number {
   for (let end = earlier; ; ) {
     const length = lengthWithoutZeros(readAt(fd, end, Math.min(ZEROS.length, Math.max(0, size - end))));

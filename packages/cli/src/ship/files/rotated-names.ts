@@ -2,9 +2,12 @@
 import { basename } from 'node:path';
 
 export const COMPRESSED = /\.(gz|xz|zst|bz2|zip|lz4)$/;
-/** As in app.log.1, app.log-20260131 and app.log.old. A name can have two, as in app.log.1.old. */
+/** Matches a rotation suffix, as in app.log.1, app.log-20260131 and app.log.old. A name can have two: app.log.1.old. */
 const SUFFIX = /[._-](\d[\d._:TZ-]*|old|bak)$/;
-/** As in app.1.log and app-2026-01-31.log. A name such as app-2.log is usually another log. */
+/**
+ * Matches a rotation number or date before the extension, as in app.1.log and app-2026-01-31.log. It does not match
+ * app-2.log, which is usually another log.
+ */
 const INFIX = /(\.\d{1,3}|[._-]\d{4}-?\d\d-?\d\d[\d._:TZ-]*)(?=\.[a-z]+$)/;
 
 /** Returns the names that a file may have had before it was rotated, shortest first. */
@@ -26,12 +29,12 @@ export function unpacked(path: string): string {
   return path.replace(COMPRESSED, '');
 }
 
-/** Returns app.log for app-2.log.gz. */
+/** Strips a compression extension and a number before the file extension: app-2.log.gz becomes app.log. */
 export function unnumberedName(name: string): string {
   return unpacked(name).replace(/[_-]\d+(?=\.[a-z]+$)/, '');
 }
 
-/** Returns app for app.log.Mon and app-old.log. */
+/** Returns a file name up to its first separator, such as app for app.log.Mon and app-old.log. */
 export function firstWord(path: string): string {
   return basename(path).replace(/(?<=.)[._~-].*/s, '');
 }

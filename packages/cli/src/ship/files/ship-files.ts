@@ -28,7 +28,7 @@ interface FileReport {
 }
 
 const SCAN_MS = 250;
-/** Slow scans are spaced out to take a tenth of the time, up to this pause. */
+/** The longest pause between scans. Up to this limit, slow scans are spaced out to take a tenth of the time. */
 const SCAN_MS_MAX = 2000;
 
 export async function shipFiles(
@@ -96,7 +96,10 @@ export async function shipFiles(
   return { isClean: writer.inDoubt === 0 && !(options.once && isIncomplete), possibleLosses };
 }
 
-/** Promise.race() would keep a reaction for every wait, and an outage can take days. */
+/**
+ * The writes of one batch, which can be awaited repeatedly with a timeout. Promise.race() would leak a handler for
+ * every wait, and an outage can take days.
+ */
 class PendingWrite {
   readonly outcomes: Promise<PromiseSettledResult<boolean>[]>;
   readonly #settled = new AbortController();

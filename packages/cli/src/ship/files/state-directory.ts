@@ -1,6 +1,6 @@
 /**
- * The directory in which a shipper saves its positions. Between two saves, each batch appends its offsets, so that its
- * cost does not grow with the number of files.
+ * The directory in which a shipper saves its positions. Between two full saves, each batch appends only its offsets, so
+ * that the cost of a batch does not grow with the number of files.
  */
 import { join } from 'node:path';
 import { MendlogError } from '@mendlog/core';
@@ -12,24 +12,26 @@ const FORMAT = 1;
 
 export interface SavedFile {
   path: string;
-  /** Device and inode. */
+  /** The device and inode numbers, as `device:inode`. */
   id: string;
-  /** The file as it was last seen, and its modification time then. */
+  /** The file's fingerprint when it was last seen, and (`modifiedMs`) its modification time then. */
   seen: Fingerprint;
   modifiedMs: number;
   createdMs?: number;
-  /** The decompressed size and content, if the file is gzipped. */
+  /** The size and (`gunzipped`) the fingerprint of the decompressed content, if the file is gzipped. */
   gunzippedBytes: number | undefined;
   gunzipped?: Fingerprint | undefined;
 }
 
-/** A generation and its main file. */
+/** The saved state of a generation (a log's contents between two rotations), and of its main file. */
 export interface Position extends SavedFile {
   /** The path of the log that this file is, or is a rotation of. */
   origin: string;
-  /** The origin was taken from the name of an archive or a renamed file, so no logger is known to write there. */
+  /**
+   * Whether `origin` was derived from the name of an archive or a renamed file, so no logger is known to write there.
+   */
   isOriginGuessed?: boolean | undefined;
-  /** The value of {name}. */
+  /** The log's name, which replaces {name} in the partition name. */
   name?: string;
   copies?: readonly SavedFile[] | undefined;
   holes?: readonly Range[] | undefined;
@@ -39,7 +41,7 @@ export interface Position extends SavedFile {
 }
 
 export interface ShipState {
-  /** The time of the first start. Earlier rotations are read only if they match a pattern. */
+  /** When the shipper first started. Rotated files that are older are read only if they match a pattern themselves. */
   readonly sinceMs: number;
   readonly patterns: readonly string[];
   readonly files: readonly Position[];
@@ -82,7 +84,7 @@ export class StateDirectory implements Disposable {
     this.#file.save({ partition: this.#partition, ...state });
   }
 
-  /** Updates the state that this object saved last. */
+  /** Appends newly acknowledged offsets. Their indexes refer to the state that this object saved last. */
   advance(offsets: Offsets): void {
     this.#file.append(offsets);
   }

@@ -1,4 +1,4 @@
-/** Reports the files and directories that cannot be read. One of them must not stop the others. */
+/** Reports the files and directories that cannot be read, without stopping the shipping of the others. */
 import { codeOf } from '@mendlog/core';
 import { whyUnreadable } from '../../common/file-errors.js';
 import { warnRarely } from '../messages.js';
@@ -24,7 +24,7 @@ export class Unreadable {
   }
 }
 
-/** A missing file is normal during a rotation. */
+/** Whether an error means that a file does not exist, which is normal during a rotation. */
 export function isMissing(cause: unknown): boolean {
   return codeOf(cause) === 'ENOENT' || codeOf(cause) === 'ENOTDIR';
 }

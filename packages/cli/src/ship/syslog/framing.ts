@@ -2,8 +2,9 @@
  * Splits a syslog stream into messages (RFC 6587). A message either follows its length, as in `9 <14>hello`, or ends
  * with LF or NUL. Python ends messages with NUL, and leaves the newlines of a traceback inside them.
  *
- * A number or a newline can also be mere text, so the framer learns the sender's method from its messages. Where the
- * bytes so far allow two readings, it waits for more, or for `settle()`. The end of a chunk never decides.
+ * A number or a newline can also be part of a message, so the framer learns the sender's framing method from its
+ * messages. If the bytes so far are ambiguous, it waits for more, or for `settle()`. The result never depends on where
+ * a chunk ends.
  */
 import { characterStart } from '../character-start.js';
 
@@ -15,7 +16,7 @@ const PRIORITY = /^<\d{1,3}>/;
 const START = /^(?:[1-9]\d{0,8} |<\d{1,3}>)/;
 const PART_OF_START = /^<?\d{0,9}$/;
 const LINE_END = /[\n\0]/;
-/** A terminator that cannot be text. */
+/** Matches a terminator that cannot be part of a message: NUL, or a newline followed by the start of a message. */
 const CERTAIN_END = /\0|\n(?=(?:\d{1,9} )?<\d{1,3}>)/;
 const TRAILERS: readonly (number | undefined)[] = [0, 10, 13];
 
@@ -71,7 +72,10 @@ export class SyslogFramer {
     return messages;
   }
 
-  /** Returns the size of the length with which the text starts: 0 if there is none, undefined if that is still open. */
+  /**
+   * Reads the length prefix at the start of the text, and returns the prefix's own size. Returns 0 if there is none,
+   * and undefined if more bytes are needed to tell.
+   */
   #readLength(text: string, mustDecide: boolean): number | undefined {
     const [prefix] = LENGTH.exec(text) ?? [];
     if (prefix === undefined) return 0;
@@ -88,13 +92,13 @@ export class SyslogFramer {
     return prefix.length;
   }
 
-  /** Returns Infinity if the message has not ended yet. */
+  /** Returns the offset of the terminator of the first message, or Infinity if that message has not ended yet. */
   #findTerminator(text: string, mustDecide: boolean): number {
     let end = text.search(LINE_END);
     if (end < 0) return Infinity;
     if (this.#method !== 'lines') {
       const certain = text.search(CERTAIN_END);
-      // What follows a stray NUL has no priority.
+      // Wait for a NUL only if the message starts with a priority (`<14>`), which the text after a stray NUL does not.
       const expectsNul = this.#method === 'nul' && PRIORITY.test(text);
       if (certain < 0 && (expectsNul || !mustDecide)) return Infinity;
       if (text[certain] === '\0') end = certain;
@@ -104,7 +108,10 @@ export class SyslogFramer {
   }
 }
 
-/** Whether a message of this length ends where another starts, and swallows none. Undefined until the text shows it. */
+/**
+ * Whether `length` is plausible for the first message in the text: another message starts right after it, and none
+ * inside it. Returns undefined if more bytes are needed to tell.
+ */
 function fitsLength(text: string, length: number): boolean | undefined {
   if (CERTAIN_END.test(text.slice(0, length - 1))) return false;
   const next = text.slice(length);

@@ -3,7 +3,9 @@ import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 
 const [INODE_COLUMN, DROPS_COLUMN] = [9, 12];
 
-/** Returns a function that counts the drops of the UDP sockets that are open now. It outlasts the sockets. */
+/**
+ * Returns a function that counts the drops of the UDP sockets that are open now. It keeps its count after they close.
+ */
 export function kernelDropCounter(): () => number {
   const descriptors = ifAvailable(() => readdirSync('/proc/self/fd')) ?? [];
   const own = new Set(descriptors.map((fd) => ifAvailable(() => readlinkSync(`/proc/self/fd/${fd}`))));

@@ -63,7 +63,10 @@ function tlsOptions({ tlsCert, tlsKey, tlsClientCa }: SyslogOptions): TlsOptions
   };
 }
 
-/** Node.js would take an empty list of issuers to mean the public ones. */
+/**
+ * Reads a PEM file, and throws BAD_CONFIG unless it has a certificate. Given an empty list of issuers, Node.js would
+ * trust the public ones.
+ */
 function readCertificate(path: string): string {
   const pem = readPem(path);
   try {

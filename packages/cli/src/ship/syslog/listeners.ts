@@ -12,9 +12,12 @@ import type { MessageQueue } from './message-queue.js';
 
 export interface Listener {
   readonly port: number;
-  /** The connections that were closed unread, because there were too many. */
+  /** Returns the number of connections that were closed unread, because there were too many. */
   refused(): number;
-  /** Reads what has already been sent, for a bounded time. Resolves to false if some of it stayed unread. */
+  /**
+   * Closes the listener, after reading for a bounded time what has already been sent. Resolves to false if some of it
+   * stayed unread.
+   */
   close(): Promise<boolean>;
 }
 
@@ -63,7 +66,7 @@ async function listenForDatagrams({ host, port }: ListenAddress, queue: MessageQ
 
 async function listenForStreams({ host, port, tls }: ListenAddress, queue: MessageQueue): Promise<Listener> {
   const senders = new Set<Socket>();
-  /** Includes those that have not completed the TLS handshake. */
+  /** All TCP connections. Unlike `senders`, this includes those that have not completed the TLS handshake. */
   const connections = new Set<Socket>();
   const applyPressure = (socket: Socket): Socket => (queue.pausesStreams ? socket.pause() : socket.resume());
   const onSender = (socket: Socket): void => {
@@ -115,7 +118,7 @@ function receive(socket: Socket, queue: MessageQueue): void {
     for (const message of messages) queue.add(message);
   };
   const settle = (): void => {
-    // The bytes that would decide may be waiting unread.
+    // Keep waiting while the socket is paused: the bytes that would show the framing may be there, but unread.
     timer = socket.isPaused() ? timer?.refresh() : undefined;
     if (timer === undefined) add(framer.settle());
   };
@@ -144,7 +147,10 @@ function keepUntilClosed(sockets: Set<Socket>, socket: Socket): void {
   socket.on('close', () => sockets.delete(socket));
 }
 
-/** Resolves to whether the count stopped changing in time. Undefined stands for input that is waiting. */
+/**
+ * Waits until the count from `received` stops changing, and resolves to false if that takes over CLOSE_MS_MAX.
+ * `received` returns undefined while input is waiting to be read.
+ */
 async function untilQuiet(received: () => number | undefined): Promise<boolean> {
   for (const endMs = performance.now() + CLOSE_MS_MAX; performance.now() < endMs; ) {
     const before = received();

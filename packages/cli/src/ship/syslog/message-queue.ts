@@ -1,4 +1,7 @@
-/** The messages that wait for the cluster. Streams pause at half of its capacity, and datagrams may use the rest. */
+/**
+ * Queues syslog messages until the cluster acknowledges them. TCP and TLS connections are paused when the queue is half
+ * full, and UDP datagrams may use the rest.
+ */
 import { EventEmitter } from 'node:events';
 import { BATCH } from '../batch-writer.js';
 
@@ -16,12 +19,12 @@ export class MessageQueue extends EventEmitter<{ pressure: [] }> {
     return this.#messages.length;
   }
 
-  /** A change emits `pressure`. */
+  /** Whether TCP and TLS connections must pause. The queue emits `pressure` when this changes. */
   get pausesStreams(): boolean {
     return this.#bytes >= BYTES_MAX / 2;
   }
 
-  /** Copies the message, which may be a small part of a large buffer. */
+  /** Queues a copy of the message, because the original may be a small part of a large buffer. */
   add(message: Buffer): void {
     if (message.length === 0) return;
     this.#messages.push(Buffer.from(message));

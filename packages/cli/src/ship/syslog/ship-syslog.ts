@@ -1,4 +1,7 @@
-/** Ships syslog messages as they were sent. Queries parse them, so nothing in a message decides where it is stored. */
+/**
+ * Ships syslog messages unchanged, all to one partition. They are parsed only by queries, so nothing in a message
+ * decides where it is stored.
+ */
 import { setTimeout as delay } from 'node:timers/promises';
 import { isLoopback } from '@mendlog/node/config';
 import { untilStopped } from '../../common/signals.js';
@@ -13,7 +16,7 @@ import { MessageQueue } from './message-queue.js';
 interface SyslogReport {
   readonly isClean: boolean;
   readonly droppedDatagrams: number;
-  /** Absent if there were none. */
+  /** The number of connections refused because of the connection limit. Absent if there were none. */
   readonly refusedConnections?: number;
   readonly unacknowledged: number;
 }

@@ -1,4 +1,6 @@
-/** For the simulator, which runs nodes on its own ports, and for benchmarks. Not a public API. */
+/**
+ * Exports for benchmarks and for the simulator, which runs nodes on its own clock, network and disk. Not a public API.
+ */
 
 export type { Lineage } from '@mendlog/core';
 export type { NodeHandlers } from './api/calls/handler-table.js';

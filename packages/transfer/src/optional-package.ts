@@ -1,7 +1,10 @@
 /** Loads the client library of a target. They are optional peer dependencies. */
 import { codeOf, MendlogError, messageOf } from '@mendlog/core';
 
-/** `range` is that of the manifest. Rejects with BAD_CONFIG if the package is not installed. */
+/**
+ * Imports an optional package. `range` is its version range in package.json, which the error suggests installing.
+ * Rejects with BAD_CONFIG if the package is not installed.
+ */
 export async function optionalPackage<Module>(name: string, range: string): Promise<Module> {
   try {
     return await import(name);

@@ -19,8 +19,9 @@ export interface CopyOptions {
 }
 
 /**
- * The final meta.json is written last. Until then a provisional one keeps stores from opening the directory,
- * because LMDB would mistake a partial file for a complete one.
+ * Copies the files listed in the manifest, and flushes them. The final meta.json is written last. Until then a
+ * provisional one keeps stores from opening the directory, because LMDB would mistake a partial file for a complete
+ * one.
  */
 export async function copyBackup(options: CopyOptions): Promise<void> {
   const { from, to, manifest, nodeId, storeId, signal, onProgress } = options;

@@ -28,7 +28,10 @@ const TEXTS: readonly Encoding[] = [
 ];
 const ALL: readonly Encoding[] = [...TEXTS, { begin: [0x1f, 0x8b], decoded: unzipped }];
 
-/** Throws MALFORMED if the input cannot be decoded. */
+/**
+ * Yields the text of an export, decompressed and converted to UTF-8 if necessary. Throws MALFORMED if the input cannot
+ * be decoded.
+ */
 export function exportedText(chunks: Chunks): AsyncGenerator<Uint8Array | string> {
   return decodedAs(ALL, chunks);
 }
@@ -79,7 +82,7 @@ async function* withoutMark(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<U
   }
 }
 
-/** The decompressed text may itself have a byte-order mark or be in UTF-16. */
+/** Decompresses gzip, then decodes the result, which may itself have a byte-order mark or be in UTF-16. */
 async function* unzipped(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array | string> {
   const gunzip = createGunzip();
   // Pipeline errors also surface on the last stream.

@@ -72,7 +72,7 @@ export function endLine(records: number): string {
   return lineOf({ end: true, records });
 }
 
-/** Throws MALFORMED, or FORMAT_UNKNOWN for a newer format. */
+/** Parses the first line of an export. Throws MALFORMED, or FORMAT_UNKNOWN for a newer format. */
 export function readHeader(line: string): PartitionHeader {
   if (!line.includes('"mendlog"'))
     throw new MendlogError(

@@ -1,4 +1,7 @@
-/** What the backups, exports and imports of a running cluster share with those of a node. Not a public API. */
+/**
+ * The helpers that backups, exports and imports of a running cluster share with those of a single node. Not a public
+ * API.
+ */
 export { flushToDisk } from '@mendlog/storage/files';
 export { type Chunks, exportedText } from './decode-export.js';
 export { endLine, headerLine, recordLine } from './export-format.js';

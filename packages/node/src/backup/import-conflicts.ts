@@ -1,4 +1,7 @@
-/** Applies ImportConflicts to the values in a store. */
+/**
+ * Decides, for each key that an import writes, whether the exported value or the store's current value wins. The rules
+ * are in core's ImportConflicts.
+ */
 import { randomBytes } from 'node:crypto';
 import {
   decodeFrame,
@@ -15,7 +18,7 @@ import {
 } from '@mendlog/core';
 
 export interface ImportConflictResolverOptions {
-  /** Exported values replace all current ones. */
+  /** Whether exported values replace all current ones. */
   readonly overwrite: boolean;
   /** The partition's head when the export started. */
   readonly head: number;
@@ -40,7 +43,10 @@ export class ImportConflictResolver {
     this.conflicts = new ImportConflicts(options.overwrite);
   }
 
-  /** Returns the frames to store. Throws BAD_REQUEST if a version is taken, or this store alone cannot resolve a conflict. */
+  /**
+   * Resolves key conflicts in a batch of exported frames, and returns the frames to store. Throws BAD_REQUEST if the
+   * store has a different record with the same version, or if this store alone cannot resolve a conflict.
+   */
   framesToStore(frames: readonly Uint8Array[]): Uint8Array[] {
     const records = frames.map(decodeFrame);
     const keys = records.flatMap(({ key }) => (key === undefined ? [] : [putKey(key)]));
@@ -80,13 +86,19 @@ export class ImportConflictResolver {
     return frame && decodeFrame(frame);
   }
 
-  /** Assigns a new version: the original may be below the current value's, or below the fence. */
+  /**
+   * Encodes the record with a new version above the partition's head. Its exported version may be below that of the
+   * key's current value, or below the fence (the counter up to which the store refuses new writes).
+   */
   #rewritten(record: LogRecord): Uint8Array {
     this.#head = Math.max(this.#head, this.#store.head(this.#partition)) + 1;
     return encodeFrame({ ...record, version: { counter: this.#head, origin: this.#origin } });
   }
 
-  /** Throws in a cluster: a higher counter could replace a value that only other nodes have. */
+  /**
+   * Throws BAD_REQUEST if importing the record could replace a value that only other nodes of the cluster have, because
+   * its counter may be higher. `overwrite` skips the check.
+   */
   #checkOthers({ key, version }: LogRecord): void {
     const { overwrite, nodes } = this.#options;
     if (overwrite || nodes.length <= 1) return;

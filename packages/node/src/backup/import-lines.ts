@@ -27,7 +27,10 @@ export interface ImportResult {
   readonly replaced: number;
   /** The store's trim watermark if records at or below it were skipped; otherwise 0. */
   readonly trimmedTo: number;
-  /** The store's fence if records at or below it were skipped; otherwise 0. */
+  /**
+   * The store's fence (the counter up to which it refuses new writes) if records at or below it were skipped; otherwise
+   * 0.
+   */
   readonly fencedTo: number;
 }
 
@@ -53,7 +56,7 @@ class ImportBatch {
     this.target = target;
   }
 
-  /** Returns true if the batch is full. */
+  /** Adds a record, and returns true if the batch is now full. */
   add(frame: Uint8Array): boolean {
     this.#frames.push(frame);
     this.#bytes += frame.length;
@@ -69,7 +72,10 @@ class ImportBatch {
   }
 }
 
-/** `open` is given the target partition and the export's head. Rejects like importPartition(). */
+/**
+ * Imports an export into the target that `open` returns. `open` receives the name of the target partition and the
+ * export's head (highest counter). Rejects like importPartition().
+ */
 export async function importLines(
   chunks: Chunks,
   open: (partition: string, head: number) => ImportTarget,
@@ -136,7 +142,10 @@ function checkPartition(partition: string, expected: string | undefined): void {
   throw new MendlogError('BAD_REQUEST', `the export contains partition ${partition}, not ${expected}`);
 }
 
-/** Adds the line number to parse errors. A record with two keys throws a TypeError. */
+/**
+ * Parses a line with `of`, and adds the line number to parse errors. These include the TypeError for a record that has
+ * both a key and an append ID.
+ */
 function read<Content>({ number, text }: NumberedLine, of: (text: string) => Content): Content {
   try {
     return of(text);

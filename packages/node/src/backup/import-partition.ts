@@ -6,7 +6,10 @@ import type { Chunks } from './decode-export.js';
 import { ImportConflictResolver } from './import-conflicts.js';
 import { type ImportOptions, type ImportResult, type ImportTarget, importLines } from './import-lines.js';
 
-/** If the store has a layout, the import checks for other nodes, which may hold newer key values. */
+/**
+ * A store to import into. If it has a cluster layout, the import checks it for other nodes, which may hold newer values
+ * of the keys.
+ */
 export interface ImportingStore extends Store {
   layout?(): KnownLayout | undefined;
   readonly lineage?: { noteImport(partition: string): void };

@@ -2,17 +2,20 @@
 import { LIMITS, MendlogError } from '@mendlog/core';
 import type { Chunks } from './decode-export.js';
 
-/** Enough for a base64 value, a fully escaped key, and the rest of a record's line. */
+/** The longest accepted line: enough for a base64 value, a fully escaped key, and the record's other fields. */
 const LINE_BYTES_MAX = 2 * LIMITS.valueBytesMax;
 const LF = 10;
 
 export interface NumberedLine {
   readonly number: number;
-  /** Without its LF. */
+  /** The line without its LF. */
   readonly text: string;
 }
 
-/** The last line needs no LF, and is skipped if empty. Throws MALFORMED. */
+/**
+ * Yields the lines of UTF-8 input, numbered from 1. The last line needs no LF, and is skipped if empty. Throws
+ * MALFORMED.
+ */
 export async function* numberedLines(chunks: Chunks): AsyncGenerator<NumberedLine> {
   const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
   const textOf = (bytes: Uint8Array, number: number): NumberedLine => {

@@ -19,13 +19,16 @@ const PAGE_RECORDS = 1024;
 const PAGE_BYTES = 4 * 1024 * 1024;
 
 export interface RecordPage {
-  /** In ascending version order. */
+  /** The intact records, in ascending version order. */
   readonly frames: readonly Uint8Array[];
-  /** Corrupt records in the page's range. */
+  /** The number of corrupt records in the page's range. */
   readonly damaged: number;
 }
 
-/** Each page is a snapshot. A write between two pages appears in a later page or not at all. */
+/**
+ * Yields a partition's records page by page. Each page is a snapshot. A write between two pages appears in a later page
+ * or not at all.
+ */
 export function* recordPages(store: Store, partition: string): Generator<RecordPage> {
   let from: Version | undefined = VERSION_LOWEST;
   while (from !== undefined) {

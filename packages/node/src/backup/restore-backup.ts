@@ -35,7 +35,7 @@ export async function restoreBackup(options: RestoreOptions): Promise<Restored> 
   const { from, to, signal } = options;
   if (options.nodeId !== undefined) checkNodeId(options.nodeId, 'the node id');
   const target = new TargetDirectory(to);
-  // Keeps out a concurrent restore that also found the directory empty, and any node starting there.
+  // The lock keeps out a concurrent restore that also found the directory empty, and any node starting there.
   const lock = lockDataDir(to, { node: options.nodeId });
   try {
     const manifest = await checkFiles(from, options);

@@ -75,7 +75,10 @@ export async function verifyBackup(folder: string, options: VerifyOptions): Prom
   }
 }
 
-/** Prefers a directory next to the backup, where files can be cloned, to the temporary directory. */
+/**
+ * Creates the directory for the temporary copy: next to the backup, where files can be cloned, or else in the system's
+ * temporary directory.
+ */
 function folderForCopy(folder: string): string {
   const path = resolve(folder);
   try {
@@ -89,7 +92,7 @@ function folderForCopy(folder: string): string {
   }
 }
 
-/** Reads everything, and closes the store. */
+/** Checks every partition against the manifest, closes the store, and returns a description of each fault. */
 async function faultsOf(store: Store, manifest: BackupManifest, options: VerifyOptions): Promise<string[]> {
   const { signal, onProgress } = options;
   const recordsInAll = manifest.partitions.reduce((sum, { records }) => sum + records, 0);
@@ -157,7 +160,10 @@ function invalid(folder: string, faults: readonly string[]): MendlogError {
   });
 }
 
-/** Accepts the secret that the node had at the backup, and the hash secret itself. Throws BAD_CONFIG. */
+/**
+ * Returns the hash secret, which keys the backup's record hashes. The given secret may be the cluster secret that the
+ * node had at the time of the backup, or the hash secret itself. Throws BAD_CONFIG for any other.
+ */
 function hashSecretOf(folder: string, { kernel, secret: given }: VerifyOptions): Uint8Array {
   const { secretCheck, sealedSecret = [] } = peekMeta(folder);
   const secret = unsealSecret(sealedSecret, given) ?? given;

@@ -1,4 +1,7 @@
-/** The built console. These URLs also hold from a chunk of the bundled package, which is as deep as this folder. */
+/**
+ * The built files of the web console, by request path. The relative URLs also resolve from a chunk of the bundled
+ * package, which is at the same directory depth as this file.
+ */
 export const CONSOLE_FILES: Readonly<Record<string, { readonly url: URL; readonly type: string }>> = {
   '/': { url: new URL('../../page/index.html', import.meta.url), type: 'text/html; charset=utf-8' },
   '/console/app.js': {

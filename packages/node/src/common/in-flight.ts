@@ -10,7 +10,7 @@ export class InFlight {
   #generation: Generation = { open: 0, end: () => {} };
   #ended: Promise<unknown> = Promise.resolve();
 
-  /** Call the result when the operation has ended. */
+  /** Registers an operation. Returns a function to call when the operation has ended. */
   begin(): () => void {
     const generation = this.#generation;
     generation.open++;
@@ -19,7 +19,7 @@ export class InFlight {
     };
   }
 
-  /** Returns the same promise. */
+  /** Tracks a promise until it settles, and returns the same promise. */
   track<Result>(operation: Promise<Result>): Promise<Result> {
     const end = this.begin();
     operation.then(end, end);

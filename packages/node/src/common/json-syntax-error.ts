@@ -14,7 +14,7 @@ const MISTAKES: readonly (readonly [begin: RegExp, why: string])[] = [
   [/^[A-Za-z_$][\w$]*\s*:/, 'keys must use double quotes: "like this"'],
 ];
 
-/** Longer input is machine-generated rather than typed, and not worth the time to diagnose. */
+/** The longest input that is diagnosed. Anything longer is machine-generated, and not worth the time. */
 export const TYPED_CHARACTERS_MAX = 100_000;
 
 /** Returns a message such as `line 3: JSON has no comments`, or undefined if it cannot diagnose the error. */
@@ -54,7 +54,10 @@ function firstError(text: string): ParseError | undefined {
   return first;
 }
 
-/** The parser splits a malformed number such as 08080 into two tokens, and reports the second. */
+/**
+ * Returns the start of the word or number at `offset`. The parser splits a malformed number such as 08080 into two
+ * tokens, and reports the second.
+ */
 function startOfWord(text: string, offset: number): number {
   let at = offset;
   while (/[\w.]/.test(text.charAt(offset)) && /[\w.+-]/.test(text.charAt(at - 1))) at -= 1;

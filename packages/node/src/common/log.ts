@@ -7,7 +7,7 @@ export interface Log {
   warn(message: string, fields?: Readonly<Record<string, unknown>>): void;
 }
 
-/** Pino expects the fields before the message, and drops fields that follow it. */
+/** The shape of a pino logger. Pino expects the fields before the message, and drops fields that follow it. */
 interface PinoLike {
   bindings(): object;
   debug(fields: object, message: string): void;
@@ -19,7 +19,10 @@ function isPino(log: Log | (Log & PinoLike)): log is Log & PinoLike {
   return 'bindings' in log && typeof log.bindings === 'function';
 }
 
-/** JSON leaves out the message of an Error, and pino adds it only in the field `err`. */
+/**
+ * Makes the message of each Error among the fields enumerable. JSON omits it otherwise, and pino adds it only for the
+ * field `err`.
+ */
 function withMessage(fields: Readonly<Record<string, unknown>>): object {
   return Object.fromEntries(
     Object.entries(fields).map(([name, value]) => [
@@ -40,7 +43,10 @@ export function logOf(given: Log | undefined): Log {
   };
 }
 
-/** Drops the lines for which a logger throws, as a synchronous one does on a full disk. Error handlers log too. */
+/**
+ * Wraps a logger so that it never throws, because error handlers log too. A line is dropped if the logger throws, as a
+ * synchronous one does on a full disk.
+ */
 export function neverThrowing(log: Log): Log {
   const at =
     (level: keyof Log): Log['warn'] =>

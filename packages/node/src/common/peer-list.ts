@@ -7,7 +7,7 @@ import { MendlogError } from '@mendlog/core';
 const NODE_ID = /^[A-Za-z0-9._-]{1,100}$/;
 const EXAMPLE = 'http://127.0.0.1:8081';
 
-/** Throws BAD_CONFIG. */
+/** Throws BAD_CONFIG unless `id` is a valid node ID. `what` names the setting in the error. */
 export function checkNodeId(id: unknown, what: string): void {
   if (typeof id === 'string' && NODE_ID.test(id)) return;
   throw new MendlogError('BAD_CONFIG', `${what} is "${id}": expected 1 to 100 of A-Z a-z 0-9 . _ -`);
@@ -68,7 +68,7 @@ function isUrl(url: unknown): url is string {
   return typeof url === 'string' && /^https?:\/\//.test(url) && URL.canParse(url);
 }
 
-/** Returns undefined for an array, a Map or a non-object. */
+/** Returns the entries of an object, or undefined for an array, a Map or a non-object. */
 function entriesOf(peers: unknown): [string, unknown][] | undefined {
   if (typeof peers !== 'object' || peers === null || Array.isArray(peers) || peers instanceof Map)
     return undefined;

@@ -3,7 +3,10 @@
 import { type Caller, NO_DEADLINE, requestAbandoned } from '@mendlog/core/quorum';
 import type { Runtime } from '@mendlog/transport/runtime';
 
-/** Throws REQUEST_TIMEOUT if the caller has cancelled before the task is finished. */
+/**
+ * Runs the generator to its end, and resolves to its return value. Throws REQUEST_TIMEOUT if the caller has cancelled
+ * before the task is finished.
+ */
 export async function runCooperatively<Result>(
   runtime: Runtime,
   work: Generator<void, Result>,

@@ -1,17 +1,17 @@
 /** The events that replication reports for metrics. */
 
-/** `refused`: nothing was written. `unknown`: the records may or may not be stored. */
+/** The outcomes of a write. `refused`: nothing was written. `unknown`: the records may or may not be stored. */
 export const WRITE_OUTCOMES = ['acknowledged', 'refused', 'unknown'] as const;
 
 export const READ_OUTCOMES = ['answered', 'failed'] as const;
 
-/** `idle`: nothing was old enough. `unproven`: the replicas still differed. */
+/** The outcomes of a tombstone purge. `idle`: nothing was old enough. `unproven`: the replicas still differed. */
 export const PURGE_OUTCOMES = ['purged', 'idle', 'unproven', 'failed'] as const;
 
-/** `replica`: a replica filtered its own records. `merged`: they came from a range read. */
+/** Where a search got its records. `replica`: a replica filtered its own. `merged`: they came from a range read. */
 export const SEARCH_SOURCES = ['replica', 'merged'] as const;
 
-/** Groups of one request with the same result and level. */
+/** Totals for the write groups of one request that have the same result and consistency level. */
 export interface CountedWrites {
   readonly result: (typeof WRITE_OUTCOMES)[number];
   readonly level: string;
@@ -20,7 +20,7 @@ export interface CountedWrites {
   bytes: number;
 }
 
-/** Ranges, or keys, of one request with the same result and level. */
+/** The number of ranges or keys in one request that have the same result and consistency level. */
 export interface CountedReads {
   readonly result: (typeof READ_OUTCOMES)[number];
   readonly level: string;

@@ -12,9 +12,9 @@ import type { ScanHelper } from './scan-helper.js';
 export interface StoragePorts {
   readonly store: Store;
   readonly notes: NodeNotes;
-  /** Missing for a custom engine. */
+  /** The store's origin and position, for detecting rollbacks and foreign clusters. Missing for a custom engine. */
   readonly lineage?: Lineage | undefined;
-  /** Missing for a custom engine, whose node remembers losses only while it runs. */
+  /** Persists reports of lost data. Missing for a custom engine, whose node remembers losses only while it runs. */
   readonly lossStorage?: LossStorage | undefined;
   /** Where the records are, for error messages. */
   readonly place: string;

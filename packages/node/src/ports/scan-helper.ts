@@ -1,4 +1,4 @@
-/** Another core that scans column blocks for this node's searches. */
+/** The interface of a helper thread that scans column blocks for this node's searches. */
 import type { Collected, ColumnMatches, PackedBlocks, SearchDefinition } from '@mendlog/query';
 
 export interface ScanJob {
@@ -7,7 +7,7 @@ export interface ScanJob {
 }
 
 export interface ScanResult {
-  /** See ColumnScanner. */
+  /** For each block, the extents that are still needed to finish its scan. Undefined if a block is corrupt. */
   readonly wanted: ColumnMatches['wanted'] | undefined;
   readonly collected: Collected;
 }
@@ -16,8 +16,9 @@ export interface ScanHelper {
   /** Whether the thread has started and has no job. */
   readonly isIdle?: boolean;
   /**
-   * Returns undefined if the caller is faster by itself. A busy caller waits for its turn instead. The helper takes the
-   * blocks' buffer, and resolves to undefined if it has failed. Rejects with BAD_REQUEST or TOO_LARGE.
+   * Offers a job to the helper. Returns undefined if the caller would be faster by itself; a busy caller's job is
+   * queued even if the helper has a backlog. Otherwise the helper takes over the blocks' buffer and returns a promise,
+   * which resolves to undefined if the helper has failed, and rejects with BAD_REQUEST or TOO_LARGE.
    */
   offer(job: ScanJob, isCallerBusy: boolean): Promise<ScanResult | undefined> | undefined;
 }

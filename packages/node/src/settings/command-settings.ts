@@ -1,4 +1,7 @@
-/** The settings that the commands interpret. A program passes these in another form, or not at all. */
+/**
+ * The settings that only the CLI commands interpret. A program that embeds a node passes them in another form, or not
+ * at all.
+ */
 import { z } from 'zod';
 import { parseListen } from '../common/parse-listen.js';
 import { integer, parsedBy, setting, text } from './setting.js';

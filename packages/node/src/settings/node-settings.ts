@@ -135,7 +135,9 @@ const REPLICA_SETTINGS = {
   },
 };
 
-/** The type is spelled out so that the declaration file keeps the comments of all three. */
+/**
+ * All settings of a node. The type is spelled out so that the declaration file keeps the comments of all three tables.
+ */
 export const NODE_SETTINGS: typeof SERVER_SETTINGS & typeof REQUEST_SETTINGS & typeof REPLICA_SETTINGS = {
   ...SERVER_SETTINGS,
   ...REQUEST_SETTINGS,

@@ -16,7 +16,10 @@ import {
   valuesOf,
 } from './setting.js';
 
-/** Heartbeats renew the lease every 250 ms, so a shorter one would lapse in a healthy cluster. */
+/**
+ * The shortest allowed `tokenLeaseMs`. Heartbeats renew the lease every 250 ms, so a shorter one would lapse in a
+ * healthy cluster.
+ */
 const LEASE_MS_MIN = 500;
 const PEM_FILE = { form: 'path', expected: 'a PEM file' } as const;
 const HostName = z.string().regex(/^[A-Za-z0-9._-]{1,253}$/);
@@ -31,7 +34,10 @@ export const SERVER_SETTINGS = {
   }),
   /** `tokens` rejects requests without a token. `open`, the default, gives them full access. */
   access: oneOf(['open', 'tokens'], 'open', { meaning: 'whether callers need a token' }),
-  /** After this long without a majority, tokens' data calls get UNAVAILABLE. 0, the default, sets no limit. */
+  /**
+   * How long data calls with a token are still served without contact with a majority. After that they get UNAVAILABLE.
+   * 0, the default, sets no limit.
+   */
   tokenLeaseMs: setting(LeaseMs.default(0), {
     form: 'number',
     expected: `0, or an integer of at least ${LEASE_MS_MIN}`,

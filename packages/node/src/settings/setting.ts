@@ -6,7 +6,7 @@ import { MendlogError } from '@mendlog/core';
 import { z } from 'zod';
 
 interface Described<Key> {
-  /** Appears in docs/configuration.md, which a test compares with the tables. */
+  /** The setting's description in docs/configuration.md. A test checks that the two match. */
   readonly meaning: string;
   /** The key in mendlog.json, with dots for sections. Defaults to the path of the option. */
   readonly key?: Key;
@@ -15,14 +15,14 @@ interface Described<Key> {
 }
 
 interface Written {
-  /** How it is written in an environment variable. A `path` in mendlog.json is relative to that file. */
+  /** How the value is written in an environment variable. A `path` in mendlog.json is relative to that file. */
   readonly form: 'text' | 'path' | 'list' | 'number' | 'urls';
-  /** Completes "expected ..." in errors. */
+  /** A description of the valid values, which follows the word "expected" in error messages. */
   readonly expected: string;
 }
 
 export interface Setting<Value = unknown, Key extends string = string> extends Described<Key>, Written {
-  /** Supplies the default for undefined. */
+  /** Validates a value, and supplies the default for undefined. */
   readonly schema: z.ZodType<Value>;
 }
 
@@ -30,7 +30,7 @@ export interface SettingTable {
   readonly [name: string]: Setting | SettingTable;
 }
 
-/** What a program may pass. */
+/** The options that a program may pass for a table of settings. Each is optional. */
 export type OptionsOf<Table> = {
   readonly [Name in keyof Table]?:
     | (Table[Name] extends Setting<infer Value> ? Readonly<Value> : OptionsOf<Table[Name]>)
@@ -117,7 +117,7 @@ export function valuesOf<Table extends SettingTable>(
   );
 }
 
-/** Returns the value, or the default for undefined. Throws BAD_CONFIG. */
+/** Validates an option, and returns its value, or the default for undefined. Throws BAD_CONFIG. */
 export function checkedOption<Value>(
   name: string,
   value: unknown,

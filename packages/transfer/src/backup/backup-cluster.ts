@@ -34,9 +34,12 @@ import { continues, foundersOf } from './same-cluster.js';
 export interface ClusterBackupOptions extends Omit<ClusterBackupLocation, 'from' | 'id'> {
   /** A directory or `s3://bucket/prefix`. Earlier backups there are kept, and what they hold is not sent again. */
   readonly to: string;
-  /** If records have no intact copy, saves all others. Such a backup is restored only by its ID. */
+  /**
+   * Completes the backup even if some records have no intact copy, by omitting them. Such a backup is restored only if
+   * you name its ID.
+   */
   readonly allowIncomplete?: boolean | undefined;
-  /** Continues a location that holds the backups of another cluster. */
+  /** Allows backing up to a location that holds the backups of another cluster. */
   readonly newCluster?: boolean | undefined;
 }
 
@@ -87,7 +90,7 @@ async function saveCluster(
     );
   const inherited = isContinued ? (last?.founders ?? []) : [];
   const founders = [...new Set([...own, ...inherited])].slice(0, FOUNDERS_MAX);
-  // Before the records, so that no cursor is ahead of them.
+  // Save the consumers before the records, so that no saved cursor is ahead of the saved records.
   const internal = new PartitionSource(calls, CONSUMERS_PARTITION, { skipsLost });
   const sources = [internal];
   await internal.findLost();
@@ -112,7 +115,7 @@ async function saveCluster(
       await backupPartition(totals, { source, writer, previous: ranges, onFrames, onChunk, onWarning }),
     );
   });
-  // Again after the records, which may include those of an import that has begun since.
+  // Save the import markers again after the records, which may include those of an import that has begun since.
   const imports = await writer.write(internal.keys({ prefix: importedUntilKey('') }), () => {});
   const keys = new PartitionSource(calls, IDEMPOTENCY_PARTITION, { skipsLost });
   const consumers = [...cursors, ...imports, ...(await backupIdempotencyKeys(keys, writer))];
@@ -151,7 +154,10 @@ async function validTokens(calls: ClusterCalls): Promise<TokenEntry[]> {
   }
 }
 
-/** Each partition is listed by some node only if the listing has reached a majority of its replicas. */
+/**
+ * Lists all partitions. Checks before and after that every partition has a quorum, because the listing is sure to
+ * include a partition only if it has reached a majority of its replicas.
+ */
 export async function allPartitions(client: Client, calls: ClusterCalls): Promise<PartitionTotals[]> {
   await calls.once('', expectQuorums);
   const all: PartitionTotals[] = [];
@@ -160,7 +166,10 @@ export async function allPartitions(client: Client, calls: ClusterCalls): Promis
   return all;
 }
 
-/** Rejects with UNAVAILABLE, upon which the call moves on to a node that is not cut off, if there is one. */
+/**
+ * Rejects with UNAVAILABLE if the called node reports that some partition has no quorum. The client then tries a node
+ * that is not cut off, if there is one.
+ */
 async function expectQuorums(call: NodeCalls): Promise<void> {
   const { status } = await call.cluster.health.query(undefined);
   if (status === 'DOWN')

@@ -21,7 +21,7 @@ export interface PartitionBackupParts {
   readonly onWarning: (warning: string) => void;
 }
 
-/** A quarter of what a node lists at once. */
+/** The most segments in one range: a quarter of the number that a node lists per request. */
 const RANGE_SEGMENTS_MAX = 256;
 
 export async function backupPartition(
@@ -31,7 +31,7 @@ export async function backupPartition(
   const start = await source.describe();
   const { head, options } = start;
   let { trimmedTo } = start;
-  // A trim that overtakes the read would leave a hole, so the backup takes over its watermark.
+  // A trim that overtakes the read would leave a hole, so the backup adopts the trim's watermark.
   const segmentsFrom = async (from: number): Promise<readonly Segment[]> => {
     const listed = await source.segments(from);
     if (listed.trimmedTo >= from) trimmedTo = Math.max(trimmedTo, listed.trimmedTo);
@@ -58,7 +58,7 @@ export async function backupPartition(
       old?.chunks.every((chunk) => writer.has(chunk)) && isUnchanged(old, segments) ? old : undefined;
     if (range !== undefined) range.chunks.forEach(onChunk);
     else if (old !== undefined && !isFresh && (segments.at(-1)?.to ?? 0) < old.to) {
-      // The listing ends within the old range.
+      // The list of segments ends within the previous backup's range, so fetch a new list that starts at that range.
       segments = [];
       continue;
     } else {
@@ -77,7 +77,8 @@ export async function backupPartition(
         digest: digestOf(counters, segments),
         chunks: await writer.write(pagesOf(counters), onChunk),
       };
-      // The digests after a read also have to be newer than it: a key may have moved from this range to a later one.
+      // Fetch the digests again after the read, also for later ranges: an overwrite may have moved a key from this
+      // range to a later one.
       segments = await segmentsFrom(counters.from);
       range =
         isUnchanged(read, segments) && source.lostRecords === lostBefore
@@ -106,7 +107,7 @@ function isUnchanged(range: BackedUpRange, segments: readonly Segment[]): boolea
   return range.digest !== undefined && range.digest === digestOf(range, segments);
 }
 
-/** Undefined if any segment of the range has no digest. */
+/** Returns the SHA-256 of the digests of the range's segments, or undefined if any of them has no digest. */
 function digestOf(
   { from, to }: Pick<BackedUpRange, 'from' | 'to'>,
   segments: readonly Segment[],

@@ -15,7 +15,7 @@ export interface Chunk {
   readonly sha256: string;
   readonly bytes: number;
   readonly records: number;
-  /** 0 or absent if an earlier release wrote it. */
+  /** The number of the backup that first wrote the chunk. 0 or absent if an earlier release wrote it. */
   readonly generation?: number;
 }
 
@@ -28,7 +28,7 @@ interface ChunkWriterOptions {
   readonly signal: AbortSignal | undefined;
 }
 
-/** The size of the frames at which a chunk ends. */
+/** The uncompressed size at which a chunk is closed. */
 export const CHUNK_BYTES = 4 * 1024 * 1024;
 const EXPANDED_BYTES_MAX = 8 * CHUNK_BYTES;
 const LENGTH_BYTES = 4;
@@ -119,7 +119,10 @@ export class ChunkWriter {
   }
 }
 
-/** Resolves to 0 for a file without a gzip header, and to undefined if it is missing. */
+/**
+ * Reads a chunk's generation from its gzip header. Resolves to 0 for a file without such a header, and to undefined if
+ * the file is missing.
+ */
 export async function readGeneration(
   store: ObjectStore,
   { name, bytes }: { readonly name: string; readonly bytes: number },
@@ -131,7 +134,9 @@ export async function readGeneration(
   return header[0] === 0x1f && header[1] === 0x8b ? Buffer.from(header).readUInt32LE(GENERATION_AT) : 0;
 }
 
-/** Rejects with BACKUP_INVALID if the chunk is missing or corrupt. */
+/**
+ * Reads a chunk, verifies it, and returns its frames. Rejects with BACKUP_INVALID if the chunk is missing or corrupt.
+ */
 export async function readChunk(
   store: ObjectStore,
   chunk: Chunk,

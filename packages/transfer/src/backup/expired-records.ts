@@ -23,7 +23,7 @@ export class ExpiredRecords {
     }
   }
 
-  /** For a size limit, it assumes records of equal size. */
+  /** The number of records that retention will delete. For a size limit, it assumes records of equal size. */
   get count(): number {
     const { maxRecords = this.records, maxBytes = this.#bytes } = this.#retention;
     const tooLarge = this.#bytes > maxBytes ? Math.ceil(this.records * (1 - maxBytes / this.#bytes)) : 0;

@@ -17,7 +17,7 @@ import { ErasedRecords } from './receipts.js';
 const PARALLEL_KEYS = 256;
 const QUORUM = { consistency: 'QUORUM' } as const;
 
-/** Call it after the records. */
+/** Saves the latest state of each idempotency key. Call it after the records have been saved. */
 export async function backupIdempotencyKeys(
   source: PartitionSource,
   writer: ChunkWriter,
@@ -38,12 +38,15 @@ async function* latestStates(source: PartitionSource): AsyncGenerator<Uint8Array
     });
 }
 
-/** Undefined unless the frame holds a state. */
+/** Returns the name of the register whose state the frame holds, or undefined if the frame holds no state. */
 function registerOf(frame: Uint8Array): string | undefined {
   return /^(.+)\//.exec(readFrame(frame).key ?? '')?.[1];
 }
 
-/** Call it after the records. The keys of records that were trimmed or dropped before the backup are left out. */
+/**
+ * Restores the idempotency keys, except those of records that were trimmed or dropped before the backup. Call it after
+ * the records have been restored.
+ */
 export async function restoreIdempotencyKeys(manifest: Manifest, parts: RestoreParts): Promise<void> {
   const { client, calls, store } = parts;
   const registers = client.partition(IDEMPOTENCY_PARTITION, { codec: jsonCodec() });
@@ -76,7 +79,7 @@ async function restoredState(
   if (trimmedTo === undefined) return null;
   if (saved.step === 'sending') return saved;
   const { written, ...sent } = saved;
-  // A backup can end within a batch.
+  // Check the batch's last record, because a backup may hold only the first part of a batch.
   const last = { counter: written.firstCounter + sent.appendKeys.length - 1, origin: written.origin };
   if (last.counter <= trimmedTo) return null;
   const partition = client.partition(sent.partition, { codec: bytesCodec });

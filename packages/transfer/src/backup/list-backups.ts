@@ -17,10 +17,13 @@ import {
 
 export type BackupListOptions = Pick<ClusterBackupLocation, 'from' | 's3' | 'signal'>;
 
-/** An unreadable backup has only an ID, and a warning with the cause. */
+/** A backup as listed by `listBackups()`. An unreadable backup has only an ID, and a warning with the cause. */
 export interface ListedBackup extends Partial<BackupSummary> {
   readonly id: string;
-  /** An incomplete backup lacks records that had no intact copy. A damaged one lacks chunks. */
+  /**
+   * Whether the backup can be restored in full. An incomplete backup lacks records that had no intact copy. A damaged
+   * one lacks chunks.
+   */
   readonly state: 'complete' | 'incomplete' | 'damaged' | 'unreadable';
   readonly warnings: readonly string[];
 }
@@ -53,7 +56,10 @@ export async function backupsIn(
   return listed;
 }
 
-/** `stored` has the names and sizes of the location's chunks. */
+/**
+ * Returns whether a backup is complete, incomplete or damaged. `stored` has the names and sizes of the location's
+ * chunks.
+ */
 export function stateOf(manifest: Manifest, stored: ReadonlyMap<string, number>): ListedBackup['state'] {
   if (allChunksOf(manifest).some(({ sha256, bytes }) => stored.get(CHUNKS + sha256) !== bytes))
     return 'damaged';

@@ -1,7 +1,7 @@
 /**
- * The manifest of a cluster backup: `backups/ID`, gzipped, with a line of JSON followed by a line with its SHA-256.
- * It is written last, so a backup exists only once it has ended. IDs sort in the order of the backups. That of a backup
- * which lacks lost records ends in `-incomplete`, so earlier releases do not see it.
+ * The manifest of a cluster backup: `backups/ID`, gzipped, with a line of JSON followed by a line with its SHA-256. It
+ * is written last, so a backup exists only once it has ended. IDs sort in the order of the backups. The ID of a backup
+ * that lacks lost records ends in `-incomplete`, so earlier releases do not see it.
  */
 import { promisify } from 'node:util';
 import { gunzip, gzip } from 'node:zlib';
@@ -27,17 +27,17 @@ export interface ClusterBackupLocation {
 
 export interface TransferProgress {
   readonly records: number;
-  /** For a backup, an estimate. */
+  /** The total number of records. While a backup is being made, this is an estimate. */
   readonly recordsInAll: number;
 }
 
 export interface BackupSummary {
   readonly id: string;
-  /** When it began. */
+  /** When the backup began, as an ISO 8601 timestamp. */
   readonly madeAt: string;
   readonly partitions: number;
   readonly records: number;
-  /** The size of its chunks, including those that it shares with other backups. */
+  /** The size of the backup's chunks, including those that it shares with other backups. */
   readonly bytes: number;
   /** Set if the backup lacks records that had no intact copy. The warnings name them. */
   readonly isIncomplete?: true;
@@ -45,7 +45,7 @@ export interface BackupSummary {
 }
 
 export interface BackedUpRange {
-  /** Counters, both included. */
+  /** The first counter of the range. Both `from` and `to` are inclusive. */
   readonly from: number;
   readonly to: number;
   /** The SHA-256 of the segments' digests. Absent if the replicas differed or the range changed during the read. */
@@ -60,7 +60,7 @@ export interface BackedUpPartition {
   /** The purge watermark after the records were read. */
   readonly purgedTo?: number | undefined;
   readonly ranges: readonly BackedUpRange[];
-  /** The keys that were written during the backup. */
+  /** The chunks with the keys that were written during the backup. */
   readonly rewritten: readonly Chunk[];
 }
 
@@ -74,12 +74,18 @@ export interface Manifest {
   readonly madeAt: string;
   readonly warnings: readonly string[];
   readonly partitions: readonly BackedUpPartition[];
-  /** The idempotency keys are listed here too, so that the prunes of earlier releases keep them. */
+  /**
+   * The chunks with the consumers' state. Those with idempotency keys are listed here too, so that a prune by an
+   * earlier release keeps them.
+   */
   readonly consumers: readonly InternalChunk[];
   readonly tokens: readonly TokenEntry[];
-  /** The founders of the cluster, and of those that it was restored from. Missing from earlier releases. */
+  /**
+   * The founder IDs that identify the cluster, and the clusters that it was restored from. Missing in the backups of
+   * earlier releases.
+   */
   readonly founders?: readonly string[];
-  /** Missing from earlier releases. */
+  /** The retention rules. Missing in the backups of earlier releases. */
   readonly rules?: readonly RetentionRule[];
   /** Whether the manifest was written by the protocol of publish-backup.ts, which earlier releases do not follow. */
   readonly isClaimed?: boolean;
@@ -87,18 +93,21 @@ export interface Manifest {
 
 export const FORMAT = 1;
 /**
- * The layout of format 1, with restricted consumers. It keeps out the releases that would restore them without the
- * restriction.
+ * The format number of a backup with restricted consumers. The layout is that of format 1; the number keeps out the
+ * releases that would restore those consumers without their restriction.
  */
 export const RESTRICTED_FORMAT = 2;
 /**
- * The layout of format 2. As the latest manifest, it keeps out the releases whose backups use chunks of any
- * generation.
+ * The format number that a prune can request for later backups. The layout is that of format 2. In the latest manifest,
+ * the number keeps out the releases whose backups reuse chunks of any generation, which a prune may delete.
  */
 export const EXCLUSIVE_FORMAT = 3;
 export const INCOMPLETE = '-incomplete';
 export const BACKUPS = 'backups/';
-/** Has a copy of each manifest, written before it. Earlier releases write none. */
+/**
+ * The folder of claims. A claim is a copy of a manifest, written before the manifest itself so that a prune keeps its
+ * chunks (see publish-backup.ts). Earlier releases write none.
+ */
 export const CLAIMS = 'claims/';
 const ID = /^\d{6}-\d{8}T\d{6}Z-[0-9a-f]{4}(-incomplete)?$/;
 
@@ -106,7 +115,8 @@ const ID = /^\d{6}-\d{8}T\d{6}Z-[0-9a-f]{4}(-incomplete)?$/;
 export async function backupIds(store: ObjectStore, signal: AbortSignal | undefined): Promise<string[]> {
   const ids = await idsIn(store, BACKUPS, signal);
   if (new Set(ids.map(numberOf)).size === ids.length) return ids;
-  // Of backups that ran at the same time, only those with a claim are sure to have been seen by a prune.
+  // Among backups with the same number, which ran at the same time, sort those with a claim last: only they are sure to
+  // have been seen by a prune.
   const claimed = new Set(await idsIn(store, CLAIMS, signal));
   return ids.sort((a, b) => numberOf(a) - numberOf(b) || Number(claimed.has(a)) - Number(claimed.has(b)));
 }
@@ -127,18 +137,18 @@ export function isBackupId(text: string): boolean {
   return ID.test(text);
 }
 
-/** 0 for no backup. */
+/** Returns the sequence number with which a backup's ID begins, or 0 for undefined. */
 export function numberOf(id: string | undefined): number {
   return Number.parseInt(id ?? '0', 10);
 }
 
-/** The suffix keeps two backups that begin in the same second apart. */
+/** Returns the ID for the backup after `lastId`. The suffix keeps two backups that begin in the same second apart. */
 export function nextId(lastId: string | undefined, madeAt: string, suffix: string): string {
   const number = String(numberOf(lastId) + 1).padStart(6, '0');
   return `${number}-${madeAt.replace(/[-:]|\.\d+/g, '')}-${suffix}`;
 }
 
-/** Resolves to the bytes written. Rejects with TOO_LARGE if it could not be read again. */
+/** Writes a manifest, and resolves to the bytes written. Rejects with TOO_LARGE if it is too large to be read back. */
 export async function writeManifest(
   store: ObjectStore,
   manifest: Manifest,
@@ -156,7 +166,10 @@ export async function packManifest(manifest: Manifest): Promise<Uint8Array> {
   return await promisify(gzip)(`${text}\n${sha256Of(text)}\n`);
 }
 
-/** Rejects with BACKUP_INVALID, or FORMAT_UNKNOWN for a newer format. */
+/**
+ * Reads the manifest of the given backup, or of the latest complete one. Rejects with BACKUP_INVALID, or FORMAT_UNKNOWN
+ * for a newer format.
+ */
 export async function readManifest(
   store: ObjectStore,
   { id: given, signal }: Pick<ClusterBackupLocation, 'id' | 'signal'>,
@@ -180,7 +193,9 @@ export async function readManifest(
   return { ...manifest, warnings: [...manifest.warnings, ...later] };
 }
 
-/** Resolves to undefined if there is no such file. Rejects like `readManifest`. */
+/**
+ * Reads and verifies the manifest in a file, or resolves to undefined if it is missing. Rejects like `readManifest`.
+ */
 export async function manifestAt(
   store: ObjectStore,
   name: string,

@@ -36,7 +36,7 @@ export class PartitionLoader {
     this.#store = store;
   }
 
-  /** Rejects with BACKUP_INVALID if one is missing or has the wrong size. */
+  /** Rejects with BACKUP_INVALID if any of the chunks is missing or has the wrong size. */
   async expectChunks(chunks: readonly Chunk[]): Promise<void> {
     const stored = await this.#store.list(CHUNKS, this.#calls.signal);
     for (const chunk of chunks)
@@ -51,7 +51,7 @@ export class PartitionLoader {
     return { nodes: nodes.length, replicationFactor: Math.min(replicationFactor, nodes.length) };
   }
 
-  /** Leaves an existing partition as it is. */
+  /** Creates a partition, or leaves it as it is if it exists. */
   async create(partition: string, options: PartitionOptions): Promise<void> {
     await this.#calls.retried(() =>
       this.#client.createPartition(partition, options).catch((thrown: unknown) => {
@@ -71,7 +71,8 @@ export class PartitionLoader {
     frames: readonly Uint8Array[],
   ): Promise<Loaded> {
     const loaded = await loadFrames(this.#calls, name, frames);
-    // A purge fences what is loaded so far. Ranges ascend, so only the rewritten keys can come too late for it.
+    // A tombstone purge during the restore makes the replicas refuse versions up to those loaded so far. Ranges are
+    // loaded in ascending order, so only the rewritten keys, which come last, can be refused. Put those again.
     if (rewritten.includes(chunk) && loaded.trimmedTo <= trimmedTo)
       await this.#putAgain(
         name,
@@ -80,7 +81,7 @@ export class PartitionLoader {
     return loaded;
   }
 
-  /** Writes those of these keys that lack their value under a new version. */
+  /** Puts each frame's value under a new version, unless its key already has that value. */
   async #putAgain(name: string, frames: readonly Uint8Array[]): Promise<void> {
     const partition = this.#client.partition(name, { codec: bytesCodec });
     await forEachConcurrently(frames.map(readFrame), PARALLEL_PUTS, ({ key = '', value }) =>
@@ -93,7 +94,10 @@ export class PartitionLoader {
   }
 }
 
-/** A smaller cluster may be unable to provide a partition's replicas or consistency level. */
+/**
+ * Adapts a partition's options to the target cluster, and adds a warning for each change. A smaller cluster may be
+ * unable to provide the partition's replicas or consistency level.
+ */
 export function fittedOptions(
   { name, options }: BackedUpPartition,
   { retention, warnings, ...cluster }: FittingOptions,

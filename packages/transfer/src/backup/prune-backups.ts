@@ -22,7 +22,7 @@ export interface PruneOptions extends Omit<ClusterBackupLocation, 'id'> {
 export interface PruneSummary {
   /** The ID of the newest complete backup, which was found intact. */
   readonly verified: string;
-  /** IDs, oldest first. */
+  /** The IDs of the kept backups, oldest first. */
   readonly kept: readonly string[];
   readonly deleted: readonly string[];
   readonly deletedChunks: number;
@@ -59,7 +59,8 @@ export async function pruneStore(
   await options.onPlan?.(summary);
   if (options.dryRun) return summary;
   for (const id of [...plan.abandoned, ...plan.deleted]) {
-    // In this order, a backup that ends meanwhile either loses its manifest too, or notices.
+    // Delete the claim first. A backup that ends meanwhile then either loses its manifest too, or notices that its
+    // claim is gone.
     await store.delete(CLAIMS + id, signal);
     await store.delete(BACKUPS + id, signal);
   }
@@ -79,7 +80,7 @@ async function verifiedPlan(store: ObjectStore, options: Omit<PruneOptions, 'fro
       await verifyChunks(store, plan.newest, options);
       return plan;
     } catch (thrown) {
-      // Another prune may have deleted it in favour of a later one.
+      // Plan again if another prune has deleted the backup being verified, in favour of a later one.
       if ((await backupIds(store, options.signal)).includes(plan.newest.id)) throw thrown;
     }
   }

@@ -45,7 +45,10 @@ export interface PrunePlan {
 const CHUNK_NAME = /^chunks\/[0-9a-f]{64}$/;
 const PARALLEL_READS = 16;
 
-/** Resolves to undefined if a backup ended or was deleted while it read the manifests. Changes nothing. */
+/**
+ * Plans a prune, without changing anything. Resolves to undefined if a backup ended or was deleted while the manifests
+ * were being read.
+ */
 export async function planPrune(
   store: ObjectStore,
   { keep, upgraded = false, signal }: PlanOptions,
@@ -109,7 +112,10 @@ export async function planPrune(
   };
 }
 
-/** A manifest that was renamed, or that a later release wrote, needs its chunks too. */
+/**
+ * Rejects with BACKUP_INVALID if a file looks like a manifest but is not named by a backup ID. It may have been
+ * renamed, or written by a later release, and a prune must not delete its chunks.
+ */
 async function expectKnownNames(store: ObjectStore, signal: AbortSignal | undefined): Promise<void> {
   for (const name of (await store.list(BACKUPS, signal)).keys())
     if (!isForeignFile(name) && /\d{6}-/.test(name) && !isBackupId(name.slice(BACKUPS.length)))

@@ -33,9 +33,9 @@ export interface BackupAttempt {
   readonly writer: ChunkWriter;
   /** The latest manifest that can be read. */
   readonly last: Manifest | undefined;
-  /** Whether its chunks may be used. */
+  /** Whether the chunks of `last` may be reused, which requires it to be the latest backup. */
   readonly isInherited: boolean;
-  /** What is added here goes into the manifest. */
+  /** The warnings that go into the manifest. `save` may add to them. */
   readonly warnings: string[];
 }
 
@@ -47,14 +47,17 @@ export interface BackupContents extends Omit<Manifest, 'id' | 'madeAt' | 'warnin
 export const EXCLUSIVE_MARKER = 'exclusive';
 const ATTEMPTS_MAX = 5;
 
-/** Calls `save` again if another backup ends first. Rejects with OVERLOADED if that keeps happening. */
+/**
+ * Runs `save` to write the chunks, and then publishes the manifest. Calls `save` again if another backup ends first,
+ * and rejects with OVERLOADED if that keeps happening.
+ */
 export async function publishBackup(
   store: ObjectStore,
   save: (attempt: BackupAttempt) => Promise<BackupContents>,
   signal: AbortSignal | undefined,
 ): Promise<{ readonly manifest: Manifest; readonly sentBytes: number }> {
   let sentBytes = 0;
-  // A backup may lack the permission to delete, and the next prunes remove these files too.
+  // Ignore a failed delete: a backup may lack that permission, and later prunes remove these files too.
   const discard = (name: string): Promise<void> => store.delete(name, signal).catch(() => undefined);
   for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
     const madeAt = new Date().toISOString();

@@ -34,7 +34,10 @@ const RECEIPTS = 'erased/';
 const FORMAT = 1;
 const RECEIPT_NAME = /\/([0-9a-f]{64})$/;
 
-/** Saves the receipt of an erasure, so that no restore from these backups has its records. Its partition must have its full name, without a token's prefix removed. */
+/**
+ * Saves the receipt of an erasure, so that no restore from these backups has its records. The receipt must have the
+ * partition's full name, including any prefix that a token hides.
+ */
 export async function saveReceipt(
   receipt: EraseReceipt,
   { backups, s3, signal }: ReceiptLocation,
@@ -67,7 +70,10 @@ export async function reapplyReceipts(
   return { erased, isComplete };
 }
 
-/** Saves the receipts for the erasers among the frames of a backup, so that they apply to the older backups too. */
+/**
+ * Saves receipts for the erasers (the records that replace erased ones) among the frames being backed up, so that the
+ * erasures apply to the older backups too.
+ */
 export async function saveReceiptsOf(
   store: ObjectStore,
   partition: string,
@@ -81,11 +87,11 @@ export async function saveReceiptsOf(
 
 /** The erased records of one partition, during its restore. */
 export class ErasedRecords {
-  /** The erasers among the frames so far, including those that the backup already had. */
+  /** The number of erasers among the frames returned by replaceIn(), including those that the backup already had. */
   count = 0;
   readonly #appendKeys = new Set<string>();
 
-  /** Rejects with BACKUP_INVALID. */
+  /** Reads the partition's receipts. Rejects with BACKUP_INVALID if one is corrupt or from a later release. */
   static async read(
     store: ObjectStore,
     partition: string,
@@ -124,7 +130,10 @@ export class ErasedRecords {
   }
 }
 
-/** A hash, because file systems ignore case and reserve some names. */
+/**
+ * Returns the folder of a partition's receipts. It is named by a hash, because some file systems ignore case and
+ * reserve certain names.
+ */
 function folderOf(partition: string): string {
   return `${RECEIPTS}${sha256Of(partition).slice(0, 32)}/`;
 }

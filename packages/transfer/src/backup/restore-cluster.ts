@@ -63,7 +63,7 @@ class Restore {
   readonly #manifest: Manifest;
   readonly #loader: PartitionLoader;
   readonly #rules: RestoredRules;
-  /** An earlier attempt has loaded all records. */
+  /** Whether an earlier attempt has loaded all records. */
   #isLoaded = false;
 
   constructor(
@@ -139,7 +139,10 @@ class Restore {
     );
   }
 
-  /** A partition that was dropped keeps its trim watermark, which would hide restored records. */
+  /**
+   * Rejects with PARTITION_EXISTS if the cluster has already used counters that the restored records need. Even a
+   * dropped partition keeps its trim watermark, which would hide them.
+   */
   async #expectUnused({ name, trimmedTo }: BackedUpPartition): Promise<void> {
     const current = await new PartitionSource(this.#calls, name).describe();
     if (Math.max(current.head, current.trimmedTo) > trimmedTo) throw usedBefore(name);
@@ -153,7 +156,7 @@ class Restore {
     const calls = this.#calls;
     const { name: partition, trimmedTo } = backedUp;
     const { replicationFactor, ...settings } = options ?? {};
-    // With `waitFor` from the start, so that no purge removes a delete before its consumer is restored.
+    // Set `waitFor` from the start, so that no purge removes a tombstone before its consumer is restored.
     if (options !== undefined)
       await this.#loader.create(partition, { replicationFactor, waitFor: settings.waitFor });
     await this.#loader.trim(backedUp);

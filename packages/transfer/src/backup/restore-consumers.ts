@@ -18,7 +18,10 @@ interface Progress {
 
 const PARALLEL_PUTS = 64;
 
-/** Resolves to warnings. Call it after the records: a cursor passes over older ones that arrive before it has caught up. */
+/**
+ * Restores the consumers, or with `only` those of one partition, and resolves to warnings. Call it after the records
+ * have been restored: a cursor skips older records that arrive before it has caught up.
+ */
 export async function restoreConsumers(
   manifest: Manifest,
   { client, calls, store }: RestoreParts,
@@ -63,8 +66,9 @@ export async function restoreConsumers(
 }
 
 /**
- * A restored partition ends at its last record, and uses the counters of dropped or purged ones above that again. The
- * consumer must not count those as seen, or it would show no lag and report no gap for them.
+ * Caps all counters in a consumer's progress at the restored partition's head. A restored partition ends at its last
+ * record, and uses the counters of dropped or purged ones above that again. The consumer must not count those as seen,
+ * or it would show no lag and report no gap for them.
  */
 function progressUpTo(
   head: number,
@@ -86,7 +90,10 @@ function progressUpTo(
   };
 }
 
-/** The stores of a cursor may be those of this cluster, but its places in them belong to the original partition. */
+/**
+ * Invalidates a cursor's per-replica positions. They may name stores of this very cluster, but they are positions in
+ * the original partition, not in the restored one.
+ */
 function withoutPlaces({ cursor, ...progress }: Progress): Progress {
   return { ...progress, cursor: cursor && { ...cursor, storeId: 'restored', others: [] } };
 }

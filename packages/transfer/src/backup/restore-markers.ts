@@ -1,4 +1,7 @@
-/** What says which backup a cluster or a partition comes from. For a cluster, these are keys in the consumers' partition. */
+/**
+ * Markers that record which backup a cluster or a partition is restored from. A cluster's markers are keys in the
+ * consumers' internal partition.
+ */
 import { type Client, type Partition, textCodec } from '@mendlog/client';
 import { MendlogError } from '@mendlog/core';
 import type { PartitionOptions } from '@mendlog/core/cluster';
@@ -13,12 +16,15 @@ const LOADED = 'restore-loaded';
 const FOUNDERS = 'restored-founders';
 const QUORUM = { consistency: 'QUORUM' } as const;
 
-/** The `waitFor` of a partition while it is restored on its own. As an option, it comes and goes with the partition. */
+/**
+ * Returns the marker for the restore of a single partition. It is stored as the partition's `waitFor` option, so it is
+ * created and dropped together with the partition.
+ */
 export function partitionMarker(id: string, source: string): string {
   return `restore.${id}.${sha256Of(source).slice(0, 16)}`;
 }
 
-/** The ID in a partition's marker, if it has one. */
+/** Returns the ID of the backup from which a partition is being restored, or undefined if it has no marker. */
 export function backupBeingRestored(options: PartitionOptions | undefined): string | undefined {
   return /^restore\.(.+)\.[0-9a-f]{16}$/.exec(options?.waitFor ?? '')?.[1];
 }
@@ -41,7 +47,10 @@ export class RestoreMarkers {
     return this.#get(FINISHED);
   }
 
-  /** The founders in the restored backup, whose manifest may have been pruned since. */
+  /**
+   * The founder IDs (which identify a cluster) from the restored backup. They are kept here because its manifest may
+   * have been pruned since.
+   */
   async founders(): Promise<readonly string[]> {
     return JSON.parse((await this.#get(FOUNDERS)) ?? '[]');
   }
@@ -66,7 +75,10 @@ export class RestoreMarkers {
     await this.#calls.retried(() => this.#keys.delete(UNFINISHED, QUORUM));
   }
 
-  /** Part of a backup must not pass for the latest complete one. Rejects with BAD_CONFIG. */
+  /**
+   * Rejects with BAD_CONFIG if a restore into this cluster is unfinished. A backup of partly restored data must not
+   * become the latest complete one.
+   */
   async expectNoRestore(): Promise<void> {
     const id = await this.unfinished();
     if (id === undefined) return;

@@ -40,7 +40,7 @@ export interface PartitionRestoreOptions extends ClusterRestoreOptions {
   readonly into?: string | undefined;
 }
 
-/** No rule covers a partition that has retention of its own. */
+/** A retention without effect. It exempts a partition from retention rules, which skip any that has its own. */
 const UNLIMITED: Retention = { maxRecords: Number.MAX_SAFE_INTEGER };
 const SEARCHED_BACKUPS_MAX = 100;
 const ANOTHER_NAME = 'restore under another name with --into (into)';
@@ -124,7 +124,7 @@ export async function restorePartition(
   return { ...summary, warnings: [...summary.warnings, ...warnings] };
 }
 
-/** The chosen backup, or that of the partition's unfinished restore, or the latest. */
+/** Reads the manifest of the chosen backup, or else of the partition's unfinished restore, or else the latest one. */
 async function manifestFor(
   current: PartitionOptions | undefined,
   { store, calls: { signal } }: RestoreParts,
@@ -139,7 +139,10 @@ async function manifestFor(
   return await readManifest(store, { id: id ?? unfinished, signal });
 }
 
-/** The backup may be from after the accident, so this also looks for one that has more. */
+/**
+ * Finds the partition in a backup. The backup may have been made after an accidental drop or trim, so if it lacks the
+ * partition or its oldest records, the error or a warning names an earlier backup that has more.
+ */
 async function findPartition(
   manifest: Manifest,
   partition: string,
@@ -161,7 +164,10 @@ async function findPartition(
   return { found, warnings: [] };
 }
 
-/** A write to the partition may have been given the version of a record that is yet to be restored. */
+/**
+ * Whether the target holds a different record under any of the frames' versions. A write to the partition may have been
+ * given the version of a record that is yet to be restored.
+ */
 async function hasOtherRecords(target: PartitionSource, frames: readonly Uint8Array[]): Promise<boolean> {
   for (const batch of batchesOf(frames, LIMITS.rangesMax)) {
     const held = await target.frames(batch.map((frame) => readFrame(frame).version));

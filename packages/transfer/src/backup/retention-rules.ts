@@ -6,7 +6,7 @@ import { ExpiredRecords } from './expired-records.js';
 import { type BackedUpPartition, chunksOf, type Manifest } from './manifest.js';
 import type { RestoreParts } from './partition-loader.js';
 
-/** Undefined for a cluster of an earlier release. */
+/** Fetches the cluster's retention rules, or resolves to undefined if its release does not support them. */
 export async function rulesOf(calls: ClusterCalls): Promise<readonly RetentionRule[] | undefined> {
   try {
     return (await calls.call('', (call) => call.retention.list.query(undefined))).rules;
@@ -22,7 +22,10 @@ export class RestoredRules {
   readonly #manifest: Manifest;
   readonly #parts: RestoreParts;
   readonly #hasRetention: boolean;
-  /** Most specific first, so that a broad rule never covers the partitions of one that is yet to be set. */
+  /**
+   * The rules to restore. The most specific come first, so that a broad rule never covers the partitions of one that is
+   * yet to be set.
+   */
   readonly #rules: readonly RetentionRule[];
   readonly #expired: ReadonlyMap<RetentionRule | undefined, ExpiredRecords>;
 
@@ -67,7 +70,7 @@ export class RestoredRules {
     this.#expired.get(this.#ruleOf(partition))?.add(frames);
   }
 
-  /** Resolves to warnings. */
+  /** Sets the backup's rules in the cluster, unless retention is turned off for the restore. Resolves to warnings. */
   async set(): Promise<string[]> {
     const { client, calls } = this.#parts;
     if (!this.#hasRetention)

@@ -20,7 +20,9 @@ interface Compared {
 const PARTITIONS_MAX = 16;
 const SAMPLE_RECORDS = 3;
 
-/** Empty for a cluster on custom engines, or of an earlier release. */
+/**
+ * Fetches the founder IDs that identify the cluster. Empty for a cluster on custom engines, or of an earlier release.
+ */
 export function foundersOf(calls: ClusterCalls): Promise<readonly string[]> {
   return calls
     .call('', (call) => call.transfer.founders.query({}))
@@ -38,7 +40,7 @@ export async function continues(previous: Manifest, compared: Compared): Promise
   if ((await markers.founders()).some((founder) => known.includes(founder))) return true;
   const id = await markers.finished();
   if (id !== undefined && (await backupIds(store, calls.signal)).includes(id)) {
-    // The location may have been handed over since.
+    // Another cluster may have taken over the location since that restore, so compare the two backups' founders.
     const { founders: source = [] } =
       (await readManifest(store, { id, signal: calls.signal }).catch(() => undefined)) ?? {};
     if (source.length === 0 || known.length === 0 || source.some((founder) => known.includes(founder)))
@@ -47,7 +49,10 @@ export async function continues(previous: Manifest, compared: Compared): Promise
   return (known.length === 0 || founders.length === 0) && (await sharesRecords(previous, compared));
 }
 
-/** A version names a random writer, so another cluster has none of them. But they may have been trimmed or replaced. */
+/**
+ * Returns whether the cluster holds any of a sample of the backup's records. A version includes a random writer ID, so
+ * another cluster has none of them. Also true if all sampled records may have been trimmed or replaced.
+ */
 async function sharesRecords(
   { id, partitions }: Manifest,
   { calls, store, warnings }: Compared,
@@ -57,7 +62,7 @@ async function sharesRecords(
   for (const { name, ranges } of filled.slice(0, PARTITIONS_MAX)) {
     const source = new PartitionSource(calls, name);
     const chunks = ranges.flatMap((range) => range.chunks);
-    // The first ones too, for a cluster that was restored from an earlier backup.
+    // Sample the oldest records as well as the newest, in case the cluster was restored from an earlier backup.
     const [first = [], last = []] = await Promise.all(
       [...chunks.slice(0, 1), ...chunks.slice(-1)].map((chunk) =>
         readChunk(store, chunk, calls.signal).catch(() => []),

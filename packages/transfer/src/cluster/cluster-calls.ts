@@ -1,11 +1,14 @@
-/** Makes the calls of a long transfer, which has to outlast the restart of a node. They must be safe to repeat. */
+/**
+ * Makes the calls of a long transfer, with retries that outlast the restart of a node. Each call must be safe to
+ * repeat.
+ */
 import type { Client } from '@mendlog/client';
 import { type NodePool, poolOf } from '@mendlog/client/internal';
 import { type Backoff, backoffMs, toMendlogError } from '@mendlog/core';
 import type { NodeCalls } from '@mendlog/node';
 
 const BACKOFF: Backoff = { firstMs: 100, maxMs: 2000 };
-/** About seven seconds of pauses. */
+/** The maximum number of attempts per call. The pauses between them add up to about seven seconds. */
 const ATTEMPTS_MAX = 9;
 
 export class ClusterCalls {
@@ -17,7 +20,7 @@ export class ClusterCalls {
     this.signal = signal;
   }
 
-  /** Calls a node of the partition. */
+  /** Calls a node that serves the partition, and retries transient failures. */
   call<Result>(partition: string, send: (call: NodeCalls) => Promise<Result>): Promise<Result> {
     return this.retried(() => this.once(partition, send));
   }

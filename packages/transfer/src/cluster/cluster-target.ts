@@ -23,10 +23,12 @@ import { ClusterCalls } from './cluster-calls.js';
 import { batchesOf, loadFrames, sumOfLoads } from './load-frames.js';
 import { PartitionSource } from './partition-source.js';
 
-/** No batch takes longer to store, with all its retries. */
+/** An upper bound on the time to store one batch, including all its retries. */
 const BATCH_MS_MAX = 300_000;
 
-/** For a source that has several records of a key, in any order. */
+/**
+ * Decides which record of a key is the latest, for a source that has several per key in any order. See ArchivedKeys.
+ */
 interface KeyOrder {
   isSuperseded(record: LogRecord): boolean;
   isUndoneBy(held: LogRecord, record: LogRecord): boolean;
@@ -37,7 +39,7 @@ export class ClusterTarget implements ImportTarget {
   readonly #partition: string;
   readonly #keys: Partition<Uint8Array>;
   readonly #isRenamed: boolean;
-  /** Higher than that of practically any node. */
+  /** The writer ID in the versions that this import creates. It sorts above that of practically any node. */
   readonly #origin = originFromBits(randomBytes(8).fill(0xff, 0, 4).readBigUInt64BE());
   readonly #internal: Partition<unknown>;
   readonly #held: PartitionSource;
@@ -87,7 +89,8 @@ export class ClusterTarget implements ImportTarget {
       const isUndone = held !== undefined && order?.isUndoneBy(held, record);
       const action =
         held === undefined ? 'store' : this.#conflicts.resolve(record, held.version, held, isUndone);
-      // Above the head, its own version wins. But retention would go by its time.
+      // A record above the head wins with its own version, so it needs no rewrite, unless an age limit would expire it
+      // by its original time.
       const keepsVersion = record.version.counter > head && options?.retention?.maxAgeMs === undefined;
       if (action === 'rewrite' && !keepsVersion) rewrites.set(key, record);
       else rewrites.delete(key);
@@ -100,8 +103,9 @@ export class ClusterTarget implements ImportTarget {
   }
 
   /**
-   * Writes values as new records. Their node may issue the same versions in the source partition, which could then not
-   * be imported. So under another name, each is replaced by a copy with the same counter and this import as its writer.
+   * Writes values as new records. The node that writes them may issue the same versions in the source partition, whose
+   * records could then not be imported later. So in an import under another name, each new record is replaced by a copy
+   * with the same counter and this import's writer ID.
    */
   async #rewrite(records: readonly (readonly [key: string, record: LogRecord])[]): Promise<void> {
     if (records.length === 0) return;
@@ -122,7 +126,10 @@ export class ClusterTarget implements ImportTarget {
     await loadFrames(this.#calls, this.#partition, copies);
   }
 
-  /** A consumer that has lost its place would otherwise take these records for ones that it has handled. */
+  /**
+   * Records that an import is in progress. A consumer that has to find its position on another replica would otherwise
+   * mistake the imported records for ones that it has handled.
+   */
   async #tellConsumers(nowMs: number): Promise<void> {
     if (nowMs + BATCH_MS_MAX <= this.#toldUntilMs) return;
     await this.#calls.expectSecret();
@@ -132,7 +139,10 @@ export class ClusterTarget implements ImportTarget {
     this.#toldUntilMs = untilMs;
   }
 
-  /** Storing these again would deliver them again. Rejects if the partition has another record under a version. */
+  /**
+   * Returns the records that the partition already holds. They are skipped, because storing them again would deliver
+   * them again. Rejects if the partition has a different record under one of the versions.
+   */
   async #alreadyHeld(records: readonly LogRecord[]): Promise<Set<LogRecord>> {
     const held = await this.#held.frames(records.map(({ version }) => version));
     for (const [i, frame] of held.entries())

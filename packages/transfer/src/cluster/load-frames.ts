@@ -26,7 +26,7 @@ export function sumOfLoads(a: Loaded, b: Loaded): Loaded {
   };
 }
 
-/** Splits frames into as many as fit in a request. */
+/** Splits frames into batches that each fit in one request. */
 export function* batchesOf(frames: readonly Uint8Array[], recordsMax: number): Generator<Uint8Array[]> {
   let [start, bytes] = [0, 0];
   for (const [i, frame] of frames.entries()) {

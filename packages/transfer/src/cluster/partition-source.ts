@@ -1,8 +1,8 @@
 /**
  * Reads a partition of a running cluster, with everything that was acknowledged before it began.
  *
- * Records are read by counter, up to the head at the start. A key that is rewritten meanwhile may have left its old
- * place before it is read, so the keys that were written since the start are read afterwards, by key.
+ * Records are read by counter, up to the partition's head at the start. A key that is overwritten meanwhile may move
+ * above that head before its old record is read, so the keys written since the start are read afterwards, by key.
  */
 import {
   decodeItems,
@@ -32,7 +32,9 @@ interface KeyFilter {
 export class PartitionSource {
   readonly #calls: ClusterCalls;
   readonly #partition: string;
-  /** A write at ONE may be on any replica, so all are read while they are available. */
+  /**
+   * The consistency level for reads. A write at ONE may be on any replica, so all are read while they are available.
+   */
   #level: Level = 'ALL';
 
   readonly #skipsLost: boolean;
@@ -46,17 +48,17 @@ export class PartitionSource {
     this.#partition = partition;
   }
 
-  /** Some records were read from only a majority of the replicas. */
+  /** Whether some records were read from only a majority of the replicas. */
   get isDegraded(): boolean {
     return this.#level !== 'ALL';
   }
 
-  /** The records that were passed over so far, because no live replica has an intact copy. */
+  /** The number of records skipped so far because no live replica has an intact copy. */
   get lostRecords(): number {
     return this.#lost.records;
   }
 
-  /** Says which those are. */
+  /** A message that describes the skipped records. */
   get loss(): string {
     const { records, first } = this.#lost;
     const keys = this.#lostKeys
@@ -107,13 +109,18 @@ export class PartitionSource {
     }
   }
 
-  /** For a partition that is read only by key. */
+  /**
+   * Scans the whole partition to find records without an intact copy. Call it before reading a partition only by key.
+   */
   async findLost(): Promise<void> {
     const pages = this.pages({ from: 1, to: (await this.describe()).head });
     while ((await pages.next()).done !== true);
   }
 
-  /** Rethrows the error of the scan, unless its range begins with lost records. */
+  /**
+   * Handles a failed scan. If its range begins with lost records, counts them and returns the version at which to
+   * continue. Otherwise rethrows the scan's error.
+   */
   async #skipLost(
     call: NodeCalls,
     range: VersionRange,
@@ -133,7 +140,10 @@ export class PartitionSource {
     return { next: versionAfter(last) };
   }
 
-  /** The live keys that may have been rewritten since `start`. Call it, and describe `end`, after reading the pages. */
+  /**
+   * Yields the live keys that may have been overwritten since `start`. Call it after reading the pages; `end`, if
+   * given, must also come from a describe() after that.
+   */
   async *rewrittenKeys(start: Described, end?: Described): AsyncGenerator<Uint8Array[], void, undefined> {
     if (start.digest !== undefined && start.digest === (end ?? (await this.describe())).digest) return;
     yield* this.keys({ since: { counter: start.head, timeMs: start.settledMs } });

@@ -20,7 +20,7 @@ export function archiveLine({ version, timeMs, key, value }: SinkRecord): string
     : `${start},"messageBase64":"${bytes.toString('base64')}"}\n`;
 }
 
-/** Throws if the line is not a record. */
+/** Parses an archive line into a frame. Throws if the line is not a record. */
 export function frameOfLine(line: string): Uint8Array {
   const { version, timeMs, key, deleted, message, messageBase64 } = JSON.parse(line);
   const { counter, origin } = parseRecordId(String(version));
@@ -43,7 +43,10 @@ export function frameOfLine(line: string): Uint8Array {
   return frame;
 }
 
-/** Any file in the folder of a day counts, so that none is left out for having been decompressed or renamed. */
+/**
+ * Whether a file belongs to an archive. Any file in the folder of a day does, so that none is left out for having been
+ * decompressed or renamed. Elsewhere, its name must contain `.json` or `.ndjson`.
+ */
 export function isArchiveFile(path: string): boolean {
   const name = path.slice(path.lastIndexOf('/') + 1);
   return partitionOfPath(path) !== undefined || /\.(nd)?json/i.test(name);

@@ -14,7 +14,7 @@ const PIECE_RECORDS = 150;
 export class ArchiveSink implements Sink {
   readonly batch = { batchRecordsMax: 2500, batchBytesMax: 1024 * 1024, batchWaitMs: 30_000 };
   readonly #store: ObjectStore;
-  /** One batch at a time is compressed. */
+  /** The most recently queued compression. Chaining on it compresses one batch at a time. */
   #lastEncoding: Promise<unknown> = Promise.resolve();
 
   constructor(store: ObjectStore) {

@@ -1,9 +1,10 @@
 /**
  * Finds the latest record of each key in an archive.
  *
- * That is the one with the highest version, unless the cluster was restored and has used its counters again. Each start
- * of a node is a new writer, so a restore shows as a writer that begins after all others have ended, at a counter that
- * they had passed. It begins a new history, whose records replace those of the earlier ones.
+ * The latest record is the one with the highest version, unless the cluster was restored and has used its counters
+ * again. Each start of a node is a new writer, so a restore shows as a writer that begins after all others have ended,
+ * at a counter that they had passed. That writer begins a new history, whose records replace those of the earlier
+ * histories.
  */
 
 import { compareVersions, type LogRecord, MendlogError, type Version } from '@mendlog/core';
@@ -18,7 +19,7 @@ interface Span {
 
 type Archived = Pick<LogRecord, 'version' | 'timeMs'> & { readonly key?: string | undefined };
 
-/** About a million short keys. Further keys go by their versions alone. */
+/** The memory for tracking keys: enough for about a million short ones. Further keys are ordered by version alone. */
 const KEY_BYTES_MAX = 256 * 1024 ** 2;
 const ENTRY_BYTES = 200;
 const WRITERS_MAX = 1_000_000;
@@ -30,7 +31,10 @@ export class ArchivedKeys {
   readonly #histories = new Map<string, number>();
   #bytesLeft: number;
 
-  /** Rejects with TOO_LARGE if the archive spans a restore and its keys do not fit in memory. */
+  /**
+   * Indexes the records of an archive. Rejects with TOO_LARGE if the archive spans a restore and its keys do not fit in
+   * memory.
+   */
   static async of(
     files: AsyncIterable<readonly Archived[]>,
     bytesMax = KEY_BYTES_MAX,
@@ -60,7 +64,7 @@ export class ArchivedKeys {
   isUndoneBy(held: Archived, { version, timeMs }: Archived): boolean {
     if (compareVersions(held.version, version) <= 0) return false;
     if (this.#histories.has(held.version.origin)) return this.#historyOrder(held.version, version) < 0;
-    // An earlier import may have written it, above the counters that were undone.
+    // `held` is not from the archive. An earlier import may have written it, above the counters that were undone.
     return (this.#histories.get(version.origin) ?? 1) > 1 && timeMs > held.timeMs;
   }
 
@@ -86,7 +90,7 @@ export class ArchivedKeys {
     if (this.#bytesLeft >= 0) this.#versions.set(key, versions.concat(version));
   }
 
-  /** Returns how many there are. */
+  /** Assigns each writer to a history (a period between restores), and returns the number of histories. */
   #findHistories(): number {
     let [count, history]: [number, Span | undefined] = [0, undefined];
     for (const [origin, span] of [...this.#writers].sort(([, a], [, b]) => a.firstMs - b.firstMs)) {
@@ -100,7 +104,7 @@ export class ArchivedKeys {
 
 function followsRestore(writer: Span, history: Span): boolean {
   if (writer.firstMs <= history.lastMs || writer.lowest > history.highest) return false;
-  // A writer whose counters all come first may have come first itself, with a clock that was ahead.
+  // A writer whose counters are all below the history's may really have run earlier, with a clock that was ahead.
   return writer.highest >= history.lowest || writer.firstMs > history.lastMs + CLOCKS_APART_MS;
 }
 

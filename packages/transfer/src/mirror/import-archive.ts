@@ -81,7 +81,7 @@ async function framesIn(
   return frames;
 }
 
-/** Accepts the same encodings as an export. */
+/** Decodes a file to text. Accepts the same compression and encodings as the import of an export. */
 async function textOf(bytes: Uint8Array): Promise<string> {
   if (bytes.length === 0) throw new MendlogError('MALFORMED', 'the file is empty');
   const decoder = new TextDecoder('utf-8', { fatal: true });

@@ -7,7 +7,7 @@ import { optionalPackage } from '../optional-package.js';
 import { neverAccepted, type Sink, type SinkRecord } from './sink.js';
 
 export interface KafkaOptions {
-  /** `true` trusts the machine's CAs and those in NODE_EXTRA_CA_CERTS. */
+  /** Enables TLS. `true` trusts the machine's CAs and those in NODE_EXTRA_CA_CERTS. */
   readonly tls?: boolean | ConnectionOptions | undefined;
   readonly sasl?:
     | {
@@ -21,11 +21,14 @@ export interface KafkaOptions {
 type Producer = Kafka.Producer<Buffer, Buffer, Buffer, Buffer>;
 
 const LOCATION = /^kafka:\/\/((?:[\w.[\]:-]+:\d{1,5},?)+)\/([\w.-]{1,249})$/;
-/** Half of the default `max.message.bytes`, which applies to a batch. */
+/** The target size of a request: half of Kafka's default `max.message.bytes`, which applies to a whole batch. */
 const REQUEST_BYTES = 512 * 1024;
 /** About what a message takes besides its key, its value and the partition's name. */
 const MESSAGE_BYTES = 80;
-/** The client encodes a message's time wrongly if it is 2^31 ms or more from that of the first in its batch. */
+/**
+ * The largest time difference from the first message of a request. The Kafka client encodes a message's time wrongly if
+ * it is 2^31 ms or more from that of the first in its batch.
+ */
 const TIME_DISTANCE_MS_MAX = 2 ** 30 - 1;
 /** The broker's errors about the messages themselves, which no retry changes. */
 const REFUSALS = ['MESSAGE_TOO_LARGE', 'RECORD_LIST_TOO_LARGE', 'INVALID_RECORD', 'INVALID_TIMESTAMP'];
@@ -39,13 +42,16 @@ export class KafkaSink implements Sink {
   readonly #topic: string;
   readonly #connect: () => Producer;
   #producer: Producer | undefined;
-  /** The producer numbers its messages, so it sends one request at a time. */
+  /** The most recently queued write. Writes run one at a time, because the idempotent producer numbers its messages. */
   #lastSend: Promise<unknown> = Promise.resolve();
   #requestBytes = REQUEST_BYTES;
-  /** The version that each waiting partition is stuck at. It is retried alone, or its neighbours would repeat. */
+  /**
+   * For each blocked partition, the version of the record that the broker refuses. That record is retried alone, or the
+   * records sent with it could be duplicated.
+   */
   readonly #refused = new Map<string, string>();
 
-  /** Rejects with BAD_CONFIG. It makes no request. */
+  /** Creates a sink for a `kafka://` location, without contacting a broker. Rejects with BAD_CONFIG. */
   static async open(location: string, options: KafkaOptions = {}): Promise<KafkaSink> {
     if (location.length > 2000 || !LOCATION.test(location))
       throw new MendlogError('BAD_CONFIG', 'a Kafka target must be kafka://host:port[,host:port...]/topic');
@@ -81,7 +87,10 @@ export class KafkaSink implements Sink {
     await producer?.close().catch(() => undefined);
   }
 
-  /** Halves a request that the broker refuses, until it is accepted or has only the offending record. */
+  /**
+   * Sends as many of the first records as fit in a request, and resolves to their number. Halves a request that the
+   * broker refuses, until it is accepted or has only the offending record.
+   */
   async #write(partition: string, records: readonly SinkRecord[], signal: AbortSignal): Promise<number> {
     const bytesOf = ({ key = '', value }: SinkRecord) =>
       MESSAGE_BYTES + partition.length + key.length + (value?.length ?? 0);
@@ -104,7 +113,8 @@ export class KafkaSink implements Sink {
         this.#refused.delete(partition);
         return count;
       } catch (cause) {
-        // The broker would take the next request for a repeat of this one if it had the same sequence numbers.
+        // Discard the producer. The broker would mistake the next request for a repeat of this one if it had the same
+        // sequence numbers.
         await this[Symbol.asyncDispose]();
         const causes = causesOf(cause);
         const refusal = causes.find((one) => REFUSALS.includes(String(Reflect.get(one, 'apiId'))));
@@ -143,7 +153,7 @@ export class KafkaSink implements Sink {
   }
 }
 
-/** The errors that say what happened. The client wraps them once for each attempt and broker. */
+/** Returns the underlying errors, which the Kafka client wraps once for each attempt and broker. */
 function causesOf(thrown: unknown): Error[] {
   if (thrown instanceof AggregateError) return thrown.errors.flatMap(causesOf);
   return thrown instanceof Error ? [thrown, ...causesOf(thrown.cause)] : [];

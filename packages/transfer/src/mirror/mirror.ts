@@ -13,7 +13,7 @@ import { isNeverAccepted, type Sink, type SinkRecord } from './sink.js';
 export interface MirrorOptions {
   /** `kafka://host:port[,host:port...]/topic` or `s3://bucket/prefix`. */
   readonly to: string;
-  /** The name of its consumers. The default is derived from `to`, so that each target gets all records. */
+  /** The name of the mirror's consumers. The default is derived from `to`, so that each target gets all records. */
   readonly name?: string | undefined;
   /** How long a batch waits for more records. Defaults to 0 for Kafka, and to 30,000 for S3. */
   readonly batchWaitMs?: number | undefined;
@@ -54,7 +54,10 @@ const OPTION_NAMES = namesOf<MirrorOptions>({
   onWritten: true,
 });
 
-/** The clients take over a minute to give up on a target that has gone silent. */
+/**
+ * How long a write may wait before it is reported to `onError`. The Kafka and S3 clients need more than a minute to
+ * give up on a target that has gone silent.
+ */
 const SILENCE_MS = 15_000;
 
 /**
@@ -122,7 +125,10 @@ class Mirror {
     );
   }
 
-  /** Resolves to how many of the first records are written or set aside. */
+  /**
+   * Writes some of the first records to the sink, or moves the first to the dead-letter partition if the target can
+   * never accept it. Resolves to the number of records handled.
+   */
   async #write(partition: string, records: readonly SinkRecord[], signal: AbortSignal): Promise<number> {
     const { to, deadLetter, onWritten } = this.#options;
     const silence = setTimeout(() => {

@@ -5,7 +5,7 @@ import { MendlogError } from '@mendlog/core';
 export type SinkRecord = ConsumedRecord<Uint8Array>;
 
 export interface Sink extends AsyncDisposable {
-  /** The batches that suit it. */
+  /** The batch limits that suit this target. */
   readonly batch: {
     readonly batchRecordsMax: number;
     readonly batchBytesMax: number;

@@ -19,7 +19,7 @@ export class DirectoryStore implements ObjectStore {
     signal?.throwIfAborted();
     try {
       await this.#write(name, bytes).catch((cause: unknown) => {
-        // A prune has taken the file of this paused process for abandoned.
+        // Write again if a prune has deleted the temporary file as abandoned while this process was paused.
         if (codeOf(cause) === 'ENOENT') return this.#write(name, bytes);
         throw cause;
       });

@@ -1,17 +1,17 @@
 /** Where backups and archives are kept: a directory, or a prefix in an S3 bucket. Names use `/`. */
 
 export interface ObjectStore extends Disposable {
-  /** For messages. */
+  /** The directory or S3 URL, for use in messages. */
   readonly location: string;
-  /** Atomic, and durable once it resolves. */
+  /** Writes an object atomically. It is durable once the call resolves. */
   put(name: string, bytes: Uint8Array, signal?: AbortSignal): Promise<void>;
-  /** Resolves to undefined if there is no such object. Rejects with TOO_LARGE above OBJECT_BYTES_MAX. */
+  /** Reads an object, or resolves to undefined if it does not exist. Rejects with TOO_LARGE above OBJECT_BYTES_MAX. */
   get(name: string, signal?: AbortSignal): Promise<Uint8Array | undefined>;
   /** The names of the objects below a folder such as `chunks/`, or of all objects, with their sizes. */
   list(folder: string, signal?: AbortSignal): Promise<Map<string, number>>;
   /** The first bytes of an object that has at least as many. Resolves to undefined if there is no such object. */
   getStart(name: string, bytes: number, signal?: AbortSignal): Promise<Uint8Array | undefined>;
-  /** Durable once it resolves. A missing object is no error. */
+  /** Deletes an object, durably once the call resolves. A missing object is not an error. */
   delete(name: string, signal?: AbortSignal): Promise<void>;
   /** Deletes what unfinished puts left in a folder before the object `olderThan` was written. */
   deletePartial?(folder: string, olderThan: string): Promise<void>;

@@ -3,7 +3,7 @@ import { DirectoryStore } from './directory-store.js';
 import type { ObjectStore } from './object-store.js';
 import { type S3Options, S3Store } from './s3-store.js';
 
-/** A mistyped address, such as `s3:/bucket`, must not pass for a directory. */
+/** Matches locations that look like URLs, so that a mistyped one such as `s3:/bucket` is not used as a directory. */
 const ADDRESS = /^(s3:|[a-z][a-z0-9+]+:\/)/i;
 
 /** Opens `s3://bucket/prefix` or a directory. Rejects with BAD_CONFIG. */

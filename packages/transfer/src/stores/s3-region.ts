@@ -12,7 +12,10 @@ export function compatibleRegion(sdk: typeof Sdk): () => Promise<string> {
   return () => (region ??= configuredRegion(sdk).catch(() => FALLBACK));
 }
 
-/** The SDK's chain ends at the EC2 metadata service, which is slow to fail elsewhere, so it runs only if a file has a region. */
+/**
+ * Returns the region from the environment or the AWS files, or else FALLBACK. The SDK's own lookup ends at the EC2
+ * metadata service, which is slow to fail elsewhere, so it runs only if a file has a region.
+ */
 async function configuredRegion(sdk: typeof Sdk): Promise<string> {
   const { AWS_REGION, AWS_CONFIG_FILE, AWS_SHARED_CREDENTIALS_FILE } = process.env;
   if (AWS_REGION) return AWS_REGION;

@@ -17,7 +17,7 @@ export interface S3Options {
         readonly sessionToken?: string | undefined;
       }
     | undefined;
-  /** Defaults to true with an endpoint of your own. */
+  /** Puts the bucket name in the URL's path instead of its host name. Defaults to true with a custom endpoint. */
   readonly forcePathStyle?: boolean | undefined;
 }
 
@@ -27,7 +27,10 @@ const TIMEOUTS = { connectionTimeout: 5000, socketTimeout: 30_000 };
 /** The statuses by which a server asks for a later attempt. */
 const THROTTLED = [408, 429, 503];
 const BACKOFF: Backoff = { firstMs: 250, maxMs: 8000 };
-/** Each is up to three attempts of the SDK, which pauses only briefly and does not repeat a download. */
+/**
+ * The maximum number of attempts per request. Each includes up to three attempts by the SDK, which pauses only briefly
+ * between them and does not repeat a broken download.
+ */
 const ATTEMPTS_MAX = 7;
 
 class BrokenDownload extends Error {}
@@ -39,7 +42,7 @@ export class S3Store implements ObjectStore {
   readonly #bucket: string;
   readonly #prefix: string;
 
-  /** Rejects with BAD_CONFIG. It makes no request. */
+  /** Creates a store for an `s3://` location, without making a request. Rejects with BAD_CONFIG. */
   static async open(location: string, options: S3Options = {}): Promise<S3Store> {
     if (!LOCATION.test(location))
       throw new MendlogError('BAD_CONFIG', 'an S3 location must be s3://bucket/prefix');
@@ -142,7 +145,10 @@ export class S3Store implements ObjectStore {
     return { Bucket: this.#bucket, Key: this.#prefix + name };
   }
 
-  /** Rejects with BAD_CONFIG if the request was refused, or else UNREACHABLE. */
+  /**
+   * Sends a request, and retries it after throttling or a broken download. Rejects with BAD_CONFIG if the request was
+   * refused, and with UNREACHABLE for other failures.
+   */
   async #request<Result>(
     action: string,
     signal: AbortSignal | undefined,
@@ -175,7 +181,10 @@ export class S3Store implements ObjectStore {
   }
 }
 
-/** 0 without a response. The SDK also sets it on the error for a response that it cannot parse, such as a proxy's. */
+/**
+ * Returns the HTTP status of an SDK error, or 0 if there was no response. The SDK also sets a status for a response
+ * that it cannot parse, such as a proxy's.
+ */
 function statusOf(thrown: unknown): number {
   return Object(thrown).$metadata?.httpStatusCode ?? 0;
 }

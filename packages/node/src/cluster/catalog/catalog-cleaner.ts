@@ -1,10 +1,10 @@
 /**
  * Removes dropped partitions from the catalog, so that it does not grow without bound.
  *
- * One node asks all nodes to seal their catalogs, so every node must be up. If they then have the same
- * entries and no change is in flight, no lagging node can bring an old entry back. The dropped names are then
- * removed: here first, and on the other nodes when they sync (catalog-sync.ts). The stores keep their trim
- * watermarks.
+ * One node asks all nodes to seal their catalogs, that is, to reject any further proposal up to a given counter. Every
+ * node must therefore be up. If they then have the same entries and no change is in flight, no lagging node can bring
+ * an old entry back. The dropped names are then removed: here first, and on the other nodes when they sync
+ * (catalog-sync.ts). The stores keep their trim watermarks.
  */
 
 import { toMendlogError } from '@mendlog/core';
@@ -16,7 +16,10 @@ import type { Peers } from '../../peers/peers.js';
 import type { Catalog } from './catalog.js';
 
 const INTERVAL_MS = 2_000;
-/** Thresholds for a cleanup, which makes the other nodes refetch all entries. */
+/**
+ * A cleanup needs at least this many dropped entries, and DROPPED_SHARE_MIN of the catalog, because it makes the other
+ * nodes refetch all entries.
+ */
 const DROPPED_MIN = 64;
 const DROPPED_SHARE_MIN = 1 / 8;
 
@@ -26,7 +29,7 @@ export interface CatalogCleanerOptions {
   readonly peers: Pick<Peers, 'self' | 'nodeIds' | 'isAlive' | 'connectionTo' | 'view'>;
   readonly incarnation: string;
   readonly log: Log;
-  /** A rejection postpones the cleanup. */
+  /** Called with the dropped partitions before their entries are removed. A rejection postpones the cleanup. */
   readonly beforeForgetting: (partitions: readonly string[]) => Promise<void>;
 }
 
@@ -59,7 +62,7 @@ export class CatalogCleaner {
     if (!isFirst || !peers.nodeIds.every((nodeId) => peers.isAlive(nodeId))) return;
     const dropped = catalog.dropped().length;
     if (dropped < DROPPED_MIN || dropped < DROPPED_SHARE_MIN * catalog.size) return;
-    // A seal restarts changes that are in flight, so wait until there are none.
+    // Sealing forces the changes in flight to restart, so first check that there are none. Counter 0 seals nothing.
     if (!(await this.#areEqualSealedTo(0))) return;
     peers.view.expect(epoch);
     const { counter } = catalog.nextVersion(incarnation);
@@ -68,7 +71,10 @@ export class CatalogCleaner {
     await catalog.forgetDropped(counter);
   }
 
-  /** Seals all nodes, and returns whether they have the same entries and no change in flight. */
+  /**
+   * Makes all nodes reject proposals up to `counter`. Returns whether they have the same entries and no change in
+   * flight.
+   */
   async #areEqualSealedTo(counter: number): Promise<boolean> {
     const { catalog, peers } = this.#options;
     const request = { entries: [], seal: counter };

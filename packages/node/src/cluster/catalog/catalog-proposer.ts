@@ -39,12 +39,15 @@ interface ChangeInFlight {
   readonly partition: string;
   readonly change: CatalogChange;
   readonly decide: Decide;
-  /** Promises and acceptances count only in the epoch in which the change began. */
+  /** The membership epoch in which the change began. Promises and acceptances count only in that epoch. */
   readonly epoch: number;
   readonly observer: CatalogChangeObserver | undefined;
 }
 
-/** After this, the caller may have given up and written new records, which a late drop would delete. */
+/**
+ * The time limit for deciding the new content of an entry. After it, the caller may have given up and written new
+ * records, which a late drop would delete.
+ */
 const DECIDED_WITHIN_MS = 3000;
 
 export class CatalogProposer {
@@ -56,8 +59,8 @@ export class CatalogProposer {
   }
 
   /**
-   * Rejects with UNAVAILABLE, OVERLOADED, PARTITION_EXISTS or the error of `decide` if nothing was changed,
-   * and with WRITE_TIMEOUT if the outcome is unknown.
+   * Commits the content that `decide` returns as the partition's catalog entry. Rejects with UNAVAILABLE, OVERLOADED,
+   * PARTITION_EXISTS or the error of `decide` if nothing was changed, and with WRITE_TIMEOUT if the outcome is unknown.
    */
   async change(partition: string, decide: Decide, isSettling = false): Promise<void> {
     const { catalog, incarnation, peers } = this.#options;
@@ -124,7 +127,10 @@ export class CatalogProposer {
     }
   }
 
-  /** Whether a majority of the nodes has no newer entry for the partition. Merges their entries here. */
+  /**
+   * Returns whether a majority of the nodes has no newer entry for the partition than this node. Also merges their
+   * entries into the local catalog.
+   */
   async isCurrent(partition: string): Promise<boolean> {
     const { catalog, peers } = this.#options;
     const entry = catalog.entry(partition);
@@ -139,7 +145,10 @@ export class CatalogProposer {
     return isMajority && catalog.entry(partition)?.version.counter === entry.version.counter;
   }
 
-  /** Learns every change of these entries that has succeeded, also their creation. Rejects with UNAVAILABLE. */
+  /**
+   * Fetches these partitions' entries from a majority, so that this node knows every successful change, including their
+   * creation. Rejects with UNAVAILABLE.
+   */
   async refresh(partitions: readonly string[]): Promise<void> {
     const { catalog, peers } = this.#options;
     for (let from = 0; from < partitions.length; from += LIMITS.batchRecordsMax) {

@@ -12,7 +12,10 @@ import type { Catalog } from './catalog.js';
 import type { PartitionChanges } from './partition-changes.js';
 
 const INTERVAL_MS = 500;
-/** Passes to wait before stepping in: finishing a change that is in flight leaves its caller in doubt. */
+/**
+ * The number of passes to wait before finishing another node's change. If that change is still in flight, finishing it
+ * leaves its caller unsure of the outcome.
+ */
 const GRACE_PASSES = 5;
 
 export interface CatalogSettlerOptions {
@@ -26,9 +29,12 @@ export interface CatalogSettlerOptions {
 export class CatalogSettler {
   readonly #options: CatalogSettlerOptions;
   readonly #task: Task;
-  /** Partitions reported as disputed since the last pass. */
+  /**
+   * Partitions reported since the last pass as disputed: their entry, from an earlier release, contradicts the local
+   * records.
+   */
   readonly #disputed = new Set<string>();
-  /** The number of passes in which each partition was found in doubt. */
+  /** The number of consecutive passes in which each partition's entry was undecided or disputed. */
   readonly #waited = new Map<string, number>();
 
   constructor(options: CatalogSettlerOptions) {
@@ -50,7 +56,7 @@ export class CatalogSettler {
     this.#disputed.clear();
     const inDoubt = new Set([...disputed, ...catalog.undecided]);
     for (const partition of this.#waited.keys()) if (!inDoubt.has(partition)) this.#waited.delete(partition);
-    // Nodes step in one after another, so that they do not compete.
+    // Each node waits one more pass than the live node before it in ID order, so that they do not compete.
     const rank = peers.voters.filter((nodeId) => peers.isAlive(nodeId) && nodeId < peers.self).length;
     for (const partition of inDoubt) {
       if (this.#task.isClosed) return;

@@ -39,7 +39,7 @@ export class CatalogSync {
     await Promise.allSettled(this.#fetching.values());
   }
 
-  /** Resolves when the peer's entries have been merged here. */
+  /** Fetches a peer's entries and merges them into the local catalog. Concurrent calls share one fetch. */
   fetch(peerId: string): Promise<void> {
     const running = this.#fetching.get(peerId);
     if (running !== undefined) return running;
@@ -48,7 +48,10 @@ export class CatalogSync {
     return run;
   }
 
-  /** For recovery: copies a peer's promises and accepted entries, then the entries committed meanwhile. */
+  /**
+   * Copies a peer's Paxos state (promises and accepted entries), then the entries committed meanwhile. Used by a
+   * recovering store, and by the final copy of a membership change.
+   */
   async inherit(peerId: string, inheritEpochs?: (ballots: EpochBallots) => Promise<void>): Promise<void> {
     const sharesBallots = () => this.#peers.features.has(peerId, 'hasSafeRecovery');
     for (let page = 0, after = ''; page < PAGES_MAX && sharesBallots(); page++) {

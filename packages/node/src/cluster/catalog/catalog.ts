@@ -39,13 +39,13 @@ export interface CatalogOptions {
   readonly kernel: DigestKernel;
   readonly secret: Uint8Array;
   readonly placement: Pick<Placement, 'replicasWith' | 'isReplica' | 'replicaSet'>;
-  /** Without it, the nodes never change. */
+  /** The cluster's membership. If omitted, the set of nodes is taken to be fixed. */
   readonly view?: Pick<MembershipView, 'epoch' | 'onChange'>;
   /** Whether this store holds all that it has ever acknowledged. */
   readonly isInSync: () => boolean;
 }
 
-/** No partition has this name. */
+/** The name from which the catalog's hash key is derived. No partition has this name. */
 const CATALOG_KEY_NAME = '';
 
 export class Catalog {
@@ -53,7 +53,7 @@ export class Catalog {
   readonly #isInSync: () => boolean;
   readonly #state: CatalogState;
   readonly #hasMovedAway: (partition: string) => boolean;
-  /** All writes from coordinators go through this. */
+  /** The path by which all writes from coordinators reach the store. */
   readonly writes: PlacedWrites;
   readonly #listeners: ((learned: Pick<Learned, 'disputed' | 'moved'>) => void)[] = [];
   readonly #commitListeners: ((partition: string) => void)[] = [];
@@ -74,7 +74,7 @@ export class Catalog {
       store.catalog(),
     );
     view?.onChange(() => this.#state.reopenAll());
-    // Work of an earlier epoch may still ask about a partition that has moved away.
+    // A request that began before a membership change may still ask about a partition that has left this node.
     this.#hasMovedAway = (partition) =>
       (view?.epoch ?? 0) > 0 && !placement.replicaSet(partition).includes(self);
     this.writes = new PlacedWrites(store, this);
@@ -111,7 +111,10 @@ export class Catalog {
     return this.#state.undecided;
   }
 
-  /** See blockingChange(). */
+  /**
+   * Returns why an undecided partition change cannot complete without the nodes in `gone`, or undefined if none is
+   * blocked. See blockingChange().
+   */
   blockedWithout(gone: readonly string[]): string | undefined {
     return blockingChange(this.#state.ballots('', Number.POSITIVE_INFINITY).accepted, gone);
   }
@@ -148,7 +151,10 @@ export class Catalog {
     this.#state.raise(counter);
   }
 
-  /** Calls back when committed entries move partitions, or would separate them from their records. */
+  /**
+   * Registers a listener for committed entries that change a partition's replica set (`moved`), or that would separate
+   * a partition from its records (`disputed`).
+   */
   onLearned(listener: (learned: Pick<Learned, 'disputed' | 'moved'>) => void): void {
     this.#listeners.push(listener);
   }
@@ -158,7 +164,10 @@ export class Catalog {
     this.#commitListeners.push(listener);
   }
 
-  /** Trims dropped partitions to their floors, in case the node stopped between a commit and its trim. */
+  /**
+   * Trims dropped partitions to their floors (their highest counters when dropped), in case the node stopped between a
+   * commit and its trim.
+   */
   async applyFloors(): Promise<void> {
     await this.#trimTo(this.#state.entries);
   }
@@ -182,7 +191,10 @@ export class Catalog {
     };
   }
 
-  /** Runs after the requests that arrived earlier. */
+  /**
+   * Returns a page of this node's Paxos state (promises and accepted entries), once the requests that arrived earlier
+   * have been handled.
+   */
   ballots(after: string, limit: number): Promise<CatalogBallots> {
     return this.#serialized(async () => this.#state.ballots(after, limit));
   }
@@ -208,7 +220,10 @@ export class Catalog {
     });
   }
 
-  /** Rejects with NO_VOTE, like `#accept`: a recovering store does not know what its predecessor accepted. */
+  /**
+   * Handles a Paxos prepare request. A recovering store rejects with NO_VOTE, as in `#accept`, because it does not know
+   * what the store that it replaces had accepted.
+   */
   #promise({ partition, version }: Pick<CatalogEntry, 'partition' | 'version'>): Promise<CatalogPromise> {
     return this.#serialized(async () => {
       this.#expectInSync();
@@ -252,7 +267,10 @@ export class Catalog {
     });
   }
 
-  /** Requires that all nodes are sealed up to this counter and have the same entries. */
+  /**
+   * Removes the entries of partitions dropped up to this counter. All nodes must have the same entries, and must
+   * already reject proposals up to the counter (see catalog-cleaner.ts).
+   */
   forgetDropped(counter: number): Promise<void> {
     return this.#serialized(() => this.#forget(this.#state.dropped(counter), counter));
   }

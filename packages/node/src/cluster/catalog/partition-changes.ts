@@ -2,10 +2,11 @@
  * Creates, configures, trims and drops partitions. The first live replica executes these changes, one at a
  * time per partition; other nodes forward to it.
  *
- * Options and floors are catalog entries, committed once a majority has accepted them
- * (core's catalog-change.ts). A trim goes to every live replica and must be flushed on a majority: every
- * quorum then knows the watermark, and each later version is above it. A drop is an entry whose floor is the
- * head: the next write recreates the partition above the used counters, on the replicas it then has.
+ * A partition's options and its floor (the counter up to which a drop has deleted its records) form its catalog entry,
+ * committed once a majority has accepted it (core's catalog-change.ts). A trim goes to every live replica and must be
+ * flushed on a majority: every quorum then knows the watermark, and each later version is above it. A drop sets the
+ * floor to the head (the highest counter): the next write recreates the partition above the used counters, on the
+ * replicas it then has.
  */
 
 import { MendlogError, type Store, toMendlogError } from '@mendlog/core';
@@ -41,7 +42,7 @@ export interface PartitionChangesOptions {
   readonly peers: Peers;
   readonly placement: Placement;
   readonly survey: Pick<PartitionSurvey, 'isKnown'>;
-  /** The highest counter that this node knows of, or NO_VOTE. */
+  /** Returns the highest counter that this node knows of, or NO_VOTE if its replica is not in sync. */
   readonly reportHead: (partition: string) => number;
   readonly entries: CatalogProposer;
   readonly features: PeerFeatures;
@@ -49,7 +50,7 @@ export interface PartitionChangesOptions {
 
 export class PartitionChanges {
   readonly #options: PartitionChangesOptions;
-  /** Each change of a partition sees what the previous one did. */
+  /** Serializes the changes of each partition, so that each sees the result of the previous one. */
   readonly #mutex = new KeyedMutex();
 
   constructor(options: PartitionChangesOptions) {
@@ -73,7 +74,7 @@ export class PartitionChanges {
     }
   }
 
-  /** Rejects with PARTITION_EXISTS if the partition was already created or has records. */
+  /** Creates a partition. Rejects with PARTITION_EXISTS if the partition was already created or has records. */
   async create(partition: string, options: PartitionOptions): Promise<PartitionDetails> {
     this.#checkOptions(partition, options);
     this.#expectSupport(options);
@@ -139,8 +140,9 @@ export class PartitionChanges {
   }
 
   /**
-   * Concurrent writes may be ordered after the drop, and then recreate the partition on the same replicas.
-   * The replication factor reverts to the default only if nothing has been written since.
+   * Drops a partition, which deletes all its records. Concurrent writes may be ordered after the drop, and then
+   * recreate the partition on the same replicas. The replication factor reverts to the default only if nothing has been
+   * written since.
    */
   async drop(partition: string): Promise<PartitionDetails> {
     const { catalog, entries, placement } = this.#options;
@@ -168,12 +170,15 @@ export class PartitionChanges {
     return this.#options.catalog.exists(partition) || (await this.#options.survey.isKnown(partition));
   }
 
-  /** False if this node missed a change of the options, for example while isolated. */
+  /**
+   * Returns whether a majority confirms this node's options for the partition. False if this node missed a change, for
+   * example while isolated.
+   */
   hasCurrentOptions(partition: string): Promise<boolean> {
     return this.#options.entries.isCurrent(partition);
   }
 
-  /** Rejects with OVERLOADED if they are not current. */
+  /** Rejects with OVERLOADED unless a majority confirms this node's options for the partition. */
   async expectCurrentOptions(partition: string): Promise<void> {
     if (!(await this.hasCurrentOptions(partition)))
       throw new MendlogError('OVERLOADED', `the options of ${partition} have changed: nothing was trimmed`);
@@ -202,7 +207,10 @@ export class PartitionChanges {
     this.#expectDone(replicas, done, `the trim of ${partition}`);
   }
 
-  /** New replicas of a recreated partition must know which counters are already used. */
+  /**
+   * Returns the floor for a new partition whose name may have been dropped and then removed from the catalog: the head
+   * on its replicas, or 0 if no entry was ever removed. New replicas must know which counters are already used.
+   */
   async #forgottenFloor(partition: string): Promise<number> {
     const { catalog, placement } = this.#options;
     return catalog.forgottenTo === 0 ? 0 : await this.#head(partition, placement.replicaSet(partition));
@@ -214,7 +222,7 @@ export class PartitionChanges {
       this.#options.features.expect('hasQueries', `the timeZone ${timeZoneNamed(timeZone).name}`);
   }
 
-  /** During a move, the options have to suit both its start and its end. */
+  /** Validates a partition's options. During a membership change, they must suit both the old and the new members. */
   #checkOptions(partition: string, options: PartitionOptions): void {
     const { peers, placement } = this.#options;
     if (options.logFormat !== undefined) compileFormat(options.logFormat);

@@ -14,7 +14,10 @@ export class PlacedWrites {
     this.#catalog = catalog;
   }
 
-  /** `replicas` is the replica count that a remote coordinator assumes for each group. */
+  /**
+   * Stores the hints, and the groups whose partitions are placed on this node. Other groups are reported as `fenced`.
+   * `replicas` is the replica count that a remote coordinator assumes for each group.
+   */
   async apply(
     groups: readonly PackedGroup[],
     hints: readonly HintBatch[],

@@ -1,6 +1,7 @@
 /**
- * The connections of one copy. They stay in its epoch, and deliver records no faster than the move's rate. Without
- * a rate, the copy yields to requests: it pauses in proportion to the time a page took, which grows with the load.
+ * Throttles the copying of partitions during a move (a membership change). Its connections fail once the epoch in which
+ * the copy began has ended, and deliver records no faster than the move's rate limit. Without a limit, the copy yields
+ * to client requests: it pauses in proportion to the time a page took, which grows with the load.
  */
 
 import { MendlogError } from '@mendlog/core';
@@ -20,15 +21,20 @@ interface CopyPacerOptions {
 type Fetch = (input: never, options?: CallOptions) => Promise<Pick<PackedRange, 'packed' | 'recordBytes'>>;
 
 const RECORD_CALLS = ['stretch', 'items', 'wholes', 'frames'] as const;
-/** Long waits are cut up, so that an abort or a shutdown is not held up. */
+/** The longest single pause. Longer waits are split, so that they do not delay an abort or a shutdown. */
 const PAUSE_MS_MAX = 100;
 const YIELD_FACTOR = 6;
-/** On a slow link the time of a page says little about the load. */
+/**
+ * The longest pause after a page if there is no rate limit. On a slow link, a page's duration says little about load.
+ */
 const YIELD_MS_MAX = 250;
-/** A smaller page costs no more than a request. */
+/** The smallest page that is followed by a pause. A smaller one costs no more than a client request. */
 const YIELD_BYTES_MIN = 16 * 1024;
 
-/** How long after its request a page is paid for. The joint phase does not yield, since it should be short. */
+/**
+ * Returns the minimum time from the request for a page to the next request. Without a rate limit, only the learning
+ * phase pauses, because the joint phase should be short.
+ */
 export function pageCostMs(
   { bytes, tookMs }: { readonly bytes: number; readonly tookMs: number },
   move: Pick<Move, 'phase' | 'bytesPerSecond'> | undefined,
@@ -43,7 +49,7 @@ export class CopyPacer {
   readonly #isClosed: () => boolean;
   receivedBytes = 0;
   #epoch = 0;
-  /** When the bytes received so far are paid for. */
+  /** The time at which the pauses owed for the pages received so far end. */
   #freeAtMs = 0;
 
   constructor(options: CopyPacerOptions, isClosed: () => boolean) {
@@ -56,7 +62,7 @@ export class CopyPacer {
     this.#freeAtMs = 0;
   }
 
-  /** Throws CLOSED, FENCED or UNREACHABLE. */
+  /** Returns a connection to the node whose record fetches are throttled. Throws CLOSED, FENCED or UNREACHABLE. */
   connectionTo(nodeId: string): PeerConnection {
     this.#check();
     const { call } = this.#options.peers.connectionTo(nodeId);

@@ -1,4 +1,4 @@
-/** Runs one round of Paxos for the next epoch, among the members of the old roster. */
+/** Runs one round of Paxos among the old members, to choose the next epoch (version of the cluster's membership). */
 
 import { MendlogError, type Version } from '@mendlog/core';
 import { highestBallots, type Membership } from '@mendlog/core/cluster';
@@ -21,7 +21,10 @@ const PREPARES_MAX = 2;
 export class EpochProposer {
   readonly #options: EpochProposerOptions;
   #counter = 0;
-  /** Counts replaced stores. What such a store has promised is lost, so the round in flight is void. */
+  /**
+   * The number of times that a member's store was replaced. The old store's promises are lost, so a replacement
+   * invalidates the round in flight.
+   */
   #replacements = 0;
 
   constructor(options: EpochProposerOptions) {
@@ -58,7 +61,10 @@ export class EpochProposer {
     return value === wanted;
   }
 
-  /** Promises outlast their epoch, so a node that has missed some rounds needs a refusal to learn the ballot. */
+  /**
+   * Runs the Paxos prepare phase, and retries with a higher ballot if it fails. Promises outlast their epoch, so a node
+   * that has missed some rounds learns the current ballot only from a refusal.
+   */
   async #prepare(epoch: number): Promise<{ ballot: Version; promises: BallotResponse[] | undefined }> {
     const { membershipLedger: ledger, incarnation } = this.#options;
     for (let attempt = 1; ; attempt++) {
@@ -69,7 +75,10 @@ export class EpochProposer {
     }
   }
 
-  /** Resolves to the responses of a majority that includes this node; undefined if there is none. */
+  /**
+   * Sends all voters a prepare request, or an accept request if there is a value. Resolves to the responses once a
+   * majority that includes this node has granted it, or to undefined if none does.
+   */
   #majority(
     epoch: number,
     ballot: Version,

@@ -1,4 +1,7 @@
-/** The operator's commands: they gather what the nodes report, and begin or abort a move. */
+/**
+ * Implements the operator's commands that plan, begin and abort a move (a membership change), based on reports from the
+ * nodes.
+ */
 
 import { MendlogError, toMendlogError } from '@mendlog/core';
 import {
@@ -54,7 +57,10 @@ export class MembershipAdmin {
     this.#options = options;
   }
 
-  /** The reports of the nodes that respond in this epoch. A node of an earlier release goes to `onOlder`. */
+  /**
+   * Collects the reports of the nodes that respond in the current epoch. Calls `onOlder` for each node whose release
+   * does not support membership changes.
+   */
   async reportsOf(
     nodeIds: readonly string[],
     onOlder = (_nodeId: string) => {},
@@ -74,7 +80,10 @@ export class MembershipAdmin {
     return reports;
   }
 
-  /** Rejects like planMove(), and with OVERLOADED during another move. */
+  /**
+   * Validates a change and computes what it would copy, without starting it. Rejects like planMove(), and with
+   * OVERLOADED during another move.
+   */
   async plan(change: MembershipChange): Promise<PlannedMove> {
     const { view, peers, catalog, ownTransfers } = this.#options;
     const { current } = view;
@@ -108,12 +117,12 @@ export class MembershipAdmin {
     return { id: current.epoch + 1, move: { ...planned, bytes }, transfers };
   }
 
-  /** Resolves once the move has begun. Rejects like plan() and like EpochProposer.propose(). */
+  /** Plans a move and commits its first epoch. Rejects like plan() and like EpochProposer.propose(). */
   async begin(change: MembershipChange): Promise<PlannedMove> {
     const { view, proposer } = this.#options;
     const { current } = view;
     const planned = await this.plan(change);
-    // Members may have moved since the last epoch, and the peer list may have no URL for this node.
+    // Members may have changed address since the last epoch, and the peer list may have no URL for this node.
     const urlOf = (id: string) => planned.move.to.members.find((member) => member.id === id)?.url;
     const members = current.roster.members.map((one) => ({
       ...one,
@@ -124,7 +133,10 @@ export class MembershipAdmin {
     return planned;
   }
 
-  /** Resolves once the move has ended, which it may have by committing. Rejects with NOT_FOUND if there is none. */
+  /**
+   * Aborts the current move. Resolves once the move has ended, even if it completed before the abort took effect.
+   * Rejects with NOT_FOUND if there is no move.
+   */
   async abort(): Promise<void> {
     const { runtime, view, proposer } = this.#options;
     const { base, move: first } = view.current;
@@ -135,14 +147,17 @@ export class MembershipAdmin {
       await proposer
         .propose(current.epoch, reverted(current, current.move))
         .catch(async (thrown: unknown) => {
-          // It competes with the node that drives the move.
+          // The abort competes with the proposals of the node that drives the move, so retry after a random pause.
           if (round >= ABORT_ROUNDS_MAX) throw thrown;
           await runtime.pause(50 * runtime.random());
         });
     }
   }
 
-  /** Rejects with UNAVAILABLE unless the node responds at its announced URL, and NOT_FOUND unless it still waits. */
+  /**
+   * Checks a node before it is added. Rejects with UNAVAILABLE if it does not respond at its announced URL or lacks a
+   * feature that the cluster uses, and with NOT_FOUND if it is not waiting to be added.
+   */
   async #probe({ id, url, storeId }: NodeFacts): Promise<void> {
     const [key, ...otherKeys] = this.#options.keys;
     const connection = new Connection<PeerCalls>({ url, ...key, otherKeys }, this.#options);
@@ -188,7 +203,7 @@ export class MembershipAdmin {
         'UNAVAILABLE',
         `upgrade ${id} first: that release does not know retention rules`,
       );
-    // Its announcement is remembered for a while after an aborted change has removed it.
+    // A node that an aborted change has removed may still be listed as waiting, as announcements expire with a delay.
     if ((heartbeat.membership?.epoch ?? 0) > 0)
       throw new MendlogError(
         'NOT_FOUND',
@@ -197,7 +212,7 @@ export class MembershipAdmin {
   }
 }
 
-/** Each waiting node once. */
+/** Returns the nodes that the reports list as waiting to be added, without duplicates or current and future members. */
 export function waitingIn(reports: readonly MemberReport[], { roster, move }: Membership): NodeFacts[] {
   const members = [...idsOf(roster), ...idsOf(move?.to ?? roster)];
   const waiting = reports.flatMap((report) => report.waiting).filter(({ id }) => !members.includes(id));

@@ -22,7 +22,7 @@ interface MembershipLedgerOptions {
 
 export class MembershipLedger {
   readonly #options: MembershipLedgerOptions;
-  /** What is flushed. */
+  /** The membership state as last flushed to disk. */
   #note: MembershipNote;
   #hasNewAddress = false;
   #last: Promise<unknown> = Promise.resolve();
@@ -40,7 +40,7 @@ export class MembershipLedger {
     return this.#ofNextEpoch(this.#note);
   }
 
-  /** See MembershipNote. */
+  /** The epoch for which this node last discarded the partitions that are placed on other nodes. */
   get sweptTo(): number {
     return this.#note.sweptTo ?? 0;
   }
@@ -50,8 +50,8 @@ export class MembershipLedger {
   }
 
   /**
-   * Resolves when the current epoch is flushed. A removal is not, if the remaining members may need this node's vote:
-   * they can lose the outcome in a crash, and a node that knows of its removal does not start.
+   * Writes the current epoch to disk. An epoch that removes this node is not written if the remaining members may need
+   * this node's vote: they can lose the outcome in a crash, and a node that knows of its removal does not start.
    */
   flush(): Promise<void> {
     return this.#serialized(async () => {
@@ -63,7 +63,10 @@ export class MembershipLedger {
     });
   }
 
-  /** Once this resolves, the store has all that it will ever acknowledge in earlier epochs, even after a crash. */
+  /**
+   * Flushes the current epoch and waits for the writes already admitted. Afterwards, the store holds every write that
+   * it will ever acknowledge in earlier epochs, even after a crash.
+   */
   async barrier(): Promise<void> {
     // @mutation copy-before-drain
     await Promise.all([this.flush(), this.#options.drained()]);
@@ -83,12 +86,18 @@ export class MembershipLedger {
     });
   }
 
-  /** For a new store on a peer. Runs after the requests that arrived earlier; undefined if nothing was promised. */
+  /**
+   * Returns the acceptor state for a peer's new store to inherit, or undefined if nothing was promised. Runs after the
+   * requests that arrived earlier.
+   */
   shared(): Promise<EpochBallots | undefined> {
     return this.#serialized(async () => (this.#note.promised === undefined ? undefined : this.ballots));
   }
 
-  /** This store's predecessor may have promised and accepted whatever a peer has. */
+  /**
+   * Merges a peer's acceptor state into this node's, because the store that this one replaces may have promised and
+   * accepted the same.
+   */
   inherit(theirs: EpochBallots): Promise<void> {
     return this.#serialized(() => this.#write(highestBallots([this.ballots, this.#ofNextEpoch(theirs)])));
   }

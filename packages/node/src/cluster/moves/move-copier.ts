@@ -1,9 +1,9 @@
 /**
- * Copies the partitions that this node will hold from their old replicas.
+ * During a move (a membership change), copies the partitions that this node will hold from their old replicas.
  *
- * While learning, it only has to get close. In the joint phase it has to be complete: after every source's barrier,
- * it fetches each record that the source has, or one that has replaced it. Replicas that stay do that too, since a
- * write may be on a bare majority that is leaving.
+ * In the learning phase, the copy only has to be nearly complete. In the joint phase it has to be complete: once every
+ * source has finished the writes of earlier epochs (its barrier), this node fetches each record that the source has, or
+ * one that has replaced it. Replicas that stay do so too, since a write may be only on a bare majority that is leaving.
  */
 
 import { type ArrivalCursor, type CompleteStore, decodePacked, MendlogError } from '@mendlog/core';
@@ -28,11 +28,13 @@ export interface MoveCopierOptions
   readonly tokenSync: TokenSync;
 }
 
-/** Learning ends after a pass that brought this little, so that little is left for the joint phase. */
+/**
+ * The learning phase ends after a pass that copied fewer bytes than this, so that little is left for the joint phase.
+ */
 const SMALL_PASS_BYTES = 16 * 2 ** 20;
 const PASSES_MAX = 5;
 const BATCH_PARTITIONS = 256;
-/** Each session resolves thousands of segments. */
+/** The maximum number of anti-entropy sessions per partition and source. Each repairs thousands of segments. */
 const SESSIONS_MAX = 64;
 
 export class MoveCopier {
@@ -49,7 +51,7 @@ export class MoveCopier {
       features: peers.features,
       connectionTo: (nodeId) => this.#pacer.connectionTo(nodeId),
     };
-    // A move has its own rate and its own way to yield, so it does not share the intake of healing.
+    // CopyPacer throttles a move, so its transfers do not count against the limits of ordinary repair.
     const transfers = new Transfers({ ...options, bytesPerSecondMax: 0, isClosed });
     this.#comparisons = new Comparisons({
       ...options,
@@ -61,7 +63,7 @@ export class MoveCopier {
     });
   }
 
-  /** Rejects if a source fails or the epoch ends. */
+  /** Runs the approximate copy of the learning phase. Rejects if a source fails or the epoch ends. */
   async learn(move: Move): Promise<void> {
     const { catalogSync } = this.#options;
     const sources = this.#begin(move);
@@ -73,7 +75,7 @@ export class MoveCopier {
     }
   }
 
-  /** Rejects like learn(). */
+  /** Runs the final, complete copy of the joint phase, including the catalog and tokens. Rejects like learn(). */
   async complete(move: Move): Promise<void> {
     const { catalogSync, tokenSync } = this.#options;
     const sources = this.#begin(move);
@@ -89,7 +91,7 @@ export class MoveCopier {
       throw new MendlogError('UNAVAILABLE', 'a source lost its store during the copy');
   }
 
-  /** Returns the sources, starting at a random one to spread the load. */
+  /** Starts a copy, and returns the nodes to copy from, beginning with a random one to spread the load. */
   #begin({ gone }: Move): string[] {
     const { runtime, view, peers } = this.#options;
     this.#pacer.begin();
@@ -98,7 +100,9 @@ export class MoveCopier {
     return [...sources.slice(first), ...sources.slice(0, first)];
   }
 
-  /** Returns the IDs of the sources' stores, as text. */
+  /**
+   * Waits until each source has finished the writes of earlier epochs. Returns their store IDs, joined into one string.
+   */
   async #barriers(sources: readonly string[]): Promise<string> {
     const stores = sources.map(async (source) =>
       this.#pacer.connectionTo(source).call.peer.barrier.mutate({}),
@@ -106,7 +110,7 @@ export class MoveCopier {
     return (await Promise.all(stores)).join();
   }
 
-  /** Returns the partitions that are copied from this source. */
+  /** Copies the partitions that this node needs from one source. Returns their names, even of those already equal. */
   async #copyFrom(source: string, isFinal: boolean): Promise<string[]> {
     const { store, peers, placement } = this.#options;
     const wanted: string[] = [];
@@ -146,8 +150,9 @@ export class MoveCopier {
   }
 
   /**
-   * A session misses the records that are replaced while it runs, so under constant overwrites none may be complete.
-   * Their replacements have arrived at the source since it began.
+   * Copies the records that have arrived at the source since `start`. An anti-entropy session misses records that are
+   * overwritten while it runs, so under constant overwrites none may be complete. The replacements are among these
+   * arrivals.
    */
   async #copyArrivals(source: string, partition: string, start: ArrivalCursor): Promise<void> {
     const { arrivals } = this.#pacer.connectionTo(source).call.peer;
@@ -159,7 +164,10 @@ export class MoveCopier {
     }
   }
 
-  /** This node has never seen most trimmed appends, and must not tell a retry that they were never written. */
+  /**
+   * Copies each partition's highest trimmed append key from the source. This node has never seen most trimmed appends,
+   * and must not tell a client that retries one that it was never written.
+   */
   async #inheritTrimmedKeys(source: string, partitions: readonly string[]): Promise<void> {
     const { store } = this.#options;
     const trimmed = partitions

@@ -1,6 +1,7 @@
 /**
- * Takes a move from phase to phase. The first live member of the old roster does that, so a move outlives any node
- * and the command that began it. Two drivers are harmless, because each epoch is chosen by Paxos.
+ * Advances a move (a membership change) from phase to phase. The first live node among the old members acts as the
+ * driver, so a move outlives any node and the command that began it. Two drivers are harmless, because each epoch is
+ * chosen by Paxos.
  */
 
 import { advanced, type Membership, type Move, requiredFor, reverted } from '@mendlog/core/cluster';
@@ -26,9 +27,12 @@ interface MoveDriverOptions {
   readonly log: Log;
 }
 
-/** How long a proposer has to finish before an acceptor does it. */
+/** How long a proposer has to finish its Paxos round before a node that accepted the value finishes it instead. */
 const ABANDONED_MS = 2500;
-/** Joint quorums tolerate fewer failures, and partition changes are blocked, so a stalled move falls back. */
+/**
+ * How long a required node may be failing before a move falls back to the old quorums. A move must not stall after the
+ * learning phase, because joint quorums tolerate fewer failures and partition changes are blocked.
+ */
 const STALLED_MS = 1000;
 
 export class MoveDriver {
@@ -87,7 +91,10 @@ export class MoveDriver {
   }
 }
 
-/** Catalogs do not change in the joint phase, so every coordinator computes the same replica sets in it. */
+/**
+ * Whether all nodes are ready for the next phase. The settling phase also requires identical catalogs. Catalogs do not
+ * change in the joint phase that follows, so every coordinator then computes the same replica sets.
+ */
 function areReady({ phase }: Move, reports: readonly MemberReport[]): boolean {
   const catalogs = new Set(reports.map(({ catalog }) => catalog.join()));
   return reports.every(({ isReady }) => isReady) && (phase !== 'settling' || catalogs.size === 1);

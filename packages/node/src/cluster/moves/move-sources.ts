@@ -1,4 +1,4 @@
-/** What an old replica serves for a move, besides anti-entropy sessions. */
+/** The requests that an old replica serves during a move (a membership change), besides anti-entropy sessions. */
 import type { TailPage } from '@mendlog/core';
 import {
   type ArrivalCursor,
@@ -15,14 +15,17 @@ import type { Transfer } from '../../protocol/membership-messages.js';
 import { adoptTrim } from '../../repair/anti-entropy/adopt-trim.js';
 import type { Catalog } from '../catalog/catalog.js';
 
-/** The records of a partition that have arrived after a cursor. Without one, none, and the end of the log. */
+/**
+ * Returns a page of the partition's records that arrived after a cursor. Without a cursor, returns no records and a
+ * cursor at the end of the arrival log.
+ */
 export function arrivalsOf(store: CompleteStore, partition: string, after: ArrivalCursor | undefined) {
   const limits = { recordsMax: LIMITS.batchRecordsMax, bytesMax: PAGE_BYTES_MAX };
   const { records, cursor, atEnd, unreadable }: TailPage =
     after === undefined
       ? { records: [], cursor: store.arrivalEnd(), atEnd: true }
       : store.tail({ after, partitions: new Set([partition]), ...limits });
-  // The next attempt's session repairs them.
+  // Fail the copy on corrupt records. The anti-entropy session of its next attempt repairs them.
   if (unreadable !== undefined)
     throw new MendlogError('UNAVAILABLE', `new records of ${partition} are corrupt`);
   const frames = records.map(({ frame }) => frame);
@@ -42,17 +45,23 @@ export async function trimmedKeysOf(
   });
 }
 
-/** On a failing disk, the steps make no progress. */
+/** Bounds the wait for trimmed records to be removed, because on a failing disk the removal makes no progress. */
 const TRIM_STEPS_MAX = 1000;
 
-/** Repeating a trim waits for one step of its removal. `cleaned()` may wait until all writes pause, so it is the last resort. */
+/**
+ * Waits until the records trimmed up to `counter` have been removed. Each repeat of the trim waits for one step of the
+ * removal. `cleaned()` may wait until all writes pause, so it is the last resort.
+ */
 async function cleanedUpTo(store: CompleteStore, partition: string, counter: number): Promise<void> {
   const isClean = (): boolean => (store.summary(partition)?.cleanedTo ?? counter) >= counter;
   for (let step = 0; step < TRIM_STEPS_MAX && !isClean(); step++) await store.trim(partition, counter);
   if (!isClean()) await store.cleaned();
 }
 
-/** What a move would copy of the partitions whose first remaining replica is this node. Throws UNAVAILABLE. */
+/**
+ * Estimates how much a move would copy to each node. Counts only the partitions whose first remaining replica is this
+ * node, so that the estimates of all nodes add up. Throws UNAVAILABLE.
+ */
 export function transfersFrom(
   {
     self,
@@ -77,7 +86,7 @@ export function transfersFrom(
   return summed(transfers);
 }
 
-/** One transfer for each node, in the order of their IDs. */
+/** Sums the transfers by destination node, and sorts them by node ID. */
 export function summed(transfers: readonly Transfer[]): Transfer[] {
   const sums = new Map<string, Transfer>();
   for (const { node, partitions, bytes } of transfers) {

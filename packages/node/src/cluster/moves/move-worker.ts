@@ -1,10 +1,11 @@
 /**
- * Does what the current epoch asks of this node, and reports whether that is done.
+ * Does this node's work for the current phase of a move (a membership change), and reports whether it is done.
  *
  *   pass the barrier --> discard what is not placed here --> copy, or hand over hints
  *
- * Partitions are discarded after a move, to free their space, and before one: a former replica's leftovers would
- * pass for a copy that has taken part in every purge since.
+ * The barrier flushes the epoch and waits for the writes of earlier epochs. Partitions are discarded after a move, to
+ * free their space, and also before one: otherwise a former replica's leftover records would be mistaken for a copy
+ * that has taken part in every tombstone purge since.
  */
 
 import { toMendlogError } from '@mendlog/core';
@@ -61,7 +62,7 @@ export class MoveWorker {
     return { isReady, error, copiedBytes: current.move === undefined ? 0 : this.#copiedBytes() };
   }
 
-  /** Never rejects. */
+  /** Does any work that the current epoch still requires. Never rejects: a later call retries after a failure. */
   async step(): Promise<void> {
     const { runtime, view, membershipLedger, log } = this.#options;
     const [task, { current }] = [this.#task, view];
@@ -81,7 +82,7 @@ export class MoveWorker {
     }
   }
 
-  /** A single failure is not shown during its retry, which may copy for hours. */
+  /** The error to report in the move's status. A first failure is hidden during its retry, which may copy for hours. */
   get #currentError(): string | undefined {
     const { message, count, atMs = 0 } = this.#failure ?? {};
     return count === 1 && this.#options.runtime.now() >= atMs + RETRY_MS ? undefined : message;
@@ -91,7 +92,7 @@ export class MoveWorker {
     return `${this.#options.view.epoch} ${this.#options.store.storeId}`;
   }
 
-  /** Resolves to false if it has to wait. */
+  /** Does the epoch's work. Resolves to true when it is done, or to false if it has to wait and be called again. */
   async #work(current: Membership): Promise<boolean> {
     const { view, peers, membershipLedger, hints, isInSync } = this.#options;
     const { epoch, base, move } = current;
@@ -110,7 +111,10 @@ export class MoveWorker {
     return true;
   }
 
-  /** A job is still taking records to their replicas that were written here before the partition was created. */
+  /**
+   * Whether a repair job is still sending stray records to their replicas. These are records that were written here
+   * before their partition was created with a replica set that excludes this node.
+   */
   get #hasStrays(): boolean {
     const { antiEntropy, placement, peers } = this.#options;
     return antiEntropy

@@ -25,7 +25,7 @@ export class WaitingNodes {
     return [...this.#nodes.values()].map(({ facts }) => facts);
   }
 
-  /** Throws OVERLOADED. */
+  /** Records that a node is waiting to be added. Throws OVERLOADED. */
   announced(facts: NodeFacts): void {
     if (!this.#nodes.has(facts.id) && this.all.length >= MEMBERS_MAX)
       throw new MendlogError('OVERLOADED', `${MEMBERS_MAX} nodes are waiting to be added already`);
@@ -49,7 +49,7 @@ export class Announcer {
     this.#connections = seeds.map((url) => new Connection({ url, ...key, otherKeys }, { runtime, dial }));
   }
 
-  /** Never rejects. */
+  /** Tells the seeds that this node is waiting to be added. Never rejects: logs a warning if no seed accepts. */
   async announce(facts: NodeFacts): Promise<void> {
     try {
       await Promise.any(

@@ -33,7 +33,10 @@ const UPGRADE_GRACE_MS = 30_000;
 export class AppendKeyBinding {
   readonly #options: AppendKeyBindingOptions;
   #key: Uint8Array;
-  /** When the grace period ends, by this process's own observation, and by that of any node. */
+  /**
+   * When the grace period after an upgrade ends, during which keys stay unchanged. `#ownGraceEndMs` counts only the old
+   * nodes that this process has seen itself; `#graceEndMs` also counts those that its peers report.
+   */
   #ownGraceEndMs = 0;
   #graceEndMs = 0;
 
@@ -49,17 +52,23 @@ export class AppendKeyBinding {
     });
   }
 
-  /** For a gateway, which learns the hash secret from the nodes. */
+  /** Derives the binding key from another secret. Used by a gateway, which learns the hash secret from the nodes. */
   rekey(secret: Uint8Array): void {
     this.#key = this.#options.kernel.deriveKey(KEY_CONTEXT, secret);
   }
 
-  /** For heartbeats, because the last node to be upgraded sees no earlier release itself. */
+  /**
+   * The rest of the grace period, by this process's own observation. Heartbeats carry it, because the last node to be
+   * upgraded never sees a node of an earlier release itself.
+   */
   get unboundKeysMs(): number {
     return Math.max(0, Math.round(this.#ownGraceEndMs - this.#options.runtime.now()));
   }
 
-  /** Changes the drafts in place. Malformed ones are left for the coordinator to reject. */
+  /**
+   * Replaces the random part of each append key with the keyed hash, in place. Malformed records are left for the
+   * coordinator to reject.
+   */
   bind(groups: readonly PackedGroup[]): void {
     const { runtime, kernel } = this.#options;
     if (runtime.now() < this.#graceEndMs) return;

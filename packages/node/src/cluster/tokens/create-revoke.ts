@@ -20,7 +20,10 @@ const REPLICATE_TIMEOUT_MS = 2000;
 /** How long a revocation waits for the remaining nodes, once a majority has it. */
 const STRAGGLERS_MS = 500;
 
-/** Rejects with UNAVAILABLE (the token was stored nowhere), OVERLOADED or WRITE_TIMEOUT. */
+/**
+ * Stores a new token on a majority of the nodes. Rejects with UNAVAILABLE (the token was stored nowhere), OVERLOADED or
+ * WRITE_TIMEOUT.
+ */
 export async function addToken(options: TokenChangesOptions, token: TokenEntry): Promise<void> {
   const { peers, tokens } = options;
   const limit = tokens.limitReached(token.issuers);
@@ -32,8 +35,8 @@ export async function addToken(options: TokenChangesOptions, token: TokenEntry):
 }
 
 /**
- * Takes effect here at once. Resolves to the nodes that have not confirmed it. Rejects with WRITE_TIMEOUT if
- * too few have.
+ * Revokes a token, with immediate effect in this process. Resolves to the nodes that have not confirmed the revocation.
+ * Rejects with WRITE_TIMEOUT if too few have.
  */
 export function revokeToken(options: TokenChangesOptions, token: TokenEntry): Promise<string[]> {
   const revoked = { ...token, revoked: true, revokedMs: token.revokedMs ?? options.tokens.nowMs() };
@@ -41,14 +44,17 @@ export function revokeToken(options: TokenChangesOptions, token: TokenEntry): Pr
   return replicate(options, revoked, STRAGGLERS_MS);
 }
 
-/** During the joint phase of a move, a change needs a majority of the old and of the new members. */
+/**
+ * Whether `isAmong` holds for a majority of the members. During the joint phase of a membership change, that takes a
+ * majority of both the old and the new members.
+ */
 function isMajority({ view }: Peers, isAmong: (nodeId: string) => boolean): boolean {
   return decidingRosters(view.current)
     .map(idsOf)
     .every((nodeIds) => nodeIds.filter(isAmong).length >= majorityOf(nodeIds.length));
 }
 
-/** Resolves to the nodes that have not confirmed the change. */
+/** Sends a token change to all nodes, and resolves to those that have not confirmed it. */
 function replicate(options: TokenChangesOptions, token: TokenEntry, stragglersMs: number): Promise<string[]> {
   return options.peers.view.retried(() => replicateOnce(options, token, stragglersMs));
 }
@@ -88,7 +94,7 @@ async function replicateOnce(
   runtime.clearTimeout(timer);
   const unconfirmed = nodeIds.filter((nodeId) => !confirmed.has(nodeId)).sort();
   if (isStored()) return unconfirmed;
-  // The only node's own disk error says more than a timeout.
+  // In a single-node cluster, report the disk error itself, which says more than a timeout.
   if (nodeIds.length === 1 && nodeIds[0] === peers.self) throw failures[0];
   throw new MendlogError(
     'WRITE_TIMEOUT',

@@ -3,13 +3,13 @@ import type { NodeTotals } from '../../protocol/node-status.js';
 import type { TokenStore } from './token-store.js';
 
 const DAY_MS = 24 * 3600 * 1000;
-/** A token with a shorter life is meant to expire. */
+/** The shortest lifetime for which a token's expiry is reported. A shorter-lived token is meant to expire. */
 const LIFETIME_MS_MIN = 7 * DAY_MS;
 const NOTICE_MS_MAX = 30 * DAY_MS;
 const NOTICE_SHARE = 1 / 4;
 const NAMED_MAX = 5;
 
-/** The part of a node's status that lists them. It is empty if there are none. */
+/** Returns the part of a node's status that lists the tokens about to expire, or an empty object if there are none. */
 export function expiringTokens(
   tokens: Pick<TokenStore, 'listed' | 'stateOf' | 'nowMs'>,
 ): Pick<NodeTotals, 'expiringTokens'> {

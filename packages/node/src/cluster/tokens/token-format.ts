@@ -23,7 +23,7 @@ export function newToken(runtime: Runtime): NewToken {
   return { id, hash: hashOf(secret), text: `mendlog_${id}_${secret}` };
 }
 
-/** Returns undefined if the text is not a token. */
+/** Returns the ID in a token string, or undefined if the text is not a token. */
 export function tokenIdOf(text: string): string | undefined {
   return TOKEN.exec(text)?.[1];
 }

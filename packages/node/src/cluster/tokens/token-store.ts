@@ -7,7 +7,7 @@ import { isSameHash, readToken } from './token-format.js';
 
 export interface TokenStoreOptions {
   readonly clocks: Pick<Clocks, 'stampMs' | 'ownTrustedMs'>;
-  /** Absent on a gateway, which fetches the tokens from the nodes at each start. */
+  /** Where the tokens are persisted. Absent on a gateway, which fetches them from the nodes at each start. */
   readonly disk?: TokenDisk | undefined;
 }
 
@@ -17,10 +17,10 @@ interface TokenDisk {
   readonly put: (tokens: readonly TokenEntry[], isPartial: boolean) => void;
 }
 
-/** The size at which a page of tokens is closed, as JSON. */
+/** The target size of a page of tokens, in bytes of JSON. */
 const PAGE_BYTES_TARGET = 512 * 1024;
 
-/** Reads a node's tokens. A node that cannot persist them has lost them at each start. */
+/** Reads a node's stored tokens. If its store cannot persist tokens, they count as lost (`isPartial`) at each start. */
 export function tokenDiskOf(notes: NodeNotes): TokenDisk {
   const tokens = notes.tokens?.();
   return {
@@ -33,7 +33,7 @@ export function tokenDiskOf(notes: NodeNotes): TokenDisk {
 export class TokenStore {
   readonly #options: TokenStoreOptions;
   readonly #tokens: TokenSet;
-  /** Tokens whose creation is in flight. They hold a slot already. */
+  /** Tokens whose creation is in flight. They already count toward the token limits. */
   readonly #pending = new Set<TokenEntry>();
   #digest: string | undefined;
   #isPartial: boolean;
@@ -46,7 +46,7 @@ export class TokenStore {
     this.#isPartial = options.disk?.isPartial ?? false;
   }
 
-  /** Changes whenever a token is added, revoked or forgotten. */
+  /** A hash of the token set, which changes whenever a token is added, revoked or removed. */
   get digest(): string {
     this.#digest ??= createHash('sha256').update(this.#tokens.summary).digest('hex').slice(0, 32);
     return this.#digest;
@@ -56,7 +56,7 @@ export class TokenStore {
     return this.entries.map(({ id, revoked, revokedMs }) => ({ id, revoked, revokedMs }));
   }
 
-  /** The node has lost tokens, and has not fetched them again yet. */
+  /** Whether the node has lost tokens and has not fetched them again yet. */
   get isPartial(): boolean {
     return this.#isPartial;
   }
@@ -75,7 +75,7 @@ export class TokenStore {
     return this.#options.clocks.stampMs();
   }
 
-  /** Undefined if the token, or one of its issuers, is unknown. */
+  /** Returns the token with this ID, or undefined if it or one of its issuers is unknown. */
   find(id: string): TokenEntry | undefined {
     const token = this.#tokens.find(id);
     return token?.issuers.every((issuer) => this.#tokens.find(issuer) !== undefined) ? token : undefined;
@@ -100,13 +100,16 @@ export class TokenStore {
     return this.#tokens.limitReached(issuers, this.nowMs(), this.#pending);
   }
 
-  /** Holds a slot for a token while it is replicated. A gateway learns tokens only from the nodes. */
+  /**
+   * Counts a new token toward the token limits while `replicate` runs. Does not add the token itself, because a gateway
+   * learns tokens only from the nodes.
+   */
   async adding(token: TokenEntry, replicate: () => Promise<unknown>): Promise<void> {
     this.#pending.add(token);
     await replicate().finally(() => this.#pending.delete(token));
   }
 
-  /** The entries of as many of the ids as fit in a page, and how many ids that is: at least one. */
+  /** Returns the entries for as many of `ids` as fit in a page. `count` is the number of IDs covered: at least one. */
   page(ids: readonly string[]): { tokens: TokenEntry[]; count: number } {
     const tokens: TokenEntry[] = [];
     let [count, bytes] = [0, 0];
@@ -141,14 +144,14 @@ export class TokenStore {
     return true;
   }
 
-  /** The tokens that were lost have been fetched again. */
+  /** Records that the lost tokens have been fetched again. */
   markComplete(): void {
     if (!this.#isPartial) return;
     this.#isPartial = false;
     this.#isPersisted = false;
   }
 
-  /** Throws DISK_FULL or DISK_FAILED; the next call tries again. */
+  /** Writes the tokens to disk if they have changed. Throws DISK_FULL or DISK_FAILED; the next call tries again. */
   flush(): void {
     if (this.#isPersisted) return;
     this.#options.disk?.put(this.#tokens.tokens, this.#isPartial);

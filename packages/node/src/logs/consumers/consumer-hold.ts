@@ -1,9 +1,10 @@
 /**
  * Keeps retention and purges from removing what a partition's `waitFor` consumer has not handled.
  *
- * Once all replicas are fenced at a counter and identical up to it, each holds every record up to there that was
- * or will be acknowledged. So it is enough to ask the replica that serves the consumer whether all of those
- * arrived before the consumer's committed place.
+ * A trim first needs a proof that all replicas are fenced at a counter (they refuse new writes up to it) and are
+ * identical up to it. Each replica then holds every record up to that counter that was or will be acknowledged. So it
+ * is enough to ask the replica that serves the consumer whether all those records arrived before the consumer's
+ * committed position.
  */
 
 import type { CompleteStore } from '@mendlog/core';
@@ -31,7 +32,7 @@ export interface ConsumerHoldOptions {
   readonly stored: ConsumerStore;
 }
 
-/** The counters below the head that writes in flight may have. */
+/** How far below the partition's head the counter of a write in flight may be. */
 const IN_FLIGHT_MAX = 10_000;
 
 export class ConsumerHold {
@@ -41,7 +42,7 @@ export class ConsumerHold {
     this.#options = options;
   }
 
-  /** The limit for one retention pass. */
+  /** Returns the function that limits the trims of one retention pass to what the consumer has handled. */
   trimLimit(partition: string): TrimLimit {
     const { store, catalog, peers, purger } = this.#options;
     let proven = { to: 0, epoch: -1 };
@@ -50,7 +51,8 @@ export class ConsumerHold {
       const from = store.trimmedTo(partition) + 1;
       const { epoch } = peers.view;
       if (counter > proven.to || epoch !== proven.epoch) {
-        // Halfway to the head, so that one proof serves many pages and fences no write in flight.
+        // Prove the replicas identical up to halfway to the head, so that one proof serves many pages of the pass, and
+        // its fence refuses no write in flight.
         const to = counter + Math.floor(Math.max(0, store.head(partition) - counter - IN_FLIGHT_MAX) / 2);
         // @mutation hold-without-proof
         if (!(await purger.prove(partition, to))) return from - 1;
@@ -60,7 +62,10 @@ export class ConsumerHold {
     };
   }
 
-  /** Like handledTo(), by bisection and without a proof. It misses records that arrived late, so it allows no trim. */
+  /**
+   * Estimates handledTo() by bisection, without proof that the replicas are identical. The estimate misses records that
+   * arrived late, so it must not be used for a trim.
+   */
   async estimateHandledTo(partition: string, { from, to }: { from: number; to: number }): Promise<number> {
     let [handled, unhandled] = [from - 1, to + 1];
     for (let probe = to; unhandled - handled > 1; probe = Math.floor((handled + unhandled) / 2))
@@ -70,8 +75,8 @@ export class ConsumerHold {
   }
 
   /**
-   * How far into these counters the consumer has handled every record. The replicas must be proven identical up to
-   * `to`. Rejects like a read.
+   * Returns the highest counter in the range up to which the consumer has handled every record, or `from - 1` if there
+   * is none. The replicas must be proven identical up to `to`. Rejects like a read.
    */
   async handledTo(partition: string, { from, to }: { from: number; to: number }): Promise<number> {
     const { runtime, store, peers, placement, catalog, recovery, stored } = this.#options;

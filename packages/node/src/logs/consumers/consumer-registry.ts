@@ -47,13 +47,16 @@ interface Commit {
 export interface Renewal extends Named, ForwardedToken {
   readonly owner: string;
   readonly leaseMs?: number | undefined;
-  /** The generation under which the caller is consuming. Absent if it asks to become the owner. */
+  /**
+   * The generation (a random ID that each reset changes) under which the caller is consuming. Absent if the caller asks
+   * to become the owner.
+   */
   readonly generation?: string | undefined;
   readonly commit?: Commit | undefined;
-  /** Where the consumer begins if this call creates it. */
+  /** The write time from which the consumer reads, if this call creates it. */
   readonly sinceMs?: number | undefined;
   readonly release?: boolean | undefined;
-  /** The caller does not want the lease if the consumer lacks nothing up to this counter. */
+  /** If set, the caller does not want the lease if the consumer has already seen every record up to this counter. */
   readonly unlessSeenTo?: number | undefined;
 }
 
@@ -64,7 +67,7 @@ interface ListRequest {
   readonly limit: number;
 }
 
-/** How many consumers of dropped partitions are removed at once. */
+/** The batch size for removing consumers of dropped partitions. A cleanup stops once it has removed this many. */
 const RECLAIMED_MAX = 256;
 
 export class ConsumerRegistry {
@@ -81,7 +84,10 @@ export class ConsumerRegistry {
     this.polls = new LeasePolls({ ...options, stored: this.stored, leases: this.#leases });
   }
 
-  /** Resolves to the consumer's progress if the caller is its owner. Creates the consumer if necessary. */
+  /**
+   * Acquires, renews or releases a consumer's lease, and stores any commit. Creates the consumer if necessary. Resolves
+   * to its progress, or to undefined if the caller does not get the lease.
+   */
   renew(renewal: Renewal, caller: RequestCaller): Promise<Progress | undefined> {
     const {
       owner,
@@ -98,9 +104,10 @@ export class ConsumerRegistry {
       const isOwner = found?.owner === owner;
       if (generation !== undefined) {
         if (found?.generation !== generation) return undefined;
-        // An import gives notice before it stores anything, so a cursor that has passed over its records ends here.
+        // Refuse a commit whose cursor may have skipped imported records because of its low-water mark. An import is
+        // recorded before it stores anything, so this check cannot miss one.
         if (commit?.hasUsedLowWater && (await this.ignoresLowWater(renewal, found, caller))) return undefined;
-        // The work of a former owner counts, or two processes with slow handlers would repeat one batch for ever.
+        // Accept a former owner's commit too, or two processes with slow handlers would repeat one batch for ever.
         if (!isOwner && commit !== undefined && isAhead(commit, found))
           await this.stored.write('progress', id, { ...found, ...commit }, caller);
         if (!isOwner) return undefined;
@@ -122,8 +129,9 @@ export class ConsumerRegistry {
   }
 
   /**
-   * Whether the consumer has to read a store from its start if it has no place there. A cursor's low-water mark passes
-   * over imported records with an old counter and time. Retention does not rely on that mark at all.
+   * Returns whether the consumer must read a replica from its start if its cursor has no position in that replica.
+   * Otherwise it skips ahead by the cursor's low-water mark, which would miss imported records with an old counter and
+   * time. Always true for a consumer that retention waits for.
    */
   async ignoresLowWater(
     { partitionId, name }: Named,
@@ -134,7 +142,10 @@ export class ConsumerRegistry {
     return (await this.stored.importedUntilMs(partitionId, caller)) > (cursor?.lowWaterMs ?? 0);
   }
 
-  /** Moves a consumer, or creates it there. A number is a time. A process that is consuming follows at its next renewal. */
+  /**
+   * Moves a consumer to the partition's start, its end or a time in milliseconds, and creates it if necessary. A
+   * process that is consuming follows at its next lease renewal.
+   */
   async reset(named: Named, to: 'start' | 'end' | number, caller: RequestCaller): Promise<ConsumerState> {
     const { partitionId } = named;
     const end =
@@ -150,7 +161,10 @@ export class ConsumerRegistry {
     return state as ConsumerState;
   }
 
-  /** Null lifts the restriction. Rejects with UNAVAILABLE if a node might ignore it, and with TOO_LARGE. */
+  /**
+   * Restricts a consumer to the tokens with these IDs; null lifts the restriction. Rejects with UNAVAILABLE if a node
+   * might ignore it, and with TOO_LARGE if the partition has too many restricted consumers.
+   */
   restrict(named: Named, tokens: readonly string[] | null, caller: RequestCaller): Promise<void> {
     const { partitionConsumersMax: most } = LIMITS;
     return this.#with(named, caller, async (id, found) => {
@@ -160,7 +174,7 @@ export class ConsumerRegistry {
       if (restricted.length >= most && !restricted.includes(id))
         throw new MendlogError('TOO_LARGE', `a partition can have ${most} restricted consumers`);
       await this.stored.restrict(id, tokens, caller);
-      // The owner may be shut out now, and its lease can last for an hour.
+      // Revoke the lease: the owner's token may be excluded now, and its lease can last for an hour.
       if (found?.owner !== undefined)
         await this.stored.write('progress', id, { ...found, owner: undefined }, caller);
     });
@@ -181,7 +195,7 @@ export class ConsumerRegistry {
     );
   }
 
-  /** Rejects with NOT_FOUND, or with BAD_REQUEST while a process is consuming. */
+  /** Deletes a consumer. Rejects with NOT_FOUND, or with BAD_REQUEST while a process is consuming. */
   remove(named: Named, caller: RequestCaller): Promise<void> {
     const { name } = named;
     return this.#with(named, caller, async (id, found) => {
@@ -249,7 +263,7 @@ export class ConsumerRegistry {
     });
   }
 
-  /** Rejects with TOO_LARGE if there are too many consumers. */
+  /** Creates a consumer. Rejects with TOO_LARGE if there are too many consumers. */
   async #create(named: Named, start: Omit<Progress, 'generation'>, caller: RequestCaller): Promise<Progress> {
     const { consumersMax, partitionConsumersMax } = LIMITS;
     const prefix = consumerId(named.partitionId, '');
@@ -262,7 +276,10 @@ export class ConsumerRegistry {
     return await this.#start(named, start, caller);
   }
 
-  /** A consumer takes two records, but so does a removed one until the next purge. */
+  /**
+   * Returns whether the cluster may have another consumer. The record count is only an upper bound: a consumer takes
+   * two records, but so does a removed one until its tombstones are purged.
+   */
   async #hasRoom(): Promise<boolean> {
     const { records = 0 } = this.#options.store.summary(CONSUMERS_PARTITION) ?? {};
     if (records < 2 * LIMITS.consumersMax) return true;
@@ -288,7 +305,9 @@ export class ConsumerRegistry {
     return ids.length - removed < LIMITS.consumersMax;
   }
 
-  /** Resolves to the number that it has removed. */
+  /**
+   * Removes those of the given consumers that are inactive and whose partition was dropped. Resolves to their number.
+   */
   async #removeDropped(ids: readonly string[]): Promise<number> {
     const { catalog, survey } = this.#options;
     const partitions = ids.map((id) => id.slice(0, id.indexOf('/')));
@@ -298,7 +317,8 @@ export class ConsumerRegistry {
       const { head = 0, trimmedTo = 0 } = heads.get(partition) ?? {};
       // A consumer may be waiting for a partition that has never existed.
       if (head === 0 || head > trimmedTo || catalog.exists(partition)) return false;
-      // It takes no lock, since a holder may be waiting for room. An owner that is removed acquires its lease again.
+      // Do not take the consumer's mutex: its holder may be waiting for this cleanup. If a consumer is removed just as
+      // it gets an owner, the owner acquires its lease again.
       const [found] = await this.stored.read([id]);
       if (found === undefined || this.#isActive(id, found) || (await survey.isKnown(partition))) return false;
       await this.stored.delete(id).finally(() => this.polls.invalidate(id));
@@ -319,7 +339,7 @@ export class ConsumerRegistry {
         : await counterBefore(start.sinceMs, (range) => records.scan(partitionId, range, 'QUORUM', caller));
     const heads =
       start.cursor === undefined ? await partitionHeads(this.#options, [partitionId], caller) : undefined;
-    // If no replica responds, a needless gap is better than a missed one.
+    // If no replica responds, assume that nothing was trimmed: reporting a false gap is better than missing a real one.
     const startsAfter = heads && Math.max(position, heads.get(partitionId)?.trimmedTo ?? 0);
     const progress = { ...start, position, startsAfter, generation: runtime.randomUUID() };
     await this.stored.write('consumer', consumerId(partitionId, name), progress, caller);
@@ -327,7 +347,10 @@ export class ConsumerRegistry {
   }
 }
 
-/** Compares places if the stored cursor was served by the same store, and else the highest counters. */
+/**
+ * Whether a commit advances the stored progress. Compares arrival positions if both cursors are from the same store,
+ * and otherwise their highest counters.
+ */
 function isAhead({ cursor, position }: Commit, stored: Progress): boolean {
   if (stored.cursor?.storeId !== cursor.storeId) return position >= stored.position;
   return (cursor.arrival - stored.cursor.arrival || cursor.ordinal - stored.cursor.ordinal) > 0;

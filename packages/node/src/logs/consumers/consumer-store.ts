@@ -27,31 +27,31 @@ import type { RequestCaller } from '../../protocol/request-caller.js';
 
 export interface Progress {
   readonly generation: string;
-  /** Absent at the start of the partition. */
+  /** Where the consumer resumes reading. Absent at the start of the partition. */
   readonly cursor?: TailCursor | undefined;
   readonly position: number;
   /** The consumer skips the records that were written before this time. */
   readonly sinceMs?: number | undefined;
-  /** The counter up to which records were trimmed, or older than `sinceMs`, when it was created or reset. */
+  /** The counter up to which records were trimmed, or older than `sinceMs`, when the consumer was created or reset. */
   readonly startsAfter?: number | undefined;
-  /** The process that is consuming, unless it has died. */
+  /** The process that holds the lease. It may have died since. */
   readonly owner?: string | undefined;
-  /** The owner's lease, if it is not the default. */
+  /** The duration of the owner's lease, if it is not the default. */
   readonly leaseMs?: number | undefined;
 }
 
 export interface StoredConsumer extends Progress {
-  /** Changes with each write. */
+  /** The version of the stored record, which changes with each write. */
   readonly version: string;
 }
 
 const KINDS = ['consumer', 'progress'] as const;
 type Kind = (typeof KINDS)[number];
 
-/** Each consumer takes two of the keys that one read may ask for. */
+/** The most consumers that one read can fetch. Each takes two of the keys that a read may ask for. */
 export const READ_CONSUMERS_MAX = LIMITS.rangesMax / KINDS.length;
 
-/** `PARTITION/NAME`. */
+/** Returns a consumer's ID: `PARTITION/NAME`. */
 export function consumerId(partition: string, name: string): string {
   return `${partition}/${name}`;
 }
@@ -63,7 +63,7 @@ export class ConsumerStore {
     this.#records = records;
   }
 
-  /** Rejects like a key read. */
+  /** Reads each consumer's current progress, or undefined for one that does not exist. Rejects like a key read. */
   async read(ids: readonly string[], caller?: RequestCaller): Promise<(StoredConsumer | undefined)[]> {
     const keys = ids.flatMap((id) => KINDS.map((kind) => `${kind}/${id}`));
     const stored = (await this.#frames(keys, caller)).map(parsed);
@@ -73,7 +73,10 @@ export class ConsumerStore {
     });
   }
 
-  /** For each consumer, the IDs of the only tokens that may run it. Rejects like a key read. */
+  /**
+   * Reads, for each consumer, the IDs of the only tokens that may run it, or undefined if it is unrestricted. Rejects
+   * like a key read.
+   */
   async restrictions(ids: readonly string[], caller?: RequestCaller): Promise<(string[] | undefined)[]> {
     const frames =
       ids.length === 0
@@ -89,7 +92,7 @@ export class ConsumerStore {
     );
   }
 
-  /** Up to about `limit` of the restricted IDs that begin with the prefix. */
+  /** Lists the IDs of restricted consumers that begin with the prefix. Stops after the page that reaches `limit`. */
   async restricted(prefix: string, limit: number, caller?: RequestCaller): Promise<string[]> {
     const ids: string[] = [];
     let after: string | undefined;
@@ -101,20 +104,26 @@ export class ConsumerStore {
     return ids;
   }
 
-  /** Rejects like a put. */
+  /** Stores the IDs of the tokens that may run a consumer; null removes the restriction. Rejects like a put. */
   async restrict(id: string, tokens: readonly string[] | null, caller?: RequestCaller): Promise<void> {
     const key = RESTRICTION_PREFIX + id;
     const value = Buffer.from(tokens === null ? '' : JSON.stringify(tokens));
     await this.#write([encodeDraft({ key, value, ...(tokens === null && { tombstone: true }) })], caller);
   }
 
-  /** Resolves to 0 if nothing was imported. Rejects like a key read. */
+  /**
+   * Reads the time until which an import may have added old records to the partition, or 0 if none has. Rejects like a
+   * key read.
+   */
   async importedUntilMs(partition: string, caller?: RequestCaller): Promise<number> {
     const [frame] = await this.#frames([importedUntilKey(partition)], caller);
     return frame === undefined ? 0 : Number(asBuffer(readFrame(frame).value).toString());
   }
 
-  /** Does nothing if the partition has no consumer. Rejects like a put. */
+  /**
+   * Records that an import may add old records to the partition until `untilMs`. Does nothing if the partition has no
+   * consumer. Rejects like a put.
+   */
   async noteImport(partition: string, untilMs: number): Promise<void> {
     const { ids } = await this.ids({ prefix: consumerId(partition, ''), limit: 1 });
     if (ids.length === 0 || (await this.importedUntilMs(partition)) >= untilMs) return;
@@ -134,7 +143,7 @@ export class ConsumerStore {
     return { ids, next: next?.slice(start.length) };
   }
 
-  /** Rejects like a put. */
+  /** Stores a consumer's starting point (kind `consumer`) or its progress. Rejects like a put. */
   async write(kind: Kind, id: string, progress: Progress, caller?: RequestCaller): Promise<void> {
     const { generation, cursor, position, startsAfter, sinceMs, owner, leaseMs } = progress;
     const value = Buffer.from(

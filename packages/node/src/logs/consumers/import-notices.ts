@@ -25,7 +25,7 @@ export class ImportNotices {
     this.#publishing = publishAll(options, this.#closing.signal);
   }
 
-  /** The next start publishes the rest. */
+  /** Stops reporting imports. The node's next start reports those that remain. */
   close(): Promise<void> {
     this.#closing.abort();
     return this.#publishing;

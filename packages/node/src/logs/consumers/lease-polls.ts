@@ -1,6 +1,7 @@
 /**
- * Renews and watches many leases at once, from a cache of the stored consumers. It changes nothing that is stored, so
- * a stale entry can only delay a takeover or prolong an overlap. An entry is stale only if another node has coordinated.
+ * Renews and watches many consumer leases at once, using a cache of the stored consumers. Polls write nothing, so a
+ * stale cache entry can only delay a takeover or prolong the overlap of two owners. An entry can be stale only if
+ * another node has acted as the consumers' coordinator since it was read.
  */
 import { LIMITS, LruCache } from '@mendlog/core';
 import type { ConsumerLeases } from '@mendlog/core/logs';
@@ -23,9 +24,14 @@ interface Cached {
   readMs: number;
 }
 
-/** For each lease in a request, its entries may be this much older. A client thus causes about 33 reads a second. */
+/**
+ * The allowed age of cache entries, per lease in the request. However many leases a client polls, it thus causes about
+ * 33 consumer reads a second.
+ */
 const AGE_MS_PER_LEASE = 30;
-/** The catalog may forget a drop before every owner has polled. */
+/**
+ * How long a partition's drop is remembered here, as the catalog may remove its entry before every owner has polled.
+ */
 const DROP_KEPT_MS = 10_000;
 
 export class LeasePolls {
@@ -53,7 +59,7 @@ export class LeasePolls {
     );
   }
 
-  /** Call after anything that may have changed the stored consumer. */
+  /** Evicts a consumer from the cache. Call after anything that may have changed the stored consumer. */
   invalidate(id: string): void {
     this.#cache.delete(id);
   }

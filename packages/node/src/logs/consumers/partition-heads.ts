@@ -1,4 +1,4 @@
-/** Asks one live replica of each partition how far the partition reaches. */
+/** Asks one live replica of each partition for its head (highest counter) and its trim watermark. */
 
 import { type Store, VERSION_HIGHEST } from '@mendlog/core';
 import { coordinatorAmong } from '../../peers/choose-coordinator.js';
@@ -16,7 +16,7 @@ type Heads = Map<string, { readonly head: number; readonly trimmedTo: number }>;
 
 const NO_RECORDS = { from: VERSION_HIGHEST, to: VERSION_HIGHEST, limit: 1 };
 
-/** Omits the partitions whose replica does not respond. */
+/** Returns the head and trim watermark by partition. Omits the partitions whose replica does not respond. */
 export async function partitionHeads(
   { store, peers, placement }: HeadSources,
   partitions: readonly string[],

@@ -1,9 +1,11 @@
 /**
- * Erases records of one partition, on its coordinator. core/src/record/eraser.ts explains erasers.
+ * Erases records of one partition, on its coordinator. An eraser is a record that replaces one appended record, its
+ * victim, on every replica (see core/src/record/eraser.ts).
  *
  *   ask every live replica for the records' keys --> write their erasers at QUORUM
  *
- * The lookup is no quorum read, which would hide a record whose eraser a failed call has left on only one replica.
+ * The lookup is not a quorum read, because that would hide a record whose eraser a failed call has left on only one
+ * replica.
  */
 
 import {
@@ -56,11 +58,14 @@ export interface EraseRequest {
   readonly by: string;
 }
 
-/** A replica decodes the block of each victim within one commit, so a batch touches few spans of about a block each. */
+/**
+ * Limits a batch of erasers to a few counter ranges of about one storage block each, because a replica decodes the
+ * block of each erased record within one commit.
+ */
 const BATCH = { spanCounters: 4096, spansMax: 3 };
-/** The records that a lookup reads per turn of the event loop. */
+/** The number of records that a lookup reads per iteration of the event loop. */
 const TURN_RECORDS = 32;
-/** The length of a history entry's reason. */
+/** The maximum length of the caller's name, which is stored as the `reason` of a healing history entry. */
 const NAME_LENGTH_MAX = 100;
 
 /** Throws UNAVAILABLE unless every node can store erasers. A gateway has no store. */
@@ -76,7 +81,10 @@ export function expectErasers({
     );
 }
 
-/** Safe to repeat. Rejects with NOT_FOUND, or like a write, after which some of the records may be erased. */
+/**
+ * Erases the appended records with the requested versions. Safe to repeat. Rejects with NOT_FOUND, or like a write,
+ * after which some of the records may be erased.
+ */
 export async function eraseRecords(
   parts: ErasingParts,
   request: EraseRequest,
@@ -116,7 +124,10 @@ export async function eraseRecords(
   return result;
 }
 
-/** What this replica holds under each version. The index still has the key of a corrupt record. Rejects with NO_VOTE. */
+/**
+ * Looks up the record that this replica holds under each version. Also finds a corrupt record, whose key is still in
+ * the index. Rejects with NO_VOTE if the replica is not in sync.
+ */
 export async function victimsHere(
   { runtime, store, recovery }: ErasingParts,
   partition: string,
@@ -143,7 +154,7 @@ function victimIn(frame: Uint8Array): Victim {
   return eraser === undefined ? null : { id: eraser.append.id, value: eraser.value };
 }
 
-/** Yields the distinct versions in ascending order. */
+/** Yields the distinct versions in ascending order, in batches limited by BATCH. */
 function* batchesOf(texts: readonly string[]): Generator<Version[]> {
   const versions = Array.from(new Set(texts), (text) => parseRecordId(text) as Version).sort(compareVersions);
   while (versions.length > 0) {
@@ -155,7 +166,10 @@ function* batchesOf(texts: readonly string[]): Generator<Version[]> {
   }
 }
 
-/** Rejects with UNAVAILABLE unless a majority responds. */
+/**
+ * Asks the live replicas for the records with these versions. `isOfAll` is true if every replica responded. Rejects
+ * with UNAVAILABLE unless a majority responds.
+ */
 function lookUp(
   parts: ErasingParts,
   partition: string,

@@ -1,4 +1,7 @@
-/** This node's part in wipes of the cluster. Each has an ID, and goes on for as long as its caller asks about it. */
+/**
+ * Runs this node's part of a cluster-wide wipe, which clears removed values from disk. Each wipe has an ID, and
+ * continues for as long as its caller polls it.
+ */
 import { type CompleteStore, MendlogError, messageOf } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { NodeWipe } from '../../protocol/erasure-messages.js';
@@ -17,7 +20,7 @@ interface Wipe {
 }
 
 const WIPES_MAX = 16;
-/** How long a call waits for the end before it reports progress. */
+/** How long a call waits for the wipe to finish before it reports progress instead. */
 const WAIT_MS = 500;
 const ABANDONED_AFTER_MS = 30_000;
 

@@ -1,4 +1,7 @@
-/** Leaves erasers out of a scan. They come in long runs, which a caller with a small limit would cross page by page. */
+/**
+ * Scans a range without returning erasers (the records that replace erased ones). Erasers come in long runs, so the
+ * scan reads on with larger pages; otherwise a caller with a small limit would get many empty pages.
+ */
 import { frameVersion, LIMITS, type VersionRange, withoutErasers } from '@mendlog/core';
 import type { ReadOutcome } from '../../protocol/record-service.js';
 

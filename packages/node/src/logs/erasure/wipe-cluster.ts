@@ -1,11 +1,12 @@
 /**
- * Wipes all members of the cluster, in steps that any node can execute.
+ * Wipes removed values from the disks of all members of the cluster, in steps that any node can execute.
  *
  *   wait until every member has every removal, and none is sending records --> wipe one member after another
  *
  * The wait is needed because a stale replica still holds removed values as live ones, and a wiped replica journals what
- * it is sent even if it then refuses it. The cursor names the epoch and the processes for which the wait has ended. If
- * either changes, the wipe starts over: a node may have returned with an old disk.
+ * it is sent even if it then refuses it. The cursor that the caller passes from step to step identifies the membership
+ * epoch and the node processes for which the wait has ended. If either changes, the wipe starts over: a node may have
+ * returned with an old disk.
  */
 import { createHash } from 'node:crypto';
 import { MendlogError, rowCount } from '@mendlog/core';
@@ -30,12 +31,12 @@ interface WipingParts extends ReaderParts {
   readonly wipes: LocalWipes;
 }
 
-/** The cursor of a wipe that has yet to pass the wait. */
+/** The cursor of a wipe that is still waiting for the replicas to agree. */
 const WAITING = 'waiting';
 const OBSTACLES_MAX = 20;
-/** Repairs that one step requests. */
+/** The maximum number of partitions whose repair one step requests. */
 const REPAIRS_MAX = 1000;
-/** Covers the trims and read repairs that are on their way. */
+/** The pause between two surveys of the nodes, so that trims and read repairs in flight can arrive. */
 const IN_FLIGHT_MS = 250;
 
 export function wipeStateOf({ incarnation, catalog, hints, antiEntropy }: WipingParts): WipeState {
@@ -118,7 +119,10 @@ async function statesOf(parts: WipingParts): Promise<{ states: [string, WipeStat
   return { states, signature: createHash('sha256').update(processes).digest('hex').slice(0, 16) };
 }
 
-/** Names what has yet to heal, and has it repaired. Each check relies on those before it. */
+/**
+ * Returns the obstacles that keep the wipe from starting, and requests repairs for them. Stops at the first check that
+ * finds any, because each check relies on those before it.
+ */
 async function unhealed(parts: WipingParts, caller: RequestCaller): Promise<string[]> {
   for (const check of [busyMembers, differingReplicas, lingeringRecords, busyMembers]) {
     const obstacles = await check(parts, caller);
@@ -152,7 +156,10 @@ async function differingReplicas(
   });
 }
 
-/** Finds what a verification overlooks: records below another replica's trim, and those on a node that is no replica. */
+/**
+ * Finds the records that a comparison of replicas overlooks: those below another replica's trim watermark, and those on
+ * a node that is not a replica of their partition.
+ */
 async function lingeringRecords(parts: WipingParts, caller: RequestCaller): Promise<string[]> {
   const { runtime, peers, placement, catalog, antiEntropy } = parts;
   const readers = new ReplicaReaders(parts, caller);

@@ -1,6 +1,7 @@
 /**
- * Tells a drop, which frees a partition's idempotency keys, from a trim, which does not. The catalog has a drop's floor
- * only until its cleanup. From then on the floor is kept beside the keys, and so expires after those that it frees.
+ * Remembers partition drops, because a drop frees a partition's idempotency keys and a trim does not. The catalog has a
+ * drop's floor (the highest counter that it removed) only until the catalog is cleaned up. The floor is then stored in
+ * the partition of the idempotency keys, so it expires later than the keys that it frees.
  */
 import { draftOf, LIMITS, readFrame } from '@mendlog/core';
 import { IDEMPOTENCY_PARTITION } from '@mendlog/core/logs';
@@ -38,7 +39,7 @@ export class DropHistory {
     return Math.max(floor, kept === undefined ? 0 : Number(asBuffer(readFrame(kept).value).toString()));
   }
 
-  /** Call before the catalog forgets these partitions. */
+  /** Stores the floors of these dropped partitions. Call before the catalog removes their entries. */
   async keep(partitions: readonly string[]): Promise<void> {
     const { catalog, survey, writer } = this.#parts;
     const drafts = partitions.flatMap((partition) => {

@@ -21,16 +21,16 @@ import { asBuffer } from '@mendlog/transport/as-buffer';
 
 export interface RegisterStore {
   put(key: string, text: string): Promise<Version>;
-  /** Resolves to a frame only once a majority holds it. */
+  /** Reads a key. Resolves to a frame only once a majority holds it. */
   get(key: string): Promise<Uint8Array | undefined>;
   /** The frame of the lowest key with this prefix. */
   first(prefix: string): Promise<Uint8Array | undefined>;
 }
 
 export interface Ballot<State> {
-  /** The state that it took over. That may still be undone, until a call of `set` has resolved. */
+  /** The register's state when this ballot began. It may still be undone until a call of `set` has resolved. */
   readonly found: State | null;
-  /** Rejects with OVERLOADED if a later ballot has started. Any rejection ends the ballot. */
+  /** Stores a new state. Rejects with OVERLOADED if a later ballot has started. Any rejection ends the ballot. */
   set(state: State | null): Promise<void>;
 }
 
@@ -43,7 +43,10 @@ export class KeyRegister<State> {
     this.#name = name;
   }
 
-  /** Without writing: the state that the latest ballot has set, null if it has none, and undefined if none began. */
+  /**
+   * Reads the state that the latest ballot has set, without starting a ballot. Resolves to null if that ballot has set
+   * none, and to undefined if no ballot was ever started.
+   */
   async peek(): Promise<State | null | undefined> {
     const latest = await this.#store.get(this.#name);
     if (latest === undefined) return undefined;

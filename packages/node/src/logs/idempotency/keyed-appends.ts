@@ -4,8 +4,8 @@
  *
  *   unused --> sending attempt 0 --> sending attempt 1 --> ... --> stored --> unused, once its partition is dropped
  *
- * An attempt is sent only after it is set, and a result is returned only after it is set. So no record can appear
- * later that outranks the acknowledged one. Any number of nodes may do this at once.
+ * An attempt is sent, and a result is returned, only after it is stored in the register. So no record can appear later
+ * that supersedes the acknowledged one. Any number of nodes may do this at once.
  */
 
 import { createHash } from 'node:crypto';
@@ -40,7 +40,10 @@ export interface KeyedAppendsOptions {
   readonly levelOf: (partition: string, level: WriteLevel | undefined) => WriteLevel;
 }
 
-/** How long another node gets to finish. Overtaking its attempt would show the record to consumers twice. */
+/**
+ * How long to wait for another node's attempt with the same key to finish. Superseding that attempt would show the
+ * record to consumers twice.
+ */
 const YIELD_MS = 100;
 
 export class KeyedAppends {
@@ -51,7 +54,10 @@ export class KeyedAppends {
     this.#options = options;
   }
 
-  /** Does not retry. Completes its attempt even if the caller leaves, so that an impatient one progresses too. */
+  /**
+   * Makes one attempt at the append, or returns the stored result for a repeated key. Completes the attempt even if the
+   * caller disconnects, so that a caller with a short timeout also makes progress.
+   */
   execute(append: KeyedAppend, caller: RequestCaller): Promise<KeyedResult> {
     const { partition, token, key, values, batchHash } = append;
     const name = hashOf([Buffer.from(JSON.stringify([partition, token ?? null, key]))]);
@@ -103,7 +109,8 @@ export class KeyedAppends {
     // @mutation attempt-not-registered
     await ballot.set(sending);
     const written = await this.#write(drafts, attempt, how).catch(async (thrown: unknown) => {
-      // The attempt's number is free again. If this fails, the next attempt only skips it.
+      // If nothing was stored, restore the previous state, which frees this attempt's number. Should that fail, the
+      // next attempt merely skips the number.
       // @mutation attempt-in-doubt-withdrawn
       if (!mayHaveStored(toMendlogError(thrown))) await Promise.allSettled([ballot.set(found)]);
       throw thrown;
@@ -127,7 +134,10 @@ export class KeyedAppends {
     }
   }
 
-  /** A retry is a group of its own, because its result may be the record of an earlier attempt. */
+  /**
+   * Writes the records. Only the first attempt of a single value is batched with other writes. A retry is written
+   * separately, because its result may be the record of an earlier attempt.
+   */
   #write(drafts: readonly Draft[], attempt: number, how: GroupOptions): Promise<WrittenGroup> {
     const { writer } = this.#options;
     return attempt === 0 && drafts.length === 1
@@ -142,7 +152,10 @@ export class KeyedAppends {
     return { step: 'sending', partition, hash, batchHash, appendKeys, attempt: 0 };
   }
 
-  /** At least a majority, or the key could outlive its record. Throws TOO_FEW_NODES. */
+  /**
+   * Returns the write's consistency level, raised to at least QUORUM so that the key cannot outlive its record. Throws
+   * TOO_FEW_NODES.
+   */
   #levelOf({ partition, consistency }: KeyedAppend): WriteLevel {
     const level = this.#options.levelOf(partition, consistency);
     const replicas = this.#options.placement.replicaSet(partition);
@@ -151,7 +164,7 @@ export class KeyedAppends {
       : 'QUORUM';
   }
 
-  /** Resolves to undefined if the record is trimmed. */
+  /** Reads a written record and returns the hash of its value, or undefined if it has been trimmed. */
   async #hashAt(
     partition: string,
     { firstCounter: counter, origin }: WrittenGroup,
@@ -163,8 +176,9 @@ export class KeyedAppends {
 }
 
 /**
- * A single value may differ from one whose outcome is unknown: a retry with a new timestamp in it must still leave a
- * record. A batch may not, because it would replace only a part of the other.
+ * Returns the state for the attempt that follows one with an unknown outcome. A single value may differ from the
+ * earlier attempt's, so that a retry with a new timestamp in it still leaves a record. A batch may not differ, because
+ * it would replace only a part of the earlier batch.
  */
 function nextAttempt(last: SendingKey, { values }: KeyedAppend, hash: string): SendingKey {
   if (last.hash !== hash && Math.max(values.length, last.appendKeys.length) > 1) throw conflict(last);

@@ -1,4 +1,7 @@
-/** Keeps the registers of idempotency keys in their internal partition. Concurrent steps of one kind share their messages. */
+/**
+ * Stores the compare-and-set registers of idempotency keys (key-register.ts) in an internal partition. Concurrent
+ * operations of the same kind are batched into shared requests.
+ */
 
 import { draftOf, MendlogError, putKey } from '@mendlog/core';
 import { IDEMPOTENCY_PARTITION as partition } from '@mendlog/core/logs';

@@ -18,7 +18,7 @@ interface KeyedRoutes {
   readonly keyedAppends: KeyedAppends;
 }
 
-/** Retries for as long as a node retries any append. */
+/** Routes the append to its coordinator, and retries transient failures for as long as for any other append. */
 export async function routeKeyedAppend(
   routes: KeyedRoutes,
   append: KeyedAppend,
@@ -59,7 +59,8 @@ async function sendOnce(
     try {
       return await peers.connectionTo(nodeId).call.peer.appendOnce.mutate(append, forwardedFor(caller));
     } catch (thrown) {
-      // An earlier release lacks this call, but serves all those that executing it here takes.
+      // If the coordinator is shutting down, or runs a release that lacks this call, execute the append here. Earlier
+      // releases serve all the reads and writes that this needs.
       if (toMendlogError(thrown).code !== 'NOT_FOUND' && !isDraining(thrown)) throw thrown;
     }
   }

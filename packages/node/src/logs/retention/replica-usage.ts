@@ -24,7 +24,10 @@ interface ReplicaUsageOptions {
   readonly recovery: Pick<ReplicaRecovery, 'expectInSync'>;
 }
 
-/** What a record of an idempotency key takes in the index, whose pages are two thirds full. That is most of its size. */
+/**
+ * The index bytes per record of an idempotency key, with index pages two thirds full. The index accounts for most of
+ * such a record's size.
+ */
 const REGISTER_INDEX_BYTES = 140;
 const ANY_KEY = keyRangeOf({ prefix: '', limit: 1 });
 
@@ -35,7 +38,7 @@ export class ReplicaUsage {
     this.#options = options;
   }
 
-  /** The matching partitions that have records, in name order. */
+  /** Returns the sizes of the matching partitions that have records, in name order. */
   async sizes({ patterns, after, limit, checkpoints }: SizesRequest): Promise<ReplicaSize[]> {
     const { store } = this.#options;
     // A disk that refuses the checkpoint can still report what it has.
@@ -58,7 +61,10 @@ export class ReplicaUsage {
       }));
   }
 
-  /** Leaves out the records from the oldest live key on: they stay, and must not push out others. */
+  /**
+   * Divides each range into slices with their sizes, from which a size limit's trim points are computed. Omits all
+   * records from the oldest current value of a key onward: they cannot be trimmed, and must not cause others to be.
+   */
   async slices({ ranges, limitBytes, slicesMin }: SlicesRequest): Promise<ReplicaSlices[]> {
     const { runtime, store } = this.#options;
     const sliced: ReplicaSlices[] = [];
@@ -71,7 +77,11 @@ export class ReplicaUsage {
     return sliced;
   }
 
-  /** Rejects with NO_VOTE. A replica that cannot store the fence still names what it needs to keep. */
+  /**
+   * Returns how far this replica allows a trim of the expired records. With `fence`, it first refuses further writes in
+   * the range. A replica that cannot store the fence still responds, with `isFenced` false. Rejects with NO_VOTE if it
+   * is not in sync.
+   */
   async clearance({ fence, ...expiry }: ClearanceRequest): Promise<Clearance> {
     const { runtime, store, recovery } = this.#options;
     const { partition, from } = expiry;

@@ -39,7 +39,7 @@ export interface RetentionWorkerOptions {
   readonly recovery: Pick<ReplicaRecovery, 'isInSyncOn'>;
   /** Syncs a partition with a peer. Resolves to true if this node has all that the peer had at the start. */
   readonly compare: (partition: string, nodeId: string) => Promise<boolean>;
-  /** Returns the limit for one pass over a partition that waits for a consumer. */
+  /** Returns the function that limits one pass's trims to what the partition's `waitFor` consumer has handled. */
   readonly trimLimit: (partition: string) => TrimLimit;
   readonly enforcer: RuleEnforcer;
   readonly log: Log;
@@ -48,7 +48,10 @@ export interface RetentionWorkerOptions {
   readonly idempotencyKeysMs: number;
 }
 
-/** Any remaining cleanup continues in the background, and is checked in the next pass. */
+/**
+ * The most steps of removing trimmed records that a pass waits for. The rest continues in the background, and is
+ * checked in the next pass.
+ */
 const TRIM_STEPS_MAX = 16;
 const HELD_NAMED_MAX = 5;
 
@@ -106,7 +109,10 @@ export class RetentionWorker {
     this.#heldByKeys = byRules.flatMap(([partition, reason]) => (reason === 'key' ? partition : [])).sort();
   }
 
-  /** Resolves to false if it has kept expired records for the partition's consumer. */
+  /**
+   * Trims a partition to its own retention limits. Resolves to false if it has kept expired records for the partition's
+   * consumer.
+   */
   async #trim(partition: string): Promise<boolean> {
     const { store, catalog, clocks, peers, placement, recovery } = this.#options;
     const pass = new RetentionPass({
@@ -137,7 +143,8 @@ export class RetentionWorker {
         if (counter < step.counter) return false;
         step = pass.trimmed();
       } else if (step.need === 'level' && waitFor !== undefined) {
-        // The trim needs every replica anyway, so the pass can count writes at ONE too.
+        // A trim that waits for a consumer needs every replica anyway. So sync with all of them, which lets the pass
+        // count writes at consistency ONE too.
         const others = placement.oldReplicas(partition).filter((nodeId) => nodeId !== peers.self);
         const areAllUp = others.every((nodeId) => peers.canStore(nodeId));
         if (!areAllUp || !(await this.#syncWith(partition, others))) return false;
@@ -164,7 +171,10 @@ export class RetentionWorker {
     }
   }
 
-  /** When disk space is low, a trim takes many small steps, and each call waits for only one. */
+  /**
+   * Waits for trimmed records to be removed. When disk space is low, the removal takes many small steps, and each call
+   * of `trim` waits for only one.
+   */
   async #clean(partition: string): Promise<void> {
     for (let step = 0; step < TRIM_STEPS_MAX; step++) {
       const { trimmedTo = 0, cleanedTo = 0 } = this.#options.store.summary(partition) ?? {};
@@ -178,7 +188,7 @@ export class RetentionWorker {
     return true;
   }
 
-  /** The limits of a partition. Idempotency keys expire even if theirs has none of its own. */
+  /** Returns a partition's retention limits. The internal partition of idempotency keys has a default maximum age. */
   #retentionOf(
     partition: string,
     options: { readonly retention?: Retention | undefined },

@@ -3,8 +3,9 @@
  *
  *   plan --> ask the replicas how far to trim --> fence them there and ask again --> confirm the rule --> trim
  *
- * Once a majority is fenced, one of them has each record up to the fence that a quorum has acknowledged or ever will.
- * Any replica can lower the counter, and none can raise it.
+ * A fenced replica refuses new writes up to the fence's counter. Once a majority is fenced, every record up to the
+ * fence that a quorum has acknowledged, or ever will, is on at least one of them. Any replica can lower the counter to
+ * trim to, and none can raise it.
  */
 
 import { MendlogError, toMendlogError } from '@mendlog/core';
@@ -44,7 +45,10 @@ interface Pass {
 
 /** How many partitions are trimmed concurrently, so that they share flushes. */
 const PARTITIONS_AT_ONCE = 16;
-/** Per pass, because the place of a consumer is compared with each record. */
+/**
+ * The most records that one pass trims from a partition that waits for a consumer, because each record is compared with
+ * the consumer's position.
+ */
 const AWAITED_RECORDS_MAX = 1_000_000;
 
 export class RuleEnforcer {
@@ -54,7 +58,10 @@ export class RuleEnforcer {
     this.#options = options;
   }
 
-  /** Resolves to the partitions that keep records beyond their rule. Never rejects. */
+  /**
+   * Applies each rule once. Resolves to the partitions that keep records beyond their rule, each with the reason. Never
+   * rejects.
+   */
   async runPass(isStopped: () => boolean): Promise<Map<string, HeldBy>> {
     const { catalog, clocks, usageSurvey, observer } = this.#options;
     const pass = { rules: catalog.rules, onTrim: observer?.rulePass() };
@@ -117,7 +124,7 @@ export class RuleEnforcer {
     return heldBy;
   }
 
-  /** Resolves to the counter up to which a trim is safe. */
+  /** Fences a majority of the replicas, and resolves to the counter up to which a trim is safe. */
   async #fence(request: ClearanceRequest): Promise<number> {
     const { partition } = request;
     const clearances = await this.#ask(request);
@@ -127,7 +134,10 @@ export class RuleEnforcer {
     return lowestOf([...clearances.values()]);
   }
 
-  /** A key's old value may go only once the write that replaced it is on a majority, or reads could find neither. */
+  /**
+   * Syncs the partition among these replicas. A key's old value may be trimmed only once the write that replaced it is
+   * on a majority, or reads could find neither.
+   */
   async #spreadKeys(partition: string, nodeIds: readonly string[]): Promise<void> {
     const { peers, compare } = this.#options;
     const others = nodeIds.filter((nodeId) => nodeId !== peers.self);
@@ -137,7 +147,9 @@ export class RuleEnforcer {
         throw new MendlogError('UNAVAILABLE', `the repair with ${nodeId} was incomplete`);
   }
 
-  /** Asks all working replicas, so that a write at ONE is seen too. */
+  /**
+   * Asks the replicas how far each allows a trim. Asks all live ones, so that a write at consistency ONE is seen too.
+   */
   async #ask(request: ClearanceRequest): Promise<Map<string, Clearance>> {
     const { peers, placement, usage } = this.#options;
     const clearances = new Map<string, Clearance>();

@@ -1,4 +1,4 @@
-/** Turns a rule into what has expired in each of its partitions. Enforcement and previews share it. */
+/** Computes which records a retention rule expires in each of its partitions. Used by enforcement and by previews. */
 import { type RetentionRule, sizeCuts } from '@mendlog/core/logs';
 import type { Expiry } from '../../protocol/retention-messages.js';
 import type { ConsumerHold } from '../consumers/consumer-hold.js';
@@ -20,7 +20,10 @@ export interface PlannedExpiry {
   readonly heldBy?: HeldBy | undefined;
 }
 
-/** A consumer that is at most this share of the size limit behind is only reading the latest records. */
+/**
+ * A consumer is reported as holding back retention only if it lags by more than this share of the size limit. With less
+ * lag, it is just reading the latest records.
+ */
 const LAG_SHARE_MAX = 0.1;
 
 export function groupByRule(
@@ -36,7 +39,7 @@ export function groupByRule(
   return groups;
 }
 
-/** Without `nowMs`, nothing expires by age. */
+/** Returns what the rule expires in each matching partition. Without `nowMs`, nothing expires by age. */
 export async function planRule(
   { rules, usageSurvey, hold }: PlanParts,
   [rule, matching]: readonly [RetentionRule, readonly PartitionSize[]],
@@ -54,7 +57,7 @@ export async function planRule(
   if (matching.reduce((sum, { storedBytes }) => sum + storedBytes, 0) <= maxTotalBytes)
     return matching.map((size) => ({ size, expiry: expiryOf(size) }));
 
-  // A partition that has got retention of its own must not push out the others.
+  // Refresh the partitions' options: one that now has its own retention must not count toward the rule's size limit.
   await rules.current(matching.map(({ partition }) => partition));
   const sizes = matching.filter(({ partition }) => rules.ruleOf([rule], partition) !== undefined);
   const heldBy = new Map<string, HeldBy>();

@@ -1,4 +1,4 @@
-/** Tells what a change of a retention rule would delete now. */
+/** Previews what a change of a retention rule would delete now. */
 
 import { MendlogError } from '@mendlog/core';
 import { covers } from '@mendlog/core/cluster';
@@ -25,8 +25,8 @@ export interface PartitionDeletion extends Deletion {
 }
 
 /**
- * Covers the partitions of the changed rule, as far as they match `within`. After a removal, those are the
- * partitions of the broader rule that takes over. Rejects like the change.
+ * Returns what would be deleted from each partition of the changed rule that also matches `within`. If the change
+ * removes a rule, these are the partitions of the broader rule that takes over. Rejects like the change itself.
  */
 export async function previewChange(
   parts: PreviewParts,
@@ -46,7 +46,7 @@ export async function previewChange(
       { details: { missing: unreachable } },
     );
   await rules.current(partitions.map(({ partition }) => partition));
-  // The trusted time may lag, but what has expired by the clock is deleted soon.
+  // Use the current time. Enforcement uses the trusted time, which may lag, but soon deletes the same records.
   const plans = await planRule(
     parts,
     [rule, groupByRule(rules, changed, partitions).get(rule) ?? []],

@@ -19,34 +19,44 @@ export class RuleRegistry {
     this.#options = options;
   }
 
-  /** Learns the rules from a majority, and the options of these partitions with them. Rejects with UNAVAILABLE. */
+  /**
+   * Fetches the current rules from a majority, along with the options of these partitions. Rejects with UNAVAILABLE.
+   */
   async current(partitions: readonly string[] = []): Promise<readonly RetentionRule[]> {
     // @mutation stale-rule-applied
     await this.#options.entries.refresh([RULES_ENTRY, ...partitions]);
     return this.#options.catalog.rules;
   }
 
-  /** Undefined if no rule matches, or if the partition has retention of its own. */
+  /**
+   * Returns the rule that applies to a partition, or undefined if none matches or the partition has its own retention.
+   */
   ruleOf(rules: readonly RetentionRule[], partition: string): RetentionRule | undefined {
     return this.#options.catalog.optionsOf(partition).retention === undefined
       ? ruleFor(rules, partition)
       : undefined;
   }
 
-  /** Throws UNAVAILABLE. An existing rule vouches for nodes that are down: they cannot be downgraded with it. */
+  /**
+   * Throws UNAVAILABLE unless all nodes support retention rules. Once a rule exists, nodes that are down are assumed
+   * to, because a node cannot be downgraded while there is a rule.
+   */
   expectSupport(): void {
     const { catalog, features } = this.#options;
     if (catalog.rules.length === 0 || features.isLacking('hasRules'))
       features.expect('hasRules', 'a retention rule');
   }
 
-  /** See changedRules() and CatalogProposer.change(). */
+  /**
+   * Adds or replaces a rule, or removes it if `change` has no limits. Rejects like changedRules() and
+   * CatalogProposer.change().
+   */
   async change(change: RetentionRule): Promise<void> {
     this.expectSupport();
     await this.#mutex.run(RULES_ENTRY, () =>
       this.#options.entries.change(RULES_ENTRY, async (before) => {
         const rules = changedRules(before?.options.rules ?? [], change);
-        // Without rules, earlier releases take the entry for that of a dropped partition.
+        // Omit an empty list of rules, so that earlier releases read the entry as that of a dropped partition.
         return { exists: false, options: rules.length === 0 ? {} : { rules }, floor: 0 };
       }),
     );

@@ -19,7 +19,10 @@ interface UsageSurveyOptions {
   readonly usage: ReplicaUsage;
 }
 
-/** The highest of each counter, and the size that most of the responding replicas reach. */
+/**
+ * A partition's size across its replicas: the highest of each counter, and the largest size that a majority of the
+ * responding replicas reaches.
+ */
 export interface PartitionSize extends ReplicaSize {
   /** The replica with the most recent records. */
   readonly nodeId: string;
@@ -30,7 +33,7 @@ export interface Sizes {
   readonly unreachable: string[];
 }
 
-/** Many partitions get fewer slices each. */
+/** The number of slices (counter ranges with a known size) to divide among all surveyed partitions. */
 const SLICES_IN_ALL = 4096;
 const SLICES_PER_PARTITION = { min: 4, max: 32 };
 
@@ -119,7 +122,7 @@ export class UsageSurvey {
     return surveyed;
   }
 
-  /** Resolves to the nodes that are down or have failed. */
+  /** Runs `call` for each live node. Resolves to the nodes that are down or for which it failed. */
   async #onEveryNode(call: (nodeId: string) => Promise<void>): Promise<string[]> {
     const { peers } = this.#options;
     const missing = new Set(peers.nodeIds);

@@ -1,6 +1,7 @@
 /**
- * Has agreed segments filtered, each by one replica. Partitions on the same replicas share requests, so a request that
- * fails or is late can go to the next replica as it is. Only one response to it is collected.
+ * Sends each segment on which the replicas agree to one replica, which filters it. Partitions on the same replicas
+ * share requests, so a request that fails or is late can be sent unchanged to the next replica. Only one response to
+ * each request is collected.
  */
 
 import { type ErrorCode, forEachConcurrently, LIMITS, MendlogError } from '@mendlog/core';
@@ -13,11 +14,11 @@ import { PEER_REQUEST_MS } from './replica-filter.js';
 import { type AgreedRow, SCANS_MAX, type SearchParts } from './search-parts.js';
 import { detectionOn, type SearchRequest } from './search-request.js';
 
-/** Segments of one span. */
+/** The segments to filter within one span (a range of 64,000 counters). */
 export interface FilterTask {
   readonly partition: string;
   readonly segments: readonly AgreedRow[];
-  /** The replicas that agree on them, the quickest first. */
+  /** The replicas that agree on the segments, the quickest first. */
   readonly holders: readonly string[];
 }
 
@@ -27,13 +28,16 @@ interface ReplicaGroup {
 }
 
 const LATE_MS = 2 * PEER_REQUEST_MS;
-/** Another replica would fail in the same way. */
+/** Errors in the query itself. They are not retried, because another replica would fail in the same way. */
 const QUERY_ERRORS: ReadonlySet<ErrorCode> = new Set(['BAD_REQUEST', 'TOO_LARGE']);
 
 export class FilterDispatch {
   readonly #parts: SearchParts;
   readonly #request: SearchRequest;
-  /** Replicas that another has overtaken. They come last for the rest of the search. */
+  /**
+   * Replicas that failed, or responded later than a replica asked after them. They are asked last for the rest of the
+   * search.
+   */
   readonly #slow = new Set<string>();
 
   constructor(parts: SearchParts, request: SearchRequest) {
@@ -41,7 +45,10 @@ export class FilterDispatch {
     this.#request = request;
   }
 
-  /** Resolves to the segments whose matches it has collected, and sets the `exactTimes` that it learns. */
+  /**
+   * Filters the segments, and passes their matches to the collector. Resolves to the segments whose results were
+   * confirmed by their digests. Also sets each segment's `exactTimes` if a replica reports them.
+   */
   async filter(tasks: readonly FilterTask[]): Promise<ReadonlySet<AgreedRow>> {
     const confirmed = new Set<AgreedRow>();
     const groups = this.#groupsOf(tasks.filter(({ segments }) => segments.length > 0));
@@ -59,7 +66,7 @@ export class FilterDispatch {
     const { peers, placement } = this.#parts;
     const groups = new Map<string, ReplicaGroup>();
     for (const task of tasks) {
-      // The digests prove a result, so a replica outside the quorum can stand in.
+      // A replica confirms its result against the agreed digest, so one outside the quorum can stand in.
       const nodes = task.holders.includes(peers.self)
         ? [peers.self]
         : [...new Set([...task.holders, ...placement.replicaSet(task.partition)])].filter(
@@ -88,7 +95,7 @@ export class FilterDispatch {
     }
   }
 
-  /** For as many of the first segments as a request may hold. */
+  /** Builds a request for as many of the first segments as one request may hold. */
   #requestFor(segments: readonly AgreedRow[]): FilterRequest {
     const { query, collector, detection } = this.#request;
     const runs: { partition: string; rows: AgreedRow[] }[] = [];
@@ -108,7 +115,10 @@ export class FilterDispatch {
     return { query, goal: collector.goal, parts };
   }
 
-  /** Undefined if all the nodes fail. */
+  /**
+   * Sends the request to one node, and to the next if it fails or is late. Resolves to the first response, or to
+   * undefined if all the nodes fail.
+   */
   async #firstResponse(
     nodes: readonly string[],
     request: FilterRequest,
@@ -152,7 +162,10 @@ export class FilterDispatch {
   }
 }
 
-/** About `count` batches, or more to fit in a request each. A span stays whole: its first hits rule out the rest. */
+/**
+ * Groups the segments into about `count` batches, or more if needed to fit each into a request. A span is never split,
+ * because its first hits can rule out its remaining segments.
+ */
 function batchesOf(tasks: readonly FilterTask[], count: number): AgreedRow[][] {
   const total = tasks.reduce((sum, { segments }) => sum + segments.length, 0);
   const size = Math.max(LIMITS.searchSegmentsMax, total / count);

@@ -1,4 +1,6 @@
-/** One node's part in the expansion of `prefix*` patterns. */
+/**
+ * Lists the partitions known to this node that match `prefix*` patterns. A search merges the lists of several nodes.
+ */
 
 import { LIMITS, type Store } from '@mendlog/core';
 import { allowsPartition } from '@mendlog/core/cluster';

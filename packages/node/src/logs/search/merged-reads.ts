@@ -19,7 +19,10 @@ interface Scan {
 }
 
 const PAGE_RECORDS = 250;
-/** A long search makes many reads, and one that times out must not discard the work of the others. */
+/**
+ * The maximum number of attempts per read. A long search makes many reads, and one that times out must not discard the
+ * work of the others.
+ */
 const ATTEMPTS_MAX = 3;
 
 export class MergedReads {
@@ -28,7 +31,7 @@ export class MergedReads {
   readonly #parts: SearchParts;
   readonly #request: SearchRequest;
   readonly #compiledFor: (partition: string) => CompiledQuery;
-  /** Many reads at once were too much for a link or a replica. */
+  /** Set once many concurrent reads have overloaded a link or a replica. The search then makes fewer at a time. */
   #isCongested = false;
 
   constructor(parts: SearchParts, request: SearchRequest, compiledFor: (partition: string) => CompiledQuery) {

@@ -23,13 +23,13 @@ export interface NeighbourRequest {
 }
 
 export interface Neighbours {
-  /** The nearest first. */
+  /** The records, nearest to the version first. */
   readonly frames: Uint8Array[];
-  /** A limit has ended the reading early. */
+  /** Whether a limit on reads or bytes ended the search before `count` records were found. */
   readonly isCut: boolean;
 }
 
-/** A read may find only deleted keys. */
+/** The maximum number of range reads per request. Many may be needed, as a read can find nothing but tombstones. */
 const READS_MAX = 1000;
 
 export async function readNeighbours(

@@ -1,4 +1,7 @@
-/** The `timeZone` and `logFormat` of each partition for one query. They are fixed at their first use, so that no answer mixes two. */
+/**
+ * Holds each partition's `timeZone` and `logFormat` for one query. They are fixed at their first use, so that a
+ * concurrent change cannot produce a result that mixes old and new settings.
+ */
 
 import { type CatalogEntry, mergeEntries } from '@mendlog/core/cluster';
 import { type Reading, type ReadingOptions, readingOf } from '@mendlog/query';
@@ -13,7 +16,10 @@ export class PartitionReadings {
     this.#catalog = catalog;
   }
 
-  /** Takes the newest of this node's entry and the replicas', since this node may have missed a change. */
+  /**
+   * Fixes a partition's settings, unless they are fixed already. Takes the newest of this node's catalog entry and the
+   * replicas' entries, since this node may have missed a change.
+   */
   fix(partition: string, ofReplicas: readonly (CatalogEntry | undefined)[]): void {
     if (this.#readings.has(partition)) return;
     const entries = [this.#catalog.entry(partition), ...ofReplicas].filter((entry) => entry !== undefined);
@@ -25,7 +31,7 @@ export class PartitionReadings {
     return this.#readings.get(partition) ?? {};
   }
 
-  /** Throws BAD_REQUEST. */
+  /** Returns the partition's compiled time zone and log format. Throws BAD_REQUEST if they are invalid. */
   compiled(partition: string): Reading {
     const reading = this.#compiled.get(partition) ?? readingOf(this.of(partition));
     this.#compiled.set(partition, reading);

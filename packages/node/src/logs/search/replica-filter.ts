@@ -1,4 +1,4 @@
-/** Runs this node's share of all searches in small slices, one per iteration of the event loop. */
+/** Runs this node's share of all searches in short time slices, one per iteration of the event loop. */
 
 import { type CompressedRange, LIMITS, MendlogError, type Store, type VersionRange } from '@mendlog/core';
 import { type Caller, requestAbandoned } from '@mendlog/core/quorum';
@@ -34,11 +34,17 @@ export interface ReplicaFilterOptions {
 
 type SearchText = Pick<SearchDefinition, 'query' | 'detection'>;
 
-/** A request starts no further segment after this time, so that the next has the benefit of the others' hits. */
+/**
+ * The time after which a local filter request starts no further segment. The next request can then skip the segments
+ * that hits from other requests have ruled out.
+ */
 const LOCAL_REQUEST_MS = 50;
-/** For a peer, the next request costs a round trip. */
+/** Like LOCAL_REQUEST_MS, for a request from a peer. It is longer because each further request costs a round trip. */
 export const PEER_REQUEST_MS = 200;
-/** A slice lasts as long as it has waited for other work, within these bounds. So writes cannot starve a search. */
+/**
+ * The bounds of a time slice. Within them, a slice lasts as long as the search has just waited for other work, so
+ * writes cannot starve a search.
+ */
 const SLICE_MS_MIN = 1;
 const SLICE_MS_MAX = 20;
 /** While writes are in flight, slices are this far apart, which leaves the CPU to the writes. */
@@ -50,7 +56,7 @@ export class ReplicaFilter {
   readonly #options: ReplicaFilterOptions;
   #lastTurn = Promise.resolve();
   #sliceEndMs = 0;
-  /** When the last step ended. */
+  /** When the last step of search work ended. */
   #workedMs = 0;
   #pausesUntilMs = 0;
 
@@ -58,7 +64,7 @@ export class ReplicaFilter {
     this.#options = options;
   }
 
-  /** This replica's records, which may be stale. */
+  /** Reads a range from this replica alone, so the records may be stale. */
   readLocally(partition: string, range: VersionRange): readonly Uint8Array[] {
     return this.#options.store.readRange(partition, range, LIMITS.batchBytesTarget).frames;
   }
@@ -91,7 +97,10 @@ export class ReplicaFilter {
     return this.#isSliceOver ? this.turn(caller) : undefined;
   }
 
-  /** Rejects with BAD_REQUEST, TOO_LARGE or REQUEST_TIMEOUT. */
+  /**
+   * Filters the requested segments in this node's store, starting no further one after `durationMs`. Rejects with
+   * BAD_REQUEST, TOO_LARGE or REQUEST_TIMEOUT.
+   */
   filter(request: FilterRequest, caller: Caller, durationMs = LOCAL_REQUEST_MS): Promise<FilterResponse> {
     const { runtime, store, matcher } = this.#options;
     const endMs = runtime.now() + durationMs;
@@ -116,7 +125,7 @@ export class ReplicaFilter {
     throw new MendlogError('UNAVAILABLE', 'this node searches by the rules of another release');
   }
 
-  /** The compressed ranges of a span, if this node holds exactly the records of its digest. */
+  /** Returns the compressed ranges of a span, or none unless this node's records match the span's digest. */
   rangesOf(
     { partition, compiled }: PartitionSearch,
     span: { index: number; digest: Uint8Array },
@@ -147,13 +156,16 @@ export class ReplicaFilter {
     return this.#options.runtime.now() >= this.#sliceEndMs;
   }
 
-  /** Shares the blocks with the helper. While writes are in flight, it gets all of them. */
+  /**
+   * Returns a scanner that shares column blocks with the helper thread. While writes are in flight, the helper gets all
+   * of them.
+   */
   #scannerFor({ query, detection }: SearchText): ColumnScanner {
     const { runtime, scanHelper } = this.#options;
     const isBusy = (): boolean => runtime.now() < this.#pausesUntilMs;
     return function* (search, blocks) {
       const { partition, collector } = search;
-      // The first hits of a page rule out the other blocks.
+      // A search for a page of hits is not split between the threads, because its first hits rule out the other blocks.
       const sharesHalf = scanHelper?.isIdle && !isBusy() && collector.goal.kind !== 'hits';
       const [offered, kept] = splitBlocks(blocks, sharesHalf ? blocks.ends.length >> 1 : 0);
       const bytes = offered.bytes.length;
@@ -162,7 +174,7 @@ export class ReplicaFilter {
         isBusy(),
       );
       if (helping === undefined) return yield* scanColumns(search, blocks);
-      // It is awaited below, unless this thread's share fails first.
+      // Avoid an unhandled rejection: `helping` is awaited below, unless this thread's share fails first.
       helping.catch(() => {});
       const wanted = yield* scanColumns(search, kept);
       const result: ScanResult | undefined = yield helping;

@@ -1,14 +1,16 @@
-/** Scans column blocks in a worker thread, beside the thread of the nodes that share it. */
+/** Scans column blocks in a worker thread, which all nodes in the calling thread share. */
 import { availableParallelism } from 'node:os';
 import { codeOf } from '@mendlog/core';
 import { HelperThread } from '@mendlog/transport/threads';
 import type { ScanHelper, ScanJob, ScanResult } from '../../ports/scan-helper.js';
 
-/** Sending a smaller job takes as long as doing it. */
+/** The smallest job that is sent to the thread. Sending a smaller one takes as long as doing it. */
 const JOB_BYTES_MIN = 4 * 1024;
 /** The thread starts once this much has been scanned without it. */
 const START_BYTES = 2 * 1024 * 1024;
-/** Jobs wait while one runs, so that the thread is not idle while the caller works. */
+/**
+ * How many jobs the thread may hold unless the caller is busy. Queued jobs keep it from idling while the caller works.
+ */
 const JOBS_MAX = 3;
 
 export class ScanThread implements ScanHelper {
@@ -44,7 +46,10 @@ export class ScanThread implements ScanHelper {
   }
 }
 
-/** The path also holds from `src`, where a thread could not load TypeScript. */
+/**
+ * The shared scan thread, or undefined on a single core. The path names `dist` so that it also works when this module
+ * runs from `src`, because a thread cannot load TypeScript.
+ */
 export const scanThread =
   availableParallelism() > 1
     ? new ScanThread(new URL('../../../dist/logs/search/scan-thread-main.js', import.meta.url))

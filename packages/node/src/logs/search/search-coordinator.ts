@@ -1,4 +1,7 @@
-/** Coordinates searches. Between calls it keeps only the event times of ranges, by which a search skips. */
+/**
+ * Coordinates searches. Between calls it caches only the event times of record ranges, which let later searches skip
+ * ranges.
+ */
 
 import {
   forEachConcurrently,
@@ -24,7 +27,7 @@ export class SearchCoordinator {
   #hasSearched = false;
 
   constructor(options: Omit<SearchParts, 'spanTimes' | 'segmentTimes' | 'requestsMax'>) {
-    // Separate, so that one pass over many segments does not evict the spans.
+    // Use two caches, so that one pass over many segments does not evict the spans' times.
     const spanTimes = new EventTimeCache(LIMITS.searchTimesCachedMax);
     const segmentTimes = new EventTimeCache(LIMITS.searchTimesCachedMax);
     const requestsMax = () => Math.ceil((SCANS_MAX * LIMITS.searchesMax) / this.#running);
@@ -35,7 +38,10 @@ export class SearchCoordinator {
     return this.#hasSearched;
   }
 
-  /** For searches whose results are discarded. It counts in no metric, and leaves out the records that need a range read. */
+  /**
+   * Returns a coordinator for warm-up searches, whose results are discarded. It updates no metrics, and skips the
+   * records that need a range read.
+   */
   forWarmUp(): SearchCoordinator {
     const metrics = { searched() {}, filtered() {} };
     const replicaFilter = this.#parts.replicaFilter.withMetrics(metrics);
@@ -51,7 +57,10 @@ export class SearchCoordinator {
     return this.#parts.replicaFilter.pace(caller);
   }
 
-  /** Visits the newest records of each partition, as any one replica has them. It finds none where that fails. */
+  /**
+   * Calls `visit` with the newest records of each partition, read from any one replica. A partition whose read fails is
+   * visited with no records.
+   */
   async sample(
     partitions: readonly string[],
     caller: RequestCaller,
@@ -65,7 +74,7 @@ export class SearchCoordinator {
     }).finally(() => this.#running--);
   }
 
-  /** Rejects like a range read. */
+  /** Reads the records before or after a version. Rejects like a range read. */
   neighbours(request: NeighbourRequest, level: RequestedLevel, caller: RequestCaller): Promise<Neighbours> {
     const { ranges, replicaFilter } = this.#parts;
     return readNeighbours(request, async (range) => {

@@ -1,4 +1,4 @@
-/** What the steps of a search share. */
+/** The dependencies and types that the steps of a search share. */
 
 import type { DigestKernel, TimeWindow } from '@mendlog/core';
 import type { EventTimeCache, Extent, Matcher } from '@mendlog/query';
@@ -31,10 +31,10 @@ export interface SearchParts {
   readonly readTimeoutMs: number;
 }
 
-/** A span or a segment. */
+/** A row of a partition's digest tree: a span (64,000 counters) or a segment (250 counters). */
 export interface Row extends Extent {
   readonly index: number;
-  /** Undefined unless the replicas agree. */
+  /** The digest of the row's records, or undefined if the replicas disagree. */
   readonly digest: Uint8Array | undefined;
   /** The row's own event times, if known. `times` falls back to wider bounds. */
   exactTimes: TimeWindow | undefined;
@@ -42,7 +42,10 @@ export interface Row extends Extent {
 
 export type AgreedRow = Row & { readonly digest: Uint8Array };
 
-/** Scans in progress on the same replicas, so that neither of their threads waits for the other, or for the network. */
+/**
+ * The number of concurrent scans per set of replicas. With several in flight, neither a replica's main thread nor its
+ * scan thread waits for the other, or for the network.
+ */
 export const SCANS_MAX = 6;
 
 export function isAgreed(row: Row): row is AgreedRow {

@@ -1,4 +1,4 @@
-/** What a coordinator is asked to search for, and what that means on each partition. */
+/** A search request as its coordinator sees it, and the compilation of its query for each partition. */
 
 import {
   type Collector,
@@ -18,7 +18,7 @@ export interface SearchRequest {
   readonly collector: Collector;
   readonly level: RequestedLevel;
   readonly caller: RequestCaller;
-  /** Set for `query`. */
+  /** The settings for detecting the fields and event times of log lines. Set only for the `query` call. */
   readonly detection?: QueryContext;
 }
 
@@ -33,7 +33,7 @@ export function detectionOn(partition: string, { options, readings, shownName }:
   return { name: shownName(partition), partitionZone: timeZone, ...(logFormat && { logFormat }), ...options };
 }
 
-/** Throws BAD_REQUEST. */
+/** Compiles the request's query, and returns a function that specializes it for a partition. Throws BAD_REQUEST. */
 export function compilerOf(
   matcher: Matcher,
   { query, collector, detection }: SearchRequest,

@@ -47,20 +47,23 @@ import { isAgreed, type Row, SCANS_MAX, type SearchParts } from './search-parts.
 import { compilerOf, detectionOn, type SearchRequest } from './search-request.js';
 
 interface Span extends Row {
-  /** The most segments that it can have. */
+  /** The most segments that the span can have. */
   readonly size: number;
-  /** This node is among the replicas that agree on it. */
+  /** Whether this node is among the replicas that agree on the span. */
   readonly isHeldHere: boolean;
   /** The counters that have not been searched, descending. */
   rest: readonly IndexRange[];
 }
 
-/** By node, the quickest first. */
+/** Each replica's outline (its digests for a range of spans or segments) by node ID, the quickest replica first. */
 type Outlines = ReadonlyMap<string, Outline>;
 
-/** Batches of outline requests in flight. */
+/** The maximum number of batches of outline requests in flight. */
 const OUTLINE_BATCHES_MAX = 32;
-/** The newest spans often fill a page and rule out the others, so its passes start small, and grow. */
+/**
+ * The size of the first pass of a search for hits. The newest spans often fill the page and rule out the others, so the
+ * passes start small and grow.
+ */
 const FIRST_PASS_SEGMENTS_PER_PARTITION = 8;
 const PASS_GROWTH = 16;
 
@@ -72,7 +75,7 @@ export class SearchRun {
   readonly #merged: MergedReads;
   readonly #existing = new Set<string>();
 
-  /** Throws BAD_REQUEST. */
+  /** Throws BAD_REQUEST if the query is invalid. */
   constructor(parts: SearchParts, request: SearchRequest) {
     this.#parts = parts;
     this.#request = request;
@@ -81,7 +84,7 @@ export class SearchRun {
     this.#merged = new MergedReads(parts, request, this.#compiledFor);
   }
 
-  /** Resolves to the partitions that exist. */
+  /** Passes the matches in the partitions to the collector, and resolves to those partitions that exist. */
   async search(partitions: readonly string[]): Promise<string[]> {
     const { collector, detection } = this.#request;
     await this.#completeCursor(partitions);
@@ -107,7 +110,10 @@ export class SearchRun {
     );
   }
 
-  /** Earlier clients make the cursor of a hit from its milliseconds. The record has the rest of its time. */
+  /**
+   * Adds the missing nanoseconds to a page cursor, by reading the record that it names. Clients of earlier releases
+   * build the cursor from a hit's milliseconds only.
+   */
   async #completeCursor(partitions: readonly string[]): Promise<void> {
     const { collector } = this.#request;
     if (!(collector instanceof TopHits) || collector.goal.ignoresNanos) return;
@@ -124,13 +130,19 @@ export class SearchRun {
     collector.startAfter({ ...after, nanos });
   }
 
-  /** Cached times hold only for the zone and the format in which they were detected. */
+  /**
+   * Returns the cache key for a partition's time zone and log format. Cached event times are valid only for the zone
+   * and format in which they were detected.
+   */
   #zoneOf(partition: string): string | undefined {
     const { zone, formatId = '' } = this.#compiledFor(partition);
     return zone && `${zone.changes.length === 0 ? 'unset' : zone.name}${formatId}`;
   }
 
-  /** Compares the outlines for each item. The result is undefined where too few replicas provide one. */
+  /**
+   * Fetches the replicas' outlines for each item, and passes them to `compare`. An item's result is undefined if too
+   * few replicas provide one.
+   */
   async #outline<Item, Result>(
     items: readonly Item[],
     requestOf: (item: Item) => OutlineRequest,
@@ -192,7 +204,8 @@ export class SearchRun {
       await forEachConcurrently(share, SCANS_MAX, (span) => this.#searchCompressed(span));
       await this.#searchSegments(share);
     });
-    // Records that were in flight have arrived by now, and a moving watermark has removed what it had hidden.
+    // Compare differing segments once more: records that were in flight have arrived by now, and a trim in progress has
+    // removed the records below its watermark.
     await this.#searchSegments(
       spans.filter(({ rest }) => rest.some(({ from }) => from === segmentCounters(rowIndexOf(from, 0)).from)),
     );
@@ -231,7 +244,10 @@ export class SearchRun {
       );
   }
 
-  /** Searches the rest of each span on single replicas, and leaves in it what the digests have not proven. */
+  /**
+   * Has single replicas filter the unsearched segments of each span. Leaves in `span.rest` the segments whose results
+   * the digests have not confirmed.
+   */
   async #searchSegments(spans: readonly Span[]): Promise<void> {
     const { collector, caller } = this.#request;
     const compared = await this.#outline(
@@ -305,7 +321,7 @@ function takeFirst(spans: Span[], segmentsMax: number): Span[] {
   return spans.splice(0, end < 0 ? spans.length : end);
 }
 
-/** The counters that descending `ranges` leave out, descending. */
+/** Returns the parts of a counter range that `ranges` do not cover. Both `ranges` and the result are descending. */
 function without({ from, to }: IndexRange, ranges: readonly CompressedRange[]): IndexRange[] {
   const tops = [to, ...ranges.map(({ counters }) => counters.from - 1)];
   return tops

@@ -1,4 +1,4 @@
-/** The lookups by which a tail advances its place in one replica from its place in another. */
+/** Lookups with which a tail translates its position in one replica's arrival order into a position in another's. */
 import {
   type CompleteStore,
   frameVersion,
@@ -11,7 +11,10 @@ import { hasReached, type TailEnd, type TailEndQuery } from '@mendlog/transport/
 
 const PAGE = { recordsMax: LIMITS.rangesMax, bytesMax: 1024 * 1024 };
 
-/** Undefined if a corrupt record is among them. */
+/**
+ * Returns the versions and arrival positions of the next records after the query's cursor, or undefined if one of them
+ * is corrupt.
+ */
 export function nextArrivals(store: CompleteStore, { partition, after }: TailEndQuery): TailEnd['next'] {
   const { records, unreadable } = store.tail({
     ...PAGE,
@@ -28,7 +31,7 @@ export function nextArrivals(store: CompleteStore, { partition, after }: TailEnd
   };
 }
 
-/** Counts the leading versions that arrived up to the query's cursor. */
+/** Counts how many of `versions`, from the first on, arrived at this replica at or before the query's cursor. */
 export function countArrived(
   store: CompleteStore,
   { partition, after }: TailEndQuery,

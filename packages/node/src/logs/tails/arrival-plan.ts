@@ -1,6 +1,6 @@
 /**
- * Finds, in a partition's index, the arrivals that hold its records. A reader that is far behind then skips
- * the commits of other partitions without reading them.
+ * Uses a partition's index to find the arrivals (commits in the store's log) that hold its records. A reader that is
+ * far behind then skips the commits of other partitions without reading them.
  */
 import {
   type ArrivalCursor,
@@ -12,12 +12,12 @@ import {
   type VersionRange,
 } from '@mendlog/core';
 
-/** So few arrivals are read faster than they are looked up. */
+/** A reader at most this many arrivals behind gets no plan, because reading them is faster than looking them up. */
 const SHORT_DISTANCE = 64;
 /** Reading a log entry takes about as long as looking up this many records. */
 const RECORDS_PER_ENTRY = 16;
 const STEP_RECORDS = 4096;
-/** A longer backlog takes several plans. */
+/** The maximum number of arrivals in one plan. A longer backlog takes several plans. */
 const ARRIVALS_MAX = 131_072;
 
 interface Wanted {
@@ -33,11 +33,13 @@ export class ArrivalPlan {
   readonly #arrivalsMax: number;
   #found = new Set<number>();
   #next: Version | undefined;
-  /** Descending, so that the next arrivals are taken from the end. */
+  /**
+   * The planned arrivals that are still to be read, in descending order so that the next ones are taken from the end.
+   */
   #left: number[] = [];
   #end: ArrivalCursor;
 
-  /** Returns undefined if reading the log costs no more than reading the partition's own records. */
+  /** Creates a plan, or returns undefined if reading the log costs no more than looking up the partition's records. */
   static of(store: Store, wanted: Wanted, arrivalsMax = ARRIVALS_MAX): ArrivalPlan | undefined {
     const { partition, first, fromCounter } = wanted;
     const end = store.arrivalEnd();
@@ -60,7 +62,7 @@ export class ArrivalPlan {
     this.#end = end;
   }
 
-  /** The plan covers all arrivals up to here. */
+  /** The position up to which the plan covers all arrivals. */
   get end(): ArrivalCursor {
     return this.#end;
   }

@@ -1,8 +1,8 @@
 /**
  * Tracks a reader's position among a store's arrivals, for one partition, and wakes it on new records.
  *
- * Other partitions cost it little. At the end of the log it skips their commits with one set lookup each, and
- * further back it follows a plan from the index.
+ * Writes to other partitions cost the reader little. At the end of the log, it skips their commits with one set lookup
+ * each. Further back, it reads only the commits that an ArrivalPlan has found in the index.
  */
 import { type ArrivalCursor, type Arrived, checkCursor, type Store, type TailPage } from '@mendlog/core';
 import { ArrivalPlan } from './arrival-plan.js';
@@ -15,7 +15,7 @@ interface PageLimits {
 const PLANNED_ARRIVALS_MAX = 1000;
 
 export class ArrivalWatch implements Disposable {
-  /** Records with lower counters may be left out. */
+  /** The lowest counter that the reader needs. Records with lower counters may be left out. */
   fromCounter = 0;
   /** Called when the watch moves past a commit of other partitions. */
   onSkipped = () => {};

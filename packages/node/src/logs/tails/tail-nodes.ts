@@ -1,4 +1,4 @@
-/** The cluster as the nodes of a tail that runs in a node or gateway. */
+/** Presents the cluster's nodes as the sources of a tail that runs inside a node or gateway. */
 import { encodeItems } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
 import {
@@ -20,7 +20,10 @@ interface TailNodesOptions {
   readonly placement: Placement;
 }
 
-/** Prefers this node, then the replicas. `local` is undefined on a gateway. */
+/**
+ * Returns the nodes that a tail may read from, in order of preference: this node, the replicas, then the others.
+ * `local` is undefined on a gateway.
+ */
 export function tailNodesOf(
   { runtime, peers, placement }: TailNodesOptions,
   local: LocalTails | undefined,
@@ -32,7 +35,7 @@ export function tailNodesOf(
         ? { end: (query) => local.tailEnd(query), pages: (query, signal) => tailItems(local, query, signal) }
         : tailCallsOf(() => peers.connectionTo(id).call.batches);
     const isAlive = () => peers.isAlive(id);
-    // The subscriber's name for the partition may lack its token's prefix.
+    // Override the query's partition name: the subscriber's name for it may lack its token's prefix.
     return {
       id,
       isOpen: isAlive,

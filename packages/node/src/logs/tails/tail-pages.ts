@@ -2,7 +2,8 @@
  * Follows a partition's records as they arrive at this replica. Pages are read on demand, so a slow or
  * disconnected consumer holds only a cursor and a listener here.
  *
- * A cursor passes a corrupt record only once that is repaired, and so has arrived again, or is reported as lost.
+ * A cursor moves past a corrupt record only once the record is reported as lost, or is repaired, which makes it arrive
+ * again later in the log.
  */
 
 import type { Version } from '@mendlog/core';
@@ -38,7 +39,10 @@ export interface TailSource {
 const PAGE_LIMITS = { recordsMax: 1000, bytesMax: 128 * 1024 };
 /** How long a reader's cursor may trail the commits of other partitions. */
 const PROGRESS_MS = 1000;
-/** A tail that has sent this many empty pages in a row is idle. All idle tails together send one in each interval. */
+/**
+ * Throttles progress reports. A tail that has sent `pages` empty pages in a row is idle, and all idle tails together
+ * send about one page per `intervalMs`.
+ */
 const IDLE = { pages: 3, intervalMs: 100 };
 
 export async function* tailPages(
@@ -137,7 +141,7 @@ function filterOf({
   return ({ frame }) => frameCounter(frame) >= fromVersion.counter || frameTimeMs(frame) > fromTimeMs;
 }
 
-/** No stored record with a lower counter passes the filter. */
+/** Returns a counter below which no stored record passes the query's filter. */
 function lowestWanted(store: CompleteStore, { partition, fromVersion, fromTimeMs }: TailQuery): number {
   if (fromVersion === undefined || fromTimeMs === undefined) return fromVersion?.counter ?? 0;
   const later = { fromMs: fromTimeMs + 1, toMs: Number.MAX_SAFE_INTEGER };

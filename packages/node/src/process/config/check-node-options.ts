@@ -9,7 +9,7 @@ import { checkTimeoutOrder } from '../../settings/server-settings.js';
 import { checkedOption, isSetting, type Setting, type SettingTable } from '../../settings/setting.js';
 import type { LoneNodeOptions, NodeOptions } from './node-options.js';
 
-/** `other` stands for an option that is not a setting, and is checked separately. */
+/** How an option is validated. `other` stands for an option that is not a setting, and is checked separately. */
 type OptionRule = Setting | SettingTable | 'other';
 
 const OPTIONS: Record<keyof NodeOptions, OptionRule> = {

@@ -45,7 +45,7 @@ export const PATH_KEYS: readonly SettingKey[] = SETTING_KEYS.filter((key) => set
 
 const SECTIONS = [...new Set(SETTING_KEYS.flatMap((key) => /^(.+)\./.exec(key)?.[1] ?? []))];
 
-/** `merkle.segmentSize` is MENDLOG_MERKLE_SEGMENT_SIZE. */
+/** Returns a setting's environment variable: MENDLOG_MERKLE_SEGMENT_SIZE for `merkle.segmentSize`. */
 export function variableOf(key: SettingKey): string {
   return PREFIX + key.replace(/[A-Z]/g, '_$&').replaceAll('.', '_').toUpperCase();
 }
@@ -103,7 +103,7 @@ export function settingsOfOptions(options: Readonly<Partial<Record<SettingKey, u
   return found;
 }
 
-/** Earlier sources take precedence. */
+/** Merges the sources and fills in the defaults. Earlier sources take precedence. */
 export function mergeSettings(sources: readonly Source[]): Config {
   const merged = new Map(sources.toReversed().flatMap((source) => [...source]));
   const values = SETTING_KEYS.map((key) => [key, settingOf(key).schema.parse(merged.get(key))]);

@@ -7,13 +7,16 @@ import { NODE_SETTINGS, REQUEST_SETTINGS } from '../../settings/node-settings.js
 import { valuesOf } from '../../settings/setting.js';
 import type { NodeOptions } from './node-options.js';
 
-/** Throws BAD_CONFIG. This node's URL is empty if neither `advertise` nor `peers` has it. */
+/**
+ * Builds the replication configuration from a node's options. This node's URL is empty if neither `advertise` nor
+ * `peers` has it. Throws BAD_CONFIG.
+ */
 export function replicationConfigOf(options: NodeOptions, hostname: string): ReplicationConfig {
   const { id } = options;
   const settings = valuesOf(NODE_SETTINGS, options);
   const { replicationFactor, consistency } = settings;
   const nodes = new Map(Object.entries(options.peers ?? {}));
-  // A founder that is started with the same options as the later nodes has nothing to join.
+  // A node that `peers` lists is a founding member and ignores `join`, so it can share its options with later nodes.
   const seeds = nodes.has(id) ? [] : [options.join ?? []].flat();
   nodes.set(id, options.advertise ?? nodes.get(id) ?? '');
   checkMerkleOptions(settings.merkle);

@@ -22,7 +22,7 @@ export type Config = { readonly [One in Entry as One['key']]?: One['value'] } & 
   readonly [One in Entry as undefined extends One['value'] ? never : One['key']]: One['value'];
 };
 
-/** `path` is that of the setting's option. */
+/** Returns a setting's key in mendlog.json: its explicit `key`, or else the dotted `path` of its option. */
 export function keyOf({ key }: Setting, path: readonly string[]): SettingKey {
   return (key ?? path.join('.')) as SettingKey;
 }

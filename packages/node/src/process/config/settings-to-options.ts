@@ -9,7 +9,7 @@ import type { NodeOptions } from './node-options.js';
 import { optionOf, variableOf } from './read-config.js';
 import { type Config, keyOf, type SettingKey } from './setting-keys.js';
 
-/** Omits the secret and the logger. Throws BAD_CONFIG if a required setting is missing. */
+/** Returns a node's options, without the secret and the logger. Throws BAD_CONFIG if a required setting is missing. */
 export function nodeOptionsOf(config: Config): NodeOptions {
   const id = required(config, 'id');
   const dataDir = required(config, 'dataDir');
@@ -26,7 +26,7 @@ export function nodeOptionsOf(config: Config): NodeOptions {
   };
 }
 
-/** Omits the secret and the logger. Throws BAD_CONFIG if a required setting is missing. */
+/** Returns a gateway's options, without the secret and logger. Throws BAD_CONFIG if a required setting is missing. */
 export function gatewayOptionsOf(config: Config): GatewayOptions {
   return {
     listen: [required(config, 'listen')].flat(),
@@ -40,7 +40,10 @@ function optionsIn<Table extends SettingTable>(config: Config, table: Table): Va
   return mapSettings(table, (setting, path) => config[keyOf(setting, path)]);
 }
 
-/** Throws BAD_CONFIG if only one of the certificate and the key is set. */
+/**
+ * Returns the certificate files, or undefined if HTTPS is not configured. Throws BAD_CONFIG if only one of the
+ * certificate and the key is set.
+ */
 function tlsOf(config: Config): CertificateFiles | undefined {
   if (config['tls.certFile'] === undefined && config['tls.keyFile'] === undefined) return undefined;
   return {
@@ -50,7 +53,7 @@ function tlsOf(config: Config): CertificateFiles | undefined {
   };
 }
 
-/** Throws BAD_CONFIG if it is not set. */
+/** Returns the data directory. Throws BAD_CONFIG if it is not set. */
 export function dataDirOf(config: Config): string {
   return required(config, 'dataDir');
 }

@@ -1,11 +1,17 @@
-/** Takes a gateway back to epoch 0 once its cluster was replaced at the same addresses, as for a restore. */
+/**
+ * Resets a gateway's view of the membership to epoch 0 once its cluster has been replaced by another at the same
+ * addresses, as after a restore.
+ */
 import { type ClusterLayout, membersOf, replacementOf } from '@mendlog/core/cluster';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { Log } from '../../common/log.js';
 import type { MembershipView } from '../../peers/membership-view.js';
 import type { Heartbeat } from '../../protocol/heartbeat-messages.js';
 
-/** Long enough to reconnect to all nodes, and for one that is merely behind to catch up. */
+/**
+ * How long the nodes must report an earlier epoch or another cluster before the gateway follows them. Long enough to
+ * reconnect to all nodes, and for one that is merely behind to catch up.
+ */
 const PATIENCE_MS = 3000;
 
 /** Returns the listener for heartbeat responses. */
@@ -23,7 +29,7 @@ export function followReplacement(
     const { epoch = 0, isOutside = false } = membership ?? {};
     if (isOutside || layout === undefined) return;
     const theirs = cluster?.identity?.founders;
-    // The new cluster may have reached the same number.
+    // Compare the founders too, because a new cluster may have reached the same epoch number.
     const isForeign =
       view.epoch > 0 && founders !== undefined && theirs?.some((one) => founders?.includes(one)) === false;
     if (epoch >= view.epoch && !isForeign) {
@@ -41,7 +47,7 @@ export function followReplacement(
         epoch: found.epoch,
       },
     );
-    // After epoch 0, the next response brings the members.
+    // If the new cluster is past epoch 0, keep the known members for now: the next heartbeat brings the real ones.
     const ids = found.epoch === 0 ? found.nodes : known.map(({ id }) => id);
     const members = ids.map((id) => ({ id, url: view.urlOf(id), joined: 0 })).filter(({ url }) => url !== '');
     view.rewind({ members, replicationFactor: found.replicationFactor });

@@ -31,7 +31,7 @@ export function gatewayRecords(runtime: Runtime, nodes: Nodes, placement: Placem
         send: (nodeId, part) => send(nodeId, part, options, caller),
       }),
 
-    // Repeating it is as harmless as repeating a read.
+    // An append with an idempotency key is safe to repeat, so it is forwarded and retried like a read.
     appendOnce: (append, caller = LOCAL_CALLER) =>
       nodes.forwardRead(append.partition, ({ batches }) =>
         batches.appendOnce.mutate(append, forwardedFor(caller)).catch(unlessKeysUnknown),

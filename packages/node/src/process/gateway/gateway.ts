@@ -198,7 +198,7 @@ export async function startGateway(options: GatewayOptions): Promise<Gateway> {
   });
   view.onChange(server.notify);
   view.onAddress(server.notify);
-  // A client behind a load balancer then looks for another gateway.
+  // Tell clients when this gateway has no quorum, so that one behind a load balancer looks for another gateway.
   const announce = (): void =>
     server.announce({ aside: isMajorityAlive(peers, peers.voters) ? null : 'no quorum' });
   peers.conditions.onChange(announce);
@@ -215,7 +215,7 @@ export async function startGateway(options: GatewayOptions): Promise<Gateway> {
   };
   try {
     await peers.firstContact();
-    // The first contact may have brought other members.
+    // Wait again, for any further members that the first contact has revealed.
     await peers.firstContact();
     await tokenSync.settled();
     const urls: string[] = [];
@@ -229,7 +229,10 @@ export async function startGateway(options: GatewayOptions): Promise<Gateway> {
   }
 }
 
-/** A gateway with a different layout omits unknown nodes or misjudges health by the wrong factor. */
+/**
+ * Logs a warning for each node whose peer list or replication factor differs from this gateway's. Such a gateway omits
+ * the nodes that it does not know, or judges health by the wrong factor.
+ */
 function warnOfOtherLayouts(peers: Peers, own: ClusterLayout, log: Log): void {
   const warned = new Set<string>();
   peers.onHeartbeat((nodeId, { layout, membership }) => {
@@ -245,7 +248,10 @@ function warnOfOtherLayouts(peers: Peers, own: ClusterLayout, log: Log): void {
   });
 }
 
-/** Append keys are bound with the hash secret, so that a retry has the same key on every process. */
+/**
+ * Learns the hash secret from a heartbeat, and passes it to the append key binding. All processes must bind with that
+ * secret, so that a retry gets the same append key on each.
+ */
 function followHashSecret(peers: Peers, accepted: readonly Uint8Array[], appendKeys: AppendKeyBinding): void {
   let isKnown = false;
   peers.onHeartbeat((_, { sealedSecret }) => {

@@ -25,7 +25,10 @@ interface HashKeys {
 const FIRST = { from: VERSION_LOWEST, to: VERSION_HIGHEST, limit: 1 };
 const WRONG_TAGS = 'the store does not hash its records with the cluster secret';
 
-/** Throws BAD_CONFIG. An empty store is checked on its first write; the returned function cancels that. */
+/**
+ * Throws BAD_CONFIG if the store hashes its records with another key. An empty store is checked on its first write, and
+ * a mismatch is then only logged; the returned function cancels that check.
+ */
 export function checkStoreTags(
   store: Store,
   { runtime, log, ...keys }: HashKeys & { readonly runtime: Runtime; readonly log: Log },

@@ -1,4 +1,7 @@
-/** Saves the holds on partitions, so that they last even if all nodes restart and the node of a paused job stays down. */
+/**
+ * Saves the holds that pause the repair of partitions, so that they last even if all nodes restart and the node of a
+ * paused repair job stays down.
+ */
 import type { PartitionHold } from '@mendlog/core/repair';
 import { z } from 'zod';
 import type { Log } from '../../common/log.js';

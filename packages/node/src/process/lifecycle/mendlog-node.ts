@@ -39,7 +39,7 @@ export interface MendlogNode extends AsyncDisposable {
   close(): Promise<void>;
 }
 
-/** What depends on the node's thread. `createNode` derives the rest. */
+/** The part of a node whose implementation depends on the thread that it runs in. `createNode` derives the rest. */
 export interface HostedNode
   extends Pick<MendlogNode, 'id' | 'url' | 'service' | 'connect' | 'backup' | 'close'> {
   readonly requests: Pick<RequestRouter, 'answer' | 'upgrade'>;

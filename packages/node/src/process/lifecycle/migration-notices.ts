@@ -1,4 +1,4 @@
-/** What a node shows while it migrates its store, before it can serve: its progress in the log, and its probes. */
+/** Logs a node's progress and serves its health probes while it migrates its store, before it can serve requests. */
 
 import { createServer } from 'node:http';
 import type { MigrationOptions } from '@mendlog/storage';
@@ -34,7 +34,10 @@ export function migrationNotices(
   };
 }
 
-/** Other connections are closed, so that peers and clients treat the node as down. */
+/**
+ * Serves only the health probes at the node's address. Other connections are closed, so that peers and clients treat
+ * the node as down.
+ */
 async function serveProbes({ listen, tls }: NodeOptions, psk: ServerPsk, log: Log): Promise<AsyncDisposable> {
   const server = createServer((request, response) => {
     response.setHeader('connection', 'close');

@@ -22,7 +22,7 @@ export function nodeReady(node: HostedNode, options?: ReadyOptions): Promise<voi
   return untilServed(systemRuntime, expectReady, { ...options, what: `the node ${node.id}` });
 }
 
-/** Rejects with CLOSED. */
+/** Combines the node's readiness with the cluster's health. Rejects with CLOSED if the node is shutting down. */
 async function checkHealth({ id, service, readiness }: HostedNode): Promise<HealthCheck> {
   const state = await readiness();
   if (state === 'shutting down') throw new MendlogError('CLOSED', `the node ${id} is closed`);

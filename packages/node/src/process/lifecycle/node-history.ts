@@ -32,7 +32,7 @@ export interface HistoryContext {
 }
 
 export class NodeHealingHistory {
-  /** What the replica is started with. */
+  /** The components to start the replica with, so that its healing is recorded. */
   readonly parts: {
     readonly store: CompleteStore;
     readonly recorder: HealingRecorder;
@@ -45,7 +45,7 @@ export class NodeHealingHistory {
   #tasks: Task[] = [];
   #copies: HistoryCopies | undefined;
 
-  /** Without `openFile`, the history is not saved. */
+  /** Loads the saved history. Without `openFile`, the history is not saved. */
   constructor(openFile: OpenSideFile | undefined, { runtime, self, store, metrics, log }: HistoryContext) {
     const onProblem = (problem: string): void => log.warn('the healing history is incomplete', { problem });
     this.#openFile = openFile;
@@ -99,7 +99,10 @@ export class NodeHealingHistory {
     ];
   }
 
-  /** Call while the peers are still connected, or they would be recorded as down. */
+  /**
+   * Stops observing the replica, and sends the peers a last copy of the history. Call while the peers are still
+   * connected, or they would be recorded as down.
+   */
   async stopWatching(): Promise<void> {
     const { recorder } = this.parts;
     recorder.observeStates();
@@ -120,7 +123,7 @@ export class NodeHealingHistory {
     const { revision } = this.parts.recorder.log;
     if (revision !== this.#savedRevision && (await this.#file?.save(this.#content())))
       this.#savedRevision = revision;
-    // This overwrites the start of the last downtime, so it comes second.
+    // Save the uptime file after the history, because this overwrites the time at which the last downtime began.
     await this.#uptime?.saveIfDue();
   }
 

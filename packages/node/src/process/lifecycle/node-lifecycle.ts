@@ -65,7 +65,7 @@ export interface NodePorts<Server extends NodeServer> extends NetworkPorts {
   openStorage(context: StorageContext): Promise<NodeStore>;
   readonly openSideFile?: OpenSideFile | undefined;
   startProofTask?(replica: Replica): { close(): Promise<void> };
-  /** Without it, the node keeps no healing history. */
+  /** Opens the healing history. If omitted, the node keeps none. */
   openHistory?(context: HistoryContext): NodeHealingHistory;
   createServer(options: ApiServerOptions): Server;
 }
@@ -80,7 +80,10 @@ export interface RunningNode<Server extends NodeServer = NodeServer> {
   close(): Promise<void>;
 }
 
-/** Leaves nothing running if it rejects. */
+/**
+ * Starts a node on the given ports (its interfaces to the clock, network and disk). Leaves nothing running if it
+ * rejects.
+ */
 export async function startNode<Server extends NodeServer>(
   options: NodeOptions,
   ports: NodePorts<Server>,
@@ -249,7 +252,7 @@ export async function startNode<Server extends NodeServer>(
   });
   let closing: Promise<void> | undefined;
   const close = (): Promise<void> => {
-    // No load balancer sends calls to a node that failed to start.
+    // Skip the shutdown delay for a node that failed to start, because no load balancer sends it calls.
     const shutdown = phase === 'starting' ? {} : options.shutdown;
     phase = 'shutting down';
     forecast.close();

@@ -45,7 +45,7 @@ interface StoreDisk {
 export interface NodeStore extends StoragePorts {
   readonly disk: StoreDisk;
   readonly secrets: ChosenSecrets;
-  /** Call only after the rest of the node has stopped using the store. */
+  /** Releases the store. Call only after the rest of the node has stopped using the store. */
   close(): Promise<void>;
 }
 
@@ -62,7 +62,10 @@ export interface StorageContext {
   readonly log: Log;
 }
 
-/** Rejects with BAD_CONFIG, or with any error from opening the data directory. */
+/**
+ * Opens the store in `dataDir`, or adopts the custom `store`. Rejects with BAD_CONFIG, or with any error from opening
+ * the data directory.
+ */
 export async function openNodeStore(options: NodeOptions, context: StorageContext): Promise<NodeStore> {
   const { store, dataDir } = options;
   if (store !== undefined) return customStore(store, options, context);

@@ -1,4 +1,7 @@
-/** Keeps a node's proof ledger current, and saves it with the position of the scrub. After a crash the saved times are older, and still true. */
+/**
+ * Keeps a node's proof ledger (when each partition's replicas were last verified as equal) up to date, and saves it
+ * together with the scrub's position. After a crash, the saved times are older but still true.
+ */
 
 import { messageOf } from '@mendlog/core';
 import { tasksOf } from '@mendlog/transport/tasks';
@@ -11,7 +14,7 @@ import type { OpenSideFile } from './side-files.js';
 
 const POLL_MS = 2000;
 const SAVE_MS_MIN = 10_000;
-/** Keeps the file's writes at a few kilobytes per second. */
+/** The interval between saves, per partition in the file. It keeps the writes at a few kilobytes per second. */
 const SAVE_MS_PER_PARTITION = 50;
 
 type Content = SavedProofs & {
@@ -81,7 +84,7 @@ export function startProofTask(
 
   return {
     async close() {
-      // A poll in flight no longer reads the store, and may be waiting for a hung peer.
+      // Do not wait for a poll in flight: it has finished reading the store, and may be waiting for a hung peer.
       task.stop();
       const content = current();
       await file?.close(JSON.stringify(content) === savedText ? undefined : content);

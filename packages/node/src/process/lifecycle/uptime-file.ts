@@ -1,4 +1,7 @@
-/** Notes until when this node has run, so that its next start can put the downtime into the healing history. */
+/**
+ * Records the last time at which this node was running, so that its next start can add the downtime to the healing
+ * history.
+ */
 import { DOWNTIME_REASONS } from '@mendlog/core/repair';
 import { z } from 'zod';
 import type { HealingRecorder } from '../../repair/history/healing-recorder.js';
@@ -10,7 +13,7 @@ const SAVE_MS = 5000;
 const Uptime = z.object({
   format: z.literal(1),
   wallMs: z.number(),
-  /** Missing if the node did not know the common time. */
+  /** The offset from this node's clock to the cluster time. Missing if the node did not know the cluster time. */
   correctionMs: z.number().optional(),
   hasStopped: z.boolean(),
 });
@@ -30,7 +33,7 @@ export class UptimeFile {
     this.#file = openFile({ name: 'uptime.json', shape: Uptime, onProblem });
   }
 
-  /** Call once, before the first save. */
+  /** Adds the downtime since the previous run to the healing history. Call once, before the first save. */
   recordDowntime(recorder: HealingRecorder): void {
     const { runtime, clocks } = this.#parts;
     const last = this.#file.load();

@@ -17,26 +17,31 @@ interface Readings {
 }
 
 export interface ChosenSecrets {
-  /** Keys the record hashes. */
+  /** The secret that keys the record hashes. It stays the same when the cluster secret is rotated. */
   readonly hashSecret: Uint8Array;
   /** The secrets that the process accepts. It presents them in this order. */
   readonly accepted: readonly [Uint8Array, ...Uint8Array[]];
-  /** The hash secret under each of them; empty if it is the only one. */
+  /** The hash secret, encrypted under each accepted secret. Empty if the hash secret is the only accepted one. */
   readonly sealed: readonly string[];
 }
 
 const PROBE_MS = 2000;
-/** A joining node cannot open its store without the hash secret, so it waits for a seed that is still starting. */
+/**
+ * How often a joining node tries its seeds. It cannot open its store without the hash secret, so it waits for a seed
+ * that is still starting.
+ */
 const SEED_ATTEMPTS = 20;
 const SEED_PAUSE_MS = 500;
 
-/** Prefers what the node's data says, then its peers. Throws BAD_CONFIG. */
+/**
+ * Chooses a node's secrets, taking the hash secret from its data directory, or else from its peers. Throws BAD_CONFIG.
+ */
 export async function chooseSecrets(
   { dataDir, peerUrls, seeds }: { dataDir: string; peerUrls: readonly string[]; seeds: readonly string[] },
   readings: Readings,
 ): Promise<ChosenSecrets> {
   const { kernel, secrets, previous } = readings;
-  // The development key is public, so a directory that has only known it takes a secret from anyone who can open it.
+  // Also try the development key. It is public, so a directory that has only used that key accepts any new secret.
   const development = clusterSecret(undefined, '127.0.0.1');
   const candidates = [...allOf(secrets), ...allOf(previous)];
   const isDevelopment = Buffer.compare(secrets.meant, development) === 0;
@@ -47,8 +52,9 @@ export async function chooseSecrets(
 }
 
 /**
- * An empty node that starts before its peers has to guess that the current secret is the hash secret. If that is
- * how `chosen` may have come about, and a peer has another, resolves to the secrets that the node should have.
+ * Checks a guessed hash secret against the peers. An empty node that starts before its peers has to guess that the
+ * current secret is the hash secret. If `hashSecret` may be such a guess and a peer has another, resolves to the
+ * secrets that the node should have; otherwise to undefined.
  */
 export async function correctGuess(
   { hashSecret, accepted }: ChosenSecrets,
@@ -75,7 +81,10 @@ function chosenBy(readings: Readings, opened: OpenedSecret | undefined): ChosenS
   };
 }
 
-/** Returns the accepted secrets, plus other interpretations to try with late nodes: a gateway has no data to check. */
+/**
+ * Chooses a gateway's secrets. `others` are further interpretations of the secret, to try with nodes that come up
+ * later, since a gateway has no stored data that would show which one is right.
+ */
 export async function chooseGatewaySecrets(
   nodeUrls: readonly string[],
   readings: Readings,
@@ -91,7 +100,10 @@ export async function chooseGatewaySecrets(
   return { accepted, others: usable.filter((other) => other !== accepted[0]) };
 }
 
-/** Takes each secret as it was meant, unless `found` is another interpretation of it. */
+/**
+ * Returns the current and any previous secret. Each is parsed as this release does, unless `found` is an earlier
+ * release's interpretation of it.
+ */
 function acceptedOf(
   { secrets, previous }: Readings,
   found: Uint8Array | undefined,
@@ -124,7 +136,10 @@ async function secretOfSeeds(
   }
 }
 
-/** `opened` is undefined if no reachable node accepts any interpretation. */
+/**
+ * Asks the nodes for the hash secret, trying each interpretation of the configured secrets. `opened` is undefined if no
+ * reachable node accepts any.
+ */
 async function secretOfPeers(
   urls: readonly string[],
   { kernel, secrets, previous }: Readings,

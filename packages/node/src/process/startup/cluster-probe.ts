@@ -5,17 +5,21 @@ import type { ConnectionKey } from '@mendlog/transport/connection';
 import { clusterMismatch, storeHash } from '../../repair/recovery/cluster-guard.js';
 import { probeNode } from './probe-node.js';
 
-/** A slower peer is checked later, on its first heartbeat. */
+/** How long to wait for each peer at startup. A slower peer is checked later, on its first heartbeat. */
 const PROBE_MS = 2000;
 
-/** Rejects with BAD_CONFIG if a majority of the nodes has another history. Only reads meta.json. */
+/**
+ * Checks that the data directory belongs to the same cluster as the peers. Rejects with BAD_CONFIG if a majority of the
+ * nodes has another history. Reads only meta.json, without opening the store.
+ */
 export async function expectSameCluster(
   dataDir: string,
   peerUrls: readonly string[],
   key: ConnectionKey,
 ): Promise<void> {
   const meta = metaIfAny(dataDir);
-  // After a change of members, the peer list names no majority. The node then checks its members on contact.
+  // After a membership change, the configured peer list may not match the members, so a majority of it means nothing.
+  // The node then checks each member on contact.
   if (meta?.cluster === undefined || meta.hasData !== true || meta.hasEpochs === true) return;
   const own = {
     identity: meta.cluster,

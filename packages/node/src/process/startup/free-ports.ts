@@ -3,7 +3,10 @@ import { randomInt } from 'node:crypto';
 import { createServer } from 'node:net';
 import { MendlogError } from '@mendlog/core';
 
-/** Below the ephemeral range, where an outgoing connection could take a port at any time. */
+/**
+ * The range of ports to try. It is below the ephemeral range, where an outgoing connection could take a port at any
+ * time.
+ */
 const FIRST = 15_000;
 const LAST = 32_000;
 const TRIES_MAX = 200;

@@ -4,7 +4,7 @@ import { systemRuntime } from '@mendlog/transport/system-runtime';
 import type { NodeCalls } from '../../api/calls/all-calls.js';
 import type { Heartbeat } from '../../protocol/heartbeat-messages.js';
 
-/** `accepted` without a heartbeat is a gateway. */
+/** The result of a probe. `accepted` without a heartbeat means that the URL leads to a gateway. */
 export interface Probed {
   readonly outcome: 'accepted' | 'rejected' | 'unreachable';
   readonly heartbeat?: Heartbeat;

@@ -11,7 +11,7 @@ import { refuse } from '../../api/http/rest-responses.js';
 import { requestHead } from '../../api/http/upgrade-offers.js';
 
 export interface ForwardTarget {
-  /** Undefined if the node has stopped. */
+  /** Opens a stream to the node, or returns undefined if the node has stopped. */
   connect(caller: CallerSocket): Duplex | undefined;
   /** Why the node does not respond. */
   failure(): MendlogError;
@@ -50,7 +50,7 @@ function forwardRequest(
   const { expect: _expect, upgrade: _upgrade, ...endToEnd } = given;
   const stream = target.connect(callerOf(request, login));
   if (stream === undefined) throw target.failure();
-  // A response that is queued behind another never closes, so the connection's end counts too.
+  // A response that is queued behind another never emits 'close', so also destroy the stream when the socket closes.
   const streams = streamsOf(request.socket).add(stream);
   response.once('close', () => {
     streams.delete(stream);

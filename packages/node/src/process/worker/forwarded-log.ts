@@ -2,7 +2,10 @@
 import { MendlogError } from '@mendlog/core';
 import type { Log } from '../../common/log.js';
 
-/** While the application's thread is blocked, further lines are counted and dropped. */
+/**
+ * The most log lines that may wait for the application's thread. While it is blocked, further lines are counted and
+ * dropped.
+ */
 export const LINES_IN_FLIGHT_MAX = 1000;
 
 export interface LogLine {
@@ -35,7 +38,7 @@ export function forwardedLog(send: (line: LogLine) => Promise<void>): Log {
   return { debug: at('debug'), info: at('info'), warn: at('warn') };
 }
 
-/** A structured clone would drop the code of an error. */
+/** Converts each MendlogError among the fields to JSON, because a structured clone would drop its code. */
 function cloneable(fields: object): Record<string, unknown> {
   return Object.fromEntries(
     Object.entries(fields).map(([name, value]) => [

@@ -1,11 +1,11 @@
 /**
- * When the process exits, Node.js terminates its threads wherever they are. If that is inside a call to LMDB,
- * the addon aborts the process. So the thread is first asked to stop between two tasks.
+ * Halts worker threads at a safe point when the process exits. Node.js terminates threads wherever they are, and if
+ * that is inside a call to LMDB, the addon aborts the process. So each thread is first asked to stop between two tasks.
  */
 
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 
-/** An exit does not wait longer for a thread that is busy. */
+/** The longest that an exit waits for busy threads to halt. */
 const WAIT_MS_MAX = 2000;
 const HALTED = 1;
 
@@ -20,7 +20,10 @@ function haltAll(): void {
   }
 }
 
-/** `request` has the thread call halt(). Returns a function to call when the thread has ended. */
+/**
+ * Registers a thread to be halted at exit. `request` must make the thread call halt(). Returns a function to call when
+ * the thread has ended.
+ */
 export function haltAtExit(request: (state: Int32Array) => void): () => void {
   if (requests.size === 0) process.on('exit', haltAll);
   requests.add(request);
@@ -30,7 +33,7 @@ export function haltAtExit(request: (state: Int32Array) => void): () => void {
   };
 }
 
-/** In the thread: blocks until it is terminated. */
+/** Called in the worker thread: signals that it has halted, and blocks until it is terminated. */
 export function halt(state: Int32Array): void {
   Atomics.store(state, 0, HALTED);
   Atomics.notify(state, 0);

@@ -9,7 +9,7 @@ import type { MessagePort } from 'node:worker_threads';
 export const WINDOW_BYTES = 256 * 1024;
 
 export class PortStream extends Duplex {
-  /** As on a socket. The rate limiter reads it. */
+  /** The total bytes received, like a socket's `bytesRead`. The rate limiter reads it. */
   bytesRead = 0;
   readonly #port: MessagePort;
   /** Bytes sent, and not yet taken by the other end. */

@@ -36,7 +36,7 @@ function signalOf(id: number): AbortSignal {
 const methods = {
   async start({ options, hasLog }: { options: NodeOptions; hasLog: boolean }) {
     const log = forwardedLog((line) => host.call('log', line));
-    // An application without a logger still gets a process warning of a loss.
+    // Forward warnings even if the application has no logger, so that a data loss still emits a process warning.
     running = await startSystemNode({ ...options, log: hasLog ? log : { ...silentLog, warn: log.warn } });
     const { url, service } = running;
     const calls = Object.entries(service).flatMap(([name, value]) =>

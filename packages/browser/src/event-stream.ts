@@ -1,4 +1,7 @@
-/** Reads a tRPC subscription as server-sent events. `EventSource` cannot send a token in a header. */
+/**
+ * Reads a tRPC subscription as server-sent events. It uses `fetch`, because `EventSource` cannot send a token in a
+ * header.
+ */
 import { MendlogError } from '@mendlog/core';
 import { errorIn, errorOfResponse } from './server-error.js';
 
@@ -7,10 +10,12 @@ export interface SubscriptionEvent {
   readonly data: unknown;
 }
 
-/** The server pings an idle subscription every five seconds. */
+/** How long a subscription may be silent before it counts as lost. The server pings an idle one every five seconds. */
 export const SILENCE_MS_MAX = 15_000;
 
-/** Ends when the signal aborts. Otherwise it throws a MendlogError. */
+/**
+ * Yields the server-sent events at a URL until the signal aborts. If the stream ends otherwise, throws a MendlogError.
+ */
 export async function* eventsAt(
   address: string,
   headers: Record<string, string>,

@@ -16,7 +16,7 @@ export interface ClientOptions {
   readonly url?: string | undefined;
   /** Access token, if required. Anyone who loads the page can read it, so grant only what the page needs. */
   readonly token?: string | undefined;
-  /** How long a read or write waits for its response. Defaults to 10,000. */
+  /** How long a read or write waits for its response, in milliseconds. Defaults to 10,000. */
   readonly timeoutMs?: number | undefined;
 }
 
@@ -32,7 +32,10 @@ export interface WriteResult {
 
 /** The options of `partition.append()`. */
 export interface AppendOptions {
-  /** For 24 hours by default, calls with the same key, partition and token store one record and return its version. */
+  /**
+   * A key that makes the append safe to repeat, such as a request ID. For 24 hours by default, calls with the same key,
+   * partition and token store one record and return its version.
+   */
   readonly idempotencyKey?: string | undefined;
 }
 
@@ -50,7 +53,10 @@ export interface ScanOptions {
 export interface TailOptions {
   /** Stops the tail. */
   readonly signal?: AbortSignal | undefined;
-  /** `now` (default): records written from now on. `start`: all existing records too. A `Date`: those since then. */
+  /**
+   * Where to start. `now` (default): records written from now on. `start`: all existing records too. A `Date`: those
+   * since then.
+   */
   readonly from?: 'now' | 'start' | Date | undefined;
   /** Called when a trim or purge has removed records that the tail had not delivered. */
   readonly onGap?: ((gap: TailGap) => void) | undefined;
@@ -128,7 +134,10 @@ export class BrowserPartition {
     }
   }
 
-  /** Yields records in arrival order until the signal aborts. It reconnects, and skips what it has yielded. */
+  /**
+   * Yields records in arrival order until the signal aborts. It reconnects automatically, and skips records that it has
+   * recently yielded.
+   */
   async *tail(options: TailOptions = {}): AsyncGenerator<BrowserRecord, void, undefined> {
     const { signal, from = 'now', everyMs = EVERY_MS, patienceMs = PATIENCE_MS, onBegin, onGap } = options;
     const yielded = new RecentVersions(REMEMBERED_MAX);

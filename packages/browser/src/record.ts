@@ -16,7 +16,10 @@ export interface BrowserRecord {
 
 type Entry = Omit<SearchPage['records'][number], 'partitionId' | 'eventTimeMs'>;
 
-/** Values that are not JSON, which other programs may store, are returned as text. */
+/**
+ * Converts a record from the server, parsing its value as JSON. Other values, which other programs may store, are
+ * returned as text, or as Base64 if they are not UTF-8.
+ */
 export function recordOf({ version, id, timeMs, key, message, messageBase64 }: Entry): BrowserRecord {
   let value: unknown = message ?? messageBase64;
   try {

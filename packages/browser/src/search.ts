@@ -26,24 +26,27 @@ export interface SearchOptions extends RangeOptions {
 export interface CountOptions extends RangeOptions {
   /** Groups by the value of a field, such as `req.method`. */
   readonly by?: string | undefined;
-  /** Groups by intervals of event time. */
+  /** Groups by event time, in intervals of this many milliseconds. */
   readonly everyMs?: number | undefined;
-  /** Returns only this many of the largest groups, out of any number. */
+  /** Returns only this many of the largest groups. With a limit, the total number of groups is not restricted. */
   readonly limit?: number | undefined;
 }
 
 export interface SearchHit extends BrowserRecord {
   readonly partition: string;
-  /** The time that the value states, or else `timeMs`. */
+  /** The event time in milliseconds since 1970: the timestamp found in the value, or `timeMs` if it has none. */
   readonly eventTimeMs: number;
-  /** The value exactly as stored, unless it is not UTF-8. */
+  /** The value as text, exactly as stored. Absent if it is not UTF-8. */
   readonly text?: string | undefined;
 }
 
 export type CountResult = SearchCounts;
 
 export interface BrowserSearch {
-  /** Runs a filter and its pipes on the detected fields of logs. Returns a page of the newest rows, or a whole aggregate. */
+  /**
+   * Runs a query, which is a filter followed by optional pipes, on the fields detected in log lines. Returns a page of
+   * the newest rows, or all rows of an aggregate.
+   */
   query<Row = Record<string, unknown>>(
     partitions: string | readonly string[],
     query: string,

@@ -14,7 +14,10 @@ export function errorIn(error: unknown): MendlogError {
     : MendlogError.fromShape(shape);
 }
 
-/** The error of an HTTP response without a result. It may be problem details, or come from a proxy or the application. */
+/**
+ * Converts an HTTP response without a result to a MendlogError. The body may be a tRPC error, an HTTP problem details
+ * object, or anything that a proxy or the application returned.
+ */
 export function errorOfResponse(
   status: number,
   body: { error?: unknown; code?: unknown; detail?: unknown } | null,

@@ -14,14 +14,16 @@ interface Subscriber {
   onEnd(error: MendlogError): void;
 }
 
-/** A WebSocket has no backpressure, so a subscription whose consumer is this far behind is interrupted. */
+/** The number of unconsumed events at which a subscription is interrupted, since a WebSocket has no backpressure. */
 const QUEUED_EVENTS_MAX = 64;
 
 export class SocketSubscriptions {
   readonly #subscribers = new Map<number, Subscriber>();
   #heardMs = 0;
 
-  /** Takes every message of the socket. */
+  /**
+   * Routes a message to its subscription, if any. Call it for every message, since each shows that the socket is alive.
+   */
   receive({ id = 0, result, error }: SocketMessage): void {
     this.#heardMs = Date.now();
     const subscriber = this.#subscribers.get(id);
@@ -35,7 +37,10 @@ export class SocketSubscriptions {
     for (const { onEnd } of this.#subscribers.values()) onEnd(error);
   }
 
-  /** Ends when the signal aborts. Otherwise it throws a MendlogError. */
+  /**
+   * Subscribes, and yields the events until the signal aborts. If the subscription ends otherwise, throws a
+   * MendlogError.
+   */
   async *events(
     socket: WebSocket,
     { id, params }: { readonly id: number; readonly params: object },
@@ -75,7 +80,10 @@ export class SocketSubscriptions {
     }
   }
 
-  /** Abandons a socket that does not answer pings: its close event could take minutes. Returns a stop function. */
+  /**
+   * Pings the socket periodically. If it stays silent, treats it as closed at once, since its close event could take
+   * minutes. Returns a function that stops the pings.
+   */
   #keepAlive(socket: WebSocket): () => void {
     let pingedMs = 0;
     const timer = setInterval(() => {

@@ -51,7 +51,7 @@ export class SocketCaller {
     this.#base = options.url.replace(/\/+$/, '');
   }
 
-  /** Rejects with a MendlogError. */
+  /** Calls a procedure over the WebSocket, or over HTTP if that is unavailable. Rejects with a MendlogError. */
   async call(kind: Kind, path: string, input: unknown): Promise<unknown> {
     this.#expectOpen();
     const socket = await this.#open();
@@ -74,7 +74,10 @@ export class SocketCaller {
     }
   }
 
-  /** Ends when the signal aborts or the client closes. Otherwise it throws a MendlogError. */
+  /**
+   * Yields a subscription's events until the signal aborts or the client closes. If it ends otherwise, throws a
+   * MendlogError.
+   */
   async *subscribe(
     path: string,
     input: object,

@@ -35,12 +35,16 @@ export interface WriteOptions {
 /** The options of `append()`, `appendAll()` and `appendMany()`. */
 export interface AppendOptions extends WriteOptions {
   /**
-   * Up to 255 characters that identify this append, such as a request ID. For 24 hours by default, calls with the same key,
-   * partition and token store one record and return its version. A different value gets IDEMPOTENCY_CONFLICT. Of
-   * several values, each gets the key followed by `#` and its index.
+   * A key of up to 255 characters that makes the append safe to repeat, such as a request ID. For 24 hours by default,
+   * calls with the same key, partition and token store one record and return its version. Reusing a key with a
+   * different value rejects with IDEMPOTENCY_CONFLICT. In a call with several values, each value's key is this key
+   * followed by `#` and the value's index.
    */
   readonly idempotencyKey?: string | undefined;
-  /** Defaults to true. If false, the record is smaller, and is not retried. For bulk loads. */
+  /**
+   * Whether the client tags the record so that it can retry the append without creating a duplicate. Defaults to true.
+   * If false, the record is smaller and is not retried, which suits bulk loads.
+   */
   readonly idempotent?: boolean | undefined;
   /**
    * With `ordered`, concurrent appends get versions in call order, even across retries. Only one batch per
@@ -74,11 +78,14 @@ export interface ScanOptions extends CallOptions {
 export interface EntriesOptions extends CallOptions {
   /** Lists only the keys that begin with this text. */
   readonly prefix?: string | undefined;
-  /** Begins after this key. */
+  /** Lists only the keys that sort after this one. */
   readonly after?: string | undefined;
   /** The maximum number of records. By default, there is no limit. */
   readonly limit?: number | undefined;
-  /** Called for each record that the codec cannot decode, which is skipped. By default, throws MALFORMED. */
+  /**
+   * Called for each record that the codec cannot decode, which is skipped. Without this callback, the iteration throws
+   * MALFORMED.
+   */
   readonly onUnreadable?: ((error: MendlogError) => void) | undefined;
 }
 
@@ -113,7 +120,7 @@ export const OPTION_NAMES = {
   }),
 };
 
-/** Throws BAD_REQUEST. */
+/** Throws BAD_REQUEST if an append's options are invalid or cannot be combined. */
 export function checkAppend({ pipeline, idempotent, idempotencyKey }: AppendOptions): void {
   if (idempotencyKey !== undefined) {
     checkIdempotencyKey(idempotencyKey);
@@ -130,7 +137,10 @@ export function checkAppend({ pipeline, idempotent, idempotencyKey }: AppendOpti
     throw new MendlogError('BAD_REQUEST', "pipeline: 'ordered' needs retries; remove idempotent: false");
 }
 
-/** The options for one of several values. An invalid key is left for checkAppend(). */
+/**
+ * Returns the options for the value at `index` of a multi-value append, with an idempotency key of its own. An invalid
+ * key is left for checkAppend() to reject.
+ */
 export function optionsAt(options: AppendOptions, index: number): AppendOptions {
   const { idempotencyKey: key } = options;
   if (!isIdempotencyKey(key)) return options;
@@ -139,7 +149,9 @@ export function optionsAt(options: AppendOptions, index: number): AppendOptions 
   return { ...options, idempotencyKey: `${stem}#${index}` };
 }
 
-/** Throws BAD_REQUEST with the client's option names; a node would report its own field names. */
+/**
+ * Validates scan options in the client, so that BAD_REQUEST names the client's options rather than the node's fields.
+ */
 export function checkScan({ fromTimeMs, toTimeMs, limit, reverse }: ScanOptions): void {
   const isTime = (time: number | undefined) => time === undefined || Number.isSafeInteger(time);
   if (!isTime(fromTimeMs)) throw invalidOption('fromTimeMs', fromTimeMs, EXPECTED_TIME);
@@ -158,7 +170,10 @@ function invalidOption(name: keyof ScanOptions, value: unknown, expected: string
 
 export const LAST_DATE_MS = Date.parse('9999-12-31T23:59:59.999Z');
 
-/** Throws BAD_REQUEST. */
+/**
+ * Converts a Date to milliseconds since 1970, raising earlier times to 0. Throws BAD_REQUEST unless it is a valid Date
+ * before the year 10000.
+ */
 export function timeOf(name: string, date: Date): number {
   if (types.isDate(date) && date.getTime() <= LAST_DATE_MS) return Math.max(0, date.getTime());
   throw new MendlogError(

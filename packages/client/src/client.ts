@@ -73,9 +73,14 @@ export interface ClientOptions {
   readonly token?: string | undefined;
   /** Default consistency level. If unset, the partition's level applies, then the node's (QUORUM). */
   readonly consistency?: Level | undefined;
-  /** Timeout of each attempt of a call, and of the initial connection. Defaults to 5000; may be Infinity. */
+  /**
+   * Timeout in milliseconds of each attempt of a call, and of the initial connection. Defaults to 5000; may be
+   * Infinity.
+   */
   readonly timeoutMs?: number | undefined;
-  /** How long a node may leave a ping unanswered before calls move to another. Defaults to 400. */
+  /**
+   * How long a node may leave a ping unanswered, in milliseconds, before calls move to another node. Defaults to 400.
+   */
   readonly suspectAfterMs?: number | undefined;
   /** Called when the circuit breaker of a repeatedly failing node opens, half-opens or closes. */
   readonly onCircuit?: ((event: CircuitEvent) => void) | undefined;
@@ -131,8 +136,9 @@ export interface Client extends AsyncDisposable {
   /** Counts the records that match a query. Rejects with TOO_LARGE above 10,000 groups. */
   count(partitions: string | readonly string[], query: string, options?: CountOptions): Promise<CountResult>;
   /**
-   * Erases the appended records that match a filter of the query language, as `partition.erase()` does. Check `isComplete`.
-   * Safe to repeat. Rejects with BAD_REQUEST if the filter is empty or has pipes.
+   * Erases the appended records that match a filter of the query language, as `partition.erase()` does. Check the
+   * result's `isComplete` to see whether matches may remain. Safe to repeat. Rejects with BAD_REQUEST if the filter is
+   * empty or has pipes.
    */
   erase(
     partitions: string | readonly string[],
@@ -140,8 +146,8 @@ export interface Client extends AsyncDisposable {
     options?: EraseMatchesOptions,
   ): Promise<ErasedMatches>;
   /**
-   * Creates a partition with its own options. Without this, the first write creates it with the defaults.
-   * Rejects with PARTITION_EXISTS. After WRITE_TIMEOUT or CONNECTION_LOST it may still take effect.
+   * Creates a partition with its own options. Without this, the first write creates it with the defaults. Rejects with
+   * PARTITION_EXISTS if it exists. After WRITE_TIMEOUT or CONNECTION_LOST it may still take effect.
    */
   createPartition(name: string, options?: CreatePartitionOptions): Promise<PartitionDetails>;
   /**
@@ -158,8 +164,8 @@ export interface Client extends AsyncDisposable {
   /** Returns whether the client is ready now, and the state of the cluster. Rejects only if it is aborted. */
   health(options?: ChangeOptions): Promise<HealthCheck>;
   /**
-   * Creates an access token, which cannot exceed this client's permissions or outlive its token. The secret
-   * value, `token`, is returned only this once. Rejects with FORBIDDEN.
+   * Creates an access token, which cannot exceed this client's permissions or outlive its token. The secret value,
+   * `token`, is returned only this once. Rejects with FORBIDDEN if this client may not create such a token.
    */
   createToken(name: string, options: CreateTokenOptions): Promise<CreatedToken>;
   /** Lists the tokens that this client may revoke, oldest first. */
@@ -201,7 +207,10 @@ export function createClient(options: ClientOptions): Client {
   return createClientOn(systemNetwork, options);
 }
 
-/** A client whose appends keep their keys for longer than those of `createClient()`. */
+/**
+ * Creates a client with a custom retry policy for appends, so that they can be retried under the same deduplication key
+ * for longer than with `createClient()`.
+ */
 export function createClientWithRetries(options: ClientOptions, retries: AppendRetries): Client {
   return createClientOn(systemNetwork, options, retries);
 }
@@ -312,7 +321,7 @@ export function createClientOn(
   return Object.assign(client, { [POOL]: pool });
 }
 
-/** The connections of a client, or of a copy of one. Throws BAD_REQUEST for any other value. */
+/** Returns the connection pool of a client, or of a shallow copy of one. Throws BAD_REQUEST for any other value. */
 export function poolOf(client: Client): NodePool {
   const pool: unknown = Reflect.get(Object(client), POOL);
   if (pool instanceof NodePool) return pool;
@@ -320,8 +329,8 @@ export function poolOf(client: Client): NodePool {
 }
 
 /**
- * The credentials that a connection tries, in order. Nodes may still use the secret as an earlier release
- * parsed it, and older nodes do not accept the owner proof.
+ * The credentials that a connection tries, in order. Nodes may still use the secret as an earlier release parsed it,
+ * and older nodes do not accept the token derived from the secret (`ownerProof`).
  */
 function keysOf({ secret, token: given }: ClientOptions): ConnectionKey[] {
   // A token that was read from a file ends with a newline.

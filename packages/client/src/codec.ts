@@ -18,7 +18,7 @@ export interface Schema<T> {
 
 /** A schema that also declares the type that it accepts, as zod and other Standard Schema libraries do. */
 export interface SchemaWithInput<T, Input> extends Schema<T> {
-  /** Only its type is used. */
+  /** The Standard Schema property, from which the input type is inferred. It is not read at run time. */
   readonly '~standard': { readonly types?: { readonly input: Input } | undefined };
 }
 
@@ -79,7 +79,7 @@ function checkReadsBack<T>(schema: Schema<T>, stored: T, text: string): void {
     throw new TypeError('JSON loses the entries of a Map or Set; use an array or object, or a codec');
 }
 
-/** Ignores the order of keys. */
+/** Whether two JSON texts hold the same value, ignoring the order of keys. */
 function isSameJson(text: string, other: string | undefined): boolean {
   return text === other || (other !== undefined && isDeepStrictEqual(JSON.parse(text), JSON.parse(other)));
 }

@@ -1,7 +1,7 @@
 /** Copies the options of a call that uses them later, so that the caller may change or reuse its objects. */
 import { types } from 'node:util';
 
-/** The deepest option is a cursor's list of positions. The limit also ends cycles. */
+/** The maximum depth to copy, enough for the deepest option: a cursor's list of positions. It also stops cycles. */
 const DEPTH_MAX = 4;
 
 export function copyOptions<T>(options: T, depth = DEPTH_MAX): T {

@@ -95,7 +95,7 @@ interface DeletedKey extends Omit<ReadRecord<never>, 'value'> {
 
 export interface PartitionOptions<T, Input = never> {
   readonly codec: Codec<T, T | Input>;
-  /** If undefined, the partition's level applies, then the node's. */
+  /** The client's default consistency level. If undefined, the partition's level applies, then the node's. */
   readonly consistency: Level | undefined;
   readonly pool: NodePool;
   readonly batcher: WriteBatcher;
@@ -137,9 +137,9 @@ export class Partition<T, Input = never> {
   }
 
   /**
-   * Appends a record. Resolves once as many replicas as the consistency level requires have flushed it.
-   * Retries without creating duplicates after an unknown outcome, an overloaded node, or a concurrent trim or
-   * fence.
+   * Appends a record. Resolves once as many replicas as the consistency level requires have flushed it. Retries without
+   * creating duplicates after an unknown outcome, an overloaded node, or a concurrent trim or fence (the version cutoff
+   * that replicas set before they purge deleted keys).
    *
    * Nothing was written after UNREACHABLE, UNAVAILABLE, OVERLOADED, DISK_FULL, DISK_FAILED, TRIMMED, FENCED,
    * CLOSED, TOO_LARGE or BAD_REQUEST (whose `cause` is the codec's or schema's error, if any). After
@@ -192,7 +192,10 @@ export class Partition<T, Input = never> {
     return allStored(await settled(this.#appendKeyed([...values], options), options));
   }
 
-  /** Returns a promise for each value. An invalid value fails alone, so that the call can be repeated with it corrected. */
+  /**
+   * Appends values under one idempotency key, and returns a promise for each. If any value is invalid, none is sent, so
+   * that the call can be repeated with that value corrected.
+   */
   #appendKeyed(values: readonly (T | Input)[], options: AppendOptions): Promise<WriteResult>[] {
     const { codec, keyed, pending } = this.#options;
     const appends = values.map((given, index) => {
@@ -385,9 +388,9 @@ export class Partition<T, Input = never> {
   }
 
   /**
-   * Calls the handler with batches of records, at least once each, from the start of the partition or from where
-   * the consumer of this name stopped. Its cursor is committed when the handler has returned, and a handler that
-   * throws is retried. Of several processes with one name, one is active.
+   * Calls the handler with batches of records, at least once each, from the start of the partition or from where the
+   * consumer of this name stopped. Its cursor is committed when the handler has returned, and a handler that throws is
+   * retried. If several processes use the same consumer name, one is active and the others stand by.
    *
    * Waits out outages, and resolves after the signal aborts. Rejects with UNAUTHORIZED, FORBIDDEN, MALFORMED or
    * CLOSED, or if it cannot commit the last batch.
@@ -452,7 +455,8 @@ export class Partition<T, Input = never> {
 
   /**
    * Erases up to 1,000 appended records by their versions. No quorum read returns them afterwards, and no repair brings
-   * them back. Their bytes stay on disk until `client.cluster.wipe()`. Needs `administer` and `read`. Safe to repeat.
+   * them back. Their bytes stay on disk until `client.cluster.wipe()`. Needs the permissions `administer` and `read`.
+   * Safe to repeat.
    */
   erase(versions: readonly string[], options: EraseOptions = {}): Promise<Erasure> {
     return eraseVersions(this.#options.pool, this.name, versions, options);
@@ -469,7 +473,10 @@ export class Partition<T, Input = never> {
     return this.#whenReady(value, (bytes) => batcher.write(this.name, { flags, keyPart, value: bytes }, how));
   }
 
-  /** A write that has to wait gets a copy of the value, which the application may change meanwhile. */
+  /**
+   * Runs a write once the cluster layout is known. A write that has to wait gets a copy of the value, which the
+   * application may change meanwhile.
+   */
   #whenReady(value: Uint8Array, write: (value: Uint8Array) => Promise<WriteResult>): Promise<WriteResult> {
     const { pool, pending } = this.#options;
     pending.expectOpen();
@@ -516,7 +523,9 @@ function encoded<T>(codec: Codec<unknown, T>, value: T): Uint8Array {
   }
 }
 
-/** JavaScript callers can omit the key, which would turn a put into an append. */
+/**
+ * Throws BAD_REQUEST unless the key is a string. JavaScript callers can omit it, which would turn a put into an append.
+ */
 function checkKey(key: string): void {
   if (typeof key !== 'string')
     throw new MendlogError('BAD_REQUEST', `key must be a string, not ${typeof key}`);

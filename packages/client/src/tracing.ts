@@ -27,7 +27,7 @@ export function traced<Result>(
   );
 }
 
-/** A batched request joins the trace of its first traced call. */
+/** Returns the trace context for a batched request, which joins the trace of its first traced call. */
 export function traceOf(calls: readonly { readonly span: Span | undefined }[]): { traceparent?: string } {
   for (const { span } of calls) if (span !== undefined) return { traceparent: span.traceparent };
   return {};

@@ -10,8 +10,8 @@ import {
 /** A running node, returned by `createNode()`. */
 export interface MendlogNode extends BareNode {
   /**
-   * Creates a new in-process client that is closed with this node; reuse it. It has full access through the
-   * node's secret unless a `token` restricts it. Throws BAD_CONFIG or CLOSED.
+   * Creates an in-process client that is closed with this node. Each call creates a new one, so keep and reuse it. The
+   * client has full access through the node's secret unless a `token` restricts it. Throws BAD_CONFIG or CLOSED.
    */
   client(options?: Omit<ClientOptions, 'nodes' | 'secret'>): Client;
 }
@@ -23,7 +23,7 @@ export interface MendlogNode extends BareNode {
 export function createNode(options: LoneNodeOptions): Promise<MendlogNode>;
 export function createNode(options: NodeOptions): Promise<MendlogNode>;
 export async function createNode(options: NodeOptions | LoneNodeOptions): Promise<MendlogNode> {
-  // The caller may wipe its buffer once the node has started.
+  // Copy the secret, because the caller may wipe its buffer once the node has started.
   const ownSecret = ArrayBuffer.isView(options?.secret) ? new Uint8Array(options.secret) : options?.secret;
   // The branches select different overloads: neither accepts the union.
   const node = await (isLone(options) ? createBareNode(options) : createBareNode(options));
@@ -42,7 +42,7 @@ export async function createNode(options: NodeOptions | LoneNodeOptions): Promis
     });
   };
 
-  // The node itself keeps running while its clients flush.
+  // Report not ready as soon as `close()` is called, although the node keeps running while its clients flush.
   const health: MendlogNode['health'] = async () => {
     const check = await node.health();
     return isClosed ? { ...check, isReady: false, reason: `the node ${node.id} is closed` } : check;

@@ -1,6 +1,6 @@
 /** The main entry of the `mendlog` package: all that client and node export, with a node that has `client()`. */
 
-// First, so that an app's bundle which contains the node fails with the advice of wasm-file.ts.
+// Imported first, so that an application which has bundled the node fails with the explanatory error of wasm-file.ts.
 import '@mendlog/merkle';
 
 export * from '@mendlog/client';

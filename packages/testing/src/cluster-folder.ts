@@ -10,7 +10,10 @@ import { type DataDirLock, lockDataDir } from '@mendlog/storage';
 
 const PREFIX = 'mendlog-cluster-';
 const IN_MEMORY = '/dev/shm';
-/** Nodes reserve space, so a few test clusters could fill a smaller /dev/shm, as in most containers. */
+/**
+ * The free space that /dev/shm needs in order to be used. Nodes reserve space, so a few test clusters could fill a
+ * smaller one, as found in most containers.
+ */
 const FREE_BYTES_MIN = 2 * 1024 ** 3;
 const ATTEMPTS_MAX = 5;
 
@@ -67,7 +70,10 @@ export function removeAbandoned(): void {
   }
 }
 
-/** Retries, because another process that probes the lock creates a file in the directory. */
+/**
+ * Removes a directory and releases its lock. Retries, because another process that probes the lock creates a file in
+ * the directory.
+ */
 function removeFolder(path: string, lock: DataDirLock): void {
   // Windows cannot remove a directory that has an open file.
   const isWindows = process.platform === 'win32';
@@ -76,7 +82,10 @@ function removeFolder(path: string, lock: DataDirLock): void {
   if (!isWindows) lock.release();
 }
 
-/** Prefers tmpfs, where flushes are free: test data need not survive a reboot. */
+/**
+ * Returns the directory in which clusters are created. Prefers tmpfs, where flushes are free: test data need not
+ * survive a reboot.
+ */
 function parentFolder(): string {
   try {
     accessSync(IN_MEMORY, constants.W_OK);

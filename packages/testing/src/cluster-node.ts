@@ -65,7 +65,7 @@ export class ClusterNode implements TestNode {
     return this.#network.stateOf(this.id);
   }
 
-  /** Undefined while the node is killed. */
+  /** The running instance, or undefined while the node is killed. */
   get node(): MendlogNode | undefined {
     return this.#node;
   }
@@ -74,7 +74,10 @@ export class ClusterNode implements TestNode {
     return this.#start !== undefined;
   }
 
-  /** Whether a proxy leads to this peer. One that was added later is reached directly, and so cannot be cut off. */
+  /**
+   * Whether this node reaches a peer through a fault-injecting proxy. A peer that was added after this node started is
+   * reached directly, and so cannot be cut off.
+   */
   hasLinkTo(id: string): boolean {
     return this.#linked.includes(id);
   }

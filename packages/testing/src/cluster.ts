@@ -14,9 +14,12 @@ export interface ClusterOptions extends TestNodeOptions {
 
 const NODES_MAX = 9;
 const NOTICE_MS = 4000;
-/** Below the 5 s default timeout of Jest and Vitest, so that a test fails with the actual reason. */
+/**
+ * The default timeout of `untilHealed()`. It is below the 5 s default timeout of Jest and Vitest, so that a test fails
+ * with the actual reason.
+ */
 const HEALING_MS = 4000;
-/** Lets a request to a paused node fail over within those five seconds. */
+/** The client's timeout. It lets a request to a paused node fail over within a test's default timeout of 5 s. */
 const CLIENT_TIMEOUT_MS = 2000;
 
 /** Starts a cluster and waits until all nodes see each other. Rejects like createNode, after cleaning up. */
@@ -139,8 +142,10 @@ export class TestCluster implements AsyncDisposable {
     await this.#change(id, 'paused', 'running');
   }
 
-  /** Cuts the node off from its peers, but not from clients. Resolves once all nodes have detected it.
-   * A node that is older than the last `addNode` is restarted first. */
+  /**
+   * Cuts the node off from its peers, but not from clients. Resolves once all nodes have detected it. A node that has
+   * been running since before the last `addNode()` is restarted first.
+   */
   async isolate(id: string): Promise<void> {
     const node = this.#expect(id, ['running']);
     if (!this.#nodes.every((other) => node.hasLinkTo(other.id))) {
@@ -150,7 +155,7 @@ export class TestCluster implements AsyncDisposable {
     await this.#change(id, 'running', 'isolated');
   }
 
-  /** Ends the isolation of a node. Resolves when all have noticed. */
+  /** Ends the isolation of a node. Resolves once all nodes have detected that it is back. */
   async rejoin(id: string): Promise<void> {
     await this.#change(id, 'isolated', 'running');
   }
@@ -201,7 +206,10 @@ export class TestCluster implements AsyncDisposable {
     await untilNothingIsMissing(what, NOTICE_MS, () => notNoticed(this.#nodes));
   }
 
-  /** Without any connection the client fails calls at once, and it reconnects only after a backoff. */
+  /**
+   * Waits until the client has reconnected. Without any connection it fails calls at once, and it reconnects only after
+   * a backoff.
+   */
   async #untilClientReconnects(): Promise<void> {
     await untilNothingIsMissing('the client has not reconnected', NOTICE_MS, async () => {
       try {

@@ -21,7 +21,10 @@
 #define VARIABLE "FAILING_DISK"
 #define FAULT_BYTES 128
 #define POLL_US 10000
-/* The limits of the time that is multiplied: a flush in memory takes none, and a preempted one far too much. */
+/*
+ * Bounds on the measured flush time that a slowdown multiplies: a flush in memory takes no time, and a preempted one
+ * far too much.
+ */
 #define FLUSH_US_MIN 1000
 #define FLUSH_US_MAX 10000
 
@@ -36,7 +39,7 @@ static long long now_us(void) {
   return now.tv_sec * 1000000LL + now.tv_nsec / 1000;
 }
 
-/* Returns whether there is a fault. */
+/* Reads the control file into `fault`, and returns whether a fault is set. */
 static int read_fault(char *fault) {
   const char *path = getenv(VARIABLE);
   int fd = path ? open(path, O_RDONLY | O_CLOEXEC) : -1;
@@ -46,10 +49,16 @@ static int read_fault(char *fault) {
   return length > 0;
 }
 
-/* LMDB has two meta pages ("head"), and alternates between them. */
+/*
+ * Returns the part of an LMDB file at an offset: "head" for the two meta pages, which LMDB alternates between, or
+ * "pages".
+ */
 static const char *part_at(off64_t at) { return at < 2 * sysconf(_SC_PAGESIZE) ? "head" : "pages"; }
 
-/* Only LMDB has parts: any write to another file of the store matches. */
+/*
+ * Returns whether a fault applies to the file `fd`. For LMDB's data.mdb, the part being written must match too
+ * (`is_part`). For the store's other files, any write matches.
+ */
 static int matches(int fd, const char *file, int is_part) {
   char name[4096] = "", link[64];
   snprintf(link, sizeof link, "/proc/self/fd/%d", fd);

@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 
 export interface DiskRefusal {
-  /** A part of the paths of the files that fail. `log` matches the whole store. */
+  /** A substring of the paths of the files that fail. `log` matches the whole store. */
   readonly file: 'data.mdb' | 'journal' | 'segment' | 'log';
   readonly error: 'EIO' | 'ENOSPC' | 'EDQUOT';
   /** The part of an LMDB commit that fails: its pages, their flush, or the meta page. */
@@ -31,7 +31,10 @@ export async function buildFailingDisk(folder: string): Promise<string | undefin
   }
 }
 
-/** Has one fault at a time. It cannot affect a program that bypasses the C library, as Go programs do. */
+/**
+ * Controls the disk faults of a process, one fault at a time. It cannot affect a program that bypasses the C library,
+ * as Go programs do.
+ */
 export class FailingDisk {
   readonly #library: string;
   readonly #controlFile: string;
@@ -52,12 +55,12 @@ export class FailingDisk {
     writeFileSync(this.#controlFile, `refuse ${fields.join(' ')}`);
   }
 
-  /** Flushes wait, without an error, until `work` is called. */
+  /** Makes flushes block, without an error, until `work()` is called. */
   hang(): void {
     writeFileSync(this.#controlFile, 'hang');
   }
 
-  /** Multiplies the time of each flush, which counts as 1 to 10 ms, by an integer. */
+  /** Multiplies the duration of each flush by an integer factor. The real duration is first clamped to 1 to 10 ms. */
   slowDown(factor: number): void {
     writeFileSync(this.#controlFile, `slow ${factor}`);
   }

@@ -1,4 +1,7 @@
-/** Carries one direction of a connection through a gate. Delayed chunks travel together, as on a long cable. */
+/**
+ * Forwards one direction of a connection through a LinkGate. The delays of successive chunks overlap, as on a
+ * high-latency link.
+ */
 import type { Socket } from 'node:net';
 import type { LinkGate } from './link-gate.js';
 
@@ -18,7 +21,7 @@ export async function forward(source: Socket, sink: Socket, gate: LinkGate): Pro
         await written(sink, bytes);
         bytesInFlight -= bytes.length;
       });
-      // It is awaited later, at the latest when the window is full.
+      // Avoid an unhandled rejection. The promise is awaited later, at the latest when the window is full.
       delivered.catch(() => {});
       if (!gate.isDelayed || bytesInFlight > WINDOW_BYTES) await delivered;
     }
@@ -31,7 +34,7 @@ export async function forward(source: Socket, sink: Socket, gate: LinkGate): Pro
 }
 
 async function* burstsOf(source: Socket, gate: LinkGate): AsyncGenerator<Uint8Array> {
-  // A source that has ended can still be written to.
+  // Keep the socket open after its last read, because the other direction may still write to it.
   for await (const chunk of source.iterator({ destroyOnReturn: false }))
     for (let rest: Uint8Array = chunk; rest.length > 0; ) {
       const burst = rest.subarray(0, gate.burstBytes);

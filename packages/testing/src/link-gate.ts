@@ -1,13 +1,18 @@
 /** Controls one direction of a link between two processes. */
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 
-/** hold: data is held back. refuse: connections are reset and new ones are rejected. */
+/**
+ * The state of a link. `open`: data passes. `hold`: data is held back. `refuse`: connections are reset and new ones are
+ * rejected.
+ */
 export type LinkMode = 'open' | 'hold' | 'refuse';
 
-/** A timer that fires up to this late costs the link none of its rate. */
+/**
+ * The length of one burst on a rate-limited link. A timer that fires up to this late does not reduce the link's rate.
+ */
 const BURST_MS = 10;
 
-/** The set of waiters is bounded: at most two per connection. */
+/** Blocks, delays or rate-limits the data in one direction of a link. At most two waiters per connection are queued. */
 export class LinkGate {
   #state: LinkMode = 'open';
   #delayMs = 0;
@@ -28,7 +33,9 @@ export class LinkGate {
     return Math.ceil((this.#bitsPerSecond * BURST_MS) / 8000);
   }
 
-  /** The delay is one-way. All connections through the gate share the rate. */
+  /**
+   * Sets the gate's mode, its one-way delay and its bandwidth. All connections through the gate share the bandwidth.
+   */
   set(state: LinkMode, delayMs = 0, bitsPerSecond = Number.POSITIVE_INFINITY): void {
     if (!(bitsPerSecond > 0)) throw new TypeError(`bitsPerSecond is ${bitsPerSecond}: it must be above 0`);
     this.#state = state;

@@ -25,7 +25,10 @@ export class Link {
   readonly #sockets = new Map<Socket, Gates>();
   #targetPort = 0;
 
-  /** `clientGates` apply to clients, which also learn this address from the nodes. */
+  /**
+   * Creates a proxy whose `gates` apply to connections from nodes. Clients also learn this address from the nodes, and
+   * use `clientGates` if given.
+   */
   constructor(gates: Gates, clientGates?: Gates) {
     this.#gates = gates;
     this.#clientGates = clientGates;
@@ -96,7 +99,10 @@ function isRefused({ out, back }: Gates): boolean {
   return out.isRefused || back.isRefused;
 }
 
-/** Nodes send a bearer credential in their first bytes. Those of clients start with `mendlog_`. */
+/**
+ * Whether a connection comes from a node, judged by the bearer credential in its first bytes. A client's credential, if
+ * it has one, starts with `mendlog_`.
+ */
 async function isNode(caller: Socket): Promise<boolean> {
   await new Promise((resolve) => caller.once('readable', resolve).once('close', resolve));
   const head: unknown = caller.read();

@@ -11,7 +11,8 @@ import { Link } from './link.js';
 import { LinkGate, type LinkMode } from './link-gate.js';
 
 /**
- * An `isolated` node is cut off from its peers, but reachable by clients. A `paused` one responds to no one.
+ * The state of a node in a test cluster. An `isolated` node is cut off from its peers, but reachable by clients. A
+ * `paused` one responds to no one.
  */
 export type NodeState = 'running' | 'isolated' | 'paused' | 'killed';
 
@@ -32,7 +33,7 @@ export class Network {
   readonly #links = new Set<OpenLink>();
   readonly #clientUrls = new Map<string, string>();
 
-  /** No node runs at first. */
+  /** Opens a client URL for each of these nodes. The nodes begin in the state `killed`. */
   async open(ids: readonly string[]): Promise<void> {
     for (const id of ids) this.#states.set(id, 'killed');
     await Promise.all(ids.map(async (id) => this.#clientUrls.set(id, await this.#open(id, id))));
@@ -63,7 +64,7 @@ export class Network {
     return Object.fromEntries(urls);
   }
 
-  /** Takes effect synchronously. */
+  /** Sets a node's state, and applies it to all links synchronously. */
   setState(id: string, state: NodeState): void {
     this.#states.set(id, state);
     if (state === 'killed') {

@@ -19,7 +19,7 @@ export class Abandonment {
     return this.#controller.signal;
   }
 
-  /** Only the first call has an effect. */
+  /** Marks the call as abandoned and aborts its signal. Calling this again has no effect. */
   abandon(reason: Error): void {
     if (this.#reason !== undefined) return;
     this.#reason = reason;

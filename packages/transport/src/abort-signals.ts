@@ -5,7 +5,10 @@ import { MendlogError } from '@mendlog/core';
 import type { Runtime } from './runtime.js';
 import { tasksOf } from './tasks/index.js';
 
-/** Throws BAD_REQUEST. Avoids `instanceof`, which would reject a signal from another realm. */
+/**
+ * Throws BAD_REQUEST if the value is neither undefined nor an AbortSignal. Avoids `instanceof`, which would reject a
+ * signal from another realm.
+ */
 export function checkSignal(signal: AbortSignal | undefined): void {
   if (signal === undefined || typeof signal?.addEventListener === 'function') return;
   throw new MendlogError('BAD_REQUEST', 'signal is not an AbortSignal: pass controller.signal');
@@ -39,8 +42,8 @@ export function untilAborted<Result>(
 }
 
 /**
- * An abort controller that also follows a parent signal. Unlike `AbortSignal.any`, it keeps the parent alive:
- * Node.js 20 would collect one from `AbortSignal.timeout` before it fires.
+ * An abort controller that also aborts when a parent signal does. Unlike `AbortSignal.any`, it keeps the parent alive:
+ * Node.js 20 would garbage collect a parent made by `AbortSignal.timeout` before it fires.
  */
 export class LinkedAbort extends AbortController implements Disposable {
   readonly #parent: AbortSignal | undefined;
@@ -63,7 +66,10 @@ export class LinkedAbort extends AbortController implements Disposable {
 
 const SILENCE_CHECK_MS = 250;
 
-/** Aborts a call when its node falls silent, however long the timeout is. A slow node still answers pings. */
+/**
+ * Runs a call and aborts it if its node stops answering pings, however long the call's timeout is. A node that is
+ * merely slow still answers pings, so its call continues.
+ */
 export async function untilSilent<Result>(
   runtime: Runtime,
   isResponsive: () => boolean,

@@ -15,7 +15,9 @@ import { messageSocketOf } from './websocket.js';
 
 export interface BinaryAdapterOptions extends ServedConnectionsOptions<IncomingMessage> {
   readonly runtime?: Runtime;
-  /** Lets callers check whom they have reached. A gateway has none. */
+  /**
+   * The node ID sent in the handshake response, so that callers can check which node they reached. A gateway has none.
+   */
   readonly nodeId?: string | undefined;
   /** Protocol versions, the latest first. Defaults to all that this release supports. */
   readonly protocols?: readonly string[];

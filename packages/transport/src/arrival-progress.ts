@@ -1,10 +1,13 @@
-/** On a slow network one message can take seconds, and pings wait behind it. Its bytes show that the sender is alive. */
+/**
+ * Detects a message that is still arriving. On a slow network one message can take seconds and pings wait behind it, so
+ * its incoming bytes serve as proof that the sender is alive.
+ */
 import type { Readable } from 'node:stream';
 import type { WebSocket } from 'ws';
 import { systemRuntime } from './system-runtime.js';
 
 const REPORT_MS = 100;
-/** Smaller reads are pings, receipts and the like. */
+/** The smallest socket read that counts as progress. Smaller ones are pings, delivery receipts and the like. */
 const READ_BYTES_MIN = 512;
 
 /** The payload of the unsolicited pong (RFC 6455, section 5.5.3) with which a server reports progress. */

@@ -14,12 +14,12 @@ export interface CallOptions {
   readonly timeoutMs?: number | undefined;
   /** The parent span of the call. */
   readonly traceparent?: string | undefined;
-  /** Overrides the lane of the procedure, between nodes. */
+  /** Overrides the procedure's lane (priority class). Only connections between nodes have lanes. */
   readonly lane?: Lane | undefined;
 }
 
 export interface Query<Input, Output> {
-  /** Like all calls, rejects with a MendlogError. */
+  /** Calls a read-only procedure. Like all calls, it rejects with a MendlogError. */
   query(input: Input, options?: CallOptions): Promise<Output>;
 }
 
@@ -31,7 +31,10 @@ export interface SubscribeOptions<Item> {
   readonly onData: (item: Item) => void;
   readonly onError?: ((error: unknown) => void) | undefined;
   readonly onComplete?: (() => void) | undefined;
-  /** For consumers that return credit themselves. By default an item is consumed when `onData` returns. */
+  /**
+   * The flow-control window of a consumer that reports consumed items itself. By default, an item counts as consumed
+   * when `onData` returns.
+   */
   readonly window?: CreditWindow | undefined;
 }
 
@@ -39,7 +42,7 @@ export interface Subscription<Input, Item> {
   subscribe(input: Input, options: SubscribeOptions<Item>): { unsubscribe(): void };
 }
 
-/** `timeoutMs` is the default timeout. */
+/** Creates an RPC proxy that sends its calls with `send`. `timeoutMs` applies to calls that set no timeout. */
 export function callsOver<Calls extends object>(send: SendCall, timeoutMs: number): Calls {
   const request = (type: 'query' | 'mutation') => (path: string, input: unknown, options: CallOptions) =>
     new Promise((resolve, reject) => {

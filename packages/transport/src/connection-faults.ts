@@ -41,7 +41,7 @@ const MINUTE_MS = 60_000;
 
 export interface Refusal {
   readonly reason: FaultReason;
-  /** Such as `401 Unauthorized`. */
+  /** The HTTP status code and text, such as `401 Unauthorized`. */
   readonly status: string;
   /** An explanation for the connecting client. */
   readonly why: string;
@@ -60,7 +60,7 @@ export class ConnectionFaults {
     this.#nowMs = nowMs;
   }
 
-  /** Connections ended since the start, by reason. */
+  /** The number of connections closed or rejected since startup, by reason. */
   get counts(): ReadonlyMap<FaultReason, number> {
     return this.#counts;
   }

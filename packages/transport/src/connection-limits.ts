@@ -5,9 +5,9 @@
 import { LIMITS } from '@mendlog/core';
 
 export interface Grant {
-  /** Calls and subscriptions. */
+  /** The maximum number of calls and subscriptions in flight. */
   readonly calls: number;
-  /** Total size of their requests. */
+  /** The maximum total size of the requests in flight. */
   readonly bytes: number;
 }
 

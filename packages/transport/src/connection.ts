@@ -1,13 +1,14 @@
 /**
  * An RPC connection to one node, using binary WebSocket messages.
  *
- * It reconnects with jittered backoff and never queues calls while disconnected: they are rejected unsent,
- * with UNREACHABLE, or UNAUTHORIZED if the node rejected the credentials. A call that times out, is aborted
- * or loses its socket rejects with CONNECTION_LOST, and may or may not have been executed. The node is
- * notified and stops working on it. The node's grant limits the number and size of calls in flight; calls
- * beyond it are rejected unsent with OVERLOADED.
+ * It reconnects with jittered backoff and never queues calls while disconnected: they are rejected unsent, with
+ * UNREACHABLE, or UNAUTHORIZED if the node rejected the credentials. A call that times out, is aborted or loses its
+ * socket rejects with CONNECTION_LOST, and may or may not have been executed. The node is notified and stops working on
+ * it. The limits that the node grants in the handshake bound the number and size of calls in flight; calls beyond them
+ * are rejected unsent with OVERLOADED.
  *
- * It also replaces a socket that is open but of no use: see redial-rule.ts.
+ * It also replaces an open socket that is silent, or leads to the wrong node or to one without a quorum: see
+ * redial-rule.ts.
  */
 
 import type { Duplex } from 'node:stream';
@@ -62,19 +63,22 @@ export interface ConnectionOptions extends ConnectionKey {
   readonly timeoutMs?: number;
   /** Protocol versions, the latest first. Defaults to all that this release supports. */
   readonly protocols?: readonly string[];
-  /** The procedures that do not take the call lane, by path. */
+  /** The lane (priority class) of each procedure, by path. Unlisted procedures use the `call` lane. */
   readonly lanes?: ReadonlyMap<string, Lane>;
   /** How long a ping may stay unanswered before the node is suspected. */
   readonly suspectAfterMs?: number | undefined;
   /** The ID of the node that the URL should lead to. Undefined if any will do. */
   readonly expectedNode?: () => string | undefined;
-  /** Watches for silence all the time. By default, a connection without calls is probed every two seconds. */
+  /** Checks continuously that the node responds. By default, a connection without calls is probed every two seconds. */
   readonly isAlwaysWatched?: boolean;
   /** Called when `isSuspected` changes on the open connection. */
   readonly onSuspicion?: () => void;
-  /** Called when the node reports a change of its disk or its links. `aside` is up to date by then. */
+  /**
+   * Called when the node reports a change in the health of its disk or its peer links, with the IDs of the peers that
+   * have stopped responding to it. `aside` is up to date by then.
+   */
   readonly onCondition?: (silentPeers: readonly string[]) => void;
-  /** Called up to ten times a second while a message travels in parts, in either direction. */
+  /** Called up to ten times a second while a partly transferred message makes progress, in either direction. */
   readonly onProgress?: () => void;
   readonly onOpen?: () => void;
   /** Called when the node reports that the members of the cluster may have changed. */
@@ -111,9 +115,9 @@ export class Connection<Calls extends object> {
   #node: string | undefined;
   /** Set while the connection is open. */
   #socket: MessageSocket | undefined;
-  /** The socket as a link, if the protocol has lanes. */
+  /** The Link that multiplexes the socket into priority lanes, if the protocol version supports them. */
   #link: Link | undefined;
-  /** Set if the protocol has send times. */
+  /** The estimate of the server's clock. Set if calls carry their send time in this protocol version. */
   #serverClock: ServerClock | undefined;
   #aside: string | undefined;
   #arrivals = 0;
@@ -160,7 +164,9 @@ export class Connection<Calls extends object> {
     return this.isOpen && !this.#silence.isSilent;
   }
 
-  /** The node has left a ping unanswered for `suspectAfterMs`. This happens well before it counts as unresponsive. */
+  /**
+   * Whether the node has left a ping unanswered for `suspectAfterMs`, which is well before it counts as unresponsive.
+   */
   get isSuspected(): boolean {
     return this.#silence.isSuspected;
   }
@@ -170,17 +176,17 @@ export class Connection<Calls extends object> {
     return this.#node;
   }
 
-  /** Records who is at the other end of the open socket, for a server whose handshake does not say. */
+  /** Sets the ID of the node at the other end of the open socket, for a server whose handshake does not include it. */
   identify(node: string): void {
     if (this.isOpen) this.#node = node;
   }
 
-  /** Why the node has stepped aside as coordinator, if it has. */
+  /** The reason why the node has stepped aside (left coordination to other replicas), or undefined if it has not. */
   get aside(): string | undefined {
     return this.#aside;
   }
 
-  /** Grows with every sign of traffic other than a pong. */
+  /** A count of the frames and progress reports received. Replies to pings are not counted. */
   get arrivals(): number {
     return this.#arrivals;
   }
@@ -190,7 +196,9 @@ export class Connection<Calls extends object> {
     return this.#pending.bytes;
   }
 
-  /** See Link. It is 0 without lanes. */
+  /**
+   * How long the oldest undelivered message has been delayed (see `Link.backlogMs`), or 0 if the protocol has no lanes.
+   */
   get backlogMs(): number {
     return this.#link?.backlogMs ?? 0;
   }
@@ -200,7 +208,7 @@ export class Connection<Calls extends object> {
     return this.#refusal;
   }
 
-  /** The node has closed the connection in a graceful shutdown, and is not back yet. */
+  /** Whether the node has closed the connection in a graceful shutdown, and is not back yet. */
   get hasShutDown(): boolean {
     return this.#hasShutDown;
   }
@@ -225,7 +233,10 @@ export class Connection<Calls extends object> {
     return this.isOpen;
   }
 
-  /** Stops waiting for some procedures, so that their callers can turn to another node. `why` follows the URL. */
+  /**
+   * Rejects the pending calls whose path matches `isMeant` with CONNECTION_LOST, so that their callers can try another
+   * node. The error message is the URL followed by `why`.
+   */
   abandon(isMeant: (path: string) => boolean, why: string): void {
     this.#pending.abandon(isMeant, why);
   }
@@ -348,7 +359,7 @@ export class Connection<Calls extends object> {
     return defectOf({ isSilent, node: this.#node, aside: this.#aside }, this.#options.expectedNode?.());
   }
 
-  /** Dials a spare socket if the open one has a defect. */
+  /** Dials a spare socket if the open one has a defect (redial-rule.ts), and switches to it if it proves better. */
   #review(): void {
     if (this.#isInProcess || this.#spare?.isOnTrial) return;
     const wasSilent = this.#silence.isSilent;
@@ -358,7 +369,7 @@ export class Connection<Calls extends object> {
     const spare: SpareSocket = new SpareSocket(this.#ports, target, {
       onRefused: this.#keyRotation(),
       onReady: (open, state) => {
-        // On a slow link, pings wait behind calls that are still being answered.
+        // A socket that has delivered responses meanwhile is not silent: on a slow link, pings wait behind them.
         const isSilent = wasSilent && this.#silence.isSilent && this.#deliveries === deliveries;
         if (defectOf(state, this.#options.expectedNode?.()) < this.#defect(isSilent))
           this.#switchTo(spare, open);
@@ -407,7 +418,10 @@ export class Connection<Calls extends object> {
     this.#connect();
   }
 
-  /** Bytes of any lane count only while they hold up the others: large calls on a fast link arrive in parts too. */
+  /**
+   * Returns when a transfer last made progress, which extends the timeouts of bulk calls. Progress outside the bulk
+   * lane counts only while the link is backlogged, because large calls arrive in parts on a fast link too.
+   */
   #lastProgressMs(): number {
     const link = this.#link;
     if (link === undefined) return this.#progressMs;
@@ -474,7 +488,7 @@ export class Connection<Calls extends object> {
     };
   }
 
-  /** If this throws, nothing was sent. */
+  /** Sends a call and registers it as pending. If this throws, nothing was sent. */
   #send(call: OutgoingCall, outcome: Outcome): SentCall {
     if (this.#closed) throw new MendlogError('CLOSED', 'the connection was closed');
     const socket = this.#socket;
@@ -486,7 +500,8 @@ export class Connection<Calls extends object> {
     const id = this.#nextId++;
     const lane = call.lane ?? this.#options.lanes?.get(call.path) ?? 'call';
     const nowMs = this.#ports.runtime.now();
-    // A bulk call has no fixed deadline, and a late heartbeat is still a sign of life.
+    // Only the call lane carries a send time, by which the server drops late requests: a bulk call has no fixed
+    // deadline, and a late heartbeat is still a sign of life.
     const sentMs = lane === 'call' ? this.#serverClock?.at(nowMs) : undefined;
     const bytes = encodeRequest(this.#messageOf(id, call, sentMs));
     if (bytes.length > LIMITS.messageBytesMax) {

@@ -1,6 +1,9 @@
 /** Counts the values of a MessagePack message without decoding it. Strings and byte arrays are skipped. */
 
-/** For the markers 0xc4 to 0xdf: the bytes that follow, or if negative, the bytes of the length that follows. */
+/**
+ * The number of bytes that follow each of the type markers 0xc4 to 0xdf. A negative entry, -n, means that an n-byte
+ * length follows, and then that many bytes.
+ */
 const FOLLOWING = [
   -1, -2, -4, -1, -2, -4, 4, 8, 1, 2, 4, 8, 1, 2, 4, 8, 2, 3, 5, 9, 17, -1, -2, -4, 2, 4, 2, 4,
 ];
@@ -13,7 +16,10 @@ export function hasMoreValuesThan(message: Uint8Array, valuesMax: number): boole
   return false;
 }
 
-/** For an array or map, only its header: the items follow as values of their own. */
+/**
+ * Returns the encoded size of the value at an offset. For an array or map, this is the size of its header, because the
+ * items follow as values of their own.
+ */
 function encodedBytes(message: Uint8Array, at: number): number {
   const marker = message[at] ?? 0;
   if (marker >= 0xa0 && marker <= 0xbf) return 1 + (marker & 0x1f);

@@ -7,14 +7,17 @@
  */
 import type { Runtime, Timer } from './runtime.js';
 export interface Due {
-  /** On the runtime's monotonic clock. */
+  /** When the call times out, on the runtime's monotonic clock. */
   readonly deadlineMs: number;
 }
 
 export interface DeadlinesOptions<Call extends Due> {
   readonly runtime: Runtime;
   readonly inFlight: () => Iterable<Call>;
-  /** Must end the call and remove it from `inFlight`, or move its deadline and `watch()` that. */
+  /**
+   * Called when a call's deadline has passed. It must either end the call and remove it from `inFlight`, or extend the
+   * deadline and pass the new one to `watch()`.
+   */
   readonly onDue: (call: Call) => void;
 }
 

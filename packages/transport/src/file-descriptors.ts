@@ -6,7 +6,10 @@ import { closeSync, openSync } from 'node:fs';
 import { devNull } from 'node:os';
 import { codeOf, MendlogError } from '@mendlog/core';
 
-/** A margin for the files that are read at once, and for those that other threads open meanwhile. */
+/**
+ * The number of free file descriptors required before loading a module. It covers the files that the loader reads
+ * concurrently, and those that other threads open meanwhile.
+ */
 const SPARE_MIN = 16;
 
 export function hasSpareDescriptors(): boolean {
@@ -21,7 +24,10 @@ export function hasSpareDescriptors(): boolean {
   }
 }
 
-/** Returns a function that loads a module on first use. During a shortage it rejects with UNAVAILABLE instead. */
+/**
+ * Returns a function that loads a module on first use. While file descriptors are short, it rejects with UNAVAILABLE
+ * instead.
+ */
 export function lazyModule<Module>(load: () => Promise<Module>): () => Promise<Module> {
   let loaded: Module | undefined;
   return async () => {

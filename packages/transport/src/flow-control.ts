@@ -4,7 +4,9 @@
  */
 import { LIMITS } from '@mendlog/core';
 
-/** The server side. The balance is capped at the limit, however much is granted. */
+/**
+ * The server's credit balance for one subscription. It is capped at `subscriptionBytesMax`, however much is granted.
+ */
 export class Credits {
   #bytes: number;
   #wake: (() => void) | undefined;
@@ -37,7 +39,7 @@ export class Credits {
   }
 }
 
-/** The consumer side. Returns consumed credit, half a window at a time. */
+/** The consumer's flow-control window. It grants consumed credit back to the server, half a window at a time. */
 export class CreditWindow {
   readonly bytes: number;
   /** The cost of the item that is being delivered. */

@@ -7,15 +7,16 @@ import type { SubscribeOptions } from './calls.js';
 import { CreditWindow } from './flow-control.js';
 
 export interface ItemsOptions {
-  /** By default, and at most, LIMITS.subscriptionBytesMax. */
+  /** The size of the flow-control window. The default and maximum is LIMITS.subscriptionBytesMax. */
   readonly windowBytes?: number | undefined;
   /** Aborts the wait for an item. The iterator then throws the signal's reason. */
   readonly signal?: AbortSignal;
 }
 
 /**
- * `itemsOf<Item>((options) => connection.call.some.thing.subscribe(input, options))`. Ends with the
- * subscription, throws its error after any buffered items, and unsubscribes when the consumer stops.
+ * Turns a subscription into an async iterator, which ends with the subscription, throws its error after any buffered
+ * items, and unsubscribes when the consumer stops:
+ * `itemsOf<Item>((options) => connection.call.some.thing.subscribe(input, options))`.
  */
 export async function* itemsOf<Item>(
   subscribe: (options: SubscribeOptions<Item>) => { unsubscribe(): void },

@@ -115,7 +115,7 @@ export function encodeResponse(message: ResponseMessage): Uint8Array {
   }
 }
 
-/** Throws MALFORMED. */
+/** Decodes a caller's message. Throws MALFORMED if it is invalid. */
 export function decodeRequest(bytes: Uint8Array): RequestMessage {
   const { id, fields } = unpack(bytes);
   const [, kind, path, input, amount] = fields;
@@ -144,7 +144,7 @@ function withOptionalFields(call: CallMessage, fields: readonly unknown[]): Call
   throw new MendlogError('MALFORMED', 'a message is not a valid request');
 }
 
-/** Throws MALFORMED. */
+/** Decodes a server's message. Throws MALFORMED if it is invalid. */
 export function decodeResponse(bytes: Uint8Array): ResponseMessage {
   const { id, fields } = unpack(bytes);
   const [, kind, body] = fields;

@@ -10,7 +10,7 @@ import type { LookupAddress } from 'node:dns';
 import type { Runtime } from './runtime.js';
 
 export interface Resolution {
-  /** Empty if the name has never been resolved. */
+  /** The addresses from the last successful lookup. Empty if the name has never been resolved. */
   readonly addresses: readonly LookupAddress[];
   /** Why the addresses are not current, if they are not. */
   readonly problem?: string;
@@ -19,20 +19,22 @@ export interface Resolution {
 interface Name {
   addresses: readonly LookupAddress[];
   hasTimedOut: boolean;
-  /** Set while a lookup is in flight. */
+  /** The callbacks that await the lookup in flight. Undefined if there is no such lookup. */
   waiters: Set<(failure?: string) => void> | undefined;
 }
 
 /** How long a connection attempt waits for a lookup, with and without addresses to fall back on. */
 export const LOOKUP_WAIT_MS = { known: 250, unknown: 1800 } as const;
 export const NAMES_MAX = 1024;
-/** The shortest timeout that a resolver can be given. */
+/**
+ * A lookup that fails after this long counts as timed out. This is the shortest timeout that a resolver can be given.
+ */
 const TIMED_OUT_MS = 1000;
 
 export class NameLookups {
   readonly #runtime: Runtime;
   readonly #lookUp: (hostname: string) => Promise<readonly LookupAddress[]>;
-  /** The least recently used comes first. */
+  /** The cached host names, least recently used first. */
   readonly #names = new Map<string, Name>();
   #lastTurn = Promise.resolve();
 
@@ -41,7 +43,7 @@ export class NameLookups {
     this.#lookUp = lookUp;
   }
 
-  /** Never rejects. */
+  /** Looks up a host name, falling back on its last good addresses if the lookup fails or is slow. Never rejects. */
   resolve(hostname: string): Promise<Resolution> {
     const name = this.#nameOf(hostname);
     return new Promise((resolve) => {
@@ -72,7 +74,7 @@ export class NameLookups {
     return name;
   }
 
-  /** Never rejects. */
+  /** Runs one lookup, stores its result and notifies the waiters. Never rejects. */
   async #refresh(hostname: string, name: Name): Promise<void> {
     const startMs = this.#runtime.now();
     let failure: string | undefined;

@@ -15,7 +15,7 @@ export interface SentCall {
   grant(bytes: number): void;
 }
 
-/** If it throws, nothing was sent. The outcome is never delivered synchronously. */
+/** Sends a call. If it throws, nothing was sent. The outcome is never delivered synchronously. */
 export type SendCall = (call: OutgoingCall, outcome: Outcome) => SentCall;
 
 /** Like `send`, but an abort rejects the call with CONNECTION_LOST. Throws if already aborted. */

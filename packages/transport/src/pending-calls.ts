@@ -21,7 +21,7 @@ export interface PendingCall {
   deadlineMs: number;
   readonly resolve: (data: unknown) => void;
   readonly reject: (error: MendlogError) => void;
-  /** Set for subscriptions. `bytes` is the item's cost in credit. */
+  /** Receives each item of a subscription. `bytes` is the item's cost in credit. */
   readonly onItem?: ((item: unknown, bytes: number) => void) | undefined;
 }
 
@@ -29,11 +29,14 @@ interface PendingCallsOptions {
   readonly runtime: Runtime;
   /** Called for a call that was rejected while the node may still work on it. */
   readonly onGivenUp: (call: PendingCall) => void;
-  /** When a transfer last advanced. The timeout of a bulk call counts from then. */
+  /** Returns when a transfer on the connection last made progress. The timeout of a bulk call counts from then. */
   readonly progressMs: () => number;
 }
 
-/** Other transfers can keep a bulk call waiting for this long. The largest message needs 70 s at 1 Mbit/s. */
+/**
+ * The maximum duration of a bulk call whose timeout is extended by the progress of transfers. The largest message needs
+ * 70 s at 1 Mbit/s.
+ */
 const BULK_MS_MAX = 300_000;
 
 export class PendingCalls {
@@ -58,7 +61,7 @@ export class PendingCalls {
     this.#grant = grant;
   }
 
-  /** Throws OVERLOADED if a request of this size would exceed the grant. */
+  /** Throws OVERLOADED if a request of this size would exceed the in-flight limits that the server granted. */
   checkCapacity(bytes: number, lane: Lane): void {
     const full = !isWithin(
       this.#grant,
@@ -80,7 +83,7 @@ export class PendingCalls {
     return false;
   }
 
-  /** The size of their requests. */
+  /** The total size of the pending calls' requests. */
   get bytes(): number {
     return this.#bytes;
   }
@@ -105,7 +108,7 @@ export class PendingCalls {
     return this.#take(id) !== undefined;
   }
 
-  /** Rejects the calls of some procedures with CONNECTION_LOST. */
+  /** Rejects the calls whose path matches `isMeant` with CONNECTION_LOST. */
   abandon(isMeant: (path: string) => boolean, why: string): void {
     for (const call of [...this.#calls.values()])
       if (isMeant(call.path)) this.#giveUp(call, `${this.#url} ${why}`);

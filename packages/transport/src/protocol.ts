@@ -33,7 +33,7 @@ export function traceContextIn(protocol: string, traceparent: string | undefined
   return protocol === 'mendlog.6' ? withoutTracestate(traceparent) : traceparent;
 }
 
-/** Returns undefined if there is no common version. */
+/** Returns the latest supported protocol version that was offered, or undefined if there is none. */
 export function latestCommon(
   offered: Iterable<string>,
   supported: readonly string[] = PROTOCOLS,
@@ -54,16 +54,25 @@ export const DRAINED_CLOSE_CODE = 4503;
  */
 export const NOTICE_ID = 0;
 
-/** A node sends an item with this id, a ConditionNotice, when its disk or its links change. Earlier releases ignore it. */
+/**
+ * The message id under which a node sends a ConditionNotice when the health of its disk or its peer links changes.
+ * Earlier releases ignore it.
+ */
 export const CONDITION_ID = -1;
 
 /** A server sends an item with this id to report the age of the connection, in milliseconds (server-clock.ts). */
 export const CLOCK_ID = -2;
 
 export interface ConditionNotice {
-  /** Why the node has stepped aside as coordinator, or null. Here, `no quorum` includes one behind slow links. */
+  /**
+   * The reason why the node has stepped aside (left coordination to other replicas), or null if it has not. In this
+   * notice, `no quorum` also covers a quorum that is reachable only over slow links.
+   */
   readonly aside: string | null;
-  /** The IDs of the peers that have just stopped responding to it. A client without calls to them would not notice. */
+  /**
+   * The IDs of the peers that have just stopped responding to the node. A client that has no calls to those peers would
+   * not notice by itself.
+   */
   readonly silent?: readonly string[];
 }
 

@@ -20,7 +20,7 @@ const SUITE = {
   minVersion: 'TLSv1.2',
   maxVersion: 'TLSv1.2',
   ciphers: 'ECDHE-PSK-CHACHA20-POLY1305',
-  // Otherwise Node.js parses all its root certificates, which a key does not need.
+  // An empty list keeps Node.js from parsing all its root certificates, which a pre-shared key does not need.
   ca: [],
 } satisfies TlsOptions;
 
@@ -39,8 +39,8 @@ export function ownerProof(secret: Uint8Array): string {
 export type ServerPsk = Uint8Array | { readonly current: Uint8Array; readonly previous: Uint8Array };
 
 /**
- * A server with two keys asks clients to name theirs. Clients of earlier releases cannot, and are assumed to have the
- * previous one.
+ * Returns the server's TLS options. A server with two keys asks each client to identify its key. Clients of earlier
+ * releases cannot, and are assumed to have the previous key.
  */
 export function pskServerOptions(psk: ServerPsk): TlsOptions {
   const hasOne = ArrayBuffer.isView(psk);
@@ -66,7 +66,7 @@ export function pskClientOptions(psk: Uint8Array) {
   };
 }
 
-/** The name of this runtime if it has no TLS with pre-shared keys. */
+/** Returns `Bun` or `Deno` when running there, as neither supports TLS with pre-shared keys. Otherwise undefined. */
 export function runtimeWithoutPsk(): string | undefined {
   return ['Bun', 'Deno'].find((name) => name.toLowerCase() in process.versions);
 }

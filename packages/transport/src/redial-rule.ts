@@ -1,21 +1,25 @@
 /**
  * The rule by which every connection of a node, gateway or client replaces an open socket. While the socket has a
- * defect, the connection resolves its name again and dials a spare one. It switches only if the spare is better, so
- * calls to a node that is frozen or busy keep waiting.
+ * defect (it is silent, or leads to the wrong node or to one without a quorum), the connection resolves the host name
+ * again and dials a spare socket. It switches only if the spare is better, so calls to a node that is frozen or busy
+ * keep waiting.
  */
 
 export interface SocketState {
   readonly isSilent: boolean;
   /** The node at the other end, if it is known. */
   readonly node: string | undefined;
-  /** Why that node has stepped aside, if it has. */
+  /** The reason why the node at the other end has stepped aside as coordinator, if it has. */
   readonly aside: string | undefined;
 }
 
-/** A higher number is worse. */
+/** The defects that a socket can have, ranked so that a higher number is worse. */
 export const DEFECT = { none: 0, wrongNode: 1, noQuorum: 2, silent: 3 } as const;
 
-/** Without an expected node, the address may be that of a load balancer, which has other nodes to offer. */
+/**
+ * Returns the rank of a socket's worst defect. A missing quorum counts only if no particular node is expected: the
+ * address may then be a load balancer's, and redialling may reach another node.
+ */
 export function defectOf({ isSilent, node, aside }: SocketState, expectedNode: string | undefined): number {
   // @mutation silent-socket-kept
   if (isSilent) return DEFECT.silent;

@@ -1,7 +1,9 @@
-/** Ports for time and randomness. Production uses system-runtime.ts; the simulator has one per process. */
+/**
+ * Injectable interfaces for time and randomness. Production uses system-runtime.ts; the simulator has one per process.
+ */
 
 export interface Timer {
-  /** The timer no longer keeps the process alive. */
+  /** Lets the process exit while the timer is pending. */
   unref(): Timer;
 }
 
@@ -14,7 +16,7 @@ export interface Runtime extends Clock {
   /** Milliseconds since 1970. */
   wallMs(): number;
 
-  /** Delays are capped at 24 days. */
+  /** Schedules a callback once. Delays are capped at 24 days. */
   setTimeout(callback: () => void, delayMs: number): Timer;
   clearTimeout(timer: Timer | undefined): void;
   setInterval(callback: () => void, delayMs: number): Timer;
@@ -26,9 +28,9 @@ export interface Runtime extends Clock {
   /** Resolves after the delay, or as soon as the signal aborts. */
   pause(delayMs: number, signal?: AbortSignal): Promise<void>;
 
-  /** From 0 to below 1; not for secrets. */
+  /** Returns a random number from 0 to below 1. Not suitable for secrets. */
   random(): number;
-  /** Cryptographically strong in production. */
+  /** Returns random bytes, which are cryptographically strong in production. */
   randomBytes(length: number): Buffer;
   randomUUID(): string;
 }

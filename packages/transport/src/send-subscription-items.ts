@@ -10,11 +10,11 @@ export interface Sending {
   readonly credits: Credits;
   /** Aborts when the subscription is cancelled. */
   readonly signal: AbortSignal;
-  /** Returns the bytes of the message. */
+  /** Sends one item, and returns the size of its message in bytes. */
   readonly send: (item: unknown) => number;
 }
 
-/** Resolves when the generator has ended. Rejects with what it throws. */
+/** Sends a generator's items until it ends or the signal aborts. Rejects with any error that the generator throws. */
 export async function sendItems(produced: unknown, { credits, signal, send }: Sending): Promise<void> {
   if (!isAsyncIterable(produced))
     throw new MendlogError('INTERNAL', 'a subscription must be an async generator');

@@ -35,9 +35,9 @@ export interface ServedConnectionOptions {
   /** Converts what a handler throws to the error that the caller receives. */
   readonly toErrorShape: (thrown: unknown) => ErrorShape;
   readonly grant: Grant;
-  /** The other side is a node or gateway. */
+  /** Whether the caller is a node or gateway rather than a client. */
   readonly isPeer: boolean;
-  /** The version that the handshake has agreed on. */
+  /** The protocol version negotiated in the handshake. */
   readonly protocol: string;
   /** Called at most once, when a fault ends the connection. */
   readonly onFault: (reason: FaultReason) => void;
@@ -53,14 +53,14 @@ interface IncomingCall {
   /** Size of the request. */
   readonly bytes: number;
   readonly abandonment: Abandonment;
-  /** On the runtime's monotonic clock; Infinity for a subscription. */
+  /** The handler's deadline, on the runtime's monotonic clock. Infinity for a subscription. */
   readonly deadlineMs: number;
   readonly traceparent?: string | undefined;
 }
 
 interface ServedCall {
   readonly id: number;
-  /** The response takes the lane of the request. */
+  /** The lane on which the request arrived, and on which the response is sent. */
   readonly lane: Lane;
   /** When the caller has certainly stopped waiting. The handler's deadline is earlier by the age of the request. */
   readonly deadlineMs: number;
@@ -77,11 +77,17 @@ interface Drain {
 
 const UNANSWERED_PINGS_MAX = 2;
 const BACKLOG_BYTES = 1024 * 1024;
-/** Above the limit for inputs, whose rejection leaves the connection open. */
+/**
+ * The number of MessagePack values in a client's message above which the connection is closed. It exceeds the limit for
+ * a call's input, which rejects only that call.
+ */
 const MESSAGE_VALUES_MAX = 4 * LIMITS.inputValuesMax;
 /** Grace period for the closing handshake, after which the socket is terminated. */
 const CLOSE_TIMEOUT_MS = 1000;
-/** If a request seems to have used this share of its timeout on the way, its caller may misjudge this clock. */
+/**
+ * If a request appears to have spent more than this fraction of its timeout in transit, the caller's estimate of the
+ * server's clock may be off, so the server sends a new reading.
+ */
 const DOUBTFUL_AGE_SHARE = 0.1;
 const CLOCK_REPORT_PAUSE_MS = 100;
 
@@ -92,7 +98,7 @@ export class ServedConnection implements SocketEvents {
   /** Calls whose caller is still waiting. */
   readonly #calls = new Map<number, ServedCall>();
   readonly #deadlines: Deadlines<ServedCall>;
-  /** Handlers that are still running, including those of abandoned calls. */
+  /** The number of handlers that are still running, including those of abandoned calls. */
   #running = 0;
   #runningBytes = 0;
   /** Pings sent since the last message or pong. */
@@ -157,7 +163,10 @@ export class ServedConnection implements SocketEvents {
     });
   }
 
-  /** A peer reroutes a rejected write at once, so it must not be told before its earlier ones have ended. */
+  /**
+   * Rejects a call that arrives during a drain. A peer's rejection is held back until the drain ends: the peer reroutes
+   * a rejected write at once, and that write must not overtake its earlier ones.
+   */
   #refuseWhileDraining({ heldIds }: Drain, id: number): void {
     const { isPeer, grant } = this.#options;
     if (isPeer && heldIds.length < grant.calls) heldIds.push(id);
@@ -172,14 +181,14 @@ export class ServedConnection implements SocketEvents {
 
   #endDrain(): void {
     if (this.#ended) return;
-    // Earlier releases do not understand the close code.
+    // Reject the held calls explicitly, because earlier releases do not understand the close code.
     const error = drainingError('UNREACHABLE').toShape();
     for (const id of this.#drain?.heldIds ?? []) this.#send(refusal(id, error));
     this.#end();
     this.#socket.close(DRAINED_CLOSE_CODE, String(this.#lastAcceptedId));
   }
 
-  /** Call periodically. Sends a ping, or ends the connection if the last two got no reply. */
+  /** Sends a ping, or ends the connection if the last two got no reply. Must be called periodically. */
   checkAlive(): void {
     if (this.#ended) return;
     if (this.#unansweredPings >= UNANSWERED_PINGS_MAX) {
@@ -324,7 +333,7 @@ export class ServedConnection implements SocketEvents {
     this.#calls.delete(call.id);
   }
 
-  /** Returns the size of the message, or 0 if it was not sent. Throws TOO_LARGE. */
+  /** Sends a response, and returns its size, or 0 if it was not sent. Throws TOO_LARGE above the message size limit. */
   #send(message: ResponseMessage, lane: Lane = 'call'): number {
     if (this.#ended || !this.#socket.isOpen) return 0;
     if (this.#socket.bufferedBytes > LIMITS.connectionBytesMax) {

@@ -12,29 +12,29 @@ import { type CallHandler, ServedConnection } from './served-connection.js';
 import type { MessageSocket } from './socket.js';
 import { type Task, tasksOf } from './tasks/index.js';
 
-/** `Request` is the handshake of a connection. */
+/** The options of ServedConnections. `Request` is the type of a connection's handshake request. */
 export interface ServedConnectionsOptions<Request> {
   /** Returns the handler of a connection's calls. */
   readonly handlerFor: (request: Request) => CallHandler;
   /** Returns the reason to reject a handshake, before anything is spent on it. */
   readonly admit?: (request: Request) => Refusal | undefined;
-  /** By default all are clients. */
+  /** Whether a handshake comes from a node or gateway. By default, all connections count as clients. */
   readonly isPeer?: (request: Request) => boolean;
   /** Whether a client's token has expired or was revoked since the handshake. */
   readonly isRevoked?: (request: Request) => boolean;
-  /** Whether a new connection gets a notice, since its caller may have missed one. */
+  /** Whether to send each new connection a membership notice (NOTICE_ID), since its caller may have missed one. */
   readonly hasNotice?: (() => boolean) | undefined;
   readonly faults: ConnectionFaults;
-  /** The limit for clients. */
+  /** The maximum number of client connections. */
   readonly connectionsMax?: number;
-  /** Client connections on other endpoints that count toward that limit. */
+  /** Returns the number of client connections on other endpoints, which count toward `connectionsMax`. */
   readonly otherClients?: () => number;
   readonly peerConnectionsMax?: number;
   /** The limit for the unsent responses of all clients. */
   readonly unsentBytesMax?: number;
   /** What each connection may have in flight. */
   readonly grant?: Grant;
-  /** A connection is closed after two to three of these intervals without a message. */
+  /** The ping interval. A connection is closed after two to three intervals without a message. */
   readonly pingMs?: number;
   /** Converts what a handler throws to the error that the caller receives. */
   readonly toErrorShape: (thrown: unknown) => ErrorShape;
@@ -84,7 +84,7 @@ export class ServedConnections<Request> {
     return this.#clients.size;
   }
 
-  /** Undefined if the handshake may be accepted. */
+  /** Returns the reason to reject a handshake, or undefined if it may be accepted. */
   refusalOf(request: Request): Refusal | undefined {
     const { admit, isPeer, otherClients, connectionsMax, peerConnectionsMax } = this.#options;
     const refusal = admit?.(request);
@@ -100,7 +100,7 @@ export class ServedConnections<Request> {
     };
   }
 
-  /** The caller forwards the socket's events to the result. */
+  /** Starts serving a socket. The caller must forward the socket's events to the returned connection. */
   accept(
     request: Request,
     socket: MessageSocket,
@@ -120,19 +120,22 @@ export class ServedConnections<Request> {
       onClose: () => group.delete(connection),
     });
     group.set(connection, request);
-    // After the response to the handshake.
+    // Defer the notices, so that they follow the handshake response.
     if (this.#options.hasNotice?.()) this.#runtime.setImmediate(() => connection.notify());
     if (this.#condition.aside !== null)
       this.#runtime.setImmediate(() => connection.announce(this.#condition));
     return connection;
   }
 
-  /** See NOTICE_ID. */
+  /** Notifies all connections that the cluster's members or their addresses have changed (NOTICE_ID). */
   notify(): void {
     for (const connection of this.#all) connection.notify();
   }
 
-  /** See CONDITION_ID. Peers then fetch the details, whereas clients need only the notice. */
+  /**
+   * Sends a notice of this node's health (CONDITION_ID). Peers always get it, and then fetch the details. Clients use
+   * only the notice itself, so they get it only if `aside` has changed or another peer has gone silent.
+   */
   announce(notice: ConditionNotice): void {
     const { aside, silent = [] } = this.#condition;
     const concernsClients =
@@ -157,7 +160,7 @@ export class ServedConnections<Request> {
     return [...this.#clients.keys(), ...this.#peers.keys()];
   }
 
-  /** Drops the client that is furthest behind. */
+  /** Disconnects the client with the most unsent bytes if the total for all clients exceeds the limit. */
   #limitUnsent(): void {
     let bytes = 0;
     let worst: ServedConnection | undefined;

@@ -8,7 +8,10 @@
  */
 import type { Clock } from './runtime.js';
 
-/** The best of these readings counts. One that was delayed does no harm, and the drift of old ones is forgotten. */
+/**
+ * The number of recent readings kept. The least delayed one is used, so a delayed reading does no harm, and clock drift
+ * since older readings is forgotten.
+ */
 const READINGS_MAX = 3;
 
 export class ServerClock {
@@ -16,7 +19,7 @@ export class ServerClock {
   #offsetsMs: readonly number[] = [];
   #offsetMs = 0;
 
-  /** Call when the handshake has arrived. */
+  /** Starts the estimate at 0. Construct it as soon as the handshake response has arrived. */
   constructor(local: Clock) {
     this.#local = local;
     this.addReading(0);

@@ -3,9 +3,9 @@
  * packets leaves the socket open but silent, whereas a node that is merely slow still responds to pings.
  *
  * It pings a node that has sent nothing between two checks. If no pong follows, the node is first suspected, so that
- * calls can move to another, and later silent. Silence is counted in checks, not time, so that if this process itself
- * stalls, pending input is read before the next check. A node that has recently been late is busy or far away, and gets
- * twice that time.
+ * calls can move to another, and later declared silent. Silence is counted in checks, not time, so that if this process
+ * itself stalls, pending input is read before the next check. A node that has recently been late is busy or far away,
+ * so it is suspected only after twice its recent delay (at most twice the usual time).
  */
 
 import { SUSPECT_AFTER_MS_DEFAULT } from './protocol.js';
@@ -14,7 +14,7 @@ import { type Task, tasksOf } from './tasks/index.js';
 
 const SUSPECT_CHECKS = 5;
 const SILENT_CHECKS = 20;
-/** How long a late response is remembered. */
+/** The number of checks for which a late pong delays suspicion of the node. */
 const LATE_CHECKS = 50;
 
 export interface SilenceDetectorOptions {
@@ -50,14 +50,17 @@ export class SilenceDetector {
   }
 
   /**
-   * A node that receives nothing still sends notices, and fails its earlier calls. So a message only keeps the current
-   * check from counting, and an unanswered ping stays so.
+   * Records that a message arrived. This keeps the current check from counting as silent, but does not clear an
+   * unanswered ping: a node that can receive nothing still sends notices, and errors for its earlier calls.
    */
   messageArrived(): void {
     this.#wasHeard = true;
   }
 
-  /** Call for a pong, or for the progress of a transfer, behind which a pong may be waiting. */
+  /**
+   * Records that the node is responsive, which clears any suspicion. Call it for a pong, or for progress of a transfer
+   * that a pong may be queued behind.
+   */
   heard(): void {
     const { isSuspected } = this;
     const checks = 2 * Math.min(this.#silentChecks, SUSPECT_CHECKS);
@@ -77,7 +80,7 @@ export class SilenceDetector {
       .withoutBackoff();
   }
 
-  /** Makes the next check even if no call is pending. */
+  /** Runs the next check even if no call is pending. */
   probe(): void {
     this.#isProbing = true;
     this.watch();

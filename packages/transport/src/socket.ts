@@ -1,18 +1,21 @@
-/** The network port: sockets that deliver whole messages in order. Production uses websocket.ts. */
+/** The network abstraction: sockets that deliver whole messages in order. Production uses websocket.ts. */
 
 import type { Duplex } from 'node:stream';
 import type { MendlogError } from '@mendlog/core';
 import type { Grant } from './connection-limits.js';
 import type { Runtime } from './runtime.js';
 
-/** The priority of a message between nodes: heartbeats, calls that someone waits for, or healing. See link/link.ts. */
+/**
+ * The priority of a message between nodes: `control` for heartbeats, `call` for requests that a caller waits for, and
+ * `bulk` for repair and other background transfers. See link/link.ts.
+ */
 export type Lane = 'control' | 'call' | 'bulk';
 
 export interface MessageSocket {
   readonly isOpen: boolean;
   /** Bytes that were sent and have not left this process. */
   readonly bufferedBytes: number;
-  /** Only a Link has lanes. */
+  /** Sends a message. Only a Link uses `lane` and `callId`; a plain socket ignores them. */
   send(bytes: Uint8Array, lane?: Lane, callId?: number): void;
   ping(): void;
   /** Closes after the messages that were sent, with a WebSocket close code. */
@@ -23,20 +26,20 @@ export interface MessageSocket {
 export interface SocketEvents {
   onMessage(bytes: Uint8Array): void;
   onPong(): void;
-  /** Always the last event. Also fires for a socket that never opened. */
+  /** Fires when the socket has closed, even if it never opened. It is always the last event. */
   onClose(code: number, reason: string): void;
 }
 
 export interface Handshake {
   readonly grant: Grant;
   readonly protocol: string;
-  /** The ID of the node that has accepted. Gateways and earlier releases send none. */
+  /** The ID of the node that accepted the connection. Gateways and earlier releases send none. */
   readonly node?: string | undefined;
 }
 
 export interface DialEvents extends SocketEvents {
   onOpen(socket: MessageSocket, handshake: Handshake): void;
-  /** A message is taking long to arrive, at either end, but its bytes are moving. */
+  /** Fires while a message is slow to arrive, in either direction, but its bytes are still moving. */
   onProgress(): void;
   /** The server rejected the handshake. */
   onRefused(refusal: MendlogError): void;

@@ -3,7 +3,8 @@
  *
  *   dial --> open --> pause --> ping --> pong: ready
  *
- * In the pause, a node that was frozen responds on the first socket, and one without a quorum says so on this one.
+ * The pause gives a node that was frozen time to respond on the first socket, and a node without a quorum time to
+ * report that on the spare.
  */
 import type { MendlogError } from '@mendlog/core';
 import { decodeResponse } from './messages.js';
@@ -20,14 +21,14 @@ export interface OpenSocket {
 }
 
 interface SpareEvents {
-  /** The listener must call `handOver()` or `terminate()`. */
+  /** Called when the spare socket has answered its ping. The listener must call `handOver()` or `terminate()`. */
   onReady(open: OpenSocket, state: SocketState): void;
   onRefused(refusal: MendlogError): void;
 }
 
 const PAUSE_MS = 250;
 const PONG_TIMEOUT_MS = 2000;
-/** A server sends only a few notices before the first call. */
+/** The most messages buffered until the handover. A server sends only a few notices before the first call. */
 const MESSAGES_MAX = 64;
 
 export class SpareSocket {
@@ -89,7 +90,7 @@ export class SpareSocket {
 
   #hold(bytes: Uint8Array): void {
     if (this.#messages.push(bytes) > MESSAGES_MAX) this.terminate();
-    // Connections with lanes expect a certain node, so its condition does not matter.
+    // Connections with lanes are to a specific peer, so whether that node has a quorum does not affect redialling.
     if (hasLanes(this.#open?.handshake.protocol ?? '')) return;
     try {
       const response = decodeResponse(bytes);

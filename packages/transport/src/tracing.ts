@@ -1,6 +1,6 @@
 /**
- * OpenTelemetry tracing, if the application has installed its API package. Traces cross connections as a W3C
- * Trace Context `traceparent`, to which a space and the `tracestate` are appended if there is one. Without a registered SDK,
+ * OpenTelemetry tracing, if the application has installed its API package. Traces cross connections as a W3C Trace
+ * Context `traceparent`, to which a space and the `tracestate` are appended if there is one. Without a registered SDK,
  * no spans are created.
  */
 
@@ -50,7 +50,7 @@ export async function flushSpans(): Promise<void> {
   await (provider?.getDelegate?.() ?? provider)?.forceFlush?.().catch(() => {});
 }
 
-/** Returns undefined if no SDK is registered or the trace is not sampled. */
+/** Starts a span. Returns undefined if no SDK is registered or the trace is not sampled. */
 export function startSpan(name: string, options: SpanOptions): Span | undefined {
   const otel = listeningApi();
   if (otel === undefined) return undefined;
@@ -100,7 +100,7 @@ export function withoutTracestate(traceparent: string): string {
   return traceparent.replace(/ .*/, '');
 }
 
-/** A state over the limit loses its last, oldest entries. */
+/** Appends a tracestate to a traceparent. A tracestate over the length limit loses its last (oldest) entries. */
 function withTracestate(traceparent: string, tracestate = ''): string {
   const end =
     tracestate.length > TRACESTATE_CHARS_MAX
@@ -124,7 +124,10 @@ function contextOf(otel: Api, traceparent: string): OpenTelemetry.Context {
   });
 }
 
-/** Checked on every call: an SDK can be registered at any time, and until then the provider is a no-op. */
+/**
+ * Returns the OpenTelemetry API if an SDK is registered, and otherwise undefined. The result is not cached, because an
+ * SDK can be registered at any time.
+ */
 function listeningApi(): Api | undefined {
   if (!(REGISTRY in globalThis)) return undefined;
   if (!isLoadAttempted && hasSpareDescriptors()) {

@@ -5,14 +5,14 @@ import type { Runtime } from './runtime.js';
 
 /** The options of a call that waits for the cluster. */
 export interface ReadyOptions {
-  /** How long to wait. Defaults to 30,000; may be Infinity. */
+  /** How long to wait, in milliseconds. Defaults to 30,000; may be Infinity. */
   readonly timeoutMs?: number | undefined;
   /** Ends the wait, which rejects with the signal's reason. */
   readonly signal?: AbortSignal | undefined;
 }
 
 const TIMEOUT_MS_DEFAULT = 30_000;
-/** A longer timer would fire at once. */
+/** The longest delay that a timer supports. A longer one would fire at once. */
 const TIMER_MS_MAX = 2 ** 31 - 1;
 const BACKOFF: Backoff = { firstMs: 50, maxMs: 500 };
 
@@ -20,7 +20,10 @@ export function isTemporary({ code, retryable }: MendlogError): boolean {
   return (retryable && code !== 'CLOSED') || code === 'CONNECTION_LOST' || code === 'WRITE_TIMEOUT';
 }
 
-/** `attempt` must be safe to repeat. Rejects with its first permanent error, or with UNAVAILABLE at the timeout. */
+/**
+ * Retries `attempt`, which must be safe to repeat, with backoff until it succeeds. Rejects with its first permanent
+ * error, or with UNAVAILABLE at the timeout.
+ */
 export async function untilServed<Result>(
   runtime: Runtime,
   attempt: (signal: AbortSignal) => Promise<Result>,

@@ -1,4 +1,4 @@
-/** The network port on WebSockets. */
+/** Implements the network abstraction of socket.ts with WebSockets. */
 
 import dns, { type LookupAddress } from 'node:dns';
 import type { IncomingMessage } from 'node:http';
@@ -15,9 +15,9 @@ import { isLoopback, pskClientOptions, runtimeWithoutPsk } from './psk.js';
 import type { DialEvents, MessageSocket, NetworkPorts, SocketTarget } from './socket.js';
 import { systemRuntime } from './system-runtime.js';
 
-/** The time for a handshake, which must exceed LOOKUP_WAIT_MS. Node.js restarts it when the lookup ends. */
+/** The handshake timeout, which must exceed LOOKUP_WAIT_MS. Node.js restarts it when the DNS lookup ends. */
 const HANDSHAKE_TIMEOUT_MS = 2000;
-/** A node responds with 404 to a handshake that has lost its Upgrade header. */
+/** The error text for status 404, which a node returns if a handshake has lost its Upgrade header. */
 const NO_UPGRADE = 'Not Found; check the URL, and that any proxy forwards the Upgrade and Connection headers';
 const REASON_CHARS_MAX = 200;
 const CLOSED_ABNORMALLY = 1006;
@@ -26,7 +26,10 @@ const names = new NameLookups(systemRuntime, lookUpInSystem);
 
 export const systemNetwork: NetworkPorts = { runtime: systemRuntime, dial };
 
-/** `stream` is the connection under the WebSocket. Bun has its own `ws`, which does not expose it. */
+/**
+ * Wraps a WebSocket as a MessageSocket. `stream` is the underlying connection, used to coalesce writes. It is null in
+ * Bun, whose own `ws` does not expose it.
+ */
 export function messageSocketOf(webSocket: WebSocket, stream: Writable | null): MessageSocket {
   const writer = stream === null ? webSocket : new CorkedWriter(webSocket, stream);
   return {
@@ -70,7 +73,10 @@ function dial(target: SocketTarget, events: DialEvents): Pick<MessageSocket, 'te
   return socket;
 }
 
-/** The key of the connection, unless it is in-process, on loopback or uses HTTPS. */
+/**
+ * Returns the pre-shared key for TLS, or undefined if the target is in-process, uses HTTPS, or is on loopback and `tls`
+ * is not `always`.
+ */
 function pskFor({ url, stream, tls, psk }: SocketTarget): Uint8Array | undefined {
   const { protocol, hostname } = new URL(url);
   const needsKey =
@@ -78,7 +84,10 @@ function pskFor({ url, stream, tls, psk }: SocketTarget): Uint8Array | undefined
   return needsKey ? psk : undefined;
 }
 
-/** Does not connect: a runtime that ignores the key could accept any trusted certificate in its place. */
+/**
+ * Fails a dial without connecting, in a runtime that lacks TLS with pre-shared keys. Such a runtime would ignore the
+ * key, and could accept any trusted certificate instead.
+ */
 function refusePsk(
   runtime: string,
   { url }: SocketTarget,
@@ -92,7 +101,7 @@ function refusePsk(
   return { terminate() {} };
 }
 
-/** Uses the same hints as `net.connect()`. */
+/** Resolves a host name with the system's resolver, using the same hints as `net.connect()`. */
 function lookUpInSystem(hostname: string): Promise<LookupAddress[]> {
   const hints = process.platform === 'win32' ? 0 : dns.ADDRCONFIG;
   return new Promise((resolve, reject) => {

@@ -35,17 +35,17 @@ export interface MembershipOptions extends Omit<MembershipRequest, 'dryRun'>, Wa
 
 /** Selects a page of repair jobs. `limit` defaults to 100, and `cursor` is the `next` of the previous page. */
 export interface JobsOptions extends Omit<JobsQuery, 'limit'>, ChangeOptions {
-  /** Defaults to 100. */
+  /** The maximum number of jobs to return. Defaults to 100. */
   readonly limit?: number | undefined;
 }
 
-/** Selects incidents of the healing history. */
+/** The options of `client.cluster.history()`, which select the incidents to return. */
 export interface HistoryOptions extends ChangeOptions {
-  /** Leaves out the incidents that ended earlier. A number is milliseconds since 1970. */
+  /** Omits the incidents that ended before this time, given as a Date or in milliseconds since 1970. */
   readonly since?: Date | number | undefined;
   /** Counts only the records of this partition. */
   readonly partition?: string | undefined;
-  /** From 1 to 1000. Defaults to 50. */
+  /** The maximum number of incidents to return, from 1 to 1000. Defaults to 50. */
   readonly limit?: number | undefined;
 }
 
@@ -75,14 +75,14 @@ const PROOF_NAMES = namesOf<ProofOptions>({
   signal: true,
 });
 const POLL_MS = 200;
-/** How long a wait outlasts a cluster that cannot be reached. */
+/** How long `change()` keeps polling while the cluster cannot be reached. */
 const PATIENCE_MS = 60_000;
 
 /** Shows and changes the members of the cluster. Available as `client.cluster`. */
 export class ClusterAdmin {
   readonly #pool: NodePool;
 
-  /** Use `client.cluster`. */
+  /** Not for direct use: get the instance from `client.cluster`. */
   constructor(pool: NodePool) {
     this.#pool = pool;
   }
@@ -94,14 +94,18 @@ export class ClusterAdmin {
     );
   }
 
-  /** Checks a change and estimates what it would copy. Rejects with the reason if it is not safe. */
+  /**
+   * Validates a membership change and estimates how much data it would copy, without applying it. Rejects with the
+   * reason if the change is not safe.
+   */
   plan(options: MembershipOptions): Promise<MembershipPlan> {
     return this.#send(options, true);
   }
 
   /**
-   * Makes a change, and resolves once it is committed. Needs the cluster secret, if there is one. Rejects like `plan`,
-   * and with UNAVAILABLE if it is aborted. The signal only ends the wait.
+   * Changes the cluster's members or replication factor, and resolves once the change is committed. Needs the cluster
+   * secret, if there is one. Rejects like `plan()`, and with UNAVAILABLE if the change is aborted, as by `abort()`. The
+   * `signal` only ends the wait: the change continues.
    */
   async change(options: MembershipOptions): Promise<MembershipStatus> {
     const { id } = await this.#send(options, false);
@@ -124,14 +128,15 @@ export class ClusterAdmin {
   }
 
   /**
-   * Resolves once no file of any node holds a value that was erased, deleted, overwritten, trimmed or dropped before the
-   * call. Needs the permission `operate`. Safe to abort and repeat. Rejects with UNAVAILABLE, and `details.obstacles`.
+   * Physically removes deleted data from all nodes. Resolves once no file of any node holds a value that was erased,
+   * deleted, overwritten, trimmed or dropped before the call. Needs the permission `operate`. Safe to abort and repeat.
+   * Rejects with UNAVAILABLE if it cannot finish; the error's `details.obstacles` lists the reasons.
    */
   wipe(options: WipeOptions = {}): Promise<WipeStatus> {
     return wipeCluster(this.#pool, options);
   }
 
-  /** Lists the losses of data, newest first. Those with the status `lost` await `acknowledgeLoss`. */
+  /** Lists the recorded data losses, newest first. A loss has the status `lost` until you call `acknowledgeLoss()`. */
   losses({ signal }: ChangeOptions = {}): Promise<Losses> {
     return readUpgraded(this.#pool, ({ healing }) => healing.losses.query(undefined, { signal }), {
       what: 'listing losses',
@@ -139,7 +144,10 @@ export class ClusterAdmin {
     });
   }
 
-  /** Accepts a loss, so that health and `verify` stop reporting it. It changes no data. Rejects with NOT_FOUND. */
+  /**
+   * Acknowledges a data loss, so that health checks and `verify()` stop reporting it. It changes no data. Rejects with
+   * NOT_FOUND if no loss has this ID.
+   */
   acknowledgeLoss(id: string, { signal }: ChangeOptions = {}): Promise<AcknowledgedLoss> {
     const send = onUpgraded(this.#pool, 'acknowledging a loss', ({ healing }) =>
       healing.acknowledgeLoss.mutate({ id }, { signal }),
@@ -166,30 +174,35 @@ export class ClusterAdmin {
     });
   }
 
-  /** Pauses the repair jobs of all nodes, including running ones, until `resumeRepair` or until all nodes are stopped at once. */
+  /**
+   * Pauses the repair jobs of all nodes, including running ones. The pause lasts until `resumeRepair()` is called, or
+   * until all nodes are down at the same time.
+   */
   pauseRepair(options: ChangeOptions = {}): Promise<PauseResult> {
     return this.#controlRepair('pause', options);
   }
 
-  /** Ends the pause on all nodes. Jobs that were paused singly stay paused. */
+  /** Resumes repair on all nodes after `pauseRepair()`. Jobs that were paused with `pauseJob()` stay paused. */
   resumeRepair(options: ChangeOptions = {}): Promise<PauseResult> {
     return this.#controlRepair('resume', options);
   }
 
   /**
-   * Pauses a job, which keeps its progress, and the repair of its partition on all nodes. Rejects with NOT_FOUND, or
-   * with JOB_NOT_WAITING if it has ended.
+   * Pauses a repair job, and the repair of its partition on all nodes. The job keeps its progress. Rejects with
+   * NOT_FOUND if there is no such job, or with JOB_NOT_WAITING if it has ended.
    */
   pauseJob(jobId: string, options: ChangeOptions = {}): Promise<void> {
     return this.#controlJob('pause', jobId, options);
   }
 
-  /** Resumes a job, and the other paused jobs of its partition. Rejects like `pauseJob`. */
+  /** Resumes a repair job, and the other paused jobs of its partition. Rejects like `pauseJob`. */
   resumeJob(jobId: string, options: ChangeOptions = {}): Promise<void> {
     return this.#controlJob('resume', jobId, options);
   }
 
-  /** Cancels a job. The automatic repair of its partition then waits for five minutes. Rejects like `pauseJob`. */
+  /**
+   * Cancels a repair job. The automatic repair of its partition then waits for five minutes. Rejects like `pauseJob`.
+   */
   cancelJob(jobId: string, options: ChangeOptions = {}): Promise<void> {
     return this.#controlJob('cancel', jobId, options);
   }
@@ -212,7 +225,11 @@ export class ClusterAdmin {
     );
   }
 
-  /** Overrides that limit on all nodes, until all are stopped at once. 0 is no limit, and null restores their settings. */
+  /**
+   * Overrides, on all nodes, the limit on the record bytes that a node receives per second from hints and repairs. 0
+   * means no limit, and null restores each node's configured limit. The override lasts until all nodes are down at the
+   * same time.
+   */
   setHealingLimit(bytesPerSecondMax: number | null, { signal }: ChangeOptions = {}): Promise<HealingLimit> {
     return untilAborted(signal, () =>
       this.#pool.request('', ({ call }) => call.healing.setLimit.mutate({ bytesPerSecondMax }, { signal })),

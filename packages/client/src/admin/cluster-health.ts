@@ -24,7 +24,10 @@ export async function clusterReady(pool: NodePool, options: ReadyOptions = {}): 
   await untilServed(pool.runtime, expectReady, { ...options, what: 'the cluster' });
 }
 
-/** A node that is cut off reports the cluster as down, so the others are asked too. */
+/**
+ * Queries one node after another until one reports the cluster as ready. A single report is not enough, because an
+ * isolated node reports the cluster as down.
+ */
 async function checkHealth(pool: NodePool): Promise<HealthCheck> {
   await pool.ready();
   const first = pool.peek('');

@@ -45,7 +45,7 @@ function retryIfCreated(cause: unknown): never {
   throw new MendlogError('UNAVAILABLE', 'another caller is creating it', { cause });
 }
 
-/** Compares only the settings and limits that `wanted` names. */
+/** Describes how an existing partition differs from `wanted`, comparing only the settings and limits given there. */
 function differencesOf(found: PartitionOptions, wanted: PartitionOptions): string[] {
   const actual = new Map(settingsOf(found));
   return settingsOf(wanted)

@@ -9,11 +9,14 @@ import type { Searches } from '../reads/search.js';
 import type { ChangeOptions } from './partition-options.js';
 import { onUpgraded } from './read-upgraded.js';
 
-/** Names erased records of one partition, so that a restore can leave them out. It holds nothing of their values. */
+/**
+ * A list of erased records of one partition, with which a restore from a backup can leave them out. It contains no part
+ * of their values.
+ */
 export interface EraseReceipt {
   /** The partition's name. */
   readonly partition: string;
-  /** Up to 1,000 of its records. */
+  /** Up to 1,000 erased records of the partition. */
   readonly records: readonly ErasedRecord[];
 }
 
@@ -21,13 +24,16 @@ export interface EraseReceipt {
 export interface EraseOptions extends ChangeOptions {
   /** Only reports what would be erased. */
   readonly dryRun?: boolean | undefined;
-  /** Called and awaited before its records are erased. Pass it on to `saveReceipt()`. */
+  /**
+   * Called with each receipt, and awaited before the records on it are erased. Records that are only discovered during
+   * the erasure get a further receipt afterwards. Pass each receipt to `saveReceipt()` from `mendlog/transfer`.
+   */
   readonly onReceipt?: ((receipt: EraseReceipt) => unknown) | undefined;
 }
 
 /** The options of `client.erase()`. */
 export interface EraseMatchesOptions extends EraseOptions {
-  /** Called with the number of records so far. */
+  /** Called with the number of records erased so far. */
   readonly onProgress?: ((erased: number) => void) | undefined;
 }
 
@@ -35,9 +41,15 @@ export interface EraseMatchesOptions extends EraseOptions {
 export interface ErasedMatches {
   /** The number of erased records. */
   readonly erased: number;
-  /** The first 1,000 keys whose values match. They are not erased, since a newer value might be: delete them. */
+  /**
+   * The first 1,000 keys whose values match. Keys are not erased, because that could remove a newer value. Remove them
+   * with `delete()`.
+   */
   readonly keys: readonly { readonly partition: string; readonly key: string }[];
-  /** False if there are `keys`, or if a replica did not respond and may hold further matches. */
+  /**
+   * Whether all matches were erased. False if `keys` is not empty, or if a replica did not respond and may hold further
+   * matches.
+   */
   readonly isComplete: boolean;
   /** The partitions that were searched. */
   readonly partitions: readonly string[];
@@ -50,7 +62,7 @@ type Match = Readonly<Record<'_partition' | '_version', string>>;
 const OPTIONS = { signal: true, dryRun: true, onReceipt: true } as const;
 const ERASE_NAMES = namesOf<EraseOptions>(OPTIONS);
 const MATCHES_NAMES = namesOf<EraseMatchesOptions>({ ...OPTIONS, onProgress: true });
-/** The nodes may have to decode a block for each record. */
+/** The timeout of an erase request. It is long because the nodes may have to decode a block for each record. */
 const TIMEOUT_MS = 120_000;
 const KEYS_MAX = 1000;
 
@@ -82,13 +94,13 @@ export async function eraseVersions(
   const { erased: planned } = await send(true);
   await report(planned);
   const result = await send(false);
-  // A replica that has returned meanwhile may have had more.
+  // A replica that came back up after the dry run may have held records that the first receipt lacks.
   const reported = new Set(planned.map(({ version }) => version));
   await report(result.erased.filter(({ version }) => !reported.has(version)));
   return result;
 }
 
-/** Throws BAD_REQUEST for a filter that has pipes, or selects nothing in particular. */
+/** Throws BAD_REQUEST for a filter that has pipes, or is empty and so would match every record. */
 export function checkEraseFilter(text: string): void {
   const { filter, pipes } = parsePipeline(typeof text === 'string' ? text : '');
   if (pipes.length > 0) throw new MendlogError('BAD_REQUEST', 'erase takes a filter without pipes');

@@ -96,7 +96,10 @@ export class PartitionAdmin {
     );
   }
 
-  /** Each node lists only partitions that it stores or that have options, so the pages are merged. */
+  /**
+   * Fetches one page of partitions from all nodes and merges the results, because each node lists only the partitions
+   * that it stores or that have options.
+   */
   async #page(cursor: string | undefined): Promise<Partitions> {
     await this.#pool.ready();
     const { epoch } = this.#pool;
@@ -113,7 +116,7 @@ export class PartitionAdmin {
     const responses = await Promise.all(
       nodes.map((node) => request(() => routeTo(this.#pool, node).calls().partitions)),
     );
-    // The partitions may have moved meanwhile.
+    // The membership changed during the requests, so partitions may have moved between nodes.
     if (this.#pool.epoch !== epoch) return await this.#page(cursor);
     const missing = nodes.flatMap(({ id }, i) => (responses[i] === undefined ? id : [])).sort();
     const pages = responses.flatMap((page) => page ?? []);

@@ -40,9 +40,9 @@ export interface PartitionTotals {
   readonly records: number;
   /** Size of the values, including the store's per-record overhead. */
   readonly bytes: number;
-  /** The highest counter. */
+  /** The highest record counter in the partition. */
   readonly head: number;
-  /** Records with a counter at or below it were trimmed. */
+  /** The trim watermark: records with a counter at or below it have been removed. */
   readonly trimmedTo: number;
   /** IDs of the partition's replicas. The first live one is the coordinator. */
   readonly primaries: readonly string[];

@@ -1,4 +1,7 @@
-/** Sends a proof call, which any node of this release can serve for the whole cluster. */
+/**
+ * Sends the calls of `client.cluster.verify()` and `proof()`, which any node of this release can serve for the whole
+ * cluster.
+ */
 import { MendlogError, messageOf } from '@mendlog/core';
 import type { DeepProgress, NodeCalls, Verification } from '@mendlog/node';
 import type { NodePool } from '../connections/node-pool.js';
@@ -6,34 +9,44 @@ import type { ChangeOptions } from './partition-options.js';
 import { readUpgraded } from './read-upgraded.js';
 
 interface ProofSelection extends ChangeOptions {
-  /** Defaults to all partitions. */
+  /** Restricts the call to this partition. Defaults to all partitions. */
   readonly partition?: string | undefined;
-  /** The number of partitions to list. Defaults to 100. The counts cover all. */
+  /**
+   * The maximum number of partitions to list. Defaults to 100. The counts in the result include unlisted partitions.
+   */
   readonly limit?: number | undefined;
 }
 
 /** Selects what `client.cluster.verify()` compares. */
 export interface VerifyOptions extends ProofSelection {
-  /** First reads and checks the stored bytes on every replica, and replaces corrupt records. Needs the permission `operate`. */
+  /**
+   * Before comparing, reads and checks the stored bytes on every replica, and replaces corrupt records. Needs the
+   * permission `operate`.
+   */
   readonly deep?: boolean | undefined;
   /** With `deep`: the uncompressed bytes that each node reads per second. Defaults to 64 MiB, and 0 is no limit. */
   readonly bytesPerSecondMax?: number | undefined;
-  /** With `deep`: called about twice a second. */
+  /** Called about twice a second with the progress of a `deep` verification. */
   readonly onProgress?: ((progress: DeepProgress) => void) | undefined;
 }
 
 /** Selects a page of `client.cluster.proof()`. */
 export interface ProofOptions extends ProofSelection {
-  /** Defaults to `name`, which is the only order with further pages. */
+  /**
+   * Sorts the partitions by `name` (default), or by `oldest`: those without a current verification first, then by the
+   * time of the last one. Only `name` supports paging with `cursor`.
+   */
   readonly order?: 'name' | 'oldest' | undefined;
   /** The `next` of the previous page. */
   readonly cursor?: string | undefined;
 }
 
-/** The node waits for hung replicas and for writes in flight. */
+/** The timeout of each call. It is long because the node waits for hung replicas and for writes in flight. */
 const TIMEOUT_MS = 120_000;
 
-/** A deep verification takes one call for each part of its work. */
+/**
+ * Implements `client.cluster.verify()`. A deep verification takes several calls, each resuming at the previous cursor.
+ */
 export async function verifyReplicas(pool: NodePool, options: VerifyOptions): Promise<Verification> {
   const { partition: partitionId, limit, deep, bytesPerSecondMax, onProgress, signal } = options;
   for (let cursor: string | undefined; ; ) {

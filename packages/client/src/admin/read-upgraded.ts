@@ -3,7 +3,7 @@ import type { NodeCalls } from '@mendlog/node';
 import { untilAborted } from '@mendlog/transport/abort-signals';
 import type { NodeConnection, NodePool } from '../connections/node-pool.js';
 
-/** Sends a query about the whole cluster to any node that knows it. `what` names the feature in the error. */
+/** Sends a cluster-wide query to any node whose release supports it. `what` names the feature in the error. */
 export function readUpgraded<Result>(
   pool: NodePool,
   send: (call: NodeCalls) => Promise<Result>,
@@ -12,7 +12,10 @@ export function readUpgraded<Result>(
   return untilAborted(signal, () => pool.read('', onUpgraded(pool, what, send), signal));
 }
 
-/** Passes a call on to the next node for as long as one does not know it. */
+/**
+ * Wraps a call so that it is retried on the next node whenever a node's release lacks the procedure. The call rejects
+ * with BAD_REQUEST, naming the feature `what`, if no node has it.
+ */
 export function onUpgraded<Result>(
   pool: NodePool,
   what: string,

@@ -15,7 +15,7 @@ const OPTION_NAMES = namesOf<RuleOptions>({ maxAgeMs: true, maxTotalBytes: true,
 export class RetentionAdmin {
   readonly #pool: NodePool;
 
-  /** Use `client.retention`. */
+  /** Not for direct use: get the instance from `client.retention`. */
   constructor(pool: NodePool) {
     this.#pool = pool;
   }
@@ -45,8 +45,9 @@ export class RetentionAdmin {
   }
 
   /**
-   * Creates or replaces the rule for a name, or for a prefix such as `app*`. Within seconds, it permanently deletes the
-   * records beyond its limits. Rejects with FORBIDDEN, UNAVAILABLE, or WRITE_TIMEOUT if the outcome is unknown.
+   * Creates or replaces the retention rule for a partition name, or for a prefix such as `app*`. Within seconds, it
+   * permanently deletes the records beyond its limits. Rejects with FORBIDDEN, UNAVAILABLE, or WRITE_TIMEOUT if the
+   * outcome is unknown.
    */
   async set(pattern: string, options: RuleOptions): Promise<RetentionRule> {
     checkNames('retention.set', options, OPTION_NAMES);

@@ -5,9 +5,12 @@ import type { NodeConnection, NodePool } from '../connections/node-pool.js';
 import { namesOf } from '../option-names.js';
 import type { ChangeOptions } from './partition-options.js';
 
-/** Partition permissions list names or prefixes, such as `orders*`. Cluster permissions are booleans. */
+/**
+ * The options of `client.createToken()`: the token's permissions and expiry. A partition permission is a list of names
+ * or prefixes, such as `orders*`. A cluster permission is a boolean.
+ */
 export interface CreateTokenOptions extends Omit<NewTokenInput, 'name' | 'expiresAt'>, ChangeOptions {
-  /** Defaults to a year from now, or to the expiry of the creating token if that is sooner. */
+  /** When the token expires. Defaults to a year from now, or to the expiry of the creating token if that is sooner. */
   readonly expiresAt?: Date | undefined;
 }
 

@@ -1,4 +1,4 @@
-/** Takes a wipe of the cluster through its steps, each of which any node can execute. */
+/** Implements `client.cluster.wipe()`, as a series of calls that any node can serve. */
 import { MendlogError } from '@mendlog/core';
 import type { WipeStatus } from '@mendlog/node';
 import type { NodePool } from '../connections/node-pool.js';
@@ -8,14 +8,14 @@ import { readUpgraded } from './read-upgraded.js';
 
 /** The options of `client.cluster.wipe()`. */
 export interface WipeOptions extends ChangeOptions {
-  /** How long it waits in all for obstacles that may pass, such as a node that is down or stale. Defaults to a minute. */
+  /** The total time to wait for temporary obstacles, such as a node that is down or stale. Defaults to a minute. */
   readonly waitMs?: number | undefined;
-  /** Called about twice a second. */
+  /** Called about twice a second with the status of the wipe. */
   readonly onProgress?: ((status: WipeStatus) => void) | undefined;
 }
 
 const WIPE_NAMES = namesOf<WipeOptions>({ signal: true, waitMs: true, onProgress: true });
-/** The first step compares all replicas. */
+/** The timeout of each step. It is long because the first step compares all replicas. */
 const TIMEOUT_MS = 120_000;
 const PAUSE_MS = 500;
 

@@ -5,7 +5,7 @@ import type { Clock } from '@mendlog/transport/runtime';
 
 /** Fraction of its timeout that a call may spend queued. The rest is reserved for the node. */
 const WAIT_SHARE = 0.1;
-/** The fraction for a short queue, such as when each caller awaits one large value. */
+/** The fraction of its timeout that a call may spend in a short queue, as when each caller awaits one large value. */
 const SHORT_WAIT_SHARE = 0.5;
 const SHORT_CALLS_MAX = 1024;
 

@@ -60,7 +60,7 @@ export class CircuitBreaker {
     this.#onChange = onChange;
   }
 
-  /** A closed circuit allows every request, so the caller need not read the clock. */
+  /** Whether the circuit is closed. It then allows every request, so the caller need not read the clock. */
   get isClosed(): boolean {
     return this.#state === 'closed';
   }

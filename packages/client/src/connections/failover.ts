@@ -2,8 +2,8 @@
  * Stops waiting for a node that has gone silent, has lost its quorum or is behind a slow link, so that appends and
  * reads can be repeated on another.
  *
- * That leaves the outcome of its puts unknown, so another node must first prove that it responds much sooner: the
- * fault could also be in this process or its network, or all nodes could be equally busy.
+ * Abandoning a node leaves the outcome of its in-flight puts unknown, so another node must first prove that it responds
+ * much sooner: the fault could also be in this process or its network, or all nodes could be equally busy.
  */
 import { canFailOver } from '@mendlog/core/quorum';
 import type { NodeCalls } from '@mendlog/node';
@@ -13,11 +13,17 @@ import type { SlowLinks } from './slow-links.js';
 
 type NodeConnection = Connection<NodeCalls>;
 
-/** If a second node goes silent this soon, the moved calls probably keep it busy, and moving them again would fail them. */
+/**
+ * If a second node goes silent within this time of a failover, its calls are not abandoned: the calls that moved there
+ * probably keep it busy, and moving them again would fail them.
+ */
 const BUSY_MS = 3000;
-/** A reported node that responds within this time keeps its calls: the fault is between it and the reporter. */
+/**
+ * How long a node that another node reports as silent has to respond before it is avoided. If it responds in time, the
+ * fault is between those two nodes.
+ */
 const REPORTED_MS = 200;
-/** A node is left once its silence has lasted this many times as long as another takes to respond. */
+/** A node is bypassed once its silence has lasted this many times as long as another takes to respond. */
 const SLOWER_TIMES = 2.5;
 
 function whyUnfit({ isSuspected, aside }: NodeConnection): string | undefined {
@@ -28,8 +34,8 @@ function whyUnfit({ isSuspected, aside }: NodeConnection): string | undefined {
 export class Failover {
   readonly #bypassed = new WeakSet<NodeConnection>();
   /**
-   * The nodes that were bypassed or reported, and have not answered a request since: a link may come back in one
-   * direction first.
+   * The nodes that were bypassed, or reported as silent, and have not answered a test request since. They are still
+   * avoided, because a link may recover in one direction first.
    */
   readonly #unproven = new WeakMap<NodeConnection, { readonly avoidedFromMs: number }>();
   readonly #alternatives: () => readonly NodeConnection[];
@@ -52,7 +58,10 @@ export class Failover {
     );
   }
 
-  /** Call while a message travels in parts. */
+  /**
+   * Abandons a connection's calls if its link proves much slower than another node's. Call it while a message is partly
+   * transferred.
+   */
   async reviewLink(connection: NodeConnection): Promise<void> {
     const other = this.#alternatives().find(
       (one) => one !== connection && whyUnfit(one) === undefined && !this.isBypassed(one),
@@ -62,7 +71,10 @@ export class Failover {
       connection.abandon(canFailOver, 'is behind a slow link');
   }
 
-  /** Call when a connection's `isSuspected` or `aside` has changed. Resolves to whether it is now bypassed. */
+  /**
+   * Bypasses a node that is silent or lacks a quorum, provided that another node responds. Call it when the
+   * connection's `isSuspected` or `aside` has changed. Resolves to whether the node is now bypassed.
+   */
   async review(connection: NodeConnection): Promise<boolean> {
     if (this.#bypassed.delete(connection) && whyUnfit(connection) === undefined) void this.#prove(connection);
     if (whyUnfit(connection) === undefined) return false;
@@ -80,13 +92,19 @@ export class Failover {
     return true;
   }
 
-  /** Tests a node that another finds silent, so that a put is not the call that discovers the fault. */
+  /**
+   * Probes a node that `reporter` finds silent, so that the fault is not first discovered by a put, which cannot be
+   * retried.
+   */
   reported(connection: NodeConnection, reporter: NodeConnection): void {
     if (whyUnfit(reporter) !== undefined || this.#unproven.has(connection)) return;
     if (this.#alternatives().includes(connection)) void this.#prove(connection, REPORTED_MS);
   }
 
-  /** Another node that responds much sooner. If the silence lasts, every node that responds at all becomes one. */
+  /**
+   * Returns another node that responds much sooner than this one, or undefined if none responds. The longer the silence
+   * lasts, the slower the other node may be, so any node that responds qualifies eventually.
+   */
   async #witnessAgainst(connection: NodeConnection): Promise<NodeConnection | undefined> {
     const silentSinceMs = this.#clock.now() - this.#slowLinks.waitMs;
     for (;;) {

@@ -1,7 +1,7 @@
 /**
- * Connection pool: one connection to each node of the cluster, discovered through any seed address. A
- * partition's calls are routed to the first replica that is responsive and has not stepped aside, because that
- * replica is the coordinator.
+ * Connection pool: one connection to each node of the cluster, discovered through any seed address. A partition's calls
+ * are routed to the first replica that is responsive and has not stepped aside (declined to coordinate because of a
+ * fault), because that replica is the coordinator.
  */
 
 import type { Duplex } from 'node:stream';
@@ -66,11 +66,17 @@ function addressesIn(layout: Layout | undefined): Set<string> {
 const REPLICA_SETS_CACHED_MAX = 65_536;
 const RETRY_MS = 50;
 const RETIRED_MS = 10_000;
-/** How long all reachable nodes may be behind before the cluster counts as replaced. */
+/**
+ * How long all reachable nodes may report an older membership epoch than the client knows, before the client assumes
+ * that the cluster was replaced.
+ */
 const REPLACED_MS = 2000;
 const OTHERS_MS = 500;
 const READ_ATTEMPTS_MAX = 3;
-/** The node did not execute the call, for a reason that other nodes may not share, such as a restart. */
+/**
+ * Error codes which mean that the node did not execute the call, for a reason that other nodes may not share, such as a
+ * restart.
+ */
 const ELSEWHERE: ReadonlySet<ErrorCode> = new Set(['UNREACHABLE', 'UNAVAILABLE', 'NO_VOTE', 'CLOSED']);
 
 export function mayWorkElsewhere({ code }: MendlogError): boolean {
@@ -101,11 +107,11 @@ export class NodePool {
   #memberIds = new Map<string, string>();
   /** The connections to former members, each with the timer that closes it once its calls have had time to end. */
   readonly #retired = new Map<NodeConnection, Timer>();
-  /** Connections on which the layout is being fetched, and whether another notice has arrived meanwhile. */
+  /** Connections on which the layout is being fetched, and whether another membership notice has arrived meanwhile. */
   readonly #refreshing = new Map<NodeConnection, boolean>();
-  /** The open connections whose node has announced an epoch. */
+  /** The open connections whose node has sent a membership notice, which shows that its epoch is above 0. */
   readonly #noticed = new WeakSet<NodeConnection>();
-  /** The last epoch that each open connection has reported. */
+  /** The last membership epoch that each open connection has reported. */
   readonly #reported = new WeakMap<NodeConnection, number>();
   readonly #relays = new WeakMap<NodeConnection, Relay>();
   #ready: Promise<void> | undefined;
@@ -155,7 +161,10 @@ export class NodePool {
     return this.#layout?.replicationFactor ?? 0;
   }
 
-  /** A new object after each change. Undefined once the pool is closed. */
+  /**
+   * The cluster layout, for detecting changes by identity: each change yields a new object. Undefined once the pool is
+   * closed.
+   */
   get layout(): object | undefined {
     return this.#closed ? undefined : this.#layout;
   }
@@ -164,7 +173,10 @@ export class NodePool {
     return this.#layout?.epoch ?? 0;
   }
 
-  /** A majority of several nodes has shut down gracefully, which neither a fault nor a rolling restart causes. */
+  /**
+   * Whether most nodes of a multi-node cluster have shut down gracefully, which neither a fault nor a rolling restart
+   * causes.
+   */
   get isClusterStopped(): boolean {
     const { nodes = [] } = this.#layout ?? {};
     const stopped = nodes.filter(({ url }) => this.#connections.get(addressOf(url))?.hasShutDown);
@@ -204,7 +216,7 @@ export class NodePool {
     return this.#nextIteration;
   }
 
-  /** Throws CLOSED. */
+  /** Throws CLOSED if the client is closed. */
   expectOpen(): void {
     if (this.#closed) throw new MendlogError('CLOSED', 'the client is closed');
   }
@@ -251,7 +263,9 @@ export class NodePool {
     );
   }
 
-  /** The node is silent, cut off or behind a slow link, and another responds. */
+  /**
+   * Whether the node is avoided because it is silent, lacks a quorum or is behind a slow link, while another responds.
+   */
   isBypassed(connection: NodeConnection): boolean {
     return this.#failover.isBypassed(connection);
   }
@@ -275,7 +289,10 @@ export class NodePool {
     return [...this.#connections.values()].filter(({ isOpen }) => isOpen);
   }
 
-  /** A responsive node other than the last that rejected a call, preferably one that has not rejected it. */
+  /**
+   * Picks a responsive node for a retry: never the last one in `tried`, and preferably one that is not in `tried` at
+   * all.
+   */
   pickOther(partition: string, tried: readonly NodeConnection[]): NodeConnection | undefined {
     const others = [...this.#replicaSetOf(partition), ...this.#connections.values()].filter(
       (connection) => connection.isResponsive && this.#belongs(connection) && connection !== tried.at(-1),
@@ -292,7 +309,7 @@ export class NodePool {
   ): NodeConnection | undefined {
     if (tried.length >= READ_ATTEMPTS_MAX) return undefined;
     if (error.code === 'CONNECTION_LOST') return this.pickOther(partition, tried) ?? this.pick(partition);
-    // A node that is cut off during a read takes that for a failure of the other replicas.
+    // A node that is cut off during a read mistakes that for a failure of the other replicas.
     const wasCutOff = error.code === 'READ_TIMEOUT' && tried.at(-1)?.aside === 'no quorum';
     return wasCutOff || mayWorkElsewhere(error) ? this.pickOther(partition, tried) : undefined;
   }
@@ -341,12 +358,16 @@ export class NodePool {
     const breaker = this.#breakers.get(connection);
     if (error === undefined) breaker?.succeeded();
     else breaker?.failed(error, this.runtime.now());
-    // A seed that was removed before this client learned the layout.
+    // Drop a seed node that was removed from the cluster before this client learned the layout.
     const address = error?.details.isRemoved === true ? addressOf(connection.url) : undefined;
     if (address !== undefined && !addressesIn(this.#layout).has(address)) this.#retire(address);
   }
 
-  /** A first node that has lost its disk and knows no peers runs as a cluster of its own, in epoch 0. */
+  /**
+   * Whether a connection leads to the known cluster. After a membership change (epoch above 0), its node must have sent
+   * a membership notice: the cluster's first node, if it has lost its disk and knows no peers, runs as a cluster of its
+   * own in epoch 0.
+   */
   #belongs(connection: NodeConnection): boolean {
     return this.epoch === 0 || this.#noticed.has(connection);
   }
@@ -381,7 +402,7 @@ export class NodePool {
     });
   }
 
-  /** The open connections, as ways to the nodes whose own addresses do not respond. */
+  /** The open connections as relays, through which to reach nodes whose own addresses do not respond. */
   get relays(): Relay[] {
     return this.#open.filter((open) => this.#belongs(open)).flatMap((open) => this.#relays.get(open) ?? []);
   }
@@ -507,7 +528,10 @@ export class NodePool {
     return connections;
   }
 
-  /** Never rejects. A fetch that fails is left to the notices of the other nodes, or of the next connection. */
+  /**
+   * Fetches and applies the cluster layout after a membership notice. Never rejects. A failed fetch is not retried,
+   * because a notice from another node, or on the next connection, triggers another.
+   */
   async #refresh(connection: NodeConnection): Promise<void> {
     const isInFlight = this.#refreshing.has(connection);
     this.#refreshing.set(connection, isInFlight);
@@ -537,7 +561,10 @@ export class NodePool {
     this.#replacementTimer = this.runtime.setTimeout(() => void check(), REPLACED_MS).unref();
   }
 
-  /** The former members stay connected, so that the client returns to their epoch if they were only down. */
+  /**
+   * Adopts the layout of a cluster that has replaced the known one, despite its lower epoch. The former members stay
+   * connected, so that the client returns to their epoch if they were only down.
+   */
   async #followReplacement(): Promise<void> {
     const layouts = await Promise.all(
       this.#open.map(({ call }) => call.cluster.layout.query(undefined).catch(() => [])),
@@ -548,7 +575,9 @@ export class NodePool {
     this.#follow(layout);
   }
 
-  /** Connects to the members of a layout, and lets go of those that are in it no longer. */
+  /**
+   * Adopts a layout unless its epoch is older: connects to its members, and retires the connections to former members.
+   */
   #follow(layout: Layout): void {
     if (this.#closed || (layout.epoch ?? 0) < this.epoch) return;
     const known = new Map(membersIn(this.#layout).map(({ id, url }) => [id, url]));

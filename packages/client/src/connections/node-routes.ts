@@ -11,10 +11,13 @@ export interface NodeRoute {
   calls(): AddressedCalls;
 }
 
-/** The head start of a node's own address, whose first attempt takes seconds to fail if a firewall drops packets. */
+/**
+ * How long to wait for a direct connection before trying relays. The first direct attempt takes seconds to fail if a
+ * firewall drops packets.
+ */
 const HEAD_START_MS = 250;
 
-/** Without a working route, it returns the direct one, whose calls fail with the reason. */
+/** Returns the route to a node. If none works, returns the direct route, whose calls fail with the reason. */
 export function routeTo(pool: NodePool, { id, connection }: PoolNode): NodeRoute {
   const relay = leadsTo(connection, id) ? undefined : relayTo(pool, id);
   if (relay === undefined)
@@ -53,7 +56,7 @@ export async function tryRoutes(pool: NodePool, { id, connection, attempted }: P
   });
 }
 
-/** While a name is stale, a node's address can lead to another node. */
+/** Whether a connection leads to a different node than `id`, as can happen while a DNS entry is stale. */
 function isMisled({ isOpen, node }: NodeConnection, id: string): boolean {
   return isOpen && (node ?? id) !== id;
 }

@@ -1,4 +1,7 @@
-/** An open socket as a way to other nodes. While it is in use, it keeps asking its process which nodes that reaches. */
+/**
+ * Uses an open connection to a node or gateway as a relay to other nodes. While in use, a relay periodically asks that
+ * process which nodes it can reach.
+ */
 import { type MendlogError, toMendlogError } from '@mendlog/core';
 import type { NodeCalls } from '@mendlog/node';
 import { untilSilent } from '@mendlog/transport/abort-signals';
@@ -13,14 +16,17 @@ export interface AddressedCalls extends TailCalls {
 }
 
 const REFRESH_MS = 500;
-/** For how long a response is a reason to choose this relay. */
+/** How long a relay's list of reachable nodes stays fresh enough for choosing that relay. */
 const CURRENT_MS = 3000;
 
 export function directCalls({ batches, partitions, relay }: NodeCalls): AddressedCalls {
   return { tail: batches.tail, tailEnd: batches.tailEnd, partitions: partitions.list, heads: relay.heads };
 }
 
-/** Each socket gets a new one, because a load balancer may lead it to another process. */
+/**
+ * The relay through one socket. Each socket gets a new Relay, because a load balancer may connect it to another
+ * process.
+ */
 export class Relay {
   readonly connection: Connection<NodeCalls>;
   readonly #runtime: Runtime;
@@ -51,7 +57,7 @@ export class Relay {
     return this.#isEarlierRelease || this.#runtime.now() - this.#answeredMs < CURRENT_MS;
   }
 
-  /** Explains why it does not lead to a replica. */
+  /** The reason why this relay does not lead to a replica, for error messages. */
   get obstacle(): string {
     const { url, isResponsive } = this.connection;
     if (this.#isEarlierRelease) return `${url} runs an earlier release, which cannot relay tails: upgrade it`;
@@ -59,13 +65,13 @@ export class Relay {
     return this.#failure === undefined ? `${url} reaches none either` : `${url}: ${this.#failure.message}`;
   }
 
-  /** Answers from the last response, and requests a new one if that is due. */
+  /** Whether the relay can reach a node, according to its last response. Also starts a refresh if one is due. */
   reaches(node: string): boolean {
     if (this.#runtime.now() - this.#askedMs >= REFRESH_MS) void this.refresh();
     return this.connection.isResponsive && this.#nodes.includes(node);
   }
 
-  /** Never rejects. */
+  /** Asks the relaying process which nodes it can reach. Never rejects. */
   async refresh(): Promise<void> {
     const { connection } = this;
     if (this.#isEarlierRelease || !connection.isResponsive) return;
@@ -104,7 +110,10 @@ export class Relay {
     }
   }
 
-  /** A node of an earlier release still leads to itself. It gives its ID only to callers that may observe. */
+  /**
+   * Finds the ID of a node whose release cannot relay, so that the connection can still serve as a route to that node
+   * itself. Such a node reveals its ID only to callers with the permission `observe`.
+   */
   async #identifyEarlierRelease(signal: AbortSignal): Promise<void> {
     const health = await this.connection.call.merkle.health
       .query(undefined, { signal })

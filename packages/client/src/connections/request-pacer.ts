@@ -13,9 +13,11 @@
 import type { Runtime, Timer } from '@mendlog/transport/runtime';
 
 const IN_FLIGHT_MAX = 16;
-/** The limits while calls with different settings take turns, so that each needs a request of its own. */
+/**
+ * The in-flight limits while calls with different settings alternate in the queue, so that each needs its own request.
+ */
 const MIXED_IN_FLIGHT_MAX = { requests: 512, bytes: 4 * 1024 * 1024 };
-/** The limit for full batches, which gain nothing by waiting. */
+/** The in-flight limit for full batches, which gain nothing by waiting. */
 const FULL_IN_FLIGHT_MAX = 4;
 /**
  * Another request may be sent after this pause for each one in flight, even without a response. A slow node
@@ -23,12 +25,15 @@ const FULL_IN_FLIGHT_MAX = 4;
  */
 const PAUSE_MS = 20;
 /**
- * A request costs every replica some work for each of its partitions, and a second one would repeat that work. So the
- * pause after a request for many partitions is longer.
+ * The pause per partition in the last request. A request costs every replica some work for each of its partitions,
+ * which a second request would repeat, so the pause is longer after a request for many partitions.
  */
 const PARTITION_PAUSE_MS = 1;
 const PARTITIONS_PAUSE_MS_MAX = 80;
-/** Fraction of the round trip. Rounded to whole milliseconds, so short round trips add no delay. */
+/**
+ * The time spent gathering calls after a response, as a fraction of the round trip. It is rounded to whole
+ * milliseconds, so short round trips add no delay.
+ */
 const GATHER_SHARE = 1 / 8;
 const GATHER_MS_MAX = 2;
 

@@ -10,11 +10,14 @@ import type { Clock } from '@mendlog/transport/runtime';
 
 type NodeConnection = Connection<NodeCalls>;
 
-/** Less than this in flight holds up nothing for long. */
+/** The bytes in flight below which a link is not checked, because so little data delays nothing for long. */
 const QUEUED_BYTES_MIN = 32 * 1024;
 const PADDING_BYTES_MAX = 4 * 1024 * 1024;
 const AVOIDED_MS = 10_000;
-/** Padding takes from the link, so a failed comparison is repeated ever more rarely. */
+/**
+ * The first pause after a comparison that did not find the link slow. It grows with each repeat, because the padding of
+ * the probes uses up bandwidth.
+ */
 const PAUSE_MS = 250;
 
 export class SlowLinks {
@@ -40,7 +43,7 @@ export class SlowLinks {
     return this.#latest !== undefined && this.has(this.#latest) ? this.#latest : undefined;
   }
 
-  /** Resolves to true if it has found the link slow. */
+  /** Probes a link and compares it with `other`. Resolves to true if the link is slow, in which case it is avoided. */
   async check(connection: NodeConnection, other: NodeConnection): Promise<boolean> {
     const { pendingBytes, arrivals } = connection;
     if (pendingBytes < QUEUED_BYTES_MIN || this.#checking.has(connection)) return false;
@@ -50,7 +53,8 @@ export class SlowLinks {
       if ((await probe(connection, 0, this.waitMs)) !== 'late') return false;
       // A slow link keeps reporting progress. A busy process does not.
       if (connection.arrivals < arrivals + 2) return false;
-      // Two connections through one bottleneck get half of it each, and this would take twice as long.
+      // Probe with half the backlog. If both connections share a bottleneck, each gets half its bandwidth, so the probe
+      // takes twice as long and misses its timeout.
       const bytes = Math.min(PADDING_BYTES_MAX, Math.ceil(pendingBytes / 2));
       const isSlow =
         (await probe(other, bytes, this.waitMs / 2)) === 'prompt' && connection.pendingBytes >= bytes;
@@ -70,7 +74,10 @@ export class SlowLinks {
   }
 }
 
-/** A node of an earlier release refuses it. */
+/**
+ * Sends `bytes` of padding, and returns whether the response came in time. A node of an earlier release refuses the
+ * probe.
+ */
 async function probe(
   connection: NodeConnection,
   bytes: number,

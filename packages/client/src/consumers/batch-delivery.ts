@@ -1,4 +1,7 @@
-/** Hands batches to the application's handler: decodes them, retries, and sets aside what keeps failing. */
+/**
+ * Hands batches to the application's handler: decodes them, retries, and moves records that keep failing to the
+ * dead-letter partition.
+ */
 
 import { type Backoff, backoffMs, formatVersion, frameVersion, MendlogError, readFrame } from '@mendlog/core';
 import { deadLetterKey } from '@mendlog/core/logs';
@@ -10,37 +13,43 @@ import { expectTransient } from './consumer-lease.js';
 
 /** The second argument of a consumer's handler. */
 export interface ConsumeContext {
-  /** Aborts when the consumer stops, another process has taken over, the records are dropped or the time is up. */
+  /**
+   * Aborts when the consumer stops, another process takes over, the batch's records are removed by `partition.drop()`,
+   * or `handlerTimeoutMs` expires.
+   */
   readonly signal: AbortSignal;
   /** The partition of the records. */
   readonly partition: string;
   /**
-   * Says that this record and those before it in the batch are done. A retry leaves them out, and they are committed
+   * Marks a record, and those before it in the batch, as handled. A retry leaves them out, and they are committed
    * within a second. Throws BAD_REQUEST for a record of another batch.
    */
   readonly markHandled: (record: { readonly version: string }) => void;
 }
 
-/** Handles one batch of records, and may return a promise. Give `ConsumeContext` as the second type to use all of it. */
+/**
+ * Handles one batch of records, and may return a promise. By default, the type of `context` has only `signal`; pass
+ * `ConsumeContext` as the second type argument for the other fields.
+ */
 export type ConsumeHandler<Item, Context = Pick<ConsumeContext, 'signal'>> = (
   records: Item[],
   context: Context,
 ) => unknown;
 
-/** A batch, with the term in which it is delivered. */
+/** A batch to deliver, with its links to the current term (the period in which this process holds the lease). */
 export interface PendingBatch {
   readonly frames: readonly Uint8Array[];
   readonly signal: AbortSignal;
   /** Called with the number of leading frames that are done, whenever it grows. */
   readonly onProgress: (done: number) => void;
-  /** Aborts the signal if the term is over or the records are dropped. */
+  /** Renews the lease, and aborts `signal` if the lease is lost or the batch's records were dropped. */
   readonly confirm: () => Promise<void>;
 }
 
 export interface DeliveryParts<Item> {
   readonly pool: NodePool;
   readonly handler: ConsumeHandler<Item, ConsumeContext>;
-  /** Returns undefined for a record to skip. Throws MALFORMED. */
+  /** Decodes a frame, or returns undefined for a record to skip. Throws MALFORMED if the value cannot be decoded. */
   readonly decode: (frame: Uint8Array) => Item | undefined;
   readonly put: (partition: string, key: string, value: Uint8Array) => Promise<unknown>;
 }
@@ -50,34 +59,39 @@ const BACKOFF: Backoff = { firstMs: 100, maxMs: 30_000 };
 type Versioned = { readonly version: string };
 
 interface AttemptContext extends ConsumeContext {
-  /** Returns whether the attempt has made progress. */
+  /** Marks a record and those before it as handled. Returns whether that advanced the attempt's progress. */
   readonly markHandled: (record: Versioned) => boolean;
 }
 
 /** A record that awaits the handler. */
 interface Waiting<Item> {
-  /** The record's place in the batch. */
+  /** The record's index in the batch. */
   readonly index: number;
   readonly frame: Uint8Array;
-  /** Undefined once a handler has had it, and so may have changed it. */
+  /**
+   * The decoded record. Cleared once it was passed to the handler, which may have mutated it, so a retry decodes anew.
+   */
   record: Item | undefined;
 }
 
-/** The failed attempts at the records from a version on. */
+/** The failed attempts at the rest of a batch, which is identified by the version of its first unhandled record. */
 interface Failures {
   readonly version: string;
   readonly count: number;
   readonly retryAtMs: number;
 }
 
-/** One consumer's deliveries in this process. The count of failed attempts outlasts a term. */
+/**
+ * Delivers one consumer's batches in this process. The count of failed attempts survives losing and regaining the
+ * lease.
+ */
 export class BatchDelivery<Item extends { readonly version: string }> {
-  /** Called when a step has ended, at which point the term can end without repeating work. */
+  /** Called after each handler call and its follow-up, when the lease can be released without repeating work. */
   onIdle = (): void => {};
   readonly #parts: DeliveryParts<Item>;
   readonly #settings: ConsumeSettings;
   #failures: Failures | undefined;
-  /** The last call of the handler had a single record, and failed. */
+  /** Whether the last call of the handler had a single record, and failed. */
   #hasFailedAlone = false;
   #hasMarked = false;
   #busySinceMs: number | undefined;
@@ -87,17 +101,20 @@ export class BatchDelivery<Item extends { readonly version: string }> {
     this.#settings = settings;
   }
 
-  /** When the running step began: a call of the handler, with what follows from its outcome. */
+  /** When the current step (a handler call and the handling of its outcome) began. Undefined between steps. */
   get busySinceMs(): number | undefined {
     return this.#busySinceMs;
   }
 
-  /** When a failed batch is due again, or 0. */
+  /** When the failed batch may be retried, or 0 if no backoff applies. */
   get retryAtMs(): number {
     return this.#failures?.retryAtMs ?? 0;
   }
 
-  /** Resolves once every record is handled or set aside. Rejects with the signal's reason if it aborts earlier. */
+  /**
+   * Delivers a batch, and resolves once every record is handled or dead-lettered. Rejects with the signal's reason if
+   * it aborts earlier.
+   */
   async deliver(batch: PendingBatch): Promise<void> {
     const { runtime } = this.#parts.pool;
     const { attemptsMax } = this.#settings;
@@ -139,7 +156,10 @@ export class BatchDelivery<Item extends { readonly version: string }> {
     this.onIdle();
   }
 
-  /** Progress starts a new count. Rejects with the handler's error if the consumer has to give up. */
+  /**
+   * Calls the handler once with the remaining records, and counts a failure. The count restarts if records were
+   * handled. Rejects with the handler's error once `attemptsMax` is reached, unless there is a dead-letter partition.
+   */
   async #attempt(batch: PendingBatch, left: Waiting<Item>[]): Promise<void> {
     const { runtime } = this.#parts.pool;
     const { attemptsMax, deadLetter } = this.#settings;
@@ -152,7 +172,7 @@ export class BatchDelivery<Item extends { readonly version: string }> {
     this.#failures = { version, count, retryAtMs };
   }
 
-  /** Tries the first record of a failed batch once on its own, and sets it aside if it still fails. */
+  /** Tries the first record of a failed batch once on its own, and dead-letters it if it still fails. */
   async #isolate(batch: PendingBatch, left: Waiting<Item>[]): Promise<void> {
     const { attemptsMax: count, deadLetter = '' } = this.#settings;
     const waiting = left.shift() as Waiting<Item>;
@@ -161,12 +181,15 @@ export class BatchDelivery<Item extends { readonly version: string }> {
     if (failed.length > 0) await this.#setAside(deadLetter, waiting.frame, batch);
     this.#hasFailedAlone = false;
     batch.onProgress(waiting.index + 1);
-    // Retries repeat no work of a handler that marks its progress, so the records after the bad one get their own.
+    // After a dead letter, the remaining records get a fresh set of attempts if the handler marks its progress, since
+    // retries then repeat no work. Otherwise each is tried once on its own.
     const next = failed.length > 0 && this.#hasMarked ? undefined : left[0];
     this.#failures = next && { version: formatVersion(frameVersion(next.frame)), count, retryAtMs: 0 };
   }
 
-  /** Calls the handler, and removes what it has handled from `left`. Reports its error, and resolves to it. */
+  /**
+   * Calls the handler, and removes the handled records from `left`. If it throws, reports the error and resolves to it.
+   */
   async #handle({ signal, onProgress }: PendingBatch, left: Waiting<Item>[]): Promise<unknown> {
     const records = left.map(
       ({ record, frame }) => record ?? (this.#parts.decode(Buffer.from(frame)) as Item),
@@ -199,7 +222,10 @@ export class BatchDelivery<Item extends { readonly version: string }> {
     }
   }
 
-  /** A handler whose time is up is abandoned, since it may never return. Progress restarts its time. */
+  /**
+   * Calls the handler, enforcing `handlerTimeoutMs`. A handler that times out is not awaited, since it may never
+   * return. Marking a record as handled restarts the timeout.
+   */
   async #callInTime(records: Item[], context: AttemptContext): Promise<unknown> {
     const { handler, pool } = this.#parts;
     const { handlerTimeoutMs } = this.#settings;
@@ -254,7 +280,7 @@ export class BatchDelivery<Item extends { readonly version: string }> {
   }
 }
 
-/** A decoded value may share the bytes of its frame, and a handler may change it. */
+/** Copies frames for decoding, because a decoded value may share its frame's bytes and the handler may mutate it. */
 function copiesOf(frames: readonly Uint8Array[]): Uint8Array[] {
   const bytes = Buffer.concat(frames);
   let end = 0;

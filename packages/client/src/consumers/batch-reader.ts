@@ -1,12 +1,15 @@
-/** Cuts a tail into batches. It reads nothing ahead of the batch that was asked for, so a cursor covers no more. */
+/**
+ * Splits a tail into batches. It takes no records beyond the requested batch, so a batch's cursor covers no later
+ * record.
+ */
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { Tail, TailCursor, TailedFrame } from '@mendlog/transport/tail';
 import type { ConsumeSettings } from './consume-options.js';
 
 export interface Batch {
-  /** Empty if nothing has arrived for a while. */
+  /** The records of the batch. Empty if nothing has arrived for a while. */
   readonly records: readonly TailedFrame[];
-  /** Resumes after this batch. Undefined while the tail has no place. */
+  /** The cursor that resumes after this batch. Undefined while the tail has no position. */
   readonly cursor: TailCursor | undefined;
   /** Whether this is the first batch to end after `flush()`. */
   readonly isFlushed: boolean;
@@ -14,7 +17,10 @@ export interface Batch {
 
 type Limits = Pick<ConsumeSettings, 'batchRecordsMax' | 'batchBytesMax' | 'batchWaitMs'>;
 
-/** The shortest wait for an empty batch. It is just below the interval at which an idle tail compares its replicas. */
+/**
+ * The minimum wait before an empty batch is returned. It is just below the interval at which an idle tail compares its
+ * replicas.
+ */
 const IDLE_MS = 900;
 
 export class BatchReader {
@@ -29,7 +35,7 @@ export class BatchReader {
   #failure: { readonly thrown: unknown } | undefined;
   #wake = (): void => {};
 
-  /** The tail ends when its signal aborts. */
+  /** Reads batches from `tail`. To stop the reader, abort the tail's signal. */
   constructor(runtime: Runtime, tail: Tail, limits: Limits) {
     this.#runtime = runtime;
     this.#tail = tail;
@@ -37,7 +43,7 @@ export class BatchReader {
     this.#limits = limits;
   }
 
-  /** Rejects with the tail's error. */
+  /** Waits for the next batch. Rejects if the tail fails. */
   async next(): Promise<Batch> {
     const { batchRecordsMax, batchBytesMax, batchWaitMs } = this.#limits;
     const records: TailedFrame[] = [];
@@ -76,12 +82,15 @@ export class BatchReader {
     if (this.#emptySinceMs !== undefined && this.#runtime.now() - this.#emptySinceMs >= IDLE_MS) this.#wake();
   }
 
-  /** Call it after the tail's signal has aborted. */
+  /** Releases the tail's iterator. Call it only after the tail's signal has aborted. */
   async close(): Promise<void> {
     await this.#pages.return?.();
   }
 
-  /** Resolves to whether a page arrived in time. One that has been received already is always in time. */
+  /**
+   * Waits until `untilMs` for the next page, and resolves to whether it arrived. A page that was already received
+   * counts even if that time has passed.
+   */
   async #fetch(untilMs: number): Promise<boolean> {
     if (!this.#isFetching && this.#failure === undefined) void this.#fetchPage();
     if (this.#failure === undefined) {

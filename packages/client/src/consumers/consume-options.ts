@@ -11,17 +11,20 @@ import { namesOf } from '../option-names.js';
 export interface ConsumeOptions {
   /** Stops the consumer: it waits for the handler, commits, and lets another process take over. */
   readonly signal?: AbortSignal | undefined;
-  /** Where a new consumer begins: at the `start` (default), or at a write time. One that exists continues. */
+  /**
+   * Where a new consumer begins: at the `start` (default), or at a write time. An existing consumer ignores this and
+   * resumes from its committed position.
+   */
   readonly from?: 'start' | Date | undefined;
-  /** Records per batch, up to 100,000. Defaults to 1,000. */
+  /** The maximum number of records per batch, up to 100,000. Defaults to 1,000. */
   readonly batchRecordsMax?: number | undefined;
   /** The size at which a batch ends, up to 256 MiB. Defaults to 1 MiB. */
   readonly batchBytesMax?: number | undefined;
   /** How long a batch waits for more records after its first. Defaults to 0. */
   readonly batchWaitMs?: number | undefined;
   /**
-   * How often a batch is tried. After that, `consume` rejects with the handler's error, unless there is a
-   * `deadLetter` partition. Defaults to 5 with one, and to Infinity without.
+   * The maximum number of attempts at a batch. After the last, `consume` rejects with the handler's error, unless there
+   * is a `deadLetter` partition. Defaults to 5 with one, and to Infinity without.
    */
   readonly attemptsMax?: number | undefined;
   /**
@@ -29,19 +32,31 @@ export interface ConsumeOptions {
    * there unchanged, under the key `PARTITION/CONSUMER/VERSION`, followed by `/KEY` if it has one.
    */
   readonly deadLetter?: string | undefined;
-  /** How long the handler may run without returning or marking a record, up to a day. Then its signal aborts, and the attempt has failed. */
+  /**
+   * How long the handler may run without returning or calling `markHandled()`, up to a day. After that, its signal
+   * aborts and the attempt counts as failed. By default, there is no limit.
+   */
   readonly handlerTimeoutMs?: number | undefined;
-  /** How long this process may be silent or blocked before a standby takes over, up to an hour. At least 3,000, the default. */
+  /**
+   * The lease duration: how long this process may be unreachable or blocked before a standby takes over. From 3,000
+   * (the default) to 3,600,000 milliseconds.
+   */
   readonly leaseMs?: number | undefined;
-  /** Called with each error that the consumer retries or sets aside. By default, Node.js prints a warning. */
+  /**
+   * Called with each error after which the consumer retries, or moves a record to `deadLetter`. By default, Node.js
+   * prints a warning.
+   */
   readonly onError?: ((error: unknown) => void) | undefined;
   /** Called when a trim or purge has removed records that were not handled. By default, Node.js prints a warning. */
   readonly onGap?: ((gap: TailGap) => void) | undefined;
   /** Called for each record of which no replica has an intact copy. By default, Node.js prints a warning. */
   readonly onLost?: ((record: LostRecord) => void) | undefined;
-  /** Called for each record that the codec cannot decode, which is skipped. By default, rejects with MALFORMED. */
+  /**
+   * Called for each record that the codec cannot decode, which is skipped. Without this callback, the record goes to
+   * `deadLetter` if that is set, and otherwise `consume()` rejects with MALFORMED.
+   */
   readonly onUnreadable?: ((error: MendlogError) => void) | undefined;
-  /** Called when this process begins and ceases to be the one that consumes. */
+  /** Called with true when this process becomes the active consumer, and with false when it stops being active. */
   readonly onActive?: ((isActive: boolean) => void) | undefined;
   /**
    * Called when this process has handled and committed what a majority of the replicas held when it became active,

@@ -3,8 +3,8 @@
  *
  *   acquire the lease --> read a batch --> handle it --> commit its cursor --> ... --> release
  *
- * Every committed cursor covers only records that some process has handled. So it does not matter whose commit
- * is the last: an overlap repeats records, and skips none.
+ * A term is the period for which one process holds the lease. Every committed cursor covers only records that some
+ * process has handled. So it does not matter whose commit is the last: overlapping terms repeat records, but skip none.
  */
 import { frameCounter } from '@mendlog/core';
 import { LinkedAbort } from '@mendlog/transport/abort-signals';
@@ -18,14 +18,20 @@ import { type AcquiredTerm, ConsumerLease, type Progress } from './consumer-leas
 
 /** How long a replica that still serves dropped records gets to remove them. */
 const DROP_WAIT_MS = 250;
-/** After records, the cursor's places in the other replicas take a moment to follow. */
+/**
+ * How long after the last handled record every cursor is still committed, because its positions in the other replicas
+ * take a moment to catch up.
+ */
 const FOLLOW_UP_MS = 3000;
-/** An idle cursor moves with the writes to other partitions, including its own commits. */
+/**
+ * The commit interval while no records arrive. It is long because an idle cursor moves with every write to other
+ * partitions, including the consumer's own commits.
+ */
 const IDLE_COMMIT_MS = 60_000;
-/** The node sends half a batch ahead, and at least two pages. */
+/** The minimum flow-control window, which holds two pages. Above that, the window is half a batch. */
 const WINDOW_BYTES_MIN = 256 * 1024;
 
-/** What the terms of one consumer in this process share. */
+/** The state of one consumer in this process, which is kept from one term (period of holding the lease) to the next. */
 export interface Running {
   readonly pool: NodePool;
   readonly settings: ConsumeSettings;
@@ -47,7 +53,7 @@ export async function consume<Item extends { readonly version: string }>(
   }
 }
 
-/** One term of a consumer. */
+/** Runs one term of a consumer: reads, handles and commits batches while this process holds the lease. */
 export class ActiveConsumer {
   readonly #running: Running;
   readonly #term: AcquiredTerm;
@@ -58,9 +64,9 @@ export class ActiveConsumer {
   #position: number;
   #committed: TailCursor | undefined;
   #uncommitted: Progress | undefined;
-  /** Handled records are uncommitted, and not only the moves of an idle cursor. */
+  /** Whether the uncommitted progress includes handled records, rather than only the movement of an idle cursor. */
   #hasHandled = false;
-  /** Renewals run in turn, so that an older cursor cannot replace a newer one. */
+  /** The latest renewal. Renewals are serialized, so that an older cursor cannot overwrite a newer one. */
   #renewing: Promise<unknown> = Promise.resolve();
   /** The lowest counter of the batch that is being delivered. */
   #lowestPending = Number.POSITIVE_INFINITY;
@@ -97,7 +103,7 @@ export class ActiveConsumer {
   async run(): Promise<void> {
     const { settings, lease } = this.#running;
     using _ended = this.#ended;
-    // The lease outlasts a stop for as long as the handler runs, or a standby would repeat its batch.
+    // After a stop, keep renewing the lease until the handler returns, or a standby would repeat its batch.
     const finished = new AbortController();
     const keeping = this.#untilEnded(() => this.#keepLease(finished.signal));
     await this.#untilEnded(() => this.#handleAll());
@@ -115,7 +121,7 @@ export class ActiveConsumer {
     throw this.#failure.thrown;
   }
 
-  /** The term ended with an error of its own, and not only with a failed release. */
+  /** Whether the term itself failed, as opposed to only the release of its lease. */
   get hasFailed(): boolean {
     return this.#failure !== undefined;
   }
@@ -180,7 +186,7 @@ export class ActiveConsumer {
   /** Notes that everything up to the cursor is handled. */
   #reach(cursor: TailCursor, highestCounter = 0): void {
     const { seenTo = 0 } = cursor;
-    // A restored cluster may be using counters again.
+    // If `seenTo` went back, the cluster may have been restored from a backup and be reusing counters.
     if (seenTo < ((this.#uncommitted?.cursor ?? this.#committed)?.seenTo ?? 0)) this.#position = 0;
     this.#position = Math.max(this.#position, highestCounter, seenTo);
     this.#uncommitted = { cursor, position: this.#position, hasUsedLowWater: this.#tail.hasUsedLowWater };

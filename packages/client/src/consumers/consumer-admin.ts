@@ -10,17 +10,19 @@ import type { NodePool } from '../connections/node-pool.js';
 
 /** The state of a named consumer of a partition. */
 export interface Consumer {
-  /** The partition that it reads. */
+  /** The partition that the consumer reads. */
   readonly partition: string;
   /** The name that was passed to `consume()`. */
   readonly name: string;
   /** Whether a process is running the consumer now. */
   readonly isActive: boolean;
-  /** The highest counter that it has handled. */
+  /** The highest record counter that the consumer has handled. */
   readonly position: number;
   /** An upper bound on the number of records after `position`. Absent while no replica responds. */
   readonly lag?: number | undefined;
-  /** The IDs of the only tokens that may run it. Absent if any reader may. */
+  /**
+   * The IDs of the tokens that may run the consumer, as set by `restrict()`. Absent if any token with read access may.
+   */
   readonly tokens?: readonly string[] | undefined;
 }
 
@@ -28,7 +30,7 @@ export interface Consumer {
 export class ConsumerAdmin {
   readonly #pool: NodePool;
 
-  /** Use `client.consumers`. */
+  /** Not for direct use: get the instance from `client.consumers`. */
   constructor(pool: NodePool) {
     this.#pool = pool;
   }
@@ -55,7 +57,10 @@ export class ConsumerAdmin {
     return all;
   }
 
-  /** Moves a consumer to the start or the end of its partition or to a write time, or creates it there. An active one follows. */
+  /**
+   * Moves a consumer to the start or end of its partition, or to a write time, creating the consumer if it does not
+   * exist. A running consumer continues from the new position.
+   */
   async reset(
     partition: string,
     name: string,
@@ -75,8 +80,9 @@ export class ConsumerAdmin {
   }
 
   /**
-   * Lets only the tokens with these IDs, and the cluster secret, run a consumer, which need not exist. Only `tokens: null`
-   * lifts that. Rejects with UNAVAILABLE until all nodes support it.
+   * Restricts a consumer so that only the tokens with these IDs, or the cluster secret, can run it. The consumer need
+   * not exist yet. The restriction stays until you pass `tokens: null`. Rejects with UNAVAILABLE until all nodes run a
+   * release that supports it.
    */
   async restrict(
     partition: string,
@@ -93,7 +99,10 @@ export class ConsumerAdmin {
     );
   }
 
-  /** Forgets a consumer. Rejects with NOT_FOUND, or with BAD_REQUEST while it is active. */
+  /**
+   * Removes a consumer and its committed position. Rejects with NOT_FOUND if it does not exist, or with BAD_REQUEST
+   * while a process is running it.
+   */
   async remove(partition: string, name: string, { signal }: ChangeOptions = {}): Promise<void> {
     const input = { partitionId: partition, name };
     await untilAborted(signal, () =>
@@ -115,7 +124,7 @@ function unlessUnknown(cause: unknown): never {
   );
 }
 
-/** The node is shutting down or cut off, and has changed nothing. */
+/** Whether an error means that the node is shutting down or cut off, and has changed nothing. */
 function isUnavailable(error: MendlogError): boolean {
   return isDraining(error) || error.code === 'UNAVAILABLE';
 }

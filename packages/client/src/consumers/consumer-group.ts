@@ -1,11 +1,13 @@
 /**
- * Runs a consumer over all partitions that match, a few at a time. Nothing is assigned: each process lists the
- * partitions and their leases, and takes turns with those that lag and have no owner.
+ * Runs a consumer over all partitions that match, a few at a time. No coordinator assigns partitions: each process
+ * lists the partitions and their leases, and consumes those that lag and have no owner, each for a limited time (a
+ * turn).
  *
  *   idle --lag or sweep--> waiting --free slot and lease--> running --others wait--> idle or waiting
  *
- * A turn is an ordinary term of the partition's consumer (consume.ts). So a mistake here can delay records, but cannot
- * skip one. The lag misses a record that arrives late, which is why idle partitions are swept.
+ * A turn holds the partition's lease like any single-partition consumer (consume.ts). So a mistake here can delay
+ * records, but cannot skip one. The lag does not reveal a record that arrives late with a low counter, so a periodic
+ * sweep gives idle partitions a turn too.
  */
 import { allowsPartition } from '@mendlog/core/cluster';
 import { LinkedAbort, untilAborted } from '@mendlog/transport/abort-signals';
@@ -17,9 +19,9 @@ import type { GroupSettings } from './group-options.js';
 import { leasePollsOf } from './lease-polls.js';
 import { PartitionTurns, type TurnHost } from './partition-turns.js';
 
-/** The mean interval of polls. It varies, or the process that polls just after another would find no work. */
+/** The mean interval of polls. It is jittered, or a process that polls just after another would find no work. */
 const POLL_MS = 1000;
-/** Longer listings are repeated less often. */
+/** The interval between partition listings, per partition, so that long listings are repeated less often. */
 const LISTING_MS_PER_PARTITION = 1.25;
 /** Failures that are closer together than this are one outage. */
 const OUTAGE_GAP_MS = 20_000;
@@ -32,10 +34,10 @@ export class ConsumerGroup<Item extends { readonly version: string }> implements
   readonly #partsOf: (partition: string) => DeliveryParts<Item>;
   readonly #ended: LinkedAbort;
   readonly #partitions = new Map<string, PartitionTurns<Item>>();
-  /** The one that has waited longest comes first. */
+  /** The partitions that are waiting for a free slot, longest-waiting first. */
   readonly #waiting = new Set<PartitionTurns<Item>>();
   readonly #running = new Map<PartitionTurns<Item>, Promise<void>>();
-  /** The heads of the first listing that the consumers have not reached. */
+  /** Each partition's highest counter at the first listing, kept until the consumer reaches it. Drives `onCaughtUp`. */
   #backlog: Map<PartitionTurns<Item>, number> | undefined;
   #onCaughtUp: GroupSettings['onCaughtUp'];
   #failedMs = Number.NEGATIVE_INFINITY;
@@ -78,7 +80,7 @@ export class ConsumerGroup<Item extends { readonly version: string }> implements
     this.#failedMs = nowMs;
   }
 
-  /** Fills the free slots, and ends as many turns as partitions are left waiting. */
+  /** Starts turns in the free slots, and ends one running turn, where possible, for each partition that still waits. */
   review(): void {
     if (this.signal.aborted) return;
     for (const partition of this.#waiting) {
@@ -131,7 +133,7 @@ export class ConsumerGroup<Item extends { readonly version: string }> implements
     await this.#pollLeases(added);
   }
 
-  /** Returns the partitions that are new. */
+  /** Updates the tracked partitions and their highest counters from a listing. Returns the partitions that are new. */
   #follow(heads: ReadonlyMap<string, number>): PartitionTurns<Item>[] {
     const added = [...heads.keys()]
       .filter((name) => !this.#partitions.has(name) && !matches(this.settings.except, name))
@@ -177,7 +179,7 @@ export class ConsumerGroup<Item extends { readonly version: string }> implements
     this.review();
   }
 
-  /** Breaks ties, so that processes seldom choose the same partition. */
+  /** Shuffles partitions to break ties, so that processes seldom choose the same one. */
   #shuffled(partitions: readonly PartitionTurns<Item>[]): PartitionTurns<Item>[] {
     return partitions
       .map((partition) => ({ partition, rank: this.#pool.runtime.random() }))

@@ -9,11 +9,14 @@ export interface Progress {
   readonly cursor: TailCursor;
   /** The highest counter that was handled. */
   readonly position: number;
-  /** The cursor relies on the low-water mark, so the node refuses it if an import has made that unsafe. */
+  /**
+   * Whether the tail skipped records by its low-water mark (tail-cursor.ts). The node then refuses the commit if an
+   * import has added records below that mark.
+   */
   readonly hasUsedLowWater: boolean;
 }
 
-/** The time for which a process is the active one. */
+/** A term: one period for which a process holds the lease, with the position at which it starts to consume. */
 export interface Term {
   readonly generation: string;
   readonly cursor?: TailCursor | undefined;
@@ -24,7 +27,7 @@ export interface Term {
 }
 
 export interface AcquiredTerm extends Term {
-  /** This process was a standby, or could not reach the cluster. */
+  /** Whether this process had to wait for the lease, as a standby or because it could not reach the cluster. */
   readonly hasWaited: boolean;
 }
 
@@ -37,7 +40,7 @@ interface Renewal {
 }
 
 const BACKOFF: Backoff = { firstMs: 50, maxMs: 1000 };
-/** The attempts that a consumer which is stopping makes to commit. */
+/** The maximum number of attempts at the final commit of a consumer that is stopping. */
 const LAST_ATTEMPTS_MAX = 3;
 const PERMANENT: ReadonlySet<ErrorCode> = new Set([
   'UNAUTHORIZED',
@@ -60,7 +63,7 @@ export class ConsumerLease {
     this.#owner = pool.runtime.randomUUID();
   }
 
-  /** The last renewal has failed, so an outage has been reported. */
+  /** Whether the last renewal failed, in which case the outage has already been reported. */
   get isFailing(): boolean {
     return this.#isFailing;
   }
@@ -70,7 +73,7 @@ export class ConsumerLease {
     return this.#droppedTo;
   }
 
-  /** Waits until no other process is active. Resolves to undefined if the signal aborts first. */
+  /** Acquires the lease, waiting until no other process holds it. Resolves to undefined if the signal aborts first. */
   async acquire(signal: AbortSignal | undefined): Promise<AcquiredTerm | undefined> {
     const { partition, consumer } = this.#settings;
     for (let hasWaited = false; signal?.aborted !== true; hasWaited = true) {
@@ -89,12 +92,18 @@ export class ConsumerLease {
     return undefined;
   }
 
-  /** Resolves to undefined if another process is active, or the consumer lacks nothing up to `unlessSeenTo`. */
+  /**
+   * Tries once to acquire the lease. Resolves to undefined if another process holds it, or if the consumer has already
+   * handled everything up to the counter `unlessSeenTo`.
+   */
   tryAcquire(unlessSeenTo?: number): Promise<Term | undefined> {
     return this.#send({ sinceMs: this.#settings.sinceMs, unlessSeenTo });
   }
 
-  /** Renews the lease with the client's others, until it needs `renew()`, `isDue()` holds or the signal aborts. */
+  /**
+   * Keeps the lease alive through the batched renewal of all this client's leases. Resolves when the lease needs its
+   * own `renew()` call, `isDue()` returns true, or the signal aborts.
+   */
   keep({ generation }: Term, isDue: () => boolean, signal: AbortSignal): Promise<void> {
     const { partition, consumer } = this.#settings;
     return leasePollsOf(this.#pool).held.wait(
@@ -112,7 +121,10 @@ export class ConsumerLease {
     );
   }
 
-  /** Resolves to false if the term is over. Retries until the signal aborts. */
+  /**
+   * Renews the lease and commits any progress, retrying until the signal aborts. Resolves to false if the lease is
+   * lost.
+   */
   async renew({ generation }: Term, commit: Progress | undefined, signal: AbortSignal): Promise<boolean> {
     const { runtime } = this.#pool;
     for (let failures = 1; ; failures++) {
@@ -126,7 +138,10 @@ export class ConsumerLease {
     }
   }
 
-  /** Ends the term. If that fails, the lease expires, and it rejects only if handled records remain uncommitted. */
+  /**
+   * Commits any progress and releases the lease. If that fails, the lease is left to expire, and the call rejects only
+   * if handled records remain uncommitted.
+   */
   async release({ generation }: Term, commit: Progress | undefined, hasHandled: boolean): Promise<void> {
     const { runtime } = this.#pool;
     for (let failures = 1; ; failures++) {
@@ -150,7 +165,7 @@ export class ConsumerLease {
     return lease && { ...lease, cursor: lease.cursor && { ...lease.cursor, partition } };
   }
 
-  /** Throws unless a retry may succeed. Reports the first error of an outage. */
+  /** Handles a failed lease call: rethrows a permanent error, and reports the first transient error of an outage. */
   #failed(thrown: unknown): undefined {
     expectTransient(this.#pool, thrown);
     if (!this.#isFailing) this.#settings.onError(thrown);

@@ -17,9 +17,14 @@ export interface ConsumePatternOptions<T = unknown>
   readonly codec?: Codec<T> | undefined;
   /** Validates the JSON values. */
   readonly schema?: Schema<T> | undefined;
-  /** Called when this process begins and ends a turn with a partition. */
+  /**
+   * Called with true when this process starts consuming a partition, and with false when it releases that partition.
+   */
   readonly onActive?: ((isActive: boolean, partition: string) => void) | undefined;
-  /** Called with each error that is retried or set aside, and its partition if it has one. By default, Node.js prints a warning. */
+  /**
+   * Called with each error after which the consumer retries, or moves a record to `deadLetter`. `partition` is given if
+   * the error concerns one partition. By default, Node.js prints a warning.
+   */
   readonly onError?: ((error: unknown, partition?: string) => void) | undefined;
   /** Called once, when the processes together have handled what the partitions held at the start of this call. */
   readonly onCaughtUp?: (() => void) | undefined;
@@ -64,7 +69,9 @@ export function groupSettings<T>(
   };
 }
 
-/** Throws BAD_REQUEST. */
+/**
+ * Returns partition names and `prefix*` patterns as an array. Throws BAD_REQUEST if there are none or one is invalid.
+ */
 export function checkedPatterns(partitions: string | readonly string[]): string[] {
   const patterns = [partitions].flat();
   if (patterns.length > 0 && patterns.every((one) => typeof one === 'string' && isPartitionPattern(one)))

@@ -1,4 +1,7 @@
-/** Polls for all leases of a client together: one request renews those that it holds, and one watches those it wants. */
+/**
+ * Polls for all leases of a client together: one request renews those that it holds, and another watches those that it
+ * wants.
+ */
 import { LIMITS, toMendlogError } from '@mendlog/core';
 import { CONSUMERS_PARTITION } from '@mendlog/core/logs';
 import type { NodeCalls } from '@mendlog/node';
@@ -14,10 +17,13 @@ type Wanted = [partition: string, name: string];
 type Held = [...Wanted, owner: string, generation: string];
 type LeaseState = readonly [isFree: boolean, seenTo: number];
 
-/** If a callback throws, the wait rejects. */
+/** A lease that takes part in the polls, with callbacks for their results. If a callback throws, the wait rejects. */
 interface Waiter<Lease, State> {
   readonly lease: Lease;
-  /** Returns whether the wait is over. It gets undefined from an earlier release, which has to be asked for each lease. */
+  /**
+   * Receives the lease's polled state, and returns whether the wait is over. The state is undefined if the coordinator
+   * runs an earlier release, which needs a separate call for each lease.
+   */
   onState(state: State | undefined): boolean;
   onError(thrown: unknown): undefined;
 }
@@ -27,7 +33,7 @@ const STANDBY_MS = 500;
 const RETRY_MS = 250;
 const CALL_TIMEOUT_MS = 5000;
 
-/** Calls the coordinator of the consumers. Repeating any of these calls is harmless. */
+/** Sends a lease call to the node that coordinates the consumers, with retries: every lease call is safe to repeat. */
 export function callLeases<Result>(pool: NodePool, send: Send<Result>): Promise<Result> {
   return pool.read(CONSUMERS_PARTITION, (connection) =>
     untilSilent(
@@ -86,7 +92,7 @@ class LeasePoll<Lease, State> {
     }
   }
 
-  /** Never rejects. */
+  /** Polls repeatedly and passes the results to the waiters, until the signal aborts. Never rejects. */
   async #run(signal: AbortSignal): Promise<void> {
     for (let pauseMs = this.#intervalMs; !signal.aborted; ) {
       await this.#pool.runtime.pause(pauseMs, signal);
@@ -113,7 +119,10 @@ class LeasePoll<Lease, State> {
 }
 
 interface LeasePolls {
-  /** A state is the partition's `droppedTo`, or null if the lease was not renewed. */
+  /**
+   * Renews the leases that this client holds. Each result is the counter up to which the partition was dropped, or null
+   * if the lease was not renewed.
+   */
   readonly held: LeasePoll<Held, number | null>;
   readonly wanted: LeasePoll<Wanted, LeaseState>;
 }

@@ -1,4 +1,7 @@
-/** One partition of a consumer over a pattern: what this process knows of its lag, and its turns with it. */
+/**
+ * The state of one partition in `client.consume()`: its lag as this process knows it, and the turns (limited periods)
+ * in which this process consumes it.
+ */
 import { MendlogError, toMendlogError } from '@mendlog/core';
 import { LinkedAbort } from '@mendlog/transport/abort-signals';
 import type { NodePool } from '../connections/node-pool.js';
@@ -8,7 +11,7 @@ import { type ConsumeSettings, consumeSettings } from './consume-options.js';
 import { ConsumerLease, expectTransient, type Term } from './consumer-lease.js';
 import type { GroupSettings } from './group-options.js';
 
-/** The group, as its partitions see it. */
+/** The part of ConsumerGroup that its partitions use. */
 export interface TurnHost {
   readonly settings: GroupSettings;
   readonly signal: AbortSignal;
@@ -24,22 +27,25 @@ interface Turn {
   stage: keyof typeof TURN_MS;
 }
 
-/** How long a turn lasts while others wait. One that has handled nothing yet may be waiting for a failover. */
+/**
+ * How long a turn may last while other partitions wait, by its stage. A turn that has handled nothing yet gets longest,
+ * because it may be waiting for a failover.
+ */
 const TURN_MS = { starting: 30_000, working: 10_000, 'caught up': 0 };
-/** After this long, a refused partition is tried again, and a running handler is reported. */
+/** After this long, a refused partition is tried again, and a handler that is still running is reported as hung. */
 const PATIENCE_MS = 60_000;
 
 export class PartitionTurns<Item extends { readonly version: string }> {
   readonly name: string;
-  /** From the last listing. Undefined if the partition was not in it. */
+  /** The partition's highest counter at the last listing. Undefined if the partition was not listed. */
   head: number | undefined;
-  /** The consumer lacks nothing up to this counter, unless a record has arrived late. */
+  /** The counter up to which the consumer has handled every record, except any that arrived late. */
   seenTo = 0;
-  /** The lease was free at the last poll, and has not been refused since. */
+  /** Whether the lease was free at the last poll, and no attempt to acquire it has failed since. */
   isFree = false;
-  /** The next turn does not depend on the lag. */
+  /** Whether the partition gets its next turn even if it shows no lag. */
   isForced = false;
-  /** The cluster has refused to run this consumer, which has been reported. */
+  /** Whether the cluster has refused to run the consumer on this partition. The refusal has then been reported. */
   isRefused = false;
   /** When the last turn ended, or the running one last handled records. */
   visitedMs: number;
@@ -137,7 +143,7 @@ export class PartitionTurns<Item extends { readonly version: string }> {
       turn.stage = 'caught up';
       this.seenTo = Math.max(this.seenTo, head);
       [this.isForced, this.isRefused] = [false, false];
-      // Each turn ends its last batch at once, so records collect between turns instead.
+      // A turn delivers its last batch without waiting for `batchWaitMs`, so wait between turns to let records collect.
       this.#notBeforeMs = runtime.now() + Math.min(this.#settings.batchWaitMs, TURN_MS.working);
       this.#host.review();
     };
@@ -146,14 +152,18 @@ export class PartitionTurns<Item extends { readonly version: string }> {
     const active = new ActiveConsumer(running, { ...term, hasWaited: true });
     await active.run().catch((thrown: unknown) => {
       if (active.hasFailed || this.#host.signal.aborted) throw thrown;
-      // Making way for another partition needs no commit.
+      // Only the release failed. Yielding to another partition does not depend on its commit, so report it and
+      // continue.
       expectTransient(this.#pool, thrown);
       this.#report(`the last batch of ${this.name} may be delivered again`, thrown);
     });
     this.visitedMs = runtime.now();
   }
 
-  /** Throws the error unless the cluster has refused a partition that only a pattern selects. */
+  /**
+   * Skips the partition for PATIENCE_MS if the cluster refused it (FORBIDDEN or TOO_LARGE) and it was selected only by
+   * a pattern, not by name. Otherwise rethrows the error.
+   */
   #leaveOut(thrown: unknown): void {
     const { code } = toMendlogError(thrown);
     if ((code !== 'FORBIDDEN' && code !== 'TOO_LARGE') || this.#host.settings.patterns.includes(this.name))

@@ -23,8 +23,8 @@ export interface PinoTransportOptions extends Pick<ClientOptions, 'secret' | 'co
   /** Memory for lines that are not yet acknowledged. Further lines are dropped. Defaults to 64 MiB. */
   readonly bufferBytesMax?: number | undefined;
   /**
-   * How long `logger.flush()` and the exit wait for the cluster, up to 8000. By default they wait that long,
-   * unless a majority of several nodes has shut down.
+   * How long `logger.flush()` and process exit wait for buffered lines to be acknowledged, up to 8000 milliseconds. If
+   * unset, they wait 8000, but stop early if most nodes of a multi-node cluster have shut down gracefully.
    */
   readonly flushTimeoutMs?: number | undefined;
 }
@@ -42,7 +42,7 @@ const OPTION_NAMES = new Set([
   // pino adds these.
   ...['$context', 'pinoWillSendConfig', 'levels', 'dedupe'],
 ]);
-/** pino abandons a transport that takes ten seconds to close. */
+/** The longest flush timeout. pino abandons a transport that takes ten seconds to close. */
 const FLUSH_TIMEOUT_MS_MAX = 8000;
 const UNPARSED = {};
 
@@ -87,7 +87,7 @@ export default function pinoTransport(options: PinoTransportOptions = {}): Writa
     metadata: false,
     async close() {
       await shipper.close();
-      // It would wait for the batch that the flush has just given up on.
+      // Not awaited, because closing would wait for the batch that the flush has just given up on.
       void client.close();
     },
   });
@@ -114,7 +114,10 @@ function checkRange(name: keyof PinoTransportOptions, value: number, max: number
     throw new MendlogError('BAD_CONFIG', `${name} is ${value}: expected a whole number from 1 to ${max}`);
 }
 
-/** A worker's `process.stderr` passes through the main thread, which is blocked during the exit. */
+/**
+ * Writes a warning directly to file descriptor 2. A worker's `process.stderr` passes through the main thread, which is
+ * blocked during the exit.
+ */
 function warn(message: string): void {
   try {
     writeSync(2, `mendlog/pino: ${message}\n`);

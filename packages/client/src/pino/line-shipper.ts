@@ -1,7 +1,7 @@
 /**
- * Ships log lines in order, one batch at a time, from a bounded buffer. A rejected line stays in the buffer
- * and is appended again until the cluster accepts it. A line that may have been stored is retried only by the
- * client, which keeps its append key for as long as `budgetAfter()` allows.
+ * Ships log lines in order, one batch at a time, from a bounded buffer. A rejected line stays in the buffer and is
+ * appended again until the cluster accepts it. A line that may have been stored is retried only by the client, which
+ * reuses the line's deduplication key for as long as `budgetAfter()` allows.
  *
  * Backpressure moves lines to pino's own queue, which has no limit. It is therefore applied only briefly, so
  * that a working cluster absorbs a burst. After that, lines that do not fit are dropped and counted.
@@ -15,7 +15,7 @@ export interface LineShipperOptions {
   readonly runtime: Runtime;
   readonly bufferBytesMax: number;
   readonly flushTimeoutMs: number;
-  /** A flush does not wait for a cluster that was stopped on purpose. */
+  /** Returns whether the cluster was shut down on purpose, in which case a flush does not wait for it. */
   readonly isClusterStopped?: () => boolean;
   readonly warn: (message: string) => void;
 }
@@ -29,7 +29,10 @@ type Target = Pick<Partition<Uint8Array>, 'appendMany' | 'name'>;
 
 /** Approximate memory of a buffered line, besides its text. */
 const LINE_OVERHEAD_BYTES = 200;
-/** Lasts through any outage, but a line that fails whenever it is sent does not block the others forever. */
+/**
+ * The retry budget of a line. It lasts through any outage, but limits the attempts with an unknown outcome, so that a
+ * line that fails on every send does not block the others forever.
+ */
 const BUDGET: AppendBudget = {
   sendsMax: Number.POSITIVE_INFINITY,
   attemptsMax: 16,
@@ -39,7 +42,10 @@ const BUDGET: AppendBudget = {
 /** Limits on backpressure: for one wait, and for all waits until the buffer is next empty. */
 const WAIT_MS_MAX = 1000;
 const BACKPRESSURE_MS_MAX = 10_000;
-/** Without a failure, a wait is repeated up to this total, so that connecting or one slow flush drops no lines. */
+/**
+ * The total backpressure time allowed while the buffer stays nearly full but no append has failed. It is long enough
+ * that connecting, or one slow flush, drops no lines.
+ */
 const SLOW_MS_MAX = 4000;
 export const BACKOFF: Backoff = { firstMs: 100, maxMs: 1000 };
 /** Minimum time between two warnings of one kind. */
@@ -82,7 +88,7 @@ export class LineShipper {
     }
   }
 
-  /** The client's budget for an append of the batch in flight. Reports the failure. */
+  /** Reports a failed send of the batch in flight, and returns the budget within which the client may retry it. */
   budgetAfter(error: MendlogError): AppendBudget {
     if (this.#isClosed) return { ...BUDGET, isExpired: true };
     this.#reportFailure(error);
@@ -182,7 +188,10 @@ export class LineShipper {
     this.#buffer.splice(0, batch.length, ...retried);
   }
 
-  /** A new append has a new key, so it would duplicate a line that was stored. */
+  /**
+   * Reports a failed line, and returns whether to append it again. A line with an unknown outcome is dropped instead: a
+   * new append has a new deduplication key, so it could store a duplicate.
+   */
   #mayAppendAgain(error: MendlogError): boolean {
     if (isOutcomeUnknown(error)) {
       this.#drop(`their outcome is still unknown (${error.code}), so they may be stored`);

@@ -27,7 +27,7 @@ interface Progress {
 
 /** A failed batch is retried in parts of this size, one at a time. A failed part is retried read by read. */
 const PART_READS = 128;
-/** More single reads at once would wait for the node's query slots, and be rejected. */
+/** The number of single-read retries in flight. More would wait for the node's query slots, and be rejected. */
 const SINGLE_READS = LIMITS.largeQueriesMax;
 /** Retries end when none has succeeded for this long. */
 const PATIENCE_MS = 4000;
@@ -85,7 +85,10 @@ export class IdReadBatcher {
     }
   }
 
-  /** A part may fit or finish in time, and one unreadable record must not fail the rest. */
+  /**
+   * Retries a batch that was too large or timed out, in smaller parts. A part may fit or finish in time, and one
+   * unreadable record must not fail the rest.
+   */
   async #retryInParts({ reads, ...lane }: Lane, error: MendlogError, progress: Progress): Promise<void> {
     for (let start = 0; start < reads.length; ) {
       const round = reads.slice(start, start + (reads.length > PART_READS ? PART_READS : SINGLE_READS));

@@ -1,6 +1,6 @@
 /**
- * Polls for the idle tails of a client, with one request to each node a second. A tail compares its replicas in full
- * only if its own is silent, cut off or behind, or when it has its turn.
+ * Polls the replicas on behalf of all idle tails of a client, with one request per node per second. A tail runs its own
+ * full replica comparison only if its serving replica is silent, cut off or behind, and otherwise in round-robin order.
  */
 import { LIMITS, toMendlogError } from '@mendlog/core';
 import { untilSilent } from '@mendlog/transport/abort-signals';
@@ -10,7 +10,7 @@ import type { NodePool, PoolNode } from '../connections/node-pool.js';
 import { routeTo } from '../connections/node-routes.js';
 import { perPool } from '../connections/per-pool.js';
 
-/** By partition. Null where the node is not known to be a current replica. */
+/** One node's highest counter for each partition. Null where the node is not known to be an in-sync replica. */
 type Heads = Map<string, number | null>;
 
 const POLL_MS = 1000;
@@ -18,7 +18,7 @@ const POLL_MS = 1000;
 class IdleTails implements TailWatch {
   readonly #pool: NodePool;
   readonly #all = new Set<WatchedTail>();
-  /** In the order of their turns. */
+  /** The idle tails, in the round-robin order of their next full comparison. */
   readonly #idle = new Set<WatchedTail>();
   #task: Task | undefined;
 
@@ -63,7 +63,7 @@ class IdleTails implements TailWatch {
     }
   }
 
-  /** Omits the heads that a busy or silent node has not sent. */
+  /** Fetches a node's highest counter for each partition. Omits those that a busy or silent node has not sent. */
   async #headsAt(node: PoolNode, all: readonly string[]): Promise<Heads> {
     const route = routeTo(this.#pool, node);
     const heads: Heads = new Map();
@@ -76,7 +76,7 @@ class IdleTails implements TailWatch {
         for (const [i, partition] of partitions.entries()) heads.set(partition, found[i] ?? null);
       }
     } catch (thrown) {
-      // An earlier release lacks the call, and a node that has lost its token lease refuses it.
+      // An earlier release lacks the call, and a node that has been cut off for longer than `tokenLeaseMs` refuses it.
       const { code } = toMendlogError(thrown);
       if (code === 'NOT_FOUND' || code === 'UNAVAILABLE')
         for (const partition of all) heads.set(partition, null);

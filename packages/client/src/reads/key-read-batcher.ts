@@ -22,7 +22,7 @@ interface PendingGet {
   readonly partition: string;
   readonly key: RecordKey;
   readonly level: Level | undefined;
-  /** The nodes on which it has failed. */
+  /** The nodes on which the get has failed. */
   tried?: readonly NodeConnection[];
   /** Deadline of the current attempt, on the runtime's monotonic clock. */
   deadlineMs: number;
@@ -73,7 +73,7 @@ export class KeyReadBatcher {
     );
   }
 
-  /** Throws if the queue is full. */
+  /** Queues a get for a node. Throws OVERLOADED if the queue is full. */
   #enqueue(get: PendingGet, connection: NodeConnection): void {
     const { key, level } = get;
     const lane = this.#laneOf(connection, level);

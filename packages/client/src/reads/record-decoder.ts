@@ -39,7 +39,7 @@ export class RecordDecoder<T> {
     this.#options = options;
   }
 
-  /** Throws MALFORMED if the codec cannot decode the value. */
+  /** Decodes a frame into a record. Throws MALFORMED if the codec cannot decode the value. */
   read(frame: Uint8Array): ReadRecord<T> {
     const { partition, codec, seen } = this.#options;
     const { version, timeMs, value, key } = readFrame(frame);

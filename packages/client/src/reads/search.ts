@@ -37,11 +37,14 @@ export interface SearchOptions<T = unknown> extends RangeOptions {
   readonly limit?: number | undefined;
   /** The `cursor` of a hit. The search resumes after it. */
   readonly after?: string | undefined;
-  /** By default a value is parsed as JSON, and returned as text if it is not JSON. */
+  /** Decodes the values. By default, a value is parsed as JSON, and returned as text if it is not JSON. */
   readonly codec?: Codec<T> | undefined;
-  /** Called once, with the partitions that match and exist. */
+  /** Called once, with the names of the existing partitions that match the given names or patterns. */
   readonly onPartitions?: ((names: readonly string[]) => void) | undefined;
-  /** Called for each part of the query that probably does not mean what was intended. By default, Node.js prints it once. */
+  /**
+   * Called for each part of the query that probably does not mean what was intended. By default, Node.js prints each
+   * warning once.
+   */
   readonly onWarning?: ((warning: string) => void) | undefined;
 }
 
@@ -49,9 +52,9 @@ export interface SearchOptions<T = unknown> extends RangeOptions {
 export interface SearchHit<T = unknown> extends ReadRecord<T> {
   /** The partition that holds the record. */
   readonly partition: string;
-  /** The time that the value states, or else `timeMs`. */
+  /** The event time in milliseconds since 1970: the timestamp found in the value, or `timeMs` if it has none. */
   readonly eventTimeMs: number;
-  /** Pass it as `after` to resume the search after this record. */
+  /** This record's position in the search. Pass it as `after` to resume the search after this record. */
   readonly cursor: string;
 }
 
@@ -59,15 +62,15 @@ export interface SearchHit<T = unknown> extends ReadRecord<T> {
 export interface CountOptions extends RangeOptions {
   /** Groups by the value of a field, such as `req.method`. */
   readonly by?: string | undefined;
-  /** Groups by intervals of event time. */
+  /** Groups by event time, in intervals of this many milliseconds. */
   readonly everyMs?: number | undefined;
-  /** Returns only this many of the largest groups, out of any number. */
+  /** Returns only this many of the largest groups. With a limit, the total number of groups is not restricted. */
   readonly limit?: number | undefined;
 }
 
 /** The result of `client.count()`. */
 export interface CountResult {
-  /** The partitions that match and exist. */
+  /** The existing partitions that match the given names or patterns. */
   readonly partitions: readonly string[];
   /** The number of matching records. */
   readonly total: number;
@@ -197,7 +200,7 @@ export class Searches {
     send: (calls: NodeCalls['search'], options: RpcOptions) => Promise<Result>,
   ): Promise<Result> {
     const pool = this.#pool;
-    // The same node for every page, because it remembers what to skip.
+    // Route every page by the same name, and so to the same node, which remembers what the search can skip.
     const name = pattern.replace('*', '');
     const sendTo = async (connection: NodeConnection): Promise<Result> => {
       signal?.throwIfAborted();
@@ -230,13 +233,13 @@ export class Searches {
 
 const FIRST_DATE_MS = Date.parse('0000-01-01T00:00:00Z');
 
-/** Returns an ISO date, because a node takes some numbers for seconds or microseconds. */
+/** Converts milliseconds to an ISO date, because a node interprets some numbers as seconds or microseconds. */
 function exactTime(timeMs: number | undefined): string | undefined {
   if (timeMs === undefined) return undefined;
   return new Date(Math.min(Math.max(timeMs, FIRST_DATE_MS), LAST_DATE_MS)).toISOString();
 }
 
-/** Throws MALFORMED if the codec cannot decode the value. */
+/** Converts a record of a search page to a SearchHit. Throws MALFORMED if the codec cannot decode the value. */
 function hitOf<T>(record: SearchPage['records'][number], codec: Codec<T> | undefined): SearchHit<T> {
   const {
     partitionId: partition,

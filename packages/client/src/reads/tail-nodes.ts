@@ -1,4 +1,7 @@
-/** The client's connections as the nodes of a tail. A cursor names replicas, so it is valid on every route. */
+/**
+ * Adapts the client's connections to the TailNodes interface. A cursor refers to replicas by ID, so it is valid whether
+ * they are reached directly or through a relay.
+ */
 
 import { MendlogError, toMendlogError } from '@mendlog/core';
 import {
@@ -49,8 +52,8 @@ export function tailNodesOf(pool: NodePool, partition: string, windowBytes: numb
 }
 
 /**
- * A node of one tail. It keeps its route while calls are in flight: if the probes took another route than the pages,
- * they would not notice that the pages have stopped.
+ * A node as one tail reaches it, directly or through a relay. The route is kept while calls are in flight: if the
+ * tail's health probes took a different route than its pages, they would not notice that the pages have stopped.
  */
 class RoutedNode implements TailNode {
   readonly id: string;
@@ -87,7 +90,9 @@ class RoutedNode implements TailNode {
     }
   }
 
-  /** A relayed stream ends once the node's own address responds, and the tail resumes there. */
+  /**
+   * Streams the node's pages. A relayed stream ends once the node's own address responds, so the tail resumes directly.
+   */
   async *pages(query: TailQuery, signal: AbortSignal): AsyncGenerator<TailItem> {
     const { calls, isRelayed } = this.#hold();
     try {

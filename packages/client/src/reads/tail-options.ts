@@ -40,7 +40,10 @@ export interface TailOptions {
   readonly onGap?: ((gap: TailGap) => void) | undefined;
   /** Called for each record of which no replica has an intact copy. By default, Node.js prints a warning. */
   readonly onLost?: ((record: LostRecord) => void) | undefined;
-  /** Called for each record that the codec cannot decode, which is skipped. By default, throws MALFORMED. */
+  /**
+   * Called for each record that the codec cannot decode, which is skipped. Without this callback, the tail throws
+   * MALFORMED.
+   */
   readonly onUnreadable?: ((error: MendlogError) => void) | undefined;
 }
 
@@ -54,7 +57,7 @@ export const TAIL_OPTION_NAMES = namesOf<TailOptions>({
   onUnreadable: true,
 });
 
-/** The caller must consume each page fully before requesting the next. */
+/** Yields the pages of `partition.tail()`. The caller must consume each page fully before requesting the next. */
 export async function* tailPages(
   partition: string,
   pool: NodePool,
@@ -80,7 +83,7 @@ async function startAt(partition: string, pool: NodePool, sinceMs: number): Prom
   });
 }
 
-/** The pool must be ready. */
+/** Creates a Tail on the client's connections, with the default warnings. The pool must be ready. */
 export function openTail(
   partition: string,
   pool: NodePool,
@@ -109,9 +112,12 @@ export function openTail(
   });
 }
 
-/** The default for `onOutage`. It warns only of the outage that waiting does not end. */
+/**
+ * The default for `onOutage`. It warns only if a node or gateway is too old to relay tails, which waiting cannot fix.
+ */
 function upgradeWarning({ message, details }: MendlogError): void {
-  // An earlier gateway to a single node passes for that node, and then refers to the replicas.
+  // A gateway of an earlier release in front of a single node is mistaken for that node, and then rejects the tail with
+  // the list of replicas (`primaries`).
   if (details.needsUpgrade === true || details.primaries !== undefined)
     process.emitWarning(message, { code: 'MENDLOG_TAIL_NOT_RELAYED' });
 }

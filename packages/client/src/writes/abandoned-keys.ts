@@ -1,8 +1,14 @@
-/** The keys whose put or delete has an unknown outcome, with the highest counter that those writes can have. */
+/**
+ * Tracks the keys whose put or delete has an unknown outcome, with the highest counter that those writes can have. The
+ * client's next write of such a key must exceed that counter, so that the abandoned write cannot override it.
+ */
 import type { SeenCounters } from './seen-counters.js';
 import type { WriteRun } from './write-run.js';
 
-/** Beyond this many keys, the next write to each of their partitions skips the counters, whatever its key. */
+/**
+ * The maximum number of tracked keys. Beyond it, the keys are forgotten, and the next write to each of their partitions
+ * must exceed the abandoned counters, whatever its key.
+ */
 export const ABANDONED_KEYS_MAX = 16_384;
 
 export class AbandonedKeys {

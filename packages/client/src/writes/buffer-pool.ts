@@ -4,10 +4,10 @@
  */
 
 const BYTES_MIN = 256;
-/** Idle bytes kept of each size, and so the largest size. All clients of a process keep 13 MiB at most. */
+/** The idle bytes kept per buffer size, which is also the largest pooled size. A process keeps 13 MiB at most. */
 const IDLE_BYTES_MAX = 1024 * 1024;
 
-/** Indexed by the logarithm of the size. */
+/** The idle buffers, indexed by the base-2 logarithm of their size. */
 const idle = Array.from({ length: exponentOf(IDLE_BYTES_MAX) + 1 }, (): Uint8Array[] => []);
 
 /** Returns a buffer of at least this size, with arbitrary contents. */

@@ -1,5 +1,7 @@
 /**
- * Chooses the floor and the head limit of each group of writes (core/src/quorum/writes/head-limit.ts).
+ * Chooses the floor and the head limit of each group of writes. The floor is the counter that the writes must exceed.
+ * The head limit makes the coordinator refuse them if the partition's highest counter is above it, which bounds the
+ * counter of a put whose outcome is unknown (core/src/quorum/writes/head-limit.ts).
  *
  * A refused limit must not reorder a partition's writes. So while a group with a limit is in flight to a node, the
  * groups that follow it have the same limit, and are refused if it is. Sending resumes when all of them have returned.
@@ -17,16 +19,20 @@ export interface SentGroup {
   readonly partition: string;
   readonly runs: readonly WriteRun[];
   readonly floor: number;
-  /** 0 if the group has no limit. */
+  /** The head limit: the highest partition counter at which the group may be written. 0 if the group has no limit. */
   readonly headMax: number;
 }
 
 export const LIMIT_REFUSALS_MAX = 8;
-/** The margin doubles with each refusal, up to this factor, for a partition that others fill quickly. */
+/**
+ * The margin between a group's floor and its head limit doubles with each refusal, up to this factor. That suits a
+ * partition that other clients fill quickly.
+ */
 const MARGIN_FACTOR_MAX = 16;
 /**
- * Each abandoned write of a key raises its floor by a margin. Beyond this many margins they get much smaller, or a long
- * outage would end in a larger jump than a token may make.
+ * Each abandoned write of a key raises the key's floor by one margin. Once the floor is `marginsMax` margins ahead,
+ * further margins are scaled by `marginFactor`. Otherwise a long outage would end in a larger counter jump than an
+ * access token is allowed to make.
  */
 const ABANDONED = { marginsMax: 32, marginFactor: 1 / 1024 };
 
@@ -66,7 +72,7 @@ export class HeadLimits {
     return group;
   }
 
-  /** Takes a group's outcome. Returns true if only its limit was refused, and its runs should be queued again. */
+  /** Records a group's outcome. Returns true if only its limit was refused, and its runs should be queued again. */
   end(group: SentGroup, error?: MendlogError): boolean {
     const { connection, partition, runs, headMax } = group;
     if (headMax === 0) return false;

@@ -29,9 +29,9 @@ interface Waiting {
   reject(error: MendlogError): void;
 }
 
-/** An append is sent while fewer than this many are in flight. One that needs a request of its own costs more. */
+/** The limits on appends in flight. The limit is lower for an append that needs its own request, which costs more. */
 const IN_FLIGHT_MAX = { batched: 1024, alone: 128 };
-/** What a waiting append is charged besides its value. */
+/** The bytes that an append counts toward the queue limit, in addition to its value. */
 const APPEND_BYTES = 1024;
 
 export class KeyedAppends {
@@ -56,8 +56,9 @@ export class KeyedAppends {
   }
 
   /**
-   * Appends values that each have a key. The first registers the hash of them all, and the others wait for it, so a
-   * batch that conflicts stores nothing. Keys without such a hash are compared in turn, up to the first unused one.
+   * Appends values that each have an idempotency key. The first append registers a hash of all the values, and the
+   * others wait for it, so a batch that conflicts stores nothing. If the first key was already used without that hash,
+   * the appends are sent one at a time, up to the first unused key.
    */
   appendAll(given: readonly (KeyedAppend | MendlogError)[]): Promise<WriteResult>[] {
     // A batch with an invalid value has no hash to compare, so none of it is sent.
@@ -118,12 +119,14 @@ export class KeyedAppends {
     return this.#inFlight < IN_FLIGHT_MAX[this.#isBatched(append) ? 'batched' : 'alone'];
   }
 
-  /** An append with a signal has its own request, so that it can be cancelled. */
+  /** Whether an append can share a request. One with a signal gets its own request, so that it can be cancelled. */
   #isBatched({ value, signal }: KeyedAppend): boolean {
     return signal === undefined && value.length <= LIMITS.keyedValueBytesMax && this.#requests.canBatch;
   }
 
-  /** Rejects the waiting appends of a partition. They would otherwise wait out their timeouts in turn, which can take hours. */
+  /**
+   * Rejects the waiting appends of a partition. They would otherwise time out one after another, which can take hours.
+   */
   #rejectWaiting(partition: string, cause: unknown): void {
     const why = `earlier appends to ${partition} have timed out, and this one was not sent`;
     const error = new MendlogError('UNAVAILABLE', why, { cause });

@@ -1,4 +1,4 @@
-/** Combines the small appends with idempotency keys that go to one node in one event-loop iteration into one request. */
+/** Batches the small appends with idempotency keys that go to the same node in one event-loop iteration. */
 import { LIMITS, MendlogError, toMendlogError } from '@mendlog/core';
 import { unlessKeysUnknown } from '@mendlog/core/logs';
 import type { Runtime } from '@mendlog/transport/runtime';
@@ -11,11 +11,11 @@ type Outcomes = Awaited<ReturnType<Calls['appendEachOnce']['mutate']>>;
 
 interface Batch {
   readonly appends: Input[];
-  /** Resolves to no outcomes if the appends have to be sent one by one. */
+  /** The outcome of each append. Resolves to an empty list if the appends have to be sent one by one. */
   readonly outcomes: Promise<Outcomes>;
 }
 
-/** How long appends travel alone after a node of an earlier release has refused a batch. */
+/** How long appends are sent one by one after a node of an earlier release has refused a batch. */
 const UNBATCHED_MS = 60_000;
 
 export class KeyedRequests {

@@ -32,8 +32,9 @@ interface PendingAppend {
 }
 
 /**
- * Attempt 1 is skipped: it would complete an existing record, whose version may be lower than those being
- * rewritten. Later attempts rewrite any record that was not trimmed.
+ * The initial retry state of an ordered append. Retries start at attempt 2, because attempt 1 would complete an
+ * existing record, whose version may be lower than those being rewritten. Later attempts rewrite any record that was
+ * not trimmed.
  */
 const FIRST_ORDERED_SEND: AppendSend = { ...FIRST_SEND, retryAttempt: 2 };
 
@@ -94,7 +95,7 @@ export class OrderedAppends {
     let pending = batch;
     let lastId = 0;
     for (let sends = 1; pending.length > 0; sends++) {
-      // One attempt number for all keeps them in one request.
+      // Using one attempt number for all appends keeps them in one request.
       const attempt = pending.reduce((highest, { send }) => Math.max(highest, send.attempt), 0);
       const settled = await Promise.allSettled(
         pending.map((append) => {
@@ -152,8 +153,9 @@ function takeBatch(queue: PendingAppend[]): PendingAppend[] {
 }
 
 /**
- * A batch can be split between two nodes, as when a circuit breaker lets one write through, and then be reordered. A
- * retry of a record that was trimmed meanwhile returns its first version, which may be below `afterId`.
+ * Turns each success whose counter is not above the previous one, starting from `afterId`, into a failure. There are
+ * two causes. A batch can be split between two nodes, as when a circuit breaker lets one write through, and then be
+ * reordered. And a retry of a record that was trimmed meanwhile returns its first version.
  */
 function rejectOutOfOrder(outcomes: readonly Outcome[], afterId: number): Outcome[] {
   let lastId = afterId;

@@ -28,9 +28,9 @@ export class PendingWrites {
     return tracked;
   }
 
-  /** Never rejects: each write reports its own outcome. */
+  /** Resolves once all writes called so far have settled. Never rejects: each write reports its own outcome. */
   async flush(): Promise<void> {
-    // First, because a write that fails there may go on as a tracked retry.
+    // Wait for the batcher first, because a write that fails there may continue as a tracked retry.
     await this.#batcher.settled();
     if (this.#tracked.size === 0) return;
     await Promise.allSettled(this.#tracked);

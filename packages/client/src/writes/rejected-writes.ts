@@ -4,18 +4,18 @@ import type { Runtime } from '@mendlog/transport/runtime';
 import { mayWorkElsewhere, type NodeConnection } from '../connections/node-pool.js';
 
 export interface ReroutedWrite {
-  /** The nodes that have rejected it. */
+  /** The nodes that have rejected the write. */
   tried: readonly NodeConnection[];
 }
 
 interface Rejection<Write> {
-  /** In call order. */
+  /** The rejected writes, in call order. */
   readonly writes: readonly Write[];
   readonly error: MendlogError;
   isDue: boolean;
 }
 
-/** The pause before each further node. Later ones wait for the nodes to agree on the coordinator. */
+/** The pause before each retry on another node. The later pauses give the nodes time to agree on the coordinator. */
 const PAUSES_MS = [0, 0, 50, 200];
 
 export class RejectedWrites<Write extends ReroutedWrite> {
@@ -37,7 +37,10 @@ export class RejectedWrites<Write extends ReroutedWrite> {
     return [...this.#held].map(({ writes }) => writes[0]);
   }
 
-  /** Returns false if the error is final. The oldest write decides how often and how soon all are retried. */
+  /**
+   * Holds rejected writes for a retry on another node, or returns false if the error is final. The number of nodes that
+   * the oldest write has tried decides whether and how soon all are retried.
+   */
   add(writes: readonly Write[], connection: NodeConnection, error: MendlogError): boolean {
     const pauseMs = PAUSES_MS[writes[0]?.tried.length ?? 0];
     if (pauseMs === undefined || !mayWorkElsewhere(error)) return false;
@@ -52,7 +55,7 @@ export class RejectedWrites<Write extends ReroutedWrite> {
     return true;
   }
 
-  /** Takes writes whose connection closed before they were sent. */
+  /** Holds writes whose connection closed before they were sent. They are due at once. */
   addUnsent(writes: readonly Write[], error: MendlogError): void {
     this.#held.add({ writes, error, isDue: true });
   }

@@ -1,4 +1,7 @@
-/** Resends a failed append under its key, as the retry rule decides (core/src/quorum/writes/append-retry-rule.ts). */
+/**
+ * Resends a failed append under its deduplication key, as the retry rule decides
+ * (core/src/quorum/writes/append-retry-rule.ts).
+ */
 import {
   type Backoff,
   backoffMs,
@@ -18,7 +21,7 @@ import type { FailedWrite, Retrier, WriteResult } from './write-run.js';
 /** How long the appends of a client keep trying. */
 export interface AppendRetries {
   readonly backoff: Backoff;
-  /** Called for each send that fails. */
+  /** Returns the retry budget. Called after each failed send. */
   budgetAfter(error: MendlogError): AppendBudget;
 }
 
@@ -43,8 +46,9 @@ export async function pauseAfter(
 }
 
 /**
- * Appends that fail in one iteration of the event loop share their pause, so that they are resent together and in
- * order. With a jitter each, they would alternate with new writes, with which they cannot share a request.
+ * Returns a backoff function with which appends that fail in one event-loop iteration share their pause, so that they
+ * are resent together and in order. With a jitter each, they would alternate with new writes, with which they cannot
+ * share a request.
  */
 function sharedPauses(runtime: Runtime): (pause: Pause) => Promise<void> {
   const begun = new Map<string, Promise<void>>();
@@ -64,13 +68,13 @@ interface AppendParts {
   /** Limits retries after OVERLOADED. */
   readonly budget: RetryBudget;
   readonly pending: Pick<PendingWrites, 'track'>;
-  /** How long a retry may wait for its turn while others fail. */
+  /** How long a retry may stay queued in the RetryWindow while other retries fail. */
   readonly timeoutMs: number;
   readonly retries?: AppendRetries;
 }
 
 /**
- * The retrier for first attempts that have an append key. An append rejects with the node's error if nothing was
+ * The retrier for first attempts that have a deduplication key. An append rejects with the node's error if nothing was
  * written, and with WRITE_TIMEOUT, CONNECTION_LOST or INTERNAL if the outcome remains unknown.
  */
 export function appendRetrier(parts: AppendParts): Retrier {

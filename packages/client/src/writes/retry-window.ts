@@ -1,6 +1,6 @@
 /**
  * Limits the retried appends in flight. Each costs a quorum lookup, so thousands at once make a busy cluster time out
- * further appends, whose retries then keep it overloaded. The others wait their turn, in order.
+ * further appends, whose retries then keep it overloaded. Retries beyond the limit wait in a FIFO queue.
  *
  * Like TCP's congestion window, the limit doubles with each round of prompt successes, so a cluster with spare capacity
  * takes the appends of a crashed node within a few round trips. It shrinks with each slow or failed retry.
@@ -30,7 +30,10 @@ export class RetryWindow {
     this.#waiting = new BoundedQueue(queueBounds('retries', waitMsMax));
   }
 
-  /** Rejects unsent with REQUEST_TIMEOUT after too long a wait, or with OVERLOADED if too much is waiting. */
+  /**
+   * Calls `send` once the window has room. Rejects without sending, with REQUEST_TIMEOUT after too long a wait, or with
+   * OVERLOADED if too much is waiting.
+   */
   async run<Result>(bytes: number, send: () => Promise<Result>): Promise<Result> {
     await this.#turn(bytes);
     const sentMs = this.#clock.now();
@@ -47,7 +50,7 @@ export class RetryWindow {
       this.#limit = Math.max(min, Math.min(max, this.#limit + (isPrompt ? 1 : -1)));
       this.#inFlight--;
       this.#admit();
-      // The next failure may find the cluster busier.
+      // Start from the minimum again, because the cluster may be busier at the next failure.
       if (this.#inFlight === 0) this.#limit = min;
     }
   }
@@ -60,7 +63,10 @@ export class RetryWindow {
     });
   }
 
-  /** While retries succeed, the others keep waiting: the window itself must not fail an append. */
+  /**
+   * Rejects the retries that have been queued for too long. It is called only after a retry fails: while retries
+   * succeed, the window itself must not fail an append.
+   */
   #expire(): void {
     const nowMs = this.#clock.now();
     let timeout: MendlogError | undefined;

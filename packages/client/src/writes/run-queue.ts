@@ -1,6 +1,6 @@
 /**
- * The runs waiting for one node, and their division into batches. The bounds work as in a BoundedQueue, but
- * count records rather than entries, and a run may still grow while it is queued.
+ * The runs of writes (write-run.ts) waiting for one node, and their division into batches. The bounds work as in a
+ * BoundedQueue, but count records rather than entries, and a run may still grow while it is queued.
  */
 import {
   BoundedQueue,
@@ -16,7 +16,7 @@ import { isAlike, type WriteResult, type WriteRun } from './write-run.js';
 /** Size at which a request is closed. A single large value may exceed it. Nodes of every release accept 8 MiB. */
 export const BATCH_BYTES_TARGET = 1024 * 1024;
 
-/** How far a batch looks beyond a run with other settings for runs that it can take. */
+/** How many queued runs a batch examines, past one with different settings, for further runs that it can take. */
 const LOOKAHEAD_RUNS = 256;
 
 export class RunQueue {
@@ -76,7 +76,9 @@ export class RunQueue {
     return result;
   }
 
-  /** Takes a batch of runs with equal settings, and fails expired runs. A run may pass those of other partitions. */
+  /**
+   * Takes a batch of runs with equal settings, and fails expired runs. A run may overtake those of other partitions.
+   */
   takeBatch(nowMs: number): WriteRun[] {
     const batch: WriteRun[] = [];
     const late: WriteRun[] = [];
@@ -120,7 +122,10 @@ export class RunQueue {
     return this.#runs.takeAll();
   }
 
-  /** Call after each drain. Decides from the remaining records whether the queue is stalled. */
+  /**
+   * Updates whether the queue is stalled, from how long its remaining records have waited. Call it after each round of
+   * sending.
+   */
   turned(nowMs: number): void {
     const { short } = this.#bounds;
     const { waitMsMax } = short !== undefined && this.#records <= short.itemsMax ? short : this.#bounds;

@@ -8,8 +8,8 @@
  * out. A partition's writes are sent in call order. Each retry forms its own group, because its result may be
  * a record stored by an earlier attempt.
  *
- * A write that a node did not store, for a reason that others may not share, moves to another node's queue. It
- * keeps its deadline and its place in call order.
+ * A write that a node did not store, for a reason that others may not share, moves to another node's queue. It keeps
+ * its deadline and its position in call order.
  */
 
 import {
@@ -77,7 +77,10 @@ export class WriteBatcher {
     return isTracing() ? this.#writeTraced(partition, draft, how) : this.#write(partition, draft, how);
   }
 
-  /** Retries from a promise chain, which keeps the caller's asynchronous context and so its trace. */
+  /**
+   * Writes within a tracing span. Retries start from a promise chain, which keeps the caller's asynchronous context and
+   * so its trace.
+   */
   #writeTraced(partition: string, draft: Draft, { retrier, ...how }: WriteHow): Promise<WriteResult> {
     const written = traced('write', partition, (span) => this.#write(partition, draft, how, span));
     if (retrier === undefined) return written;
@@ -111,7 +114,8 @@ export class WriteBatcher {
       const run = new WriteRun({ sequence: ++this.#sequence, partition, how, deadlineMs, span }, bytes);
       const result = run.add(draft);
       lane.queue.add(run, nowMs);
-      // A circuit breaker's trial risks one write only.
+      // Keep further writes out of this run if it is a circuit breaker's trial request, which should risk only one
+      // write.
       if (this.#pool.isTripped(lane.connection)) this.#open.delete(partition);
       else this.#open.set(partition, { run, lane });
       this.#schedule();
@@ -176,7 +180,10 @@ export class WriteBatcher {
     return false;
   }
 
-  /** Pumps every lane: one that is gathering may send as soon as no other lane expects a response. */
+  /**
+   * Schedules a round of sending for all nodes' queues: one that is waiting to gather more writes may send as soon as
+   * no other expects a response.
+   */
   #schedule(): void {
     if (this.#scheduled) return;
     this.#scheduled = true;
@@ -222,7 +229,7 @@ export class WriteBatcher {
     for (const [lane, runs] of moved) this.#requeue(lane, runs);
   }
 
-  /** Adds runs to a node's queue, at their places in call order. */
+  /** Adds runs to a node's queue, keeping it in call order. */
   #requeue({ queue }: Lane, runs: readonly WriteRun[]): void {
     const nowMs = this.#pool.runtime.now();
     for (const run of runs) this.#waitingBytes += run.bytes;

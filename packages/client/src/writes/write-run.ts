@@ -30,8 +30,9 @@ export interface WriteResult {
   /** Number of replicas that had flushed the record when the node responded. */
   readonly acks: number;
   /**
-   * With an `idempotencyKey`: whether an earlier request had stored the record. That may be the client's own, if its
-   * response was lost. The property is not enumerable, so the results of repeated calls stay equal.
+   * For an append with an `idempotencyKey`: whether an earlier request had already stored the record. That may be an
+   * automatic retry's first attempt, whose response was lost. The property is not enumerable, so the results of
+   * repeated calls compare equal.
    */
   readonly isRepeat?: boolean | undefined;
 }
@@ -40,7 +41,7 @@ export interface WriteResult {
 export interface WriteHow {
   readonly level: WriteLevel | undefined;
   readonly order: WriteOrder | undefined;
-  /** An earlier attempt may have been stored, so this write needs its own result. */
+  /** Whether this is a retry. An earlier attempt may have been stored, so this write needs its own result. */
   readonly isRetry?: boolean;
   /** A queued write is dropped once this aborts. */
   readonly signal?: AbortSignal | undefined;
@@ -51,7 +52,7 @@ export interface WriteHow {
 /** Handles the outcomes of many writes, which saves chaining a second promise to each. */
 export interface Retrier {
   acknowledged(writes: number): void;
-  /** The write settles like the returned promise. */
+  /** Retries a failed write. The write's own promise settles like the returned one. */
   retry(write: FailedWrite): Promise<WriteResult>;
 }
 
@@ -65,7 +66,10 @@ export interface FailedWrite {
 
 type RunOptions = Pick<WriteRun, 'sequence' | 'partition' | 'how' | 'deadlineMs' | 'span'>;
 
-/** Runs are never split, so they are small compared to a batch. A single large value may exceed the bytes. */
+/**
+ * The size limit of a run, which a single large value may exceed. Runs are never split, so they are kept small compared
+ * to a batch.
+ */
 const RUN_BYTES_MAX = 64 * 1024;
 const RUN_RECORDS_MAX = 256;
 const NO_NODES: readonly NodeConnection[] = [];
@@ -75,7 +79,7 @@ export class WriteRun implements DraftRun, ReroutedWrite {
   readonly sequence: number;
   readonly partition: string;
   readonly how: WriteHow;
-  /** On the runtime's monotonic clock. */
+  /** When the run times out, on the runtime's monotonic clock. */
   readonly deadlineMs: number;
   /** The span of the first write. A write with a span always starts a run. */
   readonly span: Span | undefined;
@@ -83,12 +87,12 @@ export class WriteRun implements DraftRun, ReroutedWrite {
   buffer: Uint8Array;
   bytes = 0;
   tried = NO_NODES;
-  /** Whether it contains a put or a delete. */
+  /** Whether the run contains a put or a delete. */
   hasPutKeys = false;
-  /** How often a coordinator has refused its head limit. */
+  /** How many times a coordinator has refused the run's head limit (head-limits.ts). */
   limitRefusals = 0;
   #resolvers: ((result: WriteResult | Promise<WriteResult>) => void)[] = [];
-  /** Empty if a retrier takes the failures. */
+  /** The reject functions of the writes' promises. Empty if a retrier handles the failures. */
   #rejecters: ((error: MendlogError) => void)[] = [];
 
   constructor({ sequence, partition, how, deadlineMs, span }: RunOptions, firstBytes: number) {
@@ -111,7 +115,7 @@ export class WriteRun implements DraftRun, ReroutedWrite {
     return how.signal === this.how.signal && how.retrier === this.how.retrier && isAlike(how, this.how);
   }
 
-  /** Copies the draft. */
+  /** Copies a draft into the run's buffer, and returns the promise for that write. */
   add(draft: Draft): Promise<WriteResult> {
     const end = this.bytes + draftBytes(draft);
     if (end > this.buffer.length) {
@@ -129,7 +133,7 @@ export class WriteRun implements DraftRun, ReroutedWrite {
     });
   }
 
-  /** The keys of its puts and deletes. */
+  /** The keys of the run's puts and deletes. */
   putKeys(): string[] {
     if (!this.hasPutKeys) return [];
     return this.ends.flatMap((end, i) => {
@@ -162,7 +166,10 @@ export class WriteRun implements DraftRun, ReroutedWrite {
   }
 }
 
-/** V8 reserves 17 slots at the first push, and over many partitions most runs have one write. */
+/**
+ * Appends an item, but replaces an empty array with a literal: V8 reserves 17 slots at the first push, and with many
+ * partitions most runs hold one write.
+ */
 function pushed<Item>(items: Item[], item: Item): Item[] {
   if (items.length === 0) return [item];
   items.push(item);

@@ -1,5 +1,6 @@
 /**
- * The frames of a link. Each is one WebSocket message, which begins with a byte for its kind and one for flags:
+ * The frames of a Link (link.ts). The sender measures delivery with marks, which the receiver acknowledges with
+ * receipts. Each frame is one WebSocket message, which begins with a byte for its kind and one for flags:
  *
  *   1  mark      asks for a receipt
  *   2  receipt   everything up to the oldest open mark has arrived
@@ -22,7 +23,7 @@ export type Frame =
 const [MARK, RECEIPT, CONTROL, CHUNK] = [1, 2, 3, 4];
 const [IS_BULK, IS_COMPRESSED] = [1, 2];
 
-/** Before compression. It bounds the time for which one frame blocks the event loop, at both ends. */
+/** The maximum size of a chunk before compression. It bounds how long one frame blocks the event loop, at both ends. */
 export const CHUNK_BYTES_MAX = 256 * 1024;
 const COMPRESSED_BYTES_MIN = 256;
 const BROTLI = { params: { [constants.BROTLI_PARAM_QUALITY]: 2, [constants.BROTLI_PARAM_LGWIN]: 18 } };
@@ -34,7 +35,7 @@ export function controlFrame(message: Uint8Array): Uint8Array {
   return Buffer.concat([Buffer.of(CONTROL, 0), message]);
 }
 
-/** Bytes that do not shrink are sent as they are. */
+/** Encodes a chunk frame, compressed if `mayCompress` is set and compression makes it smaller. */
 export function chunkFrame(lane: StreamLane, bytes: Uint8Array, mayCompress: boolean): Uint8Array {
   const packed =
     mayCompress && bytes.length >= COMPRESSED_BYTES_MIN ? brotliCompressSync(bytes, BROTLI) : bytes;
@@ -43,7 +44,7 @@ export function chunkFrame(lane: StreamLane, bytes: Uint8Array, mayCompress: boo
   return Buffer.concat([Buffer.of(CHUNK, flags), isCompressed ? packed : bytes]);
 }
 
-/** Throws if a compressed chunk is corrupt or too large. */
+/** Decodes a frame. Throws if a compressed chunk is corrupt or too large. */
 export function decodeFrame(frame: Uint8Array): Frame {
   switch (frame[0]) {
     case MARK:

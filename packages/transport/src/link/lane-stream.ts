@@ -1,6 +1,7 @@
 /**
- * The two ends of a lane's stream, in which each message follows its length (u32, little-endian). A chunk can end
- * anywhere but within a length, so it may hold many small messages or a part of a large one.
+ * The writer and reader of a lane's byte stream, in which each message is prefixed with its length (u32,
+ * little-endian). The stream is sent in chunks, which can end anywhere except within a length prefix. A chunk may
+ * therefore hold many small messages or a part of a large one.
  */
 import { LIMITS, MendlogError } from '@mendlog/core';
 import { asBuffer } from '../as-buffer.js';

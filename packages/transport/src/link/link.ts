@@ -1,13 +1,14 @@
 /**
- * Shares one socket between three lanes, so that a slow network delays only what can wait. Both ends of a connection
- * between nodes use it. Messages stay in order within a lane.
+ * Multiplexes one socket into three lanes (priority classes), so that a slow network delays only what can wait. Both
+ * ends of a connection between nodes use it. Messages stay in order within a lane.
  *
  *   control --------------------------------------------------------> socket
  *   call    --fits the send window-------------------------------->
  *           --otherwise--> queue --> chunks, compressed if slow --\ alternately,
  *   bulk    -------------> queue --> chunks, compressed ----------/  as the window allows
  *
- * The callers bound the queues: a connection by its grant, and a server by `bufferedBytes`.
+ * The queues have no limit of their own: the calling side bounds them by its in-flight limits (connection-limits.ts),
+ * and the serving side by checking `bufferedBytes`.
  */
 import type { Clock } from '../runtime.js';
 import type { Lane, MessageSocket } from '../socket.js';
@@ -24,14 +25,23 @@ import {
 import { LaneReader, LaneWriter } from './lane-stream.js';
 import { SendWindow } from './send-window.js';
 
-/** 200 Mbit/s. On a faster link, compressing calls would take about as long as it saves. */
+/** The rate (200 Mbit/s) from which calls are never compressed, as that would take about as long as it saves. */
 const FAST_BYTES_PER_MS = 25_000;
-/** Above 20 Mbit/s, a call that has waited less than this may only be waiting for a busy receiver. */
+/**
+ * How long a call must have been queued before calls are compressed on a link above 20 Mbit/s. A shorter wait may only
+ * mean that the receiver is busy.
+ */
 const WAIT_MS = 50;
 const SLOW_BYTES_PER_MS = 2500;
-/** Compressed calls never show that a link is fast, so they are sent plain once none has waited for this long. */
+/**
+ * Calls are sent uncompressed again once none has been queued for over WAIT_MS during this period. Compressed traffic
+ * is too small to reveal that a link is fast.
+ */
 const RETRY_PLAIN_MS = 2000;
-/** Limits how far a chunk overshoots the window if it compresses less than the one before. */
+/**
+ * The highest compression ratio assumed when sizing a chunk. It limits how far a chunk overshoots the send window if it
+ * compresses worse than the previous one.
+ */
 const RATIO_MAX = 8;
 
 export class Link implements MessageSocket {
@@ -44,7 +54,7 @@ export class Link implements MessageSocket {
   /** The compression ratio of each lane's last chunk. */
   readonly #ratios = { call: 1, bulk: 1 };
   #lastLane: StreamLane = 'bulk';
-  /** When a call last waited long, or else when the first was queued. */
+  /** When a call was last found queued for over WAIT_MS or, if none was, when the first queued call was sent. */
   #waitedMs: number | undefined;
   #progressMs = Number.NEGATIVE_INFINITY;
 
@@ -75,7 +85,7 @@ export class Link implements MessageSocket {
     return this.#progressMs;
   }
 
-  /** `callId` names the message for `withdraw()`. */
+  /** Sends a message in a lane, or queues it until the send window allows. `callId` identifies it for `withdraw()`. */
   send(bytes: Uint8Array, lane: Lane = 'call', callId?: number): void {
     if (lane === 'control') {
       this.#socket.send(controlFrame(bytes));
@@ -94,12 +104,12 @@ export class Link implements MessageSocket {
     this.#pump();
   }
 
-  /** Drops a message that nobody waits for any more. Returns false if it is not wholly in the queue. */
+  /** Removes the queued message of a cancelled call. Returns false if it is not queued, or was already sent in part. */
   withdraw(callId: number): boolean {
     return this.#writers.call.withdraw(callId) || this.#writers.bulk.withdraw(callId);
   }
 
-  /** Takes a frame from the socket, and returns its kind. Throws if it is malformed. */
+  /** Processes a frame received from the socket, and returns its kind. Throws if the frame is malformed. */
   receive(bytes: Uint8Array): Frame['kind'] {
     const frame = decodeFrame(bytes);
     switch (frame.kind) {
@@ -165,7 +175,7 @@ export class Link implements MessageSocket {
     const frame = chunkFrame(lane, chunk, compresses);
     const nowMs = this.#clock.now();
     this.#lastLane = lane;
-    // The rest of a queue may be too short to tell.
+    // Skip the last chunk of a queue, which may be too short to give a representative compression ratio.
     if (writer.queuedBytes > 0) {
       this.#ratios[lane] = Math.min(RATIO_MAX, chunk.length / frame.length);
       if (lane === 'bulk') this.#progressMs = nowMs;

@@ -2,10 +2,10 @@
  * Limits the bytes in flight on a link to what it delivers in a round trip plus about 100 ms. TCP would accept
  * megabytes, and nothing can overtake bytes that it has accepted.
  *
- * The sender puts marks between its frames, and their receipts give the delivery rate, as in BBR (Cardwell et al., ACM
- * Queue, 2016). A higher rate widens the window. A lower one narrows it only if its receipt is late, because the sender
- * may just have had little to send. A very late one can also mean a longer path, so the sender then lets the link drain
- * and measures the round trip again.
+ * The sender puts marks (acknowledgement requests) between its frames, and the receiver answers each with a receipt.
+ * The receipts give the delivery rate, as in BBR (Cardwell et al., ACM Queue, 2016). A higher rate widens the window. A
+ * lower one narrows it only if its receipt is late, because the sender may just have had little to send. A very late
+ * receipt can also mean a longer path, so the sender then lets the link drain and measures the round trip again.
  *
  * A link can become slow at any moment, so a window that is not being used shrinks, as in RFC 2861.
  */
@@ -14,11 +14,14 @@ import { LIMITS } from '@mendlog/core';
 const QUEUE_MS = 100;
 const BYTES_MIN = 8 * 1024;
 const BYTES_MAX = 16 * 1024 * 1024;
-/** The window is at most this many times what was delivered in about the last 100 ms, on top of what fills the path. */
+/**
+ * Caps the window at this multiple of the bytes delivered in about the last 100 ms, plus the initial window and the
+ * path's bandwidth-delay product.
+ */
 const GROWTH_MAX = 3;
-/** A round trip this short is processing time, and holds no data. */
+/** Round trips up to this long count as local: they are processing time, during which no data is on the wire. */
 const LOCAL_MS = 2;
-/** There, a receipt costs more than waiting for one, so marks are further apart. */
+/** The spacing of marks on a local link. It is wider because a receipt there costs more than waiting for one. */
 const LOCAL_MARK_BYTES = 32 * 1024;
 /** After this long without a receipt, the idle time is left out of the next measurement. */
 const IDLE_MS = 2000;
@@ -31,7 +34,7 @@ interface Progress {
 interface Mark extends Progress {
   /** What was known to be delivered when the mark was sent. */
   readonly delivered: Progress;
-  /** The last frame before it. */
+  /** The size and send time of the last frame before the mark. */
   readonly frame: Progress;
 }
 
@@ -44,7 +47,7 @@ export class SendWindow {
   #sentBytes = 0;
   #frame: Progress = { bytes: 0, atMs: 0 };
   #delivered: Progress = { bytes: 0, atMs: Number.NEGATIVE_INFINITY };
-  /** Delivered bytes, which count for less as they age. */
+  /** The recently delivered bytes, as a sum that decays exponentially with age. */
   #recent: Progress = { bytes: 0, atMs: 0 };
   #isDraining = false;
 
@@ -53,7 +56,7 @@ export class SendWindow {
     return Math.min(this.#size, LIMITS.firstWindowBytes + pathBytes + GROWTH_MAX * this.#recentAt(nowMs));
   }
 
-  /** The link carries at least this much. */
+  /** The measured delivery rate, which is a lower bound on the link's bandwidth. */
   get bytesPerMs(): number {
     return this.#bytesPerMs;
   }
@@ -81,7 +84,7 @@ export class SendWindow {
     this.#sentBytes += bytes;
   }
 
-  /** Whether a mark is due. If so, the caller must send one. */
+  /** Returns whether a mark is due. If so, the mark is recorded as sent, and the caller must send it. */
   takeMark(nowMs: number): boolean {
     const last = this.#marks.at(-1) ?? this.#delivered;
     const unmarked = this.#sentBytes - last.bytes;
@@ -108,7 +111,7 @@ export class SendWindow {
     const fresh = this.#aged(mark.bytes - this.#delivered.bytes, mark.atMs - mark.frame.atMs);
     this.#recent = { bytes: this.#recentAt(nowMs) + fresh, atMs: nowMs };
     this.#delivered = { bytes: mark.bytes, atMs: nowMs };
-    // Both are lower bounds. The second is the better one if the sender pauses between frames.
+    // Both estimates of the rate are lower bounds. The second is the better one if the sender pauses between frames.
     const rate = Math.max(
       (mark.bytes - mark.delivered.bytes) / Math.max(1, nowMs - mark.delivered.atMs),
       mark.frame.bytes / Math.max(1, nowMs - mark.frame.atMs),
@@ -125,7 +128,11 @@ export class SendWindow {
     }
   }
 
-  /** With a factor of 2, two senders that took each other's queue for the base would outbid one another for ever. */
+  /**
+   * The time's worth of data that the window holds: the base round trip with a margin, plus the allowed queueing delay.
+   * If the factor were 2, two senders that each mistook the other's queue for base latency would grow their windows
+   * without end.
+   */
   get #horizonMs(): number {
     return 1.25 * this.baseMs + QUEUE_MS;
   }

@@ -1,6 +1,7 @@
 /**
- * Advances a cursor's place in another replica record by record, for a backlog that its runs cannot describe. That
- * replica lists its next arrivals, and the serving one says how many of them it had before the cursor.
+ * Advances a cursor's position in another replica record by record, for a backlog whose delivered versions are too
+ * fragmented to remember as runs (delivered-runs.ts). The other replica lists its next records in arrival order, and
+ * the serving replica reports how many of them it had received up to the cursor.
  */
 import type { TailCursor, TailPlace } from './tail-cursor.js';
 import type { TailNode } from './tail-nodes.js';
@@ -8,7 +9,7 @@ import type { TailReplicas } from './tail-replicas.js';
 
 const PAGES_MAX = 64;
 
-/** Resolves to undefined if the place stays. Rejects if a replica fails. */
+/** Returns the cursor's advanced position in `other`, or undefined if it cannot advance. Rejects if a replica fails. */
 export async function advancePlace(
   replicas: TailReplicas,
   cursor: TailCursor,
@@ -16,7 +17,7 @@ export async function advancePlace(
 ): Promise<TailPlace | undefined> {
   const serving = replicas.known.find(({ id }) => id === cursor.node);
   const known = cursor.others.find(({ node }) => node === other.id);
-  // In a store without a place, the low-water mark skips more than a place near its start would.
+  // Without a position in that store, the cursor's low-water mark skips more than a position near the start would.
   if (serving === undefined || (known === undefined && cursor.lowWater > 0)) return undefined;
   const after = { storeId: cursor.storeId, arrival: cursor.arrival, ordinal: cursor.ordinal };
   let place: TailPlace | undefined;

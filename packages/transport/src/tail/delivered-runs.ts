@@ -1,7 +1,7 @@
 /**
- * The versions that a tail has delivered, as a few runs. A version is the same on every replica, so the tail can skip
- * these wherever it resumes. A run lists only delivered records, so a late one is never skipped, and forgetting a run
- * can only repeat records.
+ * The versions that a tail has delivered, as a few runs (ranges of consecutive versions). A version is the same on
+ * every replica, so the tail can skip these wherever it resumes. A run lists only delivered records, so a late one is
+ * never skipped, and forgetting a run can only repeat records.
  */
 import { LIMITS, type Version } from '@mendlog/core';
 
@@ -12,17 +12,20 @@ export interface VersionRun {
   readonly to: number;
 }
 
-/** The run that was extended last comes last. */
+/** A list of runs, ordered so that the most recently extended one is last. */
 type Runs = readonly VersionRun[];
 
-/** This many of the latest runs stay even below the low-water mark, since they may hold late records. */
+/** The number of latest runs that are kept even below the cursor's low-water mark, since they may hold late records. */
 const LATEST_RUNS = 4;
 
 export function hasVersion(runs: Runs, { counter, origin }: Version): boolean {
   return runs.some((run) => counter <= run.to && counter >= run.from && origin === run.origin);
 }
 
-/** Adds a version. At the limit, it forgets the run that saves the fewest repeats above `lowWater`. */
+/**
+ * Returns the runs with a version added. If there are too many, drops the one with the fewest versions above
+ * `lowWater`.
+ */
 export function withVersion(runs: Runs, { counter, origin }: Version, lowWater: number): Runs {
   const kept: VersionRun[] = [];
   const added = { origin, from: counter, to: counter };
@@ -36,7 +39,7 @@ export function withVersion(runs: Runs, { counter, origin }: Version, lowWater: 
     const sizes = kept.map(({ from, to }) => to - Math.max(from - 1, lowWater));
     kept.splice(sizes.indexOf(Math.min(...sizes)), 1);
   }
-  // Each record's cursor keeps its list, to which push() would give room for 16 more.
+  // Avoid push(), which would allocate 16 spare slots in a list that each record's cursor retains.
   return kept.length === 0 ? [added] : kept.concat(added);
 }
 
@@ -47,7 +50,10 @@ export function runsBelow(runs: Runs, counter: number): Runs {
     .map((run) => ({ ...run, to: Math.min(run.to, counter - 1) }));
 }
 
-/** Whether runs are being forgotten, as in a backlog in which overwritten keys have left many holes. */
+/**
+ * Whether the list of runs is full, so that runs get dropped. This happens in a backlog in which overwritten keys have
+ * left many holes.
+ */
 export function areFragmented(runs: Runs = []): boolean {
   return runs.length >= LIMITS.deliveredRunsMax;
 }

@@ -1,6 +1,6 @@
 /**
- * Finds the cursor after everything that has been acknowledged. The end of a replica that is behind will not do: the
- * records that it lacks arrive after it.
+ * Finds the cursor after everything that has been acknowledged. The end of a lagging replica cannot be used, because
+ * the records that it lacks will arrive after that position.
  */
 import { MendlogError } from '@mendlog/core';
 import { contains, hasCurrentMajority } from './replica-comparison.js';
@@ -9,11 +9,14 @@ import type { TailEnd } from './tail-messages.js';
 import type { TailNodes } from './tail-nodes.js';
 import { TailReplicas } from './tail-replicas.js';
 
-/** Longer than it takes to detect and repair a difference. */
+/** How long to wait for the replicas to agree. This is longer than it takes to detect and repair a difference. */
 const PATIENCE_MS = 4000;
 const POLL_MS = 50;
 
-/** Rejects with UNAVAILABLE unless a majority responds, and one of them soon has the records of the others. */
+/**
+ * Returns a cursor at the end of a partition. Rejects with UNAVAILABLE unless a majority of the replicas responds, and
+ * one of them has all records of the others within PATIENCE_MS.
+ */
 export async function endCursor(
   partition: string,
   nodes: TailNodes,

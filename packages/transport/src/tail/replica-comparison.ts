@@ -1,16 +1,17 @@
 /**
- * Compares the replica that serves a tail with the others, to advance the tail's places there and to notice
- * that the serving one has fallen behind.
+ * Compares the replica that serves a tail with the others, to advance the tail's positions in them and to notice that
+ * the serving one has fallen behind.
  *
- * Replicas pass through the same fingerprints. If the serving replica has had another's, then everything the
- * other held is among its own arrivals so far. That is a checkpoint, and it takes effect once those arrivals
- * have been delivered.
+ * A fingerprint is a hash of a replica's records, so replicas that receive the same writes pass through the same
+ * fingerprints. If the serving replica has ever had another's fingerprint, it has received everything that the other
+ * held then. Such a match is saved as a checkpoint, which takes effect once the tail has delivered all that the serving
+ * replica had received at the match.
  */
 import type { ArrivalCursor } from '@mendlog/core';
 import { majorityOf } from '@mendlog/core/quorum';
 import type { TailEnd } from './tail-messages.js';
 
-/** The other replicas' states, and the tail's place, when a request is sent to the serving replica. */
+/** A snapshot of the other replicas' states and the tail's position, taken when the serving replica is polled. */
 export interface Question {
   readonly others: ReadonlyMap<string, Observed>;
   readonly place: ArrivalCursor | undefined;
@@ -19,7 +20,7 @@ export interface Question {
 export interface Finding {
   /** Replicas whose records, as of these states, have all been delivered. */
   readonly covered: ReadonlyMap<string, TailEnd>;
-  /** Replicas that would serve better. */
+  /** The replicas to switch to: they have been ahead for LAG_MS_MAX, or are in sync while the serving one is not. */
   readonly ahead: readonly string[];
 }
 
@@ -54,7 +55,7 @@ export class ReplicaComparison {
     return this.#checkpoints.length;
   }
 
-  /** Takes another replica's state, or undefined if it did not respond. */
+  /** Records another replica's state. Undefined means that it did not respond, and clears what is known about it. */
   observe(node: string, end: TailEnd | undefined, nowMs: number): void {
     if (end !== undefined) this.#others.set(node, { end, atMs: nowMs });
     else for (const known of [this.#others, this.#leads]) known.delete(node);
@@ -64,7 +65,7 @@ export class ReplicaComparison {
     return { others: new Map(this.#others), place };
   }
 
-  /** Takes the serving replica's response. */
+  /** Compares the serving replica's response with the other replicas' states at the time of the request. */
   answer({ others, place }: Question, own: TailEnd, nowMs: number): Finding {
     const matched = new Map([[this.#serving, own]]);
     const ahead: string[] = [];
@@ -80,7 +81,7 @@ export class ReplicaComparison {
       // @mutation tail-stays-on-cut-off-replica
       if (isCurrent === isOwnCurrent ? lagMs >= LAG_MS_MAX : isCurrent) ahead.push(node);
     }
-    // A repaired record arrives again, after the checkpoints that counted it.
+    // A repair moves a record to the end of the arrival order, which invalidates the checkpoints that included it.
     const { rewrites, isIntact = true } = own.status ?? {};
     const maySkip = rewrites === undefined && !isIntact;
     if (maySkip || rewrites !== this.#rewrites) this.#checkpoints = [];
@@ -90,10 +91,10 @@ export class ReplicaComparison {
   }
 
   #add({ at, ends }: Checkpoint): void {
-    // Checkpoints at one place take effect together, so they are kept as one.
+    // Checkpoints at the same position take effect together, so they are kept as one.
     const same = hasReached(this.#checkpoints.at(-1)?.at, at) ? this.#checkpoints.pop() : undefined;
     const all = new Map(same?.ends);
-    // A root is a view, which would keep the whole buffer of its response alive.
+    // Copy the Merkle root: it is a view, which would keep the whole buffer of its response alive.
     for (const [node, end] of ends) all.set(node, { ...end, root: new Uint8Array(end.root) });
     if (this.#checkpoints.length >= CHECKPOINTS_MAX)
       this.#checkpoints = this.#checkpoints.filter((_, i) => i % 2 === 1);
@@ -113,7 +114,7 @@ export function contains(own: TailEnd, other: TailEnd): boolean {
   return Buffer.compare(own.root, other.root) === 0;
 }
 
-/** Whether those of these replicas that are in sync, and not cut off, form a majority. */
+/** Whether a majority of all `replicas` reports in `ends` that it is in sync and in contact with a quorum. */
 export function hasCurrentMajority(ends: Iterable<TailEnd>, replicas: number): boolean {
   return [...ends].filter(({ status }) => status?.isCurrent).length >= majorityOf(replicas);
 }

@@ -1,10 +1,11 @@
 /**
  * Tracks a tail's position, so that it can resume at any replica without skipping a record.
  *
- * It has a place in each store that it knows: every record that the store held up to there was delivered or
- * predates the tail. For any other store it has a low-water mark: every acknowledged record with a counter and
- * a timestamp at or below it was delivered or predates the tail. The timestamp is needed because a restored
- * cluster uses its counters again. Beyond those, it skips the versions that it remembers (delivered-runs.ts).
+ * Each replica's store has its own arrival order. The cursor has a position (TailPlace) in each store that it knows:
+ * every record that the store held up to there was delivered or predates the tail. For any other store it has a
+ * low-water mark: every acknowledged record with a counter and a timestamp at or below it was delivered or predates the
+ * tail. The timestamp is needed because a restored cluster uses its counters again. Beyond those, it skips the versions
+ * that it remembers (delivered-runs.ts).
  */
 
 import { type ArrivalCursor, frameAppendKeyAt, frameHasKey, frameVersion, MendlogError } from '@mendlog/core';
@@ -20,17 +21,25 @@ export interface TailPlace extends ArrivalCursor {
 
 /** A position in a tail, serializable as JSON. Store the latest one to resume, even in another process. */
 export interface TailCursor extends TailPlace {
-  /** In a store without a place, the tail resumes with the records above this counter or `lowWaterMs`. */
+  /**
+   * The low-water mark. On a replica in which the cursor has no position, the tail resumes with the records that have a
+   * higher counter or were written after `lowWaterMs`.
+   */
   readonly lowWater: number;
   readonly others: readonly TailPlace[];
-  /** Cursors of earlier releases lack this and the other optional fields. */
+  /** The partition that the cursor belongs to. Cursors of earlier releases lack this and the other optional fields. */
   readonly partition?: string | undefined;
   readonly lowWaterMs?: number | undefined;
-  /** The counter up to which nothing is missing, and the watermarks at that time. They reveal gaps. */
+  /**
+   * The counter up to which the tail has missed nothing. With `trimmedTo` and `purgedTo`, the partition's trim and
+   * purge watermarks at that time, it lets a resumed tail detect gaps.
+   */
   readonly seenTo?: number | undefined;
   readonly trimmedTo?: number | undefined;
   readonly purgedTo?: number | undefined;
-  /** Set if the tail began at a time. It skips the records that were written earlier. */
+  /**
+   * The start time, in milliseconds since 1970, of a tail that began at a time. Records written earlier are skipped.
+   */
   readonly sinceMs?: number | undefined;
   /** Versions that were delivered, and that the tail skips at another replica. */
   readonly delivered?: readonly VersionRun[] | undefined;
@@ -88,7 +97,9 @@ export class TailCursorTracker {
     return places;
   }
 
-  /** Throws like checkCursor(). */
+  /**
+   * Positions the tail at a saved cursor. Throws BAD_REQUEST if the cursor is invalid or belongs to another partition.
+   */
   static fromCursor(partition: string, cursor: TailCursor): TailCursorTracker {
     checkCursor(partition, cursor);
     const { seenTo, trimmedTo = 0, purgedTo = 0 } = cursor;
@@ -137,13 +148,13 @@ export class TailCursorTracker {
     return true;
   }
 
-  /** The node's store was replaced or rolled back. */
+  /** Drops the position in a node whose store was replaced or rolled back. */
   forget(node: string): void {
     this.#places.delete(node);
     if (this.#lowWater.timeMs === undefined) this.#lowWater = START;
   }
 
-  /** The cursor that resumes after everything delivered so far. Undefined before a tail has any place. */
+  /** The cursor that resumes after everything delivered so far. Undefined until the tail has a position. */
   get cursor(): TailCursor | undefined {
     const place = this.#places.get(this.#serving ?? '') ?? this.#others[0];
     return place && this.cursorAt(place);
@@ -182,14 +193,15 @@ export class TailCursorTracker {
     }
     const all = replicaIds.map((node) => this.#covered.get(node));
     const timeMs = earliest(all.map((end) => (end?.status?.isCurrent ? end.status.settledMs : undefined)));
-    // If the partition returns to a former replica, all of its records arrive there again, after the old place.
+    // If the partition returns to a former replica, all of its records arrive there again, after the old position, so
+    // positions in former replicas are dropped.
     if (timeMs !== undefined)
       for (const known of [this.#places, this.#covered])
         for (const node of known.keys()) if (!replicaIds.includes(node)) known.delete(node);
     this.serve(this.#serving);
     if (timeMs === undefined) return;
     const counter = Math.min(...all.map((end) => end?.head ?? 0));
-    // A tail from 'now' starts later than the first settled time.
+    // Do not move the mark's time back needlessly: a tail from 'now' starts later than the first `settledMs` reported.
     if (counter !== this.#lowWater.counter || timeMs > (this.#lowWater.timeMs ?? 0))
       this.#lowWater = { counter, timeMs };
   }
@@ -207,22 +219,22 @@ export function checkCursor(partition: string, cursor: TailCursor): void {
 }
 
 /**
- * Returns a counter that every later append exceeds under real-time order: the lowest head among the majority
- * with the highest heads, or 0 if fewer than a majority responded. A coordinator reads the heads of a
- * majority, which overlaps with this one, and heads never decrease.
+ * Returns a counter that every later append exceeds under real-time order: the lowest head (a replica's highest
+ * counter) among the majority with the highest heads, or 0 if fewer than a majority responded. A coordinator reads the
+ * heads of a majority, which overlaps with this one, and heads never decrease.
  */
 export function lowWaterOf(ends: readonly { readonly head: number }[], replicas: number): number {
   const heads = ends.map(({ head }) => head).sort((a, b) => b - a);
   return heads[majorityOf(replicas) - 1] ?? 0;
 }
 
-/** Undefined if any is. */
+/** Returns the earliest of the times, or undefined if any of them is undefined. */
 function earliest(timesMs: readonly (number | undefined)[]): number | undefined {
   const timeMs = Math.min(...timesMs.map((one) => one ?? Number.NaN));
   return Number.isFinite(timeMs) ? Math.floor(timeMs) : undefined;
 }
 
-/** A cursor may have been loaded from a file, or may still be an unparsed JSON string. */
+/** Validates the shape of a cursor, which may have been loaded from a file or may still be an unparsed JSON string. */
 function isCursor(cursor: TailCursor | null): boolean {
   const {
     lowWater,

@@ -28,14 +28,19 @@ import { isTransient, TailReplicas } from './tail-replicas.js';
 
 export interface TailSettings {
   readonly from: 'now' | 'start' | TailCursor;
-  /** For a tail from 'start': a trim above this counter is a gap, even if it precedes the tail. */
+  /**
+   * The counter after which a tail from 'start' expects records. A trim above it is reported as a gap, even if it
+   * happened before the tail began.
+   */
   readonly startsAfter?: number | undefined;
-  /** Skips the records written before this time. They include all up to `startsAfter`. */
+  /** Skips the records written before this time. All records up to `startsAfter` are known to be among them. */
   readonly sinceMs?: number | undefined;
   readonly patienceMs?: number | undefined;
-  /** The caller has waited already, so a replica that is down at the start is left at once. */
+  /** Whether the caller has already waited, so that the tail fails over at once if its replica is down at the start. */
   readonly hasWaited?: boolean | undefined;
-  /** A store in which the tail has no place is read from its start. */
+  /**
+   * Ignores the cursor's low-water mark, so that a replica in which the tail has no position is read from its start.
+   */
   readonly ignoresLowWater?: boolean | undefined;
   readonly signal?: AbortSignal | undefined;
   readonly onBegin?: (() => void) | undefined;
@@ -45,9 +50,9 @@ export interface TailSettings {
   readonly onCompared?: (() => void) | undefined;
   readonly onGap: (gap: TailGap) => void;
   readonly onLost: (record: LostRecord) => void;
-  /** Called when a replica cannot get past corrupt records, once until the tail moves again. */
+  /** Called when corrupt records block a replica's tail. It is not called again until records have been delivered. */
   readonly onBlocked?: ((error: MendlogError) => void) | undefined;
-  /** Called once in each outage that a failover has not ended. */
+  /** Called once per outage, if failing over to the other replicas has not ended it. */
   readonly onOutage?: ((error: MendlogError) => void) | undefined;
 }
 
@@ -61,7 +66,7 @@ type Pages = AsyncGenerator<Iterable<TailedFrame>, void, undefined>;
 const PATIENCE_MS = 60_000;
 /** How long to wait for the serving replica to return before failing over. */
 const FAILOVER_MS = 2000;
-/** An outage is reported once the other replicas have had their turn. */
+/** How long an outage lasts before it is reported, which leaves time to try the other replicas. */
 const REPORT_MS = 2 * FAILOVER_MS;
 const BACKOFF: Backoff = { firstMs: 25, maxMs: 1000 };
 
@@ -72,9 +77,9 @@ export class Tail {
   readonly #replicas: TailReplicas;
   /** The replicas that have failed in this outage. */
   readonly #tried = new Set<string>();
-  /** The nodes that have rejected the tail's place. */
+  /** The nodes that have rejected the tail's position because their store was replaced. */
   readonly #replaced = new Set<string>();
-  /** A node has rejected the tail's place, and none has sent a page since. */
+  /** Whether a node has rejected the tail's position, and no node has sent a page since. */
   #hasLostPlace = false;
   #hasUsedLowWater = false;
   #isBlocked = false;
@@ -93,19 +98,19 @@ export class Tail {
     this.#places.sinceMs ??= options.sinceMs;
   }
 
-  /** Between two pages, the cursor that resumes after the first. */
+  /** The cursor that resumes after the pages consumed so far. Read it only between pages. */
   get cursor(): TailCursor | undefined {
     return this.#places.cursor;
   }
 
-  /** Whether the tail has passed over records by their counter and time, in a store where it had no place. */
+  /** Whether the tail has skipped records by the low-water mark, on a replica in which it had no position. */
   get hasUsedLowWater(): boolean {
     return this.#hasUsedLowWater;
   }
 
   /**
-   * Returns one of this tail's cursors, with its places in the other replicas brought up to it if that saves repeats.
-   * Those of unreachable replicas come last.
+   * Returns the given cursor of this tail, with its positions in the other replicas advanced to match it if that avoids
+   * redelivery after a failover. The positions in unreachable replicas are listed last.
    */
   async aligned(cursor: TailCursor): Promise<TailCursor> {
     if (!areFragmented(cursor.delivered)) return cursor;
@@ -121,7 +126,10 @@ export class Tail {
     return { ...cursor, others: [...places.values()].sort((a, b) => isStale(a) - isStale(b)) };
   }
 
-  /** The caller must consume each page fully before requesting the next. The first is empty. */
+  /**
+   * Yields the tail's records page by page, starting with an empty page. The caller must consume each page fully before
+   * requesting the next.
+   */
   async *pages(): Pages {
     const { from, hasWaited, signal } = this.#options;
     await untilAborted(signal, () => this.#replicas.discover());
@@ -156,26 +164,27 @@ export class Tail {
     return this.#replicas.known.find(({ id }) => id === this.#places.serving);
   }
 
-  /** Prefers the serving replica, and picks no other until it has been failing for FAILOVER_MS. */
+  /** Picks the replica to read from: the serving one, and no other until that has been failing for FAILOVER_MS. */
   #choose(): TailNode | undefined {
     const { known } = this.#replicas;
     const serving = this.#serving();
     if (serving !== undefined && this.#outageMs() < FAILOVER_MS)
       return serving.isOpen() ? serving : undefined;
     const open = known.filter((node) => node.isOpen());
-    // Each gets its turn, since a replica may accept connections and still not serve.
+    // Try each replica before repeating one, since a replica may accept connections and still not serve.
     if (open.every(({ id }) => this.#tried.has(id))) this.#tried.clear();
     const untried = open.filter(({ id }) => !this.#tried.has(id));
     const responsive = untried.filter((node) => node.isResponsive());
     const placed = responsive.filter(({ id }) => this.#places.of(id) !== undefined);
     const { delivered, others = [] } = this.cursor ?? {};
     const rank = ({ id }: TailNode): number => others.findIndex(({ node }) => node === id);
-    // Fragmented runs cannot make up for a stale place, so the order from aligned() decides.
+    // If the delivered versions are too fragmented to filter repeats, prefer the freshest position, as aligned() ranks
+    // them.
     if (areFragmented(delivered)) placed.sort((a, b) => rank(a) - rank(b));
     return placed[0] ?? responsive[0] ?? untried[0];
   }
 
-  /** Returns when the replica stops serving. Throws if the error is permanent. */
+  /** Yields pages from one replica, and returns when it stops serving. Throws if the error is permanent. */
   async *#servedBy(node: TailNode): Pages {
     const places = this.#places;
     places.serve(node.id);
@@ -265,7 +274,10 @@ export class Tail {
     await this.#backOff(error);
   }
 
-  /** Throws BAD_REQUEST if a cursor of an earlier release has lost all of its stores. */
+  /**
+   * Drops the position in a node whose store was replaced. Throws BAD_REQUEST if the tail began at a cursor of an
+   * earlier release, and the stores of all replicas have been replaced.
+   */
   #storeReplaced(node: string): void {
     const { from } = this.#options;
     this.#places.forget(node);

@@ -31,7 +31,7 @@ interface Watermarks {
 export interface GapMarks {
   /** Every record up to this counter was delivered, is in a reported gap, or predates the tail. */
   readonly seenTo: number;
-  /** The partition's watermarks, as last seen. */
+  /** The partition's trim and purge watermarks, as last seen. */
   readonly trimmedTo: number;
   readonly purgedTo: number;
 }
@@ -39,7 +39,10 @@ export interface GapMarks {
 export class TailGaps {
   readonly #partition: string;
   readonly #startsAfter: number | undefined;
-  /** Undefined before the first page of a tail from 'start', or from an earlier release's cursor. */
+  /**
+   * The tail's progress and the last watermarks. Undefined until the first page if the tail began at 'start' or at an
+   * earlier release's cursor.
+   */
   #marks: { -readonly [Name in keyof GapMarks]: number } | undefined;
   #hasWatermarks = false;
   #isCaughtUp = false;
@@ -57,7 +60,10 @@ export class TailGaps {
     return this.#marks;
   }
 
-  /** A replica starts to serve. `mayBeRestored`: the cluster may be using counters a second time. */
+  /**
+   * Resets the per-replica state when a replica starts to serve the tail. `mayBeRestored` means that the cluster may
+   * have been restored from a backup, and so may be reusing counters.
+   */
   restart(mayBeRestored: boolean): void {
     this.#hasWatermarks = false;
     this.#isCaughtUp = false;
@@ -70,14 +76,20 @@ export class TailGaps {
     if (this.#isCaughtUp || counter === marks.seenTo + 1) marks.seenTo = counter;
   }
 
-  /** Takes the head up to which a majority's records have all been delivered, if a comparison found one. */
+  /**
+   * Records the result of a replica comparison. `head` is the counter up to which a majority's records have all been
+   * delivered, or undefined if the comparison found none.
+   */
   compared(head: number | undefined): void {
     const marks = this.#hasWatermarks ? this.#marks : undefined;
     this.#isCaughtUp = marks !== undefined && head !== undefined;
     if (marks !== undefined && head !== undefined) marks.seenTo = Math.max(marks.seenTo, head);
   }
 
-  /** Takes a page's watermarks, before its records. Returns each gap once. Earlier releases send none. */
+  /**
+   * Returns the new gaps that a page's watermarks reveal. Call it before delivering the page's records. Earlier
+   * releases send no watermarks.
+   */
   before({ trimmedTo, purgedTo, rewrites }: Watermarks): TailGap[] {
     // A repaired record is still to come, whatever its counter.
     if (rewrites !== this.#rewrites) this.#isCaughtUp = false;

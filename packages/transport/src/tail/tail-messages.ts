@@ -1,9 +1,12 @@
-/** What a tail and a replica send each other. */
+/**
+ * The messages between a tail and a replica. A replica's "arrivals" are its records in the order in which it stored
+ * them.
+ */
 import type { ArrivalCursor, Version } from '@mendlog/core';
 
 export interface TailQuery {
   readonly partition: string;
-  /** Defaults to the first arrival. */
+  /** The position after which to start. Defaults to the start of the replica's arrival order. */
   readonly after?: ArrivalCursor | undefined;
   /** Skips stored records with lower versions, unless they were written after `fromTimeMs`. */
   readonly fromVersion?: Version | undefined;
@@ -12,32 +15,32 @@ export interface TailQuery {
   readonly withProgress?: boolean | undefined;
 }
 
-/** One page of a replica's arrivals: frame i arrived at `arrivals[i]`, `ordinals[i]`. */
+/** One page of a replica's records in arrival order. The position of frame i is `arrivals[i]`, `ordinals[i]`. */
 export interface TailItem {
   readonly packed: Uint8Array;
   readonly arrivals: number[];
   readonly ordinals: number[];
   readonly cursor: ArrivalCursor;
-  /** The partition's watermarks when the page was read. Missing from earlier releases. */
+  /** The partition's trim and purge watermarks when the page was read. Missing from earlier releases. */
   readonly trimmedTo?: number;
   readonly purgedTo?: number;
   /** The versions of records after the cursor of which no replica has an intact copy. */
   readonly lost?: readonly string[];
-  /** As in ReplicaStatus. Missing while it is 0. */
+  /** Changes whenever a repair moves a record to the end of the arrival order, as in ReplicaStatus. Missing while 0. */
   readonly rewrites?: number;
-  /** The replica had no later record. Missing from earlier releases. */
+  /** Whether the replica had no later record. Missing from earlier releases. */
   readonly atEnd?: boolean;
 }
 
 export interface TailEndQuery {
   readonly partition: string;
-  /** A place in this replica. Answered by `isAllSeen`. */
+  /** A position in this replica. The response's `isAllSeen` says whether any record has arrived after it. */
   readonly after?: ArrivalCursor | undefined;
   /** The other replicas' fingerprints. `status.passed` lists those that this replica has had. */
   readonly fingerprints?: number[] | undefined;
-  /** Asks for `next`. */
+  /** Whether the response should include `next`, the first records after the position `after`. */
   readonly withNext?: boolean | undefined;
-  /** Concatenated versions. Answered by `arrivedBefore`. */
+  /** Concatenated record versions. The response's `arrivedBefore` counts those that arrived up to `after`. */
   readonly versions?: Uint8Array | undefined;
 }
 
@@ -47,11 +50,11 @@ export interface TailEnd {
   readonly end: ArrivalCursor;
   /** The highest counter that the replica knows; 0 before the first record. */
   readonly head: number;
-  /** Replicas with equal roots hold the same records. */
+  /** The Merkle root of the partition. Replicas with equal roots hold the same records. */
   readonly root: Uint8Array;
-  /** No record of the partition has arrived after the cursor in the request. */
+  /** Whether no record of the partition has arrived after the cursor in the request. */
   readonly isAllSeen: boolean;
-  /** Missing from earlier releases. */
+  /** The replica's health and sync state. Missing from earlier releases. */
   readonly status?: ReplicaStatus | undefined;
   /** The first records after the cursor in the request: their concatenated versions and their positions. */
   readonly next?: (Pick<TailItem, 'arrivals' | 'ordinals'> & { readonly versions: Uint8Array }) | undefined;
@@ -60,7 +63,10 @@ export interface TailEnd {
 }
 
 interface ReplicaStatus {
-  /** Missing during a purge, and on engines without fingerprints. */
+  /**
+   * A hash of the replica's records, for quick comparisons. Missing during a purge, and on engines without
+   * fingerprints.
+   */
   readonly fingerprint?: number | undefined;
   /** The requested fingerprints that this replica has, or recently had. */
   readonly passed: readonly number[];
@@ -69,12 +75,12 @@ interface ReplicaStatus {
   /** Whether the replica has found no corrupt record in the partition that awaits repair. */
   readonly isIntact: boolean;
   /**
-   * Changes whenever a repair moves a record to the end of the arrivals. Missing from releases and engines whose tails
-   * pass over corrupt records without waiting for that.
+   * A count that changes whenever a repair moves a record to the end of the arrival order. Missing from releases and
+   * engines whose tails skip corrupt records instead of waiting for their repair.
    */
   readonly rewrites?: number | undefined;
-  /** The timestamp that it would give a write now. */
+  /** The timestamp that the replica would give a write now. */
   readonly timeMs: number;
-  /** Every write with an earlier timestamp has reached a replica or has timed out. Missing if that is unknown. */
+  /** A time before which every write has either reached a replica or timed out. Missing if no such time is known. */
   readonly settledMs?: number | undefined;
 }

@@ -12,23 +12,23 @@ export interface TailNode {
   isOpen(): boolean;
   isResponsive(): boolean;
   end(query: TailEndQuery, signal: AbortSignal): Promise<TailEnd>;
-  /** Ends, or throws the signal's reason, when it aborts. */
+  /** Streams the replica's pages. When the signal aborts, the stream ends or throws the signal's reason. */
   pages(query: TailQuery, signal: AbortSignal): AsyncIterable<TailItem>;
 }
 
-/** A tail while one replica serves it. */
+/** A tail's subscription to its current replica, as a TailWatch sees it. */
 export interface WatchedTail {
   readonly partition: string;
   readonly serving: TailNode;
-  /** Polls its replicas once. */
+  /** Polls the partition's replicas once. */
   probe(): void;
 }
 
 /** Polls for many idle tails together. */
 export interface TailWatch {
-  /** Adds a tail that polls for itself, or takes one back from `takeOver`. */
+  /** Registers a tail that does its own polling. For a tail that was taken over, this ends the shared polling. */
   add(tail: WatchedTail): void;
-  /** Returns whether the watch polls for this tail from now on. */
+  /** Offers an idle tail for shared polling. Returns whether the watch polls for it from now on. */
   takeOver(tail: WatchedTail): boolean;
   delete(tail: WatchedTail): void;
 }
@@ -49,7 +49,10 @@ export interface TailCalls {
   readonly tailEnd: Query<TailEndQuery, TailEnd>;
 }
 
-/** `calls` throws if the node cannot be reached. `windowBytes` bounds how far the node sends ahead. */
+/**
+ * Implements a TailNode's `end` and `pages` on the RPCs from `calls`, which throws if the node cannot be reached.
+ * `windowBytes` bounds how far the node sends ahead.
+ */
 export function tailCallsOf(calls: () => TailCalls, windowBytes?: number): Pick<TailNode, 'end' | 'pages'> {
   return {
     end: (query, signal) => calls().tailEnd.query(query, { signal }),

@@ -21,17 +21,22 @@ export interface TailProbesOptions {
   readonly onResponse: () => void;
   readonly onCompared: (() => void) | undefined;
   readonly onFailure: (error: MendlogError) => void;
-  /** Another replica would serve better. */
+  /** Called when the tail should switch to `node`, which is ahead of the serving replica or in better health. */
   readonly onBehind: (node: TailNode) => void;
-  /** Called once the tail has delivered what a majority of the replicas held. Until then, the rounds are fast. */
+  /**
+   * Called once the tail has delivered what a majority of the replicas held. Until then, it polls at the fast interval.
+   */
   readonly onCaughtUp: (() => void) | undefined;
 }
 
-/** A failover repeats the records of about three rounds. */
+/** The polling interval while records arrive. A failover redelivers the records of about three intervals. */
 const ROUND_MS = 200;
-/** The interval while no records arrive, or while a node is rejecting requests. */
+/** The polling interval while no records arrive, or while a node is rejecting requests. */
 const SLOW_ROUND_MS = 1000;
-/** A tail without records for this long leaves the polling to the watch. Its places have caught up by then. */
+/**
+ * How long a tail goes without records before it leaves polling to the shared TailWatch. Its positions in the other
+ * replicas have caught up by then.
+ */
 const IDLE_MS = 3000;
 
 export class TailProbes implements WatchedTail, Disposable {
@@ -40,9 +45,9 @@ export class TailProbes implements WatchedTail, Disposable {
   readonly #options: TailProbesOptions;
   readonly #comparison: ReplicaComparison;
   readonly #inFlight = new Set<string>();
-  /** The nodes in which the tail's place is being advanced. */
+  /** The nodes in which the tail's position is being advanced. */
   readonly #advancing = new Set<string>();
-  /** Undefined while the watch polls. */
+  /** The tail's own polling task. Undefined while the shared TailWatch polls for it. */
   #task: Task | undefined;
   #idleFromMs = 0;
   #onCaughtUp: TailProbesOptions['onCaughtUp'];
@@ -61,13 +66,16 @@ export class TailProbes implements WatchedTail, Disposable {
     this.#pollAlone();
   }
 
-  /** Records have arrived. */
+  /** Switches to fast polling. Call it when records arrive. */
   active(): void {
     this.#fastUntilMs = this.#options.runtime.now() + SLOW_ROUND_MS;
     this.#pollAlone();
   }
 
-  /** The tail has delivered all that its replica had. If `onCaughtUp` is waiting, it compares at once. Never rejects. */
+  /**
+   * Compares the replicas at once if `onCaughtUp` is still pending. Call it when the tail has delivered all that its
+   * replica had. Never rejects.
+   */
   async reachedEnd(): Promise<void> {
     if (this.#onCaughtUp === undefined || this.#options.runtime.now() < this.#slowUntilMs) return;
     await Promise.all(this.#others.map((node) => this.#poll(node)));
@@ -119,7 +127,10 @@ export class TailProbes implements WatchedTail, Disposable {
       .finally(() => this.#inFlight.delete(node.id));
   }
 
-  /** Never rejects: the polls report a replica that fails. */
+  /**
+   * Advances the tail's position in another replica, if its delivered versions are fragmented (advance-place.ts). Never
+   * rejects: the regular polls report a failing replica.
+   */
   async #advance(node: TailNode): Promise<void> {
     const { places, replicas } = this.#options;
     const { cursor } = places;

@@ -1,4 +1,4 @@
-/** A tail's view of the replica set: its members, which are reachable, and where their arrivals end. */
+/** A tail's view of the replica set: its members, which are reachable, and each one's latest position. */
 import { type MendlogError, toMendlogError } from '@mendlog/core';
 import { untilSilent } from '../abort-signals.js';
 import type { TailEnd, TailEndQuery } from './tail-messages.js';

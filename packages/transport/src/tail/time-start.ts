@@ -17,7 +17,7 @@ const FIRST = { from: VERSION_LOWEST, to: VERSION_HIGHEST, limit: 1 };
 
 /** A counter up to which all acknowledged records are older than `sinceMs`. Rejects like a scan. */
 export async function counterBefore(sinceMs: number, scan: Scan): Promise<number> {
-  // Read first, so that it is older if the search by time finds nothing.
+  // Read the last record first: if the search by time then finds nothing, that record is known to be older.
   const [last] = (await scan({ ...FIRST, descending: true })).frames;
   for (let from: Version | undefined = VERSION_LOWEST; from !== undefined; ) {
     const page: Awaited<ReturnType<Scan>> = await scan({ ...FIRST, from, time: { fromMs: sinceMs } });
@@ -29,7 +29,10 @@ export async function counterBefore(sinceMs: number, scan: Scan): Promise<number
 
 export type TailStart = Pick<TailSettings, 'from' | 'startsAfter' | 'sinceMs'>;
 
-/** Without a quorum, the tail reads past the older records. It reports a permanent error itself. */
+/**
+ * Returns the settings for a tail that starts at a time. If the scan fails, as without a quorum, the tail starts at the
+ * beginning and skips the older records. A permanent error is left for the tail to report.
+ */
 export async function startAtTime(sinceMs: number, scan: Scan): Promise<TailStart> {
   const counter = await counterBefore(sinceMs, scan).catch(() => 0);
   return { from: 'start', sinceMs, startsAfter: counter > 0 ? counter : undefined };

@@ -1,4 +1,4 @@
-/** The interval of one periodic task. It skips ticks while a run is in progress, and to back off after errors. */
+/** The timer of one periodic task. It skips ticks while a run is in progress, and to back off after errors. */
 import type { Runtime, Timer } from '../runtime.js';
 
 /** The longest time between two attempts, unless the task's own interval is longer. */
@@ -33,13 +33,16 @@ export class Task {
     return this.#isClosed;
   }
 
-  /** The task no longer keeps the process alive. */
+  /** Lets the process exit while the task is scheduled. */
   unref(): this {
     this.#timer?.unref();
     return this;
   }
 
-  /** Keeps the interval after errors. For tasks that detect failures, enforce access or count their ticks as time. */
+  /**
+   * Disables the backoff after errors. Meant for tasks that detect failures, enforce access or count their ticks as
+   * time.
+   */
   withoutBackoff(): this {
     this.#backoffMsMax = 0;
     return this;
@@ -59,7 +62,7 @@ export class Task {
     try {
       await this.#running;
     } catch {
-      // The supervisor has the error.
+      // The error was already reported to the supervisor.
     }
   }
 

@@ -1,4 +1,7 @@
-/** The outcomes of all background work of one name. It decides when to log, and when a task keeps failing. */
+/**
+ * Tracks the successes and failures of the background work under one name. It decides when to log a failure, and when a
+ * task counts as persistently failing.
+ */
 
 export interface TaskCounts {
   readonly task: string;
@@ -14,11 +17,11 @@ export interface FailingTask {
   readonly task: string;
   /** Failures since the last success. */
   readonly failures: number;
-  /** The message of the last error, if that has a code. Others are only logged. */
+  /** The message of the last error if that was a MendlogError. Other errors get a generic text here, and are logged. */
   readonly error: string;
 }
 
-/** A task keeps failing once it has failed this many times in a row, over at least this long. */
+/** A task counts as failing after FAILING_RUNS_MIN consecutive failures that span at least FAILING_MS_MIN. */
 const FAILING_RUNS_MIN = 3;
 const FAILING_MS_MIN = 2000;
 const WARNING_INTERVAL_MS = 60_000;
@@ -28,7 +31,7 @@ export class TaskRecord {
   readonly task: string;
   failures = 0;
   succeededAtMs = 0;
-  /** The number of intervals that run under this name. */
+  /** The number of periodic tasks that are scheduled under this name. */
   intervals = 0;
   #streak: { failures: number; firstMs: number; lastMs: number; error: string } | undefined;
   #warnedMs = Number.NEGATIVE_INFINITY;
@@ -38,7 +41,10 @@ export class TaskRecord {
     this.task = task;
   }
 
-  /** Set while the task keeps failing. Work that is not repeated is left out, since no success would clear it. */
+  /**
+   * The details of a task that keeps failing, or undefined. Always undefined for one-off work, since no later success
+   * would clear it.
+   */
   get failing(): FailingTask | undefined {
     if (this.#streak === undefined || this.intervals === 0) return undefined;
     const { failures, firstMs, lastMs, error } = this.#streak;

@@ -2,7 +2,8 @@
  * Runs the background work of a node or gateway, so that no error in it ends the application. The supervisor catches,
  * counts and logs the errors of periodic tasks, of work that nobody awaits, and of timer callbacks.
  *
- * `supervise` returns a runtime that has a supervisor, and each part that is given this runtime finds it with `tasksOf`.
+ * `supervise` returns a runtime that has a supervisor, and each component that is given this runtime finds it with
+ * `tasksOf`.
  */
 import { MendlogError, messageOf } from '@mendlog/core';
 import type { Runtime } from '../runtime.js';
@@ -88,16 +89,16 @@ export class TaskSupervisor {
     }
   }
 
-  /** Takes over the rejection of a promise that nobody awaits. */
+  /** Counts and logs the rejection of a promise that nobody awaits. */
   watch(name: string, work: Promise<unknown>): void {
     this.run(name, () => work);
   }
 
-  /** Counts and logs an error that a task has caught itself. Its current run is then no success. */
+  /** Counts and logs an error that a task has caught itself. The current run then does not count as a success. */
   report(name: string, error: unknown): void {
     const record = this.#recordOf(name);
     const message = messageOf(error);
-    // Callers see this in health, and the message of a custom store's error may hold anything.
+    // The text appears in health responses, so hide other errors: a custom store's message may contain anything.
     const shown = error instanceof MendlogError ? message : 'internal error; see the log';
     if (!record.onFailure(shown, this.#runtime.now())) return;
     const stack = error instanceof Error ? error.stack : undefined;
@@ -147,7 +148,10 @@ export class TaskSupervisor {
 
 const supervisors = new WeakMap<Runtime, TaskSupervisor>();
 
-/** The supervisor of a runtime. A runtime that is not from `supervise` has no log, so it gets a strict one. */
+/**
+ * Returns a runtime's supervisor. A runtime that is not from `supervise` has no log, so its supervisor is strict: it
+ * rethrows unexpected errors.
+ */
 export function tasksOf(runtime: Runtime): TaskSupervisor {
   let tasks = supervisors.get(runtime);
   if (tasks === undefined) {
@@ -180,7 +184,10 @@ export function supervise(base: Runtime, options: SupervisorOptions): Runtime {
   return runtime;
 }
 
-/** Whether tests have asked for strict supervisors. A variable reaches their worker threads and child processes too. */
+/**
+ * Whether tests have asked for strict supervisors. An environment variable is used because it reaches their worker
+ * threads and child processes too.
+ */
 export function isStrictByEnvironment(): boolean {
   return process.env.STRICT_MENDLOG_TASKS === '1';
 }

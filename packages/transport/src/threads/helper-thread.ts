@@ -17,7 +17,7 @@ interface Started<Remote extends Methods> {
 }
 
 export class HelperThread<Remote extends Methods> {
-  /** Calls in flight. They keep the process alive. */
+  /** The number of calls in flight. The thread keeps the process alive while there are any. */
   jobs = 0;
   readonly #main: URL;
   readonly #name: string;
@@ -29,12 +29,14 @@ export class HelperThread<Remote extends Methods> {
     this.#name = name;
   }
 
-  /** Whether a call would not have to wait for it to start. */
+  /** Whether the thread is running and has responded, so that a call need not wait for it to start. */
   get isReady(): boolean {
     return this.#thread?.hasResponded === true;
   }
 
-  /** Rejects if the thread cannot run, as under Node.js's permission model. */
+  /**
+   * Makes a call to the thread, starting it if needed. Rejects if it cannot run, as under Node.js's permission model.
+   */
   async send<Result>(call: (calls: ThreadCalls<Remote>) => Promise<Result>): Promise<Result> {
     const failedAtMs = this.#thread?.failedAtMs;
     if (failedAtMs !== undefined && systemRuntime.now() - failedAtMs >= RESTART_MS) this.#stop();
@@ -56,7 +58,7 @@ export class HelperThread<Remote extends Methods> {
   }
 
   #start(): Started<Remote> {
-    // The application's flags would load its hooks and instrumentation again.
+    // Clear `execArgv`, because the application's flags would load its hooks and instrumentation again.
     const worker = new Worker(this.#main, { name: this.#name, execArgv: [] });
     const thread: Started<Remote> = {
       worker,

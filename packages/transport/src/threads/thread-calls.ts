@@ -31,7 +31,7 @@ export class ThreadCalls<Remote extends Methods> {
     });
   }
 
-  /** Rejects with BAD_REQUEST if the input cannot be cloned. */
+  /** Calls a method on the other thread. Rejects with BAD_REQUEST if the input cannot be cloned. */
   call<Method extends keyof Remote & string>(
     method: Method,
     input: Parameters<Remote[Method]>[0],

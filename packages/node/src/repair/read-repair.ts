@@ -9,7 +9,7 @@ interface ReadRepairParts {
   readonly peers: Pick<Peers, 'self' | 'connectionTo' | 'view'>;
 }
 
-/** Rejects with the replica's error, or with CONNECTION_LOST. */
+/** Stores records on one replica as a read repair. Rejects with the replica's error, or with CONNECTION_LOST. */
 export async function sendReadRepair(
   { store, peers }: ReadRepairParts,
   { node, groups }: { readonly node: string; readonly groups: readonly PackedGroup[] },

@@ -28,11 +28,11 @@ export interface ScrubCounts {
   readonly found: Readonly<Record<IntegrityFinding['kind'], number>>;
 }
 
-/** What a restart must not forget. */
+/** The scrubber's progress, which is saved so that it continues after a restart. */
 export interface ScrubPosition {
   /** When the current scan began, or else the current pause. */
   readonly sinceMs: number;
-  /** Set during a scan, if the engine can continue one. */
+  /** Where to continue the scan. Set only during a scan, and only if the engine can continue one. */
   readonly cursor?: string | undefined;
 }
 
@@ -51,7 +51,7 @@ export class Scrubber {
   #steps: Iterator<IntegrityStep> | undefined;
   #position: ScrubPosition;
   #beginsAtMs: number;
-  /** Negative after a step that was larger than the budget of its tick. */
+  /** The bytes that the current tick may still read. Negative after a step that exceeded the budget. */
   #bytesLeft = 0;
   #scrubbedAtMs: number | undefined;
   #hasIndexFinding = false;
@@ -71,7 +71,7 @@ export class Scrubber {
     return { walks: this.#walks, records: this.#records, found: { ...this.#found } };
   }
 
-  /** When the last scan that this process has completed began. */
+  /** The start time of the last scan that this process has completed. */
   get scrubbedAtMs(): number | undefined {
     return this.#scrubbedAtMs;
   }
@@ -94,7 +94,7 @@ export class Scrubber {
     this.#schedule();
   }
 
-  /** The steps of a check, whose findings are counted and logged. One of the whole store counts as a scrub. */
+  /** Checks the store step by step, and counts and logs the findings. A check of the whole store counts as a scrub. */
   *check(scope: CheckScope, beganAtMs = this.#options.clocks.commonMs()): Generator<IntegrityStep> {
     const steps = this.#options.store.checkSteps(scope);
     const indexFindings = this.#found.index;

@@ -1,20 +1,24 @@
 /**
- * An exchange compares many partitions between two replicas at once and copies small ones whole. It is a pure
- * state machine: the caller performs each step and passes in the result.
+ * An exchange compares many partitions between two replicas at once, and copies the small ones in full. One session
+ * (session.ts) per partition would waste round trips and small flushes. "Here" is the replica that runs the exchange,
+ * and "there" is its peer.
  *
- *   sides --equal---------------------------> done
- *     ^ ^\--a watermark is lower here: raise
- *     | |\--small, or nearly empty on one side: pull, then push where this node has more --equal--> done
- *     | |                                                                                    \--> next round
- *     |  \--anything else, and what still differs after some rounds --> its own session (session.ts)
+ * A pure state machine: the caller performs each step and passes in the result. A round has these steps, and there are
+ * up to ROUNDS_MAX rounds:
  *
- * With many partitions, one session each would waste round trips and small flushes. Once a partition is
- * pulled whole, this node has everything the peer held at that time, regardless of concurrent writes.
+ *   sides    get both replicas' summaries (root digest and watermarks) of the partitions that are still open
+ *   raise    raise the local trim and purge watermarks, where the peer's are higher
+ *   pull     fetch all of the peer's records of partitions that are tiny, or nearly empty on one replica
+ *   push     send all local records of such partitions, if the peer has none or still differs after the pull
+ *   nothing  done; a partition that needs anything else, or still differs after the last round, is left to a session
+ *
+ * Once all of a partition's records are pulled, this node has everything the peer held at that time, regardless of
+ * concurrent writes.
  *
  * Invariant: each partition is in exactly one of three sets: still open, equal, or left to a session.
  *
  * Example: of three partitions, one is equal, one has 10 records that only the peer holds, and one lacks a record among
- * a million. One request for their summaries ("sides") settles the first, one pull the second, and the third is left.
+ * a million. The summaries settle the first, one pull settles the second, and the third is left to a session.
  */
 
 import { LIMITS } from '../../common/limits.js';
@@ -45,7 +49,10 @@ export type ExchangeStep =
 export interface MovedPartition {
   readonly here: ReplicaSummary;
   readonly there: ReplicaSummary;
-  /** All of the sender's records were transferred. */
+  /**
+   * Whether the transfer was complete: the snapshot had all of the sender's records, and the receiver accepted them
+   * all. This is stricter than isWhole() in partition-snapshots.ts, which checks only the first condition.
+   */
   readonly isWhole: boolean;
 }
 
@@ -64,7 +71,7 @@ export interface ExchangeOutcome {
 
 /** A partition with at most this many records is copied whole, whatever the difference. */
 const FEW_RECORDS = 64;
-/** Later rounds pick up records written during earlier ones. */
+/** The most rounds in an exchange. Later rounds pick up records written during earlier ones. */
 const ROUNDS_MAX = 3;
 
 /** The state of a partition that is still being compared. */
@@ -189,7 +196,10 @@ export class Exchange {
     else this.#push.push(partition);
   }
 
-  /** Removes the transferred prefix from `list`. It must not be empty, which guarantees progress. */
+  /**
+   * Removes the transferred partitions from the front of `list`, and pairs each name with its result. Throws MALFORMED
+   * if there are too many results, or none: every transfer must make progress.
+   */
   #takeTransferred(list: string[], moved: readonly MovedPartition[]): (readonly [string, MovedPartition])[] {
     if (moved.length === 0 || moved.length > list.length)
       throw new MendlogError('MALFORMED', 'the transfer does not match the requested partitions');
@@ -218,7 +228,10 @@ function isValidSummary({ root, trimmedTo, purgedTo }: ReplicaSummary): boolean 
   return root.length === ROW_BYTES && Number.isSafeInteger(trimmedTo) && Number.isSafeInteger(purgedTo);
 }
 
-/** Copying is cheaper than comparing digests if the partition is tiny or nearly all of it differs. */
+/**
+ * Whether to copy a partition in full, given both replicas' record counts. That is cheaper than comparing digests if
+ * the partition is tiny or nearly all of it differs.
+ */
 function isMovedWhole(here: number, there: number): boolean {
   const more = Math.max(here, there);
   return more <= LIMITS.snapshotRecordsMax && (more <= FEW_RECORDS || 8 * Math.min(here, there) <= more);

@@ -1,7 +1,19 @@
 /**
- * Decides which pending jobs an operator holds back. Detection would replace a paused or cancelled job within seconds,
- * on any replica, so the whole partition waits: until it is resumed, or for CANCEL_HOLD_MS. Nodes exchange their holds,
- * and keep the latest of each partition. Times are monotonic.
+ * Decides which pending repair jobs must wait because an operator has paused or cancelled a job. Divergence detection
+ * would replace that job within seconds, on any replica, so the whole partition is put on hold. A hold has three
+ * states:
+ *
+ *   paused     no job of the partition runs until an operator resumes it
+ *   cancelled  only manual jobs of the partition run, for CANCEL_HOLD_MS or until an operator resumes it
+ *   ended      no effect; kept so that it overrides older holds that peers still announce
+ *
+ * Invariant: a node keeps only the latest hold of each partition, by an order that all nodes share (isLater). Nodes
+ * that exchange their holds therefore agree, in whatever order the holds arrive.
+ *
+ * Example: an operator pauses a job on A, which creates a `paused` hold with revision 7. B adopts it, and does not run
+ * its own job for that partition. A resume creates an `ended` hold with revision 8, which a late copy of 7 cannot undo.
+ *
+ * Every `nowMs` is from the monotonic clock.
  */
 import type { JobList } from './job-list.js';
 import type { Job, PartitionLife } from './job-states.js';
@@ -9,7 +21,7 @@ import type { Job, PartitionLife } from './job-states.js';
 export const CANCEL_HOLD_MS = 300_000;
 export const PAUSED_PARTITIONS_MAX = 100;
 export const HOLDS_MAX = 1000;
-/** What a heartbeat carries besides pauses. */
+/** The most cancelled or ended holds that one heartbeat announces. Paused holds are always announced. */
 export const ANNOUNCED_OTHERS_MAX = 16;
 
 /** The states of a hold. At equal revisions, the later state of this list wins. */
@@ -22,15 +34,19 @@ export interface PartitionHold {
   /** The job that the operator stopped, and its node. */
   readonly jobId: string;
   readonly node: string;
-  /** How much longer a cancellation holds. */
+  /** The time until a cancellation expires. 0 in the other states. */
   readonly leftMs: number;
+  /** The partition's catalog state when the hold began, from which a later drop is recognised. */
   readonly life: PartitionLife;
 }
 
 export const isHolding = ({ state, leftMs }: PartitionHold): boolean =>
   state === 'paused' || (state === 'cancelled' && leftMs > 0);
 
-/** Nodes that end a hold independently get the same result, which overrides no later pause. */
+/**
+ * Returns the hold in its `ended` state. The revision rises by only one, so nodes that end a hold independently get the
+ * same result, and that result does not override a later pause.
+ */
 export const holdEnded = (hold: PartitionHold): PartitionHold => ({
   ...hold,
   state: 'ended',
@@ -57,12 +73,12 @@ export class JobHolds {
     return { ...known.hold, leftMs: Math.max(0, known.hold.leftMs - (nowMs - known.adoptedMs)) };
   }
 
-  /** Includes those that have ended. The oldest is first. */
+  /** Returns all known holds, including ended ones, in the order of adoption. */
   all(nowMs: number): PartitionHold[] {
     return [...this.#holds.keys()].flatMap((partition) => this.of(partition, nowMs) ?? []);
   }
 
-  /** Returns whether it is later than the known one. */
+  /** Stores a hold if it is later than the partition's known hold, and returns whether it was. */
   adopt(hold: PartitionHold, nowMs: number): boolean {
     const known = this.of(hold.partition, nowMs);
     if (known !== undefined && !isLater(hold, known)) return false;
@@ -77,7 +93,10 @@ export class JobHolds {
     return true;
   }
 
-  /** What peers need to hear: the current holds, and whatever has replaced the ones that they announce. */
+  /**
+   * Returns the holds to send in a heartbeat: the active ones, and those that supersede a hold which a peer still
+   * announces (`ofPeers`).
+   */
   announced(ofPeers: readonly PartitionHold[], nowMs: number): PartitionHold[] {
     const all = this.all(nowMs);
     const replacements = ofPeers.filter(isHolding).flatMap((theirs) => {
@@ -88,7 +107,7 @@ export class JobHolds {
     return [...all.filter(({ state }) => state === 'paused'), ...others.slice(-ANNOUNCED_OTHERS_MAX)];
   }
 
-  /** What the job waits for; undefined if it is not held. */
+  /** Describes, for an operator, what a held job is waiting for. Returns undefined if the job is not held. */
   reasonFor(job: Job, nowMs: number): string | undefined {
     if (job.status !== 'PENDING') return undefined;
     if (job.isPaused) return 'resume: the job is paused';
@@ -97,7 +116,7 @@ export class JobHolds {
       : this.onPartition(job.partition, nowMs);
   }
 
-  /** What the automatic repair of a partition waits for; undefined if it is not held. */
+  /** Describes what a partition's automatic repair is waiting for. Returns undefined if the partition is not held. */
   onPartition(partition: string, nowMs: number): string | undefined {
     const leftMs = this.of(partition, nowMs)?.leftMs ?? 0;
     if (leftMs === 0) return this.#pauseOf(partition, nowMs);

@@ -12,12 +12,13 @@ interface Missing {
   readonly there: number;
 }
 
-/** What a comparison with one peer reports as it goes. */
+/** A progress update from a running comparison with one peer. The JobProgress counts are increments. */
 export interface ProgressReport extends Partial<JobProgress> {
-  /** The repaired records went to the peer. */
+  /** Set if the repaired records were sent to the peer, rather than fetched from it. */
   readonly isPush?: true;
-  /** Replaces the estimate. */
+  /** A new estimate of the missing records, which replaces the current one. */
   readonly missing?: Missing;
+  /** A lower bound on the missing records, which can only raise the current estimate. */
   readonly missingAtLeast?: Missing;
 }
 
@@ -38,7 +39,7 @@ export class JobMeter {
   readonly #moved = new Map<number, { records: number; bytes: number }>();
   #startedMs = 0;
 
-  /** The time before an attempt does not lower its rate. */
+  /** Restarts the rate measurement for a new attempt, so that time spent waiting does not lower the rate. */
   start(nowMs: number): void {
     this.#startedMs = nowMs;
     this.#moved.clear();
@@ -52,7 +53,9 @@ export class JobMeter {
     this.#moved.set(second, { records: records + recordsRepaired, bytes: bytes + bytesSent + bytesReceived });
   }
 
-  /** The records that remain to be copied. This node fetches a record from one peer, but sends it to each that lacks it. */
+  /**
+   * The records that remain to be copied. This node fetches a record from one peer, but sends it to each that lacks it.
+   */
   get recordsLeft(): number | undefined {
     if (this.#missing.size === 0) return undefined;
     const all = [...this.#missing.values()];
@@ -61,7 +64,7 @@ export class JobMeter {
 
   pace(nowMs: number): JobPace {
     const firstSecond = Math.max(0, this.#slide(nowMs) - WINDOW_SECONDS);
-    // The first pages come in a burst.
+    // Average over at least a second, because the first pages arrive in a burst.
     const seconds = Math.max(1, (nowMs - this.#startedMs) / 1000 - firstSecond);
     const moved = [...this.#moved.values()];
     const recordsPerSecond = moved.reduce((sum, { records }) => sum + records, 0) / seconds;
@@ -89,7 +92,7 @@ export class JobMeter {
     });
   }
 
-  /** Forgets what has left the window, and returns the current second. */
+  /** Drops the samples older than WINDOW_SECONDS, and returns the whole seconds since the attempt began. */
   #slide(nowMs: number): number {
     const current = Math.floor((nowMs - this.#startedMs) / 1000);
     for (const second of this.#moved.keys())
@@ -103,7 +106,7 @@ export function missingByRoots(here: Uint8Array, there: Uint8Array): Missing {
   return { here: Math.max(0, -surplus), there: Math.max(0, surplus) };
 }
 
-/** Takes both replicas' indexed rows of the same ranges. */
+/** Estimates the records that each replica lacks, from the record counts in their digest rows for the same ranges. */
 export function missingByRows(here: Uint8Array, there: Uint8Array): Missing {
   const [ours, theirs] = [recordsOfRows(here), recordsOfRows(there)];
   return { here: surplusOf(theirs, ours), there: surplusOf(ours, theirs) };

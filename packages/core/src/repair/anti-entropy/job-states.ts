@@ -1,15 +1,19 @@
 /**
- * Anti-entropy jobs and their state transitions, as pure functions.
+ * Anti-entropy jobs and their state transitions, as pure functions. A job compares one partition on the executing node
+ * with each of the job's other nodes. If one is down, the rest are still compared and the job then waits for it.
  *
- *   PENDING --taken--> RUNNING --done--> COMPLETED
- *      ^                  |----done with the live nodes, others remain----> PENDING
- *      |                  |----interrupted by the link, the load or an operator----> PENDING
- *      |                  |----failed, attempts left, after a backoff----> PENDING
- *      |                  |----failed for the last time----> FAILED
+ *   PENDING --started--> RUNNING --all nodes compared---------------------------------> COMPLETED
+ *      |                    |------live nodes compared, others remain-----------------> PENDING
+ *      |                    |------interrupted by the network, load or an operator----> PENDING
+ *      |                    |------failed, with attempts left-------------------------> PENDING, after a backoff
+ *      |                    '------failed on the last attempt-------------------------> FAILED
  *      '--cancelled--> CANCELLED
  *
- * A job compares the executing node with each of its other nodes. If one is down, the rest are still compared
- * and the job then waits for it.
+ * Invariant: a job becomes FAILED only when an attempt fails and JOB_POLICY.attemptsMax attempts are used up. Waiting
+ * for a node or being stopped by an operator uses up none, and an interruption by the network or load resets the count.
+ *
+ * Example: a scheduled job on A must compare with B and C, and C is down. The job compares A with B, and returns to
+ * PENDING with `left` = [C] and no attempt used. When C is back, the job runs again and becomes COMPLETED.
  */
 import { backoffMs } from '../../common/backoff.js';
 import type { IndexRange } from '../../digest/layout.js';
@@ -20,7 +24,10 @@ export type JobStatus = (typeof JOB_STATUSES)[number];
 export const JOB_REASONS = ['new-store', 'manual', 'hint-lost', 'divergence', 'scheduled'] as const;
 export type JobReason = (typeof JOB_REASONS)[number];
 
-/** What the catalog says about a partition, as of its version `counter`. */
+/**
+ * The parts of a partition's catalog entry that reveal whether it was dropped. `counter` is from the entry's version,
+ * and `floor` is the highest record counter that a drop has removed.
+ */
 export interface PartitionLife {
   readonly counter: number;
   readonly floor: number;
@@ -49,9 +56,15 @@ export interface Job {
   readonly bytesSent: number;
   readonly bytesReceived: number;
   readonly error?: string;
-  /** Applies to a pending job. It is no status, so that earlier releases can read the job; they run it. */
+  /**
+   * Set on a pending job that an operator has paused. This is a flag rather than a status so that earlier releases can
+   * still read the job. They ignore the flag and run it.
+   */
   readonly isPaused?: true;
-  /** When it was paused (job-holds.ts), which tells whether a resume elsewhere or a drop came later. */
+  /**
+   * The revision and catalog state of the hold that paused the job (job-holds.ts). They show whether a resume on
+   * another node, or a drop of the partition, came after the pause.
+   */
   readonly hold?: { readonly revision: number; readonly life: PartitionLife };
 }
 
@@ -98,7 +111,7 @@ export function jobLeft(job: Job, progress: JobProgress, left: readonly string[]
   return { ...rest, ...added(job, progress), left, status: 'PENDING', attempts: job.attempts - 1 };
 }
 
-/** Requeues a job whose transfer was cut off. It resumes soon, with all of its attempts. */
+/** Requeues a job whose transfer was cut off. The job resumes soon, and its count of attempts is reset. */
 export function jobInterrupted(job: Job, error: string, nowMs: number): Job {
   return { ...job, status: 'PENDING', error, attempts: 0, notBeforeMs: nowMs + JOB_POLICY.firstMs / 4 };
 }

@@ -12,11 +12,14 @@ import { PAGE_BYTES_MAX } from '../../quorum/range-reads/serve-range-request.js'
 import { frameVersion } from '../../record/record.js';
 import { recordsOfRows } from './rows-of-records.js';
 
-/** Rows of this level are compared. */
+/** The level of the digest rows that are compared to find missing ranges: one above the segments. */
 const LEVEL = 1;
 export const RANGE_ROWS = { level: LEVEL, ranges: [allRows(LEVEL)] } as const;
 
-/** The ascending counter ranges whose gaps to stream, given both replicas' indexed rows for RANGE_ROWS. */
+/**
+ * Returns the counter ranges in which this replica lacks enough records for streaming to pay off, in ascending order.
+ * `here` and `there` are the local and the peer's digest rows for RANGE_ROWS.
+ */
 export function missingRanges(here: Uint8Array, there: Uint8Array): IndexRange[] {
   const recordsHere = recordsOfRows(here);
   const missing = [...recordsOfRows(there)]
@@ -30,8 +33,9 @@ export function missingRanges(here: Uint8Array, there: Uint8Array): IndexRange[]
 }
 
 /**
- * The counters at the start of a range of which the replica holds no record, and where to look next. There is no gap if
- * it would be shorter than a segment: a session finds such records with fewer round trips.
+ * Returns the gap at the start of a range, that is, the counters before the replica's first record in it, and the
+ * counter from which to look for the next gap. A gap that ends at a record and is shorter than a segment is reported as
+ * undefined, because a session finds so few records with fewer round trips.
  */
 export function firstGap(
   store: Pick<Store, 'list'>,
@@ -55,7 +59,10 @@ export interface StreamedPage {
   readonly next: number | undefined;
 }
 
-/** The first page of a range. It ends on a counter boundary, so records arrive in order and only once. */
+/**
+ * Reads the first page of records in a counter range. The page ends on a counter boundary, so records arrive in order
+ * and only once.
+ */
 export function streamedPage(
   store: Pick<Store, 'readRange' | 'purgedTo'>,
   partition: string,
@@ -67,7 +74,8 @@ export function streamedPage(
   const last = frames.at(-1);
   if (!truncated || last === undefined)
     return { records: packItems(partition, frames), purgedTo, next: undefined };
-  // More records may share the last counter. A counter that overflows a page is left to a session.
+  // Records beyond this page may share its last counter, so leave that counter to the next page. If one counter alone
+  // overflows a page, skip the rest of its records: a session will find them.
   const reached = frameVersion(last).counter;
   const before = frames.filter((frame) => frameVersion(frame).counter < reached);
   const isCut = before.length > 0;

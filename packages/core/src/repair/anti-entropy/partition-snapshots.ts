@@ -12,6 +12,7 @@ import type { ReplicaSummary } from './session.js';
 
 export interface PartitionSnapshot {
   readonly records: PackedGroup;
+  /** The sender's summary of the partition when it read the records. */
   readonly side: ReplicaSummary;
 }
 
@@ -55,7 +56,10 @@ export function partitionSnapshots(
   return snapshots;
 }
 
-/** Whether the snapshot has all the records in its summary. Corrupt or excess ones may be missing. */
+/**
+ * Whether a snapshot contains every record that its summary counts. A snapshot omits corrupt records and those that
+ * exceed its size limit. This says nothing about the receiver; for that, see MovedPartition.isWhole in exchange.ts.
+ */
 export function isWhole({ records, side }: PartitionSnapshot): boolean {
   return records.ends.length === recordsOf(side);
 }

@@ -1,9 +1,10 @@
 /**
- * Plans how two replicas compare the segments whose digest rows differ: which are listed, which are sketched,
- * and with how many symbols.
+ * Plans how two replicas compare the segments (ranges of counters) whose digests differ. There are two methods. A
+ * listing has the version and hash of every record. A sketch is a rateless invertible Bloom lookup table
+ * (segment-sketch.ts): a sequence of fixed-size symbols, of which more are needed the more records differ.
  *
- *   a segment, by its rows' counts --> listed     few records, or too many differences for a sketch
- *                                 \-> sketched   batched with other segments, up to the sketch limit
+ *   listed     a segment with few records, or too many differences for a sketch
+ *   sketched   any other segment; several share one sketch, up to the sketch limits
  *
  * A listing costs 32 bytes per record that the peer holds in a segment. A sketch costs 21 bytes per symbol
  * and about 1.5 symbols per difference, regardless of segment size. The number of differences is unknown but
@@ -38,7 +39,10 @@ export interface DiffPlan {
   readonly sketches: readonly SketchPlan[];
 }
 
-/** Marginal symbols per difference, rounded up so that a segment that one replica lacks is listed. */
+/**
+ * The sketch symbols that one more difference costs. The figure is rounded up, so that a segment that one replica lacks
+ * entirely is listed rather than sketched.
+ */
 const SYMBOLS_PER_DIFFERENCE = 1.6;
 
 /** The minimum number of symbols in the first request: 340 bytes, which resolve up to about 8 differences. */

@@ -1,6 +1,17 @@
 /**
- * Compares the differing segments in one round of a session. It uses sketches where planned, and listings for
- * the rest and for any sketch that fails. A pure state machine.
+ * Finds the differing records within the segments (ranges of counters) whose digests differ, for one round of a session
+ * (session.ts). It uses sketches (rateless invertible Bloom lookup tables, segment-sketch.ts) where plan-diff.ts
+ * chooses them, and listings of every record's version and hash for the rest. A pure state machine, with these steps:
+ *
+ *   held, symbols  run the next planned sketch; if it fails, its segments and those of all later sketches are listed
+ *   listings       once no sketch is left, list the next few segments on both replicas
+ *   differences    the records that one sketch or listing step has found; the caller transfers them and calls next()
+ *   end            no segment is left
+ *
+ * Invariant: `end` reports `isWhole` only if every segment was compared, by a decoded sketch or by complete listings.
+ *
+ * Example: segments 3 and 9 differ. The peer lacks one of 250 records in 3, and all records in 9. A sketch of 3 yields
+ * the one record, listings of 9 yield the others, and the round ends.
  */
 import type { DigestKernel } from '../../digest/kernel.js';
 import { rowSpan, segmentCounters } from '../../digest/layout.js';
@@ -31,6 +42,10 @@ export type RoundStep =
       readonly push: readonly RecordItem[];
       readonly recordsCompared: number;
     }
+  /**
+   * The round is over. Here `isWhole` means only that every segment was compared to its end. Whether the differences
+   * were also transferred is tracked by the session (SessionOutcome.isWhole).
+   */
   | { readonly need: 'end'; readonly isWhole: boolean; readonly hasSketchFailed: boolean };
 
 /** Segments listed per step: about 4,000 records, or 128 KiB per replica. */
@@ -129,7 +144,8 @@ export class SegmentRound {
       return { need: 'differences', pull: onlyThere, push: onlyHere, recordsCompared };
     }
     if (step.need !== 'listing') return step;
-    // The cause (a faulty peer, or far more differences than the rows suggest) affects the others too.
+    // List the segments of the remaining sketches too: whatever made this one fail (a faulty peer, or far more
+    // differences than the record counts suggest) affects them as well.
     this.#hasSketchFailed = true;
     const left = [...sketch.segments, ...this.#sketches.flatMap(({ segments }) => segments)];
     this.#sketches = [];

@@ -1,10 +1,26 @@
 /**
- * Compares segments of two replicas with a sketch, which yields the differences from a few symbols regardless
- * of segment size. A pure state machine within a session.
+ * Finds the records in which two replicas differ within some segments (ranges of counters), using a sketch. The sketch
+ * is a rateless invertible Bloom lookup table, or rateless IBLT (Yang, Gilad and Alizadeh, "Practical Rateless Set
+ * Reconciliation", SIGCOMM 2024), implemented in crates/merkle.
  *
- *   start --> held (what is here) --> symbols (of the peer) --complete--> found
- *     ^                                 | ^ \--too few---/|
- *     \-------its records changed-------/                 \-wrong, or as much as a listing--> failed
+ * Each replica encodes its records as an endless sequence of symbols, each the sum of a pseudo-random subset of their
+ * items. An item is a record's counter and hash prefix. Subtracting the two sequences cancels the shared records. The
+ * remaining items can be decoded from about 1.5 symbols each, however many records the segments hold.
+ *
+ * A pure state machine within a session, with these steps:
+ *
+ *   held      read the local records                 --> symbols; or listing, if there are too many
+ *   symbols   request the peer's next symbols        --> findings, if they decode
+ *                                                    --> symbols, if more are needed
+ *                                                    --> held, if the peer's records have changed
+ *                                                    --> listing, if they are invalid or cost as much as a listing
+ *   findings  done: the records that only one replica holds
+ *   listing   failed: the caller must list the segments instead
+ *
+ * Invariant: findings come only from a complete decode, of symbols that all encode the same set of records per replica.
+ *
+ * Example: the peer lacks 2 of the 250 records in a segment. Its first 16 symbols (about 340 bytes) are subtracted from
+ * the local ones, and decode to those 2 records. A listing would have taken 8 kB.
  *
  * Local records are read once and kept, at 24 bytes each, so all local symbols describe one instant. The peer
  * is stateless: each response includes the digest row of the records behind its symbols. If that row changes,

@@ -1,6 +1,7 @@
 /**
- * Resolves items to the sender's current records. A record that was superseded, trimmed or purged since it
- * was reported has vanished. One that is still listed but cannot be read is corrupt.
+ * Looks up the records that a session wants to transfer. Each is named by an item: its counter and hash prefix. A
+ * record that was superseded, trimmed or purged since the session found it has "vanished". A record that is still in
+ * the index but cannot be read is corrupt.
  */
 
 import { MendlogError } from '../../errors/mendlog-error.js';
@@ -14,11 +15,11 @@ export interface ItemsResponse {
   readonly frames: readonly Uint8Array[];
   /** How many of the requested items, from the first, fit in this response. At least one. */
   readonly answered: number;
-  /** How many of those are no longer held. */
+  /** How many of the answered items the sender does not hold any more. */
   readonly vanished: number;
 }
 
-/** Accepts at most LIMITS.recordItemsMax items. */
+/** Reads the records that the items name, as many as fit in a response. Accepts up to LIMITS.recordItemsMax items. */
 export function serveItems(
   store: RangeStore,
   partition: string,

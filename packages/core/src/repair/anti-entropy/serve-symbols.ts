@@ -1,7 +1,8 @@
 /**
- * Computes sketch symbols for a set of segments on demand, from the store's listings. No sketch is stored.
- * The functions are generators that yield every few thousand records, so that other work can run. Concurrent
- * writes can make the symbols inconsistent; at worst they fail to decode.
+ * Computes the symbols of a sketch (a rateless invertible Bloom lookup table, see segment-sketch.ts) for a set of
+ * segments, on demand from the store's listings. No sketch is stored. The functions are generators that yield every few
+ * thousand records, so that other work can run. Concurrent writes can make the symbols inconsistent; at worst they fail
+ * to decode.
  */
 
 import { LIMITS } from '../../common/limits.js';
@@ -17,7 +18,7 @@ import {
 } from '../../protocol/listing.js';
 import { readCounter } from '../../record/version.js';
 
-/** Inclusive, non-overlapping ranges of segment indexes. */
+/** The segments of a partition to read, as inclusive, non-overlapping ranges of segment indexes. */
 export interface HeldRequest {
   readonly partition: string;
   readonly segments: readonly IndexRange[];
@@ -35,7 +36,7 @@ export interface SymbolsResponse {
   readonly row: Uint8Array;
 }
 
-/** The input to a sketch. */
+/** The counters and hashes of a replica's records in some segments, from which its sketch is computed. */
 export interface HeldRecords {
   readonly counters: Float64Array;
   /** The hashes of the records, 16 bytes each. */
@@ -45,7 +46,7 @@ export interface HeldRecords {
 /** Ranges read between yields. Each costs as much as a few dozen records. */
 const RANGES_PER_YIELD = 64;
 
-/** Returns undefined if the segments hold more than LIMITS.sketchRecordsMax records. */
+/** Reads the counters and hashes in the segments. Returns undefined above LIMITS.sketchRecordsMax records. */
 export function* heldRecords(
   store: Pick<Store, 'list'>,
   request: HeldRequest,
@@ -64,7 +65,7 @@ export function* heldRecords(
   return { counters, tags };
 }
 
-/** Returns undefined if the segments hold more than LIMITS.sketchRecordsMax records. */
+/** Computes the requested symbols of the segments' sketch. Returns undefined above LIMITS.sketchRecordsMax records. */
 export function* serveSymbols(
   store: Pick<Store, 'list'>,
   kernel: DigestKernel,

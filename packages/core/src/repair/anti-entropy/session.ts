@@ -2,16 +2,23 @@
  * An anti-entropy session finds and transfers exactly the records in which two replicas of a partition
  * differ. It is a pure state machine: the caller performs each step and passes in the result.
  *
- *   roots --differ--> rows (top level) --> rows (next level) ... --> sketches --> listings --> transfer
- *   | ^ ^\--equal--> nothing (done)                                      ^  \--failed--^ ^          |
- *   | | |                                                                \------ next ----+----------/
- *   | | \------------------------------ next round, compare again ----------------------------------/
- *   v |
- *   trim or purge, if the watermarks or the remembered trimmed appends differ. The lower watermark is raised
- *   before comparing, so that records that one replica has discarded do not come back from the other.
+ *   roots          get both root digests and watermarks  --> trim or purge, if the watermarks differ
+ *                                                        --> nothing, if the roots are equal or no round is left
+ *                                                        --> rows, which begins a round
+ *   trim, purge    raise the lower watermark             --> roots
+ *   rows           compare one level of the Merkle tree  --> rows of the next level, down to the differing segments
+ *   held, symbols  compare segments by a sketch          --> transfer; or listings, if the sketch fails
+ *   listings       compare segments record by record     --> transfer
+ *   transfer       copy the records that were found      --> the next segments; after the last, roots
+ *   nothing        done
+ *
+ * Watermarks are raised before comparing, so that records that one replica has discarded do not come back from the
+ * other. The `trim` step also runs if the replicas remember different trimmed appends (ReplicaSummary.retried).
  *
  * A "row" is a node of the Merkle tree: the digest and count of the records in a range of counters. A "segment" is the
- * range of a leaf. "Here" is the replica that runs the session, and "there" is its peer.
+ * range of a leaf. A "listing" has the version and hash of each record. A "sketch" is a rateless invertible Bloom
+ * lookup table (segment-sketch.ts), whose size depends only on the number of differences. "Here" is the replica that
+ * runs the session, and "there" is its peer.
  *
  * Invariant: a session reports `equal` only after it has seen equal roots, whatever the steps between them claimed.
  *
@@ -64,7 +71,10 @@ export function summariesAreEqual(a: ReplicaSummary, b: ReplicaSummary): boolean
   );
 }
 
-/** Whether both replicas remember the same trimmed retried appends. */
+/**
+ * Whether both replicas keep the same deduplication entries for retried appends whose records were trimmed. True if
+ * either does not report them.
+ */
 export function rememberTheSame(
   { retried: a }: Pick<ReplicaSummary, 'retried'>,
   { retried: b }: Pick<ReplicaSummary, 'retried'>,
@@ -98,9 +108,10 @@ export interface SessionOutcome {
   /** The roots were equal when they were last compared. */
   readonly equal: boolean;
   /**
-   * This node now has everything the peer held when the session began: the roots are equal, or the last round
-   * transferred all that it found. False if the roots differed but the round found nothing, because then the
-   * rows, symbols or listings hid a difference.
+   * Whether this node has caught up: it has everything the peer held when the session began, even if concurrent writes
+   * kept the roots from being `equal`. True if the roots are equal, or the last round compared every differing segment
+   * and fetched all that it found. False if the roots differed but the round found nothing, because then the rows,
+   * symbols or listings hid a difference. Recovery relies on this to declare a partition in sync.
    */
   readonly isWhole: boolean;
   readonly rounds: number;
@@ -113,7 +124,7 @@ export interface SessionOutcome {
 export interface SessionOptions {
   /** Stop after the first complete round. In a busy partition, more rounds only chase writes in flight. */
   readonly isBrief?: boolean;
-  /** Lowers the size of the listings that one step requests. */
+  /** Returns a limit, in bytes, on the listings that one step requests. It can only lower the default. */
   readonly listingBytesMax?: (() => number) | undefined;
 }
 
@@ -126,8 +137,9 @@ export class AntiEntropySession {
   #requestedRows: readonly IndexRange[] = [];
   #segments: SegmentRound | undefined;
   #hasSketchFailed = false;
-  /** Whether the current round (`#isRoundWhole`) and the last finished one (`#isWhole`) covered every difference. */
+  /** Whether the current round has so far compared every differing row and segment, and pulled all that it found. */
   #isRoundWhole = false;
+  /** Whether the last finished round was complete in the sense of `#isRoundWhole`, and found a difference. */
   #isWhole = false;
   /** Differences that this round has found. */
   #found = 0;
@@ -177,13 +189,13 @@ export class AntiEntropySession {
     this.#rounds++;
     this.#isRoundWhole = true;
     this.#found = 0;
-    // A small partition has no more segments than one step down the tree could return.
+    // For a small partition, skip to the leaves: it has no more segments than one step down the tree could return.
     const isSmall = Math.max(rowCount(here.root), rowCount(there.root)) <= DIGEST_LAYOUT.fanout;
     const level = isSmall ? 0 : DIGEST_LAYOUT.levels - 1;
     return this.#requestRows(level, [allRows(level)]);
   }
 
-  /** Both replicas have raised their watermarks. */
+  /** Call after a `trim` or `purge` step, once both replicas have raised their watermarks. */
   onWatermarksRaised(): SessionStep {
     return { need: 'roots' };
   }

@@ -2,10 +2,20 @@
  * Purges a partition's tombstones, but only with proof that it is safe: otherwise a replica that missed a
  * deletion would resurrect the record. A pure state machine: the caller performs each step on the replicas.
  *
- *   states --> [ purge, on those that lag ] --> fence, on all --> digests, of all
- *                                                                | ^  \--equal--> purge, on all --> done
- *                                                                v |
- *                                             sessions, with those that differ
+ *   states    get each replica's fence and purge watermark  --> purge on those that lag, and then states again
+ *                                                           --> fence; or nothing, if there is nothing new to purge
+ *   fence     make all reject writes up to a counter        --> digests
+ *   digests   get each replica's digest up to the fence     --> purge on all, if they are equal; otherwise sessions
+ *   sessions  repair the replicas that differ               --> digests
+ *   purge     remove tombstones and raise the watermark     --> nothing (done)
+ *
+ * The attempt ends as `unproven` if a replica refuses the fence, loses it, or keeps lagging or differing.
+ *
+ * Invariant: the highest purge watermark rises only to a counter at which every replica has been fenced, and has then
+ * reported the same digest.
+ *
+ * Example: a key was deleted at counter 90 while C was down, so C still has the old value. A, B and C are fenced at 90,
+ * and C's digest differs. A session brings C the tombstone, the digests then match, and all three purge up to 90.
  *
  * The proof: once every replica has the fence, only repairs can add records at or below it, and the replicas
  * are identical there. So no replica holds a record that those tombstones deleted. After purging, a replica
@@ -16,13 +26,15 @@
  */
 import { MendlogError } from '../../errors/mendlog-error.js';
 
-/** A replica's fence and purge watermark. */
+/**
+ * A replica's fence (it rejects writes up to this counter) and purge watermark (it has removed tombstones up to it).
+ */
 export interface PurgeState {
   readonly fencedTo: number;
   readonly purgedTo: number;
 }
 
-/** Adds the digest of a replica's records at or below the fence; undefined if it is unavailable. */
+/** A replica's PurgeState with the digest of its records at or below the fence, or undefined if that is unavailable. */
 export interface PurgeDigest extends PurgeState {
   readonly digest: Uint8Array | undefined;
 }
@@ -60,14 +72,17 @@ export class TombstonePurge {
   #sessions = 0;
   #isProven = false;
 
-  /** The partition reached `settledHead` at least two write timeouts ago, so no write at or below it is in flight. */
+  /**
+   * `primaries` is the partition's replica set. `settledHead` is a counter that the partition reached at least two
+   * write timeouts ago, so no write at or below it is in flight.
+   */
   constructor(options: { self: string; primaries: readonly string[]; settledHead: number }) {
     this.#self = options.self;
     this.#replicas = options.primaries;
     this.#settledHead = options.settledHead;
   }
 
-  /** The replicas are fenced and identical up to the counter of the current `purge` step. */
+  /** Whether the replicas are known to be fenced and identical up to the counter of the current `purge` step. */
   get isProven(): boolean {
     return this.#isProven;
   }
@@ -113,17 +128,17 @@ export class TombstonePurge {
     return { need: 'sessions', nodes: peers };
   }
 
-  /** The sessions have finished. */
+  /** Call when the sessions of a `sessions` step have finished. */
   compared(): PurgeStep {
     return { need: 'digests', upTo: this.#counter };
   }
 
-  /** The nodes have purged, or will on a later attempt. */
+  /** Call after a `purge` step. A node that has not purged catches up in a later attempt. */
   purged(): PurgeStep {
     return this.#isProven ? end('purged') : { need: 'states' };
   }
 
-  /** Throws if a response is missing, since the proof needs all of them. */
+  /** Returns the responses in replica order. Throws UNREACHABLE if one is missing, since the proof needs them all. */
   #ofAll<Response>(responses: ReadonlyMap<string, Response>): Response[] {
     return this.#replicas.map((node) => {
       const response = responses.get(node);

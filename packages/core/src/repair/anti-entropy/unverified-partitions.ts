@@ -1,25 +1,38 @@
 /**
- * Decides when to compare or repair partitions that changed since their replicas last agreed. In-flight
- * writes and trims cause mismatches too, so only a persistent one is a divergence. Time is counted in rounds.
+ * Decides when the divergence detector compares or repairs partitions that changed since their replicas last agreed.
+ * In-flight writes and trims cause mismatches too, so only a persistent one is a divergence. Time is counted in the
+ * detector's rounds. A partition is in one of three states:
+ *
+ *   verified  not tracked                     --> fresh, when it changes
+ *   fresh     compared in every second round  --> verified, if all replicas are equal; otherwise suspect
+ *   suspect   compared in every round         --> verified, once all are equal; repaired while mismatches persist
+ *
+ * Invariant: a changed partition stays tracked until a round in which every compared replica is equal.
+ *
+ * Example: a follower has silently lost a record. The first mismatch makes the partition a suspect, and the third makes
+ * judge() ask for a repair. Had a write merely been in flight, the next round would have found it equal or lagging.
  */
 
 export type ReplicaVerdict =
   | { readonly is: 'equal' }
-  /** The replicas agree on the state of the previous round. */
+  /** The peer has reached the state that this replica had in the previous round, but not yet the current one. */
   | { readonly is: 'lagging' }
-  /** No response, or records are being removed. */
+  /** The peer did not respond, or one of the replicas is in the middle of a trim or purge. */
   | { readonly is: 'unknown' }
   | { readonly is: 'different' }
-  /** `lower` identifies the lower watermarks. It changes while the lagging replica makes progress. */
+  /**
+   * The trim or purge watermarks differ. `lower` encodes the lower ones, so it changes while the replica that is behind
+   * makes progress.
+   */
   | { readonly is: 'other watermarks'; readonly lower: string };
 
-/** Partitions that one round compares. */
+/** The most partitions that one round compares. */
 export const VERIFIED_MAX = 16_384;
-/** How many of those may have mismatched before. They are sent with their names. */
+/** The most suspects (partitions that have mismatched before) in one round. A request also carries their names. */
 const SUSPECTS_MAX = 1024;
 const MISMATCHES_FOR_RECORDS = 3;
 const MISMATCHES_FOR_WATERMARKS = 6;
-/** A follower leaves a busy partition to its leader for this long. */
+/** The rounds for which a follower does not compare a partition that keeps changing, and leaves that to the leader. */
 const FOLLOWER_ROUNDS = 8;
 /** Backoff between repairs that fail to end a divergence. */
 const BACKOFF_ROUNDS = { first: 4, max: 120 };

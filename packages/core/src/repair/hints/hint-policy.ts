@@ -1,10 +1,20 @@
 /**
  * The rules of hinted handoff (after DeCandia et al., "Dynamo", SOSP 2007), as pure functions.
  *
- * A hint records that a target has not acknowledged a record. Hints are replayed in order once the target is
- * up. Only failures at a target believed to be up count as attempts. The delay between attempts doubles, with
- * jitter so that coordinators do not retry in step. A hint ends as replayed, expired (by age), failed (by
- * attempts) or dropped (by an operator). In the last three cases anti-entropy must deliver the record.
+ * A hint records that a target has not acknowledged a record. Hints are replayed in order once the target is up.
+ *
+ *   pending --delivered-----------------------> replayed
+ *      |------delivery failed-----------------> pending, after a backoff; failed, after `attemptsMax` attempts
+ *      |------older than `expiryMs`-----------> expired
+ *      '------discarded by an operator--------> dropped
+ *
+ * After a hint has failed, expired or been dropped, anti-entropy must deliver the record. The backoff doubles with each
+ * attempt, with jitter so that coordinators do not retry in step.
+ *
+ * Invariant: only failures at a target believed to be up count as attempts, so an outage alone never makes a hint fail.
+ *
+ * Example: with the default policy, a hint for a node that is down for an hour is replayed with no attempt used. If the
+ * node stays down for three hours, the hint expires.
  */
 import { backoffMs } from '../../common/backoff.js';
 
@@ -33,7 +43,10 @@ export type HintDecision =
   | { readonly do: 'wait'; readonly untilMs: number }
   | { readonly do: 'end'; readonly as: 'expired' | 'failed' };
 
-/** Decides what to do with a hint. One whose target is down can only expire. */
+/**
+ * Decides whether to replay a hint now, wait for its backoff, or discard it. The caller must check that the target is
+ * up. While it is down no attempts are used, so the hint can only expire.
+ */
 export function decideHint(hint: HintState, nowMs: number, policy: HintPolicy): HintDecision {
   if (nowMs >= hint.createdAtMs + policy.expiryMs) return { do: 'end', as: 'expired' };
   if (hint.attempts >= policy.attemptsMax) return { do: 'end', as: 'failed' };

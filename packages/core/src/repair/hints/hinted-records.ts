@@ -15,6 +15,7 @@ export function hintedPartitions(hints: readonly HintBatch[]): string[] {
   return [...new Set(hints.flatMap(({ groups }) => groups.map(({ partition }) => partition)))];
 }
 
+/** The total size of the hints' payloads: the records that a hint carries itself if its node is not a replica. */
 export function carriedBytes(hints: readonly HintBatch[]): number {
   return hints.reduce((sum, { payload }) => sum + (payload?.length ?? 0), 0);
 }

@@ -4,10 +4,10 @@
  */
 import { endOf, entriesBy, type HistoryEntry, NEAR_MS, ofKind } from './entries.js';
 
-/** The reasons of a downtime. After a crash, it starts at the node's last sign of life. */
+/** The values of a downtime's `reason`. After a crash, the downtime starts at the node's last sign of life. */
 export const DOWNTIME_REASONS = { stopped: 'stopped', crashed: 'crashed' } as const;
 
-/** The endings of the reason, for a period that nodes shared. */
+/** The suffixes added to `reason` for a period in which several nodes were down together. */
 const WITH_ALL = ' with all nodes';
 const WITH_OTHERS = ' with other nodes';
 
@@ -22,7 +22,11 @@ export const isOfAllNodes = ({ reason = '' }: HistoryEntry): boolean => reason.e
 export const isSharedDowntime = (entry: HistoryEntry): boolean =>
   isOfAllNodes(entry) || entry.reason?.endsWith(WITH_OTHERS) === true;
 
-/** Leaves out the downtimes that a peer saw, and cuts the periods in which no node was running out of the others. */
+/**
+ * Returns the entries without the downtimes that a peer also recorded. Where the remaining downtimes of several nodes
+ * overlap and no other node was watching, adds an entry per node for the shared period. That entry replaces the node's
+ * own downtime unless the node was down for much longer.
+ */
 export function withSharedDowntimes(
   entries: readonly HistoryEntry[],
   members: readonly string[],

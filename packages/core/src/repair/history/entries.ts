@@ -1,4 +1,7 @@
-/** The entries of the healing history. Each is one node's observation of a state, or of a burst of like events. */
+/**
+ * The entries of the healing history, which shows operators what went wrong and how it was repaired. Each entry is one
+ * node's observation of a state, such as a peer being down, or of a burst of similar events, such as read repairs.
+ */
 
 const STATE_KINDS = [
   'node-down',
@@ -24,7 +27,10 @@ export type EntryKind = (typeof ENTRY_KINDS)[number];
 
 export const ENTRY_PARTITIONS_MAX = 32;
 
-/** Entries this close belong together, whatever their order. It covers failure detection and small clock skew. */
+/**
+ * Entries at most this far apart in time count as related, whatever their order. The margin covers failure detection
+ * and small clock skew.
+ */
 export const NEAR_MS = 10_000;
 
 export interface PartitionCount {
@@ -38,14 +44,14 @@ export interface HistoryEntry {
   /** Increases whenever the entry changes. */
   readonly revision: number;
   readonly kind: EntryKind;
-  /** The node that it is about. */
+  /** The node that the entry is about. `observer` is the node that recorded it. */
   readonly node: string;
   readonly observer: string;
   readonly reason?: string | undefined;
   readonly startMs: number;
   readonly durationMs: number;
   readonly isOngoing: boolean;
-  /** Whether the start or the end was not seen, so it may have lasted longer. */
+  /** Whether the observer missed the start or the end, so that the real duration may be longer. */
   readonly isPartial: boolean;
   readonly events: number;
   readonly records: number;
@@ -67,20 +73,23 @@ export const isDelivery = ({ kind }: HistoryEntry): boolean => DELIVERY_KINDS.so
 export const isCorruption = ({ kind }: HistoryEntry): boolean =>
   kind === 'corruption-found' || kind === 'corruption-repaired';
 
-/** Whether replicas may differ afterwards. */
+/** Whether an entry describes something that may leave replicas different, so that a comparison must follow it. */
 export const needsProof = (entry: HistoryEntry): boolean =>
   entry.kind !== 'replicas-equal' && entry.kind !== 'repair-paused' && entry.kind !== 'records-erased';
 
 /** The reason of a `replicas-equal` entry whose observer had nothing to compare. */
 export const NOTHING_SHARED = 'no shared partitions';
 
-/** The reason of one that stands for a comparison which will never come. */
+/**
+ * The reason of a `replicas-equal` entry that stands in for a comparison with or by a node that has left the cluster.
+ */
 export const NODE_LEFT = 'a node has left';
 
+/** Whether an entry records a real comparison that found the replicas equal, rather than a stand-in for one. */
 export const isProof = ({ kind, reason }: HistoryEntry): boolean =>
   kind === 'replicas-equal' && reason === undefined;
 
-/** Takes an incident's entries. */
+/** Whether an incident's entries show that the replicas were verified equal, with no comparison left undone. */
 export const isProven = (entries: readonly HistoryEntry[]): boolean =>
   entries.some(isProof) && !entries.some(({ reason }) => reason === NODE_LEFT);
 
@@ -88,11 +97,14 @@ export const pairOf = ({ observer, node }: HistoryEntry): string => `${observer}
 
 export const NO_COUNTS = { records: 0, bytes: 0, partitions: [], hasMorePartitions: false };
 
-/** Takes two entries of one observer. Times alone would mislead after its clock is set back. */
+/**
+ * Whether a comparison took place after the outage, repair or other entry `trouble` had ended. Both entries must have
+ * the same observer. Revisions are checked too, because times alone would mislead after its clock is set back.
+ */
 export const follows = (comparison: HistoryEntry, trouble: HistoryEntry): boolean =>
   !trouble.isOngoing && endOf(comparison) >= endOf(trouble) && comparison.revision > trouble.revision;
 
-/** For each observer and node, the last trouble that no comparison has followed. */
+/** Returns, for each observer and node, the latest entry that needs a comparison and has not been followed by one. */
 export function awaitingProof(entries: readonly HistoryEntry[]): HistoryEntry[] {
   return [...entriesBy(entries, pairOf).values()].flatMap((ofPair) => {
     const newestFirst = ofPair.sort((a, b) => endOf(b) - endOf(a));

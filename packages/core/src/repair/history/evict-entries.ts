@@ -1,9 +1,12 @@
-/** Chooses what a full history keeps: whole incidents, first the ongoing and newest ones, and then the gravest. */
+/**
+ * Chooses the entries that a full healing history keeps. It keeps whole incidents: first the ongoing and the newest,
+ * and then the most serious.
+ */
 import { type EntryKind, endOf, type HistoryEntry } from './entries.js';
 import { groupEntries } from './group-entries.js';
 
 const DAY_MS = 86_400_000;
-/** The weight of a grave entry, in records. A second of an outage weighs as much as ten records. */
+/** The extra weight of an entry of GRAVE_KINDS. One record weighs 1, and one second of an outage weighs 10. */
 const GRAVE = 100_000;
 const ROUTINE: readonly EntryKind[] = ['read-repair', 'difference-found', 'stepped-aside', 'replicas-equal'];
 const GRAVE_KINDS: readonly EntryKind[] = [
@@ -14,7 +17,7 @@ const GRAVE_KINDS: readonly EntryKind[] = [
   'records-erased',
 ];
 
-/** Returns ids, since incidents may share an entry. */
+/** Returns the IDs of the entries to keep. IDs are used because one entry may be split among several incidents. */
 export function entriesToKeep(
   entries: readonly HistoryEntry[],
   countMax: number,

@@ -23,7 +23,7 @@ import { isConsequence, isOwed, missedIn, partOwedTo, remainderOf } from './owed
  * can be evicted as a whole.
  */
 const OBSERVER_ENTRIES_MAX = 30;
-/** How many earlier incidents of a node can wait for their records. */
+/** The most earlier incidents of one node that stay open for the delivery of records that the node missed in them. */
 const OWED_INCIDENTS_MAX = 16;
 
 class Group {
@@ -31,7 +31,9 @@ class Group {
   readonly first: HistoryEntry;
   endMs = 0;
   readonly #comparisons: ReadonlyMap<string, readonly HistoryEntry[]>;
-  /** By observer and node, the comparisons that follow all of their entries. */
+  /**
+   * For each pair of observer and node, the comparisons that took place after all of the pair's entries in this group.
+   */
   readonly #proofs = new Map<string, readonly HistoryEntry[]>();
 
   constructor(first: HistoryEntry, comparisons: ReadonlyMap<string, readonly HistoryEntry[]>) {
@@ -53,7 +55,10 @@ class Group {
     );
   }
 
-  /** A comparison by each observer, since each vouches only for its own partitions. Empty unless all have one. */
+  /**
+   * Returns the comparisons that end this incident, one for each pair of observer and node, since an observer verifies
+   * only its own partitions. Empty unless every pair has one.
+   */
   proof(): HistoryEntry[] {
     const found = [...this.#proofs.values()].flatMap(([first]) => first ?? []);
     return found.length === this.#proofs.size ? found : [];
@@ -79,8 +84,8 @@ class Group {
   }
 
   /**
-   * Whether a difference belongs to this incident. A comparison does not tell which node lacks records, so either
-   * counts.
+   * Whether a `difference-found` entry belongs to this incident. A comparison does not tell which of its two nodes
+   * lacks records, so the incident may be about either.
    */
   explains(difference: HistoryEntry): boolean {
     const { first } = this;
@@ -95,12 +100,15 @@ class Group {
   }
 }
 
-/** The entries of each incident in order of time, followed by the comparisons that ended it. The oldest is first. */
+/**
+ * Groups entries into incidents, oldest first. Each has its entries in order of time, followed by the comparisons that
+ * ended it.
+ */
 export function groupEntries(entries: readonly HistoryEntry[]): HistoryEntry[][] {
   const sorted = entries.toSorted(byStart);
   const comparisons = entriesBy(ofKind(sorted, 'replicas-equal'), pairOf);
   const groups: Group[] = [];
-  /** By subject, the latest incident and then the earlier ones that are owed records. */
+  /** For each subjectOf(), the latest incident, followed by earlier ones whose missed records are not all delivered. */
   const open = new Map<string, Group[]>();
   const addTo = (known: Group | undefined, entry: HistoryEntry): Group => {
     const group = known ?? new Group(entry, comparisons);
@@ -136,13 +144,16 @@ function subjectOf(entry: HistoryEntry): string {
   return isSharedDowntime(entry) ? `downtime ${entry.startMs}` : `${isCorruption(entry)} ${entry.node}`;
 }
 
-/** Gives each incident its part of a consequence, and returns what is left for the latest. */
+/**
+ * Splits an entry about delivered records or dropped hints among the incidents in which those records were missed.
+ * Returns undefined if it has done so, or the unchanged entry if that belongs with the latest incident.
+ */
 function distribute(entry: HistoryEntry, newestFirst: readonly Group[]): HistoryEntry | undefined {
   const takers = newestFirst.filter((group) => group.takes(entry));
   const latest = takers[0]?.entries ?? [];
-  // A recovery copies records whenever they were missed.
+  // A recovery copies all records, no matter in which incident they were missed, so it gets the whole delivery.
   if (isDelivery(entry) && ofKind(latest, 'recovery').length > 0) return entry;
-  // Hints expire and are replayed in order.
+  // Hints expire and are replayed oldest first, so the oldest incident takes its share first.
   const isOfHints = entry.kind === 'hints-dropped' || entry.kind === 'hints-replayed';
   const parts = new Map<Group, HistoryEntry>();
   let rest = entry;
@@ -164,7 +175,9 @@ function distribute(entry: HistoryEntry, newestFirst: readonly Group[]): History
   return undefined;
 }
 
-/** When a whole cluster stops, the last nodes see the first ones go. */
+/**
+ * Whether an entry is only a side effect of stopping the whole cluster: the last nodes briefly see the first as down.
+ */
 function isShutdown({ kind, isPartial, isOngoing, durationMs }: HistoryEntry): boolean {
   return (
     (kind === 'node-down' || kind === 'stepped-aside') && isPartial && !isOngoing && durationMs < NEAR_MS

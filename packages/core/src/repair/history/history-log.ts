@@ -1,4 +1,4 @@
-/** One node's healing history: what it has observed, and copies of what other nodes have. */
+/** One node's healing history: its own observations, and copies of other nodes' entries. */
 import {
   awaitingProof,
   type EntryKind,
@@ -39,14 +39,14 @@ export class HistoryLog {
   readonly #open = new Map<string, HistoryEntry>();
   #revision = 0;
 
-  /** `process` must differ for each start. */
+  /** `process` prefixes the IDs of new entries, and must differ each time the node starts. */
   constructor(self: string, process: string, saved: readonly HistoryEntry[] = []) {
     this.#self = self;
     this.#process = process;
     this.adopt(saved);
   }
 
-  /** Rises with every change. */
+  /** A number that rises with every change to the history. */
   get revision(): number {
     return this.#revision;
   }

@@ -1,4 +1,4 @@
-/** Describes incidents. Everything about one follows from its entries. */
+/** Builds the incidents that operators see in the healing history. An incident is derived entirely from its entries. */
 import {
   ENTRY_PARTITIONS_MAX,
   type EntryKind,
@@ -43,7 +43,7 @@ export interface Incident {
   entries: (HistoryEntry & { readonly summary: string })[];
 }
 
-/** The first that an incident has determines its kind. */
+/** Maps entry kinds to incident kinds. The first entry kind in this list that an incident contains decides its kind. */
 const CAUSES: readonly (readonly [EntryKind, Incident['kind']])[] = [
   ['recovery', 'recovery'],
   ['node-down', 'outage'],
@@ -55,7 +55,7 @@ const CAUSES: readonly (readonly [EntryKind, Incident['kind']])[] = [
   ['records-erased', 'erasure'],
 ];
 
-/** Ongoing incidents come first, and then the newest. */
+/** Groups entries into incidents and describes each. Ongoing incidents come first, and then the newest. */
 export function incidentsOf(entries: readonly HistoryEntry[]): Incident[] {
   const rank = (group: readonly HistoryEntry[]): number => (group.some(({ isOngoing }) => isOngoing) ? 0 : 1);
   return groupEntries(entries)
@@ -65,8 +65,8 @@ export function incidentsOf(entries: readonly HistoryEntry[]): Incident[] {
 }
 
 /**
- * The incident with only the partitions to which `nameOf` gives a name, and only their counts. It is undefined if
- * nothing is left: outages, pauses and the like concern all partitions, and remain.
+ * Restricts an incident to the partitions for which `nameOf` returns a name, and renames them to it. Entries that
+ * concern all partitions, such as outages and pauses, are kept. Returns undefined if nothing is left.
  */
 export function incidentWithin(
   incident: { readonly entries: readonly HistoryEntry[] },
@@ -79,7 +79,7 @@ export function incidentWithin(
       return partitionId === undefined ? [] : { ...count, partitionId };
     });
     if (partitions.length === 0) return [];
-    // The size of a burst would reveal the activity in other partitions.
+    // Hide the number of events if it includes other partitions, since it would reveal their activity.
     const events = partitions.length < entry.partitions.length || entry.hasMorePartitions ? 1 : entry.events;
     return {
       ...entry,

@@ -12,7 +12,10 @@ import {
   shifted,
 } from './entries.js';
 
-/** `responses` has the entries of each node that responded. `aheadMs` is the error of an observer's times. */
+/**
+ * Merges the nodes' histories, keeping the newest revision of each entry. `responses` has the entries of each node that
+ * responded. `aheadMs` returns how far an observer's clock is ahead, which is subtracted from its times.
+ */
 export function mergeEntries(
   responses: ReadonlyMap<string, readonly HistoryEntry[]>,
   aheadMs: (observer: string) => number = () => 0,
@@ -36,14 +39,18 @@ export function mergeEntries(
         ?.filter((other) => other.startMs <= endOf(during) && endOf(other) >= during.startMs)
         .map(({ observer }) => observer),
     ).size;
-  // A node that is cut off sees all others as down. The outage is that of the node which more observers have lost.
+  // A node that is cut off sees all others as down. Drop such an entry if more observers have lost contact with its
+  // observer than with the node that it is about.
   return entries.filter(
     (entry) =>
       entry.reason !== 'unreachable' || witnesses(entry.observer, entry) <= witnesses(entry.node, entry),
   );
 }
 
-/** Ends the wait for comparisons by or with nodes that are no longer members. */
+/**
+ * Adds a stand-in `replicas-equal` entry for each awaited comparison by or with a node that has left the cluster, so
+ * that the incident does not stay unverified forever.
+ */
 export function withDepartures(entries: readonly HistoryEntry[], members: readonly string[]): HistoryEntry[] {
   const ends = awaitingProof(entries)
     .filter(({ observer, node }) => !members.includes(observer) || !members.includes(node))

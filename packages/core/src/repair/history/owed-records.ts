@@ -12,16 +12,21 @@ const isUnhinted = ({ kind, reason }: HistoryEntry): boolean =>
 const endsHints = (entry: HistoryEntry): boolean =>
   entry.kind === 'hints-replayed' || (entry.kind === 'hints-dropped' && !isUnhinted(entry));
 
-/** Whether it is about records that were missed earlier. */
+/** Whether an entry is about records that were missed earlier: their delivery, or the end of their hints. */
 export const isConsequence = (entry: HistoryEntry): boolean => isDelivery(entry) || endsHints(entry);
 
+/** The entries of an incident that count missed records: hints that were stored, or could not be stored. */
 export const missedIn = (incident: Entries): Entries =>
   incident.filter((entry) => entry.kind === 'hints-stored' || isUnhinted(entry));
 
+/** Whether more records were missed in an incident than have been delivered. */
 export const isOwed = (incident: Entries): boolean =>
   totalOf(missedIn(incident)) > totalOf(incident.filter(isDelivery));
 
-/** The part of a consequence that an incident accounts for. It keeps the entry's id. */
+/**
+ * Returns the share of `entry`, a delivery or a drop of hints, that concerns records missed in this incident. The
+ * result keeps the entry's ID.
+ */
 export function partOwedTo(incident: Entries, entry: HistoryEntry): HistoryEntry {
   const [debts, settled] = endsHints(entry)
     ? [ofKind(incident, 'hints-stored'), incident.filter(endsHints)]

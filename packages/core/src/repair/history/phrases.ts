@@ -1,4 +1,4 @@
-/** Numbers, durations and lists as the history's sentences have them. */
+/** Formats numbers, durations and lists for the sentences of the healing history. */
 
 export const number = (count: number): string => String(count).replace(/\B(?=(\d{3})+$)/g, ',');
 
@@ -13,7 +13,7 @@ export function duration(ms: number): string {
   return minutes < 120 ? `${minutes} min` : `${Math.floor(minutes / 60)} h ${minutes % 60} min`;
 }
 
-/** Names up to three distinct items. */
+/** Joins the distinct items as "a, b and c", or as "a, b and others" if there are more than three. */
 export function listed(items: readonly string[]): string {
   const names = [...new Set(items)].sort();
   if (names.length > 3) return `${names.slice(0, 2).join(', ')} and others`;

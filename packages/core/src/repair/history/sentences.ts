@@ -1,4 +1,4 @@
-/** Says what happened, in words that claim no more than the entries show. */
+/** Describes history entries and incidents in English sentences, which claim no more than the entries show. */
 
 import { isCrash, isOfAllNodes, isSharedDowntime } from './downtimes.js';
 import {
@@ -43,7 +43,10 @@ const HINT_FATES: Readonly<Record<string, string>> = {
   'not stored': 'could not be stored',
 };
 
-/** When all nodes stop together, they see only this much of each other's outage. */
+/**
+ * A partly observed period shorter than this is reported as of unknown length. Nodes that stop together see only this
+ * much of each other's outage.
+ */
 const GLIMPSE_MS = 1000;
 
 const UNDELIVERED = 'had been overwritten or trimmed, or arrived without being counted';
@@ -56,7 +59,7 @@ const records = (entries: Entries, what?: string): string => counted(totalOf(ent
 const partitions = (entries: Entries): string =>
   listed(entries.flatMap((entry) => entry.partitions.map(({ partitionId }) => partitionId)));
 
-/** Time that several observers have seen counts once. */
+/** Describes how long the entries lasted, such as "for 12 s". Time that several observers have seen counts once. */
 function lasting(entries: Entries): string {
   const periods = periodsOf(entries);
   const totalMs = periods.reduce((sum, { durationMs }) => sum + durationMs, 0);
@@ -66,7 +69,7 @@ function lasting(entries: Entries): string {
   return periods.length === 1 ? `for ${total}` : `${periods.length} times for ${total} in all`;
 }
 
-/** A sentence about one or more entries of a kind, without its full stop. */
+/** For each kind of entry, a function that describes one or more such entries in a sentence without a full stop. */
 const CLAUSES: Record<EntryKind, (entries: Entries) => string> = {
   'node-down'(all) {
     const shared = all.filter(isSharedDowntime);
@@ -137,7 +140,7 @@ export function incidentSentences(entries: Entries): string {
   return clauses.flatMap((text) => (text ? `${text}.` : [])).join(' ');
 }
 
-/** Empty if there is no such entry. */
+/** Describes the entries of one kind. Returns an empty string if there are none. */
 function clause(entries: Entries, kind: EntryKind): string {
   const alike = ofKind(entries, kind);
   return alike.length === 0 ? '' : CLAUSES[kind](alike);

@@ -1,4 +1,4 @@
-/** Keeps the entry for corrupt records in step with the damaged blocks of a store. */
+/** Keeps a node's loss entry for corrupt records (loss-entry.ts) in step with the damaged blocks of its store. */
 import type { DamagedBlock } from '../../ports/store-extensions.js';
 import { type LossEntry, type LostRange, lossEntry, withLossEntry } from './loss-entry.js';
 
@@ -7,16 +7,17 @@ export interface CorruptionState {
   readonly damaged: readonly DamagedBlock[];
   /** The damaged blocks whose records no replica has intact. */
   readonly lost: readonly DamagedBlock[];
-  /** Files with a finding are still being checked. */
+  /** Whether files in which corruption was found are still being checked, so that more damage may turn up. */
   readonly isChecking: boolean;
-  /** Names a new entry. */
+  /** Returns the ID and the salvage directories for a new loss entry. */
   identify(): Pick<LossEntry, 'id' | 'places'>;
 }
 
 export function withCorruption(entries: readonly LossEntry[], state: CorruptionState): LossEntry[] {
   const { nowMs } = state;
   const ranges = rangesOfBlocks(state.damaged);
-  // What has been trimmed since an acknowledgement must not leave room for new damage.
+  // Shrink each acknowledged range to the damage that remains. Otherwise, after a trim, new damage could fit within the
+  // old range and count as acknowledged.
   const shrunk = (range: LostRange): LostRange | [] => {
     const left = ranges.get(range.partitionId);
     return left === undefined ? [] : isWithin(left, range) ? left : range;
@@ -41,7 +42,7 @@ export function withCorruption(entries: readonly LossEntry[], state: CorruptionS
   return recordsIn(damaged) > recordsIn(open.partitions) ? changed({ isExact }) : kept;
 }
 
-/** Leaves out the partitions in which an operator has acknowledged all of the damage. */
+/** Returns the damaged blocks, except in partitions where an operator has acknowledged all of the damage. */
 export function unacknowledged(
   entries: readonly LossEntry[],
   blocks: readonly DamagedBlock[],
@@ -58,7 +59,7 @@ export function recordsIn(parts: readonly { readonly records: number }[]): numbe
   return parts.reduce((sum, { records }) => sum + records, 0);
 }
 
-/** The total and the ID bounds of the blocks, by partition. */
+/** Sums up the blocks by partition: the number of records, and their lowest and highest counter. */
 export function rangesOfBlocks(
   blocks: readonly Pick<DamagedBlock, 'partition' | 'records' | 'counters'>[],
 ): Map<string, LostRange> {

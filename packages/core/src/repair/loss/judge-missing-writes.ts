@@ -2,7 +2,8 @@
  * Decides, once a store has recovered, whether the writes that it was missing have come back.
  *
  * An acknowledged write is on a majority of its partition's replicas. So a partition is complete if fewer than a
- * majority were missing writes at the same time. Otherwise only the digest from a clean stop can show that.
+ * majority were missing writes at the same time. Otherwise it is known to be complete only if it matches the digest
+ * that the store saved at its last clean shutdown.
  */
 import { majorityOf } from '../../quorum/consistency-levels.js';
 import type { HeldPartition, LossEntry, LostRange } from './loss-entry.js';
@@ -12,12 +13,15 @@ export interface RecoveredStore {
   readonly nowMs: number;
   /** The partitions that this node knows of now. */
   readonly partitions: readonly string[];
-  /** The factor of the partitions without one of their own, which no surviving node may know by name. */
+  /**
+   * The cluster's default replication factor. A partition that uses it may be lost without any surviving node knowing
+   * its name.
+   */
   readonly replicationFactor: number;
   /** False if the cluster has never stored anything. */
   readonly hasData: boolean;
   replicasOf(partition: string): readonly string[];
-  /** The partition as it is now. Its `root` covers only the counters up to `upTo`. */
+  /** Returns the partition's current state, with a `root` digest that covers only the counters up to `upTo`. */
   heldUpTo(partition: string, upTo: number): HeldPartition;
 }
 
@@ -25,7 +29,7 @@ export interface RecoveredStore {
 export function judgeMissingWrites(entry: LossEntry, store: RecoveredStore): LossEntry {
   const { self, nowMs } = store;
   const { held, recovering = [], restored = [] } = entry.evidence ?? {};
-  // An operator who restores a backup and empties the other replicas has chosen that state.
+  // If an operator restored one replica from a backup and emptied this one, the older state is intended and no loss.
   const isReplaced = entry.cause === 'replaced store';
   const chosen = isReplaced ? restored : [];
   const hasLostQuorum = (partition: string): boolean => {
@@ -47,7 +51,8 @@ export function judgeMissingWrites(entry: LossEntry, store: RecoveredStore): Los
       : held.flatMap((before) => {
           const { partition, head } = before;
           const now = store.heldUpTo(partition, head);
-          // A lower head also reveals a write at the level ONE that had reached no other replica.
+          // Even with a quorum intact, a lower highest counter shows a lost write: one at consistency ONE that had
+          // reached no other replica.
           const isLost =
             isReplica(partition) && !isComplete(before, now) && (hasLostQuorum(partition) || now.head < head);
           return isLost ? differenceOf(before, now, rangeOf(partition)) : [];
@@ -69,8 +74,8 @@ export function judgeMissingWrites(entry: LossEntry, store: RecoveredStore): Los
 }
 
 /**
- * Takes the partitions out of an entry that are as they were at the clean stop: they were never damaged, or a replica
- * has brought them back.
+ * Removes from a loss entry the partitions that match their state at the last clean shutdown: they were never damaged,
+ * or a replica has brought them back. Marks the entry as `repaired` if none is left.
  */
 export function withoutComplete(
   entry: LossEntry,
@@ -101,7 +106,7 @@ function differenceOf(before: HeldPartition, now: HeldPartition, known: LostRang
     partitionId: before.partition,
     // A later record may have replaced an earlier one, so only the totals give a lower bound.
     records: now.trimmedTo > before.trimmedTo ? 0 : Math.max(0, before.records - now.records),
-    // If no ID is left, a trim or drop was lost.
+    // An empty range means that the store held no records, so what was lost is a trim or a drop.
     ...(fromId <= before.head ? { fromId, toId: before.head } : { fromId: null, toId: null }),
   };
 }

@@ -4,7 +4,10 @@
  */
 import { isOpenLoss, LOSS_ENTRIES_MAX, type LossEntry, type NodeLoss, withLossEntry } from './loss-entry.js';
 
-/** Corrupt records need no copy: they move with their partition, and each replica finds them. */
+/**
+ * Whether peers keep a copy of this loss. They do not while it is undecided (`recovering`), nor for corrupt records,
+ * which move with their partition and which each replica finds by itself.
+ */
 export const isSharedLoss = ({ cause, status }: NodeLoss): boolean =>
   cause !== 'corrupt records' && status !== 'recovering';
 
@@ -17,7 +20,7 @@ export function withPeerLosses(
   let entries = own;
   for (const loss of reported.filter(isSharedLoss)) {
     const known = entries.find(({ id }) => id === loss.id);
-    // Copies leave room for the node's own losses.
+    // Copies may fill only half of the list, to leave capacity for this node's own losses.
     const hasRoom = entries.filter(isOpenLoss).length < LOSS_ENTRIES_MAX / 2;
     if (known === undefined && isOpenLoss(loss) && hasRoom)
       entries = withLossEntry(entries, { ...loss, node: loss.node ?? peer });

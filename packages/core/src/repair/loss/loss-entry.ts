@@ -1,11 +1,19 @@
 /**
- * A node's record of losses. Health, verification, the history and the metrics all read it.
+ * A node's list of data losses, suspected or confirmed. Health reports, verification, the healing history and the
+ * metrics all read it. An entry is open while `recovering` or `lost`, and closed in the other states:
  *
- *   writes are missing from the store --> recovering --the replicas had them--> repaired
- *                                             |
- *                                             v
- *   corrupt records have no intact copy ---> lost --an operator--> acknowledged
- *                                             '--restored, overwritten or trimmed--> ended
+ *   recovering    the store is missing writes      --> repaired or lost, once it has caught up with its peers
+ *   lost          no replica is known to have them --> acknowledged, ended, or repaired after a later recovery
+ *   repaired      the replicas had the writes
+ *   acknowledged  an operator has accepted the loss
+ *   ended         the corrupt records have been restored, overwritten or trimmed
+ *
+ * An entry for corrupt records or a corrupt hint starts as `lost`.
+ *
+ * Invariant: an open entry is never evicted. If the list is full of them, the two oldest merge into one `lost` entry.
+ *
+ * Example: A starts with a damaged journal, and adds a `recovering` entry. If B and C stayed in sync, they have A's
+ * acknowledged writes, and the entry becomes `repaired`. If B was recovering too, it may become `lost` instead.
  */
 
 export const LOSS_CAUSES = [
@@ -25,14 +33,14 @@ type LossStatus = (typeof LOSS_STATUSES)[number];
 /** The part of a loss that is in one partition. */
 export interface LostRange {
   readonly partitionId: string;
-  /** The records that are known to be lost. */
+  /** The number of records that are known to be lost. */
   readonly records: number;
-  /** Bounds on their IDs, both included. Null if unknown. */
+  /** Inclusive bounds on the IDs (counters) of the lost records. Null if unknown. */
   readonly fromId: number | null;
   readonly toId: number | null;
 }
 
-/** What a store held of a partition when it was closed. */
+/** The state of a partition in a store, as saved at a clean shutdown or as it is now. */
 export interface HeldPartition {
   readonly partition: string;
   readonly head: number;
@@ -42,7 +50,7 @@ export interface HeldPartition {
   readonly root: string;
 }
 
-/** What decides whether the other replicas have the writes that a store is missing. */
+/** The evidence from which judgeMissingWrites() decides whether the other replicas have a store's missing writes. */
 interface LossEvidence {
   /** All partitions of the store, if it was closed cleanly before the damage. */
   readonly held?: readonly HeldPartition[] | undefined;
@@ -62,7 +70,7 @@ export interface NodeLoss {
   readonly cause: LossCause;
   readonly status: LossStatus;
   readonly foundMs: number;
-  /** When it was repaired, acknowledged or ended. */
+  /** When the loss was repaired, acknowledged or ended. */
   readonly closedMs?: number | undefined;
   /** Bounds on when the lost data was written. Null if unknown. */
   readonly fromMs: number | null;
@@ -79,16 +87,16 @@ export interface NodeLoss {
 /** A loss as its node stores it. */
 export interface LossEntry extends NodeLoss {
   readonly evidence?: LossEvidence | undefined;
-  /** What is left of acknowledged corrupt records. Anything beyond it is a new loss. */
+  /** The acknowledged corrupt records that the store still holds. Any damage beyond these ranges is a new loss. */
   readonly accepted?: readonly LostRange[] | undefined;
 }
 
-/** The port for the persisted record. */
+/** Persistent storage for a node's loss entries. */
 export interface LossStorage {
   readonly entries: readonly LossEntry[];
   /** Replaces the entries at once, and resolves when they are flushed. */
   save(entries: readonly LossEntry[]): Promise<void>;
-  /** The directories that have been set aside and still exist. */
+  /** Returns the existing directories into which damaged files have been moved. */
   places(): string[];
 }
 
@@ -113,7 +121,10 @@ export function lossEntry(
   };
 }
 
-/** Adds an entry. The oldest closed one makes room for it, or else the two oldest become one of unknown extent. */
+/**
+ * Adds an entry to the list. If the list is full, an old closed entry is evicted or, if all are open, the two oldest
+ * are merged into one of unknown extent.
+ */
 export function withLossEntry(entries: readonly LossEntry[], added: LossEntry): LossEntry[] {
   const [first, second] = entries;
   if (entries.length < LOSS_ENTRIES_MAX || first === undefined || second === undefined)

@@ -5,11 +5,11 @@ import { allRows, DIGEST_LAYOUT, type IndexRange, rowSpan } from '../../digest/l
 
 export interface TreeShape {
   readonly depth: number;
-  /** The counters that are covered, which include all that were asked for. */
+  /** The counters that the tree covers, which include all that were requested. */
   readonly counters: IndexRange;
-  /** The counters of one leaf. */
+  /** The number of counters that one leaf covers. */
   readonly leafSpan: number;
-  /** The stored rows to build it from. */
+  /** The level of the stored digest rows from which the tree is built. `rows` is the range of their indexes. */
   readonly level: number;
   readonly rows: IndexRange;
 }
@@ -31,7 +31,10 @@ export function treeShape({ from, to }: IndexRange, depthMax: number): TreeShape
   return { depth, counters: { from: start, to: safe(end - 1) }, leafSpan, level, rows };
 }
 
-/** The branches of one level, from a replica's indexed rows of the shape. The root has depth 0. */
+/**
+ * Returns the tree's branches at one depth, where the root has depth 0. `rows` are a replica's digest rows for
+ * `shape.level` and `shape.rows`.
+ */
 export function branchesAt(
   kernel: DigestKernel,
   { shape, rows }: { readonly shape: TreeShape; readonly rows: Uint8Array },

@@ -1,6 +1,6 @@
 /**
- * A gap is the records of a range that one replica holds and another lacks. Writes, overwrites and trims in flight
- * open gaps too, but those close, so only the records that are in a gap at every look are missing.
+ * A gap is the records of a range that one replica holds and another lacks. Writes, overwrites and trims in flight open
+ * gaps too, but those close, so a record counts as missing only if it is in a gap in each of several comparisons.
  */
 import type { IndexRange } from '../../digest/layout.js';
 import { LISTING_ENTRY_BYTES, type Listing } from '../../protocol/listing.js';
@@ -9,13 +9,16 @@ import { readCounter, readVersion, type Version } from '../../record/version.js'
 export interface Gap {
   readonly heldBy: string;
   readonly missingOn: string;
-  /** Ascending listing entries, at least one. */
+  /** The version and hash of each record in the gap, as packed listing entries in ascending order. Never empty. */
   readonly entries: Uint8Array;
 }
 
 export type CompleteListing = Pick<Listing, 'entries' | 'trimmedTo'>;
 
-/** Takes each node's listing of one range. Records that any of them has trimmed are left out. */
+/**
+ * Returns the gaps between every two nodes, given each node's listing of the same range. Records that any of the nodes
+ * has trimmed are left out.
+ */
 export function gapsBetween(listings: ReadonlyMap<string, CompleteListing>): Gap[] {
   const trimmedTo = Math.max(...[...listings.values()].map((listing) => listing.trimmedTo));
   const gaps: Gap[] = [];
@@ -58,7 +61,7 @@ export function versionsInGap({ entries }: Gap, limit = Number.POSITIVE_INFINITY
   return Array.from({ length }, (_, i) => readVersion(view, i * LISTING_ENTRY_BYTES));
 }
 
-/** Empty if no record is kept. */
+/** Filters a gap's records. Returns the smaller gap in an array, or an empty array if no record is kept. */
 export function partOfGap(gap: Gap, keeps: (version: Version) => boolean): Gap[] {
   const kept = versionsInGap(gap).flatMap((version, i) => (keeps(version) ? i * LISTING_ENTRY_BYTES : []));
   return kept.length === 0 ? [] : [{ ...gap, entries: entriesAt(gap.entries, kept) }];

@@ -1,22 +1,25 @@
 /**
- * Tracks up to which time the divergence detector has found this replica's states on its peers. A match shows only
- * that the peer has at least these records, so replicas are equal as of the earliest time that all of them report.
+ * Tracks how recently the divergence detector has confirmed that the peers hold this replica's records. A match shows
+ * only that a peer has at least these records, so replicas are equal as of the earliest time that all of them report.
  */
 import type { ReplicaVerdict } from '../anti-entropy/unverified-partitions.js';
 
 export interface Matched {
-  /** The state of this long ago has matched, in every partition that is not `behind`. */
+  /** The peers have everything that this replica held this long ago, in every partition that is not in `behind`. */
   readonly ageMs: number;
   readonly behind: readonly string[];
 }
 
-/** Busy partitions match within this time, so a report need not name them. */
+/**
+ * A partition whose last match is older than this is reported by name, in `behind`. One that is merely busy matches
+ * sooner.
+ */
 const LAG_MS_MAX = 8000;
 const BEHIND_MAX = 10_000;
 const NEVER = Number.NEGATIVE_INFINITY;
 
 export class MatchTimes {
-  /** For each partition that has changed since, the time of its last state that matched. */
+  /** For each partition that has changed since it last matched, the time of the state that matched. */
   readonly #changed = new Map<string, number>();
   #roundMs = NEVER;
   #comparedMs = NEVER;
@@ -35,7 +38,7 @@ export class MatchTimes {
     this.#roundMs = nowMs;
   }
 
-  /** Takes the verdicts on the states at the start of this round. */
+  /** Records the peers' verdicts, which refer to each partition's state at the start of this round. */
   judge(verdicts: ReadonlyMap<string, readonly ReplicaVerdict[]>): void {
     for (const [partition, ofReplicas] of verdicts) {
       if (ofReplicas.every(({ is }) => is === 'equal')) this.#changed.delete(partition);

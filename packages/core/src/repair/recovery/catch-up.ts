@@ -1,9 +1,19 @@
 /**
- * Tracks a recovering store's progress against one peer. The peer's partitions are compared in name order, a
- * page at a time. One that differs stays open until a session has fetched the peer's records.
+ * Tracks a recovering store's progress against one peer. The peer's partitions are compared in name order, a page at a
+ * time. Each is in one of three states:
  *
- *   compared, and equal or fetched | compared, and open | not compared yet
- *   ------------------------------- names --------------------------------->
+ *   not compared  its name is after the last page  --> done, if the peer's summary is equal; otherwise open
+ *   open          it differs from the peer's       --> done, once a session has fetched the peer's records
+ *   done
+ *
+ * Times are ticks of the logical clock in recovery-state.ts, which advances whenever one more peer learns of this
+ * store. A new tick restarts the comparison.
+ *
+ * Invariant: `doneAt` becomes a tick only when a comparison that began at that tick has covered all of the peer's
+ * partitions, and none is open.
+ *
+ * Example: the peer has partitions a, b and c, and b differs. After the first page, a and c are done and b is open.
+ * When a session has fetched b, the store has caught up with this peer.
  */
 
 export interface ComparedPage {
@@ -15,7 +25,7 @@ export interface ComparedPage {
   readonly isLast: boolean;
 }
 
-/** Partitions per page. */
+/** The most partitions that one page compares. */
 export const COMPARED_PAGE_MAX = 10_000;
 /** Comparison pauses above this many open partitions, so at most twice as many are ever open. */
 const OPEN_ENOUGH = COMPARED_PAGE_MAX;

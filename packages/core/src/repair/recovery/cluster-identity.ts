@@ -5,26 +5,33 @@
 import type { TimeWindow } from '../../ports/store.js';
 
 export interface ClusterIdentity {
-  /** Short hashes of store ids, sorted. */
+  /** Short hashes of the founding stores' IDs, sorted. */
   readonly founders: readonly string[];
   /**
-   * `upgraded`: the cluster is older than identities, and its founders are the stores that it had at the upgrade.
-   * `unknown`: from a backup that is older than identities. All its stores may have been replaced before the upgrade.
+   * How the founders were determined. `founded`: they started a new cluster. `upgraded`: the cluster began on a release
+   * without identities, and they are the stores that it had at the upgrade. `unknown`: they come from a backup of such
+   * a release, and may all have been replaced before the upgrade.
    */
   readonly origin: 'founded' | 'upgraded' | 'unknown';
-  /** Periods that a restore of all nodes has undone. Their counters have been reused since. */
+  /**
+   * The periods whose writes were discarded by restoring all nodes to an earlier state. Their counters have been reused
+   * since.
+   */
   readonly undone: readonly TimeWindow[];
 }
 
 /** What a node reports to its peers about the history of its store. */
 export interface ClusterClaim {
-  /** Missing until the store has founded or joined a cluster. */
+  /** The identity of the store's cluster. Undefined until the store has founded or joined one. */
   readonly identity?: ClusterIdentity | undefined;
   /** The short hash of the store's id. */
   readonly store: string;
   /** The cluster has never stored anything, so it has no history to lose. */
   readonly isBlank?: true | undefined;
-  /** The time of the state that the store started, or began to recover, with; 0 if it was empty. */
+  /**
+   * How recent the store's data was when it started, or began to recover: the time of its backup or of its last change.
+   * 0 if it was empty.
+   */
   readonly stateMs?: number | undefined;
   /** The store was restored from a backup, and has not recovered yet. */
   readonly isRestored?: true | undefined;
@@ -32,12 +39,12 @@ export interface ClusterClaim {
 
 export type ClusterRelation =
   | 'same'
-  /** This node's blank cluster gives way to the peer's. */
+  /** This node's cluster has never stored anything, so the node abandons it and joins the peer's. */
   | 'join'
-  /** The peer's blank cluster gives way to this node's. */
+  /** The peer's cluster has never stored anything, so the peer must join this node's. */
   | 'absorb'
   | 'foreign'
-  /** One of the two was restored from a period that the other has undone. */
+  /** One node's data is from a period that the other's cluster discarded when all of its nodes were restored. */
   | 'undone';
 
 export const FOUNDERS_MAX = 1024;
@@ -52,7 +59,7 @@ export function clusterRelation(own: ClusterClaim, peer: ClusterClaim): ClusterR
 }
 
 export function mergeIdentities(own: ClusterIdentity, peer: ClusterIdentity): ClusterIdentity {
-  // Every heartbeat comes here, in both directions.
+  // A shortcut for the usual case, since this runs for every heartbeat request and response.
   if (isSameIdentity(own, peer)) return own;
   const undone = new Map<number, number>();
   for (const { fromMs, toMs } of [...own.undone, ...peer.undone])
@@ -90,8 +97,8 @@ function isRelated(
 }
 
 /**
- * Whether a store was restored from a period that the other has undone. A store that knows of the period has lived
- * through the restore, whatever the clocks say.
+ * Whether the data of `restored` is from a period that `other` lists as undone. False if `restored` lists that period
+ * too: it then took part in the restore, whatever the clocks say.
  */
 function isUndoneBy(restored: ClusterClaim, other: ClusterClaim): boolean {
   const { stateMs = 0 } = restored;

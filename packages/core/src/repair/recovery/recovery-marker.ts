@@ -4,7 +4,7 @@
  */
 
 export interface VoteNote {
-  /** The store that is in sync. */
+  /** The ID of the store that is in sync. */
   readonly storeId: string;
   /** The peers' stores that are known to be in sync, by node. */
   readonly known: Readonly<Record<string, string>>;
@@ -13,7 +13,7 @@ export interface VoteNote {
 /** Announces a node's store to a peer. */
 export interface HandshakeRequest {
   readonly storeId: string;
-  /** The store is in sync on all partitions. */
+  /** Whether the store is in sync on all partitions. */
   readonly votes: boolean;
 }
 

@@ -2,19 +2,24 @@
  * Tracks whether this node's store is in sync, and so counts toward reads and counter rounds. An in-sync
  * store holds everything it ever acknowledged; a wiped, partly lost, restored or replaced one may not.
  *
- *   the store has its own recovery marker ---------------------------------------> in sync
- *   a majority of the nodes is up, all empty, and none remembers another store ---> in sync: new cluster
- *   else learn the catalog from enough nodes to know every committed placement;
- *     then, partition by partition: every other replica
- *     knows of this store --> is compared, and a session fetches its records ----> in sync there
- *   all nodes know of this store and are done -----------------------------------> in sync; save the marker
+ * A store is either recovering or in sync. It is in sync from the start if it has its own recovery marker. It saves one
+ * at once if it was added to a cluster while empty, or founds a new cluster: a majority of the nodes is up, all are
+ * empty, and none remembers another store. Any other store recovers in these stages:
  *
- * An empty disk cannot know what it replaced, so a store is recovering until it has a marker. All replicas
- * are notified before any is compared. From then on no coordinator counts the old store's acknowledgements,
- * so every write it helped acknowledge is on the others by then. See docs/internals/replication.md.
+ *   1. learn placement  fetch the catalog from enough nodes to know every committed replica set
+ *   2. notify           tell the peers this store's ID, by heartbeat
+ *   3. catch up         compare partitions with each peer, and fetch those that differ (catch-up.ts)
+ *   4. save the marker  once all peers are notified and caught up with
  *
- * Example: of replicas A, B and C, only A and B stored a write, and then A's disk is replaced. A read from A and C would
- * miss the write, so A does not count until it has notified B and C and fetched the partition from both.
+ * Invariant: a recovering store counts as in sync on a partition only when it has notified all other replicas of that
+ * partition, and after that has caught up on it with each of them.
+ *
+ * An empty disk cannot know what it replaced, so a store is recovering until it has a marker. Once all replicas are
+ * notified, no coordinator counts the old store's acknowledgements, so every write that it helped acknowledge is on the
+ * others by then. A comparison from before that point could miss such a write. See docs/internals/replication.md.
+ *
+ * Example: of replicas A, B and C, only A and B stored a write, and then A's disk is replaced. A read from A and C
+ * would miss the write, so A does not count until it has notified B and C and fetched the partition from both.
  *
  * A synchronous state machine. Its logical clock, the tick, counts the peers notified.
  */
@@ -35,7 +40,9 @@ export interface RecoveryPorts {
   readonly isRestored?: boolean;
   replicaSet(partition: string): readonly string[];
   isAlive(node: string): boolean;
-  /** Saves the marker. Calls `onMarkerSaved` once it is flushed or `onMarkerSaveFailed` on failure, never synchronously. */
+  /**
+   * Saves the marker. Calls `onMarkerSaved` once it is flushed or `onMarkerSaveFailed` on failure, never synchronously.
+   */
   saveMarker(note: VoteNote, occasion: MarkerReason): void;
   /** Fetches a peer's catalog. Calls `onCatalogFetched` or `onCatalogFetchFailed`. */
   fetchCatalog(node: string): void;
@@ -45,7 +52,10 @@ export interface RecoveryPorts {
   storeReplaced(node: string): void;
 }
 
-/** Before a `recovered` marker is saved, the store must inherit the catalog ballots of all its peers. */
+/**
+ * Why a recovery marker is saved. Before saving a `recovered` one, the node must copy the Paxos ballots of the catalog
+ * from all its peers, because a new store has forgotten its own promises.
+ */
 export type MarkerReason = 'founded' | 'joined' | 'recovered' | 'peer changed';
 
 export interface CompareWork {
@@ -61,7 +71,10 @@ export interface OpenSession {
 
 /** Heartbeats for which a new cluster waits for all its nodes. After that a majority is enough. */
 const BEATS_FOR_ALL = 4;
-/** Heartbeats for which a restored single node waits to be called. Peers reconnect every four at most. */
+/**
+ * The heartbeats for which a restored store with no known peers delays its marker, so that nodes added after its backup
+ * can contact it. Peers try to reconnect at least every four heartbeats.
+ */
 const BEATS_FOR_CALLERS = 8;
 
 export class RecoveryState {
@@ -147,7 +160,9 @@ export class RecoveryState {
     this.#proceed();
   }
 
-  /** The store was empty when it was added to the cluster, so it has nothing to recover. */
+  /**
+   * Call if the store was empty when it was added to the cluster. It has nothing to recover, so its marker is saved.
+   */
   onJoined(): void {
     if (!this.#isInSync) this.#saveMarker({}, 'joined');
   }
@@ -228,7 +243,7 @@ export class RecoveryState {
     this.#proceed();
   }
 
-  /** The marker has been flushed. */
+  /** Call when the marker has been flushed. The store is in sync from then on. */
   onMarkerSaved(note: VoteNote): void {
     this.#isSavingMarker = false;
     this.#marker = note;
@@ -269,7 +284,10 @@ export class RecoveryState {
       );
   }
 
-  /** Whether the peers heard from intersect every majority. This node has forgotten, so it cannot count. */
+  /**
+   * Whether the peers whose catalogs were fetched intersect every majority, so that every committed replica set is
+   * known. This node does not count, because it may have lost its own catalog.
+   */
   get #knowsPlacement(): boolean {
     const nodes = this.#ports.others.length + 1;
     const learned = [...this.#hasCatalogOf.values()].filter((isLearned) => isLearned).length;

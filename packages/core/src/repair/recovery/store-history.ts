@@ -10,7 +10,10 @@ export interface StoreRun {
   readonly start: number;
 }
 
-/** Only flushed changes count, or a crash would look like a rollback. */
+/**
+ * A point in a store's history: a run, and a change number within it. Only flushed changes advance the number, or a
+ * crash would look like a rollback.
+ */
 export interface StorePosition {
   readonly storeId: string;
   /** Orders one node's stores. A new store takes a higher generation than any its peers remember. */
@@ -24,7 +27,7 @@ export interface SeenPositions {
   readonly peers: Readonly<Record<string, StorePosition>>;
   /** This store's generation. */
   readonly generation: number;
-  /** The store that took it. A restored store finds its predecessor's here. */
+  /** The ID of the store that took this generation. After a restore, it is the ID of the store that was backed up. */
   readonly storeId?: string;
 }
 

@@ -1,14 +1,14 @@
 /**
- * The limit on the record bytes that a node receives through healing. A page is paid for after it has arrived, and the
- * next one waits for that. An override spreads with heartbeats, so it also reaches the node that needs it most: one
- * that was down when it was set.
+ * Rate limiter for the record bytes that a node receives through healing. A page is charged after it has arrived, and
+ * the next page waits until the rate allows for it. An operator's override of the limit spreads with heartbeats, so it
+ * also reaches the node that needs it most: one that was down when it was set.
  */
 import { PAGE_BYTES_MAX } from '../../quorum/range-reads/serve-range-request.js';
 
 export interface RateOverride {
   /** The rate limit. 0 is no limit. Null returns each node to its setting. */
   readonly bytesPerSecondMax: number | null;
-  /** The highest wins. */
+  /** Orders overrides: the one with the highest revision applies. */
   readonly revision: number;
 }
 
@@ -27,7 +27,7 @@ export class HealingRate {
     return this.#override;
   }
 
-  /** The rate limit in force. 0 is no limit. */
+  /** The current rate limit: the override, or else the configured one. 0 is no limit. */
   get bytesPerSecondMax(): number {
     return this.#override?.bytesPerSecondMax ?? this.configured;
   }
@@ -46,7 +46,10 @@ export class HealingRate {
     this.#paidAtMs = Number.NEGATIVE_INFINITY;
   }
 
-  /** The time of one page is credited, for the time that this one was in flight. */
+  /**
+   * Charges a received page to the limit. Up to one page interval of past time is credited, to allow for the time that
+   * the page was in flight.
+   */
   received(bytes: number, nowMs: number): void {
     if (this.bytesPerSecondMax === 0) return;
     const fromMs = Math.max(this.#paidAtMs, nowMs - 1000 / PAGES_PER_SECOND);

@@ -14,7 +14,10 @@ export class PageSize {
     return this.#bytes;
   }
 
-  /** Between the target and twice that, the size stays: the time may be a long round trip. */
+  /**
+   * Adjusts the page size after a page has arrived. The size grows if the page took less than TARGET_MS, and shrinks if
+   * it took over twice that. In between it stays, since the time may be due to a long round trip.
+   */
   arrived(bytes: number, tookMs: number): void {
     const fitting = bytes * Math.min(GROWTH_MAX, TARGET_MS / Math.max(1, tookMs));
     if (tookMs < TARGET_MS) this.#set(Math.max(this.#bytes, fitting));

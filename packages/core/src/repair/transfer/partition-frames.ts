@@ -16,7 +16,10 @@ export function partitionFrames(groups: readonly PackedGroup[]): PartitionFrame[
   );
 }
 
-/** The leading records, until `bytesMax` is reached. At least one, if there is any. */
+/**
+ * Returns the leading records that make up one page. It ends with the record that reaches `bytesMax`, so it is empty
+ * only if `records` is.
+ */
 export function firstPage(records: readonly PartitionFrame[], bytesMax: number): PartitionFrame[] {
   let [count, bytes] = [0, 0];
   for (const { frame } of records) {

@@ -1,11 +1,12 @@
 /**
- * The counter ranges for which a page of records is on its way to a replica. Claims only save work: storing a record
- * twice is harmless. So they are kept in memory, and expire if their holder dies or hangs. A claim is granted whole or
- * not at all, and its holder waits for no other claim to release it, so there is no deadlock.
+ * Short-lived locks, called claims, on the counter ranges for which a page of records is on its way to a replica. They
+ * keep two transfers from sending the same records. Claims only save work, since storing a record twice is harmless. So
+ * they are kept in memory, and expire if their holder dies or hangs. A claim is granted whole or not at all, and its
+ * holder waits for no other claim before releasing it, so there is no deadlock.
  */
 import type { IndexRange } from '../../digest/layout.js';
 
-/** By partition. */
+/** The claimed range of counters in each partition. */
 export type ClaimedRanges = ReadonlyMap<string, IndexRange>;
 
 interface Claim {
@@ -14,13 +15,15 @@ interface Claim {
   isContended: boolean;
 }
 
-/** Ten times what a page should take. */
+/** The time after which a claim expires: ten times what a page should take. */
 export const CLAIM_MS = 5000;
 
 export class RangeClaims {
   readonly #claims = new Map<string, Claim>();
 
-  /** Returns false if another claim overlaps, or `claimsMax` are held. */
+  /**
+   * Tries to claim the ranges. Returns false if another claim overlaps them, or `claimsMax` claims are held already.
+   */
   take(
     id: string,
     ranges: ClaimedRanges,

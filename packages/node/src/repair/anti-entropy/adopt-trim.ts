@@ -1,7 +1,10 @@
 /** Adopts a trim watermark from another replica. */
 import { LIMITS, type Store } from '@mendlog/core';
 
-/** Trims in steps: a store limits how far a trim may exceed its head, and a replica can be far behind. */
+/**
+ * Trims a partition up to `counter`. It does so in steps, because a store limits how far a trim may exceed its highest
+ * counter, and a replica can be far behind.
+ */
 export async function adoptTrim(
   store: Pick<Store, 'head' | 'trim'>,
   { partition, counter, retried }: { partition: string; counter: number; retried?: Uint8Array | undefined },

@@ -189,7 +189,11 @@ export class AntiEntropy {
     await this.queueAtLeader(partition, 'divergence', { nodes });
   }
 
-  /** Runs a session now, outside the queue. Rejects like runSession(), with FENCED, or with OVERLOADED while paused. */
+  /**
+   * Runs a session now, outside the queue, and resolves to whether this node has caught up with the peer
+   * (SessionOutcome.isWhole). Rejects like runSession(), with FENCED if the partition has moved, or with OVERLOADED
+   * while repair is paused.
+   */
   async compareNow(partition: string, peerId: string): Promise<boolean> {
     if (this.isPaused || this.#queue.holds.onPartition(partition, this.#options.runtime.now()) !== undefined)
       throw new MendlogError('OVERLOADED', 'anti-entropy is paused');
@@ -216,7 +220,10 @@ export class AntiEntropy {
     return this.#runner.close();
   }
 
-  /** The first live replica runs a partition's jobs. */
+  /**
+   * Whether this node leads the partition, and so runs its jobs. The leader is the first replica that is fit to
+   * coordinate.
+   */
   #leads(partition: string): boolean {
     const { peers, placement } = this.#options;
     return coordinatorAmong(peers, placement.replicaSet(partition)) === peers.self;

@@ -22,17 +22,20 @@ export class BatchComparison {
     return this.#due.get(job)?.has(nodeId) === true;
   }
 
-  /** The jobs to compare with this node now. */
+  /** Returns the jobs that are due for a comparison with this node, and marks them as visited. */
   takeDue(nodeId: string): Job[] {
     return this.jobs.filter((job) => this.#due.get(job)?.delete(nodeId));
   }
 
-  /** Removes the jobs that need their own session with at least one node. */
+  /** Removes and returns the jobs that need their own session with at least one node. */
   takeLeft(): Job[] {
     return this.#left.splice(0);
   }
 
-  /** `outcome` is undefined if the exchange failed. Returns whether any job needs more comparisons. */
+  /**
+   * Records the outcome of an exchange for these jobs, which is undefined if the exchange failed. Returns whether any
+   * job needs more comparisons.
+   */
   compared(jobs: readonly Job[], outcome: ExchangeOutcome | undefined): boolean {
     let hasMoved = false;
     for (const job of jobs.filter((one) => this.#due.has(one))) {

@@ -25,7 +25,10 @@ export class ChangedPartitions {
     for (const partition of partitions) this.#revisions.set(partition, ++this.#revision);
   }
 
-  /** Pass 0 for all partitions, and the returned `revision` on the next call. */
+  /**
+   * Returns the partitions that changed after revision `since`. Pass 0 to get all partitions, and the returned
+   * `revision` on the next call.
+   */
   changedSince(since: number): { readonly revision: number; readonly partitions: readonly string[] } {
     this.touch(this.#takeChanged());
     const partitions: string[] = [];
@@ -36,7 +39,7 @@ export class ChangedPartitions {
     return { revision: this.#revision, partitions };
   }
 
-  /** Empty partitions are not counted. */
+  /** Returns the number of non-empty partitions, and of their records. */
   totals(): { readonly partitions: number; readonly records: number } {
     const { revision, partitions } = this.changedSince(this.#countedTo);
     for (const partition of partitions) {

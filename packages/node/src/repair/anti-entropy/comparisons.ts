@@ -64,7 +64,10 @@ export class Comparisons {
     this.#options = options;
   }
 
-  /** This replica and a live peer, in the current epoch. Throws UNREACHABLE. */
+  /**
+   * Bundles what a comparison with a live peer needs. The connection is bound to the current membership epoch. Throws
+   * UNREACHABLE.
+   */
   with(peerId: string, { onProgress, signal } = UNSUPERVISED): RepairPeers {
     const { runtime, kernel, store, purges, peers, transfers } = this.#options;
     const peer = peers.connectionTo(peerId);
@@ -85,7 +88,11 @@ export class Comparisons {
     };
   }
 
-  /** Rejects like runSession(). It stays in the epoch of `replicas`. With `onlyNeedsPull`, the peer's disk may be full. */
+  /**
+   * Runs a session with a peer, within the membership epoch of `replicas`. If the session cannot finish (needsListing),
+   * copies the partition by listings instead. With `onlyNeedsPull`, it also does so if the peer's disk is full.
+   * Otherwise rejects like runSession().
+   */
   async session(
     partition: string,
     peerId: string,
@@ -107,7 +114,10 @@ export class Comparisons {
     return report;
   }
 
-  /** Returns undefined if the peer does not support exchanges, or on an error, which sessions then report. */
+  /**
+   * Compares many partitions with a peer in one exchange. Returns undefined if the peer does not support exchanges, or
+   * on an error, which the sessions that follow will report.
+   */
   async exchange(
     peerId: string,
     partitions: readonly string[],
@@ -185,7 +195,11 @@ export class Comparisons {
     return left;
   }
 
-  /** Fetches what a session cannot. If the replicas still differ, the peer is asked to do the same. */
+  /**
+   * Fetches a partition by comparing listings, where a session has failed. If the replicas still differ, the peer is
+   * asked to repair its own copy. The outcome's `isWhole` (this node has caught up) is true if the purge watermarks are
+   * equal, since the copy has then stored everything that the peer listed.
+   */
   async #copy(partition: string, { peer, link, signal, onProgress }: RepairPeers): Promise<SessionOutcome> {
     const { store, corruptRecords } = this.#options;
     const there = await peer.call.peer.root.query({ partition });
@@ -215,7 +229,10 @@ export class Comparisons {
   }
 }
 
-/** Sessions fail on a corrupt record, and on counters so sparse that the digest rows exceed a message. */
+/**
+ * Whether a session's error calls for copyByListing() instead. Sessions fail on a corrupt record, and on counters so
+ * sparse that the digest rows exceed a message.
+ */
 export function needsListing(thrown: unknown): boolean {
   const { code } = toMendlogError(thrown);
   return code === 'NOT_FOUND' || code === 'TOO_LARGE';

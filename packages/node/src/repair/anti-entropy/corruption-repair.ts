@@ -1,4 +1,17 @@
-/** Replaces corrupt records with intact copies from other replicas, and tracks the blocks whose records have none. */
+/**
+ * Replaces corrupt records with intact copies from other replicas, and tracks the blocks whose records have none. A
+ * damaged block is forgotten once it is repaired. After a failed attempt, it is in one of these states:
+ *
+ *   peer unreached  a replica did not respond               retried after RETRY_MS, or when a peer comes back
+ *   missing         all responded, and none had a copy      retried after CONFIRM_MS
+ *   lost            it was `missing`, and still is          retried like `peer unreached`; reported as a data loss
+ *
+ * Invariant: a block becomes `lost` only after two attempts in a row in which every other replica responded without an
+ * intact copy.
+ *
+ * Example: a record is corrupt on A and B, and C is down, so A's block is `peer unreached`. When C returns, A fetches
+ * the record from it. If C's copy is corrupt too, the block becomes `missing`, and a second later `lost`.
+ */
 
 import {
   corruptVersionsAround,
@@ -39,7 +52,10 @@ interface CorruptionRepairOptions {
 const PASS_MS = 500;
 /** The wait before a failed repair is tried again. An intact copy may turn up later, with a restored backup. */
 const RETRY_MS = 10_000;
-/** Peers may have removed a record that this node is about to remove too, so a loss must be seen twice. */
+/**
+ * The wait before missing records are requested again to confirm their loss. The peers may only have removed a record
+ * that this node is about to remove too.
+ */
 const CONFIRM_MS = 1000;
 /** The time that a pass spends on checking, and again on repairing. A starting node waits for one pass. */
 const WORK_MS = 450;
@@ -47,7 +63,9 @@ const BATCH_RECORDS = 4096;
 
 interface FailedRepair {
   readonly atMs: number;
-  /** The corrupt records that the block had afterwards. If it has more now, those have not been tried. */
+  /**
+   * The number of corrupt records left in the block after the attempt. If it has more now, those have not been tried.
+   */
   readonly records: number;
   /** `missing`: every peer responded without a copy. `lost`: that has happened twice. */
   readonly state: 'peer unreached' | 'missing' | 'lost';
@@ -74,7 +92,10 @@ export class CorruptionRepair {
     return this.#failureOf(block)?.state === 'lost';
   }
 
-  /** Whether all damage is known, and what is left of it is lost or waits for a peer. */
+  /**
+   * Whether repair has nothing more to do for now: no file awaits a check, and each damaged block is lost or waits for
+   * a peer.
+   */
   get isSettled(): boolean {
     const isDecided = (block: DamagedBlock): boolean => {
       const failed = this.#failureOf(block);
@@ -204,7 +225,7 @@ export class CorruptionRepair {
       if (isOver || this.#passes.isClosed) break;
       const wereLost = blocks.every((block) => this.isLost(block));
       const left = await this.#repairBlocks(partition, blocks);
-      // Asking again for a large loss must not keep the cluster busy.
+      // Limit the retries of lost records per pass, so that a large loss does not keep the cluster busy.
       if (wereLost) retriedRecords += left;
     }
     if (this.#failed.size > failedBefore)
@@ -227,7 +248,7 @@ export class CorruptionRepair {
     }
   }
 
-  /** Resolves to the number of records that are still corrupt. */
+  /** Tries to repair the blocks, and records their new states. Resolves to the number of records still corrupt. */
   async #repairBlocks(partition: string, blocks: readonly DamagedBlock[]): Promise<number> {
     const { runtime, store, placement, peers, log } = this.#options;
     const atMs = runtime.now();

@@ -1,10 +1,11 @@
 /**
  * Detects divergence that no hint accounts for, within seconds and under load.
  *
- * A partition's leader sends its fingerprint to the other replicas after each change, at most once a second.
- * The request follows the leader's writes on their connection, so a healthy replica has passed through that
- * fingerprint. Followers also compare with the leader. A node that is recovering or has pending hints is
- * known to differ, and is skipped.
+ * A fingerprint is a 6-byte hash of a partition's records and watermarks, and each replica remembers its recent ones. A
+ * partition's leader sends its fingerprint to the other replicas after each change, at most once a second. The request
+ * follows the leader's writes on their connection, so a healthy replica has had that fingerprint. Followers also
+ * compare with the leader. A node that is recovering or has pending hints is known to differ, and is skipped. Core's
+ * unverified-partitions.ts decides when a mismatch leads to a repair.
  */
 
 import { type FingerprintSource, type Store, toMendlogError } from '@mendlog/core';
@@ -36,7 +37,7 @@ export interface DivergenceDetectorOptions {
   /** What this node's heartbeats report. */
   readonly status: () => DetectorStatus;
   readonly isPaused: () => boolean;
-  /** `differing` are the peers that did not match. */
+  /** Requests the repair of a diverged partition. `differing` are the peers that did not match. */
   readonly repair: (partition: string, differing: readonly string[]) => Promise<unknown>;
 }
 
@@ -172,7 +173,7 @@ export class DivergenceDetector {
     return verdicts;
   }
 
-  /** Returns no verdicts if the peer does not respond. */
+  /** Sends fingerprints to a peer, and returns a verdict for each. Returns none if the peer does not respond. */
   async #verifyWith(nodeId: string, samples: readonly Sample[]): Promise<ReplicaVerdict[]> {
     if (samples.length === 0) return [];
     try {

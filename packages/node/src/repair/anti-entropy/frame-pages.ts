@@ -3,7 +3,9 @@ import { decodePacked, itemsOf, LIMITS, MendlogError, type Version } from '@mend
 import type { FramesResponse } from '@mendlog/core/quorum';
 import type { PeerConnection } from '../../peers/peers.js';
 
-/** `unread` lists the versions that the peer holds but cannot read. */
+/**
+ * Yields the peer's records with these versions, a page at a time. `unread` lists those that it holds but cannot read.
+ */
 export async function* framePages(
   peer: PeerConnection,
   partition: string,
@@ -19,7 +21,9 @@ export async function* framePages(
   }
 }
 
-/** The records of at least the first version. */
+/**
+ * Requests one page of records by version. The response covers at least the first version, or this throws MALFORMED.
+ */
 export async function framePage(
   peer: PeerConnection,
   request: { partition: string; versions: Version[]; bytesMax?: number },

@@ -131,7 +131,10 @@ export async function pushItems(
   return unread;
 }
 
-/** Rethrows. A full disk is marked as the peer's, since this node can still fetch from it. */
+/**
+ * Rethrows an error from a call to the peer. DISK_FULL is marked with `isPeerFull`, so that the caller knows that this
+ * node can still fetch from the peer.
+ */
 export function blamePeer(cause: unknown): never {
   if (!(cause instanceof MendlogError) || cause.code !== 'DISK_FULL') throw cause;
   throw new MendlogError(cause.code, cause.message, {

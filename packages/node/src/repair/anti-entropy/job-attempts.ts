@@ -39,7 +39,7 @@ export interface JobAttemptsOptions {
   readonly isClosed: () => boolean;
 }
 
-/** Progress is added to a job as it happens, so none is left for its end. */
+/** The progress to pass when an attempt ends. It is zero, because progress is added to the job as it happens. */
 const NO_PROGRESS: JobProgress = { recordsCompared: 0, recordsRepaired: 0, bytesSent: 0, bytesReceived: 0 };
 
 type PlacementCheck = (job: Job, nodeId: string) => boolean;
@@ -50,13 +50,18 @@ interface Attempt {
   readonly onWaiting: () => void;
 }
 
-/** The nodes that an attempt could not visit. */
+/**
+ * The nodes that an attempt could not compare with: those that are down, and those busy with another job's transfer.
+ */
 interface Unvisited {
   readonly dead: readonly string[];
   readonly occupied: readonly string[];
 }
 
-/** Both kinds of attempt call `onWaiting` once only slow peers remain, and reject if a job cannot be stored. */
+/**
+ * Runs attempts of repair jobs. together() and alone() both call `onWaiting` once only slow peers remain, and reject if
+ * a job cannot be stored.
+ */
 export class JobAttempts {
   readonly #options: JobAttemptsOptions;
 
@@ -64,7 +69,10 @@ export class JobAttempts {
     this.#options = options;
   }
 
-  /** The RUNNING state is not persisted: if the node stops, the jobs safely start over. */
+  /**
+   * Runs a batch of jobs, which share their exchanges with each peer. A job that needs a session is requeued to run
+   * alone. The RUNNING state is not persisted: if the node stops, the jobs safely start over.
+   */
   async together(waiting: readonly Job[], onWaiting: () => void): Promise<void> {
     const { runtime, peers, queue, visits, running } = this.#options;
     using attempt = running.begin(waiting);
@@ -103,6 +111,7 @@ export class JobAttempts {
     );
   }
 
+  /** Runs one job, with range streaming and a session for each peer. */
   async alone(waiting: Job, onWaiting: () => void): Promise<void> {
     const { runtime, queue, running, isClosed } = this.#options;
     using attempt = running.begin([waiting]);
@@ -122,7 +131,8 @@ export class JobAttempts {
     } catch (thrown) {
       // The job is stored as RUNNING, and starts over after a restart.
       if (isClosed()) return;
-      // A failure to store its end has set the job back to RUNNING, whether or not it was stopped since.
+      // A stopped job is already back in the queue. But a failure to store the job's end has rolled it back to RUNNING,
+      // so that failure must be handled even if the job was stopped since.
       if (!signal.aborted || isEnding) await this.#fail(job, toMendlogError(thrown), startedMs);
     }
   }
@@ -161,7 +171,7 @@ export class JobAttempts {
     const { runtime, queue, metrics } = this.#options;
     const job = queue.current(started);
     queue.waitFor(job, occupied);
-    // What an occupied node has must still reach the others.
+    // If a busy node was skipped, keep all nodes in the job: the records fetched from it must still reach the others.
     const left = occupied.length > 0 ? job.left : dead;
     if (left.length > 0) return await queue.save(jobLeft(job, NO_PROGRESS, left));
     metrics.jobEnded('completed', (runtime.now() - startedMs) / 1000);
@@ -203,7 +213,10 @@ export class JobAttempts {
     };
   }
 
-  /** Returns a check for a job that starts now. A move may end while it runs, and leave a node without the partition. */
+  /**
+   * Returns a function that tells whether a job that starts now should still compare with a node. A membership change
+   * may end while the job runs, after which that node may not be a replica of the partition.
+   */
   #placementCheck(): PlacementCheck {
     const { view } = this.#options.peers;
     const { epoch } = view;

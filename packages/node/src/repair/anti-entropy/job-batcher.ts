@@ -13,7 +13,7 @@ interface JobBatcherOptions {
   readonly isAlive: (nodeId: string) => boolean;
   /** The nodes that a job still has to visit. */
   readonly leftOf: (job: Job) => readonly string[];
-  /** Whether a job has to wait for an operator, or for nodes that other jobs occupy. */
+  /** Whether a job has to wait for an operator, or for nodes that are busy with other jobs' transfers. */
   readonly isBlocked: (job: Job) => boolean;
 }
 
@@ -48,7 +48,7 @@ export class JobBatcher {
     this.#alone.delete(id);
   }
 
-  /** Returns an empty batch if no job is due. */
+  /** Takes the next jobs to run. Returns an empty batch if no job is due. */
   take(nowMs: number): JobBatch {
     if (this.#waiting().length === 0)
       this.#next = nextJobs(this.#runnable(), nowMs, BATCH_JOBS_MAX).map(({ id }) => id);
@@ -65,7 +65,7 @@ export class JobBatcher {
     return { jobs: [...byPartition.values()], isAlone: false };
   }
 
-  /** Reads the current state of the jobs: a pending job may have gained nodes. */
+  /** Returns the cached next jobs that are still pending. Each is read again, because it may have gained nodes. */
   #waiting(): Job[] {
     return this.#next.flatMap((id) => {
       const job = this.#jobs.get(id);
@@ -73,7 +73,10 @@ export class JobBatcher {
     });
   }
 
-  /** Manual jobs always run, so that they report failures. Other jobs wait until one of their nodes is up. */
+  /**
+   * Yields the pending jobs that are not blocked. An automatic job also waits until one of its nodes is up. A manual
+   * job does not, so that it reports the failure.
+   */
   *#runnable(): Generator<Job> {
     for (const job of this.#jobs.all()) {
       const { reason } = job;

@@ -1,4 +1,7 @@
-/** Pauses, resumes and cancels single jobs, and with them their partitions. Each takes effect at once, and resolves when it is stored. */
+/**
+ * Pauses, resumes and cancels single repair jobs, which also holds or releases the other jobs of their partitions
+ * (core's job-holds.ts). Each command takes effect at once, and resolves when it is stored.
+ */
 import { MendlogError, type Store } from '@mendlog/core';
 import {
   holdEnded,
@@ -28,7 +31,7 @@ interface JobControlOptions {
 }
 
 const JOBS_SHOWN_MAX = 10;
-/** Shorter than the time for which another node waits for the response. */
+/** How long a command waits for the disk. This is less than a node that forwards the command waits for the response. */
 const STORE_MS_MAX = 1500;
 
 /**
@@ -105,11 +108,14 @@ export class JobControl {
     const paused = queue.jobs.openOf(job.partition).find(({ id, isPaused }) => isPaused && id !== job.id);
     if (paused !== undefined) return holds.next(paused, 'paused');
     if (job.reason !== 'manual' || job.startedAtMs !== undefined) return holds.next(job, 'cancelled');
-    // Withdrawing a request that never ran says nothing about automatic repair.
+    // Cancelling a manual job that never ran only withdraws the request, so automatic repair is not held back.
     return known?.state === 'paused' ? holdEnded(known) : undefined;
   }
 
-  /** The pauses whose job is lost or out of reach. This node reports and resumes them in its place. */
+  /**
+   * Returns the paused holds whose job is gone, or is on a node that is down or does not support holds. This node
+   * reports and resumes them on that job's behalf.
+   */
   #orphans(): PartitionHold[] {
     const { peers, queue, holds } = this.#options;
     return holds.paused.filter(({ node, jobId }) =>
@@ -137,7 +143,11 @@ export class JobControl {
     throw new MendlogError('JOB_NOT_WAITING', `job ${jobId} has already ended: it is ${job.status}`);
   }
 
-  /** Detection compares only replicas, and a move discards other nodes' records once they have no job. */
+  /**
+   * Throws JOB_NOT_WAITING if the job must not be cancelled, because it delivers records from a node that is not a
+   * replica. Nothing would replace it: divergence detection compares only replicas, and a membership change discards
+   * such records once they have no job.
+   */
   #expectDispensable(job: Job): void {
     const { store, peers, placement, queue } = this.#options;
     const { id, partition } = job;

@@ -29,7 +29,7 @@ export interface JobQueueOptions {
   readonly peers: Peers;
   readonly placement: Placement;
   readonly visits: Pick<PeerVisits, 'isOccupied'>;
-  /** This node may still hold partitions that the last move took away. */
+  /** Whether this node may still hold partitions that the last membership change moved to other nodes. */
   readonly hasLeftovers: () => boolean;
 }
 
@@ -46,7 +46,7 @@ export class JobQueue {
   readonly holds = new JobHolds(this.#jobs);
   readonly #scheduler: JobBatcher;
   readonly #onQueued: () => void;
-  /** The slow nodes of each open job that is done with its other nodes for now. */
+  /** By job ID, the slow nodes that an unfinished job is waiting for after it has visited its other nodes. */
   readonly #awaited = new Map<string, readonly string[]>();
 
   /** `onQueued` is called once a new or extended job is persisted. */
@@ -62,7 +62,10 @@ export class JobQueue {
     for (const job of options.store.jobs()) this.#jobs.put(jobAfterRestart(job));
   }
 
-  /** A partition that already has a pending job with the same reason is not queued twice. */
+  /**
+   * Queues a job and resolves to its ID. If the partition has a pending job with the same reason, that job is reused
+   * where possible.
+   */
   async add(partition: string, reason: JobReason, options: JobOptions = {}): Promise<string> {
     const self = this.#options.peers.self;
     const others = this.othersOf(partition);
@@ -74,7 +77,7 @@ export class JobQueue {
       );
     }
     const open = this.#jobs.openOf(partition).filter((job) => job.reason === reason);
-    // A recovering store repeats its request until it has everything.
+    // A recovering store repeats its request until it has caught up, so a running job needs no successor.
     const running = open.find(({ status }) => status === 'RUNNING');
     if (running !== undefined && reason === 'new-store') return running.id;
     const pending = open.filter(({ status }) => status === 'PENDING');
@@ -122,7 +125,10 @@ export class JobQueue {
     this.updateAndStore(job);
   }
 
-  /** Unlike `save`, it holds even if the flush fails: a pause and its end must work on a full disk too. */
+  /**
+   * Updates a job in memory, and stores it in the background. Unlike with `save`, the change stays even if the flush
+   * fails, because pausing and resuming must work on a full disk too.
+   */
   updateAndStore(job: Job): void {
     this.#jobs.put(job);
     this.#scheduler.changed();
@@ -168,7 +174,9 @@ export class JobQueue {
     else this.#awaited.set(id, nodeIds);
   }
 
-  /** The live nodes that a job needs next, if other jobs occupy them all. */
+  /**
+   * Returns the live nodes that a job needs next if all are busy with other jobs' slow transfers, and otherwise none.
+   */
   blockersOf(job: Job): readonly string[] {
     const { peers, visits } = this.#options;
     const needed = this.#neededBy(job).filter((nodeId) => peers.isAlive(nodeId));
@@ -179,7 +187,7 @@ export class JobQueue {
     return this.#awaited.get(id) ?? left;
   }
 
-  /** The job with the progress that it has made since. */
+  /** Returns the latest state of a job, including the progress made since `job` was read. */
   current(job: Job): Job {
     return this.#jobs.get(job.id) ?? job;
   }
@@ -195,7 +203,7 @@ export class JobQueue {
     this.#jobs.put(job);
   }
 
-  /** Updates memory first, so that concurrent callers see the job. Rolls back if the flush fails. */
+  /** Persists a job. Memory is updated first, so that concurrent callers see the job, and rolled back on failure. */
   async save(job: Job): Promise<void> {
     const before = this.#jobs.get(job.id);
     this.#jobs.put(job);
@@ -251,8 +259,8 @@ export class JobQueue {
   }
 
   /**
-   * The nodes that a job has yet to compare with. After a move, a job skips former replicas. Their fences would vouch
-   * for purges that they have missed.
+   * The nodes that a job has yet to compare with. After a membership change, a job skips former replicas: the purge
+   * fences that they still have would be taken as proof that they took part in purges that they have missed.
    */
   leftOf({ partition, left }: Job): readonly string[] {
     const { store, peers, placement, hasLeftovers } = this.#options;

@@ -107,7 +107,8 @@ export class JobRunner {
         this.runNext();
       });
     running.catch((error: unknown) => tasksOf(this.#runtime).onUnexpected('repair-jobs', error));
-    // Sessions that were cut off resume one by one, or on a slow link none might get as far as its records.
+    // Jobs that were interrupted or failed resume one at a time. If they shared a slow link, all might time out again
+    // before transferring any records.
     const isConcurrent = isAlone && first.reason === 'divergence' && first.error === undefined;
     if (isConcurrent && this.#background.size < DIVERGENCES_MAX) {
       this.#background.add(running);

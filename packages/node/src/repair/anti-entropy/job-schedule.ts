@@ -43,10 +43,10 @@ export class JobSchedule {
     });
   }
 
-  /** Never rejects. */
+  /** Compares all roots with each live peer for which `isVerified` is false, and queues jobs. Never rejects. */
   async compareAll(isVerified: (nodeId: string) => boolean = () => false): Promise<void> {
     const { log, peers, isPaused } = this.#options;
-    // The new replicas are copying by themselves.
+    // Skip the joint phase of a membership change too, in which the new replicas are copying their partitions anyway.
     if (isPaused() || peers.view.isJoint) return;
     await Promise.all(
       peers.nodeIds.map(async (peerId) => {

@@ -1,6 +1,6 @@
 /**
- * Copies a partition from a peer by comparing listings, page by page in version order. It is slower than a
- * session, but needs no equal watermarks, digests or intact records.
+ * Copies a partition from a peer by comparing listings (the version and hash of every record), page by page in version
+ * order. This is slower than a session, but needs no equal watermarks, digests or intact records.
  */
 
 import {
@@ -37,12 +37,15 @@ export interface CopySource {
   readonly onProgress?: ((more: ProgressReport) => void) | undefined;
 }
 
-/** A record that is replaced during the copy moves to the end. The copy follows it this many times. */
+/**
+ * The most extra pages to list after the last. A record that is overwritten during the copy gets a higher version, so
+ * its replacement may be beyond what was the last page.
+ */
 const EXTRA_PAGES_MAX = 4;
 
 /**
- * Fetches the peer's records, and reports the versions at or below its purge watermark that it lacks.
- * Returns how many records were fetched.
+ * Fetches the peer's records that this replica lacks, and returns how many were fetched. Calls `onAbsent` with the
+ * local versions that the peer lacks, if they are at or below the peer's purge watermark.
  */
 export async function copyByListing(
   source: CopySource,
@@ -101,7 +104,7 @@ async function remoteListing(
   return listing;
 }
 
-/** Returns how many of the versions still existed, and how many of those were new. */
+/** Fetches and stores the wanted records. Returns how many still existed (`found`), and how many were new (`added`). */
 async function fetchVersions(
   source: CopySource,
   wanted: readonly Version[],

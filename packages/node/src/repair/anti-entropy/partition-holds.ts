@@ -1,6 +1,7 @@
 /**
- * Makes this node's jobs obey the holds on partitions (job-holds.ts), wherever those began. It saves them, ends them
- * when their partition is dropped, and tells the live peers of a change. Heartbeats reach the rest (repair-pause.ts).
+ * Applies holds to this node's repair jobs. A hold stops the repair of a partition after an operator has paused or
+ * cancelled one of its jobs, on any node (core's job-holds.ts). This file saves holds, ends them when their partition
+ * is dropped, and notifies the live peers of a change. Heartbeats reach the other peers (repair-pause.ts).
  */
 import type { CatalogEntry } from '@mendlog/core/cluster';
 import {
@@ -39,7 +40,7 @@ export interface PartitionHoldsOptions {
   };
 }
 
-/** Shorter than the time for which an operator's call waits for the disk. */
+/** The timeout for notifying a peer of a hold. It is less than an operator's command waits for the disk. */
 const SPREAD = { timeoutMs: 1000 };
 
 export class PartitionHolds {
@@ -67,7 +68,7 @@ export class PartitionHolds {
     return this.#queue.holds.announced(ofPeers, this.#options.runtime.now());
   }
 
-  /** A hold for a job of this node, later than any other. */
+  /** Creates a hold for a job of this node, with a revision above that of the partition's known hold. */
   next({ id, partition }: Job, state: PartitionHold['state']): PartitionHold {
     const { peers, clocks } = this.#options;
     return {
@@ -81,7 +82,9 @@ export class PartitionHolds {
     };
   }
 
-  /** Takes effect here at once, and resolves when the live peers have responded or timed out. */
+  /**
+   * Applies a hold here at once and sends it to the peers. Resolves when the live peers have responded or timed out.
+   */
   async spread(hold: PartitionHold): Promise<void> {
     const { peers, log } = this.#options;
     const { partition, state } = hold;
@@ -94,7 +97,8 @@ export class PartitionHolds {
         peer,
         partition,
       });
-      // A replica that a job has asked to raise its purge watermark copies by itself.
+      // Stop any purge adoption on the peer: once a job has asked it to raise its purge watermark, it copies the
+      // partition on its own.
       if (peers.features.has(peer, 'hasJobControl')) await calls.stopAdoption.mutate({ partition }, SPREAD);
     };
     await Promise.allSettled(peers.nodeIds.filter((peer) => peer !== peers.self).map(tell));
@@ -133,15 +137,15 @@ export class PartitionHolds {
     const { runtime, holdsFile } = this.#options;
     const { holds, jobs } = this.#queue;
     for (const hold of holdsFile?.load() ?? []) {
-      // Only a peer knows what is left of a cancellation.
+      // The time left of a cancellation is unknown after a restart, so treat it as ended unless a peer announces it.
       if (hold.state !== 'paused') holds.adopt({ ...hold, state: 'ended', leftMs: 0 }, runtime.now());
-      // An earlier release may have run the job since.
+      // End the pause if its job has finished: an earlier release, which ignores pauses, may have run it since.
       else
         holds.adopt(jobs.get(hold.jobId)?.finishedAtMs === undefined ? hold : holdEnded(hold), runtime.now());
     }
     for (const job of jobs.all())
       if (job.isPaused && job.status === 'PENDING')
-        // An earlier release did not record when it paused a job.
+        // A job that an earlier release paused has no `hold`, so its creation time serves as the revision.
         holds.adopt(
           { ...this.next(job, 'paused'), revision: Math.floor(job.createdAtMs), ...job.hold },
           runtime.now(),

@@ -1,13 +1,14 @@
 /**
- * Takes jobs from peer to peer without letting a slow or hung one hold up the others. A visit that is overdue continues,
- * however long it takes, but the job goes on to its next peer. Until it ends, its peer is occupied: no other visit to
- * that peer begins, which also bounds the visits in flight.
+ * Runs a job's comparisons ("visits") with one peer after another, without letting a slow or hung peer hold up the
+ * others. A visit that takes longer than OVERDUE_MS continues in the background, however long it takes, while the job
+ * moves on to its next peer. Until that visit ends, its peer is "occupied": no job begins another visit to it, which
+ * also bounds the visits in flight.
  */
 import type { Runtime } from '@mendlog/transport/runtime';
 
 export interface Tour {
   readonly nodes: readonly string[];
-  /** Resolves to whether all nodes need another visit. A rejection ends the tour. */
+  /** Compares with one node, and resolves to whether all nodes need another visit. A rejection makes run() reject. */
   readonly visit: (nodeId: string) => Promise<boolean>;
   /** Called, repeatedly, while only occupied nodes remain. */
   readonly onWaiting: (nodeIds: readonly string[]) => void;
@@ -15,7 +16,10 @@ export interface Tour {
 
 const VISITS_MAX = 3;
 const OVERDUE_MS = 1000;
-/** Less than OVERDUE_MS, so that a waiting job gets its turn before a new one can occupy the peer. */
+/**
+ * How often a waiting job checks for a free peer. This is less than OVERDUE_MS, so that it starts its visit before a
+ * newer job can occupy the peer.
+ */
 const RECHECK_MS = 250;
 
 export class PeerVisits {
@@ -32,7 +36,9 @@ export class PeerVisits {
     return false;
   }
 
-  /** Returns the nodes that still need a visit, because other jobs occupy them. */
+  /**
+   * Visits each node, up to VISITS_MAX times. Returns the nodes that still need a visit because other jobs occupy them.
+   */
   async run({ nodes, visit, onWaiting }: Tour): Promise<string[]> {
     const due = new Set(nodes);
     const counts = new Map<string, number>();

@@ -4,7 +4,12 @@
  *
  *   fetch all records of a peer with the watermark --> discard the keys it lacks --> raise the watermark
  *
- * If interrupted or backed up at any point, the replica has lost no live record and claims none it lacks.
+ * Invariant: if it is interrupted or backed up at any point, the replica has lost no live record, and its watermark
+ * covers no live record that it lacks. The exception is an engine without Store.adoptPurge, which drops everything up
+ * to the watermark first and then fetches it again.
+ *
+ * Example: C is restored from a backup that has key k. Since then, A and B have deleted k and purged the tombstone. C
+ * copies A's records, discards k because A lacks it, and only then raises its own watermark.
  */
 
 import { APPEND_NAMESPACE, frameKey, MendlogError, type Store, type Version } from '@mendlog/core';
@@ -22,7 +27,10 @@ export interface PurgeAdoptionOptions {
   readonly transfers: Transfers;
   readonly placement: Pick<Placement, 'replicaSet'>;
   readonly corruptRecords: CorruptionRepair;
-  /** Writes coordinated here during recovery may have low counters, but are newer than the purge. */
+  /**
+   * Returns the version origins of the writes that this node coordinated while recovering. Those may have low counters,
+   * but are newer than the purge, so they must not be discarded.
+   */
   readonly recoveryOrigins: () => readonly string[];
 }
 
@@ -35,7 +43,10 @@ export class PurgeAdoption {
     this.#options = options;
   }
 
-  /** Returns the number of records fetched. Rejects with UNAVAILABLE if no live peer has the watermark. */
+  /**
+   * Raises a partition's purge watermark to `counter`, after copying from a peer if this replica missed the proof.
+   * Returns the number of records fetched. Rejects with UNAVAILABLE if no live peer has the watermark.
+   */
   async raise(partition: string, counter: number, onProgress?: CopySource['onProgress']): Promise<number> {
     const { store } = this.#options;
     // Up to its fence, this replica took part in the proof. Up to the trim watermark, it has nothing to lose.
@@ -61,7 +72,7 @@ export class PurgeAdoption {
     return fetched;
   }
 
-  /** Interrupts a partition's adoption, or all. The records that they have fetched stay. */
+  /** Aborts the adoption of one partition, or of all by default. The records fetched so far are kept. */
   stop(partition?: string): void {
     for (const [name, stop] of this.#stops)
       if (partition === undefined || name === partition) stop.abort(stoppedByOperator());

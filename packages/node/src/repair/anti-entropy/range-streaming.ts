@@ -1,4 +1,8 @@
-/** Streams long missing ranges before a session finds the rest. Fetches a page while storing the last. */
+/**
+ * Fetches long counter ranges that this replica lacks, before a session finds the remaining differences. Each page is
+ * fetched while the previous one is stored. Between stores of the same format, a page may be a "shipment": storage
+ * blocks sent as they are on disk.
+ */
 
 import { decodePacked, encodePacked, type IndexRange, MendlogError, type Store } from '@mendlog/core';
 import { firstGap, missingByRows, missingRanges, RANGE_ROWS, streamedPage } from '@mendlog/core/repair';
@@ -13,14 +17,20 @@ interface RangeRequest extends IndexRange {
   readonly bytesMax?: number | undefined;
 }
 
-/** Blocks cannot be cut, and are worth a page that is this many times too large. */
+/** The factor by which a shipment may exceed the requested page size, since its blocks cannot be split. */
 const SHIPMENT_EXCESS_MAX = 2;
-/** Under a rate limit with smaller pages, the records of a shipment would be a burst of over a second. */
+/**
+ * The smallest page size, as set by the rate limit, at which shipments are requested. Below it, one shipment would use
+ * more than a second's worth of the limit.
+ */
 const SHIPMENT_PAGE_BYTES_MIN = 200_000;
-/** Where counters are sparse, the peer has the same gaps. After this many empty ones, a session takes over. */
+/**
+ * The number of fetches that add no record after which the range is left to a session. Where counters are sparse, the
+ * peer has the same gaps as this replica.
+ */
 const EMPTY_GAPS_MAX = 8;
 
-/** The first page of a range. */
+/** Serves the first page of a range: a shipment if the caller's format matches and it fits, or else single records. */
 export function serveRange(
   store: Store,
   { partition, format, bytesMax, from, to }: RangeRequest,
@@ -53,7 +63,10 @@ export async function streamRanges(replicas: RepairPeers, partition: string): Pr
   for (const range of missingRanges(ours, rows)) await streamRange(replicas, partition, range);
 }
 
-/** Skips what this replica holds, so a stream that was cut off resumes where it ended. */
+/**
+ * Fetches the gaps in one range. Segments with local records are skipped, so an interrupted stream resumes where it
+ * ended.
+ */
 async function streamRange(replicas: RepairPeers, partition: string, range: IndexRange): Promise<void> {
   const { runtime, store, link, signal } = replicas;
   const { to } = range;
@@ -78,7 +91,7 @@ async function streamRange(replicas: RepairPeers, partition: string, range: Inde
                 if (added === 0) emptyGaps++;
               })
         ).finally(claim.release);
-        // It is awaited only after the next page has arrived.
+        // Avoid an unhandled rejection: `storing` is awaited only after the next page has arrived.
         storing.catch(() => undefined);
         if (backoffMs > 0) await runtime.pause(backoffMs);
       } catch (thrown) {
@@ -109,7 +122,7 @@ async function fetchPage(
   return page;
 }
 
-/** Returns the number of new records. */
+/** Stores a fetched page, and returns the number of new records. */
 async function storePage(
   { store: { shipping }, link, onProgress }: RepairPeers,
   partition: string,

@@ -1,7 +1,7 @@
 /**
- * The pause of all jobs, on this node or in the whole cluster. The cluster's pause and the holds on single partitions
- * spread with heartbeats. A node that restarts therefore learns of them from the response that makes a peer alive,
- * before it can repair with that peer.
+ * Pauses all repair jobs, on this node or in the whole cluster. The cluster's pause and the holds on single partitions
+ * (core's job-holds.ts) spread with heartbeats. A node that restarts therefore learns of them from the same response
+ * that marks a peer as alive, before it can repair with that peer.
  */
 import type { PartitionHold } from '@mendlog/core/repair';
 import type { Log } from '../../common/log.js';
@@ -25,7 +25,8 @@ export class RepairPause {
   constructor(options: RepairPauseOptions) {
     this.#options = options;
     options.peers.onHeartbeat((nodeId, { repairPause, holds = [] }) => {
-      // A resume of all jobs lifts cancellations, but not those that its sender has seen since.
+      // Adopt the pause state before the holds. A resume lifts all cancellations, and must not lift those that the
+      // sender has seen since.
       if (repairPause) this.adopt(repairPause);
       for (const hold of holds) options.antiEntropy.holds.adopt(hold);
       this.#heard.set(nodeId, holds);
@@ -55,7 +56,10 @@ export class RepairPause {
     return pause;
   }
 
-  /** Resuming also ends the cluster's pause, which would otherwise return with this node's next restart. */
+  /**
+   * Pauses or resumes repair on this node. Resuming also ends a pause of the whole cluster, which would otherwise
+   * return with this node's next restart.
+   */
   setHere(isPaused: boolean): void {
     if (isPaused || !this.#ofCluster?.isPaused) this.#apply(isPaused);
     else this.adopt({ isPaused, revision: this.#ofCluster.revision + 1 });

@@ -20,14 +20,17 @@ import { adoptTrim } from './adopt-trim.js';
 import { blamePeer, pullItems, pushItems } from './item-transfer.js';
 import type { RepairPeers } from './session-peers.js';
 
-/** Runs one anti-entropy session to its end. Message envelopes do not count as bytes of progress. */
+/**
+ * Runs one anti-entropy session to its end. If it meets corrupt records, it transfers the others and then rejects with
+ * NOT_FOUND. The bytes that it reports as progress exclude message envelopes.
+ */
 export async function runSession(
   replicas: RepairPeers,
   partition: string,
   options: SessionOptions & {
     /**
-     * If set, records that disappear from the peer before they are pulled (overwritten, trimmed or purged) do not make
-     * the outcome's `isWhole` false. The caller must fetch any newer versions itself.
+     * If set, this node counts as caught up (SessionOutcome.isWhole) even if records disappear from the peer before
+     * they are pulled, by being overwritten, trimmed or purged. The caller must fetch any newer versions itself.
      */
     readonly ignoresReplaced?: boolean;
   } = {},

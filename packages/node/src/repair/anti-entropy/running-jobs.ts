@@ -1,6 +1,7 @@
 /**
- * The attempts in flight, and the meters of unfinished jobs. Stopping an attempt aborts its transfers and returns its
- * jobs to the queue at once, so a paused job holds nothing. It resumes by comparing again, which skips what has arrived.
+ * Tracks the job attempts in flight, and the progress of unfinished jobs. Stopping an attempt aborts its transfers and
+ * returns its jobs to the queue at once, so a paused job holds no resources. A job resumes by comparing again, which
+ * skips the records that have arrived.
  */
 import { type Job, JobMeter, type JobPace, type ProgressReport } from '@mendlog/core/repair';
 import type { Clock } from '@mendlog/transport/runtime';
@@ -19,7 +20,10 @@ export class RunningJobs {
     this.#queue = queue;
   }
 
-  /** Once its signal has aborted, the attempt must not change the status of its jobs. */
+  /**
+   * Registers an attempt of these jobs, until the result is disposed. Once the returned signal has aborted, the attempt
+   * must not change the status of its jobs.
+   */
   begin(jobs: readonly Job[]): { readonly signal: AbortSignal } & Disposable {
     const attempt = new AbortController();
     this.#attempts.set(attempt, jobs);
@@ -37,7 +41,7 @@ export class RunningJobs {
     };
   }
 
-  /** Stops each attempt that includes such a job. The other jobs of a batch start again by themselves. */
+  /** Stops each attempt with a job that matches `isMeant`. The other jobs of its batch are requeued and run again. */
   stop(isMeant: (job: Job) => boolean): void {
     for (const [attempt, jobs] of this.#attempts) {
       if (!jobs.some(isMeant)) continue;

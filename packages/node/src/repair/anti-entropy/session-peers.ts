@@ -13,9 +13,9 @@ export interface RepairPeers {
   /** Called after each page, so that a transfer that fails later is counted too. Only new records count as repaired. */
   readonly onProgress: (partition: string, more: ProgressReport) => void;
   readonly link: HealingLink;
-  /** Ends waits for the intake. The calls of `peer` must follow it too. */
+  /** Aborts the transfer while it waits for a claim or the rate limit. Calls through `peer` must abort on it too. */
   readonly signal?: AbortSignal | undefined;
-  /** See PurgeAdoption. */
+  /** Raises the local purge watermark, after fetching a peer's records if necessary. See PurgeAdoption. */
   readonly purges: {
     raise(partition: string, counter: number, onProgress: (more: ProgressReport) => void): Promise<number>;
   };

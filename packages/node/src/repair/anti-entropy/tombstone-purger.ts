@@ -39,7 +39,9 @@ export interface TombstonePurgerOptions {
   readonly ended: (outcome: PurgeOutcome | 'failed') => void;
 }
 
-/** Resolves to how far into these counters tombstones may be removed. */
+/**
+ * Resolves to the highest counter in the range up to which tombstones may be removed, as consumers may still need them.
+ */
 type PurgeLimit = (partition: string, counters: { from: number; to: number }) => Promise<number>;
 
 export class TombstonePurger {
@@ -73,7 +75,7 @@ export class TombstonePurger {
   async #runPass(): Promise<void> {
     const { store, peers, placement } = this.#options;
     const { epoch, move } = peers.view.current;
-    // A new replica would miss the proof.
+    // Purge nothing during a membership change, because a new replica would take no part in the proof.
     if (move !== undefined) return;
     const placedHere = new Set<string>();
     const due: { partition: string; settledHead: number }[] = [];
@@ -96,7 +98,8 @@ export class TombstonePurger {
 
   async #round(partition: string, settledHead: number): Promise<void> {
     const { runtime, store, log, ended } = this.#options;
-    // A higher fence would exclude old imports for nothing, and a higher watermark would report false gaps.
+    // Go no further than the last tombstone. A higher fence would needlessly reject imports of old records, and a
+    // higher purge watermark would make readers report gaps where nothing was removed.
     const lastUpTo = (counter: number): Promise<number> =>
       runCooperatively(runtime, lastTombstone(store, partition, counter));
     const limit = (to: number) => {
@@ -118,7 +121,10 @@ export class TombstonePurger {
     }
   }
 
-  /** Once the replicas are proven identical up to a counter, `limit` says how much of that to purge. */
+  /**
+   * Drives core's purge state machine to its end. Once the replicas are proven identical up to a counter, `limit`
+   * returns the counter up to which to purge.
+   */
   async #run(
     partition: string,
     settledHead: number,

@@ -6,7 +6,9 @@ import { recordsIn, type Slices, TYPICAL_RECORD_BYTES } from '../transfer/healin
 export class DueHints {
   readonly hints: StoredHintBatch[] = [];
   readonly records: PartitionFrame[] = [];
-  /** The partitions of which some hinted records could not be read: they were corrupt, or not flushed yet. */
+  /**
+   * The partitions in which some hinted records could not be read: they were overwritten, corrupt or not flushed yet.
+   */
   readonly unread = new Set<string>();
   readonly #store: Store;
   readonly #slices: Slices;

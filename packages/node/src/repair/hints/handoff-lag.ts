@@ -1,6 +1,6 @@
 /**
- * Tracks how long a write at ANY may have been waiting in some node's hints. Until it is handed off, no replica knows
- * of it.
+ * Tracks how long a write at consistency ANY may have been waiting in some node's hints. Until such a write is handed
+ * off, no replica knows of it.
  */
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { Peers } from '../../peers/peers.js';
@@ -14,7 +14,7 @@ export interface HandoffLagOptions {
 
 export class HandoffLag {
   readonly #options: HandoffLagOptions;
-  /** When each node was last known to hold no such write, on the monotonic clock. */
+  /** When each node was last known to hold no hint that carries records, on the monotonic clock. */
   readonly #emptyMs = new Map<string, number>();
 
   constructor(options: HandoffLagOptions) {
@@ -25,8 +25,8 @@ export class HandoffLag {
   }
 
   /**
-   * How long ago a write may have been made that is still only in a hint. It grows while a member is down. Undefined
-   * if one has not been seen without such writes since the start.
+   * Returns an upper bound on the age of any write that exists only in a hint. The bound grows while a member is down.
+   * Undefined if some member has not been seen without such hints since this process started.
    */
   currentMs(): number | undefined {
     const { runtime, peers, hints } = this.#options;

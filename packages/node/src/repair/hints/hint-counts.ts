@@ -79,7 +79,7 @@ export class HintCounts {
     this.#count(hint, -1);
   }
 
-  /** Some of the hint's records were dropped, and `rest` holds the others. */
+  /** Accounts for a hint from which an operator has dropped some records. `rest` is the hint with the others. */
   shrunk(hint: HintBatch, rest: HintBatch): void {
     this.ended(hint, 'dropped', rest);
     this.found(rest);

@@ -1,9 +1,9 @@
 /**
- * Joins the small hints of a target while it is down. Each commit leaves a hint, and listing, decoding and deleting a
- * hint costs a replay more than sending its record does.
+ * Merges the small hints of a target while it is down. Each commit leaves a hint, and during a replay, listing,
+ * decoding and deleting a hint costs more than sending its record does.
  *
- * The joined hint replaces the first of its parts, and is flushed before the others are deleted. A crash between the two
- * steps leaves some versions in two hints, and the target ignores their second delivery.
+ * The joined hint replaces the first of its parts, and is flushed before the others are deleted. A crash between the
+ * two steps leaves some versions in two hints, and the target ignores their second delivery.
  */
 import { LIMITS, type Store, type StoredHintBatch } from '@mendlog/core';
 import { type HintPolicy, hintedRecords, hintedVersions } from '@mendlog/core/repair';

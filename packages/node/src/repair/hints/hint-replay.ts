@@ -2,13 +2,25 @@
  * Replays one target's hints according to core's plan. Hints that end without being delivered are reported,
  * so that anti-entropy repairs the target. A replay never creates hints.
  *
- *   pending --> read its records --> the target flushes them --> replayed
- *          \--> expired, or failed too often --> a repair job for its partitions
+ *   pending --the target has responded to its records--> deleted as replayed
+ *      |------the delivery failed----------------------> pending; retried alone after a backoff, unless the network
+ *      |                                                 or load was the cause, which uses up no attempt
+ *      '------expired, failed too often, or corrupt----> deleted, and then a repair job is requested
  *
- * Invariant: a hint is deleted only after its target has flushed its records, or when anti-entropy takes over.
+ * A job is also requested after a replay, if the target's fence rejected records or this node could not read some, and
+ * after redirecting a hint whose target is not a replica any more.
  *
- * Example: C was down while A coordinated versions 10 to 12. When C is back, A reads those records from its own log, sends
- * them, and deletes the hint. If A crashes before that, it sends them again, and C ignores what it already has.
+ * Invariant: when a replay deletes a hint, either the target has flushed all of the hint's untrimmed records, or a
+ * repair is requested right after the deletion.
+ *
+ * The deletion comes first, and the request (`onLost`) is neither atomic with it nor awaited. If the node crashes in
+ * between, or the job cannot be queued, there is neither a hint nor a job. The target then lacks the records until
+ * divergence detection, a scheduled comparison or read repair finds the difference. No repair can restore a write at
+ * consistency ANY whose only copy was in a discarded hint.
+ *
+ * Example: C was down while A coordinated versions 10 to 12. When C is back, A reads those records from its own log,
+ * sends them, and deletes the hint. If A crashes before the deletion, it sends them again, and C ignores what it
+ * already has.
  */
 
 import {
@@ -51,7 +63,7 @@ export interface HintReplayOptions {
   readonly log: Log;
   /** The clock for hint expiry. It must not jump ahead with the wall clock. */
   readonly nowMs: () => number;
-  /** Called with the target and partitions of hints that ended without being delivered. */
+  /** Requests a repair for hints that were not fully delivered. Called after the hints have been deleted. */
   readonly onLost: (target: string, partitions: readonly string[]) => void;
   /** Called with the target of a discarded hint that is so corrupt that its partitions are unknown. */
   readonly onUnreadable: (target: string) => void;
@@ -89,7 +101,10 @@ export class HintReplay {
     }
   }
 
-  /** Reads a page's worth of the oldest due hints, and ends those on the way that cannot be sent. */
+  /**
+   * Reads the oldest due hints and their records, up to one page. Along the way, it discards expired, failed and
+   * corrupt hints, and redirects obsolete ones.
+   */
   async #collect({ target, isUrgent, isOver }: Round): Promise<DueHints> {
     const { store, peers, policy, nowMs, redirect, transfers } = this.#options;
     const all = new DueHints(

@@ -28,9 +28,12 @@ interface CorruptFrame extends PartitionCount {
 }
 
 export class DeliveryCounter {
-  /** The store to use in place of the given one. */
+  /** A wrapper of the given store that counts the repairs applied through it. Use it in place of the original. */
   readonly store: CompleteStore;
-  /** When this replica last may have missed a write. */
+  /**
+   * The latest time at which this replica may have missed a write. A repaired record from before then counts as missed,
+   * even if it is young enough to be in flight.
+   */
   troubledMs = Number.POSITIVE_INFINITY;
   /** Whether a membership change is copying the partition to this node, which is no repair. */
   isMovingIn: (partition: string) => boolean = () => false;
@@ -86,17 +89,17 @@ export class DeliveryCounter {
     if (counts.length > 0) this.#recorder.event({ kind, node: this.#self, counts, startMs });
   }
 
-  /** The most that each group can add. */
+  /** Returns, for each group, the most records that can count as repaired by storing it. */
   #expected(kind: EntryKind, groups: readonly PackedGroup[], nowMs: number): PartitionCount[] {
     const whole = ({ partition, ends, bytes }: PackedGroup): PartitionCount => ({
       partitionId: partition,
       records: ends.length,
       bytes: bytes.length,
     });
-    // An offer has left out the hinted records that this replica holds.
+    // Count hinted groups in full: the sender has already left out the records that this replica holds.
     if (kind === 'hints-replayed') return groups.map(whole);
     const missedToMs = Math.max(nowMs - IN_FLIGHT_MS, this.troubledMs);
-    // The store reports one number for all partitions.
+    // The store reports one total for all groups, so with several partitions each one's share must be looked up.
     const isMixed = groups.some(({ partition }) => partition !== groups[0]?.partition);
     try {
       return groups

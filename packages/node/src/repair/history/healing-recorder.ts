@@ -1,4 +1,4 @@
-/** Takes the events of healing into the history and the metrics. It only updates memory, so it delays no write. */
+/** Records healing events in the history and the metrics. It only updates memory, so it delays no write. */
 import { type HintBatch, VERSION_BYTES } from '@mendlog/core';
 import {
   type EntryKind,
@@ -22,7 +22,7 @@ interface RecorderOptions {
 
 export class HealingRecorder {
   readonly log: HistoryLog;
-  /** Set by the state watcher, which starts later. */
+  /** Brings the recorded states, such as outages, up to date. Set once the StateWatcher exists, which starts later. */
   observeStates: () => void = () => {};
   readonly #options: RecorderOptions;
   #clocks: Clocks | undefined;
@@ -32,12 +32,14 @@ export class HealingRecorder {
     this.log = new HistoryLog(options.self, options.runtime.randomUUID().slice(-12), options.saved);
   }
 
-  /** The common time. */
+  /** The current time for history entries: the wall clock, corrected to agree with the cluster (Clocks.commonMs). */
   get nowMs(): number {
     return this.#clocks?.commonMs() ?? this.#options.runtime.wallMs();
   }
 
-  /** Call once the clocks exist, which is later than the recorder. */
+  /**
+   * Switches from the wall clock to the cluster's corrected time. Call once `Clocks` exists, which is created later.
+   */
   useClocks(clocks: Clocks): void {
     const correct = (byMs = 0): void => {
       if (byMs !== 0) this.log.shift(byMs);
@@ -77,7 +79,7 @@ export class HealingRecorder {
     this.event({ kind: 'hints-stored', node: hint.target, counts: hintCounts(hint) });
   }
 
-  /** `rest` is what remains of the hint. */
+  /** Records that a hint's records were dropped. If only some were, `rest` is the hint with the others. */
   hintDropped(hint: HintBatch, reason: string, rest?: HintBatch): void {
     this.event({ kind: 'hints-dropped', node: hint.target, reason, counts: hintCounts(hint, rest) });
   }

@@ -1,6 +1,6 @@
 /**
- * Sends this node's changed entries to the next two live nodes, so that they outlast its outage or its disk. A node
- * that may have lost its own entries gets the copies back.
+ * Sends this node's changed healing history entries to the next two live nodes, so that they survive its outage or the
+ * loss of its disk. A node that has restarted may have lost its own entries, so it gets the copies back.
  */
 import { HISTORY_ENTRIES_MAX, type HistoryEntry } from '@mendlog/core/repair';
 import type { Peers } from '../../peers/peers.js';
@@ -75,7 +75,7 @@ export class HistoryCopies {
       .slice(-HISTORY_ENTRIES_MAX);
   }
 
-  /** Sends the newest entries, and resolves to the others. */
+  /** Sends one page with the newest of the due entries, and resolves to those that remain. */
   async #sendPage(nodeId: string, due: readonly HistoryEntry[]): Promise<HistoryEntry[]> {
     if (due.length === 0) return [];
     const entries = due.slice(-PAGE_ENTRIES);

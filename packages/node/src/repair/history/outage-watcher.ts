@@ -2,7 +2,7 @@
 import type { Peers } from '../../peers/peers.js';
 import type { HealingRecorder } from './healing-recorder.js';
 
-/** Nodes start in any order, so a peer that has not been up yet gets this long. */
+/** How long after this node's start a peer that has not been seen yet is recorded as down. Nodes start in any order. */
 const START_GRACE_MS = 30_000;
 
 export interface OutageParts {
@@ -17,7 +17,7 @@ export class OutageWatcher {
   readonly #uptimeMs: () => number;
   /** The peers that should be up from the start. A new cluster has none. */
   readonly #expected: readonly string[];
-  /** The process of each peer that has been up. */
+  /** The last process ID reported by each peer that has been up. A different one means that the peer restarted. */
   readonly #processes = new Map<string, string | undefined>();
   readonly #down = new Set<string>();
 

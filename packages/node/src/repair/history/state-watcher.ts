@@ -1,15 +1,20 @@
-/** Records the states of this node by looking at its parts, which therefore need not know about the history. */
+/**
+ * Records this node's states, such as recovering or refusing writes, in the healing history. It polls the node's
+ * components, which therefore need not know about the history.
+ */
 
 import type { DamagedBlock, DiskTrouble } from '@mendlog/core';
 import { type NodeLoss, rangesOfBlocks } from '@mendlog/core/repair';
 import type { DeliveryCounter } from './delivery-counter.js';
 import { type OutageParts, OutageWatcher } from './outage-watcher.js';
 
-/** Trouble is taken to last until the next look, which comes sooner than this. */
+/** How long a replica that may be missing writes is assumed to stay so. The next observation comes sooner than this. */
 const TROUBLE_MS = 500;
-/** How long after its start a node may step aside without any fault, because it is still connecting to its peers. */
+/**
+ * How long after its start a node may decline to coordinate without any fault, because it is still connecting to peers.
+ */
 const CONNECTING_MS = 10_000;
-/** The nodes of a new cluster are in sync sooner than this. */
+/** How long a store may be out of sync before that alone counts as a recovery. A new cluster is in sync sooner. */
 const FOUNDING_MS = 3000;
 
 interface StateParts extends OutageParts {
@@ -51,7 +56,8 @@ export class StateWatcher {
     const { peers, recorder, recovery, deliveries } = this.#parts;
     const { self, conditions } = peers;
     const { aside } = conditions;
-    // Distance is no fault, and catching up is part of an outage.
+    // Ignore two reasons for not coordinating: being far from the peers is no fault, and catching up is recorded as
+    // part of an outage.
     const reason = aside === 'distance' || aside === 'catching up' ? undefined : aside;
     const isConnecting = reason !== 'disk' && this.#uptimeMs() < CONNECTING_MS;
     recorder.state(this.#hasCoordinated && !isConnecting && reason !== undefined, {
@@ -67,7 +73,10 @@ export class StateWatcher {
     this.#hasCoordinated ||= reason === undefined;
   }
 
-  /** Every new store begins out of sync. That is a recovery only if there is something to copy or wait for. */
+  /**
+   * Records this node's recovery. Every new store begins out of sync, so it counts as a recovery only if there is
+   * something to copy or wait for.
+   */
   #observeRecovery(): void {
     const { peers, recorder, recovery, deliveries } = this.#parts;
     const { merkleRecords } = deliveries;

@@ -16,7 +16,7 @@ interface HintParts {
 /** Records a loss unless other hints or the replicas have all of the records. Call before the hint is deleted. */
 export async function recordCorruptHint(parts: HintParts, hint: StoredHintBatch): Promise<void> {
   const { store, peers, losses } = parts;
-  // The hints of one write have consecutive numbers.
+  // Look for other copies only in nearby hints: the hints of one write have consecutive sequence numbers.
   const nearby = {
     after: Math.max(0, hint.sequence - 2 * peers.nodeIds.length),
     limit: 4 * peers.nodeIds.length,
@@ -38,7 +38,7 @@ export async function recordCorruptHint(parts: HintParts, hint: StoredHintBatch)
     );
     if (left.length === 0) continue;
     const { from, to } = counterSpan(left);
-    // A replica that is down may have them, or have replaced them, so none is known to be lost.
+    // Report 0 records as certainly lost: a replica that is down may have them, or they may have been overwritten.
     partitions.push({ partitionId: partition, records: 0, fromId: from, toId: to });
   }
   if (partitions.length > 0)
@@ -56,7 +56,7 @@ async function absentFromReplicas(
       for await (const { frames } of framePages(peers.connectionTo(node), partition, [...left.values()]))
         for (const frame of frames) left.delete(formatVersion(frameVersion(frame)));
     } catch {
-      // A replica that cannot be asked vouches for nothing.
+      // The records still count as absent if a replica cannot be asked.
     }
   }
   return [...left.values()];

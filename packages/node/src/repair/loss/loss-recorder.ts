@@ -1,6 +1,7 @@
 /**
- * Keeps this node's record of losses (core's loss-entry.ts) current, saves it, and warns of each loss once per process.
- * Every report updates the record first, so none can fall between the end of a recovery and its verdict.
+ * Keeps this node's list of data losses (core's loss-entry.ts) current, saves it, and warns of each loss once per
+ * process. Methods that report losses update the list first, so no report can show a finished recovery without the
+ * losses that it has revealed.
  */
 import { createHash } from 'node:crypto';
 import { type DamagedBlock, damagedBlocks, messageOf } from '@mendlog/core';
@@ -34,7 +35,7 @@ interface LossParts extends RecoveredParts {
   readonly log: Log;
 }
 
-/** Live peers have closed their copies of a loss well within this time. */
+/** How long a closed loss is still reported by recent(). Live peers close their copies of it well within this time. */
 const SPREAD_MS = 10_000;
 
 export class LossRecorder implements LossWitness {
@@ -44,7 +45,7 @@ export class LossRecorder implements LossWitness {
   readonly #recovering = new Map<string, boolean>();
   #warned = new Set<string>();
   #added = 0;
-  /** The store whose recovery the entries have been judged by. */
+  /** The ID of the store after whose recovery the entries were last evaluated, so that this happens once per store. */
   #judgedStore: string | undefined;
   #isUnsaved: boolean;
   #isSaving = false;
@@ -54,7 +55,8 @@ export class LossRecorder implements LossWitness {
     this.#parts = parts;
     this.#storage = parts.lossStorage ?? inMemory();
     this.#isUnsaved = this.#storage.entries.some(isOpenLoss);
-    // Before recovery changes the partitions that the damage has spared.
+    // Update now, while undamaged partitions still match their digests from the last shutdown. Recovery may change
+    // them.
     if (this.#isUnsaved) this.update();
   }
 
@@ -98,7 +100,7 @@ export class LossRecorder implements LossWitness {
     return unacknowledged(this.#storage.entries, damagedBlocks(this.#parts.store));
   }
 
-  /** Resolves when the acknowledgement is flushed. */
+  /** Marks a loss as acknowledged by an operator, and resolves when that is flushed. */
   async acknowledge(id: string, closedMs: number): Promise<void> {
     const before = this.#storage.entries.find((entry) => entry.id === id && entry.status === 'lost');
     if (before === undefined) return;
@@ -133,12 +135,12 @@ export class LossRecorder implements LossWitness {
 
   onPeerState({ node, votes, cluster }: Pick<HeartbeatRequest, 'node' | 'votes' | 'cluster'>): void {
     if (votes || !this.#parts.peers.voters.includes(node)) return;
-    // A recovery that has just ended did not overlap this one.
+    // Evaluate the entries before noting the peer: if this node's recovery has just ended, the two did not overlap.
     if (!this.#recovering.has(node)) this.update();
     this.#recovering.set(node, this.#recovering.get(node) === true || cluster?.isRestored === true);
   }
 
-  /** The record stays as it is while the store cannot be read. */
+  /** Re-evaluates the entries against the store, and saves any change. Does nothing while the store cannot be read. */
   update(): void {
     if (this.#isClosed) return;
     try {
@@ -148,7 +150,7 @@ export class LossRecorder implements LossWitness {
     }
   }
 
-  /** Call while the store is open. Closing the store waits for the last save. */
+  /** Updates the entries for the last time. Call this before closing the store, which waits for the last save. */
   close(): void {
     this.update();
     this.#isClosed = true;
@@ -164,7 +166,7 @@ export class LossRecorder implements LossWitness {
         const now = recoveredStore(this.#parts);
         const current = withoutComplete(this.#withPeers(entry), now);
         const verdict = recovery.isInSync && isOpenLoss(current) ? judgeMissingWrites(current, now) : current;
-        // Replacing a disk is routine, and the history has its recovery.
+        // Drop the entry if a replaced disk lost nothing: that is routine, and the healing history shows the recovery.
         return verdict.status === 'repaired' && verdict.cause === 'replaced store' ? [] : verdict;
       }
       if (entry.status !== 'lost' || entry.node !== undefined) return entry;
@@ -179,8 +181,8 @@ export class LossRecorder implements LossWitness {
   }
 
   /**
-   * Adds what is known about the peers to an entry. If the cluster was founded again, no node has the old records,
-   * whether it was seen recovering or not.
+   * Adds to an entry's evidence which peers were recovering or restored at the same time. If the cluster was founded
+   * again, no node has the old records, so all peers count as recovering.
    */
   #withPeers(entry: LossEntry): LossEntry {
     const { self, peers, lineage } = this.#parts;
@@ -252,7 +254,7 @@ export class LossRecorder implements LossWitness {
 
 function reported({ evidence: _, accepted: __, ...loss }: LossEntry): NodeLoss {
   if (loss.cause !== 'corrupt records' || loss.isExact) return withFirstPartitions(loss);
-  // The records that have been counted so far do not bound the others.
+  // Omit the ID and time bounds while the count is incomplete, since more corrupt records may be outside them.
   const partitions = loss.partitions.map((range) => ({ ...range, fromId: null, toId: null }));
   return withFirstPartitions({ ...loss, partitions, fromMs: null, toMs: null });
 }

@@ -31,7 +31,7 @@ export function lossSummary(loss: LossFacts): string {
   return sentences.filter(Boolean).join(' ');
 }
 
-/** Empty unless the loss awaits an operator. */
+/** Returns advice on what to do about a loss, or an empty string unless the loss awaits an operator. */
 export function lossAdvice({ id, cause, status, setAside }: LossFacts): string {
   if (status !== 'lost') return '';
   const places = listed(setAside.map(({ path }) => path));
@@ -60,7 +60,7 @@ function partitionsOf({ partitions, hasMorePartitions }: LossFacts): string {
   return hasMorePartitions ? `${known} (and possibly others)` : known;
 }
 
-/** Whole seconds, rounded outwards. */
+/** Describes when the lost data was written, rounded outwards to whole seconds. Empty if that is unknown. */
 function periodOf({ writtenFrom, writtenTo }: LossFacts, verb: string): string {
   const clock = (time: string, round: typeof Math.floor): string =>
     new Date(1000 * round(Date.parse(time) / 1000)).toISOString().replace('T', ' ').slice(0, -5);

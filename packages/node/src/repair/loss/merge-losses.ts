@@ -10,7 +10,7 @@ const LOSS_PARTITIONS_MAX = 1000;
 /** Losses of one cause that were closed within this time of each other count as one. */
 const NEAR_MS = 10_000;
 
-/** The reports that belong to each loss, oldest first. A loss has the ID of its last report. */
+/** Groups the nodes' reports by the loss that they describe, oldest first. A loss has the ID of its last report. */
 export function groupLosses(byNode: Iterable<readonly [string, readonly NodeLoss[] | undefined]>): Group[] {
   const all = [...byNode].flatMap(([reporter, losses = []]) => losses.map((loss) => ({ reporter, loss })));
   // Several nodes may hold the same report. Prefer a closed copy to an open one, then the original to a peer's copy.
@@ -47,13 +47,15 @@ export function lossOfGroup(group: Group): Loss {
     const known = ranges.get(range.partitionId) ?? range;
     ranges.set(range.partitionId, {
       partitionId: range.partitionId,
-      // A replica that was behind when it stopped still counted records that have been removed since.
+      // For missing writes, take the lowest count: a replica that was behind when it stopped still counted records that
+      // have been removed since.
       records: (cause === 'corrupt records' ? Math.max : Math.min)(known.records, range.records),
       fromId: boundOf(Math.min, [known.fromId, range.fromId]),
       toId: boundOf(Math.max, [known.toId, range.toId]),
     });
   }
-  // A node that does not know what it has lost may have had later records than the others.
+  // Drop the ID bounds of a partition that a node with an incomplete report does not list: that node may have had later
+  // records than the others.
   for (const { partitions } of group.filter(({ hasMorePartitions }) => hasMorePartitions)) {
     const listed = new Set(partitions.map(({ partitionId }) => partitionId));
     for (const [name, range] of ranges)

@@ -1,4 +1,4 @@
-/** Shows core's judgeMissingWrites() a store that has recovered. */
+/** Adapts a recovered store to the interface that core's judgeMissingWrites() needs. */
 import { type DigestKernel, type Lineage, prefixDigest, type Store } from '@mendlog/core';
 import type { RecoveredStore } from '@mendlog/core/repair';
 import type { Placement } from '../../peers/placement.js';

@@ -46,7 +46,9 @@ export function treeView(
   };
 }
 
-/** Rejects with NOT_FOUND, or with the failure of the peer. */
+/**
+ * Compares a partition with a peer's replica, and repairs nothing. Rejects with NOT_FOUND, or with the peer's failure.
+ */
 export async function compareWithPeer(
   parts: ComparisonParts,
   { partition, other }: { readonly partition: string; readonly other: string },

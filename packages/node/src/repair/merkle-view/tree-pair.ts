@@ -39,7 +39,9 @@ const EFFORT = { pausesMs: BRIEF_PAUSES_MS, segmentsMax: 64 };
 const RECORDS_MAX = 100;
 const FIRST_RECORD = { from: VERSION_LOWEST, to: VERSION_HIGHEST, limit: 1 };
 
-/** Rejects with NOT_FOUND or UNAVAILABLE. */
+/**
+ * Builds both replicas' digest trees over a counter range, and compares them. Rejects with NOT_FOUND or UNAVAILABLE.
+ */
 export async function treePair(
   parts: TreePairParts,
   request: TreePairRequest,

@@ -1,6 +1,15 @@
 /**
- * This node's side of `verify --deep`: checks of its store that advance only while a caller waits for them. So a
- * caller that goes away stops the reading, and any node or gateway can continue a scan by its ID.
+ * This node's side of `verify --deep`: scans that read and check the bytes of its store. A scan advances only while a
+ * caller waits for it, so a caller that goes away stops the reading. Any node or gateway can continue a scan by its ID.
+ *
+ *   checkpoint  move the journal's records to blocks, since only blocks are scanned
+ *   reading     check one block per step, within the rate limit; starts over once if the index is corrupt
+ *   repairing   wait until corruption repair has done what it can, and count the records that remain unreadable
+ *
+ * Invariant: a scan is done only after a check has reached the end of the selected blocks, and repair has settled.
+ *
+ * Example: a scan finds one corrupt record, which is then replaced from another replica. It ends with `corruptRecords`
+ * at 1 and `unreadableRecords` at 0.
  */
 
 import {
@@ -46,14 +55,17 @@ const RELOAD_MS_MAX = 60_000;
 
 export class DeepScans {
   readonly #parts: ScanParts;
-  /** The least recently used comes first. */
+  /** The known scans, least recently used first. */
   readonly #scans = new Map<string, Scan>();
 
   constructor(parts: ScanParts) {
     this.#parts = parts;
   }
 
-  /** Works for a moment. A scan that this process does not know starts over. Rejects with OVERLOADED, BAD_REQUEST or DISK_FAILED. */
+  /**
+   * Advances a scan for up to SLICE_MS, and returns its progress. A scan that this process does not know starts over.
+   * Rejects with OVERLOADED, BAD_REQUEST or DISK_FAILED.
+   */
   async advance(request: ScanRequest): Promise<ScanProgress> {
     const { runtime, diskMonitor } = this.#parts;
     if (diskMonitor.problem === 'stalled') throw new MendlogError('DISK_FAILED', 'the disk does not respond');
@@ -105,7 +117,7 @@ export class DeepScans {
       unreadableRecords: 0,
     };
     const scan: Scan = { request, progress, phase: 'checkpoint', paidAtMs: nowMs, usedAtMs: nowMs };
-    // On a full disk, the latest records are checked in memory.
+    // Continue even if the checkpoint fails, as on a full disk. The latest records are then checked in memory.
     const read = (): void => {
       scan.phase = 'reading';
     };
@@ -113,7 +125,7 @@ export class DeepScans {
     return scan;
   }
 
-  /** Returns how long to wait before the next step. */
+  /** Performs one step of a scan, and returns how many milliseconds to wait before the next. */
   #step(scan: Scan, bytesPerSecondMax: number): number {
     const { runtime, store, corruptRecords } = this.#parts;
     const nowMs = runtime.now();
@@ -144,7 +156,7 @@ export class DeepScans {
     const { request, progress } = scan;
     if (scan.steps === undefined) Object.assign(progress, { records: 0, corruptRecords: 0 });
     const steps = scan.steps ?? this.#stepsOf(request);
-    // An iterator that has thrown would look finished.
+    // Forget the iterator until the step succeeds. If it throws, it would look finished, so the scan must start over.
     scan.steps = undefined;
     const { done, value } = steps.next();
     if (done === true) {

@@ -3,8 +3,10 @@
  *
  *   roots --differ--> digest rows --> listings --> gaps --> pause --> listings of what has changed --> ...
  *
- * It ends as soon as no gap is left. A key that is being overwritten can be in a gap twice, when its record arrives
- * and when that is replaced, so a difference takes at least three looks.
+ * A gap is the records of a range that one replica holds and another lacks. Writes in flight cause gaps too, so the
+ * comparison is repeated after pauses, and ends as soon as no gap is left. A key that is being overwritten can be in a
+ * gap twice, when its record arrives and when that is replaced, so confirming a difference takes at least three
+ * comparisons.
  */
 import { forEachConcurrently, LIMITS, rangeOfCounters, type VersionRange } from '@mendlog/core';
 import {
@@ -21,9 +23,9 @@ import type { PartitionCheck } from './partition-check.js';
 import { chunksOf, type ReplicaReaders } from './replica-readers.js';
 
 export interface Effort {
-  /** The pauses between looks. A write that takes longer than their sum counts as missing. */
+  /** The pauses between comparisons. A write that takes longer than their sum counts as missing. */
   readonly pausesMs: readonly number[];
-  /** The differing segments of one partition in which records are counted. */
+  /** The most differing segments per partition in which records are listed and counted. */
   readonly segmentsMax: number;
 }
 
@@ -35,16 +37,19 @@ interface Suspect {
   gaps?: Gap[];
 }
 
-/** The segments whose gaps are held at once. The partitions share them. */
+/** The most segments whose gaps are held in memory at once, over all partitions of a batch. */
 const SEGMENTS_MAX = 8192;
-/** The least share of SEGMENTS_MAX that a partition gets in each pass. One that remains undecided goes on to the next. */
+/**
+ * For each pass, the fewest segments that a partition may list. A partition that remains undecided goes on to the next
+ * pass, which has smaller batches.
+ */
 const SHARES_MIN = [1, 32, 4096];
 /** The number of full listings that fit in a message. */
 const RANGES_PER_CALL = 60;
 const DESCENTS_MAX = 64;
 const LISTING_CALLS_MAX = 4;
 
-/** Yields the checks in batches, as they end. The caller should release their gaps. */
+/** Runs the checks, and yields them in batches as they end. The caller should clear their `gaps` to free the memory. */
 export async function* findGaps(
   { runtime, readers }: { readonly runtime: Runtime; readonly readers: ReplicaReaders },
   checks: readonly PartitionCheck[],
@@ -126,7 +131,10 @@ async function list(readers: ReplicaReaders, suspects: readonly Suspect[]): Prom
   for (const { check, gaps = [] } of suspects) if (gaps.length > 0) check.gaps.push(gaps);
 }
 
-/** Fetches each node's listings. Replicas with the same contents share one, since listing is most of a comparison's cost. */
+/**
+ * Fetches each node's listings. Replicas with the same contents share one, since listing is most of a comparison's
+ * cost.
+ */
 async function listingsOf(
   readers: ReplicaReaders,
   suspects: readonly Suspect[],

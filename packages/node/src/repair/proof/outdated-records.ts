@@ -1,16 +1,18 @@
 /**
- * A replica that missed an overwrite or a deletion still holds the key's old record. In the listings, the others seem
- * to lack that one. This looks up the keys, and counts each such record against the replica that holds it.
+ * Corrects the gaps that a verification has found, in two cases where listings mislead.
+ *
+ * A replica that missed an overwrite or a deletion still holds the key's old record, so the other replicas seem to lack
+ * that record. Looking up the key shows that the holder is the one that is behind, and the gap is counted against it.
  *
  * A record that two replicas both hold and cannot read seems to differ too, if only one of them still knows its hash.
- * Neither lacks it: they report it as corrupt.
+ * Neither lacks it, so it is removed from the gaps. Both report it as corrupt.
  */
 import { compareClaims, formatVersion, frameKey, frameVersion, LIMITS, type Version } from '@mendlog/core';
 import { type Gap, partOfGap, versionsInGap } from '@mendlog/core/repair';
 import type { PartitionCheck } from './partition-check.js';
 import type { ReplicaReaders } from './replica-readers.js';
 
-/** The pages of records that one comparison reads for their keys. */
+/** The most pages of records that one verification reads to find their keys. */
 const PAGES_MAX = 1024;
 
 export class OutdatedRecords {
@@ -21,7 +23,10 @@ export class OutdatedRecords {
     this.#readers = readers;
   }
 
-  /** A check that has gaps still has some afterwards, unless all are of such corrupt records. */
+  /**
+   * Counts each outdated record in a check's gaps against the replica that holds it. A check that has gaps still has
+   * some afterwards, unless they held only records that are corrupt on both replicas.
+   */
   async reassign(check: PartitionCheck): Promise<void> {
     for (const heldBy of check.replicas)
       for (const missingOn of check.replicas) {
@@ -64,7 +69,8 @@ export class OutdatedRecords {
     const successors = await this.#successors(check, heldBy, missingOn);
     if (successors.size === 0) return;
     const counted = new Set(versionsOf(check, missingOn, heldBy).map(formatVersion));
-    // A successor is in no gap if it was not listed, or if its key keeps changing. The old record then stands for it.
+    // The newer record is in no gap if it was not listed, or if its key keeps changing. The old record is then counted
+    // as missing in its place.
     const uncounted = new Set([...successors].flatMap(([old, next]) => (counted.has(next) ? [] : old)));
     const split = (gap: Gap): Gap[] => [
       ...partOfGap(gap, (version) => !successors.has(formatVersion(version))),

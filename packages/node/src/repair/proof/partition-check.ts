@@ -16,7 +16,9 @@ import { type Gap, type ReplicaSummary, recordsInGaps, summariesAreEqual } from 
 import { chunksOf, type ReplicaReaders } from './replica-readers.js';
 
 const EMPTY_ROW = new Uint8Array(ROW_BYTES);
-/** The segments of a partition with no more records are fetched at once, without the levels above. */
+/**
+ * Up to this many records, a partition's segment digests are fetched directly, skipping the upper levels of the tree.
+ */
 const FLAT_RECORDS_MAX = 16_384;
 const PARENTS_PER_CALL = 16;
 
@@ -24,15 +26,15 @@ export class PartitionCheck {
   readonly partition: string;
   readonly replicas: readonly string[];
   readonly #counters: IndexRange;
-  /** The latest of each replica that responds. */
+  /** The latest summary from each replica that responds. */
   summaries: ReadonlyMap<string, ReplicaSummary> = new Map();
-  /** Grouped by range, ascending. No group is empty. */
+  /** The gaps found so far, grouped by counter range in ascending order. No group is empty. */
   gaps: Gap[][] = [];
   /** Set if too many segments differ: the records from this counter on were not compared. */
   unlistedFrom: number | undefined;
   /** Set if the keys of some records in the gaps were not looked up. */
   mayCountOutdated = false;
-  /** What each replica supplied to find the gaps. */
+  /** The bytes of digests and listings that were read from each replica to find the gaps. */
   readonly bytes = new Map<string, number>();
   #isIdle = true;
 
@@ -46,7 +48,10 @@ export class PartitionCheck {
     return areSame([...this.summaries.values()].map(({ root }) => root));
   }
 
-  /** The listed segments differed only by writes in flight, and there are more. */
+  /**
+   * Whether the check is inconclusive: the listed segments differed only by writes in flight, but other differing
+   * segments were not listed.
+   */
   get isUndecided(): boolean {
     return this.gaps.length === 0 && this.unlistedFrom !== undefined;
   }
@@ -82,13 +87,16 @@ export class PartitionCheck {
     return summary && rowCount(summary.root);
   }
 
-  /** The listed records that a node lacks and one of `others` holds. */
+  /** Counts the listed records that a node lacks and one of `others` holds. */
   listedMissingOn(node: string, others = this.replicas): number {
     const isCounted = ({ heldBy, missingOn }: Gap) => missingOn === node && others.includes(heldBy);
     return this.gaps.reduce((sum, gaps) => sum + recordsInGaps(gaps.filter(isCounted)), 0);
   }
 
-  /** Adds an estimate for the unlisted records, unless writes in flight may explain it. */
+  /**
+   * Counts the records that a node lacks. If some segments were not listed, it estimates from the replicas' record
+   * counts, unless writes in flight may explain the difference.
+   */
   missingOn(node: string, others = this.replicas): number {
     const [listed, own] = [this.listedMissingOn(node, others), this.recordsOn(node)];
     if (this.unlistedFrom === undefined || own === undefined || (listed === 0 && !this.#isIdle))
@@ -100,7 +108,10 @@ export class PartitionCheck {
     this.bytes.set(node, (this.bytes.get(node) ?? 0) + bytes);
   }
 
-  /** The first ranges of counters whose digests differ. */
+  /**
+   * Descends the digest trees, and returns the first `limit` counter ranges that differ. Sets `unlistedFrom` if there
+   * are more.
+   */
   async differingRanges(readers: ReplicaReaders, limit: number): Promise<IndexRange[]> {
     this.unlistedFrom = undefined;
     const summaries = [...this.summaries.values()];

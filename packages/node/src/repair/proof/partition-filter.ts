@@ -1,4 +1,4 @@
-/** Selects the partitions of a proof call. */
+/** Selects the partitions that a verification request covers. */
 import { MendlogError } from '@mendlog/core';
 import { covers } from '@mendlog/core/cluster';
 import { INTERNAL_PARTITIONS } from '@mendlog/core/logs';
@@ -6,7 +6,10 @@ import type { ScanRequest } from '../../protocol/proof-messages.js';
 
 const PATTERNS_MAX = 1000;
 
-/** Throws BAD_REQUEST. Patterns never match an internal partition. */
+/**
+ * Returns a test for whether a partition matches both `partitionId` and the comma-separated patterns in `within`, where
+ * given. Patterns never match an internal partition. Throws BAD_REQUEST if there are too many.
+ */
 export function partitionFilter({
   partitionId,
   within,

@@ -1,4 +1,7 @@
-/** Carries reports and results between the proof ledgers of the nodes. Earlier releases have no ledger. */
+/**
+ * Exchanges replica reports and verification results between the nodes' proof ledgers, which record when each partition
+ * was last verified and scrubbed (proof-ledger.ts). Earlier releases have no ledger.
+ */
 
 import { type CompleteStore, LIMITS, rowCount } from '@mendlog/core';
 import type { Caller } from '@mendlog/core/quorum';
@@ -116,7 +119,7 @@ export class ProofExchange {
     });
   }
 
-  /** The entries of all ledgers, for one partition or all. */
+  /** Fetches the verification and scrub times from the nodes' ledgers, for one partition or for all. */
   async collect(
     partition: string | undefined,
     caller: Caller,

@@ -1,6 +1,18 @@
 /**
- * When each partition of this node was last verified and scrubbed. Times are in common time, with 0 for
- * never. A partition starts over when it is dropped or its replicas change.
+ * Records when each partition of this node was last verified (its replicas were found equal) and scrubbed (their bytes
+ * were checked). Times are on the cluster's corrected clock (Clocks.commonMs), with 0 for never. The replicas' reports,
+ * which this node polls, move a partition through three states:
+ *
+ *   doubted    the initial state; also after a report is missing, or shows a mismatch or a problem
+ *   clear      all replicas report a match, but it may date from before the doubt
+ *   confirmed  all report a match from after the partition became clear, or `verify` found the replicas equal
+ *
+ * A partition starts over when it is dropped or its replicas change.
+ *
+ * Invariant: a poll advances the verified time only if every replica reports a match, and only to the oldest of those.
+ *
+ * Example: C is down, so the partition is doubted and keeps its old verified time. Once C is back and repaired, one
+ * poll makes the partition clear. A later poll confirms it, and its verified time advances again.
  */
 import type { Store } from '@mendlog/core';
 import { type CatalogEntry, COMMON_TIME_TOLERANCE_MS } from '@mendlog/core/cluster';
@@ -62,7 +74,7 @@ const CURRENT_MS = 20_000;
 
 export class ProofLedger {
   readonly #parts: ProofLedgerParts;
-  /** Read them through `#entries`, which first applies the deferred confirmation. */
+  /** The entries by partition. Read them through `#entries`, which first applies the deferred confirmation. */
   #stored = new Map<string, Entry>();
   /** While all entries are confirmed, one entry for each set of replicas. An idle poll then looks only at these. */
   #samples: readonly Entry[] | undefined;
@@ -108,7 +120,7 @@ export class ProofLedger {
     if (this.#parts.clocks.correctionMs === undefined) this.#restored = partitions;
   }
 
-  /** Follows the partitions that have appeared, moved or been dropped. */
+  /** Updates the entries for partitions that have appeared, moved or been dropped. */
   refresh(): void {
     const { clocks, catalog, ledger, view } = this.#parts;
     const state = `${ledger.changedSince(Number.POSITIVE_INFINITY).revision} ${view.epoch} ${catalog.digest}`;
@@ -148,7 +160,10 @@ export class ProofLedger {
     return this.#entries.get(partition)?.verifiedAtMs || undefined;
   }
 
-  /** The age of the oldest time. A partition without one counts from when it appeared. */
+  /**
+   * Returns the longest time for which any partition has gone without being verified, or scrubbed. A partition that
+   * never was counts from when it appeared.
+   */
   oldestAgeMs(kind: 'verified' | 'scrubbed'): number {
     const timeOf = (entry: Entry) => (kind === 'verified' ? entry.verifiedAtMs : this.#scrubbedAtMs(entry));
     return Math.max(
@@ -177,7 +192,10 @@ export class ProofLedger {
       }));
   }
 
-  /** Neither a late arrival nor a sender's clock that is ahead makes the result look more recent. */
+  /**
+   * Records the result of an explicit verification. Neither a late arrival nor a sender's clock that is ahead makes the
+   * result look more recent than it is.
+   */
   verified({ partitions, isEqual, ageMs, sentAtMs }: VerificationResult): void {
     this.refresh();
     const commonMs = this.#parts.clocks.commonMs();
@@ -224,7 +242,7 @@ export class ProofLedger {
         const asOfMs = askedMs - ageOf(entry);
         if (!Number.isFinite(asOfMs)) doubt(entry);
         else if (entry.clearSinceMs === undefined) entry.clearSinceMs = nowMs;
-        // An earlier time may be one at which the replicas still differed.
+        // Ignore a match from before the partition became clear, since the replicas may still have differed then.
         else if (asOfMs >= entry.clearSinceMs) confirm(entry, commonMs, nowMs - asOfMs);
       }
     };
@@ -242,7 +260,9 @@ export class ProofLedger {
       : undefined;
   }
 
-  /** Moves the times that this process took from its own clock. */
+  /**
+   * Shifts the times that this process recorded before its clock was first corrected. Restored times stay as they are.
+   */
   #correct(byMs: number): void {
     const restored = new Map(this.#restored.map((entry) => [entry.partition, entry]));
     this.#restored = [];

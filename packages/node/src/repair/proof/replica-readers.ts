@@ -56,7 +56,10 @@ export class ReplicaReaders {
     this.#caller = caller;
   }
 
-  /** The results of the nodes that respond. Rejects only if the caller has stopped waiting. */
+  /**
+   * Runs `read` for all nodes concurrently, and returns the results of those that respond. The others are added to
+   * `failed`. Rejects only if the caller has stopped waiting.
+   */
   async fromEach<Result>(
     nodes: Iterable<string>,
     read: (node: string) => Promise<Result>,
@@ -85,7 +88,7 @@ export class ReplicaReaders {
       .sort((a, b) => Number(b === self) - Number(a === self));
   }
 
-  /** The calls of a peer. Undefined for this node. Throws UNREACHABLE. */
+  /** Returns the RPC interface of a peer, or undefined for this node. Throws UNREACHABLE. */
   remote(node: string): PeerCalls['peer'] | undefined {
     const { peers } = this.#parts;
     return node === peers.self ? undefined : peers.connectionTo(node).call.peer;
@@ -120,7 +123,7 @@ export class ReplicaReaders {
     return response?.rows ?? this.#parts.store.rows(request.partition, request.level, request.ranges);
   }
 
-  /** `reached` is the number of versions that the page covers. */
+  /** Reads one page of records by version from a node. `reached` is the number of versions that the page covers. */
   async frames(
     node: string,
     partition: string,

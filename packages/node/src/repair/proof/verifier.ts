@@ -26,7 +26,7 @@ export interface VerifierParts extends ReaderParts {
 }
 
 export interface Selection {
-  /** Defaults to all that `includes` accepts. */
+  /** The one partition to verify. By default, all partitions that `includes` accepts are verified. */
   readonly partitionId?: string | undefined;
   readonly includes: (partition: string) => boolean;
   /** The nodes that have failed to read their bytes for a deep verification. */
@@ -50,9 +50,12 @@ interface Pass {
   readonly problemOf: (node: string) => ReplicaProblem | undefined;
 }
 
-/** What a replica has missed during a pass this short counts as a write in flight. */
+/**
+ * The longest pass that needs no second pass to confirm it. Anything that a replica misses during so short a pass
+ * counts as a write in flight.
+ */
 const BRIEF_PASS_MS = 500;
-/** The differing segments of one partition in which missing records are counted exactly. */
+/** The most differing segments per partition in which missing records are counted exactly. */
 export const SEGMENTS_MAX = 4096;
 const LOOKUPS_MAX = 16;
 const RUNNING_MAX = 4;
@@ -71,7 +74,10 @@ export class Verifier {
     this.#parts = parts;
   }
 
-  /** Rejects with NOT_FOUND for an unknown partition, or with OVERLOADED. */
+  /**
+   * Compares all replicas of the selected partitions, and records the result in their ledgers. Rejects with NOT_FOUND
+   * for an unknown partition, or with OVERLOADED.
+   */
   async verify(selection: Selection & { readonly limit: number }, caller: Caller): Promise<Verification> {
     if (this.#running >= RUNNING_MAX)
       throw new MendlogError('OVERLOADED', `${RUNNING_MAX} verifications are running: wait for one to end`);
@@ -83,7 +89,10 @@ export class Verifier {
     }
   }
 
-  /** What this node and each peer that responds lack of each other's records. */
+  /**
+   * Counts, for each partition and responding peer, the records that only this node holds and those that only the peer
+   * holds.
+   */
   async pairs(partitionId: string | undefined, caller: Caller): Promise<MissingRecords[]> {
     const { peers, placement } = this.#parts;
     const node = peers.self;
@@ -143,8 +152,8 @@ export class Verifier {
   }
 
   /**
-   * A repair may have ended during a pass, so equality dates from its end. A long pass does not cover what was
-   * written meanwhile, so a second one confirms it.
+   * Compares the replicas, and adds the time as of which they were equal. That is the end of the pass, since a repair
+   * may have finished during it. A long pass does not cover what was written meanwhile, so a second one confirms it.
    */
   async #datedPass(readers: ReplicaReaders, selection: Selection): Promise<Pass & { equalMs: number }> {
     const { runtime } = this.#parts;
@@ -187,7 +196,9 @@ export class Verifier {
     return { findings, equal, problemOf, losses };
   }
 
-  /** During a move, the old replicas are those that must hold every record. */
+  /**
+   * Returns the nodes to compare. During a membership change these are the old replicas, which must hold every record.
+   */
   nodesOf({ partitionId }: Selection): readonly string[] {
     const { peers, placement } = this.#parts;
     if (partitionId !== undefined) return placement.oldReplicas(partitionId);

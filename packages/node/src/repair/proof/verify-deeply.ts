@@ -26,7 +26,11 @@ const BYTES_PER_SECOND = 64 * 1024 * 1024;
 /** Well below the timeouts of common HTTP clients and proxies. */
 const WAIT_MS = 5000;
 
-/** Rejects like Verifier.verify() and DeepScans.advance(), and with UNAVAILABLE during a rolling upgrade. */
+/**
+ * Advances the replicas' scans for up to `waitMs`. Returns the verification if they have finished, or else their
+ * progress and a cursor (`next`) to continue with. Rejects like Verifier.verify() and DeepScans.advance(), and with
+ * UNAVAILABLE during a rolling upgrade.
+ */
 export async function verifyDeeply(
   parts: DeepParts,
   request: DeepRequest,
@@ -72,7 +76,7 @@ export async function verifyDeeply(
   return { ...(await verifier.verify({ ...selection, unread }, caller)), deep };
 }
 
-/** Resolves to undefined if the node cannot read its bytes now. */
+/** Advances the scan on one node. Resolves to its progress, or to undefined if the node cannot read its bytes now. */
 async function advanceOn(
   { peers, deepScans }: DeepParts,
   node: string,

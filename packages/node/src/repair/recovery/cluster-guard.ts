@@ -40,9 +40,9 @@ export class ClusterGuard {
   readonly #options: ClusterGuardOptions;
   /** The last claim of each admitted peer. */
   readonly #claims = new Map<string, PeerClaim>();
-  /** See ClusterClaim. */
+  /** How recent the store's data was when it started or began to recover. Reported as ClusterClaim.stateMs. */
   #stateMs: number | undefined;
-  /** Every heartbeat needs the hash several times. */
+  /** The cached hash of the store ID, which every heartbeat needs several times. */
   #hashed: { readonly storeId: string; readonly hash: string } | undefined;
   #hasUndone = false;
 
@@ -70,7 +70,7 @@ export class ClusterGuard {
     this.#options.lineage.addRecoveryOrigin(this.#options.incarnation);
   }
 
-  /** The store has joined a cluster that others founded, so it must not found another one. */
+  /** Whether the store has joined a cluster that others founded, in which case it must not found another one. */
   get hasJoined(): boolean {
     const { cluster, storeId } = this.#options.lineage;
     return cluster !== undefined && !cluster.founders.includes(storeHash(storeId));
@@ -90,7 +90,11 @@ export class ClusterGuard {
     };
   }
 
-  /** Throws BAD_CONFIG. Returns false for a peer that must give way, which is let through to read this node's claim. */
+  /**
+   * Checks that a peer's heartbeat is from this cluster, and merges its identity. Throws BAD_CONFIG if it is not.
+   * Returns false for a request from a peer that must abandon its empty cluster for this one. Such a request is not
+   * refused, so that the peer can read this node's claim in the response.
+   */
   admit(peer: PeerClaim, as: 'request' | 'response'): boolean {
     const { lineage, peers, log, recover } = this.#options;
     const relation = peer.cluster === undefined ? 'same' : clusterRelation(this.claim, peer.cluster);
@@ -115,7 +119,10 @@ export class ClusterGuard {
     return true;
   }
 
-  /** The store is about to be in sync for the first time: it has founded a cluster, or recovered. */
+  /**
+   * Saves the cluster's identity and ends the recovery. Call just before the store is first in sync, whether it has
+   * founded a cluster, joined one or recovered.
+   */
   inSync(marker: VoteNote): void {
     this.#noteFullRestore(this.#options.peers.self);
     const { lineage } = this.#options;

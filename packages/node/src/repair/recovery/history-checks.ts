@@ -11,17 +11,17 @@ import { ClusterGuard, type ClusterGuardOptions } from './cluster-guard.js';
 import { RollbackDetector, type RollbackDetectorOptions } from './rollback-detector.js';
 
 interface HistoryChecksOptions extends Omit<ClusterGuardOptions, 'recover'> {
-  /** The store has taken a new id. */
+  /** Called when the store has taken a new ID, and so must recover. */
   readonly onRenewed: () => void;
 }
 
-/** Is told what heartbeats reveal about missing writes. */
+/** Receives the evidence of missing writes that heartbeats reveal. */
 export interface LossWitness extends Pick<RollbackDetectorOptions, 'onMissingWrites'> {
   onPeerState(peer: Pick<HeartbeatRequest, 'node' | 'votes' | 'cluster'>): void;
 }
 
 export class HistoryChecks {
-  /** Set by the loss recorder, which starts later. */
+  /** The loss recorder. It starts later, so this is undefined until then. */
   witness: LossWitness | undefined;
   readonly cluster: ClusterGuard;
   readonly rollback: RollbackDetector;
@@ -58,9 +58,11 @@ export class HistoryChecks {
   }
 
   /**
-   * Throws BAD_CONFIG, or UNAVAILABLE for a request that names no addressee and remembers another store, which may be
-   * that of another node. If it is about this node, the response to this node's own heartbeat brings the same evidence,
-   * and later requests pass.
+   * Checks an incoming heartbeat request. Throws BAD_CONFIG if the sender belongs to another cluster.
+   *
+   * Throws UNAVAILABLE if the request names no addressee and remembers a different store than this one, since it may be
+   * meant for another node. If it is meant for this node, the response to this node's own heartbeat brings the same
+   * evidence, and later requests pass.
    */
   onRequest(request: HeartbeatRequest, { mayBeMisdirected }: { readonly mayBeMisdirected: boolean }): void {
     this.cluster.admit(request, 'request');
@@ -70,7 +72,7 @@ export class HistoryChecks {
     this.witness?.onPeerState(request);
   }
 
-  /** Throws BAD_CONFIG. */
+  /** Checks a peer's heartbeat response. Throws BAD_CONFIG if the peer belongs to another cluster. */
   onResponse(heartbeat: Heartbeat): void {
     this.cluster.admit(heartbeat, 'response');
     this.rollback.onResponse(heartbeat.node, heartbeat);

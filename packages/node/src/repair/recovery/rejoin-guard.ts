@@ -1,6 +1,7 @@
 /**
  * Decides whether a node may rejoin after missing a whole membership change. Every member takes part in a change, so
- * its data directory is then a backup or a snapshot from before it. An empty directory always may.
+ * the node's data directory must be a backup or a snapshot from before it. A node with an empty directory may always
+ * rejoin.
  */
 
 import type { Lineage } from '@mendlog/core';
@@ -29,7 +30,7 @@ const RESTORE_ADVICE =
 export class RejoinGuard {
   readonly #options: RejoinGuardOptions;
   readonly #startedMs: number;
-  /** The members that have presented the change. */
+  /** The members whose heartbeats have shown the membership change that this node missed. */
   #witnesses: readonly string[] = [];
   #hasForked = false;
 
@@ -38,7 +39,10 @@ export class RejoinGuard {
     this.#startedMs = options.runtime.wallMs();
   }
 
-  /** Call before adopting an epoch. If that could lose data, the node stops serving, and this throws BAD_CONFIG. */
+  /**
+   * Checks that this node may adopt a later membership. Call it before adopting one. If that could lose data, the node
+   * stops serving, and this throws BAD_CONFIG.
+   */
   admit(sender: Sender, later: Membership): void {
     const { self, view } = this.#options;
     if (

@@ -76,7 +76,7 @@ export class ReplicaRecovery {
     this.#marker = options.store.voteNote();
     this.#state = this.#newState();
     options.peers.onHeartbeat((nodeId, response, sentMs) => {
-      // An earlier heartbeat announced the previous store id.
+      // Ignore responses to heartbeats sent before recovery restarted: they may have announced the previous store ID.
       if (sentMs >= this.#restartedMs) this.#state.onHandshakeResponse(nodeId, response);
       this.#notify();
     });
@@ -93,7 +93,7 @@ export class ReplicaRecovery {
     this.#join();
   }
 
-  /** A store that the current move has added is in sync, and holds nothing yet. */
+  /** Marks the store as in sync if the current membership change has added it, since it has nothing to recover. */
   #join(): void {
     const { view, store } = this.#options;
     if (view.standing === 'member' && view.current.move?.stores.includes(store.storeId))
@@ -110,15 +110,18 @@ export class ReplicaRecovery {
   }
 
   /**
-   * The peers that recovery waits for. Until the joint phase, joining nodes are in no quorum. Waiting for one that is
-   * lost would block the abort.
+   * The peers that recovery waits for. Joining nodes are left out until the joint phase of a membership change, because
+   * they are in no quorum before it. Waiting for one that has failed would keep the change from being aborted.
    */
   get #others(): string[] {
     const { peers, view } = this.#options;
     return (view.isJoint ? peers.nodeIds : peers.voters).filter((nodeId) => nodeId !== peers.self);
   }
 
-  /** The recovery marker in the store. A new epoch cannot wait for a failing store, so it gets the last known one. */
+  /**
+   * Reads the recovery marker from the store. If the store fails, returns the last known marker, because a membership
+   * change cannot wait for it.
+   */
   #storedMarker(): VoteNote | undefined {
     try {
       this.#marker = this.#options.store.voteNote();
@@ -163,7 +166,9 @@ export class ReplicaRecovery {
     return state;
   }
 
-  /** Anti-entropy registers here: it starts after recovery, whose state it needs. */
+  /**
+   * Sets the function that queues repair jobs. It is set late, because anti-entropy needs recovery and starts after it.
+   */
   repairWith(queueSession: QueueSession): void {
     this.#queueSession = queueSession;
   }
@@ -188,13 +193,19 @@ export class ReplicaRecovery {
     return response;
   }
 
-  /** `replicas` is the replica count that a remote caller assumes. */
+  /**
+   * Whether this node is a replica of the partition and is in sync on it. `replicas` is the replica count that a remote
+   * caller assumes, which must match too.
+   */
   isInSyncHere(partition: string, replicas?: number): boolean {
     // @mutation read-while-undecided
     return this.#state.isInSyncOn(partition) && this.#options.isPlacedHere(partition, replicas);
   }
 
-  /** Exact for this node. For a peer, whether it has reported being in sync on all partitions. */
+  /**
+   * Whether a node is in sync on a partition. This is exact for this node. For a peer, it is true only if the peer has
+   * reported being in sync on all partitions.
+   */
   isInSyncOn(partition: string, nodeId: string): boolean {
     return nodeId === this.#options.peers.self
       ? this.isInSyncHere(partition)
@@ -237,12 +248,15 @@ export class ReplicaRecovery {
     return {
       partitions: names.length,
       first: names.slice(0, NAMES_SHOWN_MAX),
-      // Having caught up, it still needs the ballots and tokens of every peer.
+      // A store that has caught up still needs every peer's catalog ballots and access tokens.
       waitsFor: missing.length > 0 ? [...missing] : this.#others.filter((nodeId) => !peers.canStore(nodeId)),
     };
   }
 
-  /** Call when a session begins, and call the returned function when it ends. */
+  /**
+   * Call when a session begins, and call the returned function when it ends. The session counts towards recovery only
+   * if its outcome has `isWhole`, meaning that this node now has everything that the peer held.
+   */
   sessionBegins(): (partition: string, nodeId: string, report: Pick<SessionOutcome, 'isWhole'>) => void {
     const state = this.#state;
     const { tick } = state;

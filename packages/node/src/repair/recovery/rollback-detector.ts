@@ -1,8 +1,8 @@
 /**
- * Tracks each peer's store position, and checks the position that peers remember for this store
- * (core's store-history.ts). A heartbeat carries the sender's memory of the receiver, which checks it
- * before responding. Only that response replaces the memory, so a rolled-back store cannot erase the
- * evidence. A peer does not count as alive before either check.
+ * Detects that this node's data directory was rolled back. Each node remembers the last position that it saw in each
+ * peer's store history (core's store-history.ts). A heartbeat request carries the position that the sender remembers
+ * for the receiver, which checks it before responding. Only that response can replace the remembered position, so a
+ * rolled-back store cannot erase the evidence. A peer does not count as alive until its heartbeat has been checked.
  */
 
 import type { Lineage } from '@mendlog/core';
@@ -19,7 +19,7 @@ export interface RollbackDetectorOptions {
   readonly isInSync: () => boolean;
   /** Makes the store recover like a lost disk. */
   readonly recover: () => void;
-  /** A peer remembers writes of this node that the store lacks, and no operator has said so. */
+  /** Called when a peer remembers writes of this node that the store lacks, unless a deliberate restore explains it. */
   readonly onMissingWrites: (cause: 'outdated files' | 'replaced store') => void;
 }
 
@@ -29,7 +29,7 @@ export class RollbackDetector {
   readonly #options: RollbackDetectorOptions;
   readonly #seen: Map<string, StorePosition>;
   readonly #saves: Task;
-  /** The store that had taken its generation before this process started. */
+  /** The ID of the store that already had its generation when this process started, if any. */
   readonly #establishedStore: string | undefined;
   #generation: number;
   #isDirty = false;
@@ -53,7 +53,10 @@ export class RollbackDetector {
     };
   }
 
-  /** Whether a position is that of another store, which this one is not known to have succeeded. */
+  /**
+   * Whether a position belongs to a different store whose generation is at least this store's, so that it is not known
+   * to be a predecessor.
+   */
   isRival(seen: StorePosition | undefined): boolean {
     return (
       seen !== undefined &&
@@ -109,7 +112,8 @@ export class RollbackDetector {
       return;
     }
     if (!isOwn && !this.isRival(seen)) return;
-    // A store passes its predecessors at first contact, so any store it has not passed since is a successor.
+    // A new store raises its generation above its predecessors' at first contact. After that, a different store with an
+    // equal or higher generation must be its successor, so this directory is an old copy.
     if (isOwn || isInSync() || this.#establishedStore === lineage.storeId) {
       log.warn('the data directory was rolled back or copied; recovering from the other replicas', { peer });
       recover();

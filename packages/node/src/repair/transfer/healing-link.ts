@@ -35,14 +35,17 @@ export interface Delivery {
   readonly send: (groups: PackedGroup[], claim: string) => Promise<void>;
   /** Called before each page; throws to stop. */
   readonly checkOpen?: () => void;
-  /** Does not yield to calls. */
+  /** If set, the transfer does not pause for client requests. */
   readonly isUrgent?: boolean;
   readonly isHint?: boolean;
 }
 
-/** While the peer holds all that is offered, offers grow by this factor. */
+/** The factor by which the next offer grows when the peer already holds every offered record. */
 const SKIP_GROWTH = 8;
-/** A page takes two round trips, so a far peer gets larger ones even while healing yields. */
+/**
+ * The extra page size per millisecond of latency, while healing yields to client requests. A page takes two round
+ * trips, so a distant peer needs larger ones.
+ */
 const BYTES_PER_LATENCY_MS = 8 * 1024;
 
 export class HealingLink {
@@ -52,9 +55,9 @@ export class HealingLink {
   readonly #options: HealingLinkOptions;
   readonly #incoming = new PageSize();
   readonly #outgoing = new PageSize();
-  /** What the peer's rate limit allows. */
+  /** The largest page that the peer's rate limit allows, as of its last response to an offer. */
   #peerBytesMax = Number.POSITIVE_INFINITY;
-  /** The claims of pages that failed, which would keep their own retries waiting. */
+  /** The IDs of the claims of failed pages. The next offer releases them on the peer, or they would block the retry. */
   #abandoned: string[] = [];
 
   constructor(options: HealingLinkOptions) {
@@ -87,7 +90,7 @@ export class HealingLink {
       this.intake.checkOpen();
       checkOpen?.();
       const claim = runtime.randomUUID();
-      // A page is packed, compressed and looked up in one go, while calls wait.
+      // Keep the page within one slice: packing, compressing and looking it up blocks client requests.
       const yieldingBytes = slices.bytesMax() + BYTES_PER_LATENCY_MS * this.#options.latencyMs();
       const offered = firstPage(rest, reach * Math.min(this.pushBytesMax, yieldingBytes));
       try {

@@ -1,8 +1,8 @@
 /**
- * Makes healing yield to calls, in proportion to their number. While this node serves any, healing reads and stores
- * records in slices. After each, it pauses briefly for every call that has arrived, up to a multiple of the time that the
- * slice took. It never stops: pauses are bounded, and a slice is always larger than what calls have written since the
- * previous one.
+ * Makes healing yield to client reads and writes ("calls"), in proportion to their number. While this node serves any,
+ * healing reads and stores records in slices. After each slice, it pauses briefly for every call that has arrived, up
+ * to a multiple of the time that the slice took. Healing never stalls: pauses are bounded, and a slice is always larger
+ * than what clients wrote during the previous one.
  */
 import { LIMITS } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
@@ -18,16 +18,16 @@ export interface Slices {
 const SLICE_BYTES = 16 * 1024;
 /** A node is idle this long after its last call. */
 const IDLE_AFTER_MS = 1000;
-/** About the time that a call needs for its remaining hops. */
+/** The pause for each client request: about the time that the request needs for its remaining network hops. */
 const CALL_PAUSE_MS = 1;
 /** A write counts as one more call for this many bytes. */
 const CALL_BYTES = 2048;
 const PAUSE_FACTOR = 3;
 const PAUSE_MS_MAX = 50;
-/** Concurrent transfers add up their pauses, up to this. */
+/** The longest total wait, when the pauses of concurrent transfers add up. */
 const WAIT_MS_MAX = 250;
 
-/** Stands in for the size of a record that has not been read yet, and for the work on a hint. */
+/** The assumed size of a record that has not been read yet. Handling one hint counts as this many bytes of work too. */
 export const TYPICAL_RECORD_BYTES = 256;
 
 /** How many records to handle at once in a slice of this size. */

@@ -3,7 +3,8 @@
  *
  *   claim its counters --> leave out what has arrived meanwhile --> transfer --> store in slices --> release
  *
- * So a missing record travels once, and the rate limit holds for all senders together.
+ * A claim is a short-lived lock on a range of counters (core's range-claims.ts). Claims ensure that a missing record
+ * normally travels only once, and that the rate limit holds for all senders together.
  */
 import { type ApplyResult, MendlogError, type PackedGroup, type Store } from '@mendlog/core';
 import {
@@ -36,23 +37,25 @@ interface IntakeOptions {
 export interface LocalClaim {
   narrow(ranges: ClaimedRanges): void;
   release(): void;
-  /** How long to stay away after this page, so that a slow source cannot keep out a faster one that is waiting. */
+  /**
+   * Returns how long to wait before claiming again, so that a slow source cannot keep out a faster one that is waiting.
+   */
   backoffMs(): number;
 }
 
 interface StoreOptions {
   readonly source?: Parameters<Store['apply']>[2];
   readonly isUrgent?: boolean | undefined;
-  /** The groups are shipped blocks, which must stay whole. */
+  /** Whether the groups are storage blocks sent as they are on disk, which must not be split into slices. */
   readonly isShipment?: boolean;
 }
 
 const RETRY_MS = 50;
-/** Long waits are cut up, so that a new limit or a shutdown takes effect. */
+/** The longest single wait for the rate limit, so that a new limit or a shutdown takes effect soon. */
 const WAIT_MS_MAX = 250;
 const BACKOFF_MS_MAX = 1000;
 const CLAIMS_MAX = 1024;
-/** Pages in flight are not paid for yet. */
+/** The most concurrent claims under a rate limit. It is low because a page is charged only after it has arrived. */
 const LIMITED_CLAIMS_MAX = 4;
 
 export class Intake {
@@ -68,12 +71,15 @@ export class Intake {
     this.pacer = options.pacer;
   }
 
-  /** Throws CLOSED, so that long transfers do not delay shutdown. */
+  /** Throws CLOSED if the node is shutting down. Long transfers call this so that they do not delay the shutdown. */
   checkOpen(): void {
     if (this.#options.isClosed()) throw new MendlogError('CLOSED', 'the node is closing');
   }
 
-  /** Waits for overlapping pages and for the rate limit. Rejects with CLOSED, or the signal's reason. */
+  /**
+   * Claims counter ranges for a page that this node will fetch, waiting for overlapping claims and for the rate limit.
+   * Rejects with CLOSED, or the signal's reason.
+   */
   async claim(ranges: ClaimedRanges, signal?: AbortSignal): Promise<LocalClaim> {
     const { runtime } = this.#options;
     const id = String(this.#localClaims++);
@@ -92,7 +98,7 @@ export class Intake {
     };
   }
 
-  /** Claims the missing ones of the records that a peer offers. */
+  /** Handles a peer's offer of records: claims those that this replica lacks, and responds with those that it holds. */
   offered({ claim, abandoned, groups }: Offer): OfferResponse {
     for (const id of abandoned) this.release(id);
     const found = groups.map(({ partition, versions: packed }) => {
@@ -120,7 +126,10 @@ export class Intake {
     if (claim !== undefined) this.#claims.release(claim);
   }
 
-  /** Like Store.apply(), but not atomic. Rejects with FENCED if the epoch ends between two slices. */
+  /**
+   * Stores a page like Store.apply(), but in slices that yield to client requests, and so not atomically. Rejects with
+   * FENCED if the membership epoch ends between two slices.
+   */
   async store(
     groups: readonly PackedGroup[],
     { source, isUrgent, isShipment }: StoreOptions,
@@ -145,7 +154,7 @@ export class Intake {
     };
   }
 
-  /** Returns 0 if the claim is granted, and otherwise when to try again. */
+  /** Tries to take a claim. Returns 0 if it is granted, and otherwise the milliseconds to wait before trying again. */
   #take(id: string, ranges: ClaimedRanges): number {
     const nowMs = this.#options.runtime.now();
     const waitMs = this.rate.waitMs(nowMs);

@@ -1,6 +1,9 @@
 import { MendlogError } from '@mendlog/core';
 
-/** The reason with which a pause or a cancellation aborts a transfer. Others that shared the transfer try again. */
+/**
+ * Returns the error with which a pause or a cancellation aborts a transfer. It counts as an interruption, so other jobs
+ * that shared the transfer try again.
+ */
 export function stoppedByOperator(): MendlogError {
   return new MendlogError('OVERLOADED', 'the repair was paused or cancelled');
 }

@@ -5,9 +5,14 @@
 import { MendlogError } from '../errors/mendlog-error.js';
 
 export interface Caller {
-  /** The deadline has passed, the caller has cancelled, or its connection has closed. */
+  /**
+   * Whether the caller has stopped waiting: its deadline has passed, it has cancelled, or its connection has closed.
+   */
   readonly isCancelled: boolean;
-  /** The deadline, on a clock that only the ports read; Infinity if there is none. */
+  /**
+   * The deadline on the node's monotonic clock, or Infinity if there is none. Core never compares it with the time, but
+   * passes it to the node's timers and RPCs.
+   */
   readonly deadlineMs: number;
 }
 

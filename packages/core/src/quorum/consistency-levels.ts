@@ -17,6 +17,7 @@ export const WRITE_LEVELS = ['ANY', ...CONSISTENCY_LEVELS] as const;
 /** The consistency level of a write. `ANY` also accepts a hint that another node stores for the replicas. */
 export type WriteLevel = 'ANY' | Level;
 
+/** The number of replicas in a majority. For a joint replica set, it includes a majority of both lists. */
 export function majorityOf(replicas: number | ReplicaSet): number {
   if (typeof replicas !== 'number') return quorumOf(replicas, majorityOf);
   // @mutation half-is-majority

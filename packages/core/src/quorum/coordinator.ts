@@ -23,12 +23,15 @@ export class Coordinator {
     this.#earlier = new AppendDeduplication(this.reads, (partition) => ports.writes.replicaSet(partition));
   }
 
-  /** Calls back once, with an outcome for each key in order. */
+  /** Reads keys from a quorum. Calls `respond` once, with an outcome for each key in order. */
   readKeys(request: KeyReadRequest, respond: (outcomes: KeyOutcome[]) => void): void {
     this.reads.submit(request, respond);
   }
 
-  /** Calls back once, with an outcome for each group in order. */
+  /**
+   * Writes groups of records, one partition per group. A retried append is first looked up, and written only if no
+   * earlier attempt can stand for it. Calls `respond` once, with an outcome for each group in order.
+   */
   write(request: WriteRequest, respond: (outcomes: WriteOutcome[]) => void): void {
     if (request.areErasers === true) {
       this.writes.submit(request, respond);

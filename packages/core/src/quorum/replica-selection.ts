@@ -6,7 +6,15 @@
 import { MendlogError } from '../errors/mendlog-error.js';
 import { codeOf } from '../errors/thrown.js';
 
-/** Why a replica is excluded: it failed or cannot read its records, is recovering, or has no room for a repair. */
+/**
+ * Why a read stops using a replica, and asks another in its place:
+ *
+ *   failed      The request failed, or the replica cannot read the records.
+ *   no vote     The replica is recovering, for example after a restore or on a new disk. It may lack writes that it
+ *               once acknowledged, so its response must not count toward a quorum until it is in sync again. A node
+ *               that is unsure whether the partition is placed on it says the same. No election is involved.
+ *   disk full   The replica has no space for a read repair.
+ */
 export type Exclusion = 'failed' | 'no vote' | 'disk full';
 
 /** Maps the error of a failed request to the reason for excluding that replica. */
@@ -15,18 +23,22 @@ export function exclusionFor(thrown: unknown): Exclusion {
   return code === 'NO_VOTE' ? 'no vote' : code === 'DISK_FULL' ? 'disk full' : 'failed';
 }
 
+/** What a coordinator needs to know about the nodes in order to choose replicas. */
 export interface ReplicaPorts {
   readonly self: string;
   isAlive(node: string): boolean;
-  /** The node is alive, but silent or unable to flush. By default none is. */
+  /** Whether a live node has briefly stopped responding, or has a stalled disk. Defaults to false. */
   isImpaired?(node: string): boolean;
-  /** Lower for a node that is expected to respond sooner. By default all are equal. */
+  /** The expected response time of a node in milliseconds, plus a penalty if it is unhealthy. Defaults to 0. */
   distanceTo?(node: string): number;
   /** This process's event-loop lag. */
   lagMs?(): number;
 }
 
-/** How long a fetch or a repair may take, if other replicas are near. */
+/**
+ * The time after which a fetch or read repair is overdue. `takeStuck` adds to it for event-loop lag and for the latency
+ * of the other replicas.
+ */
 const OVERDUE_MS = 200;
 
 export class ReplicaSelection<Ask extends { readonly node: string }, Response> {
@@ -38,7 +50,7 @@ export class ReplicaSelection<Ask extends { readonly node: string }, Response> {
   readonly excluded: Map<string, Exclusion>;
   /** Slow replicas, which are tried after the others. */
   readonly late = new Set<string>();
-  /** The replica on which this read was stuck. */
+  /** The replica whose fetch or repair this read gave up waiting for. It is tried after the healthy replicas. */
   passedOver: string | undefined;
   /** Pending requests by ID. */
   readonly waiting = new Map<number, Ask>();
@@ -56,8 +68,9 @@ export class ReplicaSelection<Ask extends { readonly node: string }, Response> {
   }
 
   /**
-   * The replicas that can be queried next, best first: by distance, with this node before equally near ones. Then
-   * come late ones, the one that was passed over, those that may be recovering, and finally impaired ones.
+   * Returns the live replicas that have not been queried or excluded, best first. Healthy replicas come first, then
+   * late ones, `passedOver`, those that may be recovering, and impaired ones. Each class is ordered by distance, with
+   * this node before equally near peers.
    */
   candidates(ports: ReplicaPorts, isNodeInSync: (node: string) => boolean): string[] {
     const queried = new Set<string>();
@@ -80,8 +93,10 @@ export class ReplicaSelection<Ask extends { readonly node: string }, Response> {
   }
 
   /**
-   * A pending request that the read should give up, to start over with other replicas: one to an impaired replica, or
-   * the first that is overdue. Enough others must be left. That replica is then tried last, but not excluded.
+   * Returns the ID of a pending request that the read should give up, in order to start over with other replicas. That
+   * is a request to an impaired replica or, once per read, one that is overdue. Returns undefined if there is none, or
+   * if the other healthy replicas are too few for a quorum. The stuck replica becomes `passedOver`, but is not
+   * excluded.
    */
   takeStuck(
     ports: ReplicaPorts,
@@ -94,7 +109,8 @@ export class ReplicaSelection<Ask extends { readonly node: string }, Response> {
       const { node } = ask;
       const others = this.replicas.filter((other) => other !== node && isFit(other));
       if (others.length < this.needed) continue;
-      // Starting over takes a few round trips, which must be worth it. Under overload it only adds work.
+      // Starting over takes a few round trips to the other replicas, so the limit grows with their distance. It also
+      // grows with event-loop lag, because under overload starting over only adds work.
       const distances = others.map((other) => ports.distanceTo?.(other) ?? 0).sort((a, b) => a - b);
       const isOverdue =
         this.passedOver === undefined &&
@@ -106,7 +122,7 @@ export class ReplicaSelection<Ask extends { readonly node: string }, Response> {
     return undefined;
   }
 
-  /** Builds the error for too few replicas. `canBeAsked` is called only for live nodes. */
+  /** Builds the error for a read that has too few usable replicas. `canBeQueried` is called only for live nodes. */
   tooFew(ports: ReplicaPorts, canBeQueried: (node: string) => boolean = () => true): MendlogError {
     const { excluded, needed } = this;
     const isOut = (node: string) => !ports.isAlive(node) || !canBeQueried(node);

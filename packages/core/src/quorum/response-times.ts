@@ -4,6 +4,7 @@
  * adapts when the cluster slows down or speeds up.
  */
 
+/** The number of histogram buckets per doubling of the response time. */
 const PER_DOUBLING = 4;
 /** Upper bound of the first bucket. The last bucket is unbounded: precision above 4 s is not needed. */
 const FIRST_MS = 0.125;

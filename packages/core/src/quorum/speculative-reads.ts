@@ -8,12 +8,13 @@
 import { RetryBudget } from '../common/retry-budget.js';
 import { ResponseTimes } from './response-times.js';
 
-/** The threshold until there are enough samples. */
+/** The delay after which a response is late, until there are enough samples for a percentile. */
 const LATE_FIRST_MS = 50;
-/** The shortest wait before another replica is asked. A timer of a few hundred microseconds costs more than it saves. */
+/** The shortest wait before another replica is asked. A timer of under a millisecond costs more than it saves. */
 const LATE_MS_MIN = 2;
+/** A replica counts as silent once a request has waited this long without the replica responding to any other. */
 const SILENT_MS = 50;
-/** How many rounds may ask another replica: a tenth of all, with bursts of up to ten. */
+/** The budget for speculative queries: a tenth of all read rounds, with bursts of up to ten. */
 const BUDGET = { earned: 0.1, tokensMax: 10 };
 
 export interface PendingRequest {
@@ -38,7 +39,7 @@ export class SpeculativeReads {
     return Math.max(LATE_MS_MIN, this.#times.p99Ms ?? LATE_FIRST_MS);
   }
 
-  /** Call at the start of each round. */
+  /** Adds to the budget for speculative queries. Call it at the start of each read round. */
   begun(): void {
     this.#budget.earn();
   }
@@ -53,7 +54,10 @@ export class SpeculativeReads {
     this.#times.record(nowMs - sinceMs);
   }
 
-  /** Whether a round that is waiting for these requests should query one more replica. */
+  /**
+   * Whether a round that is waiting for these requests should query one more replica. A true result is counted and,
+   * unless a replica is silent, spends from the budget.
+   */
   isDue(waiting: Iterable<PendingRequest>, nowMs: number): boolean {
     let isSilent = false;
     for (const { node, sinceMs } of waiting)

@@ -12,7 +12,10 @@ import type { Peers } from './peers.js';
 const DUPLICATE_GRACE_MS = 1500;
 const POLL_MS = 50;
 
-/** Rejects with the BAD_CONFIG error of a peer. */
+/**
+ * Resolves unless the peers' rejections of this node must stop it from starting. Rejects with a peer's BAD_CONFIG error
+ * in that case, and with BAD_CONFIG if the node was removed.
+ */
 export async function awaitAdmission({
   runtime,
   peers,
@@ -30,10 +33,12 @@ export async function awaitAdmission({
     const accepting = peers.nodeIds.filter((nodeId) => peers.isAlive(nodeId)).length;
     // If nodes start together with different settings, the minority gives way.
     if (layoutErrors[0] !== undefined && layoutErrors.length >= accepting) throw layoutErrors[0];
-    // An empty node that started before its peers has had to guess the hash secret.
+    // An empty node that started before its peers had to guess the secret that keys record hashes. It gives way if that
+    // guess is rejected and no peer accepts it.
     const secretError = refusals.find(({ details }) => details.refused === 'secret');
     if (secretError !== undefined && accepting === 1 && store.voteNote() === undefined) throw secretError;
-    // A minority must not block a restart. The node then runs, but forms no quorum with those peers.
+    // Peers of another cluster stop the start only if they are a majority. Otherwise the node runs, but forms no quorum
+    // with them.
     const clusterErrors = refusals.filter(({ details }) => details.refused === 'cluster');
     if (clusterErrors.length >= majorityOf(peers.nodeIds.length)) throw clusterErrors[0];
     const duplicateError = refusals.find(({ details }) => details.refused === 'twin');

@@ -1,4 +1,4 @@
-/** Gives up the calls that wait for an unfit peer, so that their callers repeat them on another node. */
+/** Abandons the pending calls to a live but unhealthy peer, so that their callers retry them on another node. */
 
 import { type ClusterConditions, isBroken, linkTo } from '@mendlog/core/cluster';
 import { canFailOver, majorityOf } from '@mendlog/core/quorum';
@@ -8,7 +8,7 @@ import { needsOnlyMajority } from '../protocol/call-routing.js';
 export interface BypassOptions {
   readonly self: string;
   readonly voters: () => readonly string[];
-  /** The cluster's default. */
+  /** Returns the cluster's default replication factor. */
   readonly replicationFactor: () => number;
 }
 
@@ -17,7 +17,7 @@ interface Peer {
   readonly connection: Pick<Connection<object>, 'abandon'>;
 }
 
-/** Each completes an error message that begins with the peer's address. */
+/** The reasons for bypassing a peer. Each text completes an error message that begins with the peer's address. */
 const CAUSES = {
   silent: 'has stopped responding',
   slow: 'is behind a slow link',
@@ -40,7 +40,7 @@ export class Bypass {
     return this.#causes.has(peer);
   }
 
-  /** The node lacks a prompt quorum for all or some of its partitions. */
+  /** Whether a node's links are too broken or slow for it to reach a quorum in time, for some or all partitions. */
   isStuck(nodeId: string): boolean {
     const [voters, report] = [this.#options.voters(), this.#cluster.conditionOf(nodeId)];
     const states = voters.map((other) => linkTo(report, other)?.state ?? 'up');
@@ -48,22 +48,26 @@ export class Bypass {
     return count('up') < majorityOf(voters) || 2 * count('slow') > this.#options.replicationFactor();
   }
 
-  /** Acts once for each cause, and only if other nodes are left to take the calls. */
+  /**
+   * Checks a peer's condition, and abandons its pending calls if it has become unhealthy. This happens once for each
+   * cause, and only if a majority of the nodes is healthy and can take the calls.
+   */
   review(peer: Peer): void {
     const { id, connection } = peer;
     const cause = this.#cluster.isAlive(id) ? this.#causeOf(id) : undefined;
     if (cause === undefined) this.#causes.delete(peer);
-    // A stuck node gets the calls of the partitions for which it still has a quorum, until it loses those links too.
+    // A stuck node still gets calls for the partitions in which it has a quorum, so abandon its calls again whenever it
+    // loses another link.
     const brokenLinks =
       cause === 'stuck' ? (this.#cluster.conditionOf(id)?.links.filter(isBroken).length ?? 0) : 0;
     const last = this.#causes.get(peer);
     if (cause === undefined || (cause === last?.cause && brokenLinks <= last.brokenLinks)) return;
     const voters = this.#options.voters();
     if (voters.filter((nodeId) => this.#causeOf(nodeId) === undefined).length < majorityOf(voters)) return;
-    // With fewer replicas, the quorums of most partitions need it, and a slow response is better than none.
+    // With fewer than three replicas, most quorums need this peer, and a slow response is better than none.
     if (this.#options.replicationFactor() < 3 && (cause === 'slow' || cause === 'stuck')) return;
     this.#causes.set(peer, { cause, brokenLinks });
-    // A coordinator completes its writes without its own disk.
+    // Calls to a peer with a stalled disk can stay: a coordinator completes its writes without its own disk.
     if (cause !== 'stalled') connection.abandon(canFailOver, CAUSES[cause]);
     if (cause === 'silent' || this.#cluster.conditionOf(id)?.disk === 'stalled')
       connection.abandon(needsOnlyMajority, CAUSES[cause]);

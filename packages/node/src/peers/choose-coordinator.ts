@@ -3,7 +3,10 @@ import { MendlogError } from '@mendlog/core';
 import type { Peers } from './peers.js';
 import type { Placement } from './placement.js';
 
-/** The first fit replica in order of preference, which may be this node. A client ranks replicas in the same order. */
+/**
+ * Returns the first healthy replica in order of preference, which may be this node, or undefined if none is alive.
+ * Clients rank replicas in the same order.
+ */
 export function coordinatorAmong(
   peers: Pick<Peers, 'conditions'>,
   replicas: readonly string[],
@@ -11,7 +14,7 @@ export function coordinatorAmong(
   return peers.conditions.coordinatorAmong(replicas);
 }
 
-/** Throws UNAVAILABLE if no replica is alive. */
+/** Returns the partition's coordinator. Throws UNAVAILABLE if no replica is alive. */
 export function coordinatorOf(
   { peers, placement }: { readonly peers: Peers; readonly placement: Placement },
   partition: string,

@@ -1,6 +1,10 @@
 /**
- * Compares this node's clock with those that peers report in heartbeats. Core derives the trusted and common times;
- * this class reads the clocks, logs skew once, and persists the trusted time for the next start.
+ * Compares this node's clock with those that peers report in heartbeats. Core derives two times from them:
+ *
+ *   trusted time   A time that a majority of the nodes has reached. Retention uses it. The code calls it `sureMs`.
+ *   common time    The median of the nodes' clocks. It dates the healing history, verifications and scrubs.
+ *
+ * This class reads the clocks, logs each skew once, and persists the trusted time for the next start.
  */
 
 import { toMendlogError } from '@mendlog/core';
@@ -83,7 +87,10 @@ export class Clocks {
     };
   }
 
-  /** The time for the healing history, verifications and scrubs. It is the wall clock until the first correction. */
+  /**
+   * Returns the common time (the median of the nodes' clocks), which dates the healing history, verifications and
+   * scrubs. It is the wall clock until enough clocks have been compared.
+   */
   commonMs(): number {
     const now = this.#reading();
     return now.wallMs + (this.#correctionAt(now) ?? 0);
@@ -94,12 +101,18 @@ export class Clocks {
     return this.#correctionAt(this.#reading());
   }
 
-  /** Calls back before the first corrected time is read, and never if that has happened. */
+  /**
+   * Registers a listener for the moment when `correctionMs` becomes known, before any corrected time is returned. The
+   * listener is never called if the correction is already known.
+   */
   onFirstCorrection(listener: (correctionMs: number) => void): void {
     if (this.correctionMs === undefined) this.#awaitingCorrection.push(listener);
   }
 
-  /** How far the times in a peer's history and proofs are ahead, as with an earlier release whose clock is wrong. */
+  /**
+   * How far the timestamps in a peer's healing history and verification reports are ahead of the common time. It is 0
+   * unless the peer leaves a wrong clock uncorrected, as earlier releases do.
+   */
   reportsAheadMs(nodeId: string): number {
     return this.#common.aheadMs(nodeId);
   }
@@ -193,7 +206,7 @@ export class Clocks {
     this.#persisting = this.#persisting
       .then(() => keep?.(sureMs))
       .catch((thrown: unknown) => {
-        // The previously stored time is still safe: it only retains records longer.
+        // The previously stored time is still safe: it only makes retention keep records longer.
         log.debug('could not persist the trusted time', { error: toMendlogError(thrown).message });
       });
     return this.#persisting;

@@ -1,16 +1,23 @@
 /**
- * Keeps the condition of this node's disk and links, and the last report of each peer. Coordinators and the replicas
- * to ask are chosen from these (core/src/cluster/conditions).
+ * Tracks the health of this node's disk and network links, and the last health report of each peer. These decide which
+ * node coordinates, and which replicas are queried (core/src/cluster/conditions).
  *
- * The judgements of a peer, from worst to mildest. Several can hold at once. coordinator-choice.ts ranks them.
+ * A peer can be in the following states, from worst to mildest. Several can hold at once. coordinator-choice.ts ranks
+ * them.
  *
- *   judgement      the peer                                         effect
+ *   state          the peer                                         effect
  *   not isAlive    has no connection, or has missed its heartbeats  it gets no calls
  *   isSuspected    has been silent briefly                          it is the last choice as coordinator
  *   hasLostQuorum  says that it cannot reach a majority             a read that timed out there is sent elsewhere
  *   isImpaired     is suspected, or reports a stalled disk          it is asked last, and awaited only if needed
- *   isBypassed     is any of these three, or behind a slow link     calls that wait for it move to another node
+ *   isBypassed     is any of the three above, or on a slow link     calls that wait for it move to another node
  *   isBehind       lacks records, according to any node             just after its start, others coordinate
+ *
+ * Invariant: these states affect only speed and availability. They never make a quorum smaller, and it is safe for
+ * nodes to disagree about who coordinates.
+ *
+ * Example: B's disk stalls, and B reports that in a heartbeat. A now counts B as impaired, so it queries B last, and
+ * chooses the next replica to coordinate B's partitions.
  */
 import {
   type AsideReason,
@@ -54,7 +61,7 @@ interface ConditionsOptions extends BypassOptions {
   readonly runtime: Runtime;
   readonly log: Log;
   readonly heartbeatMs: number;
-  /** Watches this node's disk. A gateway has none. */
+  /** Watches this node's disk. Undefined on a gateway, which has no store. */
   readonly diskMonitor?: DiskMonitor | undefined;
   readonly peers: ReadonlyMap<string, WatchedPeer>;
 }
@@ -65,12 +72,15 @@ interface PeerState {
   isRecovering?: boolean;
 }
 
-/** Distances that exceed any round trip in milliseconds. */
+/** The penalties that distanceTo() gives to avoided and impaired nodes. Both exceed any round trip in milliseconds. */
 const AVOIDED = 10_000;
 const IMPAIRED = 100_000;
-/** Long enough for a starting node to hear from all its live peers. */
+/**
+ * The number of heartbeat intervals for which a node reports that it is starting, not counting those in which it lacks
+ * records. That is long enough to hear from all its live peers.
+ */
 const STARTING_TICKS = 6;
-/** Requests of this size can hold up a heartbeat on a healthy link. */
+/** Pending requests above this size can delay a heartbeat even on a healthy link, so that delay is not packet loss. */
 const TRANSFER_BYTES = 32 * 1024;
 
 export class Conditions implements ClusterConditions {
@@ -90,10 +100,15 @@ export class Conditions implements ClusterConditions {
   #aside: AsideReason | undefined;
   /** A summary of the condition when the listeners were last called. */
   #announced = '';
-  /** No live node has anything to report about itself or another live node, and all agree on who is down. */
+  /**
+   * Whether the cluster is healthy: no live node reports a problem with itself or another live node, and all agree on
+   * which nodes are down.
+   */
   #isAllWell = true;
   #livenessChangedMs: number;
-  /** Whether this node has been fit to coordinate since its start. Until then, it logs no stepping aside. */
+  /**
+   * Whether this node has been eligible to coordinate since its start. Until then, changes of `aside` are not logged.
+   */
   #hasCoordinated = false;
 
   constructor(options: ConditionsOptions) {
@@ -115,21 +130,24 @@ export class Conditions implements ClusterConditions {
     return pauseMs === undefined ? this.#own : { ...this.#own, pauseMs };
   }
 
-  /** Why this node leaves coordination to the others. A partition with other replicas than all may differ. */
+  /**
+   * Why this node has stepped aside, leaving coordination to other nodes; undefined if it has not. This is judged among
+   * all members, so the result may differ for a partition that has only some of them as replicas.
+   */
   get aside(): AsideReason | undefined {
     return this.#aside;
   }
 
-  /** Clients should not wait for the calls that this node has taken. */
+  /** Whether this node cannot reach a quorum in time, so that clients should move their pending calls elsewhere. */
   get isStuck(): boolean {
     const { self, peers } = this.#options;
     const links = [...this.#own.links, ...[...peers.keys()].map((id) => linkTo(this.conditionOf(id), self))];
-    // This node would forward the clients' writes over the slow link.
+    // A node that has stepped aside for a slow link would forward the clients' writes over that link.
     if (this.#aside === 'links' && links.some((link) => link?.state === 'slow')) return true;
     return this.#bypass.isStuck(self);
   }
 
-  /** Calls back when `own` or `aside` has changed in a way that others should know at once. */
+  /** Registers a listener for changes of `own` or `aside` that peers and clients should learn of at once. */
   onChange(listener: () => void): void {
     this.#listeners.push(listener);
   }
@@ -160,7 +178,7 @@ export class Conditions implements ClusterConditions {
     return this.#behind.has(nodeId);
   }
 
-  /** The node is alive, but silent or unable to flush. */
+  /** Whether a live node has briefly stopped responding, or reports a stalled disk. */
   isImpaired(nodeId: string): boolean {
     return !this.#isAllWell && (this.isSuspected(nodeId) || this.conditionOf(nodeId)?.disk === 'stalled');
   }
@@ -170,7 +188,10 @@ export class Conditions implements ClusterConditions {
     return peer !== undefined && this.#bypass.has(peer);
   }
 
-  /** Whether the peer has sent notice that it lacks a quorum. The notice arrives a round trip before its report. */
+  /**
+   * Whether the peer has announced on its connection that it lacks a quorum. That notice arrives a round trip before
+   * the heartbeat response that says the same.
+   */
   hasLostQuorum(nodeId: string): boolean {
     return this.#options.peers.get(nodeId)?.connection.aside === 'no quorum';
   }
@@ -179,13 +200,16 @@ export class Conditions implements ClusterConditions {
     return linkTo(this.#own, nodeId)?.latencyMs ?? 0;
   }
 
-  /** The measured round trip to a live peer. In contrast, latencyTo() changes only in steps. */
+  /** The measured round-trip time to a live peer. In contrast, latencyTo() changes only in coarse steps. */
   roundTripTo(nodeId: string): number | undefined {
     const peer = this.#options.peers.get(nodeId);
     return peer?.alive ? this.#stateOf(peer).judge.roundTripMs : undefined;
   }
 
-  /** Orders live nodes by how soon they are expected to respond. */
+  /**
+   * Returns a sort key for a live node, lower if it is expected to respond sooner: its latency in milliseconds, plus a
+   * penalty if it is unhealthy.
+   */
   distanceTo(nodeId: string): number {
     if (this.#isAllWell) return 0;
     if (this.isImpaired(nodeId)) return IMPAIRED;
@@ -202,7 +226,7 @@ export class Conditions implements ClusterConditions {
       : chooseCoordinator(replicas, this);
   }
 
-  /** Takes a heartbeat response. */
+  /** Records the health report and the round-trip time of a peer's heartbeat response. */
   reported(peer: WatchedPeer, { condition: report, votes }: Heartbeat, sentMs: number): void {
     const [state, nowMs] = [this.#stateOf(peer), this.#options.runtime.now()];
     const isNews = essenceOf(state.report) !== essenceOf(report);
@@ -218,7 +242,7 @@ export class Conditions implements ClusterConditions {
     this.update();
   }
 
-  /** Call at each heartbeat interval. */
+  /** Samples the event-loop lag, the links' backlogs and the disk. Call it at each heartbeat interval. */
   tick(): void {
     const nowMs = this.#options.runtime.now();
     this.#lag.tick(nowMs);
@@ -231,7 +255,9 @@ export class Conditions implements ClusterConditions {
     this.update();
   }
 
-  /** Call when anything that the conditions depend on has changed. */
+  /**
+   * Recomputes all conditions, and notifies the listeners of a change. Call it whenever one of the inputs has changed.
+   */
   update(): void {
     const { self, peers, diskMonitor, runtime } = this.#options;
     const lagMs = this.#lag.meanMs;
@@ -341,7 +367,7 @@ export class Conditions implements ClusterConditions {
   }
 }
 
-/** The parts of a condition that decide who coordinates. */
+/** Serializes the parts of a condition that decide who coordinates, so that changes can be detected. */
 function essenceOf(condition: NodeCondition | undefined): string {
   return JSON.stringify([condition?.disk, condition?.links, condition?.isReconnecting]);
 }

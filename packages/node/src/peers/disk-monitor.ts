@@ -1,7 +1,19 @@
 /**
- * Times the writes to this node's store, to notice a disk that hangs or crawls without reporting an error. It works for
- * any engine. A stall is counted in checks rather than time, so that a pause of the process is not taken for one.
- * Writes that wait for the shared thread pool make the node step aside too, but are not reported as the disk's fault.
+ * Times the writes to this node's store, to detect a disk that hangs or is very slow without reporting an error. It
+ * works with any storage engine. The states are:
+ *
+ *   healthy    `judge` returns undefined.
+ *   stalled    Writes are pending, and none has completed for `diskStallMs`.
+ *   slow       Writes take far longer than on the other nodes.
+ *   settling   A stall or slowness has just ended.
+ *
+ * In every state but the first, the node steps aside: it leaves coordination to other nodes. Writes that wait for the
+ * shared thread pool have that effect too, but are not reported as the disk's fault.
+ *
+ * Invariant: a stall is counted in periodic checks rather than time, so a pause of the process is never taken for one.
+ *
+ * Example, with a `diskStallMs` of 600: when a flush hangs, the node steps aside after about 0.6 s, reports the stall
+ * in its health after 1.8 s, and refuses writes after 6 s.
  */
 
 import { type CompleteStore, MendlogError } from '@mendlog/core';
@@ -10,13 +22,13 @@ import type { Runtime } from '@mendlog/transport/runtime';
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
 import type { ThreadPool } from '../ports/thread-pool.js';
 
-/** The checks in `diskStallMs`. */
+/** The number of checks per `diskStallMs`. The disk is stalled after this many in a row without a completed write. */
 const STALL_CHECKS = 6;
-/** The checks after which health and readiness report a stall. A busy disk may stall for fewer. */
+/** The number of stalled checks after which health and readiness report a stall. A busy disk may stall for fewer. */
 const REPORT_CHECKS = 3 * STALL_CHECKS;
 /**
- * The checks after which a stalled disk refuses writes. All callers have given up by then, and records would only
- * pile up.
+ * The number of stalled checks after which writes are refused. All callers have given up by then, and records would
+ * only pile up.
  */
 const REFUSE_CHECKS = 10 * STALL_CHECKS;
 const SETTLE_MS = 2000;
@@ -48,7 +60,7 @@ export class DiskMonitor {
   /** The shortest write since the last check. */
   #shortestMs: number | undefined;
   #stalledChecks = 0;
-  /** The latest stalled checks in a row that the thread pool does not explain. */
+  /** The number of consecutive stalled checks, up to the latest, that a full thread pool does not explain. */
   #diskChecks = 0;
   /** The thread pool has caused the current or last delay. */
   #isPoolAtFault = false;
@@ -78,25 +90,30 @@ export class DiskMonitor {
     return this.#times.shortestMs;
   }
 
-  /** What an operator should know. */
+  /** The disk problem to show to operators, if any. Omits short stalls, and delays caused by the thread pool. */
   get problem(): Exclude<DiskCondition, 'settling'> | undefined {
     if (this.#isPoolAtFault) return undefined;
     if (this.#stalledChecks >= REPORT_CHECKS) return 'stalled';
     return this.#isSlow ? 'slow' : undefined;
   }
 
-  /** See NodeTotals.threadPool. */
+  /** The state of the thread pool for operators: `full` if background work waits for it, `stalled` if writes do too. */
   get poolProblem(): 'full' | 'stalled' | undefined {
     if (this.#isPoolAtFault && this.#stalledChecks >= REPORT_CHECKS) return 'stalled';
     return this.#pool?.isFull() ? 'full' : undefined;
   }
 
-  /** Whether the node has stepped aside for the thread pool, which the protocol between nodes calls `disk` too. */
+  /**
+   * Whether the thread pool is why the node has stepped aside as coordinator. Nodes report that reason as `disk` too.
+   */
   blamesPoolFor(reason: AsideReason | undefined): boolean {
     return reason === 'disk' && this.#isPoolAtFault;
   }
 
-  /** See FlushTimes.isSlow(). */
+  /**
+   * Updates and returns the disk's state, or undefined if it is healthy. `othersMs` are the shortest recent write times
+   * of the other nodes, and `lagMs` is this node's event-loop lag.
+   */
   judge(othersMs: readonly number[], lagMs: number): DiskCondition | undefined {
     const nowMs = this.#runtime.now();
     this.#seemsSlowSinceMs = this.#times.isSlow(othersMs, lagMs)

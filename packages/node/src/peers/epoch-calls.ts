@@ -1,6 +1,7 @@
 /**
- * Both ends of the peer calls that belong to an epoch. A replica serves such a call only in the caller's epoch, so a
- * quorum never mixes two. Whichever side is behind catches up first, and a coordinator then starts its work over.
+ * Ties peer calls to a membership epoch, on both the calling and the serving side. A replica serves such a call only in
+ * the caller's epoch, so a quorum never mixes two epochs. Whichever side is behind catches up first, and a coordinator
+ * then restarts its requests.
  */
 import { toMendlogError } from '@mendlog/core';
 import type { CallOptions } from '@mendlog/transport/calls';
@@ -10,7 +11,7 @@ import type { MembershipView } from './membership-view.js';
 type Send = (input: object, options?: CallOptions) => Promise<unknown>;
 type Handler = (input: { readonly epoch?: number }, caller: never) => unknown;
 
-/** The calls of a connection, which stay in the current epoch and fail with FENCED once it has ended. */
+/** Wraps a connection's calls so that they carry the current epoch, and fail with FENCED once that epoch has ended. */
 export function callsInEpoch<Calls extends { readonly peer: object }>(
   call: Calls,
   view: MembershipView,
@@ -35,7 +36,10 @@ export function callsInEpoch<Calls extends { readonly peer: object }>(
   return Object.create(call, { peer: { value: peer } });
 }
 
-/** Makes the handlers reject other epochs, and lets a barrier wait for the calls that they have admitted. */
+/**
+ * Wraps the handlers so that they reject calls from other epochs. Also tracks the calls in progress, so that a
+ * membership change can wait for them (MembershipView.drained()).
+ */
 export function handlersInEpoch<Handlers extends object>(handlers: Handlers, view: MembershipView): Handlers {
   const guarded =
     (handler: Handler): Handler =>
@@ -43,7 +47,8 @@ export function handlersInEpoch<Handlers extends object>(handlers: Handlers, vie
       // @mutation repairs-bypass-the-epoch
       const { epoch = 0 } = input;
       const serve = (): unknown => {
-        // Epoch 1 has the quorums of epoch 0, whose calls go out without waiting for a catch-up.
+        // Epoch 1 also serves calls from epoch 0. It has the same quorums, and a caller in epoch 0 does not wait to
+        // catch up when its call is rejected.
         // @mutation old-epoch-served
         view.expect(epoch === 0 && view.epoch === 1 ? 1 : epoch);
         const result = handler(input, caller);

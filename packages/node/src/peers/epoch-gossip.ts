@@ -1,4 +1,7 @@
-/** How heartbeats spread epochs and addresses. Whichever node is ahead sends its epoch along. */
+/**
+ * Builds the parts of heartbeats that spread membership epochs and node addresses. The node with the later epoch
+ * includes that epoch's membership.
+ */
 import type { z } from 'zod';
 import type { EpochRequest, EpochResponse } from '../protocol/membership-messages.js';
 import type { MembershipView } from './membership-view.js';
@@ -41,7 +44,10 @@ export function epochResponseTo(peers: Gossiper, request: Request | undefined): 
   };
 }
 
-/** Whether others can connect to this URL. A node that listens on all interfaces does not know by which it is reached. */
+/**
+ * Whether other nodes can connect to this URL. A wildcard address is unusable: a node that listens on all interfaces
+ * does not know by which one it is reached.
+ */
 export function isUsableUrl(url: string): boolean {
   return URL.canParse(url) && !['0.0.0.0', '[::]'].includes(new URL(url).hostname);
 }

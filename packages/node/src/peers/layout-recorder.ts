@@ -21,13 +21,17 @@ import type { Log } from '../common/log.js';
 import type { StoragePorts } from '../ports/ports.js';
 import type { Peers } from './peers.js';
 
-/** Rejects with BAD_CONFIG if acknowledged records would not be found. */
+/**
+ * Compares the configured layout with the one that the store has recorded, and updates that record. Rejects with
+ * BAD_CONFIG if acknowledged records would not be found under the configured layout.
+ */
 export async function checkLayout(
   { store, notes, place, lineage }: StoragePorts,
   layout: ClusterLayout,
 ): Promise<void> {
   const before = notes.layout();
-  // Restoring is a way to change the layout. A rollback or a repair is not.
+  // An empty or restored store counts as new, since restoring is a way to change the layout. A store that only took a
+  // new ID after a rollback or a repair does not.
   const isNew = store.voteNote()?.storeId !== store.storeId && lineage?.isRenewed !== true;
   // A node can always restart with a layout that was accepted before.
   if (before !== undefined && layoutText(before.running ?? before) === layoutText(layout)) return;
@@ -47,7 +51,7 @@ export async function checkLayout(
     if (change === 'unsafe') {
       if (store.partitions().some(({ records }) => records > 0))
         throw refusal(place, [isUnsafeForNewer ? running : before, layout], facts);
-      // Peers may hold records of partitions for which this store is a new replica.
+      // Make this empty store recover from its peers, which may hold records of partitions that are now placed on it.
       if (!isNew) await store.putVoteNote({ storeId: '', known: {} });
     }
   }
@@ -127,7 +131,7 @@ export class LayoutRecorder {
     });
   }
 
-  /** Resolves when nothing is being written. */
+  /** Resolves when no write of the layout is in progress. */
   async settled(): Promise<void> {
     await this.#persisting;
   }

@@ -1,6 +1,16 @@
 /**
- * The epoch that this process is in, and the addresses of its members. Adopting an epoch is synchronous: when `adopt`
- * returns, every part has switched, and requests of other epochs are rejected.
+ * This process's view of cluster membership: the current epoch (a numbered version of the member list), and the
+ * members' addresses. A node's own states, called standings, are:
+ *
+ *   waiting --an epoch lists it--> member --an epoch omits it, or has reused its ID--> removed
+ *
+ * Only a node that was started with `join` begins as `waiting`, and `removed` is final.
+ *
+ * Invariant: a node's epoch never decreases, and adopting one is synchronous. When `adopt` returns, every component has
+ * switched, and requests of other epochs are rejected.
+ *
+ * Example: a node in epoch 3 learns of epoch 4 from a heartbeat, and adopts it. Its coordinator restarts the requests
+ * in flight, and a peer's call that still carries epoch 3 fails with FENCED.
  */
 
 import type { MembershipNote } from '@mendlog/core';
@@ -13,25 +23,25 @@ import { InFlight } from '../common/in-flight.js';
 
 export interface MembershipViewOptions {
   readonly runtime: Runtime;
-  /** Matches no member on a gateway. */
+  /** This process's node ID. On a gateway, it matches no member. */
   readonly self: string;
-  /** The configured URLs. They are the members in epoch 0. */
+  /** The configured URLs, by node ID. These nodes are the members in epoch 0. */
   readonly nodes: ReadonlyMap<string, string>;
   readonly replicationFactor: number;
   readonly stored?: MembershipNote | undefined;
   /** The node was started with `join`, and is no member until an epoch says so. */
   readonly joins?: boolean;
-  /** Whether the store has records, which a node that joined later cannot have had in epoch 0. */
+  /** Whether the store has records. In epoch 0, that tells an original member from a node that later reused its ID. */
   readonly hasRecords?: () => boolean;
 }
 
-/** A gateway counts as a member. */
+/** Whether a node is a member of the cluster, waits to be added, or was removed. A gateway counts as a member. */
 export type Standing = 'member' | 'waiting' | 'removed';
 
 /** How long to wait for a new epoch. One normally reaches a node within a round trip. */
 const CATCH_UP_MS = 1000;
 const RETRIES_MAX = 4;
-/** Why a node of each standing refuses calls. A member does so only if it cannot rejoin. */
+/** The reason for refusing calls, by standing, for error messages. A member refuses them only if it cannot rejoin. */
 const NOT_SERVING: Readonly<Record<Standing, string>> = {
   member: 'belongs to a cluster that it cannot rejoin with this data directory (see its log)',
   waiting: 'is waiting to be added to a cluster',
@@ -47,10 +57,10 @@ export class MembershipView {
   readonly #listeners = new Set<() => void>();
   readonly #addressListeners: ((nodeId: string) => void)[] = [];
   readonly #admitted = new InFlight();
-  /** The members of a later epoch whose heartbeats this node has refused. */
+  /** The IDs of the members of a later epoch whose heartbeats this node has rejected. */
   #refused: readonly string[] = [];
   #cannotRejoin = false;
-  /** Set by the failure detector, whose heartbeats fetch epochs. */
+  /** Asks the peers for a later epoch. Peers sets this to a function that sends heartbeats at once. */
   fetch = (): void => {};
 
   constructor(options: MembershipViewOptions) {
@@ -59,7 +69,7 @@ export class MembershipView {
     const members = [...nodes].map(([id, url]) => ({ id, url, joined: 0 }));
     this.#current = stored?.membership ?? { epoch: 0, base: 0, roster: { members, replicationFactor } };
     this.#standing = stored?.isRemoved ? 'removed' : joins && this.epoch === 0 ? 'waiting' : 'member';
-    // An address that the operator has changed since takes precedence.
+    // Restore each learned address, unless the operator has changed that node's configured URL since it was saved.
     for (const { id, url, configured } of stored?.addresses ?? [])
       if (configured === nodes.get(id)) this.#moved.set(id, url);
   }
@@ -76,7 +86,10 @@ export class MembershipView {
     return this.#standing;
   }
 
-  /** A cluster counts this node as a member, and their stores are at odds. It then serves nobody. */
+  /**
+   * Whether a cluster lists this node as a member, but the node's store is incompatible with that cluster's. The node
+   * then serves no requests.
+   */
   get cannotRejoin(): boolean {
     return this.#cannotRejoin;
   }
@@ -93,7 +106,7 @@ export class MembershipView {
     return [...this.#moved].map(([id, url]) => ({ id, url, configured: this.#options.nodes.get(id) }));
   }
 
-  /** Where this process reaches a member. */
+  /** The URL at which this process reaches a member. */
   urlOf(nodeId: string): string {
     return this.#moved.get(nodeId) ?? this.#options.nodes.get(nodeId) ?? this.advertisedBy(nodeId);
   }
@@ -109,15 +122,19 @@ export class MembershipView {
     for (const listener of this.#addressListeners) listener(nodeId);
   }
 
-  /** Whether `adopt` would take this epoch. */
+  /**
+   * Whether `adopt` would switch to this membership: its epoch is later, and this node is a member now or in that
+   * epoch. Always false on a removed node.
+   */
   isNews(membership: Membership): boolean {
     if (membership.epoch <= this.epoch || this.#standing === 'removed') return false;
     return this.#standing === 'member' || memberOf(membership, this.#options.self) !== undefined;
   }
 
   /**
-   * Call when a sender's epoch cannot be adopted, because their stores are at odds. A node that was started from its
-   * original options gives way if it is alone, or once a majority of that epoch has called.
+   * Records that a sender's epoch cannot be adopted, because the two nodes' stores are incompatible. If this node is
+   * still in epoch 0 and that epoch lists it, it stops serving: at once if it is a single node, and otherwise when it
+   * has rejected a majority of that epoch's members.
    */
   refused(sender: string, membership: Membership): void {
     if (this.epoch > 0 || [sender, this.#options.self].some((id) => memberOf(membership, id) === undefined))
@@ -133,7 +150,10 @@ export class MembershipView {
     this.#cannotRejoin = true;
   }
 
-  /** The epoch must have been chosen, and in this cluster. */
+  /**
+   * Switches to a later epoch and notifies the listeners. The caller must ensure that the epoch was chosen by
+   * consensus, and by this cluster.
+   */
   adopt(membership: Membership): void {
     if (!this.isNews(membership)) return;
     const before = this.#current;
@@ -145,13 +165,13 @@ export class MembershipView {
     for (const listener of [...this.#listeners]) listener();
   }
 
-  /** Returns a gateway to epoch 0, from which it adopts any other. */
+  /** Resets a gateway to epoch 0, from which it can adopt any epoch, for example after the cluster was restored. */
   rewind(roster: Roster): void {
     this.#current = { epoch: 0, base: 0, roster };
     for (const listener of [...this.#listeners]) listener();
   }
 
-  /** Listeners are called in the order of their registration. */
+  /** Registers a listener for epoch changes. Listeners are called in the order of their registration. */
   onChange(listener: () => void): void {
     this.#listeners.add(listener);
   }
@@ -160,7 +180,7 @@ export class MembershipView {
     this.#addressListeners.push(listener);
   }
 
-  /** Resolves once this process is in the epoch or a later one, or after a short wait. */
+  /** Tries to catch up with an epoch. Resolves once this process is in it or a later one, or else after CATCH_UP_MS. */
   async reach(epoch: number): Promise<void> {
     if (this.epoch >= epoch) return;
     const { runtime } = this.#options;
@@ -179,7 +199,7 @@ export class MembershipView {
     });
   }
 
-  /** Throws FENCED in any other epoch. */
+  /** Throws FENCED unless `epoch` is the current epoch. */
   expect(epoch: number): void {
     if (epoch === this.epoch) return;
     throw new MendlogError(
@@ -191,18 +211,18 @@ export class MembershipView {
     );
   }
 
-  /** Starts a change of the store that belongs to an epoch. Throws FENCED in any other. */
+  /** Runs a store operation that belongs to an epoch, and tracks it for drained(). Throws FENCED in any other epoch. */
   within<Result>(epoch: number, change: () => Promise<Result>): Promise<Result> {
     this.expect(epoch);
     return this.#admitted.track(change());
   }
 
-  /** Resolves when the changes that were started so far have ended. */
+  /** Resolves when the operations that within() has started so far have ended. */
   drained(): Promise<void> {
     return this.#admitted.settled();
   }
 
-  /** Repeats idempotent work that has failed while the epoch changed. */
+  /** Runs idempotent work in the current epoch, and retries it if it fails and the epoch has changed meanwhile. */
   async retried<Result>(work: (epoch: number) => Promise<Result>): Promise<Result> {
     for (let retries = 0; ; retries++) {
       const { epoch } = this;
@@ -214,7 +234,7 @@ export class MembershipView {
     }
   }
 
-  /** Throws UNAVAILABLE, marked so that clients and gateways take the call to another node. */
+  /** Throws UNAVAILABLE unless this node is a serving member. The error makes clients and gateways try another node. */
   expectMember(): void {
     if (this.isServing) return;
     const state = NOT_SERVING[this.#cannotRejoin ? 'member' : this.#standing];
@@ -231,7 +251,8 @@ export class MembershipView {
     const { self, hasRecords } = this.#options;
     const [before, now] = [memberOf(this.#current, self), memberOf(membership, self)];
     if (before === undefined || this.#standing === 'waiting' || now?.joined === before.joined) return false;
-    // Its ID has been used again, unless the directory is empty and only started with the original options.
+    // The epoch omits this node, or gives its ID to a node that joined later. This process can be that later node only
+    // if it is in epoch 0 without records, as after a start with an empty directory and the original options.
     return now === undefined || this.epoch > 0 || hasRecords?.() === true;
   }
 }

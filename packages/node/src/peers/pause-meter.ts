@@ -3,7 +3,7 @@ import type { Runtime } from '@mendlog/transport/runtime';
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
 
 const INTERVAL_MS = 20;
-/** Enough to span the time between two heartbeats. */
+/** The number of recent samples that are kept, which is enough to span the time between two heartbeats. */
 const TICKS = 20;
 
 export class PauseMeter {

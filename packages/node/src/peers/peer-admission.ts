@@ -54,7 +54,9 @@ export class PeerAdmission {
     );
   }
 
-  /** Rejects with BAD_CONFIG; `details.refused` gives the reason. */
+  /**
+   * Checks that the sender of a heartbeat may be a peer. Rejects with BAD_CONFIG; `details.refused` gives the reason.
+   */
   async expectPeer(request: HeartbeatRequest): Promise<void> {
     const { peers, process } = this.#options;
     const { node } = request;
@@ -63,7 +65,8 @@ export class PeerAdmission {
       if (request.process === undefined || request.process === process) return;
       throw this.#duplicateId(request);
     }
-    // A single-node cluster serves an unlisted second node: both read what it acknowledges.
+    // A single-node cluster accepts an unlisted second node. That is safe, because every majority of the two includes
+    // this node, so both read what it acknowledges.
     if (!peers.nodeIds.includes(node) && peers.nodeIds.length > 1)
       throw this.#refusal(
         'stranger',

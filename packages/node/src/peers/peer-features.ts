@@ -16,7 +16,9 @@ export class PeerFeatures {
     this.#heartbeats.set(heartbeat.node, heartbeat);
   }
 
-  /** Whether a peer supports a feature. False until it has responded, which every live peer has. */
+  /**
+   * Whether a peer supports a feature. False until the peer has responded to a heartbeat, which every live peer has.
+   */
   has(nodeId: string, feature: Feature): boolean {
     const heartbeat = this.#heartbeats.get(nodeId);
     return heartbeat !== undefined && announces(heartbeat, feature);

@@ -1,10 +1,18 @@
 /**
  * Maintains a connection to each other node of the cluster, and tracks which nodes are alive.
  *
- * A peer is alive while its connection is open and it has recently responded to a heartbeat, or other traffic
- * arrives while the response is due. How well a live peer works is judged in conditions.ts. A heartbeat is sent only
- * once the other end is known to be the peer, so one whose address leads to another node is never alive. The request
- * names the sender once it is listening, so a peer that is waiting to reconnect does so immediately.
+ * Each peer is in one of two states. How well a live peer works is judged in conditions.ts.
+ *
+ *   down --it responds to a heartbeat, in this node's epoch-------------------------------> alive
+ *   alive --its connection closes, it rejects this node, or it is silent for deadAfterMs--> down
+ *
+ * Other traffic from the peer counts as a sign of life while a heartbeat response is due.
+ *
+ * Invariant: a heartbeat is sent only once the other end is known to be the expected node, so a peer whose address
+ * leads to another node is never alive.
+ *
+ * Example: B restarts, so its connection closes and A marks it as down. Once B is listening, its heartbeats name it as
+ * the sender. A then reconnects at once, and marks B as alive when B responds to A's own heartbeat.
  */
 
 import { MendlogError, toMendlogError } from '@mendlog/core';
@@ -33,22 +41,24 @@ export interface PeersOptions extends NetworkPorts, Partial<FailureTimeouts> {
   readonly self: string;
   /** URL by node id, this node's own included. */
   readonly nodes: ReadonlyMap<string, string>;
-  /** Defaults to these nodes in epoch 0. */
+  /** The membership view. Defaults to one in epoch 0 whose members are `nodes`. */
   readonly view?: MembershipView;
   readonly token: string;
   /** The pre-shared key for connections to non-loopback peers. */
   readonly psk: Uint8Array;
-  /** Fallback keys, for a process that does not know yet how the nodes parse the secret. */
+  /**
+   * Further keys to try, for a process that does not know yet how the nodes derive their key from the cluster secret.
+   */
   readonly otherKeys?: readonly ConnectionKey[];
   readonly log: Log;
   readonly diskMonitor?: DiskMonitor;
   /** Builds the handshake request for a peer. A gateway sends none. */
   readonly greeting?: (nodeId: string) => HeartbeatRequest;
-  /** Checks a response before its peer counts as alive. Throws to refuse the peer. */
+  /** Checks a heartbeat response before its sender counts as alive. Throws to refuse the peer. */
   readonly admit?: (heartbeat: Heartbeat) => void;
   /** Checks that a response with a new epoch comes from this cluster. Throws to refuse the peer. */
   readonly admitEpoch?: (heartbeat: Heartbeat, membership: Membership) => void;
-  /** Called with each response, in any epoch. */
+  /** Called with each heartbeat response, even one from another epoch. */
   readonly onResponse?: (heartbeat: Heartbeat) => void;
 }
 
@@ -59,14 +69,17 @@ const SECRETS_DIFFER = 'a peer rejected this node: their cluster secrets differ'
 export type PeerCalls = CallsOf<{ peer: typeof peerProcedures }> & { readonly batches: TailCalls };
 export type PeerConnection<Calls extends PeerCalls = PeerCalls> = Pick<Connection<Calls>, 'call'>;
 
-/** Calls that were forwarded to a node can finish after it is removed. */
+/** How long the connection to a removed node stays open, so that the calls forwarded to it can finish. */
 const LINGER_MS = 10_000;
-/** The response of a live peer may be behind data that was sent before the link became slow. */
+/**
+ * The heartbeat timeout for a live peer. It is long, because the response may be queued behind data that was sent
+ * before the link became slow.
+ */
 const HEARTBEAT_WAIT_MS = 30_000;
-/** Heartbeats that a peer sends from an address before it replaces a configured one that does not work. */
+/** How often an unreachable peer must advertise its usual address before that replaces the configured one. */
 const STRAY_BEATS_MAX = 8;
 
-/** `sentMs` is when the request was sent, on the monotonic clock. */
+/** Receives a heartbeat response. `sentMs` is when the request was sent, on the monotonic clock. */
 type HeartbeatListener = (nodeId: string, heartbeat: Heartbeat, sentMs: number) => void;
 
 interface Peer<Calls extends PeerCalls = PeerCalls> {
@@ -74,17 +87,18 @@ interface Peer<Calls extends PeerCalls = PeerCalls> {
   readonly connection: Connection<Calls>;
   /** The peer's calls in the current epoch. */
   bound: PeerConnection<Calls> | undefined;
-  /** The epoch that it last reported on this connection. */
+  /** The epoch that the peer last reported on this connection. */
   epoch: number | undefined;
-  /** Another heartbeat follows the one in flight at once. */
+  /** Whether to send another heartbeat as soon as the one in flight has ended. */
   isDue: boolean;
+  /** How often the peer has advertised its usual address while it was unreachable at the configured one. */
   strayBeats: number;
   /** Resolves when the first connection attempt has succeeded or failed. */
   readonly firstAttempt: Promise<void>;
   readonly endFirstAttempt: () => void;
   readonly detector: FailureDetector;
   beating: boolean;
-  /** The connection's count at the last interval, and whether it had grown. */
+  /** The connection's count of arrivals at the last heartbeat interval. `hasTraffic` says whether it had grown. */
   arrivals: number;
   hasTraffic: boolean;
   /** Whether the peer has sent this node a heartbeat, and so sees it as alive. */
@@ -96,7 +110,10 @@ interface Peer<Calls extends PeerCalls = PeerCalls> {
   lastWarning: string;
 }
 
-/** Replication makes peer calls only. The API layer names a wider type, to forward requests. */
+/**
+ * The connections to all peers. `Calls` is the type of their RPCs: replication makes only peer calls, and the API layer
+ * passes a wider type in order to forward client requests.
+ */
 export class Peers<Calls extends PeerCalls = PeerCalls> {
   readonly self: string;
   readonly view: MembershipView;
@@ -131,7 +148,7 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
     this.view.fetch = () => this.#beatSoon();
     this.view.onChange(() => {
       this.#follow();
-      // After the other parts have switched.
+      // Spread the new epoch, but only after the other listeners have switched to it.
       options.runtime.queueMicrotask(() => this.#beatSoon());
     });
     this.view.onAddress(() => this.#follow());
@@ -146,7 +163,9 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
     return this.#nodeIds;
   }
 
-  /** The members whose majority decides about the whole cluster: during a move, the old ones. */
+  /**
+   * The members whose majority makes decisions about the whole cluster. During a membership change, the old members.
+   */
   get voters(): readonly string[] {
     return this.#voters;
   }
@@ -155,12 +174,12 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
     return this.view.urlOf(nodeId);
   }
 
-  /** This node is always alive to itself. */
+  /** Whether a node is connected and responds to heartbeats. Always true for this node. */
   isAlive(nodeId: string): boolean {
     return this.conditions.isAlive(nodeId);
   }
 
-  /** The node is alive, but silent or unable to flush. */
+  /** Whether a live node has briefly stopped responding, or reports a stalled disk. */
   isImpaired(nodeId: string): boolean {
     return this.conditions.isImpaired(nodeId);
   }
@@ -169,7 +188,7 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
     return this.isAlive(nodeId) && !this.isImpaired(nodeId);
   }
 
-  /** The live nodes that a change should wait for: impaired peers only if there is no majority without them. */
+  /** Returns the live nodes that an update should wait for. Includes impaired peers only if a majority needs them. */
   worthWaitingFor(nodeIds: ReplicaSet): string[] {
     const fit = nodeIds.filter((nodeId) => nodeId === this.self || this.canStore(nodeId));
     return fit.length >= majorityOf(nodeIds) ? fit : nodeIds.filter((nodeId) => this.isAlive(nodeId));
@@ -183,14 +202,14 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
   }
 
   /**
-   * Picks a live node, unimpaired if possible, for a call that any of them can take. For a partition, see coordinator-
-   * choice.ts.
+   * Picks a live node, unimpaired if possible, for a call that any of them can take. To choose a partition's
+   * coordinator, see choose-coordinator.ts.
    */
   firstAlive(nodeIds: readonly string[]): string | undefined {
     return nodeIds.find((nodeId) => this.canStore(nodeId)) ?? nodeIds.find((nodeId) => this.isAlive(nodeId));
   }
 
-  /** The connection to a live peer, bound to the current epoch. Throws UNREACHABLE for any other. */
+  /** Returns the connection to a live peer, bound to the current epoch. Throws UNREACHABLE if the peer is not alive. */
   connectionTo(nodeId: string): PeerConnection<Calls> {
     const peer = this.#peers.get(nodeId);
     if (peer?.alive) {
@@ -247,17 +266,19 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
     peer?.connection.connectNow();
   }
 
-  /** A member says that it listens at this URL. That counts only while it cannot be reached at the known one. */
+  /**
+   * Handles a URL that a member has advertised. It is adopted only while the member is unreachable at the known one.
+   */
   advertised(nodeId: string, url: string): void {
     const peer = this.#peers.get(nodeId);
     if (peer === undefined || peer.alive || url === peer.connection.url || !isUsableUrl(url)) return;
-    // This node may be configured to reach it through a proxy.
+    // The configured address may differ from the peer's usual one on purpose, as with a proxy, so give it a few tries.
     if (url === this.view.advertisedBy(nodeId) && ++peer.strayBeats < STRAY_BEATS_MAX) return;
     this.#options.log.info('a peer has a new address', { peer: nodeId, url });
     this.view.setUrl(nodeId, url);
   }
 
-  /** This node has just started, and a live peer may still consider it down. */
+  /** Whether this node has just started, and a live peer may still consider it down. */
   get isAwaitingPeers(): boolean {
     if (this.#ticksSinceAnnounced * this.#timeouts.heartbeatMs > 2 * this.#timeouts.deadAfterMs) return false;
     return [...this.#peers.values()].some(({ alive, hasCalled }) => alive && !hasCalled);
@@ -268,7 +289,7 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
     return [...this.#peers.values()].flatMap(({ refusal }) => refusal ?? []);
   }
 
-  /** A peer reports another process with this node's ID. No peer counts as alive while that lasts. */
+  /** Whether a peer reports another process with this node's ID. No peer counts as alive while that lasts. */
   get #hasDuplicateId(): boolean {
     return [...this.#peers.values()].some(({ refusal }) => refusal?.details.refused === 'twin');
   }
@@ -310,7 +331,7 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
     connection.close();
   }
 
-  /** Like beatAll(), but a heartbeat in flight does not count. */
+  /** Like beatAll(), but a peer that has a heartbeat in flight gets another one right after it. */
   #beatSoon(): void {
     for (const peer of this.#peers.values()) peer.isDue = peer.beating;
     this.beatAll();
@@ -443,7 +464,10 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
     }
   }
 
-  /** Asks a server whose handshake names no node. An earlier release would act on a heartbeat for another node. */
+  /**
+   * Asks for the node ID of a server that did not give it when the connection opened. The request is an empty
+   * heartbeat, because an earlier release would act on a full one even if it was meant for another node.
+   */
   async #identify({ connection }: Peer): Promise<string> {
     const { node } = await connection.call.peer.heartbeat
       .query({}, { timeoutMs: this.#timeouts.deadAfterMs })
@@ -460,11 +484,14 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
     return nodeId === this.self ? 'a node with the same ID as this one' : `node ${nodeId}`;
   }
 
-  /** Adopts a later epoch. A handshake counts only if both nodes were in one epoch throughout. */
+  /**
+   * Adopts the peer's epoch if it is later. Returns whether the heartbeat counts, which it does only if the peer is a
+   * member and both nodes were in the same epoch from request to response.
+   */
   #sharesEpoch(peer: Peer, heartbeat: Heartbeat, sentEpoch: number): boolean {
     const { view } = this;
     const { epoch = 0, state, urls = {}, isOutside = false } = heartbeat.membership ?? {};
-    // A peer that has fallen back, for example on a new disk, gets the epoch with the next heartbeat.
+    // If the peer's epoch has decreased, for example on a new disk, send it this epoch in another heartbeat at once.
     if (epoch < sentEpoch && peer.epoch === sentEpoch) peer.isDue = true;
     peer.epoch = epoch;
     if (state !== undefined && view.isNews(state)) {

@@ -18,7 +18,7 @@ interface Placed {
 
 export class Placement {
   #roster: Roster;
-  /** The roster that a move leads to. */
+  /** The members and replication factor after the membership change in progress, if there is one. */
   #next: Roster | undefined;
   #isJoint = false;
   readonly #factorOf: (partition: string) => number | undefined;
@@ -49,7 +49,7 @@ export class Placement {
     return this;
   }
 
-  /** The default, for partitions without their own. */
+  /** The default replication factor, capped at the number of members, for partitions that have none of their own. */
   get replicationFactor(): number {
     return this.replicasWith(undefined);
   }
@@ -59,20 +59,20 @@ export class Placement {
     return this.#placed(partition).replicas;
   }
 
-  /** The replicas before the current move, which hold every acknowledged record until it has ended. */
+  /** The replicas before the current membership change. They hold every acknowledged record until it has ended. */
   oldReplicas(partition: string): readonly string[] {
     return this.#placed(partition).from;
   }
 
-  /** The replicas after the current move. */
+  /** The replicas after the current membership change. */
   newReplicas(partition: string): readonly string[] {
     return this.#placed(partition).to;
   }
 
   /**
-   * The replica count that this node assumes, for peers to check against their own. 0 means all nodes: none
-   * can be missing then, and the actual numbers differ while a longer peer list is rolled out. It is also 0 in a
-   * joint epoch, in which all nodes have the same catalog.
+   * The replica count that this node assumes, which it sends with requests for peers to check against their own. 0
+   * means all nodes: no replica can be overlooked then, and the nodes' actual counts differ while a longer peer list is
+   * rolled out. It is also 0 in the joint phase of a membership change, when all nodes have the same catalog.
    */
   replicasCounted(partition: string): number {
     return this.counted(this.replicaSet(partition).length);
@@ -83,12 +83,18 @@ export class Placement {
     return this.#isJoint || replicas === this.#roster.members.length ? 0 : replicas;
   }
 
-  /** The number of old replicas under this replication factor, or under the default if undefined. */
+  /**
+   * The number of replicas under this replication factor, or under the default if it is undefined. During a membership
+   * change, this refers to the old members.
+   */
   replicasWith(replicationFactor: number | undefined): number {
     return Math.min(replicationFactor ?? this.#roster.replicationFactor, this.#roster.members.length);
   }
 
-  /** The partition's old replicas under this replication factor, or under the default if undefined. */
+  /**
+   * The partition's replicas under this replication factor, or under the default if it is undefined. During a
+   * membership change, these are the old replicas.
+   */
   replicaSetWith(partition: string, replicationFactor: number | undefined): readonly string[] {
     return replicasIn(this.#roster, partition, replicationFactor);
   }

@@ -1,6 +1,9 @@
 import type { Membership } from '@mendlog/core/cluster';
 
-/** A member's configured zone, if it would change where replicas are placed, and the roster does not have it yet. */
+/**
+ * Returns a member's configured zone if the cluster's membership does not record it yet, and zones affect placement
+ * because there are more members than replicas. Otherwise returns undefined.
+ */
 export function unappliedZone(
   { roster }: Membership,
   { id, zone }: { readonly id: string; readonly zone?: string | undefined },

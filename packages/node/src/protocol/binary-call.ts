@@ -15,12 +15,12 @@ import {
 export interface BinaryCall<Type extends string, Input extends z.ZodType, Output, R = Route, S = Scope> {
   readonly declared: CallPolicy<Type, R, S> & {
     readonly input: Input;
-    /** Never set: it only carries the type of the response, or of each item of a subscription. */
+    /** A marker for the type of the response, or of each item of a subscription. It is never set at run time. */
     readonly answers?: Output;
   };
 }
 
-/** `query(Input, policy).returns<Output>()`. */
+/** Returns the builder for one type of RPC, which is used as `query(Input, policy).returns<Output>()`. */
 function declaring<Type extends CallType>(type: Type) {
   return <Input extends z.ZodType, R extends Route, S extends Scope>(
     input: Input,

@@ -1,6 +1,6 @@
 /**
- * What a call's declaration says besides its input and output. The call pipeline, the forwarding handlers and
- * the handlers for tokens are derived from it.
+ * The policy of an RPC: its permissions, routing, priority and auditing. The call pipeline, the forwarding handlers and
+ * the handlers for clients with access tokens are derived from it.
  */
 import type { Needs } from './identity.js';
 
@@ -19,21 +19,21 @@ export type Route = 'local' | 'partition' | 'any node' | 'consumers';
 /**
  * How a call is restricted for a token that has the permission (calls/authorization/).
  *
- *   cluster     No further.
+ *   cluster     The permission is enough.
  *   partition   The permission must cover the partition that the input names. The token's prefix is added to
  *               that name, and removed from the `partitionId` of the response.
- *   custom      Tokens get a handler of their own, as lists, patterns and batches need.
+ *   custom      Tokens get a separate handler that checks access, as calls with lists, patterns or batches need.
  *   owner       Tokens are refused.
  *   peers       Only nodes and gateways may call it.
  */
 export type Scope = 'cluster' | 'partition' | 'custom' | 'owner' | 'peers';
 
-/** In the order in which calls are shed under load (overload/admission-control.ts). */
+/** The priority of a call, lowest first. Low priorities are shed first under load (overload/admission-control.ts). */
 export type Priority = 'replay' | 'client' | 'peer' | 'heartbeat';
 
 /**
- * `true` logs the whole input, which must then hold no secret and no record value. A function returns the fields
- * to log, or undefined if this request changes nothing that is audited.
+ * What the audit log records of a call. `true` logs the whole input, which must then hold no secret and no record
+ * value. A function returns the fields to log, or undefined if this request changes nothing that is audited.
  */
 export type Audit<Input> = boolean | ((input: Input) => object | undefined);
 
@@ -45,21 +45,30 @@ export function partitionIn(input: NamesPartition): string {
 
 /** The parts of a policy that have a default. */
 export interface PolicyOptions {
-  /** Whether it waits for a query slot, because its response can be large. Defaults to true for queries. */
+  /**
+   * Whether the call counts against the limit on concurrent queries, because its response can be large. Defaults to
+   * true for queries.
+   */
   readonly takesSlot: boolean;
-  /** Whether tokens are refused without a token lease. Defaults to true, except for monitoring. */
+  /**
+   * Whether callers with tokens are refused while this process has no token lease, which means that it may have missed
+   * a revocation. Defaults to true, except for monitoring.
+   */
   readonly needsLease: boolean;
-  /** A probe is not rate limited, and is answered even if its token has just ended. Defaults to false. */
+  /**
+   * Whether the call is a health probe, which is not rate limited and is served even if its token has just expired or
+   * been revoked. Defaults to false.
+   */
   readonly isProbe: boolean;
-  /** Whether the caller's deadline and cancellation are forwarded with it. Defaults to true. */
+  /** Whether the caller's deadline and cancellation are forwarded with the call. Defaults to true. */
   readonly isCancellable: boolean;
-  /** Whether it is forwarded with the ID of the caller's token, for callerTokenOf(). Defaults to false. */
+  /** Whether the call is forwarded with the ID of the caller's token, for callerTokenOf(). Defaults to false. */
   readonly forwardsToken: boolean;
   /** Whether the `Idempotency-Key` header supplies the input's `idempotencyKey`. Defaults to false. */
   readonly takesIdempotencyKey: boolean;
-  /** `all nodes` includes those that wait to be added. Defaults to `members`. */
+  /** Which nodes serve the call. `all nodes` includes those that wait to be added. Defaults to `members`. */
   readonly servedBy: 'members' | 'members and removed nodes' | 'all nodes';
-  /** Defaults to `client`. */
+  /** The call's priority for load shedding. Defaults to `client`. */
   readonly priority: Priority;
 }
 
@@ -71,10 +80,10 @@ export interface CallPolicy<Type = CallType, R = Route, S = Scope> extends Polic
   readonly audit: Audit<never>;
 }
 
-/** Allows `partition` only if the input names one. */
+/** Allows `partition` as a route or scope only if the input names a partition. */
 type Fitting<Choice, Input> = [Input] extends [NamesPartition] ? Choice : Exclude<Choice, 'partition'>;
 
-/** A policy as it is written. A mutation has to say whether it is audited. */
+/** A policy as an RPC declares it, before defaults are applied. A mutation has to say whether it is audited. */
 export type DeclaredPolicy<Type, Input, R, S> = Partial<PolicyOptions> & {
   readonly needs: Needs;
   readonly route: R & Fitting<Route, Input>;

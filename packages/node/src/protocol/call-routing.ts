@@ -1,4 +1,6 @@
-/** How calls between processes behave on a slow link, and when their node becomes unfit. */
+/**
+ * Classifies peer calls: by their priority on a slow link, and by whether they may be abandoned on an unhealthy node.
+ */
 import type { Lane } from '@mendlog/transport/socket';
 import type { peer } from './peer-procedures.js';
 
@@ -16,13 +18,16 @@ const BULK: readonly PeerCallName[] = [
   'roots',
 ];
 
-/** The calls that do not take the call lane, by path. */
+/** The lane (message priority) of peer calls, by path. Calls that are not listed use the default lane, `call`. */
 export const PEER_LANES: ReadonlyMap<string, Lane> = new Map([
   ...CONTROL.map((name): [string, Lane] => [`peer.${name}`, 'control']),
   ...BULK.map((name): [string, Lane] => [`peer.${name}`, 'bulk']),
 ]);
 
-/** The steps of partition changes and trims, which wait for every working node although a majority is enough. */
+/**
+ * Whether a call is a step of a partition change or trim. These wait for every working node although a majority is
+ * enough, so a call to an unhealthy node can be abandoned.
+ */
 export function needsOnlyMajority(path: string): boolean {
   return /^peer\.(mergeCatalog|trim|fence)$/.test(path);
 }

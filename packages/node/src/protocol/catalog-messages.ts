@@ -6,7 +6,10 @@ import type {
   ProposedEntry,
 } from '@mendlog/core/cluster';
 
-/** Carries committed entries, and optionally a Paxos prepare (`promise`) or accept request. */
+/**
+ * A request between nodes about the partition catalog. It carries committed entries, and optionally a Paxos prepare
+ * (`promise`) or accept request.
+ */
 export interface CatalogRequest {
   readonly entries: readonly CatalogEntry[];
   readonly promise?: Pick<CatalogEntry, 'partition' | 'version'> | undefined;

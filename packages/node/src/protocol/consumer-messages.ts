@@ -3,6 +3,7 @@ import { LIMITS } from '@mendlog/core';
 import { z } from 'zod';
 import { Counter, NodeId, VersionShape } from './schemas.js';
 
+/** A position in the order in which records arrived at one store. */
 export const ArrivalShape = z.object({
   storeId: z.string().min(1).max(100),
   arrival: Counter,
@@ -12,7 +13,7 @@ export const ArrivalShape = z.object({
 const Place = ArrivalShape.extend({ node: NodeId });
 const PLACES_MAX = 1000;
 
-/** Omits the cursor's partition, whose name depends on the caller's prefix. */
+/** The schema of a tail cursor. It omits the partition, whose name depends on the prefix of the caller's token. */
 export const TailCursorShape = Place.extend({
   lowWater: Counter,
   lowWaterMs: z.int().optional(),
@@ -31,18 +32,18 @@ export const TailCursorShape = Place.extend({
 export type HeldLease = readonly [partition: string, name: string, owner: string, generation: string];
 /** A lease that a process would acquire. */
 export type WantedLease = readonly [partition: string, name: string];
-/** Whether a lease can be acquired, and the counter up to which its consumer is known to lack nothing. */
+/** Whether a lease can be acquired, and the counter up to which its consumer is known to have missed no record. */
 export type LeaseState = readonly [isFree: boolean, seenTo: number];
 
 export interface ConsumerState {
   readonly partitionId: string;
   readonly name: string;
-  /** A process is consuming. */
+  /** Whether a process is running the consumer. */
   readonly isActive: boolean;
-  /** The highest counter that it has handled. */
+  /** The highest counter that the consumer has handled. */
   readonly position: number;
-  /** An upper bound of the records above it. Absent while no replica responds. */
+  /** An upper bound on the number of records after `position`. Absent while no replica responds. */
   readonly lag?: number | undefined;
-  /** The IDs of the only tokens that may run it. Absent if any reader may. */
+  /** The IDs of the only tokens that may run the consumer. Absent if any reader may. */
   readonly tokens?: readonly string[] | undefined;
 }

@@ -1,11 +1,15 @@
-/** The requests and results of erasing and wiping. */
+/**
+ * The requests and results of erasing (removing single records) and wiping (clearing removed values from all files).
+ */
 import { LIMITS, WIPE_STEPS } from '@mendlog/core';
 import { z } from 'zod';
 import { NodeId, PartitionId, VersionText } from './schemas.js';
 
 export const EraseInput = z.strictObject({
   partitionId: PartitionId,
-  /** Full versions. A counter alone may stand for several records. */
+  /**
+   * The full versions of the records to erase. A counter alone is not accepted, as it may stand for several records.
+   */
   versions: z
     .array(
       z
@@ -24,11 +28,14 @@ export const EraseInput = z.strictObject({
 export const ErasureShape = z.object({
   /** The records that this call has erased. */
   erased: z.array(z.object({ version: VersionText, appendKey: z.string() })),
-  /** The keys of the versions that are puts. They are not erased: delete them. */
+  /** The keys of the requested records that are puts. Puts are not erased: delete their keys instead. */
   keys: z.array(z.string()),
   /** The versions that no responding replica holds. They were erased or trimmed before, or never existed. */
   notFound: z.array(VersionText),
-  /** False if there are `keys`, or if a replica that did not respond may hold a version in `notFound`. */
+  /**
+   * Whether all requested records are gone. False if there are `keys`, or if a replica that did not respond may hold a
+   * version in `notFound`.
+   */
   isComplete: z.boolean(),
 });
 /** The result of erasing records of one partition by their versions. */
@@ -37,38 +44,44 @@ export type Erasure = z.infer<typeof ErasureShape>;
 const NodeWipeShape = z.object({
   node: NodeId,
   state: z.enum(['waiting', 'wiping', 'wiped', 'failed']),
-  /** While it is wiping: what the node works on, and how many of those are left. */
+  /** The node's current step, and how many items of that step are left. Present while the node is wiping. */
   progress: z.object({ step: z.enum(WIPE_STEPS), left: z.int() }).optional(),
-  /** Why it has failed. */
+  /** Why the wipe has failed on this node. */
   error: z.string().optional(),
 });
 export type NodeWipe = z.infer<typeof NodeWipeShape>;
 
 export const WipeShape = z.object({
-  /** No file of any member holds a value that was removed before the wipe began. */
+  /** Whether the wipe is complete: no file of any member holds a value that was removed before the wipe began. */
   isComplete: z.boolean(),
   /** The nodes, in the order in which they are wiped. */
   nodes: z.array(NodeWipeShape),
-  /** What keeps the wipe from completing, for people. */
+  /** Human-readable reasons why the wipe cannot complete yet. */
   obstacles: z.array(z.string()),
-  /** The `cursor` with which the wipe continues. Absent once it has completed or failed. */
+  /** The `cursor` with which to continue the wipe. Absent once the wipe has completed or failed. */
   next: z.string().optional(),
 });
 /** How far a wipe of the cluster has come. */
 export type WipeStatus = z.infer<typeof WipeShape>;
 
-/** What a node has to have in common with the others, or to finish, before a wipe. */
+/** A node's readiness for a wipe, which needs all nodes to have the same catalog, and no hints or repairs pending. */
 export interface WipeState {
-  /** Changes with each start of the node. */
+  /** A random ID that changes with each start of the node. */
   readonly process: string;
-  /** The digest of its catalog, which records drops. */
+  /** The digest of the node's catalog, which records the dropped partitions. */
   readonly catalog: string;
-  /** Hints may carry removed values, and a replay or a repair may be about to send some. */
+  /**
+   * Whether the node has pending hints. Hints may contain removed values, and a hint replay or a repair may be about to
+   * send some.
+   */
   readonly hasHints: boolean;
   readonly isRepairing: boolean;
 }
 
-/** What a replica holds under a version: an append, as the key and value of its eraser, or a put. Null if it holds neither. */
+/**
+ * What a replica holds under a version that is to be erased. For an append, this is the key and value of the eraser
+ * record that would remove it. For a put, it is the key. Null if the replica holds neither.
+ */
 export type Victim =
   | { readonly id: Uint8Array; readonly value: Uint8Array }
   | { readonly key: string }

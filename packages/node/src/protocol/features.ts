@@ -5,7 +5,10 @@
  * To add a feature, add its name to FLAGS, and check `peers.features.has(nodeId, name)` before using it.
  */
 
-/** Each name is a field of the heartbeat response, so a released one is never renamed or removed. */
+/**
+ * The feature flags, each with the peer calls and behaviour that it announces. Each name is a field of the heartbeat
+ * response, so a released one is never renamed or removed.
+ */
 const FLAGS = [
   'exchanges', // `sides`, `wholes`, `fill` and `stretch`
   'hasSafeRecovery', // `ballots` and `placeholders`; fetches before it raises a purge watermark
@@ -31,19 +34,22 @@ interface Announcement extends FeatureFlags {
 
 /** Features without a flag, which follow from other fields of the response. */
 const INFERRED = {
-  /** `tokenSummary` and `tokenPage`. */
+  /** The peer calls `tokenSummary` and `tokenPage`. */
   hasTokenPages: ({ hasAllTokens }: Announcement) => hasAllTokens !== undefined,
-  /** `healingEntries`, `copyEntries` and `healingLinks`. */
+  /** The peer calls `healingEntries`, `copyEntries` and `healingLinks`. */
   hasHistory: ({ hasOffers }: Announcement) => hasOffers === true,
-  /** `proofReport`, `proofs`, `verified`, and the public `proof` calls. */
+  /** The peer calls `proofReport`, `proofs` and `verified`, and the public `proof` calls. */
   hasProofs: ({ hasOffers }: Announcement) => hasOffers === true,
   /** The partition option `logFormat`, which came in the same release as offers. */
   hasLogFormats: ({ hasOffers }: Announcement) => hasOffers === true,
-  /** `textFields` in a `logFormat`. */
+  /** The setting `textFields` in a partition's `logFormat`. */
   hasTextFields: ({ hasLosses }: Announcement) => hasLosses === true,
-  /** `pauseRepair`, `pauseJob` and `stopAdoption`. */
+  /** The peer calls `pauseRepair`, `pauseJob` and `stopAdoption`. */
   hasJobControl: ({ hasOffers }: Announcement) => hasOffers === true,
-  /** The node's purge watermarks are evidence. Without safe recovery, a node raises them early until it is in sync. */
+  /**
+   * Whether the node's purge watermarks can be trusted to mean that a record missing below them was deleted. A node
+   * without `hasSafeRecovery` raises them too early while it is recovering.
+   */
   hasSafeWatermarks: ({ votes, hasSafeRecovery }: Announcement) => votes || hasSafeRecovery === true,
 };
 

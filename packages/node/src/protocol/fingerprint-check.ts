@@ -1,4 +1,7 @@
-/** Both ends of the request that compares fingerprints (formats/fingerprint.ts) with a peer. */
+/**
+ * Builds, serves and evaluates the request that compares partition fingerprints with a peer. A fingerprint is a 48-bit
+ * hash of a partition's records and watermarks (storage/src/formats/fingerprint.ts).
+ */
 
 import type { FingerprintSource, Store } from '@mendlog/core';
 import type { ReplicaVerdict } from '@mendlog/core/repair';
@@ -10,7 +13,10 @@ export const FINGERPRINT_BYTES = 6;
 export interface Sample {
   readonly partition: string;
   readonly fingerprint: number;
-  /** Set for a partition that has mismatched before. */
+  /**
+   * Set if the partition has mismatched before: its local watermarks, and an earlier fingerprint, which shows whether
+   * the peer is only lagging.
+   */
   readonly suspect?: { readonly watermarks: Watermarks; readonly previous: number | undefined };
 }
 
@@ -22,9 +28,9 @@ export interface FingerprintRequest {
 }
 
 export interface FingerprintResponse {
-  /** The fingerprints that the replica has not had. */
+  /** The requested fingerprints that none of the replica's partitions has or recently had. */
   readonly unknown: Uint8Array;
-  /** For each suspect; null during a purge. */
+  /** The replica's watermarks for each partition in the request's `suspects`; null during a purge. */
   readonly watermarks: readonly (Watermarks | null)[];
 }
 
@@ -55,20 +61,20 @@ export function fingerprintResponse(
   };
 }
 
-/** One verdict for each sample. */
+/** Decides from the peer's response how each sampled partition compares. Returns one verdict per sample, in order. */
 export function verdictsOf(samples: readonly Sample[], response: FingerprintResponse): ReplicaVerdict[] {
   const unknown = new Set(unpack(response.unknown));
   let suspects = 0;
   return samples.map(({ fingerprint, suspect }): ReplicaVerdict => {
     const remote = suspect && response.watermarks[suspects++];
-    // If this replica is empty, the peer reports what it has in addition.
+    // An empty partition (fingerprint 0) counts as equal: if the peer has records, its own check finds the difference.
     if (fingerprint === 0 || !unknown.has(fingerprint)) return { is: 'equal' };
     if (suspect === undefined) return { is: 'different' };
     if (suspect.previous !== undefined && !unknown.has(suspect.previous)) return { is: 'lagging' };
     if (remote === undefined || remote === null) return { is: 'unknown' };
     const local = suspect.watermarks;
     if (local[0] === remote[0] && local[1] === remote[1]) return { is: 'different' };
-    // The coordinator of a trim waits for the other replicas before it trims its own.
+    // Watermarks may differ while a trim is in progress, since its coordinator trims its own replica after the others.
     if (local[2] || remote[2]) return { is: 'unknown' };
     return {
       is: 'other watermarks',

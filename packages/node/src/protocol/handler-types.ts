@@ -49,8 +49,8 @@ export type HandlersWith<Subject, Policy> = {
     : never]: HandlerOf<Subject[Name]>;
 };
 
-/** The handlers that a gateway needs for a group. */
+/** The handlers that a gateway must implement for a group of RPCs: those of the calls that it does not forward. */
 export type LocalHandlers<Subject> = HandlersWith<Subject, { route: 'local' }>;
 
-/** The handlers that tokens need for a group. */
+/** The separate handlers that a group of RPCs needs for callers with tokens: those of the calls with `custom` scope. */
 export type TokenHandlers<Subject> = HandlersWith<Subject, { scope: 'custom' }>;

@@ -13,7 +13,10 @@ import type {
 import type { FeatureFlags } from './features.js';
 import type { EpochResponse } from './membership-messages.js';
 
-/** Missing from earlier releases, and from nodes with a custom engine. */
+/**
+ * The heartbeat fields that reveal a store that belongs to another cluster or was rolled back. Missing from earlier
+ * releases, and from nodes with a custom storage engine.
+ */
 export interface HistoryFields {
   readonly cluster?: ClusterClaim | undefined;
   readonly position?: StorePosition | undefined;
@@ -21,6 +24,7 @@ export interface HistoryFields {
   readonly seen?: StorePosition | undefined;
 }
 
+/** How far a store has come in its history of flushed changes. Peers remember it, to detect a rollback. */
 export type RunPosition = Pick<StorePosition, 'run' | 'number'>;
 
 /** A replica's response to a write. */
@@ -28,7 +32,7 @@ export interface Acknowledgement extends ApplyResult {
   readonly position?: RunPosition | undefined;
 }
 
-/** Describes the sender. Earlier releases omit the optional fields. */
+/** The sender's description of itself in a heartbeat request. Earlier releases omit the optional fields. */
 export interface HeartbeatRequest extends HandshakeRequest, HistoryFields {
   readonly node: string;
   /** A random process ID, different after each start. */
@@ -38,7 +42,7 @@ export interface HeartbeatRequest extends HandshakeRequest, HistoryFields {
   readonly layout?: ClusterLayout | undefined;
   /** The sender can follow membership changes. */
   readonly hasEpochs?: true | undefined;
-  /** Identifies the secret that keys its record hashes. */
+  /** Identifies the secret with which the sender's record hashes are keyed. */
   readonly secretCheck?: string | undefined;
 }
 
@@ -59,29 +63,41 @@ export interface Heartbeat extends HandshakeResponse, HistoryFields, FeatureFlag
   readonly condition?: NodeCondition;
   /** The digest of the responder's access tokens. */
   readonly tokens?: string;
-  /** The responder holds every token change that it has acknowledged. If present, it sends tokens in pages. */
+  /**
+   * Whether the responder holds every token change that it has acknowledged. A node that sends this field also supports
+   * fetching tokens in pages.
+   */
   readonly hasAllTokens?: boolean;
-  /** How much longer tokens' append keys must stay unbound. Missing from releases that never bind them. */
+  /**
+   * How much longer the append keys in writes with a token must be left unchanged, for retries that span an upgrade
+   * (cluster/tokens/append-key-binding.ts). Missing from releases that never rewrite them.
+   */
   readonly unboundKeysMs?: number;
-  /** As in HeartbeatRequest. */
+  /** The responder's random process ID, different after each start. */
   readonly process?: string;
   readonly layout?: ClusterLayout;
   /** The responder runs the divergence detector and supports `verify`. */
   readonly hasFingerprints?: boolean;
   /** The nodes for which the responder has pending hints. */
   readonly hintsFor?: readonly string[];
-  /** Some of those hints hold writes at ANY, which no replica may have yet. */
+  /** Set if some of the responder's pending hints hold writes at ANY, which no replica may have yet. */
   readonly hasPayloads?: true;
   /** The rate limit of healing, if it was changed at run time. */
   readonly healingRate?: RateOverride;
-  /** Changes with the losses that peers should copy. Absent if the node knows of none. */
+  /** A digest of the reports of data loss that peers should copy from the responder. Absent if it knows of none. */
   readonly lossDigest?: string;
-  /** Missing until repair is first paused. */
+  /** Whether repair is paused in the whole cluster. Missing until repair is first paused. */
   readonly repairPause?: ClusterPause;
-  /** The partitions whose repair is held, or that a peer still takes to be. Missing if there are none. */
+  /**
+   * The partitions whose repair an operator has paused or cancelled, and the ended holds that a peer still announces as
+   * current. Missing if there are none.
+   */
   readonly holds?: readonly PartitionHold[];
-  /** Missing in epoch 0, except from a node that waits to be added. */
+  /** The responder's membership epoch. Missing in epoch 0, except from a node that waits to be added. */
   readonly membership?: EpochResponse | undefined;
-  /** The hash secret, encrypted under each accepted secret. Missing while the two are the same. */
+  /**
+   * The secret that keys record hashes, encrypted under each accepted cluster secret. Missing while the hash secret is
+   * the cluster secret itself.
+   */
   readonly sealedSecret?: readonly string[] | undefined;
 }

@@ -4,7 +4,7 @@ import { ENTRY_KINDS, ENTRY_PARTITIONS_MAX, type HistoryEntry, type NodeLoss } f
 import { z } from 'zod';
 import { Counter, NodeId } from './schemas.js';
 
-/** The sum of two is still a valid date. */
+/** A time or duration, bounded so that the sum of two is still a valid date. */
 const Milliseconds = z.number().min(0).max(4e15);
 
 export const EntryShape = z.object({
@@ -12,18 +12,18 @@ export const EntryShape = z.object({
   /** Rises when the entry changes. */
   revision: Counter,
   kind: z.enum(ENTRY_KINDS),
-  /** The node that it is about. */
+  /** The node that the entry is about. */
   node: NodeId,
-  /** The node that recorded it. */
+  /** The node that recorded the entry. */
   observer: NodeId,
   reason: z.string().max(100).optional(),
-  /** Milliseconds since 1970. */
+  /** When the event began, in milliseconds since 1970. */
   startMs: Milliseconds,
   durationMs: Milliseconds,
   isOngoing: z.boolean(),
-  /** Whether the start or the end was not seen, so it may have lasted longer. */
+  /** Whether the event's start or end was not observed, so that it may have lasted longer. */
   isPartial: z.boolean(),
-  /** How many like events it summarizes. */
+  /** The number of similar events that the entry summarizes. */
   events: Counter,
   records: Counter,
   bytes: Counter,
@@ -42,7 +42,7 @@ export interface HeldHistory {
   readonly losses?: readonly NodeLoss[];
 }
 
-/** What the transfers that a node drives have moved between it and one peer. */
+/** The records and bytes that healing has moved between a node and one peer, in the transfers that the node started. */
 export interface LinkTraffic {
   hintRecords: number;
   hintBytes: number;

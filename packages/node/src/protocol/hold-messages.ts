@@ -1,4 +1,7 @@
-/** The hold on a partition's repair, as it is stored and sent. */
+/**
+ * The stored and wire format of a hold: the suspension of a partition's repair after an operator paused or cancelled
+ * one of its jobs.
+ */
 import { CANCEL_HOLD_MS, HOLD_STATES } from '@mendlog/core/repair';
 import { z } from 'zod';
 import { Counter, NodeId, PartitionId } from './schemas.js';

@@ -21,9 +21,14 @@ export interface Identity {
   readonly prefix: string;
   /** Absent if the caller presented no token. */
   readonly token?: TokenEntry | undefined;
-  /** The embedding application has granted the token for one request, and the cluster does not store it. */
+  /**
+   * Set if the embedding application has granted the token for one request. The cluster does not store such a token.
+   */
   readonly isLogin?: true | undefined;
-  /** Throws UNAUTHORIZED once the token has ended, and UNAVAILABLE while this process has no token lease. */
+  /**
+   * Checks that the caller may still be served. Throws UNAUTHORIZED once the token has expired or been revoked, and
+   * UNAVAILABLE while this process has no token lease, and so may have missed a revocation.
+   */
   readonly expectServed?: (() => void) | undefined;
   /** A cache of the caller's write permissions, by partition. */
   readonly writes: Map<string, number>;
@@ -56,7 +61,7 @@ export function expectAllowed(identity: Identity, needs: Needs): void {
   if (!isAllowed) throw forbidden(identity, needs);
 }
 
-/** Throws FORBIDDEN. `partition` is the name without the token's prefix. */
+/** Throws FORBIDDEN unless the caller may perform the operation on the partition, named without the token's prefix. */
 export function expectPartition(identity: Identity, operation: PartitionOperation, partition: string): void {
   if (!allowsPartition(identity.grants, operation, partition))
     throw forbidden(identity, operation, partition);
@@ -81,7 +86,10 @@ export interface ForwardedToken {
   readonly callerToken?: string | null | undefined;
 }
 
-/** The ID of the original caller's token; null if it needs none, and undefined if an earlier release has forwarded the call. */
+/**
+ * Returns the ID of the original caller's token, even if a peer has forwarded the call. Returns null if the caller
+ * needs no token, and undefined if the forwarding peer runs an earlier release.
+ */
 export function callerTokenOf({ isPeer, token }: Identity, input: ForwardedToken): string | null | undefined {
   return isPeer ? input.callerToken : (token?.id ?? null);
 }

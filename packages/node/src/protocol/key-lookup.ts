@@ -13,7 +13,10 @@ import {
 } from '@mendlog/core';
 import type { KeyQuery, KeyResponses } from '@mendlog/core/quorum';
 
-/** Watermarks are per group. A missing record is an empty frame. */
+/**
+ * The wire format of a replica's response to a key read. States and frames are per key, and watermarks are per group of
+ * keys. A missing record is an empty frame.
+ */
 export interface PackedKeyResponses {
   readonly states: Uint8Array;
   readonly trimmedTo: readonly number[];
@@ -21,7 +24,10 @@ export interface PackedKeyResponses {
   readonly frames: readonly Uint8Array[];
 }
 
-/** Looks up keys that are grouped by partition. */
+/**
+ * Looks up keys that are grouped by partition. The keys of a partition on which this replica is not in sync get the
+ * state `no vote`: a recovering replica may lack acknowledged writes, so its response must not count toward a quorum.
+ */
 export function lookUpKeys(
   {
     store,
@@ -59,10 +65,10 @@ export function lookUpKeys(
 }
 
 const NO_FRAME = new Uint8Array(0);
-/** Frames beyond this limit are omitted and requested again. */
+/** The maximum record bytes in a response. Further records are omitted, and the coordinator requests them again. */
 const FRAMES_BYTES_MAX = LIMITS.messageBytesMax / 4;
 
-/** Throws MALFORMED if the responses do not match the queries. */
+/** Decodes a replica's response into one result per query. Throws MALFORMED if it does not match the queries. */
 export function unpackKeyResponses(queries: readonly KeyQuery[], packed: PackedKeyResponses): KeyResponses {
   const states = unpackKeyStates(packed.states, queries.length);
   let group = -1;

@@ -1,4 +1,4 @@
-/** Losses as callers see them. */
+/** The API's description of a loss: acknowledged data that is or may be missing from all replicas. */
 import { LOSS_CAUSES, LOSS_STATUSES } from '@mendlog/core/repair';
 import { z } from 'zod';
 import { NodeId } from './schemas.js';
@@ -8,17 +8,22 @@ export const LossId = z.string().min(1).max(100);
 export const LossShape = z.object({
   id: LossId,
   cause: z.enum(LOSS_CAUSES),
-  /** Only `lost` awaits an operator. `recovering` is undecided, and `repaired` was no loss. */
+  /**
+   * The state of the loss. Only `lost` needs an operator. `recovering` is undecided, and `repaired` means that nothing
+   * was lost after all.
+   */
   status: z.enum(LOSS_STATUSES),
-  /** What is lost and what to do, for people. The wording may change. */
+  /** A human-readable description of what is lost. `advice` says what to do. The wording of both may change. */
   summary: z.string(),
   advice: z.string(),
-  /** The nodes that report it. */
+  /** The nodes that report the loss. */
   nodes: z.array(NodeId),
-  /** The records that are known to be lost. Unless `isExact`, there may be more. */
+  /** The number of records that are known to be lost. Unless `isExact`, there may be more. */
   records: z.int(),
   isExact: z.boolean(),
-  /** The first 1,000. The IDs are bounds, both included, and null if unknown. */
+  /**
+   * The first 1,000 affected partitions. `fromId` and `toId` are inclusive bounds on the lost IDs, or null if unknown.
+   */
   partitions: z.array(
     z.object({
       partitionId: z.string(),
@@ -34,7 +39,10 @@ export const LossShape = z.object({
   writtenTo: z.string().nullable(),
   foundAt: z.string(),
   closedAt: z.string().nullable(),
-  /** What `mendlog salvage` can read. A path is relative to the data directory of its node. */
+  /**
+   * The damaged data that was set aside, and that `mendlog salvage` can read. Each path is relative to the data
+   * directory of its node.
+   */
   setAside: z.array(z.object({ node: NodeId, path: z.string() })),
 });
 /** Acknowledged data that is or may be missing from all replicas. */

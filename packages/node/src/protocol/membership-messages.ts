@@ -1,4 +1,6 @@
-/** What nodes exchange about epochs and moves. */
+/**
+ * The messages that nodes exchange about membership epochs and moves (changes of the members or replication factor).
+ */
 import {
   type EpochBallots,
   MEMBERS_MAX,
@@ -43,10 +45,10 @@ export const MembershipShape = z.object({
   committedMs: z.int().optional(),
 });
 
-/** Part of a heartbeat after epoch 0. */
+/** The membership part of a heartbeat request. It is sent only after epoch 0. */
 export const EpochRequest = z.object({
   epoch: Counter,
-  /** Sent until the receiver has reported this epoch. */
+  /** The sender's membership. It is included until the receiver has reported this epoch. */
   state: MembershipShape.optional(),
   /** Where the sender listens. */
   url: NodeUrl.optional(),
@@ -56,9 +58,9 @@ export const EpochRequest = z.object({
 
 export interface EpochResponse {
   readonly epoch: number;
-  /** For a caller in an earlier epoch. */
+  /** The responder's membership. It is included if the caller is in an earlier epoch. */
   readonly state?: Membership | undefined;
-  /** The URLs of those missing members that the responder can reach. */
+  /** The URLs of the members that the caller has reported as `missing` and that the responder can reach. */
   readonly urls?: Readonly<Record<string, string>> | undefined;
   /** The responder waits to be added, or was removed. */
   readonly isOutside?: true | undefined;
@@ -68,24 +70,24 @@ export interface BallotResponse extends EpochBallots {
   readonly isGranted: boolean;
 }
 
-/** A member's part in the current epoch. */
+/** A member's report on its state and its progress in the current epoch. */
 export interface MemberReport {
   readonly facts: NodeFacts;
-  /** The nodes that wait to be added, and have announced themselves here. */
+  /** The nodes that wait to be added, and have announced themselves to this member. */
   readonly waiting: readonly NodeFacts[];
-  /** The node's peer list and replication factor, as text. They must agree in epoch 0. */
+  /** The node's peer list and replication factor, as text. In epoch 0, all nodes must report the same. */
   readonly layout: string;
-  /** The digest of its catalog. */
+  /** The digest of the node's catalog. */
   readonly catalog: Uint8Array;
-  /** Whether the node has done what the epoch asks of it. */
+  /** Whether the node has finished its work for this phase of the membership change. */
   readonly isReady: boolean;
-  /** Why its last attempt at that failed. */
+  /** Why the node's last attempt at its work for this phase failed. */
   readonly error?: string | undefined;
-  /** What it holds of the partitions that it gains. */
+  /** The bytes that the node holds so far of the partitions for which it becomes a replica. */
   readonly copiedBytes: number;
 }
 
-/** What a move would copy to one node. */
+/** The partitions and bytes that a membership change would copy to one node. */
 export interface Transfer {
   readonly node: string;
   readonly partitions: number;

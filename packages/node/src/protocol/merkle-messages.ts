@@ -17,7 +17,7 @@ export interface MerkleComparison {
   readonly consistent: boolean;
   readonly root1: string;
   readonly root2: string;
-  /** Ranges of counters, both ends included. */
+  /** The counter ranges in which the replicas differ, both ends included. */
   readonly differences: { readonly from: number; readonly to: number }[];
   readonly missingOnNode1: number;
   readonly missingOnNode2: number;

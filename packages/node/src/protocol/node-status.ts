@@ -9,9 +9,9 @@ import type { FailingTask } from '@mendlog/transport/tasks';
 export interface RecoveryStatus {
   /** The number of partitions placed on this node that are not in sync yet. */
   readonly partitions: number;
-  /** The names of the first few. */
+  /** The names of the first few partitions that are not in sync. */
   readonly first: string[];
-  /** The nodes that it has yet to hear from or catch up with. */
+  /** The nodes that the recovering node has yet to hear from or catch up with. */
   readonly waitsFor: string[];
 }
 
@@ -27,7 +27,7 @@ export interface HeldBack {
   readonly first: { readonly partitionId: string; readonly consumer: string }[];
 }
 
-/** The partitions in which a retention rule has stopped at a live key. */
+/** The partitions in which a retention rule has stopped at a record that is the current value of a key. */
 export interface HeldByKeys {
   readonly count: number;
   readonly first: string[];
@@ -46,28 +46,32 @@ export interface NodeTotals {
   readonly withoutVote?: RecoveryStatus | undefined;
   readonly isRepairPaused?: true | undefined;
   readonly pausedJobs?: PausedJobs | undefined;
-  /** Why its disk refuses writes. */
+  /** Why the node's disk refuses writes, if it does. */
   readonly disk?: DiskTrouble | undefined;
   /** Set if the node's disk reports no error, but hangs or is far slower than those of the other nodes. */
   readonly flushes?: 'stalled' | 'slow' | undefined;
-  /** `full`: background work waits for libuv's thread pool. `stalled`: so do writes. */
+  /** Set if libuv's thread pool is exhausted: `full` if background work waits for it, `stalled` if writes do too. */
   readonly threadPool?: 'full' | 'stalled' | undefined;
+  /** Why the node leaves coordination to other nodes, if it does. */
   readonly steppedAside?: AsideReason | undefined;
-  /** The losses that await an operator, and those that were just closed. */
+  /** The data losses that an operator has yet to acknowledge, and those that were just closed. */
   readonly losses?: readonly NodeLoss[] | undefined;
-  /** The corrupt records that await their repair. */
+  /** The number of corrupt records that await repair. */
   readonly corruptRecords?: number | undefined;
   readonly lostRecords?: LostRecords | undefined;
-  /** Damaged stores in the data directory whose records no replica has, until the loss is acknowledged. */
+  /**
+   * The damaged stores in the data directory that hold records which no replica has. They are listed until the loss is
+   * acknowledged.
+   */
   readonly lostStores?: string[] | undefined;
   readonly failingTasks?: FailingTask[] | undefined;
   readonly heldBack?: HeldBack | undefined;
   readonly heldByKeys?: HeldByKeys | undefined;
-  /** The tokens that expire soon, and the first few. */
+  /** The number of tokens that expire soon, and the first few of them. */
   readonly expiringTokens?:
     | { count: number; first: { id: string; name: string; expiresAt: string }[] }
     | undefined;
-  /** The node's configured zone, by which replicas are not placed until the next membership change. */
+  /** The node's configured zone, if placement does not use it yet. It takes effect with the next membership change. */
   readonly unappliedZone?: string | undefined;
   /** Set while the index is corrupt. The store rebuilds it. */
   readonly isIndexCorrupt?: true | undefined;
@@ -75,13 +79,14 @@ export interface NodeTotals {
   readonly isOpen?: true | undefined;
 }
 
+/** A summary of a node's replica of one partition: its record count, and its root digest in hexadecimal. */
 export interface Held {
   readonly partitionId: string;
   readonly records: number;
   readonly root: string;
 }
 
-/** Revisions restart with each process. */
+/** A position in a node's sequence of partition changes. Revisions restart with each process, so it names that too. */
 export interface HeldCursor {
   readonly process: string;
   readonly revision: number;
@@ -89,7 +94,9 @@ export interface HeldCursor {
 
 export interface HeldChanges {
   readonly cursor: HeldCursor | undefined;
-  /** The list is complete, and replaces what was reported before. */
+  /**
+   * Whether `partitions` lists all partitions rather than the changed ones, and so replaces what was reported before.
+   */
   readonly isAll: boolean;
   readonly partitions: readonly Held[];
 }
@@ -103,22 +110,22 @@ export interface HistoryPoint {
   readonly failed: number;
   /** Reads that found a replica missing a record. */
   readonly readRepairs: number;
-  /** 0 if the step had no writes. */
+  /** The 99th percentile of write latency; 0 if the step had no writes. */
   readonly writeP99Ms: number;
   readonly readP99Ms: number;
 }
 
 export interface History {
   readonly stepMs: number;
-  /** Oldest first. The last point ended less than one step ago. */
+  /** One point per step, oldest first. The last point ended less than one step ago. */
   readonly points: readonly HistoryPoint[];
 }
 
-/** Empty if the node has no data directory. */
+/** The disk space of a node's data directory. All fields are absent if the node has none. */
 export interface DiskSpace {
   readonly diskFreeBytes?: number | undefined;
   readonly diskTotalBytes?: number | undefined;
-  /** Absent unless the free space is shrinking. */
+  /** The estimated number of days until the disk is full. Absent unless the free space is shrinking. */
   readonly diskDaysLeft?: number | undefined;
 }
 

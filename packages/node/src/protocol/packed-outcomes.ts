@@ -64,14 +64,14 @@ export interface PackedKeyOutcomes {
 }
 
 const NO_FRAME = new Uint8Array(0);
-/** The record bytes in one key read response. The last record may exceed this, and still fits a message. */
+/** The maximum record bytes in one key read response. The last record may exceed this, and still fits a message. */
 export const KEYS_BYTES_MAX = LIMITS.messageBytesMax / 4;
 const RESPONSE_FULL = new MendlogError(
   'TOO_LARGE',
   'the response is too large to include this key; read it again',
 ).toShape();
 
-/** Records beyond KEYS_BYTES_MAX fail with TOO_LARGE, and must be read again. */
+/** Encodes the outcomes of a key read. Records beyond KEYS_BYTES_MAX fail with TOO_LARGE, and must be read again. */
 export function packKeyOutcomes(outcomes: readonly KeyOutcome[]): PackedKeyOutcomes {
   const repaired: number[] = [];
   const failed: [number, ErrorShape][] = [];

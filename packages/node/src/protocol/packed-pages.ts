@@ -16,7 +16,7 @@ export function packPages(partition: string, pages: readonly RangePage[]): Packe
   };
 }
 
-/** Throws MALFORMED if a page is incomplete. */
+/** Decodes the pages of a range read. Throws MALFORMED if a page is incomplete. */
 export function unpackPages({ packed, truncated, digests }: PackedPages): RangePage[] {
   return decodePacked(packed).map((group, i) => {
     const digest = digests[i];

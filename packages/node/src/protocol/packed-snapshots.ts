@@ -5,11 +5,11 @@ import type { PartitionSnapshot, ReplicaSummary, StreamedPage } from '@mendlog/c
 /** A page of one partition. */
 export type PackedRange = Omit<StreamedPage, 'records'> & {
   readonly packed: Uint8Array;
-  /** Set if the page is a Shipment. */
+  /** The uncompressed size of the records. Set only if `packed` holds blocks in the store's own format (a Shipment). */
   readonly recordBytes?: number;
 };
 
-/** Many partitions in one message. */
+/** The snapshots of several partitions in one message, with one group of records for each. */
 export interface PackedSnapshots {
   readonly packed: Uint8Array;
   /** The sender's summary of each partition, in the order of the groups. */
@@ -23,7 +23,7 @@ export function packSnapshots(snapshots: readonly PartitionSnapshot[]): PackedSn
   };
 }
 
-/** Skips any group that has no summary. */
+/** Decodes partition snapshots, skipping any group of records that has no summary. */
 export function unpackSnapshots({ packed, sides }: PackedSnapshots): PartitionSnapshot[] {
   return decodePacked(packed).flatMap((records, i) => {
     const side = sides[i];

@@ -16,7 +16,7 @@ export interface PartitionDetails
   readonly replicationFactor: number;
 }
 
-/** See PartitionChanges. */
+/** A request to create, configure, update, trim or drop a partition. The class PartitionChanges executes it. */
 export type PartitionChange =
   | {
       readonly change: 'create' | 'configure';

@@ -6,13 +6,14 @@ import { Counter } from './schemas.js';
 
 interface PeerPolicy extends Partial<Pick<PolicyOptions, 'priority' | 'servedBy'>> {
   /**
-   * For calls that forward a request or only report, or whose responses carry their own proof. The others take an
-   * object, which gains the caller's epoch unless that is 0 (peers/epoch-calls.ts).
+   * Whether the call is served regardless of the caller's membership epoch. That suits calls that forward a request or
+   * only report, or whose responses can be verified by themselves. The input of any other call must be an object, to
+   * which the caller's epoch is added unless it is 0 (peers/epoch-calls.ts).
    */
   readonly inAnyEpoch?: boolean;
 }
 
-/** `query(Input).returns<Output>()`. */
+/** Returns the builder for one type of peer RPC, which is used as `query(Input).returns<Output>()`. */
 function declaring<Type extends CallType>(type: Type) {
   return <Input extends z.ZodType>(input: Input, { inAnyEpoch = false, ...options }: PeerPolicy = {}) => ({
     returns: <Output>(): BinaryCall<Type, Input, Output, 'local', 'peers'> & {
@@ -24,7 +25,8 @@ function declaring<Type extends CallType>(type: Type) {
           needs: 'operate',
           route: 'local',
           scope: 'peers',
-          // A query that holds a slot may be waiting for this call.
+          // Peer calls are exempt from the limit on concurrent queries: a query within that limit may wait for this
+          // call.
           takesSlot: false,
           priority: 'peer',
           servedBy: 'all nodes',

@@ -13,7 +13,7 @@ import { statusCalls } from './peer-calls/status-calls.js';
 import { tokenCalls } from './peer-calls/token-calls.js';
 import { writeCalls } from './peer-calls/write-calls.js';
 
-/** The subjects share one namespace on the wire, so a name may occur in only one of them. */
+/** All peer calls. The groups share one namespace on the wire, so a name may occur in only one of them. */
 export const peer: typeof statusCalls &
   typeof writeCalls &
   typeof readCalls &

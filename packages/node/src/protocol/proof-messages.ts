@@ -9,36 +9,39 @@ const Problem = z.enum(['down', 'unresponsive', 'disk stalled', 'recovering', 'c
 export type ReplicaProblem = z.infer<typeof Problem>;
 
 export interface ProofReport {
-  /** Applies to all of the node's partitions. */
+  /** A problem that keeps all of the node's partitions from being verified, if there is one. */
   readonly problem: ReplicaProblem | undefined;
   /** The partitions with corrupt or lost records, or with blocks in a damaged file that are not checked yet. */
   readonly corrupt: readonly string[];
-  /** The losses that await an operator, and those that were just closed. */
+  /** The data losses that an operator has yet to acknowledge, and those that were just closed. */
   readonly losses?: readonly NodeLoss[];
-  /** `nodes` are those that its divergence detector compares. */
+  /**
+   * How recently the node's divergence detector found its partitions on the peers. `nodes` are the nodes that it
+   * compares.
+   */
   readonly matched?: (Matched & { readonly nodes: readonly string[] }) | undefined;
-  /** When its last complete scrub began; 0 for never. */
+  /** When the node's last complete scrub began; 0 for never. */
   readonly scrubbedAtMs: number;
 }
 
-/** Continues a node's part in a deep verification. */
+/** A request to start or continue a node's part of a deep verification, which reads and checks every stored record. */
 export interface ScanRequest {
   readonly id: string;
   readonly partitionId?: string | undefined;
   readonly within?: string | undefined;
-  /** 0 is no limit. */
+  /** The limit on the read rate; 0 for no limit. */
   readonly bytesPerSecondMax: number;
 }
 
 const DeepProgressShape = z.object({
-  /** The records that have been read, and those to read. Each replica counts. */
+  /** The number of records read so far, out of `totalRecords`. Each replica's copy counts separately. */
   records: z.int(),
   totalRecords: z.int(),
   /** The uncompressed size of the records that were read, and of their index. */
   bytes: z.int(),
-  /** The records that were corrupt when they were read. Those of which a replica has an intact copy are replaced. */
+  /** The number of records that were corrupt when read. Each is replaced if another replica has an intact copy. */
   corruptRecords: z.int(),
-  /** The records that are still corrupt at the end, including those of an acknowledged loss. */
+  /** The number of records that are still corrupt at the end, including those of an acknowledged loss. */
   unreadableRecords: z.int(),
 });
 /** How far a deep verification has got. */
@@ -49,7 +52,7 @@ export interface ScanProgress extends DeepProgress {
   readonly isDone: boolean;
 }
 
-/** What one replica knows of a partition. A time of 0 means never. */
+/** When one replica of a partition was last verified and scrubbed. A time of 0 means never. */
 export interface PartitionProof {
   readonly partition: string;
   readonly verifiedAtMs: number;
@@ -61,12 +64,13 @@ const TimeOrNever = z.string().nullable();
 
 export const ProofStatusShape = z.object({
   total: z.int(),
-  /** The number of partitions that are not current. */
+  /** The number of partitions whose `isCurrent` is false. */
   stale: z.int(),
   neverVerified: z.int(),
   neverScrubbed: z.int(),
-  /** Null if any partition has no such time, or there are no partitions. */
+  /** The earliest `verifiedAt` of all partitions. Null if one was never verified, or there are no partitions. */
   oldestVerifiedAt: TimeOrNever,
+  /** The earliest `scrubbedAt` of all partitions. Null if one was never scrubbed, or there are no partitions. */
   oldestScrubbedAt: TimeOrNever,
   partitions: z.array(
     z.object({
@@ -87,11 +91,11 @@ export const ProofStatusShape = z.object({
 export type ProofStatus = z.infer<typeof ProofStatusShape>;
 
 export const VerificationShape = z.object({
-  /** Every replica was compared, none differs, and no loss awaits an operator. */
+  /** True if every replica was compared, none differs, and no loss awaits an operator. */
   isEqual: z.boolean(),
   total: z.int(),
   differing: z.int(),
-  /** The number of partitions in which a replica has a problem. */
+  /** The number of partitions that could not be fully compared, because a replica has a `problem`. */
   uncompared: z.int(),
   startedAt: z.string(),
   durationMs: z.number(),
@@ -99,13 +103,16 @@ export const VerificationShape = z.object({
   /** The unacknowledged losses that may concern these partitions. Absent if there are none. */
   losses: z.array(LossShape).optional(),
   deep: DeepProgressShape.optional(),
-  /** Present while a deep verification is still reading, and has compared nothing. Repeat the call with it as `cursor`. */
+  /**
+   * The `cursor` with which to repeat the call. Present while a deep verification is still reading, and has compared
+   * nothing yet.
+   */
   next: z.string().optional(),
   /** The partitions that differ or are uncompared, with the most missing records first. */
   partitions: z.array(
     z.object({
       partitionId: PartitionId,
-      /** False if there are too many differences to count them all. */
+      /** Whether the `missing` counts are exact. False if there are too many differences to count them all. */
       isExact: z.boolean(),
       replicas: z.array(
         z.object({
@@ -128,7 +135,7 @@ export const MerkleTreePairShape = z.object({
   node1: NodeId,
   node2: NodeId,
   isEqual: z.boolean(),
-  /** From the root down. The children of branch i are 2i and 2i + 1. */
+  /** The levels of the trees, from the root down. The children of branch i are 2i and 2i + 1 in the next level. */
   levels: z.array(
     z.array(
       z.object({
@@ -138,19 +145,21 @@ export const MerkleTreePairShape = z.object({
         digest2: z.string(),
         records1: z.int(),
         records2: z.int(),
-        /** Writes in flight change the digests, but are no difference. */
+        /** Whether the replicas differ in this range. Writes in flight change the digests, but do not count. */
         differs: z.boolean(),
       }),
     ),
   ),
-  /** The last level cannot be split further. */
+  /** Whether the last of `levels` cannot be split further. */
   isBottom: z.boolean(),
   missingOnNode1: z.int(),
   missingOnNode2: z.int(),
   isExact: z.boolean(),
-  /** The first 100 differing records. Without `missingOn`, both have the version, with different contents. */
+  /**
+   * The first 100 differing records. If `missingOn` is absent, both replicas have the version, with different contents.
+   */
   records: z.array(z.object({ version: VersionText, missingOn: NodeId.optional() })),
-  /** The digests and record hashes that one replica supplied for the comparison; the larger of the two. */
+  /** The size of the digests and record hashes that were compared, for the replica that supplied more. */
   bytesExchanged: z.int(),
   /** The uncompressed size of the larger replica. */
   partitionBytes: z.int(),

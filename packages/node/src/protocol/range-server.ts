@@ -19,13 +19,19 @@ interface RangeServerParts {
 
 type ResponseTo<Request extends RangeRequest> = Extract<RangeResponse, { ask: Request['ask'] }>;
 
-/** Ranges or versions per slice. It doubles until the first break, because uncompressed records are cheap. */
+/**
+ * The number of ranges or versions in the first slice. Slices double in size, because uncompressed records are cheap to
+ * read. Once the request has had to yield to the event loop, they return to this size.
+ */
 const SLICE_ITEMS_MIN = 32;
 const SLICE_ITEMS_MAX = 256;
-/** Slices follow each other without a break for this long. */
+/** How long slices are served before yielding to the event loop. */
 const TURN_MS = 10;
 
-/** `check` runs at the start of every turn, and throws if this replica may no longer respond. */
+/**
+ * Serves a range request in slices. `check` runs at the start and after each yield to the event loop, and throws if
+ * this replica must not respond, for example because it is recovering.
+ */
 export async function serveRanges<Request extends RangeRequest>(
   { runtime, store, kernel }: RangeServerParts,
   request: Request,
@@ -42,7 +48,7 @@ export async function serveRanges<Request extends RangeRequest>(
       records += frames.length;
       for (const { length } of frames) bytes += length;
     }
-    // Pages and frames may end early, so a slice that would exceed a limit is left out.
+    // A response with pages or frames may be partial, so omit a slice that would exceed a limit.
     if (at > 0 && (records > LIMITS.batchRecordsMax || bytes > PAGE_BYTES_MAX)) break;
     parts.push(part);
     at += size;
@@ -76,7 +82,7 @@ function servedBy(response: RangeResponse): number {
   }
 }
 
-/** Both are of one kind. */
+/** Concatenates the responses to two slices, which must be of the same type. */
 function joined(first: RangeResponse, next: RangeResponse): RangeResponse {
   switch (first.ask) {
     case 'pages':

@@ -31,7 +31,7 @@ interface TimeRange {
 
 export interface EntriesRange {
   readonly prefix: string;
-  /** Exclusive. */
+  /** The key after which the page begins. */
   readonly after?: string | undefined;
   /** How many keys to examine, including deleted ones. */
   readonly limit: number;
@@ -48,7 +48,7 @@ export interface EntriesPage {
   readonly next?: string | undefined;
 }
 
-/** Defaults to the partition's level, then to that of the coordinating node. */
+/** The consistency level of a read. Undefined stands for the partition's level, or else the coordinating node's. */
 export type RequestedLevel = Level | undefined;
 
 /** A page with the partition's watermarks at the time it was read. */
@@ -59,11 +59,11 @@ export interface TailedPage extends Omit<TailPage, 'unreadable'>, Pick<TailItem,
 
 export type WrittenGroup = Extract<WriteOutcome, { ok: true }>;
 
-/** The result of a keyed append. Earlier releases send neither of its own fields. */
+/** The result of an append with an idempotency key. Earlier releases send neither `isRepeat` nor `isSameBatch`. */
 export interface KeyedResult extends WrittenGroup {
-  /** An earlier request with the key had stored the values. */
+  /** Whether an earlier request with the same key had already stored the values. */
   readonly isRepeat?: boolean | undefined;
-  /** The key is registered with the `batchHash` of the request. */
+  /** Whether the key was recorded with the same `batchHash` as this request has. */
   readonly isSameBatch?: boolean | undefined;
 }
 
@@ -74,7 +74,9 @@ export interface KeyedAppend {
   /** The ID of the caller's token. Each token has its own keys. */
   readonly token?: string | undefined;
   readonly values: readonly Uint8Array[];
-  /** Identifies the batch that these values begin. The key then conflicts with any other batch. */
+  /**
+   * A hash of the whole batch of which these values are the first part. The key then conflicts with any other batch.
+   */
   readonly batchHash?: string | undefined;
   readonly consistency?: WriteLevel | undefined;
 }
@@ -82,21 +84,26 @@ export interface KeyedAppend {
 export interface RecordService {
   /** True if the cluster consists of this process, so that no other node can fail during a write. */
   readonly isStandalone: boolean;
-  /** Groups of drafts; one outcome for each, in order. */
+  /** Writes groups of drafts (records without versions). Resolves to one outcome for each group, in order. */
   write(
     groups: readonly PackedGroup[],
     options: WriteOptions,
     caller?: RequestCaller,
   ): Promise<WriteOutcome[]>;
-  /** Resolves to the first result for the key. Rejects like a write, and with IDEMPOTENCY_CONFLICT. */
+  /**
+   * Appends values at most once per idempotency key; a repeated request gets the first one's result. Rejects with the
+   * errors of a write, and with IDEMPOTENCY_CONFLICT.
+   */
   appendOnce(append: KeyedAppend, caller?: RequestCaller): Promise<KeyedResult>;
-  /** One outcome for each key, in order. */
+  /** Reads the current records of keys. Resolves to one outcome for each key, in order. */
   readKeys(
     queries: readonly KeyQuery[],
     level: RequestedLevel,
     caller?: RequestCaller,
   ): Promise<KeyOutcome[]>;
-  /** One outcome for each id, in order; it has no frame if the record does not exist. */
+  /**
+   * Reads records by ID. Resolves to one outcome for each ID, in order, without frames if the record does not exist.
+   */
   read(
     partition: string,
     ids: readonly RecordId[],
@@ -121,7 +128,7 @@ export interface RecordService {
    * NOT_REPLICA, OVERLOADED, or BAD_REQUEST for a cursor from another store.
    */
   tail(query: TailQuery, signal: AbortSignal | undefined): AsyncGenerator<TailedPage, void, undefined>;
-  /** Rejects with NOT_REPLICA. */
+  /** Returns the position of the current end of a partition's tail on this node. Rejects with NOT_REPLICA. */
   tailEnd(query: TailEndQuery): Promise<TailEnd>;
   /** The nodes through which this process follows a partition for a subscriber. */
   tailNodes(partition: string): TailNodes;

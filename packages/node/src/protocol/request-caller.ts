@@ -29,7 +29,7 @@ export class RequestCaller implements Caller {
   readonly clock: Clock;
   readonly abandonment: CallerAbandonment | undefined;
   readonly deadlineMs: number;
-  /** Defaults to this process itself. */
+  /** Who makes the request. Defaults to this process itself, which has all permissions. */
   readonly identity: Identity;
   /** The parent span of the request. */
   readonly traceparent: string | undefined;
@@ -85,9 +85,9 @@ export function combinedCaller(clock: Clock, callers: readonly RequestCaller[]):
   return new RequestCaller(all, Math.max(...callers.map(({ deadlineMs }) => deadlineMs)), { clock });
 }
 
-/** For a request that already has an abort signal. */
+/** Wraps the abort signal of a request as a CallerAbandonment. */
 export function abandonmentOf(signal: AbortSignal): CallerAbandonment {
-  // The calls of a batch or a WebSocket share the signal.
+  // The calls of a batch or a WebSocket share the signal, so turn off the warning about too many listeners.
   setMaxListeners(0, signal);
   return {
     signal,
@@ -111,7 +111,7 @@ export function timeLeftMs(clock: Clock, deadlineMs: number, mostMs: number): nu
 
 interface ForwardOptions {
   readonly signal?: AbortSignal;
-  /** If omitted, the connection's own timeout applies. */
+  /** The time left until the caller's deadline. If omitted, the connection's own timeout applies. */
   readonly timeoutMs?: number;
   readonly traceparent?: string | undefined;
 }

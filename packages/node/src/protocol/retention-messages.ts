@@ -15,19 +15,19 @@ export const RuleShape = z.strictObject({
   pattern: RulePattern,
   /** Records that were written longer ago than this are trimmed. */
   maxAgeMs: z.int().min(1).optional(),
-  /** The compressed size of one copy of all the rule's partitions together. */
+  /** The limit on the compressed size of all the rule's partitions together, counting one replica of each. */
   maxTotalBytes: z.int().min(1).optional(),
 });
 
 export const SIZES_PAGE_MAX = 1000;
-/** Partitions per request for slices or deletions. */
+/** The maximum number of partitions in one `slices` or `deletions` request. */
 export const SURVEYED_MAX = 32;
 
 export const SizesRequest = z.object({
   patterns: z.array(RulePattern).max(LIMITS.retentionRulesMax),
   after: z.string().max(500),
   limit: z.int().min(1).max(SIZES_PAGE_MAX),
-  /** Compresses the latest records first, so that they are counted. */
+  /** Whether to checkpoint first, which compresses the latest records so that they are counted. */
   checkpoints: z.boolean(),
 });
 export type SizesRequest = z.infer<typeof SizesRequest>;
@@ -48,24 +48,28 @@ export const SlicesRequest = z.object({
 });
 export type SlicesRequest = z.infer<typeof SlicesRequest>;
 
+/** A partition's records on one replica, divided into slices: counter ranges with their size and write time. */
 export interface ReplicaSlices {
   readonly slices: Slice[];
-  /** The slices end before a live key. */
+  /** Whether the slices end early, before a record that is the current value of a key. */
   readonly isHeldByKey: boolean;
 }
 
-/** Within these counters, a record has expired if it is at or below `sizeCut`, or was written before `beforeMs`. */
+/** Defines which records of a counter range have expired: those at or below `sizeCut`, or written before `beforeMs`. */
 export const Expiry = PartitionRange.extend({ sizeCut: Counter, beforeMs: z.number().optional() });
 export type Expiry = z.infer<typeof Expiry>;
 
-/** With `fence`, the replica first refuses further writes up to `to`. See Store.fence(). */
+/**
+ * Asks how far a replica's expired records may be trimmed. With `fence`, the replica first stops accepting writes with
+ * counters up to `to`. See Store.fence().
+ */
 export const ClearanceRequest = Expiry.extend({ fence: z.object({ purgedTo: Counter }).optional() });
 export type ClearanceRequest = z.infer<typeof ClearanceRequest>;
 
 export interface Clearance {
-  /** The replica has nothing up to here that must be kept. */
+  /** The counter up to which the replica holds no record that must be kept. */
   readonly to: number;
-  /** The next record has expired, but is the current value of a key. */
+  /** Whether the record after `to` has expired, but is kept because it is the current value of a key. */
   readonly isHeldByKey: boolean;
   readonly hasKeys: boolean;
   readonly purgedTo: number;
@@ -78,6 +82,6 @@ export interface Deletion {
   readonly storedBytes: number;
   readonly deletedRecords: number;
   readonly deletedBytes: number;
-  /** The records from the oldest live key on, which no rule deletes. */
+  /** The number of records from the oldest current value of a key onward. No rule deletes them. */
   readonly heldBackRecords: number;
 }

@@ -23,7 +23,10 @@ export const ConsumerName = z
 export const PartitionInput = z.strictObject({ partitionId: PartitionId });
 export const Level = z.enum(CONSISTENCY_LEVELS);
 export const WriteLevel = z.enum(WRITE_LEVELS);
-/** A counter or version, parsed by core, which also accepts 16 digits up to 2^53 - 1, unlike the pattern. */
+/**
+ * A record ID as text: a counter or a full version. Core parses it, and also accepts 16-digit counters up to 2^53 - 1,
+ * which the documented pattern does not.
+ */
 export const RecordIdText = z
   .string()
   .max(40)
@@ -36,7 +39,10 @@ export const VersionText = z.string();
 export const ReplicationFactor = z.int().min(1).max(100);
 
 const LIMIT_WANTED = 'expected a whole number from 1 to 1000';
-/** A query string must give decimal digits only, so that '' is not read as 0, nor '0x10' as 16. */
+/**
+ * The page size of a list, from 1 to 1000. In a query string it must consist of decimal digits only, so that '' is not
+ * read as 0, nor '0x10' as 16.
+ */
 export const PageLimit = z.preprocess(
   (value: number | string) =>
     typeof value === 'string' && /^[1-9][0-9]{0,3}$/.test(value) ? Number(value) : value,
@@ -47,7 +53,7 @@ export const PageInput = z.strictObject({
   cursor: z.string().max(500).optional(),
 });
 
-/** For binary RPCs: packed groups, listings and rows as core encodes them. */
+/** A byte array, for binary RPCs only. It holds records, listings or digests as core encodes them. */
 export const Bytes = z.custom<Uint8Array>((value) => value instanceof Uint8Array, {
   error: 'expected bytes: this procedure requires a binary connection',
 });
@@ -70,16 +76,19 @@ const AnyWriteLevel = z.union([WriteLevel, z.strictObject({ r: Replicas, w: Repl
   error: `expected one of ${WRITE_LEVELS.join(', ')}, or { r, w } with numbers of replicas`,
 });
 
-/** Groups of drafts, which are frames without a version. */
+/** The input of a batch write. `packed` holds groups of drafts, which are encoded records without a version. */
 export const BatchWriteInput = z.object({
   packed: Bytes,
   consistency: AnyWriteLevel.optional(),
   order: z.enum(WRITE_ORDERS).optional(),
   /** Set by a gateway or node that forwards a token's write. */
   byToken: z.boolean().optional(),
-  /** See WriteOptions. Nodes of earlier releases ignore it. */
+  /** A node that the writer has found to be behind a slow link (see WriteOptions). Earlier releases ignore it. */
   slowNode: NodeId.optional(),
-  /** The head limit of each group, or 0 for none. Nodes of earlier releases ignore it. */
+  /**
+   * For each group, the highest partition counter at which it may still be written, or 0 for no limit
+   * (core/src/quorum/writes/head-limit.ts). Earlier releases ignore it.
+   */
   headsMax: z.array(z.int().min(0)).max(LIMITS.batchRecordsMax).optional(),
 });
 
@@ -88,7 +97,7 @@ export const IdempotencyKey = z.string().min(1).max(IDEMPOTENCY_KEY_LENGTH_MAX);
 export const KeyedAppendInput = z.object({
   partition: PartitionId,
   key: IdempotencyKey,
-  /** Set by a gateway or node that forwards a token's append. */
+  /** The ID of the caller's token. Set by a gateway or node that forwards the append. */
   token: z.string().optional(),
   batchHash: z.string().max(64).optional(),
   values: z.array(Bytes).min(1).max(LIMITS.batchRecordsMax).readonly(),
@@ -105,7 +114,10 @@ export const RetentionShape = z
   .refine((limits) => Object.keys(limits).length > 0, { error: 'specify at least one limit' })
   .meta({ minProperties: 1 });
 
-/** Whether the zone exists is checked where it is set, because the nodes' zone databases may differ. */
+/**
+ * The name of a time zone. Whether the zone exists is checked only on the node that sets it, because the nodes' time
+ * zone databases may differ.
+ */
 export const TimeZoneName = z
   .string()
   .refine(({ length }) => length > 0 && length <= 64, 'expected a time zone such as Europe/Berlin')
@@ -120,7 +132,7 @@ function formatPart(name: keyof typeof LOG_FORMAT_LENGTHS_MAX, format: string, e
     .optional();
 }
 
-/** A partition's log format. Its notation is checked where it is set. */
+/** A partition's log format. The syntax of its parts is checked when the format is set, not by this schema. */
 const LogFormatShape = z
   .strictObject({
     pattern: formatPart('pattern', 'line-pattern', '<at>|<grade>|<_message>'),
@@ -132,22 +144,22 @@ const LogFormatShape = z
   })
   .meta({ minProperties: 1 });
 
-/** Omitted settings use the cluster's default. */
+/** The settings of a partition. Omitted settings use the cluster's default. */
 export const partitionSettings = {
   consistency: Level.optional(),
   retention: RetentionShape.optional(),
-  /** Retention and purges remove only what this consumer has handled. */
+  /** The name of a consumer to wait for: retention and purges remove only the records that it has handled. */
   waitFor: ConsumerName.optional(),
-  /** The zone of log times that state none. It stays if it is omitted. */
+  /** The time zone for log timestamps that state none. If omitted, the current setting is kept. */
   timeZone: TimeZoneName.optional(),
-  /** How queries read lines whose format is not detected. It stays if it is omitted. */
+  /** How queries parse lines whose format is not detected. If omitted, the current setting is kept. */
   logFormat: LogFormatShape.optional(),
 };
 
 const { maxAgeMs, maxRecords, maxBytes } = RetentionShape.shape;
 const { pattern, timeField, timeLayout, levelField, levelScale, textFields } = LogFormatShape.shape;
 
-/** Omitted settings and limits stay as they are, and null removes one. */
+/** A partial update of a partition's settings. Omitted settings and limits stay as they are, and null removes one. */
 export const SettingsPatchShape = z.strictObject({
   consistency: Level.nullish(),
   retention: z

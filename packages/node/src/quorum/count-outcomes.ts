@@ -26,7 +26,7 @@ export function countWrites(
   }));
   for (const [i, { partition, ends, bytes }] of groups.entries()) {
     const outcome = outcomes[i];
-    // The client sends this group again.
+    // A refusal for a head limit is not counted, because the client sends the group again with a new limit.
     if (outcome?.ok === false && headInRefusal(outcome.error) !== undefined) continue;
     const level = outcome?.ok === true ? outcome.level : levelOf(partition);
     const result =
@@ -39,7 +39,10 @@ export function countWrites(
   return counts.all();
 }
 
-/** Keys that exceed the response size limit are not counted, because they are requested again. */
+/**
+ * Counts key reads by result and level. Keys that exceed the response size limit are not counted, because they are
+ * requested again.
+ */
 export function countReads(
   queries: readonly KeyQuery[],
   outcomes: readonly KeyOutcome[],

@@ -1,4 +1,4 @@
-/** Finds out whether a scan has failed at records that no replica can read, so that a backup can go on after them. */
+/** Determines whether a scan failed at records that no replica can read, so that a backup can continue after them. */
 import {
   compareVersions,
   formatVersion,
@@ -31,7 +31,10 @@ export interface LostRun {
   readonly keys: readonly string[];
 }
 
-/** The records at the start of the range of which no live replica has an intact copy. Rejects with UNAVAILABLE. */
+/**
+ * Returns the consecutive records at the start of the range of which no live replica has an intact copy. Rejects with
+ * UNAVAILABLE unless a majority of the replicas is up and in sync.
+ */
 export async function findLost(
   parts: LostParts,
   partition: string,

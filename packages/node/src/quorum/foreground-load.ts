@@ -1,4 +1,7 @@
-/** Client load on this node. Background work starts before the coordinator, and yields to it through this. */
+/**
+ * Tells background work how busy this node is with client requests, so that it can yield. Background work is set up
+ * before the coordinator exists, so it gets this object, and `follow` attaches the coordinator later.
+ */
 export class ForegroundLoad {
   #source = { isBusy: false, isIdle: true };
 

@@ -30,24 +30,27 @@ export interface GroupOptions {
   readonly partition: string;
   readonly level: WriteLevel | undefined;
   readonly caller: RequestCaller;
-  /** Also retries OVERLOADED. A log sender would drop its body, or repeat the part that is stored. */
+  /**
+   * Whether to retry OVERLOADED too. Given that error, a log sender would drop its request body, or resend the part
+   * that is already stored.
+   */
   readonly waitsForCapacity?: boolean;
 }
 
 export const SENDS_MAX = 8;
 /** No attempt starts later than this after the first. Common senders give up after 10 s. */
 export const RETRY_WINDOW_MS = 6000;
-/** Batches of more records than this wait for one another. */
+/** Batches of more records than this count as large, and only a few per partition are in flight at once. */
 const SMALL_BATCH_RECORDS = 256;
 const BATCH_WAIT_MS_MAX = 10_000;
 export const PAUSE: Backoff = { firstMs: 50, maxMs: 1000 };
-/** Nothing was stored, and the next send gets another coordinator. */
+/** The error codes after which nothing was stored, and a retry goes to another coordinator. */
 const TRANSIENT: readonly ErrorCode[] = ['UNREACHABLE', 'CLOSED'];
 
 export class GroupWriter {
   readonly #runtime: Runtime;
   readonly #service: Pick<RecordService, 'write' | 'isStandalone'>;
-  /** By partition, the ends of its latest large batches. */
+  /** For each partition, promises that resolve when its latest large batches have finished. */
   readonly #batches = new Map<string, Promise<unknown>[]>();
   readonly #joined: RequestCoalescer<WriteLevel, Draft, WrittenGroup>;
 
@@ -64,7 +67,10 @@ export class GroupWriter {
     });
   }
 
-  /** Writes a put or a first attempt, in one group with the others of this event-loop iteration. */
+  /**
+   * Writes a put, or the first attempt of an append, in one group with the other such writes to the same partition and
+   * level in this event-loop iteration.
+   */
   writeJoined(draft: Draft, target: CoalescingKey<WriteLevel>): Promise<WrittenGroup> {
     return this.#joined.submit(target, draft, LOCAL_CALLER);
   }
@@ -79,8 +85,9 @@ export class GroupWriter {
   }
 
   /**
-   * Like append(), but a partition has only as many large batches in flight as its coordinator commits at once.
-   * More would all be in doubt if it died, and a retried key that later keys have overtaken is slow to index.
+   * Like append(), but limits a partition's large batches in flight to the number that its coordinator commits at once.
+   * If the coordinator died, any more would all have an unknown outcome and be retried, and an append key is slow to
+   * index once later keys have been stored.
    */
   appendBatch(values: readonly Uint8Array[], options: GroupOptions): Promise<WrittenGroup> {
     if (values.length <= SMALL_BATCH_RECORDS || this.#service.isStandalone)
@@ -102,10 +109,13 @@ export class GroupWriter {
     return written;
   }
 
-  /** Appends all values or none. After WRITE_TIMEOUT, CONNECTION_LOST or INTERNAL it is unknown which. */
+  /**
+   * Appends all values or none, with retries. If it rejects with WRITE_TIMEOUT, CONNECTION_LOST or INTERNAL, the
+   * outcome is unknown.
+   */
   async append(values: readonly Uint8Array[], options: GroupOptions): Promise<WrittenGroup> {
     const runtime = this.#runtime;
-    // Keys cost disk space, and a lone node has no other node's failure to recover from.
+    // Append keys cost disk space, and a single node needs none: no other node can fail and force a retry.
     const hasKeys = !this.#service.isStandalone;
     const first = hasKeys
       ? newAppendDrafts(runtime, options.partition, values)
@@ -131,13 +141,15 @@ export class GroupWriter {
   }
 }
 
+/** Whether a refused write is worth retrying, because the cause is likely to pass within moments. */
 export function isTransient(
   { code, details }: MendlogError,
   { waitsForCapacity = false }: Pick<GroupOptions, 'waitsForCapacity'>,
 ): boolean {
   if (code === 'OVERLOADED') return waitsForCapacity;
   if (code !== 'UNAVAILABLE') return TRANSIENT.includes(code);
-  // A counter round lists the recovering replicas. If there are none, it failed for want of a response.
+  // The error of a failed counter round lists the recovering replicas in `withoutVote`. If there are none, the round
+  // failed only because a response was missing, which is worth a retry.
   const { withoutVote, missing } = details;
   return Array.isArray(withoutVote) ? withoutVote.length === 0 : missing === undefined;
 }

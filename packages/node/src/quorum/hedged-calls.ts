@@ -1,29 +1,33 @@
 /**
- * Calls as few nodes as needed, and finishes on the first sufficient set of responses. A node that fails is replaced
- * at once. One that is late is joined by another, and still counts if it responds first. No node is called twice.
+ * Hedged requests: calls as few nodes as needed, and finishes on the first sufficient set of responses. A node that
+ * fails is replaced at once. If a node is late, another is called too, and whichever responds first counts. No node is
+ * called twice.
  */
 
 import { type MendlogError, toMendlogError } from '@mendlog/core';
 import type { Runtime, Timer } from '@mendlog/transport/runtime';
 
-/** When a call that only reads metadata is late. */
+/** The delay after which a call that only reads metadata counts as late. */
 export const METADATA_LATE_MS = 50;
 
 export interface HedgedCalls<Response> {
   /**
-   * The nodes that count, best first and without those that have failed, and how many must respond. It is asked
-   * again after each event, and may throw to give up.
+   * Returns the usable nodes, best first and without those that have failed, and how many must respond. It is called
+   * again after each response, failure or late call, and may throw to give up.
    */
   readonly choose: (failures: ReadonlyMap<string, MendlogError>) => {
     readonly nodes: readonly string[];
     readonly needed: number;
   };
-  /** Must time out by itself. */
+  /** Calls one node. The call must have its own timeout. */
   readonly send: (node: string) => Promise<Response>;
   readonly lateMs: number;
 }
 
-/** Resolves to the responses in order of arrival. They are fewer than needed only if no node is left to wait for. */
+/**
+ * Makes the calls, and resolves to the responses by node, in order of arrival. There are fewer than needed only if no
+ * node is left to wait for.
+ */
 export async function callHedged<Response>(
   runtime: Pick<Runtime, 'setTimeout' | 'clearTimeout'>,
   { choose, send, lateMs }: HedgedCalls<Response>,

@@ -45,7 +45,7 @@ async function afterMessages(runtime: Runtime): Promise<void> {
   await runtime.nextIteration();
 }
 
-/** `reads` is a getter, because the state machine is created after its ports. */
+/** Implements KeyReadPorts for this node. `reads` is a getter, because the state machine is created after its ports. */
 export function keyReadPorts(options: KeyReadAdapterOptions, reads: () => Reads): KeyReadPorts {
   const { store, peers, runtime, placement, recovery, metrics, log, readTimeoutMs, traced } = options;
   const tasks = tasksOf(runtime);

@@ -1,6 +1,7 @@
 /**
- * Lists live keys with their records: the replicas name the keys that they know, and a key read fetches those.
- * A key that exists throughout is known to one replica of every read quorum, and has one place in the order.
+ * Lists live (not deleted) keys with their records: the replicas list the keys that they know, and a key read fetches
+ * those. A key that exists throughout the listing appears exactly once, because some replica of every read quorum knows
+ * it, and pages follow the key order.
  */
 import {
   frameCounter,
@@ -23,7 +24,7 @@ interface EntriesRequest {
   readonly caller: RequestCaller;
 }
 
-/** Rejects like a key read. */
+/** Returns one page of a partition's live keys with their records. Rejects with the errors of a key read. */
 export async function listEntries(
   { survey, coordinator }: { readonly survey: PartitionSurvey; readonly coordinator: NodeCoordinator },
   partition: string,

@@ -1,6 +1,6 @@
 /**
- * Stores records that already have versions, from a backup or an export. They obey trims and fences like any write.
- * A replica that misses them gets them by anti-entropy.
+ * Stores records that already have versions, from a backup or an export. Like any write, they are rejected at or below
+ * a replica's trim watermark or fence. A replica that misses them gets them by anti-entropy.
  */
 import {
   type ApplyResult,
@@ -21,7 +21,10 @@ interface LoadParts {
   readonly placedWrites: { apply(groups: readonly PackedGroup[], hints: []): Promise<ApplyResult> };
 }
 
-/** Safe to repeat. Rejects with UNAVAILABLE, or with a replica's error if fewer than a majority have flushed them. */
+/**
+ * Stores the records on the partition's live replicas. It is idempotent. Rejects with UNAVAILABLE, or with a replica's
+ * error if fewer than a majority have flushed the records.
+ */
 export function loadFrames(
   { store, peers, placement, placedWrites }: LoadParts,
   partition: string,
@@ -38,7 +41,8 @@ export function loadFrames(
         }));
     const [refusal] = result.fenced;
     if (refusal === undefined) return result;
-    // A replica that disagrees on the placement reports a fence that it does not have.
+    // A replica that disagrees about the partition's replica set also refuses the records as fenced. Compare with its
+    // actual fence to tell the two cases apart.
     const { fencedTo = 0 } =
       (peer === undefined ? store.summary(partition) : await peer.purgeDigest.query({ partition })) ?? {};
     if (fencedTo >= refusal.fencedTo) return result;

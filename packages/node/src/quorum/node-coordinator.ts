@@ -100,7 +100,7 @@ export class NodeCoordinator {
     this.#checkIdle();
   }
 
-  /** Starts the requests in flight over, on the replicas of the new epoch. */
+  /** Restarts the requests in flight on the replicas of the new membership epoch. */
   epochChanged(): void {
     this.#core.writes.onEpochChanged();
     this.#core.reads.onEpochChanged();
@@ -144,7 +144,10 @@ export class NodeCoordinator {
     });
   }
 
-  /** Returns one outcome per key, in order; TOO_LARGE for keys beyond `bytesMax`. Never rejects. */
+  /**
+   * Reads keys from a quorum. Returns one outcome per key, in order; TOO_LARGE for keys beyond `bytesMax`. Never
+   * rejects.
+   */
   readKeys(
     questions: readonly KeyQuery[],
     level: Level | undefined,

@@ -1,4 +1,7 @@
-/** Combines the outline requests of one event-loop iteration into a few calls per peer. */
+/**
+ * Combines the outline requests of one event-loop iteration into a few calls per peer. An outline is a replica's
+ * digests for part of a partition, which a search compares across a quorum.
+ */
 
 import { LIMITS, MendlogError } from '@mendlog/core';
 import type { Outline, OutlineRequest } from '@mendlog/query';
@@ -17,19 +20,23 @@ interface Pending {
   readonly reject: (error: unknown) => void;
 }
 
-/** The calls in flight per batch, to a release that takes one request in each. */
+/**
+ * The maximum number of concurrent calls per batch to a peer whose release accepts only one outline request per call.
+ */
 const SINGLE_CALLS_MAX = 16;
 
 export class OutlineBatcher {
   readonly #options: OutlineBatcherOptions;
-  /** The requests that wait for each connection. A connection is bound to an epoch, so a batch never mixes epochs. */
+  /**
+   * The queued requests of each connection. A connection is bound to a membership epoch, so a batch never mixes epochs.
+   */
   readonly #waiting = new Map<PeerConnection, Pending[]>();
 
   constructor(options: OutlineBatcherOptions) {
     this.#options = options;
   }
 
-  /** Rejects like the call `outline`. */
+  /** Requests an outline from a peer as part of the next batch. Rejects with the errors of the `outline` RPC. */
   request(node: string, request: Pending['request']): Promise<Outline> {
     return new Promise((resolve, reject) => this.#queueOf(node).push({ request, resolve, reject }));
   }

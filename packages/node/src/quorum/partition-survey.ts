@@ -42,7 +42,9 @@ interface CallOptions {
 }
 
 interface SurveyRequest<Result> {
+  /** Computes this node's own response. */
   readonly here: () => Result;
+  /** Requests a peer's response. `replicas` is the replica count that this node assumes. */
   readonly there: (
     to: { node: string; peer: PeerCalls['peer'] },
     replicas: number,
@@ -86,7 +88,10 @@ export class PartitionSurvey {
     return mergeTimeRanges([...responses.values()]);
   }
 
-  /** The outlines of as many replicas as the level requires, by node. Rejects like timeRanges(). */
+  /**
+   * Returns the outlines (digests of part of a partition, for a search) of as many replicas as the level requires, by
+   * node. Rejects with UNAVAILABLE or READ_TIMEOUT.
+   */
   outlines(
     request: OutlineRequest,
     level: RequestedLevel,
@@ -102,14 +107,17 @@ export class PartitionSurvey {
     });
   }
 
-  /** How many replicas have responded to a read that succeeds at this level. */
+  /** Returns how many replicas confirm a successful read at this level, and how many there are in total. */
   confirmations(partition: string, level: RequestedLevel): Confirmations {
     const { placement, levelOf } = this.#options;
     const replicas = placement.replicaSet(partition);
     return { confirmed: responsesNeeded(levelOf(partition, level), replicas), total: replicas.length };
   }
 
-  /** The first put keys that any of as many replicas as the level requires knows. Rejects like timeRanges(). */
+  /**
+   * Returns the first page of put keys in the range, merged from as many replicas as the level requires. Rejects with
+   * UNAVAILABLE or READ_TIMEOUT.
+   */
   async keys(
     partition: string,
     range: KeyRange,
@@ -117,7 +125,7 @@ export class PartitionSurvey {
     caller: RequestCaller,
   ): Promise<KeyPage> {
     const { store, levelOf } = this.#options;
-    // Throws at once, or an engine that cannot list keys would pass for a slow replica.
+    // If the storage engine cannot list keys, throw its error now. Later it would be mistaken for a slow replica.
     if (!store.supports.listKeys) store.listKeys(partition, range);
     const responses = await this.#collect<readonly RecordKey[]>(partition, {
       here: () => store.listKeys(partition, range),
@@ -129,7 +137,10 @@ export class PartitionSurvey {
     return mergeKeyPages([...responses.values()], range.limit);
   }
 
-  /** For each prefix, false if no replica of a read quorum has a put key that begins with it. Rejects like timeRanges(). */
+  /**
+   * Returns, for each prefix, whether a put key may begin with it: false only if no replica of a read quorum has such a
+   * key. Rejects with UNAVAILABLE or READ_TIMEOUT.
+   */
   async mayHavePrefixes(partition: string, prefixes: string[]): Promise<boolean[]> {
     const { store, peers } = this.#options;
     const unknown = prefixes.map(() => true);

@@ -33,7 +33,7 @@ export class RangeCoordinator {
     );
   }
 
-  /** Starts the reads in flight over, on the replicas of the new epoch. */
+  /** Restarts the reads in flight on the replicas of the new membership epoch. */
   epochChanged(): void {
     this.#core.onEpochChanged();
   }

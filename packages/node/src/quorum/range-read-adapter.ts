@@ -31,11 +31,13 @@ export interface RangeReadAdapterOptions extends Pick<RequestSettings, 'readTime
   readonly recovery: Pick<ReplicaRecovery, 'isInSyncOn' | 'expectInSync'>;
   readonly metrics: Pick<ReplicationMetrics, 'readRepair'>;
   readonly log: Log;
-  /** Optional comparisons are skipped while this node is overloaded. */
+  /** Whether this node is overloaded, in which case reads skip their background comparison of all replicas. */
   readonly isBusy: () => boolean;
 }
 
-/** `reads` is a getter, because the state machine is created after its ports. */
+/**
+ * Implements RangeReadPorts for this node. `reads` is a getter, because the state machine is created after its ports.
+ */
 export function rangeReadPorts(
   options: RangeReadAdapterOptions,
   reads: () => RangeReadCoordinator,

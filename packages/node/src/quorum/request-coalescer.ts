@@ -103,7 +103,10 @@ export class RequestCoalescer<Level extends WriteLevel, Item, Result> {
     }
   }
 
-  /** Sent together, all the records that did not fit would be in memory at once. */
+  /**
+   * Retries the requests of a batch that was too large, one after another. If they ran concurrently, all the records
+   * that did not fit would be in memory at once.
+   */
   async #sendOneByOne(of: CoalescingKey<Level>, part: readonly Pending<Item, Result>[]): Promise<void> {
     for (const one of part) {
       await this.#options.runtime.nextIteration();
@@ -112,7 +115,7 @@ export class RequestCoalescer<Level extends WriteLevel, Item, Result> {
   }
 }
 
-/** Rejects and filters out requests whose callers have cancelled. */
+/** Whether a request's caller is still waiting. If not, rejects the request. */
 function isStillAwaited({ caller, reject }: Pending<unknown, never>): boolean {
   if (caller.isCancelled) reject(requestAbandoned());
   return !caller.isCancelled;

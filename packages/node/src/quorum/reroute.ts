@@ -1,16 +1,21 @@
-/** Forwards a call again when its node has gone, so that the restart of a node is not the caller's error. */
+/** Retries a forwarded call when its node shuts down, so that the restart of a node causes no error for the client. */
 import { type ErrorShape, isDraining, toMendlogError } from '@mendlog/core';
 import type { Peers } from '../peers/peers.js';
 
-/** Each node can reject a call twice: just before it closes the connection, and by closing it. */
+/**
+ * The maximum number of times that a call is forwarded. Each stopping node can fail it twice: by rejecting it just
+ * before closing the connection, and by closing the connection.
+ */
 export const FORWARDS_MAX = 5;
 
-/** `forward` picks a live node and calls it. It is repeated only if the call was not executed. */
+/**
+ * Runs `forward`, which picks a live node and calls it. Retries only if that node was draining and did not execute it.
+ */
 export function rerouted<Result>(forward: () => Promise<Result>): Promise<Result> {
   return repeated(forward, isDraining);
 }
 
-/** Like rerouted(), for a call without effects, which is also repeated if its node has died. */
+/** Like rerouted(), for a call without side effects, which is also retried if its node has died. */
 export function reroutedRead<Result>(
   forward: () => Promise<Result>,
   hasNodeDied: () => boolean,
@@ -21,7 +26,7 @@ export function reroutedRead<Result>(
   );
 }
 
-/** A node has refused a call for lack of replicas that this process can reach. */
+/** Whether the error says that the coordinator cannot reach replicas that this process can reach. */
 export function missesLiveReplicas({ code, details }: ErrorShape, peers: Pick<Peers, 'isAlive'>): boolean {
   const missing = code === 'UNAVAILABLE' && details?.missing;
   return Array.isArray(missing) && missing.some((nodeId) => peers.isAlive(nodeId));

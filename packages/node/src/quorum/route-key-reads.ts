@@ -5,9 +5,9 @@ import { type KeyOutcome, type KeyQuery, packKeyQueries } from '@mendlog/core/qu
 import { splitByNode } from './split-by-node.js';
 
 export interface KeyReadRoutes {
-  /** Throws if no node is available. */
+  /** Returns the node that should coordinate reads of the partition. Throws if no node is available. */
   nodeOf(partition: string): string;
-  /** One outcome for each key of the groups, in order. */
+  /** Has a node read the keys. Resolves to one outcome for each key of the groups, in order. */
   ask(nodeId: string, groups: PackedGroup[]): Promise<KeyOutcome[]>;
 }
 

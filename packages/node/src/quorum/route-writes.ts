@@ -6,18 +6,24 @@ import { FORWARDS_MAX, missesLiveReplicas } from './reroute.js';
 import { splitByNode } from './split-by-node.js';
 
 export interface WriteRoutes {
-  /** Throws if no replica can coordinate. */
+  /** Returns the node that should coordinate writes to the partition. Throws if no replica can. */
   coordinatorOf(partition: string): string;
-  /** One outcome for each group, in order. */
+  /** Has a node coordinate the groups. Resolves to one outcome for each group, in order. */
   send(nodeId: string, groups: PackedGroup[]): Promise<WriteOutcome[]>;
   readonly runtime: Pick<Runtime, 'pause'>;
   readonly peers: Pick<Peers, 'self' | 'isAlive'>;
 }
 
-/** Long enough for a nearby coordinator to report that it has lost its quorum. It grows with each forward. */
+/**
+ * The pause before refused groups are routed again, multiplied by the number of forwards so far. It is long enough for
+ * a nearby coordinator to report that it has lost its quorum, so that another is chosen.
+ */
 const REPORT_MS = 25;
 
-/** Groups are routed again if their coordinator is draining, or misses replicas that this process can reach. */
+/**
+ * Sends each group to its partition's coordinator, and returns the outcomes in order. A group is routed again if its
+ * coordinator is draining, or cannot reach replicas that this process can reach.
+ */
 export function routeWrites(
   groups: readonly PackedGroup[],
   routes: WriteRoutes,
@@ -60,7 +66,10 @@ const NO_OUTCOME: WriteOutcome = {
   error: { code: 'INTERNAL', message: 'the response of the coordinator has no outcome for this group' },
 };
 
-/** CLOSED means that the connection was closed locally, possibly while the coordinator was writing. */
+/**
+ * Converts the error of a call to the coordinator to a write outcome. CLOSED becomes an unknown outcome, because the
+ * connection was closed locally, possibly while the coordinator was writing.
+ */
 function failureOf(thrown: unknown): WriteOutcome {
   const { code, message } = toMendlogError(thrown);
   if (code !== 'CLOSED') return refusalOf(thrown);

@@ -39,7 +39,10 @@ interface ScanTimeParts {
   readonly survey: Pick<PartitionSurvey, 'timeRanges'>;
 }
 
-/** Rejects like a range read, and with TOO_LARGE if a reverse scan covers too many separate ranges. */
+/**
+ * Reads one page of the records in a range that were written within a time window. Rejects with the errors of a range
+ * read, and with TOO_LARGE if a reverse scan covers too many separate counter ranges.
+ */
 export async function scanTime(
   { ranges: reads, survey }: ScanTimeParts,
   partition: string,
@@ -113,7 +116,7 @@ function partOf(range: VersionRange, given: IndexRange): VersionRange | undefine
   };
 }
 
-/** Uses the timestamp from the coordinator that wrote the record. */
+/** Whether a record's timestamp, which was set by the coordinator that wrote it, is within the window. */
 function isWithin(frame: Uint8Array, { fromMs, toMs }: TimeWindow): boolean {
   const { timeMs } = decodeFrame(frame);
   return timeMs >= fromMs && timeMs <= toMs;

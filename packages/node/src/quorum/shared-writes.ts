@@ -1,6 +1,7 @@
 /**
- * Joins the small writes that go to one coordinator in one turn of the event loop. HTTP requests for many partitions
- * then cost one call for each node. Nodes do not wait for each other.
+ * Batches the small writes that are submitted to one coordinator in the same tick, before the batch is sent from a
+ * microtask. HTTP requests for many partitions then cost one call per node. Batches for different nodes do not wait for
+ * each other.
  */
 import { LIMITS, type PackedGroup } from '@mendlog/core';
 import { levelText, type WriteOptions, type WriteOutcome } from '@mendlog/core/quorum';

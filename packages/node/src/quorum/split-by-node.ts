@@ -1,7 +1,7 @@
 /** Splits a request's items by node, calls the nodes in parallel, and returns the results in order. */
 
 export interface NodeRoutes<Item, Result> {
-  /** Throws if no node is available. */
+  /** Returns the node to send an item to. Throws if no node is available. */
   nodeOf(item: Item): string;
   /** Returns one result per item, in order. */
   send(nodeId: string, items: Item[]): Promise<Result[]>;

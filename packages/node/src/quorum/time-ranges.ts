@@ -1,7 +1,10 @@
-/** Locates the records of a time window. Any replica may lack some, so the union of their ranges is read. */
+/**
+ * Finds the counter ranges that hold the records of a time window. Any replica may lack some records, so a scan reads
+ * the union of the replicas' ranges.
+ */
 import { type IndexRange, joinedRanges, type Store, type TimeRanges, type TimeWindow } from '@mendlog/core';
 
-/** One replica's response. */
+/** The counter ranges that one replica reports for a time window. */
 export interface ReplicaTimeRanges extends TimeRanges {
   /** The replica holds records of the partition, in any time window. */
   readonly isKnown: boolean;

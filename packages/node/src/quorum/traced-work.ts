@@ -7,7 +7,7 @@ import { toMendlogError } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
 import { startSpan } from '@mendlog/transport/tracing';
 
-/** Work that was registered longer ago has finished or been abandoned. */
+/** How long after the last traced request parts are still looked up. Older work has finished or been abandoned. */
 const TRACED_MS = 60_000;
 
 export class TracedWork {
@@ -19,7 +19,7 @@ export class TracedWork {
     this.#runtime = runtime;
   }
 
-  /** Costs nothing when tracing is off. */
+  /** Associates the parts of a request (its buffers or queries) with its trace. Costs nothing when tracing is off. */
   note(parts: Iterable<object>, traceparent: string | undefined): void {
     if (traceparent === undefined) return;
     this.#notedMs = this.#runtime.now();

@@ -41,17 +41,23 @@ export interface WriteAdapterOptions {
   /** Schedules a comparison of these partitions' replicas. */
   readonly mayDiffer: (partitions: readonly string[]) => void;
   readonly traced: TracedWork;
-  /** Receives the position that a peer reports with an acknowledgement. */
+  /**
+   * Receives the store position that a peer reports with an acknowledgement, which later reveals if its store is rolled
+   * back.
+   */
   readonly onAcknowledged?: (nodeId: string, position: RunPosition | undefined) => void;
 }
 
-/** After this long, counters are requested from all replicas, and the next group commit may begin. */
+/** The time after which a group commit is slow: its counter round asks all replicas, and the next commit may begin. */
 const SLOW_MS = 100;
 
 type Writes = Coordinator['writes'];
 type PeerCalls = ReturnType<WriteAdapterOptions['peers']['connectionTo']>['call']['peer'];
 
-/** `writes` is a getter, because the state machine is created after its ports. */
+/**
+ * Implements WritePorts for this node. `writes` is a getter, because the state machine is created after its ports.
+ * `afterEvent` is called after each response or timer that the state machine has handled.
+ */
 export function writePorts(
   options: WriteAdapterOptions,
   writes: () => Writes,
@@ -76,8 +82,8 @@ export function writePorts(
   const running = new Map<number, Timer[]>();
 
   /**
-   * All peers usually get the same groups in a row, so they are encoded once. Not a WeakMap, whose values
-   * would survive minor collections and become old-generation garbage.
+   * The last encoded request. All peers usually get the same groups in a row, so they are encoded once. This is not a
+   * WeakMap, whose values would survive minor collections and become old-generation garbage.
    */
   let last:
     | { readonly groups: readonly PackedGroup[]; readonly input: { packed: Uint8Array; replicas: number[] } }
@@ -118,7 +124,10 @@ export function writePorts(
     report();
     afterEvent();
   };
-  /** Always rejects asynchronously, so core never gets a response while it is still making the request. */
+  /**
+   * Stores records and hints locally. It never throws synchronously, so core never gets a response while it is still
+   * making the request.
+   */
   const applyWith = async (groups: readonly PackedGroup[], kept: readonly HintBatch[]) => {
     hints.reserve(kept);
     try {
@@ -175,7 +184,8 @@ export function writePorts(
         const input = { partitions: [...request.partitions] };
         return (await heads.query(input, { timeoutMs })).heads;
       };
-      // A round without a majority ends its commit, which may leave the coordinator idle.
+      // Run `afterEvent` here too: a counter round without a majority ends its commit, which may leave the coordinator
+      // idle.
       tasks.watch(
         'writes',
         fetchHeads()

@@ -1,4 +1,7 @@
-/** A node's record service: coordinates writes to the partitions it leads, and forwards the rest. */
+/**
+ * A node's record service. It coordinates reads itself, and sends each write to its partition's coordinator, which may
+ * be this node.
+ */
 
 import {
   MendlogError,
@@ -32,7 +35,10 @@ export interface NodeRecordsOptions extends TailsOptions {
   readonly survey: PartitionSurvey;
 }
 
-/** Several records share a counter if several coordinators assigned it concurrently. */
+/**
+ * The maximum number of records returned for one ID. Several records share a counter if several coordinators assigned
+ * it concurrently.
+ */
 const SAME_COUNTER_MAX = 64;
 
 export function nodeRecords(options: NodeRecordsOptions): Omit<RecordService, 'appendOnce'> {

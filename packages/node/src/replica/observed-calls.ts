@@ -1,11 +1,16 @@
-/** Reports the reads and writes of clients to the pacer of healing. Status requests and healing itself do not count. */
+/**
+ * Reports client reads and writes to the HealingPacer, which slows background repair down while there are any. Status
+ * requests and repair traffic do not count.
+ */
 import type { ReplicationMetrics } from '../ports/metrics.js';
 import type { Handlers } from '../protocol/handler-types.js';
 import type { peer } from '../protocol/peer-procedures.js';
 import type { RequestCaller } from '../protocol/request-caller.js';
 import type { HealingPacer } from '../repair/transfer/healing-pacer.js';
 
-/** The calls that this node coordinates, and the searches that it serves. */
+/**
+ * Wraps the metrics so that the pacer learns of the calls that this node coordinates, and the searches that it serves.
+ */
 export function observedMetrics(metrics: ReplicationMetrics, pacer: HealingPacer): ReplicationMetrics {
   return {
     wrote(counts, seconds) {
@@ -32,7 +37,7 @@ export function observedMetrics(metrics: ReplicationMetrics, pacer: HealingPacer
   };
 }
 
-/** The calls that this node serves as a replica. */
+/** Wraps the peer handlers so that the pacer learns of the reads and writes that this node serves as a replica. */
 export function observedHandlers(
   handlers: Handlers<typeof peer>,
   pacer: HealingPacer,

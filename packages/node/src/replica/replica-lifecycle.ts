@@ -19,12 +19,18 @@ export type Replica<Calls extends PeerCalls = PeerCalls> = ReplicationContext &
 
 /** How long a starting node waits for a majority to be up. */
 const JOIN_TIMEOUT_MS = 1000;
-/** How long it then waits for a majority to be in sync. */
+/** How long a starting node waits for a majority to be in sync, after it has waited for one to be up. */
 const IN_SYNC_TIMEOUT_MS = 2000;
-/** A restored single node first gives the members of a later epoch time to call. */
+/**
+ * How long a starting single node waits to be in sync. If it was restored from a backup, it first gives the members of
+ * any later epoch time to contact it.
+ */
 const ALONE_TIMEOUT_MS = 6000;
 
-/** Rejects with BAD_CONFIG if the node was removed, or its store was written under an incompatible layout. */
+/**
+ * Creates and starts the components of a replica. Rejects with BAD_CONFIG if the node was removed, or its store was
+ * written under an incompatible node list or replication factor.
+ */
 export async function startReplica<Calls extends PeerCalls>(
   context: ReplicationContext,
 ): Promise<Replica<Calls>> {
@@ -73,11 +79,11 @@ export async function joinCluster(replica: Replica): Promise<void> {
 /** Rejects new writes, and waits for those in flight. */
 export async function drainWrites({ coordinator, peers }: Replica): Promise<void> {
   await coordinator.close();
-  // Peers learn the position of the last writes.
+  // Tell the peers the store's position after the last writes, so that they can detect a later rollback.
   peers.beatAll();
 }
 
-/** Resolves when nothing uses the store any more. Call it after the server has closed. */
+/** Stops all components, and resolves when nothing uses the store any more. Call it after the server has closed. */
 export async function stopReplica(replica: Replica): Promise<void> {
   const { recovery, catalogSync, tokenSync, watermarkSync, layoutRecorder, clocks, peers, historyChecks } =
     replica;

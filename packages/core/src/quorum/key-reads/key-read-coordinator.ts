@@ -2,24 +2,29 @@
  * Coordinates key reads. Queries R replicas, repairs those that lack the winning record, and responds once R
  * replicas hold it, so that no later quorum read can miss it (Attiya, Bar-Noy and Dolev).
  *
- *   submit --> [ query R replicas: one for records too --> missing records --> repair ] --> respond
+ *   submit --> [ query R replicas for versions, one also for records --> fetch missing records --> repair ] --> respond
  *
- * States of a round: `asking` until R replicas have responded, `fetching` while a winning record is known only by its
- * version, and `repairing` until R replicas hold each winner.
+ * A round is a batch of reads that query the same replicas. Its states are `asking` until R replicas have responded,
+ * `fetching` while a winning (newest) record is known only by its version, and `repairing` until R replicas hold each
+ * winner.
  *
  * Invariant: with blocking repair, a read returns a record only once R replicas hold it.
  *
  * Example, with N=3 and R=2: A has version 7 of a key, and B has version 9. Version 9 wins, and is sent to A. The read
  * responds when A has flushed it, or when C turns out to have it too.
  *
- * A repair needs a flush, so one more replica is queried meanwhile. If it already holds the record, then R
- * replicas do, and the read does not wait for the flush. Mismatches come in bursts, so soon after one, a single
- * read queries that replica from the start, and asks the other R for the record. It then takes one round trip.
+ * A round may query a replica beyond the R that it needs, in three ways:
  *
- * Reads submitted in one event-loop iteration are batched into one round per replica set. While many rounds
- * are in flight, new reads queue up and form larger batches. "Absent" is a valid response; a replica that
- * does not know, fails or is slow is replaced while others remain. This is a synchronous state machine: its
- * methods are events and its port calls are effects.
+ *   speculative   While `asking`, because a response is late (speculative-reads.ts). It counts like any other.
+ *   `isExtra`     While `repairing`, because a repair needs a flush. If the additional replica already holds the
+ *                 record, then R replicas do, and the read does not wait for the flush.
+ *   `spare`       From the start, for a single read soon after a mismatch, because mismatches come in bursts. The other
+ *                 R replicas are all asked for the record, so that the read takes one round trip even if they differ.
+ *
+ * Reads submitted in one event-loop iteration are batched into one round per replica set. While many rounds are in
+ * flight, new reads queue up and form larger batches. "Absent" is a valid response. A replica is replaced, while others
+ * remain, if it fails, is slow, or reports a key as `unknown` (its record is corrupt) or `no vote` (the replica is
+ * recovering). This is a synchronous state machine: its methods are events, and all I/O goes through KeyReadPorts.
  */
 
 import { LIMITS } from '../../common/limits.js';
@@ -36,7 +41,7 @@ import type { KeyOutcome, KeyReadRequest } from './key-read-request.js';
 import { KeyReadRound, type PendingRead, type RoundRequest } from './key-read-round.js';
 import { isHeldBy, trimmedAppend, winnerOf } from './key-winner.js';
 
-/** How long after replicas have disagreed a read that runs alone queries one additional replica from the start. */
+/** For this long after replicas have disagreed, a read that runs alone queries a spare replica from the start. */
 const MISMATCH_BURST_MS = 1000;
 
 export class KeyReadCoordinator {
@@ -73,7 +78,7 @@ export class KeyReadCoordinator {
     return this.#queue.isStalled;
   }
 
-  /** Calls back once, with an outcome for each query in order. */
+  /** Queues key reads for a round. Calls `respond` once, with an outcome for each query in order. */
   submit(request: KeyReadRequest, respond: (outcomes: KeyOutcome[]) => void): void {
     this.#queue.submit(request, respond);
     this.#schedule();
@@ -96,7 +101,7 @@ export class KeyReadCoordinator {
     const request = this.#take(id);
     if (request === undefined) return;
     const { round, node, reads } = request;
-    // Extra queries are awaited only when they are fast, so they would bias the latency estimate.
+    // Extra and spare queries are awaited only when they are fast, so they would bias the latency estimate.
     if (node !== this.#ports.self && !request.isExtra && node !== round.spare)
       this.#speculation.answered(request, this.#ports.elapsedMs());
     if (this.#endIfCancelled(round)) return;
@@ -117,7 +122,7 @@ export class KeyReadCoordinator {
     this.#excludeReplica(request, why);
   }
 
-  /** Whether the reads of a repair were answered without it, because a quorum holds their records. */
+  /** Whether no read waits for this repair request any more, because a quorum already holds its records. */
   isUnawaited(id: number): boolean {
     return this.#unawaited.has(id);
   }
@@ -181,7 +186,7 @@ export class KeyReadCoordinator {
     }
   }
 
-  /** A quorum counts responses from one epoch, so all reads start over. */
+  /** Restarts all reads in a new membership epoch, because a quorum must not mix responses from two epochs. */
   onEpochChanged(): void {
     for (const round of [...this.#rounds.values()]) {
       this.#requeue(round, round.reads);
@@ -229,8 +234,9 @@ export class KeyReadCoordinator {
   }
 
   /**
-   * Whether to query one more replica from the start. That adds messages, so it is done only while reads are few. The lookup
-   * of a retried append expects differences anyway.
+   * Whether to query a spare replica from the start, because replicas have disagreed recently. That adds messages, so
+   * it is done only for a single read while no other round is open. It is not done for the lookup of a retried append,
+   * where differences are normal.
    */
   #expectsMismatch({ reads, needed, repair }: KeyReadRound): boolean {
     if (reads.length > 1 || this.#rounds.size > 1 || needed === 1 || repair !== 'blocking') return false;
@@ -328,6 +334,7 @@ export class KeyReadCoordinator {
     this.#schedule();
   }
 
+  /** Moves a round on from fetching or repairing, once nothing but an extra query is pending. */
   #proceed(round: KeyReadRound): void {
     for (const { isExtra } of round.waiting.values()) if (!isExtra) return;
     if (round.phase === 'fetching') this.#repair(round);
@@ -346,7 +353,8 @@ export class KeyReadCoordinator {
       const trimmed = trimmedAppend(round.responses, i);
       if (trimmed !== undefined) round.trimmed.set(read, trimmed);
     }
-    // A replica does not count if it does not know the key's state or is recovering the partition.
+    // Restart a read without any replica whose record of the key is corrupt ('unknown') or that is recovering ('no
+    // vote'). Such a response does not count toward the quorum.
     for (const [node, { states }] of round.responses) {
       // @mutation unknown-counted
       const unknown = reads.filter((_, i) => states[i] === 'unknown');
@@ -366,9 +374,9 @@ export class KeyReadCoordinator {
   }
 
   /**
-   * Handles fetched records. By now the holder may have a newer record, which the others then lack, or none.
-   * Records that did not fit in the response are requeued. They move closer to the front each time, so this
-   * terminates.
+   * Handles the response to a fetch of winning records. By now the holder may have a newer record, which the other
+   * replicas then lack, or no record. Reads whose records did not fit in the response are requeued. They move closer to
+   * the front of the batch each time, so this terminates.
    */
   #onFetched({ round, node, reads }: RoundRequest, { states, frames }: KeyResponses): void {
     const unread: PendingRead[] = [];
@@ -409,6 +417,7 @@ export class KeyReadCoordinator {
     else this.#avoidWaiting(round);
   }
 
+  /** Tries to respond before the repairs are flushed, by showing that R replicas already hold each winning record. */
   #avoidWaiting(round: KeyReadRound): void {
     this.#mismatchMs = this.#ports.elapsedMs();
     // Backpressure: if a replica falls behind on repairs, reads wait for it again.

@@ -1,4 +1,7 @@
-/** The ports through which key read coordination reaches the node. All calls return immediately. */
+/**
+ * The I/O interface of KeyReadCoordinator, which the node implements. All calls return immediately, and results arrive
+ * as calls of the coordinator's `on...` methods.
+ */
 
 import type { KeyState } from '../../protocol/key-claims.js';
 import type { PackedGroup } from '../../protocol/packed.js';
@@ -13,18 +16,29 @@ export interface KeyQuery {
 
 /** One replica's results, in query order. */
 export interface KeyResponses {
+  /**
+   * The version and hash of each key's current record, or `absent`. Two other states do not count toward a quorum:
+   * `unknown` (the key's record is corrupt), and `no vote` (the replica is recovering, and may lack acknowledged
+   * writes).
+   */
   readonly states: readonly KeyState[];
   /** The trim watermark of each query's partition. */
   readonly trimmedTo: readonly number[];
-  /** The purge watermarks. A record at or below one that the replica lacks was deleted everywhere. */
+  /**
+   * The purge watermark of each query's partition. If the replica lacks a record at or below it, that record was
+   * deleted everywhere.
+   */
   readonly purgedTo: readonly number[];
-  /** If records were requested, each key's current frame, if any. */
+  /** Each key's current encoded record, if records were requested and the key has one. */
   readonly frames: readonly (Uint8Array | undefined)[];
 }
 
 export interface KeyReadPorts extends ReplicaPorts {
   replicaSet(partition: string): ReplicaSet;
-  /** Exact for this node. For a peer: whether it is known to be in sync on all partitions. */
+  /**
+   * Whether a node is in sync on the partition, rather than recovering it. Exact for this node. For a peer, true only
+   * if it is known to be in sync on all partitions.
+   */
   isInSyncOn(partition: string, node: string): boolean;
   /** Monotonic time in milliseconds. */
   elapsedMs(): number;
@@ -56,7 +70,9 @@ export interface RoundTimes {
 export interface KeyRequest {
   readonly questions: readonly KeyQuery[];
   readonly withRecords: boolean;
-  /** The replication factor that the read assumes. A node that knows a different one does not count. */
+  /**
+   * The number of replicas that the read assumes. The response of a node that assumes another number does not count.
+   */
   readonly replicas: number;
   /** The response is not needed after this time. */
   readonly deadlineMs: number;

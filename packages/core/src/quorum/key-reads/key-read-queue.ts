@@ -23,7 +23,7 @@ export class KeyReadQueue {
     waitMsMax: LIMITS.queueWaitMsMax,
     refusal: tooMany('reads'),
   });
-  /** Outstanding reads, queued or in a round. */
+  /** The number of outstanding reads, queued or in a round. */
   #open = 0;
 
   constructor(ports: KeyReadPorts) {
@@ -39,7 +39,7 @@ export class KeyReadQueue {
     return this.#queue.isStalled;
   }
 
-  /** Calls back once, with an outcome for each query in order. */
+  /** Queues each read, or rejects it at once. Calls `respond` once, with an outcome for each query in order. */
   submit(request: KeyReadRequest, respond: (outcomes: KeyOutcome[]) => void): void {
     const { questions, levelOf, repair, bytesMax = Number.POSITIVE_INFINITY, caller = NO_DEADLINE } = request;
     const outcomes = new Array<KeyOutcome>(questions.length);
@@ -86,7 +86,10 @@ export class KeyReadQueue {
     }
   }
 
-  /** Dequeues the oldest reads that fit in one request, grouped by round. */
+  /**
+   * Dequeues the oldest reads that fit in one request. Groups those that can share a round: they have the same
+   * replicas, exclusions, quorum size and repair mode.
+   */
   takeAlike(): Iterable<PendingRead[]> {
     const rounds = new Map<string, PendingRead[]>();
     for (let count = 0; count < LIMITS.rangesMax; ) {
@@ -106,12 +109,15 @@ export class KeyReadQueue {
     return rounds.values();
   }
 
-  /** Call after dequeuing as many reads as may be in flight. */
+  /** Updates `isStalled` from the reads that are left. Call it after dequeuing as many as may be in flight. */
   turned(): void {
     this.#queue.turned(this.#ports.elapsedMs());
   }
 
-  /** Requeues a read, excluding some replicas. It starts over if the replication factor has changed. */
+  /**
+   * Requeues a read, excluding some replicas. If the number of replicas has changed, the read instead starts over on
+   * the current replicas, with none excluded.
+   */
   again(read: PendingRead, excluded: ReadonlyMap<string, Exclusion>): void {
     const hasMoved = this.#ports.replicaSet(read.question.partition).length !== read.replicas.length;
     this.#add(read, () => (hasMoved ? this.#placed(read) : { ...read, excluded }));
@@ -130,7 +136,7 @@ export class KeyReadQueue {
     }
   }
 
-  /** Throws TOO_FEW_NODES. */
+  /** Returns the read with its current replicas and quorum size, and no exclusions. Throws TOO_FEW_NODES. */
   #placed(read: PendingRead): PendingRead {
     const replicas = this.#ports.replicaSet(read.question.partition);
     return { ...read, replicas, needed: responsesNeeded(read.level, replicas), excluded: NOBODY };

@@ -14,9 +14,12 @@ export type KeyOutcome =
       readonly ok: true;
       /** The key's current record: a tombstone if it was deleted, undefined if it is absent. */
       readonly frame: Uint8Array | undefined;
-      /** A queried replica lacked the record. It was repaired, or sent a repair while a quorum holds it. */
+      /**
+       * Whether a queried replica lacked the record and was repaired. The repair may still be in flight if a quorum
+       * holds the record without it.
+       */
       readonly repaired: boolean;
-      /** For a trimmed append: what the queried replicas remember about it. */
+      /** What the queried replicas remember about the record, if the key is that of an append that was trimmed. */
       readonly trimmed?: TrimmedAppend | undefined;
     }
   | { readonly ok: false; readonly error: ErrorShape };
@@ -25,8 +28,10 @@ export interface KeyReadRequest {
   readonly questions: readonly KeyQuery[];
   readonly levelOf: (partition: string) => Level;
   readonly repair: ReadRepairMode;
-  /** After this many record bytes, other keys fail with TOO_LARGE and must be reread. Default: no limit. */
+  /**
+   * The limit on record bytes in the response. Further keys fail with TOO_LARGE and must be reread. Default: no limit.
+   */
   readonly bytesMax?: number | undefined;
-  /** Defaults to a caller that waits indefinitely. */
+  /** The deadline and cancellation of the request. Defaults to a caller that waits indefinitely. */
   readonly caller?: Caller | undefined;
 }

@@ -1,4 +1,4 @@
-/** A batch of key reads that query the same replicas. */
+/** The state of a round: a batch of key reads that query the same replicas. key-read-coordinator.ts drives it. */
 
 import { type Caller, lastDeadlineMs } from '../caller.js';
 import type { Level } from '../consistency-levels.js';
@@ -14,7 +14,7 @@ export interface PendingRead {
   readonly level: Level;
   readonly needed: number;
   readonly repair: ReadRepairMode;
-  /** Replicas that do not count, and why. */
+  /** The replicas that this read must not query again, each with the reason. */
   readonly excluded: ReadonlyMap<string, Exclusion>;
   /** The replica on which an earlier attempt of this read was stuck. It is tried after the healthy ones. */
   readonly passedOver?: string | undefined;
@@ -33,17 +33,19 @@ export class KeyReadRound extends ReplicaSelection<RoundRequest, KeyResponses> {
   phase: 'asking' | 'fetching' | 'repairing' = 'asking';
   /** The newest record found for each read, in the order of the reads. */
   winners: (Winner | undefined)[] = [];
-  /** Reads of appends that have been trimmed. */
+  /** What the replicas remember of each read's record, for the reads of appends that have been trimmed. */
   readonly trimmed = new Map<PendingRead, TrimmedAppend>();
   /** The round no longer counts toward the in-flight limit. */
   isReleased = false;
   /**
-   * An additional replica, beyond the quorum, that is queried from the start when a mismatch is expected. Only set in a
-   * round with one read.
+   * The spare replica: one beyond the R needed, queried together with them because a mismatch is expected. Its response
+   * takes part in choosing the winner, and may show that R replicas hold it although one is stale. In contrast, an
+   * extra query (`RoundRequest.isExtra`) is sent only after a mismatch was found. Set only in a round with one read,
+   * and cleared when the round is slow.
    */
   spare: string | undefined;
 
-  /** All reads must share a replica set and quorum size. */
+  /** Creates a round for reads that all share a replica set and quorum size. */
   constructor(id: number, reads: PendingRead[]) {
     const [{ replicas, needed, repair, excluded }] = reads as [PendingRead];
     super(replicas, needed, excluded);
@@ -54,7 +56,10 @@ export class KeyReadRound extends ReplicaSelection<RoundRequest, KeyResponses> {
     this.deadlineMs = lastDeadlineMs(reads);
   }
 
-  /** Whether the round can be resolved. It waits for a spare replica only if that may save waiting for a repair. */
+  /**
+   * Whether the winners can be chosen, which takes R responses. A round with a spare replica waits for all R + 1,
+   * unless only the spare is outstanding and R replicas already hold the winner.
+   */
   get hasEnoughResponses(): boolean {
     // @mutation one-response-too-few
     if (this.responses.size < this.needed) return false;
@@ -77,6 +82,10 @@ export interface RoundRequest {
   readonly node: string;
   readonly sinceMs: number;
   readonly reads: readonly PendingRead[];
-  /** Set for the query to an additional replica while read repairs are in flight. */
+  /**
+   * Marks an extra query: one that is sent to an additional replica while read repairs are in flight. If that replica
+   * already holds the winners, the round responds without waiting for the repairs. Unlike the response of a spare
+   * replica (`KeyReadRound.spare`), its response never changes a winner, and its failure is ignored.
+   */
   readonly isExtra?: true;
 }

@@ -6,6 +6,7 @@ import { compareVersions, type Version } from '../../record/version.js';
 import { replicasToRepair } from '../../repair/read-repair/replicas-a-get-repairs.js';
 import type { KeyResponses } from './key-read-ports.js';
 
+/** The newest record of a key among the responses, with a replica that holds it and those that lack it. */
 export interface Winner {
   readonly holding: KeyHolding;
   readonly frame: Uint8Array | undefined;
@@ -15,9 +16,9 @@ export interface Winner {
 }
 
 /**
- * Returns the winning record for query `i`: the highest append attempt, then version, then hash. Returns undefined if
- * no replica reports a record, or it was purged or trimmed. A retried append may be trimmed at a lower version than an
- * earlier attempt, which stays superseded.
+ * Returns the winning record for query `i`: the one with the highest append attempt, then version, then hash. Returns
+ * undefined if no replica reports a record, or if the winner was purged or trimmed. A retried append may have a lower
+ * version than an earlier attempt, and so be trimmed first. The earlier attempt then stays superseded.
  */
 export function winnerOf(responses: ReadonlyMap<string, KeyResponses>, i: number): Winner | undefined {
   const trimmedTo = trimmedToOf(responses, i);
@@ -74,7 +75,7 @@ function trimmedToOf(responses: ReadonlyMap<string, KeyResponses>, i: number): n
   return trimmedTo;
 }
 
-/** Whether the replica holds exactly this record. A newer one does not count: it may be gone elsewhere. */
+/** Whether the replica holds exactly this record. A newer record does not count: it may be gone from other replicas. */
 export function isHeldBy({ states, trimmedTo }: KeyResponses, i: number, holding: KeyHolding): boolean {
   const state = states[i];
   if (state === undefined || typeof state === 'string') return false;
@@ -82,10 +83,10 @@ export function isHeldBy({ states, trimmedTo }: KeyResponses, i: number, holding
 }
 
 /**
- * Whether the record was deleted and its tombstone purged. If a replica has purged past the version and lacks
- * it, no replica held it at purge time, so a response that reports it is stale. The exception is a holder
- * that has purged at least as far: then the other replica lost the record. Surviving an earlier purge proves
- * nothing.
+ * Whether a reported record was deleted and its tombstone purged. If a replica lacks the record and its purge watermark
+ * has passed the version, then no replica held the record at the time of the purge, so a response that reports it is
+ * stale. The exception is a holder whose watermark is at least as high: then the record survived that purge, and the
+ * other replica has lost it. A holder with a lower watermark proves nothing.
  */
 function isPurged(responses: ReadonlyMap<string, KeyResponses>, i: number, version: Version): boolean {
   /** The highest purge watermarks among replicas that hold the record, and among those that lack it. */

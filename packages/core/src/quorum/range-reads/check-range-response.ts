@@ -7,7 +7,7 @@ import { compareVersions, type Version } from '../../record/version.js';
 import { orderOf } from './merge-listings.js';
 import type { RangeDigest, RangePage, RangeRequest, RangeResponse } from './range-messages.js';
 
-/** Throws MALFORMED. */
+/** Throws MALFORMED if the response's type, number of results, digests or record order do not fit the request. */
 export function checkRangeResponse(request: RangeRequest, response: RangeResponse): void {
   if (request.ask !== response.ask)
     throw new MendlogError('MALFORMED', 'the response does not match the request type');

@@ -1,8 +1,14 @@
 /**
- * One read round over ranges in which replicas differ. It merges their listings, fetches the records from
- * their holders, looks up keys that some replica lacks, and works out the read repairs.
+ * One round of a range read, for the ranges in which replicas differ. It merges their listings (versions and hashes,
+ * without values), fetches each record from a replica that holds it, looks up the keys of records that some replica
+ * lacks, and works out the read repairs. The coordinator calls the steps in this order:
  *
- *   listings --> wanted(), fetched() until done --> pages --> keysInDoubt() --> lacked() --> settle()
+ *   merge --> wanted(), fetched() until done --> makePages() --> keysInDoubt(), replace() --> lacked() --> settle()
+ *
+ * Invariant: a page has no gaps. It ends before the first listed record that could not be fetched.
+ *
+ * Example: A lists records 1, 2 and 3, and B lists 1 and 3. All three are fetched, and the key of record 2 is looked
+ * up. If no newer record has superseded it, the page is 1, 2, 3, and record 2 is sent to B.
  *
  * If a replica lists a record but cannot read it (it is corrupt, for example), the next holder is tried and
  * the first is repaired. A record that was listed but is no longer held has since been superseded or trimmed.
@@ -30,7 +36,7 @@ interface Wanted {
   readonly holders: readonly string[];
 }
 
-/** Per replica, the frames that it lacks. */
+/** The frames (encoded records) that each replica lacks. */
 export type Lacking = ReadonlyMap<string, readonly Uint8Array[]>;
 
 export class ListedRanges {
@@ -38,12 +44,17 @@ export class ListedRanges {
   readonly #frames = new Map<string, Uint8Array>();
   /** Records that are still to be fetched, each from the first of its holders. */
   #wanted: Wanted[] = [];
+  /** The listed versions that their holder had superseded or trimmed by the time they were fetched. */
   readonly #gone = new Set<string>();
+  /** The versions that each replica holds but could not read. */
   readonly #unreadBy = new Map<string, Version[]>();
-  /** Records that no holder could read, each with the replica to exclude. */
+  /** The versions that no holder could read, each with the last holder tried, which is excluded from the retry. */
   readonly #nowhere = new Map<string, string>();
 
-  /** Throws MALFORMED, with `details.replica`, if a listing does not match its range. */
+  /**
+   * Merges the replicas' listings, one per task. Throws MALFORMED, with `details.replica`, if a listing does not match
+   * its range.
+   */
   constructor(tasks: readonly RangeTask[], listings: ReadonlyMap<string, readonly Listing[]>) {
     const known = new Set<string>();
     for (const [i, task] of tasks.entries()) {
@@ -60,7 +71,10 @@ export class ListedRanges {
     }
   }
 
-  /** Takes the frames of which this replica holds the winning copy, so they need not be fetched. */
+  /**
+   * Accepts the records that a replica sent along with its listing, so that they need not be fetched. Ignores a record
+   * unless that replica holds the winning copy.
+   */
   cameWithListing(node: string, frames: readonly Uint8Array[]): void {
     const given = new Map(frames.map((frame) => [formatVersion(frameVersion(frame)), frame]));
     this.#wanted = this.#wanted.filter(({ version, holders }) => {
@@ -107,8 +121,8 @@ export class ListedRanges {
   }
 
   /**
-   * Builds pages from the fetched records. Tasks that yield no records are retried; returns the replicas to
-   * exclude from the retry. Throws READ_TIMEOUT if a task has been retried too often.
+   * Builds each range's page from the fetched records. A range that yields no records is left for another round.
+   * Returns the replicas to exclude from that round. Throws READ_TIMEOUT if a range has been retried too often.
    */
   makePages(): ReadonlySet<string> {
     const unusable = new Set<string>();
@@ -141,7 +155,9 @@ export class ListedRanges {
     return unusable;
   }
 
-  /** The distinct keys of returned records that some queried replica lacks. */
+  /**
+   * Returns the distinct keys of the records on the pages that some queried replica lacks, and so may have superseded.
+   */
   keysInDoubt(): RecordKey[] {
     const keys = new Map<string, RecordKey>();
     // @mutation scan-keys-not-looked-up
@@ -166,7 +182,7 @@ export class ListedRanges {
     }
   }
 
-  /** The returned records that some replica lacks. */
+  /** Returns, for each replica, the records on the pages that it lacks and needs as a read repair. */
   lacked(): Lacking {
     const lacking = new Map<string, Map<string, Uint8Array>>();
     for (const { page, merged } of this.#listed) {
@@ -185,7 +201,7 @@ export class ListedRanges {
     return new Map([...lacking].map(([node, frames]) => [node, [...frames.values()]]));
   }
 
-  /** Records that a replica could not read but another one could. */
+  /** Returns, for each replica, intact copies from other replicas of the records that it could not read. */
   unreadable(): Lacking {
     const lacking = new Map<string, Uint8Array[]>();
     for (const [node, versions] of this.#unreadBy) {
@@ -195,7 +211,7 @@ export class ListedRanges {
     return lacking;
   }
 
-  /** Makes the pages the outcomes of their ranges. `isRepaired`: read repair has completed. */
+  /** Makes the pages the outcomes of their ranges. `isRepaired` says that the read repairs have been flushed. */
   settle(isRepaired: boolean): void {
     for (const { task, page, next, merged } of this.#listed) {
       const shown = new Set(page.map((frame) => formatVersion(frameVersion(frame))));

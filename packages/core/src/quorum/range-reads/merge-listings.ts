@@ -1,11 +1,11 @@
 /**
- * Merges the listings of one range from R replicas into the result of a quorum read, and finds the records
- * that each replica lacks.
+ * Merges the listings (versions and record hashes) of one range from R replicas into the result of a quorum read, and
+ * finds the records that each replica lacks.
  *
- * A record is in the result if any queried replica holds it; with R + W > N that includes every acknowledged
- * record. A replica that omits a record lacks it, and gets it by read repair. Records at or below the highest
- * trim watermark are excluded, even if still stored somewhere. A truncated listing proves nothing beyond its
- * last version, so the result ends at the first such version in range order: the proven prefix.
+ * A record is in the result if any queried replica holds it; with R + W > N that includes every acknowledged record. A
+ * replica that omits a record lacks it, and gets it by read repair. Records at or below the highest trim watermark are
+ * excluded, even if still stored somewhere. A truncated listing says nothing about records beyond its last version, so
+ * the result ends where the first truncated listing ends, in the direction of the range.
  */
 import { MendlogError, toMendlogError } from '../../errors/mendlog-error.js';
 import {
@@ -34,18 +34,21 @@ export interface RangeReadResponse {
   readonly trimmedTo: number;
   /** Some replica holds records of the partition above the watermark, whether or not in this range. */
   readonly isKnown: boolean;
-  /** Per replica, the resulting records that it lacks or holds with a losing hash. */
+  /**
+   * For each replica, the versions in the result that it lacks, or holds with other contents. Of two copies of one
+   * version, the one with the higher hash wins.
+   */
   readonly missing: ReadonlyMap<string, readonly Version[]>;
   /**
-   * For each replica, the versions that it lacks and may have superseded. It still holds those that it lists as
-   * corrupt.
+   * For each replica, the versions in `missing` that it may have superseded with a newer record of the key. This omits
+   * the versions that it lists as corrupt, since it still holds those.
    */
   readonly doubted: ReadonlyMap<string, readonly Version[]>;
   /** The replicas that hold the winning copy of a resulting record. */
   holders(version: Version): readonly string[];
 }
 
-/** Throws MALFORMED, with `details.replica`, if a replica's listing does not match the range. */
+/** Merges the listings, given by replica. Throws MALFORMED, with `details.replica`, if one does not match the range. */
 export function mergeListings(
   listings: ReadonlyMap<string, Listing>,
   range: VersionRange,
@@ -119,7 +122,9 @@ export function mergeListings(
   };
 }
 
-/** Leaves out the versions of records that were lost with their block, which are listed with a zero hash. */
+/**
+ * Returns `versions` without those that the replica lists with a zero hash, which marks a record in a corrupt block.
+ */
 function withoutCorrupt(versions: readonly Version[], listed: readonly ListingEntry[]): Version[] {
   const corrupt = new Set(
     listed.filter(({ tag }) => tag.every((byte) => byte === 0)).map(({ version }) => formatVersion(version)),
@@ -143,7 +148,7 @@ export function orderOf({
   return descending === true ? (a, b) => compareVersions(b, a) : compareVersions;
 }
 
-/** Where a range resumes after `answeredTo`, skipping trimmed records. Undefined if nothing is left. */
+/** Returns where a range resumes after `coveredTo`, skipping trimmed records, or undefined if nothing is left. */
 export function rangeBeyond(
   { from, to, descending }: VersionRange,
   coveredTo: Version,

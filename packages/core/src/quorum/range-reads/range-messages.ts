@@ -7,12 +7,12 @@ import type { Version } from '../../record/version.js';
 
 export type RangeRequest = { readonly partition: string } & (
   | { readonly ask: 'pages' | 'digests'; readonly ranges: readonly VersionRange[] }
-  /** `withFrames` also asks for the first records of the first listing. Earlier releases ignore it. */
+  /** Requests listings. `withFrames` also requests the first records of the first one; earlier releases ignore it. */
   | { readonly ask: 'listings'; readonly ranges: readonly VersionRange[]; readonly withFrames?: true }
   | { readonly ask: 'frames'; readonly versions: readonly Version[] }
 );
 
-/** Results are in request order. Only as many pages as fit are returned, but always the first. */
+/** A replica's results, in request order. Only as many pages as fit are returned, but always the first. */
 export type RangeResponse =
   | { readonly ask: 'pages'; readonly pages: readonly RangePage[] }
   | { readonly ask: 'digests'; readonly digests: readonly RangeDigest[] }
@@ -27,7 +27,7 @@ export type RangeResponse =
 export interface RangeDigest {
   /** The sum of the record hashes and the record count, 24 bytes. */
   readonly row: Uint8Array;
-  /** The range holds more records than its limit. */
+  /** Whether the range holds more records than its limit. */
   readonly truncated: boolean;
   /** The trim watermark. Records at or below it are excluded. */
   readonly trimmedTo: number;
@@ -44,6 +44,7 @@ export interface RangePage {
   readonly digest: RangeDigest;
 }
 
+/** The response to a request for records by version. A frame is an encoded record. */
 export interface FramesResponse {
   readonly frames: readonly Uint8Array[];
   /** Versions that the replica holds but cannot read. */

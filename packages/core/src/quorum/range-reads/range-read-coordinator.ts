@@ -1,18 +1,25 @@
 /**
- * Coordinates range reads: queries R replicas, repairs those that lack records, and responds. With blocking
- * repair, every returned record is on a read quorum before the caller sees it.
+ * Coordinates range reads: queries R replicas, repairs those that lack records, and responds.
  *
- *   page of the nearest --> digests of the others --equal--------------------------------------> respond
- *                                                 \-> listings --> records --> keys --> repair --/
+ *   page --> digests --all equal--------------------------------> respond
+ *                    \-> listings --> frames --> keys --> repair --/
+ *
+ * The states of a read, called phases, are:
+ *
+ *   page       The nearest replica returns its records.
+ *   digests    R - 1 other replicas hash the part of the range that the page covers. If all match, the page is final.
+ *   listings   For the ranges that differ, R replicas list their versions and record hashes (listed-ranges.ts).
+ *   frames     The listed records are fetched from replicas that hold them.
+ *   keys       A record that some replica lacks may have been superseded there, so its key is read from a quorum.
+ *   repair     The replicas are sent the records that they lack.
+ *
+ * Invariant: with blocking repair, every returned record is on a read quorum before the caller sees it.
  *
  * Example, with R=2: A returns records 1 to 5, and B's digest of that range differs. B lists 1, 2, 4 and 5, so record 3
  * is sent to B, and the read returns all five once B has flushed it.
  *
- * If all digests match over the range that the page proves, the page is the result. Replicas list their
- * records only where digests differ (listed-ranges.ts). "Absent" is a valid response; a replica that fails or
- * is slow is replaced while others remain. A keyed record that some replica lacks may have been superseded,
- * so its key is looked up. This is a synchronous state machine: its methods are events and its port calls are
- * effects.
+ * An empty result is a valid response. A replica that fails or is slow is replaced while others remain. This is a
+ * synchronous state machine: its methods are events, and all I/O goes through RangeReadPorts.
  */
 
 import { LIMITS } from '../../common/limits.js';
@@ -35,7 +42,7 @@ export interface RangeReadRequest {
   readonly ranges: readonly VersionRange[];
   readonly level: Level;
   readonly repair: ReadRepairMode;
-  /** Defaults to a caller that waits indefinitely. */
+  /** The deadline and cancellation of the request. Defaults to a caller that waits indefinitely. */
   readonly caller?: Caller | undefined;
 }
 
@@ -67,7 +74,7 @@ export class RangeReadCoordinator {
     return this.#reads.has(id);
   }
 
-  /** Calls back once, with an outcome for each range in order. Returns the read's ID. */
+  /** Starts a read and returns its ID. Calls `respond` once, with an error or an outcome for each range in order. */
   submit(request: RangeReadRequest, respond: (result: RangeReadResult) => void): number {
     const id = this.#nextRead++;
     const { partition, ranges, level, repair, caller = NO_DEADLINE } = request;
@@ -79,7 +86,7 @@ export class RangeReadCoordinator {
     return id;
   }
 
-  /** A quorum counts responses from one epoch, so all reads start over. */
+  /** Restarts all reads in a new membership epoch, because a quorum must not mix responses from two epochs. */
   onEpochChanged(): void {
     for (const read of [...this.#reads.values()]) {
       this.#close(read);
@@ -125,7 +132,7 @@ export class RangeReadCoordinator {
     });
   }
 
-  /** A node did not respond, did not store a repair, or reported that it is recovering. */
+  /** Handles a failed request: the node did not respond, did not store a repair, or reported that it is recovering. */
   onFailure(id: number, why: Exclusion = 'failed'): void {
     const ask = this.#take(id);
     if (ask !== undefined) this.#runStep(ask.read, () => this.#excludeReplica(ask, why));
@@ -146,7 +153,10 @@ export class RangeReadCoordinator {
       this.#runStep(ask.read, () => this.#settle(ask.read, true));
   }
 
-  /** The queried replicas are slow, so one more is queried if available. A stuck fetch or repair starts over. */
+  /**
+   * Handles the periodic check of an unfinished read: repeats its pending request on one more replica, if there is one.
+   * If a fetch or repair is stuck, the ranges are listed again, preferably by other replicas.
+   */
   onSlow(id: number): void {
     const read = this.#reads.get(id);
     if (read === undefined) return;
@@ -193,7 +203,9 @@ export class RangeReadCoordinator {
     });
   }
 
-  /** Compares all live replicas in the background. Failures are left to anti-entropy. */
+  /**
+   * Repeats a read on all live, in-sync replicas in the background, to repair them. Failures are left to anti-entropy.
+   */
   #compareAll({ partition, ranges }: RangeReadRequest): void {
     const replicas = this.#ports.replicaSet(partition);
     const live = replicas.filter(
@@ -240,7 +252,7 @@ export class RangeReadCoordinator {
     this.#proceed(read);
   }
 
-  /** Lists the ranges that have no outcome yet, or responds if there are none. */
+  /** Requests listings for the ranges that have no outcome yet, or responds if all have one. */
   #proceed(read: RangeRead): void {
     read.checkBytes();
     if (read.open.length === 0) {
@@ -416,7 +428,7 @@ export class RangeReadCoordinator {
 
 const NOTHING: Lacking = new Map();
 
-/** Rethrows the error of a failed key lookup. */
+/** Returns the record that a key lookup found, if any. Throws the lookup's error if it failed. */
 function frameOf(outcome: KeyOutcome | undefined): Uint8Array | undefined {
   if (outcome?.ok === false) throw MendlogError.fromShape(outcome.error);
   return outcome?.frame;

@@ -1,4 +1,7 @@
-/** The ports through which range read coordination reaches the node. All calls return immediately. */
+/**
+ * The I/O interface of RangeReadCoordinator, which the node implements. All calls return immediately, and results
+ * arrive as calls of the coordinator's `on...` methods.
+ */
 
 import type { PackedGroup } from '../../protocol/packed.js';
 import type { ReplicaPorts } from '../replica-selection.js';
@@ -7,7 +10,9 @@ import type { RangeRequest } from './range-messages.js';
 
 export interface RangeQuery {
   readonly question: RangeRequest;
-  /** The replication factor that the read assumes. A node that knows a different one does not count. */
+  /**
+   * The number of replicas that the read assumes. The response of a node that assumes another number does not count.
+   */
   readonly replicas: number;
   /** The response is not needed after this time. */
   readonly deadlineMs: number;
@@ -15,7 +20,10 @@ export interface RangeQuery {
 
 export interface RangeReadPorts extends ReplicaPorts {
   replicaSet(partition: string): ReplicaSet;
-  /** Exact for this node. For a peer: whether it is known to be in sync on all partitions. */
+  /**
+   * Whether a node is in sync on the partition, rather than recovering it. Exact for this node. For a peer, true only
+   * if it is known to be in sync on all partitions.
+   */
   isInSyncOn(partition: string, node: string): boolean;
   /**
    * Calls `onSlow` periodically, and `onTimeout` at the read timeout or the deadline, whichever is earlier.
@@ -30,9 +38,9 @@ export interface RangeReadPorts extends ReplicaPorts {
   sendRead(requestId: number, node: string, what: RangeQuery): void;
   /** Sends read repairs to a node, possibly this one. Calls `onRepairStored` or `onFailure`, never synchronously. */
   sendRepair(requestId: number, node: string, groups: readonly PackedGroup[]): void;
-  /** The response to this request is no longer needed. */
+  /** Cancels a request whose response is not needed any more. */
   drop(requestId: number): void;
-  /** Reports that a read is repairing replicas. */
+  /** Counts a read repair in the metrics. */
   repairs(): void;
   /** Decides at random whether a completed read also compares the replicas that it did not query. */
   comparesAll(): boolean;

@@ -14,6 +14,7 @@ import type { RangeReadPorts } from './range-read-ports.js';
 import { type RangeOutcome, RangeTask } from './range-task.js';
 import { provenRange } from './serve-range-request.js';
 
+/** The states of a range read, which range-read-coordinator.ts describes. */
 export type Phase = 'page' | 'digests' | 'listings' | 'frames' | 'keys' | 'repair';
 
 export type RangeReadResult =
@@ -49,7 +50,7 @@ export class RangeRead extends ReplicaSelection<RangeQuery, RangeResponse> {
   phase: Phase = 'page';
   round: ListedRanges | undefined;
   isOver = false;
-  /** Roughly how long this phase has taken. */
+  /** Roughly how long the current phase has taken. */
   waitedMs = 0;
   readonly #ports: Pick<RangeReadPorts, 'self' | 'isAlive' | 'isInSyncOn'>;
   readonly #tasks: readonly RangeTask[];
@@ -86,7 +87,10 @@ export class RangeRead extends ReplicaSelection<RangeQuery, RangeResponse> {
     return isQueried || this.responses.has(node) || this.#page?.node === node || this.#chosen.includes(node);
   }
 
-  /** Whether the read waits too long for a replica that it depends on. Only a fetch or a repair depends on one replica. */
+  /**
+   * Whether a fetch or repair should be given up because its replica is overdue or impaired. That replica becomes
+   * `passedOver`. Always false in the other phases, where an additional replica can be queried instead.
+   */
   isStuck(): boolean {
     if (this.phase !== 'frames' && this.phase !== 'repair') return false;
     const isNodeInSync = (node: string) => this.#ports.isInSyncOn(this.partition, node);
@@ -152,7 +156,7 @@ export class RangeRead extends ReplicaSelection<RangeQuery, RangeResponse> {
     return open[0]?.isContended ? { ...request, withFrames: true } : request;
   }
 
-  /** Listings of the open ranges, by replica. */
+  /** Returns the received listings by replica, and prefers those replicas for later listing rounds. */
   takeListings(): Map<string, readonly Listing[]> {
     const listings = new Map<string, readonly Listing[]>();
     for (const [node, one] of this.responses) if (one.ask === 'listings') listings.set(node, one.listings);
@@ -168,7 +172,7 @@ export class RangeRead extends ReplicaSelection<RangeQuery, RangeResponse> {
       throw new MendlogError('TOO_LARGE', 'the result exceeds the size limit; read fewer records at once');
   }
 
-  /** Restarts the read, excluding this node. */
+  /** Discards the read's results so that it can start over, and excludes the node `without`. */
   restart(without: string): void {
     this.excluded.set(without, 'failed');
     for (const task of this.#tasks) task.outcome = undefined;
@@ -181,7 +185,10 @@ export class RangeRead extends ReplicaSelection<RangeQuery, RangeResponse> {
     return this.tooFew(this.#ports, (node) => this.#mayRespond(node));
   }
 
-  /** Whether a node is worth querying. That includes a peer that may be recovering, since it reports its own state. */
+  /**
+   * Whether a node is worth querying. This node is not while it is recovering. A peer always is, because it rejects the
+   * request itself if it is recovering.
+   */
   #mayRespond(node: string): boolean {
     return node !== this.#ports.self || this.#ports.isInSyncOn(this.partition, node);
   }

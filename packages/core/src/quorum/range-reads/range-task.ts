@@ -22,8 +22,12 @@ export interface RangeOutcome {
 
 /** Maximum attempts for a range whose listed records keep disappearing before they are fetched. */
 const EMPTY_ROUNDS_MAX = 16;
+/** After this many rounds without records, replicas are asked to send the records along with their listings. */
 const CONTENDED_ROUNDS = 2;
-/** The size of a page on which replicas differ. Merging and repairing is slow, and must fit in the read timeout. */
+/**
+ * The maximum number of records in a page on which replicas differ. Merging and repairing is slow, and must fit in the
+ * read timeout.
+ */
 const MERGED_RECORDS_MAX = 1000;
 
 export class RangeTask {
@@ -36,12 +40,12 @@ export class RangeTask {
     this.range = range;
   }
 
-  /** Whether its records are overwritten too fast to be listed first and fetched later. */
+  /** Whether the range's records are overwritten too fast to be listed first and fetched later. */
   get isContended(): boolean {
     return this.#emptyRounds >= CONTENDED_ROUNDS;
   }
 
-  /** Shortens the page, because the replicas differ. */
+  /** Lowers the range's limit to MERGED_RECORDS_MAX and returns the range. Call it when the replicas differ. */
   limitForMerging(): VersionRange {
     this.range = { ...this.range, limit: Math.min(this.range.limit, MERGED_RECORDS_MAX) };
     return this.range;

@@ -20,9 +20,10 @@ import type {
   RangeResponse,
 } from './range-messages.js';
 
-/** Keeps a response well below the message limit. One record may exceed it. */
+/** The maximum record bytes in a response, well below the message limit. One record may exceed it. */
 export const PAGE_BYTES_MAX = LIMITS.messageBytesMax / 4;
 
+/** Limits on the records that are sent along with a listing. */
 const FIRST_FRAMES = { recordsMax: 256, bytesMax: 256 * 1024 };
 
 export type RangeStore = Pick<Store, 'list' | 'readRange' | 'readVersions'>;
@@ -49,14 +50,19 @@ export function serveRangeRequest(
   }
 }
 
-/** Call in the same turn as the listing, before any of its records can be superseded. Omits corrupt ones. */
+/**
+ * Reads the first records of a listing, omitting corrupt ones. Call it synchronously after making the listing, before
+ * any of them can be superseded.
+ */
 function firstFramesOf(store: RangeStore, partition: string, listing: Listing | undefined): Uint8Array[] {
   if (listing === undefined) return [];
   const first = listing.entries.subarray(0, FIRST_FRAMES.recordsMax * LISTING_ENTRY_BYTES);
   return store.readVersions(partition, versionsOfEntries([first]), FIRST_FRAMES.bytesMax);
 }
 
-/** The part of a range for which a page contains all of its replica's records. */
+/**
+ * Returns the part of a range that a page covers completely: all of it, or up to the last record of a truncated page.
+ */
 export function provenRange(range: VersionRange, { frames, truncated }: Page): VersionRange {
   const last = frames.at(-1);
   // With this limit, any extra record shows up as truncation.
@@ -73,7 +79,7 @@ interface Ranges {
   readonly ranges: readonly VersionRange[];
 }
 
-/** A page with the listing of the range that it proves. */
+/** A page, with the listing of the part of the range that it covers. */
 interface ListedPage extends Page {
   readonly listing: Listing;
 }
@@ -88,8 +94,8 @@ export function pagesOf(store: RangeStore, kernel: DigestKernel, requested: Rang
 }
 
 /**
- * Fast path for single-counter ranges: one store read, up to the first record that is corrupt or does not
- * fit. Returns undefined for other ranges, or if no page results.
+ * Reads the pages of single-counter ranges (reads by ID) in one store call, up to the first record that is corrupt or
+ * does not fit. Returns undefined for other ranges, or if no page results.
  */
 function pagesOfIds(store: RangeStore, { partition, ranges }: Ranges): ListedPage[] | undefined {
   if (ranges.some(({ from, to }) => from.counter !== to.counter)) return undefined;
@@ -152,7 +158,7 @@ function digestsOfListings(kernel: DigestKernel, listings: readonly Listing[]): 
   }));
 }
 
-/** Reads frames up to `bytesMax`. The last one may exceed it. */
+/** Reads the records with these versions until `bytesMax` is reached. The last record may exceed it. */
 export function framesOf(
   store: RangeStore,
   partition: string,

@@ -1,15 +1,15 @@
 /**
- * Removes superseded records from a quorum read's page. A replica may lack a record because it never received
- * it, or because it holds a newer record for the key, possibly on another page. Listings cannot distinguish
- * the two, so those keys are looked up and only their current records are kept. A record without a key is looked up
- * under the key that its eraser would have.
+ * Removes superseded records from a quorum read's page. A replica may lack a record because it never received it, or
+ * because it holds a newer record for the key, possibly on another page. Listings cannot distinguish the two, so those
+ * keys are looked up and only their current records are kept. A record without a key may have been erased, so it is
+ * looked up under the key that its eraser (record/eraser.ts) would have.
  */
 import { versionKey } from '../../record/eraser.js';
 import { frameIsEraser, frameKey, frameVersion } from '../../record/record.js';
 import { appendKey, compareClaims, type RecordKey } from '../../record/record-key.js';
 import { compareVersions, formatVersion, type Version } from '../../record/version.js';
 
-/** The distinct keys of the frames that some queried replica lacks. */
+/** Returns the distinct keys to look up for the records that some queried replica lacks. */
 export function doubtfulKeys(
   frames: readonly Uint8Array[],
   missing: ReadonlyMap<string, readonly Version[]>,

@@ -1,5 +1,6 @@
 /**
- * Deduplicates retried appends. Before writing, a read quorum is asked what earlier attempts left:
+ * Deduplicates retried appends. All attempts of an append have the same append key, so before writing a retry, the
+ * coordinator reads that key from a quorum. It finds one of the following:
  *
  *   - A record. The first retry completes it, by making sure that enough replicas hold it. Later retries
  *     write a new record, because an intermediate attempt may be on a replica that was not queried, and the
@@ -7,11 +8,15 @@
  *   - A trimmed record. It may have been consumed, so the append returns its former version.
  *   - Nothing. A new record is written.
  *
+ * Example: attempt 0 is stored on replica A as counter 8, and times out. Attempt 1 finds that record, has read repair
+ * copy it to B, and returns counter 8 without writing anything new.
+ *
  * A group of several appends is completed or rewritten as a unit, so that its counters stay consecutive.
  *
- * Quorum reads return only records that a majority holds, and trimming such a record leaves a majority that
- * remembers it. So a record that only a minority can have held was never consumed, and is rewritten. If the
- * quorum is inconclusive, all replicas are queried; if they are too, the outcome is unknown.
+ * Quorum reads return only records that a majority holds, and trimming such a record leaves a majority that remembers
+ * it. So a trimmed record that only a minority can have held was never consumed, and is rewritten. If the quorum's
+ * responses do not show whether a majority held it, all replicas are queried. If that is inconclusive too, the outcome
+ * is unknown.
  */
 
 import { type ErrorDetails, MendlogError, reasonOf } from '../../errors/mendlog-error.js';
@@ -38,7 +43,10 @@ interface RetriedAppend {
   readonly isFirstRetry: boolean;
 }
 
-/** Returns undefined, without copying a key, in the common case that the group is not a retry. */
+/**
+ * Extracts the append keys of a group of retried appends. `place` is the group's index in the request. Returns
+ * undefined, without copying a key, in the common case that the group is not a retry.
+ */
 export function retriedGroup(group: PackedGroup, place: number): RetriedGroup | undefined {
   if (!frameHasKey(group.bytes) || frameKeyAt(group.bytes, 0).attempt === 0) return undefined;
   const appends: RetriedAppend[] = [];
@@ -65,8 +73,9 @@ export class AppendDeduplication {
   }
 
   /**
-   * Calls back with the outcomes, by group index, of the appends that must not be rewritten. Lookups finish
-   * in arrival order, so that pipelined appends still get ascending versions.
+   * Looks up the earlier attempts of retried groups. Calls `respond` with the outcomes, by group index, of the groups
+   * that must not be rewritten. Lookups finish in arrival order, so that pipelined appends still get ascending
+   * versions.
    */
   lookUp(
     request: WriteRequest,
@@ -104,7 +113,7 @@ export class AppendDeduplication {
   ): void {
     for (const isFirstRetry of [true, false]) {
       const alike = appends.filter((append) => append.isFirstRetry === isFirstRetry);
-      // A record found by the first retry is final only once enough replicas hold it.
+      // The first retry reuses the record that it finds, so it must wait until read repair has put it on a quorum.
       const repair = isFirstRetry ? 'blocking' : 'off';
       if (alike.length > 0) this.#query(request, alike, { repair, ofAll: false }, end);
     }
@@ -124,7 +133,7 @@ export class AppendDeduplication {
     const levels = (): string => JSON.stringify(partitions.map(levelOf));
     const submitted = levels();
     this.#reads.submit({ questions, levelOf, repair, caller: request.caller }, (outcomes) => {
-      // The level stood for a number of replicas, and a membership change has altered what it means.
+      // A membership change during the lookup has altered which read level covers the write's quorum. Look up again.
       // @mutation level-outlives-joint-phase
       if (levels() !== submitted) return this.#query(request, appends, { repair, ofAll }, end);
       const unclear: RetriedAppend[] = [];
@@ -165,7 +174,7 @@ export class AppendDeduplication {
     return Math.max(acknowledgementsNeeded(levelOf(partition), replicas), majorityOf(replicas));
   }
 
-  /** Returns undefined if the append must be written. */
+  /** Converts the result of a lookup to the group's outcome. Returns undefined if the group must be written. */
   #outcomeOf(request: WriteRequest, partition: string, found: Found): WriteOutcome | undefined {
     if (found === 'rewrite') return undefined;
     if (found === 'unclear')

@@ -12,25 +12,29 @@
  *   a retryable refusal            no        if an earlier outcome is unknown, or the budget waits it out
  *   any other refusal              no        if the budget waits it out
  *
- * An append that ends with an unknown outcome must never be sent again under a new key.
+ * Invariant: an append that ends with an unknown outcome is never sent again under a new key, which could duplicate it.
+ *
+ * Example: attempt 0 times out, so the writer sends attempt 1. The coordinator's lookup fails and stores nothing, so
+ * the writer sends attempt 1 again. If that send times out too, the next one is attempt 2.
  */
 import { MendlogError, reasonOf } from '../../errors/mendlog-error.js';
 
 /** How long a writer keeps trying. */
 export interface AppendBudget {
   readonly sendsMax: number;
-  /** Limits the sends that may have been stored. A writer that cannot reuse its keys allows 1. */
+  /** The maximum number of sends that may have been stored. A writer that cannot reuse its append keys allows 1. */
   readonly attemptsMax?: number;
   /** The writer's time is up, or it was cancelled. */
   readonly isExpired?: boolean;
   /**
-   * Whether to retry a refusal. It is asked only about those that the rule would not retry anyway. `isInDoubt` says
-   * that an earlier send may have been stored.
+   * Decides whether to retry a refusal that the retry rule would not retry by itself. `isInDoubt` says that an earlier
+   * send may have been stored.
    */
   readonly waitsOut?: (refusal: MendlogError, isInDoubt: boolean) => boolean;
   /**
-   * A lookup needs a majority. Without one, an append at a lower level may be sent as attempt 0. Its key still
-   * leaves one copy, but that copy may not have the acknowledged version.
+   * Whether an append at a level below a majority may be resent as attempt 0, which skips the lookup of earlier
+   * attempts, when the majority that the lookup needs is unavailable. The append key still ensures that one copy
+   * remains, but that copy may not have the acknowledged version.
    */
   readonly maySkipLookup?: boolean;
 }
@@ -41,7 +45,7 @@ export interface AppendSend {
   readonly sends: number;
   /** The attempt number that this send carries. Above 0, the coordinator deduplicates it. */
   readonly attempt: number;
-  /** The attempt number of a retry, unless it skips the lookup. */
+  /** The attempt number that retries have reached. It differs from `attempt` only in a send that skips the lookup. */
   readonly retryAttempt: number;
   /** The latest error that left the outcome unknown. */
   readonly unknown: MendlogError | undefined;
@@ -56,7 +60,10 @@ export interface RetryDecision {
 
 export const FIRST_SEND: AppendSend = { sends: 1, attempt: 0, retryAttempt: 0, unknown: undefined };
 
-/** The attempt number is stored in one byte, whose highest value is an eraser's. Among equal attempts, replicas still keep only one. */
+/**
+ * The highest attempt number. The number is stored in one byte, and 255 is reserved for erasers (record/eraser.ts).
+ * Further retries repeat this number: among equal attempts, replicas still keep only one record.
+ */
 export const ATTEMPT_MAX = 254;
 /** Upper bound on the retry delay that a node can request. */
 const REQUESTED_DELAY_MS_MAX = 2000;
@@ -64,7 +71,7 @@ const REQUESTED_DELAY_MS_MAX = 2000;
 /** Decides what follows a send that failed with `error`. */
 export function decideRetry(error: MendlogError, send: AppendSend, budget: AppendBudget): RetryDecision {
   const next = nextSend(error, send, budget);
-  // The idempotency key has another value's record, which settles what earlier sends did.
+  // The idempotency key already belongs to a record with another value, so no earlier send was stored either.
   if (error.code === 'IDEMPOTENCY_CONFLICT' && error.details.version !== undefined)
     return { action: 'nothing written', error, next };
   const { sendsMax, attemptsMax = Number.POSITIVE_INFINITY, isExpired = false } = budget;
@@ -87,7 +94,10 @@ export function decideRetry(error: MendlogError, send: AppendSend, budget: Appen
   };
 }
 
-/** The refusal that ended the retries says what to correct, such as a full disk. */
+/**
+ * Adds the refusal that ended the retries to the message of an unknown outcome, because the refusal says what to
+ * correct, such as a full disk.
+ */
 function withRefusal(unknown: MendlogError, refusal: MendlogError): MendlogError {
   const { code, message, details, cause } = unknown;
   return new MendlogError(code, `${message}; a retry was refused: ${reasonOf(refusal)}`, {
@@ -101,7 +111,10 @@ export function isOutcomeUnknown({ code }: MendlogError): boolean {
   return code === 'WRITE_TIMEOUT' || code === 'CONNECTION_LOST' || code === 'INTERNAL';
 }
 
-/** Whether this very send may have been stored. After a failed lookup, only an earlier one may. */
+/**
+ * Whether the send that failed with this error may itself have been stored. False after a failed lookup, which leaves
+ * only the outcome of an earlier send unknown.
+ */
 export function mayHaveStored(error: MendlogError): boolean {
   return isOutcomeUnknown(error) && error.details.lookupError === undefined;
 }
@@ -118,7 +131,8 @@ function nextSend(
 ): AppendSend {
   const { lookupError, needsMajority } = error.details;
   let { retryAttempt } = send;
-  // Attempt 1 completes the record that it finds, which is right only if a single send can have been stored.
+  // At attempt 1 the coordinator reuses the record that it finds, which is right only if a single send can have been
+  // stored. After a second unknown outcome, the attempt number must therefore be at least 2.
   const lowest = send.unknown === undefined ? 1 : 2;
   // @mutation attempt-not-counted
   if (mayHaveStored(error))

@@ -1,6 +1,6 @@
 /**
- * The highest counter a coordinator knows for each partition: stored locally, learned in a counter round, or
- * assigned to a write in flight. It never decreases.
+ * Tracks each partition's head, which is the highest counter that this coordinator knows: stored locally, learned in a
+ * counter round, or assigned to a write in flight. A head never decreases.
  */
 import { checkCounterJump } from '../../record/counter-jump.js';
 
@@ -16,7 +16,7 @@ export class AssignedHeads {
     return Math.max(this.#storedHead(partition), this.#heads.get(partition) ?? 0);
   }
 
-  /** Records a peer's counter. Throws CLOCK_JUMP if it is implausibly far ahead. */
+  /** Raises the head to a counter from a peer or client. Throws CLOCK_JUMP if it is implausibly far ahead. */
   raise(partition: string, counter: number): void {
     const head = this.head(partition);
     checkCounterJump(head, counter);

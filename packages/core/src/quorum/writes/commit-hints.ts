@@ -13,7 +13,10 @@ export interface HintMaker {
   nowMs(): number;
 }
 
-/** Returns up to two batches: one for locally stored records and one for carried records. */
+/**
+ * Returns up to two hint batches for the target replica: one that refers to records in this node's log, and one that
+ * contains the records of partitions for which this node is not a replica.
+ */
 export function hintsFor(cohorts: readonly Cohort[], target: string, maker: HintMaker): HintBatch[] {
   const concerned = cohorts.filter(({ replicas }) => replicas.includes(target));
   const held = concerned.filter(({ replicas }) => replicas.includes(maker.self));

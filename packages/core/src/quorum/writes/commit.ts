@@ -1,4 +1,7 @@
-/** A group commit, from its first counter round to the last replica response. */
+/**
+ * The state of one group commit: a batch of writes that get their versions and are replicated together. It lasts from
+ * the first counter round to the last replica response. write-coordinator.ts describes its stages.
+ */
 
 import { MendlogError } from '../../errors/mendlog-error.js';
 import type { HintBatch } from '../../ports/store.js';
@@ -18,17 +21,20 @@ export interface Commit {
   readonly id: number;
   /** The commit's writes in arrival order, which is also version order. */
   readonly writes: readonly PendingWrite[];
+  /** The writes that have not been rejected, grouped by replica set and quorum size. */
   cohorts: Cohort[];
   round: CounterRound;
   /** Set if the commit took the fast path, without a counter round. */
   fastPath: FastPathWrite | undefined;
-  /** Whether the commit's fast-path write was sent in an earlier epoch. */
+  /** Whether the membership epoch changed while the commit's fast-path write was undecided. */
   isStale: boolean;
   /** Versions have been assigned. */
   isVersioned: boolean;
   /** Replicas that have not responded yet, including this node. */
   readonly pending: Set<string>;
-  /** Hints for replicas that were down, stored locally with the records. */
+  /**
+   * Hints for the replicas that were down or too far behind to be sent the commit. They are stored with the records.
+   */
   hints: readonly HintBatch[];
   /** The local write has finished, or will not happen. */
   isDoneHere: boolean;
@@ -51,7 +57,9 @@ export function groupsOf({ cohorts }: Commit, node: string): PackedGroup[] {
   return groups;
 }
 
-/** Rejects whole cohorts. Only valid before versions are assigned. */
+/**
+ * Fails all writes of the given cohorts, and removes those from the commit. Call it only before versions are assigned.
+ */
 export function refuseCohorts(commit: Commit, refusals: ReadonlyMap<Cohort, MendlogError>): void {
   if (refusals.size === 0) return;
   commit.cohorts = commit.cohorts.filter((cohort) => !refusals.has(cohort));
@@ -75,7 +83,7 @@ export function refuseGone(commit: Commit): void {
   if (gone.length > 0) refuseSome(commit, new Set(gone), requestAbandoned());
 }
 
-/** Rejects cohorts that have lost too many replicas since admission. Nothing is written yet. */
+/** Rejects the cohorts whose live replicas have become too few since the writes were queued. Nothing is written yet. */
 export function refuseUnreachable(commit: Commit, ports: WritePorts): void {
   const refusals = new Map<Cohort, MendlogError>();
   for (const cohort of commit.cohorts) {
@@ -122,7 +130,7 @@ export function giveVersions(commit: Commit, heads: AssignedHeads, ports: WriteP
   if (refusals.size > 0) refuseEach(commit, refusals);
 }
 
-/** The caller submitted the same buffer twice, which only shows once it has been stamped. */
+/** The error for a buffer that was submitted twice, which shows only once versions have been written into it. */
 function alreadyStamped(): MendlogError {
   const why = 'these drafts were already submitted in another write; nothing was written';
   return new MendlogError('MALFORMED', why);
@@ -133,7 +141,7 @@ export function takeVersionsBack({ writes }: Commit): void {
   for (const write of writes) write.group = unstamped(write.group);
 }
 
-/** Returns a copy of the group as drafts. */
+/** Returns a copy of the group with its versions cleared. */
 function unstamped(group: PackedGroup): PackedGroup {
   const bytes = group.bytes.slice();
   for (let i = 0; i < group.ends.length; i++) unstampDraft(bytes, itemStart(group, i));

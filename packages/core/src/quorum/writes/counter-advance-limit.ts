@@ -1,6 +1,8 @@
 /**
- * Limits how fast tokens can advance a partition's counter by claiming to have seen a higher one. A coordinator
- * cannot check such a claim, and counters never decrease. At this rate they last for centuries.
+ * Rate limiter for counter jumps by clients that use an access token. A write may carry a floor, a counter that its
+ * client claims to have seen, and the coordinator raises the partition's counter to it. The coordinator cannot check
+ * that claim, and counters never decrease, so false claims could exhaust them. At the allowed rate they last for
+ * centuries.
  */
 import { LIMITS } from '../../common/limits.js';
 
@@ -10,7 +12,7 @@ export class CounterAdvanceLimit {
   /** When each partition's budget is full again, least recently used first. */
   readonly #fullAtMs = new Map<string, number>();
 
-  /** Returns false, and spends nothing, if the jump exceeds the partition's budget. */
+  /** Charges a counter jump to the partition's budget. Returns false, and charges nothing, if the budget is too low. */
   spend(partition: string, jump: number, nowMs: number): boolean {
     const perMs = LIMITS.tokenFloorJumpPerSecondMax / 1000;
     const fullAtMs = Math.max(nowMs, this.#fullAtMs.get(partition) ?? nowMs) + jump / perMs;

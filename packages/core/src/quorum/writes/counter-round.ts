@@ -4,14 +4,29 @@
  * (counting this node if it is one) report their highest counter. A write that starts after another is
  * acknowledged therefore gets a higher version, whichever nodes coordinate them.
  *
- * Only as many peers as needed are queried, nearest first, until one fails or is slow.
+ * The round runs separately for each cohort (writes that share a replica set and quorum size), in these states:
+ *
+ *   waiting --a majority has reported a counter-------------> complete: versions can be assigned
+ *           --too few replicas are left to form a majority--> failed: the writes are rejected
+ *
+ * Only as many peers as needed are queried, nearest first. A peer that fails or is recovering is replaced by the next
+ * one. If the round is slow, all remaining peers are queried.
+ *
+ * Invariant: only in-sync replicas count toward the majority, each of them once.
+ *
+ * Example, with N=3: coordinator A is in sync, so it needs one peer. B is recovering and responds with NO_VOTE, so A
+ * queries C. C reports 9, which completes the round, and the write gets a counter above 9.
  */
 import { majorityOf } from '../consistency-levels.js';
 import { type Cohort, partitionsOf } from './group-commit.js';
 
-/** Sent instead of a counter by a replica that is still recovering the partition. */
+/**
+ * Sent instead of a counter by a replica that is still recovering the partition. Such a replica "has no vote": it may
+ * lack writes that it once acknowledged, so its counter may be too low, and it does not count toward the majority.
+ */
 export const NO_VOTE = -1;
 
+/** A request for a peer's head (highest counter) in each of these partitions. */
 export interface HeadsRequest {
   readonly node: string;
   readonly partitions: readonly string[];
@@ -69,7 +84,10 @@ export class CounterRound {
     return this.#parts.every(({ missing }) => missing <= 0);
   }
 
-  /** Returns the next requests: one per missing response, or one to every remaining peer. */
+  /**
+   * Returns the requests to send next: one for each response that is still needed and not yet requested or, with
+   * `everybody`, one to every usable peer that has not been queried.
+   */
   nextRequests(isUsable: (node: string) => boolean, everybody = false): HeadsRequest[] {
     const partsOf = new Map<string, Part[]>();
     for (const part of this.#parts) {
@@ -109,7 +127,10 @@ export class CounterRound {
     for (const part of this.#requested.get(request) ?? []) part.waiting.delete(request);
   }
 
-  /** Removes and returns the cohorts that can no longer reach a majority. */
+  /**
+   * Ends the round for the cohorts that cannot reach a majority any more, and returns them. Call it after
+   * `nextRequests`, because only pending requests count as possible responses.
+   */
   takeFailed(): FailedCohort[] {
     const hopeless = this.#parts.filter(({ missing, waiting }) => missing > waiting.size);
     for (const part of hopeless) part.missing = 0;

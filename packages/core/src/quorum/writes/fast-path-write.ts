@@ -1,29 +1,36 @@
 /**
- * A fast-path write is a group commit without a counter round. The coordinator assigns versions immediately,
- * and a peer accepts them only if it is in sync and knows no counter as high. With three replicas, the
- * coordinator and the first peer to accept form a majority, which proves what a counter round would: no
- * previously acknowledged write has as high a version. The coordinator stores nothing until then, so an
- * unconfirmed version is never stored.
+ * A fast-path write is a group commit without a counter round. The coordinator assigns versions immediately, and a peer
+ * accepts them only if it is in sync and all counters that it knows are lower. With three replicas, the coordinator and
+ * the first peer to accept form a majority, which proves what a counter round would: every previously acknowledged
+ * write has a lower version. The states, called verdicts, are:
  *
  *   open --a peer has accepted---------------------------> proven: stored locally too; peers that refused get
  *    |                                                     a normal write, peers that failed get a hint
  *    +--all responded, and none can have stored it-------> refuted: new versions after a counter round
  *    +--all responded, and one may have stored it--------> unknown
  *
- * The fast path saves a lone commit one round trip, but delays later commits, whose versions must wait for
- * its verdict. So the coordinator uses it only while commits arrive one at a time.
+ * Invariant: the coordinator stores nothing until a peer has accepted, so an unconfirmed version is never stored.
  *
- * An unknown outcome is a WRITE_TIMEOUT. The coordinator has no copy to hint, so anti-entropy reconciles it.
- * The same happens, after the timeout, if one peer refuses and the other is silent, although a counter round
- * would have succeeded. Later writes wait up to 100 ms for a verdict; a write that is refuted after they have
- * proceeded fails with UNAVAILABLE.
+ * Example: A's highest counter is 7, so it sends the write as 8. B's is 7 too, so B stores the write, and then A does.
+ * Had B and C both known counter 9, they would have refused, and A would have assigned 10 after a counter round.
+ *
+ * The fast path saves a commit one round trip, but delays later commits, whose versions must wait for its verdict. So
+ * the coordinator uses it only while commits arrive one at a time.
+ *
+ * An unknown outcome is reported as WRITE_TIMEOUT. The coordinator has no copy to keep a hint for, so anti-entropy
+ * reconciles the replicas. The same happens, after the timeout, if one peer refuses and the other is silent, although a
+ * counter round would have succeeded. Later writes wait up to 100 ms for the verdict. A write that is refuted after
+ * they have been given versions fails with UNAVAILABLE.
  */
 import type { MendlogError } from '../../errors/mendlog-error.js';
 import type { Cohort } from './group-commit.js';
 
-/** Consecutive commits, including this one, that must have run alone before the fast path is used. */
+/** The fast path is used once this many commits in a row, including the new one, have not overlapped another. */
 export const ALONE_BEFORE_FAST_PATH = 4;
-/** Additional lone commits required after a refusal, which suggests that another node is coordinating. */
+/**
+ * How many more non-overlapping commits are required after a peer has refused a fast-path write. A refusal suggests
+ * that another node is coordinating the partition too.
+ */
 export const ALONE_AFTER_REFUSAL = 16;
 
 export type FastPathVerdict = 'open' | 'proven' | 'refuted' | 'unknown';
@@ -48,7 +55,7 @@ export class FastPathWrite {
     return [...this.#failures.values()].some(this.#mayBeStored) ? 'unknown' : 'refuted';
   }
 
-  /** Peers that stored nothing because they know a counter as high or are recovering. */
+  /** The peers that stored nothing, because they know an equal or higher counter or are recovering. */
   get refusers(): ReadonlySet<string> {
     return this.#refusers;
   }
@@ -57,13 +64,16 @@ export class FastPathWrite {
     return this.#failures;
   }
 
-  /** Counts even if the peer's store was replaced since: the proof holds, and the lost copy is a failure. */
+  /**
+   * Records a peer's acceptance, which proves the versions. It counts even if the peer's store has been replaced since:
+   * the proof still holds, and the lost copy remains recorded as a failure.
+   */
   accepted(node: string): void {
     this.#silent.delete(node);
     this.#isProven = true;
   }
 
-  /** Overrides a failure that was presumed earlier, since this is the peer's own response. */
+  /** Records a peer's refusal. As the peer's own response, it overrides a failure that was presumed earlier. */
   refused(node: string): void {
     this.#silent.delete(node);
     this.#failures.delete(node);

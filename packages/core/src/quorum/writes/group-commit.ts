@@ -11,39 +11,47 @@ import type { ReplicaSet } from '../replica-set.js';
 import { WriteQuorum } from './write-quorum.js';
 import type { WriteOrder } from './write-request.js';
 
-/** What a write's level means for its current replicas. */
+/** The replicas of a write, and what its consistency level requires of them. */
 export interface WritePlacement {
   readonly replicas: ReplicaSet;
+  /** The number of acknowledgements required. */
   readonly needed: number;
-  /** This node is not a replica and may store the write as hints, which count as an acknowledgement. */
+  /**
+   * Set for a write at ANY if this node is not a replica. The node may then store the records in hints, which counts as
+   * an acknowledgement.
+   */
   readonly isCarried: boolean;
-  /** The version must exceed that of every write acknowledged before this one arrived. */
+  /** Whether the version must exceed that of every write acknowledged before this one arrived. */
   readonly inRealTime: boolean;
 }
 
-/** One group of a request, from its admission to its outcome. */
+/** The write of one group (records of one partition), from when it is queued until its outcome is reported. */
 export interface PendingWrite extends WritePlacement {
   group: PackedGroup;
   readonly caller: Caller;
   readonly level: WriteLevel;
   readonly order: WriteOrder;
-  /** The counter that the client asks the write to exceed. */
+  /** The counter that the write's versions must exceed, as requested by the client; 0 for none. */
   readonly floor: number;
   firstCounter: number;
   isRefused: boolean;
   readonly end: (result: 'acknowledged' | MendlogError, acks: number) => void;
 }
 
+/** The writes of a group commit that share a replica set and quorum size, and so share one outcome. */
 export interface Cohort {
   readonly replicas: ReplicaSet;
   readonly quorum: WriteQuorum;
   readonly inRealTime: boolean;
   readonly isCarried: boolean;
-  /** The cohort covers a single partition, which a replica may still be recovering. */
+  /** Whether the cohort is limited to one partition, because a replica may still be recovering that partition. */
   readonly isApart: boolean;
-  /** This node stores the cohort as hints for the replicas, and counts toward the quorum. */
+  /** Whether this node, which is not a replica, has stored the writes in hints and was counted toward the quorum. */
   isKept: boolean;
-  /** The writes were sent in an earlier epoch too, so no refusal proves that nothing was stored. */
+  /**
+   * Whether the writes were also sent in an earlier membership epoch. Refusals then do not prove that nothing was
+   * stored.
+   */
   isResent: boolean;
   writes: PendingWrite[];
   /** The outcomes have been reported. Later responses do not change them. */
@@ -109,7 +117,7 @@ export function partitionsOf(writes: readonly PendingWrite[]): string[] {
   return [...new Set(writes.map(({ group }) => group.partition))];
 }
 
-/** The write must already have its versions. */
+/** The counter of the write's last record. The write must already have its versions. */
 export function lastCounterOf({ firstCounter, group }: PendingWrite): number {
   return firstCounter + group.ends.length - 1;
 }

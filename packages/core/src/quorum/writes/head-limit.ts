@@ -1,9 +1,11 @@
 /**
- * A head limit keeps an abandoned put or delete from outranking its client's next write of the key.
+ * A head limit keeps a put or delete that its client has given up on from overriding that client's next write of the
+ * key. A partition's head is its highest counter.
  *
  * An abandoned write may still be in the network, or be stored on a coordinator that is cut off, with a counter that no
  * other node knows. So the client bounds that counter beforehand: the coordinator writes the group only while the
- * partition's head is at most `headMax`. The client's next write of the key has a floor above that bound.
+ * partition's head is at most `headMax`. The client's next write of the key has a floor (a counter that it must exceed)
+ * above that bound.
  *
  *   put A, headMax 70,000    no response; if A is ever stored, its counter is at most 70,001
  *   put B, floor 70,001      acknowledged as 70,002
@@ -14,7 +16,10 @@
 import { type ErrorShape, MendlogError } from '../../errors/mendlog-error.js';
 import type { PendingWrite } from './group-commit.js';
 
-/** The refusal for a write with a head limit, if its counters cannot follow this head. */
+/**
+ * Returns the error for a write with a head limit if the partition's head is above that limit, or still below the
+ * write's floor. Returns undefined if the write may proceed.
+ */
 export function headLimitRefusal({ group, floor }: PendingWrite, head: number): MendlogError | undefined {
   // @mutation head-limit-ignored
   if (group.headMax === undefined || (head >= floor && head <= group.headMax)) return undefined;
@@ -22,7 +27,7 @@ export function headLimitRefusal({ group, floor }: PendingWrite, head: number): 
   return new MendlogError('OVERLOADED', why, { details: { head } });
 }
 
-/** The partition's head, if the error is the refusal of a head limit. */
+/** Returns the partition's head from an error made by headLimitRefusal(), or undefined for any other error. */
 export function headInRefusal({ code, details }: ErrorShape): number | undefined {
   return code === 'OVERLOADED' && typeof details?.head === 'number' ? details.head : undefined;
 }

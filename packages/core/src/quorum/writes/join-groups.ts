@@ -17,15 +17,18 @@ export interface JoinedGroups {
 interface Joined {
   readonly index: number;
   readonly partition: string;
-  /** The counter floor. Only that of a group's first draft counts, so groups with different floors are not joined. */
+  /**
+   * The counter that the group's versions must exceed. Only the floor of a group's first record is read, so groups with
+   * different floors are not joined.
+   */
   readonly floor: number;
-  /** The limit on the partition's head. A group that has one is not joined with others. */
+  /** The group's head limit (head-limit.ts). A group that has one is not joined with others. */
   readonly headMax: number | undefined;
   readonly drafts: Uint8Array[];
   bytes: number;
 }
 
-/** Keeps the order within each partition, and never divides a group. */
+/** Joins groups of the same partition, up to the batch limits. Keeps their order, and never splits a group. */
 export function joinGroups(groups: readonly PackedGroup[]): JoinedGroups {
   const views = new BufferViews();
   const all: Joined[] = [];

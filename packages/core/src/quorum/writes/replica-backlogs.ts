@@ -1,7 +1,7 @@
 /**
- * Counts the commits that each peer has yet to respond to although their outcome is known. A peer that is too far
- * behind, or impaired, gets hints instead of writes while the other replicas suffice. So it neither holds up the quorum
- * nor makes the coordinator keep records in memory.
+ * Tracks each peer's backlog: the commits whose outcome is known, but to which that peer has not responded yet. A peer
+ * that is too far behind, or impaired (unresponsive or with a stalled disk), gets hints instead of writes while the
+ * other replicas suffice. So it neither holds up the quorum nor makes the coordinator keep records in memory.
  */
 import { LIMITS } from '../../common/limits.js';
 import type { ReplicaPorts } from '../replica-selection.js';
@@ -22,7 +22,7 @@ export class ReplicaBacklogs {
     this.#ports = ports;
   }
 
-  /** Call when a commit is over. */
+  /** Adds a commit to the backlog of each peer that has not responded. Call it once the commit's `isOver` is set. */
   add({ id, writes, pending }: Commit): void {
     const bytes = writes.reduce((sum, { group }) => sum + group.bytes.length, 0);
     for (const node of pending) {
@@ -50,7 +50,10 @@ export class ReplicaBacklogs {
     );
   }
 
-  /** Whether a commit leaves this peer out. */
+  /**
+   * Whether to keep a hint for this peer instead of sending it the commit: the peer is behind, and each of its cohorts
+   * can reach a quorum without it.
+   */
   isSkipped(node: string, cohorts: readonly Cohort[]): boolean {
     if (!this.isBehind(node)) return false;
     const ports = this.#ports;

@@ -1,17 +1,25 @@
-/** Writes overtaken by a trim or a fence. The replica has not stored them, and no hint may deliver them. */
+/**
+ * Handles writes that reach a replica after its trim watermark or fence has passed their counters. (A fence is a
+ * counter at or below which a replica accepts no new writes.) The replica has not stored them, and no hint may deliver
+ * them.
+ */
 import type { ErrorCode } from '../../errors/codes-and-http-statuses.js';
 import { MendlogError } from '../../errors/mendlog-error.js';
 import type { Commit } from './commit.js';
 import { type Cohort, lastCounterOf, type PendingWrite, splitCohort } from './group-commit.js';
 import { countResponse } from './write-outcomes.js';
 
-/** The replica rejects writes to the partition at or below `upTo` with this code. */
+/** A replica's trim watermark or fence: it rejects writes to the partition at or below `upTo` with this code. */
 export interface RefusingMark {
   readonly code: 'TRIMMED' | 'FENCED';
   readonly partition: string;
   readonly upTo: number;
 }
 
+/**
+ * Counts the node's response as a failure for the writes at or below the mark. Those move to cohorts of their own, so
+ * that the commit's other writes can still be acknowledged.
+ */
 export function countTooLate(
   commit: Commit,
   { node, self }: { node: string; self: string },
@@ -30,7 +38,7 @@ export function countTooLate(
       splitCohort(cohort, (write) => isLow(write) && lastCounterOf(write) <= upTo),
       code,
     );
-    // If a group straddles the mark, its upper part is stored.
+    // If a group straddles the mark, the replica has stored its upper part, so this is not a clean refusal.
     countApart(splitCohort(cohort, isLow), 'WRITE_TIMEOUT');
   }
 }

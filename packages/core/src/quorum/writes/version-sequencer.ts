@@ -1,6 +1,17 @@
 /**
- * Assigns versions to commits in order, although their counter rounds overlap and finish in any order. A
- * fast-path write gets versions without a round, and later commits wait for its verdict.
+ * Assigns versions to group commits in order, although their counter rounds overlap and finish in any order. The states
+ * of a commit are:
+ *
+ *   in its counter round --> waiting for earlier commits --> versioned
+ *
+ * A fast-path write skips the round. While it is undecided, later commits wait, until it has a verdict or is slow. If
+ * it is refuted before a later commit has versions, it returns to the front of the queue and runs a counter round.
+ *
+ * Invariant: a commit gets its versions only after all earlier commits have theirs, so writes are ordered as they
+ * arrived.
+ *
+ * Example: the round of commit 2 ends first, so commit 2 waits. When the round of commit 1 ends with a highest counter
+ * of 7, commit 1 gets counter 8, and then commit 2 gets 9.
  */
 
 import { MendlogError } from '../../errors/mendlog-error.js';
@@ -36,7 +47,10 @@ export class VersionSequencer {
   readonly #unversioned: Commit[] = [];
   /** The undecided fast-path write, which later commits wait for. */
   #undecided: Commit | undefined;
-  /** Consecutive commits that began with no other outcome pending. Negative after a refusal. */
+  /**
+   * The number of commits in a row that began while no other commit awaited its outcome. A refused fast-path write
+   * makes it negative, which postpones the next one.
+   */
   #alone = 0;
   /** The ID of the last commit that was assigned versions. */
   #lastVersioned = 0;
@@ -81,7 +95,10 @@ export class VersionSequencer {
     this.#queryHeads(commit);
   }
 
-  /** A replica is slow: query all replicas, and stop holding up commits behind a fast-path write. */
+  /**
+   * Handles a slow commit: extends its counter round to all replicas or, if it is an undecided fast-path write, lets
+   * later commits proceed.
+   */
   onSlow(commit: Commit): void {
     if (!commit.isVersioned) this.#queryHeads(commit, true);
     this.decided(commit);
@@ -99,7 +116,7 @@ export class VersionSequencer {
     this.#giveVersions();
   }
 
-  /** A refuted fast-path write can restart if an outcome is pending and no later commit has versions. */
+  /** Whether a refuted fast-path write can restart: an outcome is still pending, and no later commit has versions. */
   canRestart(commit: Commit): boolean {
     return !hasAllOutcomes(commit) && this.#lastVersioned <= commit.id;
   }
@@ -123,7 +140,7 @@ export class VersionSequencer {
     this.#queryHeads(commit);
   }
 
-  /** Starts all counter rounds over, on the current replicas. */
+  /** Restarts all counter rounds on the current replicas, after the membership epoch has changed. */
   epochChanged(): void {
     const commits = [...this.#unversioned];
     for (const commit of commits) this.#placeAgain(commit);

@@ -5,16 +5,22 @@
  *   submit --> queue --> [ counter round --> versions --> store here | at peers | hints ] --> respond
  *                         \____________ one group commit, several in flight ____________/
  *
- * Invariant: a write is acknowledged only once W replicas have flushed it, or at ANY, once a hint holds it. In real-time
- * order, its version exceeds that of every write that a majority had acknowledged before it arrived.
+ * The states of a commit (commit.ts) are:
+ *
+ *   counter round   It learns the highest counters from a majority, and waits for earlier commits to get versions.
+ *   versioned       It has been sent to the replicas, and waits for W acknowledgements and for the local write.
+ *   over            All outcomes are reported. It remains until the other replicas respond, to keep hints if they fail.
+ *
+ * Invariant: a write is acknowledged only once W replicas have flushed it, or at ANY, once a hint holds it. With the
+ * `real-time` write order, its version exceeds that of every write that a majority had acknowledged before it arrived.
  *
  * Example, with N=3, W=2 and C down: A's highest counter is 7, and B reports 9. The write gets counter 10. A stores it
  * together with a hint for C, and responds when B has flushed it too.
  *
- * A synchronous state machine: its methods are events and its port calls are effects. A write joins only a
- * counter round that starts after it arrived, because a commit is closed before its round starts. Rounds
- * overlap and finish in any order, but versions are assigned in commit order, so a client's writes are
- * ordered as sent. A lone commit may skip the round: see fast-path-write.ts.
+ * This is a synchronous state machine: its methods are events, and all I/O goes through WritePorts. A write joins only
+ * a counter round that starts after it arrived, because a commit takes no more writes once its round has started.
+ * Rounds overlap and finish in any order, but versions are assigned in commit order, so a client's writes are ordered
+ * as sent. A commit that overlaps no other may skip the round: see fast-path-write.ts.
  */
 
 import { LIMITS } from '../../common/limits.js';
@@ -46,7 +52,10 @@ export class WriteCoordinator {
   readonly #commits = new Map<number, Commit>();
   readonly #sequencer: VersionSequencer;
   readonly #backlogs: ReplicaBacklogs;
-  /** The commits that are not over. The others only wait for replicas beyond their quorum. */
+  /**
+   * The commits that still await an outcome or the local write. The rest of `#commits` only wait for replicas beyond
+   * their quorum.
+   */
   readonly #unfinished = new Set<Commit>();
   #inFlight = 0;
   #nextCommit = 1;
@@ -87,7 +96,7 @@ export class WriteCoordinator {
     );
   }
 
-  /** Calls back once, with an outcome for each group in order. */
+  /** Queues the request's groups for a commit. Calls `respond` once, with an outcome for each group in order. */
   submit(request: WriteRequest, respond: (outcomes: WriteOutcome[]) => void): void {
     this.#queue.submit(request, respond);
     if (this.#queue.length === 0 || this.#isScheduled) return;
@@ -121,7 +130,7 @@ export class WriteCoordinator {
     if (commit !== undefined) this.#sequencer.headsFailed(commit, request);
   }
 
-  /** A replica is slow, so the next commit does not wait for this one. */
+  /** Handles a commit that is slow: it stops counting toward the in-flight limit, so the next one can start. */
   onSlow(id: number): void {
     const commit = this.#commits.get(id);
     if (commit === undefined) return;
@@ -130,7 +139,10 @@ export class WriteCoordinator {
     this.pump();
   }
 
-  /** Whether to accept a fast-path write: this node must be in sync and know no counter as high. */
+  /**
+   * Whether this node, as a replica, accepts a peer's fast-path write: it must be in sync, and know only lower
+   * counters.
+   */
   accepts(groups: readonly PackedGroup[]): boolean {
     const { self } = this.#ports;
     const views = new BufferViews();
@@ -174,7 +186,10 @@ export class WriteCoordinator {
     this.#onResponse(commit, node);
   }
 
-  /** A trim or fence overtook the write. Later writes get counters above it. */
+  /**
+   * Handles a replica's report that its trim watermark or fence has passed the commit's counters. Later writes get
+   * counters above that mark.
+   */
   #onOvertaken(commit: Commit, node: string, mark: RefusingMark): void {
     this.#heads.learn([mark.partition], [mark.upTo]);
     countTooLate(commit, { node, self: this.#ports.self }, mark);
@@ -189,7 +204,8 @@ export class WriteCoordinator {
       return;
     }
     for (const cohort of commit.cohorts) countResponse(cohort, { node, self: this.#ports.self, failure });
-    // Hints that carry records are not retried after a local failure, which the writer has seen.
+    // Keep a hint for a peer that failed. If the local write failed, store the commit's hints again by themselves,
+    // except those that contain records: their failure has been counted in the write's outcome.
     // @mutation hint-dropped
     const hints =
       node === this.#ports.self
@@ -200,8 +216,8 @@ export class WriteCoordinator {
   }
 
   /**
-   * A node's store was replaced, so its acknowledgements are lost. Pending writes stop counting them, and
-   * hints are kept for the new store.
+   * Handles the replacement of a node's store, which loses what the node has acknowledged. Pending writes stop counting
+   * those acknowledgements, and hints are kept for the new store.
    */
   onStoreReplaced(node: string): void {
     const failure = new MendlogError('CONNECTION_LOST', `the store of ${node} was replaced during the write`);
@@ -216,8 +232,8 @@ export class WriteCoordinator {
   }
 
   /**
-   * The partition's replica set changed, so acknowledgements from the old one no longer count. Writes without
-   * a version are rejected; the outcome of the others is unknown.
+   * Handles a change of the partition's replica set, after which acknowledgements from the old set do not count. Writes
+   * without a version are rejected; the outcome of the others is unknown.
    */
   onMoved(partition: string): void {
     const isOpen = ({ group, isRefused }: PendingWrite) => group.partition === partition && !isRefused;
@@ -231,8 +247,9 @@ export class WriteCoordinator {
   }
 
   /**
-   * A quorum counts responses from one epoch. Writes without versions start over on the current replicas, and the
-   * others are sent again with the same versions. A fast-path write first needs its verdict.
+   * Handles a new membership epoch. A quorum must not mix responses from two epochs, so writes without versions start
+   * over on the current replicas, and the others are sent again with the same versions. An undecided fast-path write
+   * first waits for its verdict.
    */
   onEpochChanged(): void {
     const versioned = [...this.#commits.values()].filter(({ isVersioned }) => isVersioned);
@@ -244,7 +261,10 @@ export class WriteCoordinator {
     }
   }
 
-  /** Hands the writes without an outcome to a new commit. The old one only leaves hints from now on. */
+  /**
+   * Moves the writes that have no outcome yet to a new commit for the current replicas. The old commit remains only to
+   * keep hints for replicas that fail.
+   */
   #resend(commit: Commit): void {
     const open = commit.cohorts.filter(({ isSettled }) => !isSettled);
     for (const cohort of open) {
@@ -267,7 +287,10 @@ export class WriteCoordinator {
     this.#checkOver(commit);
   }
 
-  /** The acceptance proves the versions, but is no acknowledgement in this epoch. */
+  /**
+   * Handles the acceptance of a fast-path write that was sent in an earlier epoch. The acceptance confirms the
+   * versions, but is no acknowledgement in this epoch, so the writes are sent again.
+   */
   #proveStale(commit: Commit): void {
     if (hasAllOutcomes(commit)) this.#ports.mayDiffer(partitionsOf(commit.writes));
     commit.pending.clear();
@@ -333,7 +356,7 @@ export class WriteCoordinator {
     return commit;
   }
 
-  /** A peer accepted the fast-path write, so it continues as a normal commit. */
+  /** Continues a fast-path write as a normal commit, once a peer has accepted it. */
   #prove(commit: Commit, fastPath: FastPathWrite, node: string): void {
     fastPath.accepted(node);
     this.#ports.storeHere(commit.id, groupsOf(commit, this.#ports.self), commit.hints);
@@ -342,6 +365,7 @@ export class WriteCoordinator {
     this.#sequencer.decided(commit);
   }
 
+  /** Restarts or ends a fast-path write that no peer has accepted, once all peers have refused or failed. */
   #judge(commit: Commit, fastPath: FastPathWrite): void {
     const { verdict } = fastPath;
     if (verdict === 'open') return;
@@ -351,13 +375,16 @@ export class WriteCoordinator {
     this.#sequencer.decided(commit);
   }
 
-  /** Rejects a refuted fast-path write that cannot restart: it was overtaken, or has timed out. */
+  /** Rejects a refuted fast-path write that cannot restart, because a later commit has versions or it has timed out. */
   #refuseFastPath(commit: Commit): void {
     const why = 'replicas have higher counters and later writes overtook this one: nothing was written';
     this.#endFastPath(commit, 'refused', new MendlogError('UNAVAILABLE', why));
   }
 
-  /** A peer may have the fast-path write. It is not stored locally, so no hint can be kept. */
+  /**
+   * Ends a fast-path write with an unknown outcome, because a peer may have stored it. It is not stored locally, so no
+   * hint can be kept, and a comparison of the replicas is requested instead.
+   */
   #leaveInDoubt(commit: Commit, { failures }: FastPathWrite): void {
     this.#endFastPath(
       commit,
@@ -421,7 +448,10 @@ export class WriteCoordinator {
     this.#checkOver(commit);
   }
 
-  /** The next commit may start once all outcomes are reported and stored locally. Slow peers finish later. */
+  /**
+   * Marks a commit as over once all its outcomes are reported and the local write has ended, which lets the next commit
+   * start. Forgets the commit once the slower peers have responded too.
+   */
   #checkOver(commit: Commit): void {
     if (hasAllOutcomes(commit) && commit.isDoneHere && !commit.isOver) {
       commit.isOver = true;
@@ -430,7 +460,8 @@ export class WriteCoordinator {
       this.#ports.stopTimers(commit.id);
       this.#release(commit);
     }
-    // The writes that were queued before this node stepped aside do not wait for its disk.
+    // If this node's disk has stalled, other nodes take over as coordinator. The writes that are already queued here
+    // must not wait for that disk, so release the commit without its local write.
     if (!commit.isReleased && hasAllOutcomes(commit) && this.#ports.isImpaired?.(this.#ports.self))
       this.#release(commit);
     if (commit.isOver && commit.pending.size === 0) this.#commits.delete(commit.id);

@@ -1,4 +1,4 @@
-/** Turns replica responses into write outcomes. Each cohort is settled once. */
+/** Turns replica responses into write outcomes. The outcome of each cohort (group-commit.ts) is reported only once. */
 import type { ErrorCode } from '../../errors/codes-and-http-statuses.js';
 import { MendlogError, reasonOf } from '../../errors/mendlog-error.js';
 import type { Cohort } from './group-commit.js';
@@ -27,10 +27,11 @@ interface CountedResponse {
   readonly self: string;
   /** Why the node did not store the writes. Undefined if it did. */
   readonly failure?: MendlogError | undefined;
+  /** False if nothing was sent to the node, because it was down or too far behind. Defaults to true. */
   readonly isQueried?: boolean;
 }
 
-/** Counts a node's response. `isAsked` is false if the node was down and so was not contacted. */
+/** Counts a node's response toward the cohort's quorum, and reports the outcome if that decides it. */
 export function countResponse(
   cohort: Cohort,
   { node, self, failure, isQueried = true }: CountedResponse,
@@ -38,7 +39,8 @@ export function countResponse(
   const isKept = cohort.isCarried && node === self && failure === undefined;
   if (isKept && cohort.quorum.verdict === 'waiting') cohort.isKept = true;
   const response = responseOf(failure);
-  // If this node is not a replica, a refused write is kept in a hint and may still surface.
+  // A coordinator that is not a replica keeps the records in a hint for a peer that refused them. They may still be
+  // delivered, so the refusal counts as a failure, which leaves the outcome unknown.
   const mayComeStill = isQueried && node !== self && !cohort.replicas.includes(self);
   cohort.quorum.answer(node, response === 'refused' && mayComeStill ? 'failed' : response);
   settleCohort(cohort, failure);

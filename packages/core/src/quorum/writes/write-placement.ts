@@ -1,11 +1,16 @@
-/** Decides which replicas a write goes to and how many must acknowledge it: on arrival, and in each new epoch. */
+/**
+ * Decides which replicas a write goes to and how many must acknowledge it. This is done when the write arrives, and
+ * again in each new membership epoch.
+ */
 import { type MendlogError, toMendlogError } from '../../errors/mendlog-error.js';
 import { acknowledgementsNeeded, majorityOf, type WriteLevel } from '../consistency-levels.js';
 import type { PendingWrite, WritePlacement } from './group-commit.js';
 import type { WritePorts } from './write-ports.js';
 import type { WriteOrder } from './write-request.js';
 
-/** Throws TOO_FEW_NODES. */
+/**
+ * Returns the replicas and quorum size of a write. Throws TOO_FEW_NODES if the level needs more replicas than exist.
+ */
 export function placementOf(
   ports: WritePorts,
   partition: string,
@@ -17,14 +22,18 @@ export function placementOf(
   return {
     replicas,
     needed,
-    // One node's hints cannot stand for both lists of a joint set.
+    // During a membership change, a write needs an acknowledgement from both the old and the new replicas
+    // (replica-set.ts). The hints of one node cannot count for both.
     isCarried: level === 'ANY' && replicas.sizes === undefined && !replicas.includes(ports.self),
-    // Below a majority of acknowledgements there is no real-time order to keep.
+    // A write that a majority does not acknowledge has no real-time order guarantee, so it needs no counter round.
     inRealTime: order === 'real-time' && level !== 'ANY' && needed >= majorityOf(replicas),
   };
 }
 
-/** Updates the writes in place, and returns those whose level can still be met. The others go to `fail`. */
+/**
+ * Recomputes the replicas and quorum size of each write, in place. Returns the writes whose consistency level can still
+ * be met, and passes the others to `fail`.
+ */
 export function placeAgain(
   ports: WritePorts,
   writes: Iterable<PendingWrite>,

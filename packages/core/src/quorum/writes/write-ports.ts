@@ -1,4 +1,7 @@
-/** The ports through which write coordination reaches the node. All calls return immediately. */
+/**
+ * The I/O interface of WriteCoordinator, which the node implements. All calls return immediately, and results arrive as
+ * calls of the coordinator's `on...` methods.
+ */
 
 import type { ApplyResult, HintBatch } from '../../ports/store.js';
 import type { PackedGroup } from '../../protocol/packed.js';
@@ -7,11 +10,14 @@ import type { ReplicaSet } from '../replica-set.js';
 import type { HeadsRequest } from './counter-round.js';
 
 export interface WritePorts extends ReplicaPorts {
-  /** The origin of the versions that this node assigns. Random, and new at each start. */
+  /** The origin (the part after the counter) of the versions that this node assigns. Random, and new at each start. */
   readonly incarnation: string;
-  /** Returns the same array for a partition as long as its replica set is unchanged. */
+  /** Returns the partition's replicas. The array is the same object for as long as the replica set is unchanged. */
   replicaSet(partition: string): ReplicaSet;
-  /** Exact for this node. For a peer: whether it is known to be in sync on all partitions. */
+  /**
+   * Whether a node is in sync on the partition, rather than recovering it. Exact for this node. For a peer, true only
+   * if it is known to be in sync on all partitions.
+   */
   isInSyncOn(partition: string, node: string): boolean;
   /** The highest counter of the partition that is stored here. */
   storedHead(partition: string): number;
@@ -33,15 +39,17 @@ export interface WritePorts extends ReplicaPorts {
   /** Stores and flushes locally in one transaction. Always calls `onStored` or `onNotStored`. */
   storeHere(commit: number, groups: readonly PackedGroup[], hints: readonly HintBatch[]): void;
   /**
-   * Sends records to a peer. Always calls `onStored` or `onNotStored`. The peer gets the full write timeout even
-   * if the callers have left: a versioned record belongs on every replica, and an aborted call costs a hint.
+   * Sends records to a peer. Always calls `onStored` or `onNotStored`. The peer gets the full write timeout even if the
+   * callers have stopped waiting: a versioned record belongs on every replica, and an aborted call would need a hint.
    */
   storeAt(commit: number, node: string, groups: readonly PackedGroup[]): void;
   /** Like `storeAt`, but only if the peer `accepts` the groups; otherwise calls `onFastPathRefused`. */
   sendFastPath(commit: number, node: string, groups: readonly PackedGroup[]): void;
   /** Stores a hint separately from its records. */
   keepHint(hint: HintBatch): void;
-  /** Requests a comparison: a write may be on some replicas, but is neither here nor in a hint. */
+  /**
+   * Schedules anti-entropy for partitions with a write that may be on some replicas, but is neither here nor in a hint.
+   */
   mayDiffer(partitions: readonly string[]): void;
   /** Adopts another replica's trim watermark, so that counters at or below it are not reused. */
   takeOverTrim(trimmed: ApplyResult['trimmed'][number]): void;

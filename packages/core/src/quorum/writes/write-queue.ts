@@ -19,18 +19,21 @@ import type { WritePorts } from './write-ports.js';
 import { refusedWrite, type WriteOptions, type WriteOutcome } from './write-request.js';
 
 export interface WriteRequest extends Omit<WriteOptions, 'level'> {
-  /** Validated drafts. They are stamped with versions in place, or in a copy if versions are reassigned. */
+  /**
+   * The groups of validated drafts (records without versions). Versions are written into these buffers, or into a copy
+   * if they are reassigned.
+   */
   readonly groups: readonly PackedGroup[];
-  /** The call's consistency level, or else the partition's. */
+  /** Returns the consistency level for a partition: the request's own, or else the partition's. */
   readonly levelOf: (partition: string) => WriteLevel;
-  /** Defaults to a caller that waits indefinitely. */
+  /** The deadline and cancellation of the request. Defaults to a caller that waits indefinitely. */
   readonly caller?: Caller | undefined;
 }
 
-/** A group, with lookups that are shared across its request. */
+/** A submitted group, with helpers whose results are cached for the whole request. */
 interface SubmittedGroup {
   readonly group: PackedGroup;
-  /** Covers the whole buffer that contains the group. */
+  /** A view of the whole buffer that contains the group. */
   readonly view: DataView;
   /** How many of these nodes are alive. */
   readonly aliveOf: (nodes: readonly string[]) => number;
@@ -66,7 +69,7 @@ export class WriteQueue {
     return this.#queue.isStalled;
   }
 
-  /** Calls back once, with an outcome for each group in order. */
+  /** Queues each group, or rejects it at once. Calls `respond` once, with an outcome for each group in order. */
   submit(request: WriteRequest, respond: (outcomes: WriteOutcome[]) => void): void {
     const { groups } = request;
     const outcomes = new Array<WriteOutcome>(groups.length);
@@ -120,7 +123,7 @@ export class WriteQueue {
     return taken;
   }
 
-  /** Call after dequeuing as many writes as may be in flight. */
+  /** Updates `isStalled` from the writes that are left. Call it after dequeuing as many as may be in flight. */
   turned(): void {
     this.#queue.turned(this.#ports.elapsedMs());
   }
@@ -143,7 +146,7 @@ export class WriteQueue {
     for (const write of this.#queue.takeAll()) if (!write.isRefused) write.end(refusal, 0);
   }
 
-  /** Counts live nodes, caching by array identity. The result is valid only for immediate use. */
+  /** Returns a function that counts live nodes. It caches by array identity, so use it only within the current call. */
   #aliveCounter(): (nodes: readonly string[]) => number {
     const counted = new Map<readonly string[], number>();
     return (nodes) => {
@@ -156,7 +159,7 @@ export class WriteQueue {
     };
   }
 
-  /** Rejects a write that cannot succeed before it is queued. */
+  /** Builds the pending write for a group. Throws if the write cannot succeed, so that it is never queued. */
   #admit(
     { group, view, aliveOf }: SubmittedGroup,
     { levelOf, order = 'real-time', caller = NO_DEADLINE, byToken = false }: WriteRequest,
@@ -197,7 +200,10 @@ export class WriteQueue {
     return pending;
   }
 
-  /** Raises the head to the counter the client has seen, so that the write is ordered after it. */
+  /**
+   * Raises the partition's head (highest counter) to the write's floor, a counter that the client has seen, so that the
+   * write is ordered after it. Throws CLOCK_JUMP if the floor is too far ahead.
+   */
   #raiseTo(
     { partition, headMax }: PackedGroup,
     floor: number,
@@ -212,14 +218,15 @@ export class WriteQueue {
         this.#heads.raise(partition, floor);
         return;
       }
-      // A write with a head limit is refused below its floor, and resent. Each send takes a step towards it.
+      // The token's rate limit forbids the whole jump. A write with a head limit is refused while the head is below its
+      // floor, and the client resends it, so each send raises the head by one step.
       if (headMax !== undefined) {
         const step = LIMITS.tokenFloorJumpPerSecondMax;
         if (this.#floorBudget.spend(partition, step, this.#ports.elapsedMs()))
           this.#heads.raise(partition, head + step);
         return;
       }
-      // If the claim is true, this coordinator is far behind, and learns the counter from a majority.
+      // If the floor is genuine, this coordinator is far behind, and its counter round learns the head from a majority.
       if (inRealTime) return;
     }
     throw new MendlogError('CLOCK_JUMP', `counter ${floor} is too far ahead of ${head}: nothing was written`);

@@ -1,22 +1,29 @@
 /**
  * Counts replica responses to one write and decides its outcome.
  *
- * A pure state machine. An acknowledgement means that the replica has flushed the record. A verdict is final;
- * later responses only determine which replicas need a hint.
+ * This is a pure state machine, whose states are called verdicts. An acknowledgement means that the replica has flushed
+ * the record.
  *
  *   waiting --acks = needed--> acknowledged
  *           --every replica refused------------------------------------> refused
  *           --so many failed that needed is out of reach, or time is up--> unknown
  *
- * There is no "failed" verdict: a write that was sent may surface later, so its outcome is unknown unless
- * every replica reports that it stored nothing (a full disk, for example). While all responses so far are
- * refusals, the rest are awaited even if the level is out of reach. A write that cannot reach its level is
- * rejected before it is sent.
+ * Invariant: each replica counts once, and any verdict other than `waiting` is final. Later responses only determine
+ * which replicas need a hint.
+ *
+ * Example, with 2 of 3 needed: A acknowledges and B fails, so the verdict is still `waiting`. It becomes `acknowledged`
+ * if C acknowledges, and `unknown` if C fails or refuses, because A has the record.
+ *
+ * There is no "failed" verdict: a write that was sent may become visible later, so its outcome is unknown unless every
+ * replica reports that it stored nothing (a full disk, for example). While all responses so far are refusals, the rest
+ * are awaited even if the level is out of reach. A write that has too few live replicas from the start is rejected
+ * before it is sent.
  */
 
 import { assert } from '../../errors/assert.js';
 
 export type WriteVerdict = 'waiting' | 'acknowledged' | 'refused' | 'unknown';
+/** A replica's response to a write. `refused` proves that it stored nothing; after `failed` it may have the write. */
 export type ReplicaResponse = 'pending' | 'acknowledged' | 'refused' | 'failed';
 
 export class WriteQuorum {

@@ -1,5 +1,6 @@
 /**
- * Write requests and their outcomes. A request consists of groups of drafts, one partition per group.
+ * Write requests and their outcomes. A request consists of groups of drafts (records that have no version yet), one
+ * partition per group.
  *
  * A group is written as a unit: its records get consecutive counters and share one outcome.
  */
@@ -11,22 +12,37 @@ import { makeOrdinary } from '../../record/eraser.js';
 import { checkDraft } from '../../record/record.js';
 import type { WriteLevel } from '../consistency-levels.js';
 
-/** `causal` skips the counter round: a record is ordered only after those its coordinator has seen. */
+/**
+ * The ordering guarantees that a write can ask for. `real-time` orders a record after all writes acknowledged before
+ * it. `causal` skips the counter round, so a record is ordered only after those that its coordinator has seen.
+ */
 export const WRITE_ORDERS = ['real-time', 'causal'] as const;
 /** Which earlier writes a record's version is guaranteed to exceed. See the `order` option of a write. */
 export type WriteOrder = (typeof WRITE_ORDERS)[number];
 
 export interface WriteOptions {
-  /** Defaults to the partition's level, or else the coordinator's. */
+  /** The consistency level. Defaults to the partition's level, or else the coordinator's. */
   readonly level?: WriteLevel | undefined;
   readonly order?: WriteOrder | undefined;
-  /** The writer has a token, not the cluster secret, so its floors are limited (counter-advance-limit.ts). */
+  /**
+   * Whether the writer uses an access token rather than the cluster secret. How fast it can raise counters is then
+   * limited (counter-advance-limit.ts).
+   */
   readonly byToken?: boolean | undefined;
-  /** The writer has found this node behind a slow link, which the other nodes may have yet to notice. */
+  /**
+   * The ID of a node that the writer has found to be behind a slow link, which the other nodes may not have noticed
+   * yet. A replica that receives the write coordinates it itself, rather than forward it to that node.
+   */
   readonly slowNode?: string | undefined;
-  /** This process has encoded the groups, so they cannot spoil a call that also carries those of other writers. */
+  /**
+   * Whether the groups may be batched into one RPC with those of other writers. Set only if this process has encoded
+   * them, so that they cannot be malformed and fail the whole call.
+   */
   readonly mayShareCall?: boolean | undefined;
-  /** The groups consist of erasers that the coordinator's own process has made. No request can set this. */
+  /**
+   * Whether the groups consist of erasers (record/eraser.ts) made by the coordinator's own process. No client request
+   * can set this.
+   */
   readonly areErasers?: boolean | undefined;
 }
 
@@ -36,20 +52,23 @@ export type WriteOutcome =
       readonly ok: true;
       readonly firstCounter: number;
       readonly origin: string;
-      /** Replicas that had flushed the group by then. At ANY it may be 0 if only a hint was stored. */
+      /**
+       * The number of replicas that had flushed the group when it was acknowledged. At ANY, 0 if only a hint was
+       * stored.
+       */
       readonly acks: number;
       /** The consistency level that was met. */
       readonly level: WriteLevel;
     }
   | { readonly ok: false; readonly error: ErrorShape };
 
-/** Leaves space in a message for the record lengths and the envelope. */
+/** The maximum size of a group. It leaves space in a message for the record lengths and the envelope. */
 const GROUP_BYTES_MAX = LIMITS.messageBytesMax - 64 * 1024;
 
 /**
- * Rejects a group that no replica would accept, because once it is sent its outcome would be unknown, and reserves
- * the attempt number of erasers. `view`
- * covers the group's whole buffer. Throws BAD_REQUEST, TOO_LARGE or MALFORMED.
+ * Validates a group before it is sent, because afterwards a replica's rejection would leave its outcome unknown. Also
+ * keeps the drafts from using the attempt number that is reserved for erasers. `view` covers the group's whole buffer.
+ * Throws BAD_REQUEST, TOO_LARGE or MALFORMED.
  */
 export function checkDrafts({ bytes, ends }: PackedGroup, view: DataView): void {
   const records = ends.length;

@@ -34,18 +34,27 @@ const CatalogEntryShape = z.object({
   chosen: z.boolean().optional(),
 });
 
-/** A partition's current and future replica sets. */
+/** The maximum number of replica lists in a proposal: the partition's current one and its future one. */
 const CATALOG_LISTS_MAX = 2;
 
 export const catalogCalls = {
-  /** A page of entries in name order. Missing names with counters up to `forgottenTo` were dropped. */
+  /**
+   * Returns a page of catalog entries in name order. A partition that has no entry here, and whose entry elsewhere has
+   * a counter up to `forgottenTo`, was dropped.
+   */
   catalog: query(PageOfNames, { inAnyEpoch: true }).returns<{
     readonly entries: CatalogEntry[];
     readonly forgottenTo: number;
   }>(),
-  /** For a recovering node: a page of accepted entries in name order, and the ballots for the next epoch. */
+  /**
+   * Returns Paxos state for a recovering node: a page of accepted catalog entries in name order, and the ballots for
+   * the next membership epoch.
+   */
   ballots: query(PageOfNames).returns<CatalogBallots & { readonly epochs?: EpochBallots }>(),
-  /** A node of an earlier release responds with its entries only. */
+  /**
+   * Merges committed catalog entries, and handles the Paxos request that comes with them (see CatalogRequest). A node
+   * of an earlier release responds with its entries only.
+   */
   mergeCatalog: mutation(
     z.object({
       /** Entries that are already committed. */
@@ -63,7 +72,7 @@ export const catalogCalls = {
     }),
   ).returns<CatalogResponse>(),
   partition: query(PartitionOnly, FORWARDED).returns<PartitionDetails>(),
-  /** Executes a change on this node, whether or not it considers itself the leader. */
+  /** Executes a partition change on this node, whether or not it considers itself the partition's coordinator. */
   changePartition: mutation(
     z.discriminatedUnion('change', [
       PartitionOnly.extend({ change: z.literal('create'), options: PartitionOptionsShape }),

@@ -6,16 +6,16 @@ import { mutation, query } from '../peer-call.js';
 import { PartitionId, VersionShape } from '../schemas.js';
 
 export const erasureCalls = {
-  /** Has the partition's coordinator erase records. `by` names the caller, for the history. */
+  /** Asks the partition's coordinator to erase records. `by` names the caller, for the healing history. */
   erase: mutation(EraseInput.extend({ by: z.string() }), { inAnyEpoch: true }).returns<Erasure>(),
 
-  /** What this replica holds under each version. Throws NO_VOTE. */
+  /** Returns what this replica holds under each version to be erased. Throws NO_VOTE while it is recovering. */
   victims: query(
     z.object({ partition: PartitionId, versions: z.array(VersionShape).max(LIMITS.erasedVersionsMax) }),
   ).returns<Victim[]>(),
 
   wipeState: query(z.object({})).returns<WipeState>(),
 
-  /** Starts this node's part of a wipe unless it has begun, and reports on it. */
+  /** Starts this node's part of a wipe unless it has already begun, and returns its progress. */
   wipe: mutation(z.object({ id: z.string().max(200) }), { inAnyEpoch: true }).returns<NodeWipe>(),
 };

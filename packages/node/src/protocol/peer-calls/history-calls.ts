@@ -8,12 +8,12 @@ import { NoInput } from '../schemas.js';
 
 export const historyCalls = {
   healingEntries: query(NoInput, { inAnyEpoch: true }).returns<HeldHistory>(),
-  /** Keeps copies of the caller's entries, so that they can be read without it. */
+  /** Stores copies of the caller's history entries, so that they can be read while the caller is down. */
   copyEntries: mutation(z.object({ entries: z.array(EntryShape).max(HISTORY_ENTRIES_MAX) }), {
     inAnyEpoch: true,
     priority: 'replay',
   }).returns<void>(),
-  /** Takes the ID of one of the losses in `healingEntries`. */
+  /** Marks a loss as acknowledged by an operator. `id` is that of a loss returned by `healingEntries`. */
   acknowledgeLoss: mutation(z.object({ id: LossId, atMs: z.number().min(0).max(4e15) }), {
     inAnyEpoch: true,
   }).returns<void>(),

@@ -5,16 +5,23 @@ import { mutation } from '../peer-call.js';
 import { Counter, PartitionId } from '../schemas.js';
 
 export const jobCalls = {
-  /** Returns the state that the node has afterwards, which may be a later one. */
+  /**
+   * Pauses or resumes all repair. Returns the node's resulting state, which may have a later revision than the request.
+   */
   pauseRepair: mutation(z.object({ isPaused: z.boolean(), revision: Counter }), {
     inAnyEpoch: true,
   }).returns<ClusterPause>(),
-  /** Rejects with NOT_FOUND unless the node runs the job, or can resume it for a node that is down. */
+  /**
+   * Pauses or resumes one repair job. Rejects with NOT_FOUND unless the node runs the job, or can resume it for a node
+   * that is down.
+   */
   pauseJob: mutation(z.object({ jobId: z.string().max(100), isPaused: z.boolean() }), {
     inAnyEpoch: true,
   }).returns<void>(),
-  /** Has no effect if the node knows a later hold on the partition. */
+  /**
+   * Suspends or releases the repair of one partition. Has no effect if the node knows a later hold on the partition.
+   */
   holdPartition: mutation(HoldShape, { inAnyEpoch: true }).returns<void>(),
-  /** Interrupts the copy that `purge` may have begun. */
+  /** Interrupts the fetching of a partition's records that a `purge` call may have started on this node. */
   stopAdoption: mutation(z.object({ partition: PartitionId }), { inAnyEpoch: true }).returns<void>(),
 };

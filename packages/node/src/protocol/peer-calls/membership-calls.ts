@@ -18,7 +18,7 @@ import { Counter, NodeId, VersionShape } from '../schemas.js';
 import { PartitionAndCounter, PartitionOnly } from './shapes.js';
 
 export const membershipCalls = {
-  /** From a node that was started with `join`. */
+  /** Announces a node that was started with `join`, and waits to be added to the cluster. */
   announce: mutation(
     z.object({
       id: NodeId,
@@ -32,13 +32,16 @@ export const membershipCalls = {
   ).returns<void>(),
   report: query(z.object({})).returns<MemberReport>(),
   transfers: query(z.object({ to: RosterShape, gone: NodeIds })).returns<Transfer[]>(),
-  /** A Paxos request for the next epoch: to accept the value, or without one, to promise. */
+  /** A Paxos request for the next epoch: an accept request if it has a `value`, and otherwise a prepare request. */
   ballot: mutation(
     z.object({ epoch: Counter.optional(), ballot: VersionShape, value: MembershipShape.optional() }),
   ).returns<BallotResponse>(),
-  /** Responds with the store's ID once it has all that it acknowledges in earlier epochs. Throws NO_VOTE. */
+  /**
+   * Waits until the store holds every write that it will ever acknowledge in earlier epochs, and returns the store's
+   * ID. Throws NO_VOTE while the node is recovering.
+   */
   barrier: mutation(z.object({})).returns<string>(),
-  /** The records that have arrived after a cursor. Without one, only the end of the log. */
+  /** Returns the partition's records that arrived after a cursor. Without a cursor, returns only the end of the log. */
   arrivals: query(
     PartitionOnly.extend({
       after: z.object({ storeId: z.string().max(100), arrival: Counter, ordinal: Counter }).optional(),
@@ -49,7 +52,7 @@ export const membershipCalls = {
     readonly cursor: ArrivalCursor;
     readonly atEnd: boolean;
   }>(),
-  /** Trims, and returns the highest trimmed append key of each partition that has one. */
+  /** Trims partitions to the given counters, and returns the highest trimmed append key of each that has one. */
   trimmedKeys: mutation(
     z.object({ trims: z.array(PartitionAndCounter).max(LIMITS.batchGroupsMax) }),
   ).returns<{

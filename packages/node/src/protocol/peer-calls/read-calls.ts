@@ -1,4 +1,7 @@
-/** The peer calls for quorum reads of keys and ranges. */
+/**
+ * The peer calls for quorum reads of keys and ranges. A replica that is recovering a partition may lack acknowledged
+ * writes, so it rejects the calls that count toward a quorum with NO_VOTE.
+ */
 
 import { LIMITS, type Listing, type RecordKey, type TimeRanges } from '@mendlog/core';
 import type { FramesResponse, RangeDigest } from '@mendlog/core/quorum';
@@ -20,12 +23,12 @@ export const readCalls = {
   keys: query(
     z.object({ packed: Bytes, withRecords: z.boolean(), replicas: ReplicaCounts }),
   ).returns<PackedKeyResponses>(),
-  /** For each prefix, whether a put key begins with it. Throws NO_VOTE. */
+  /** Returns, for each prefix, whether a put key begins with it. Throws NO_VOTE while recovering. */
   hasPrefixes: query(
     PartitionOnly.extend({ replicas: ReplicaCount, prefixes: z.array(z.string()).max(LIMITS.rangesMax) }),
   ).returns<readonly boolean[]>(),
 
-  /** Corresponds to Store.listKeys(). Throws NO_VOTE. */
+  /** Returns a page of keys, as Store.listKeys() does. Throws NO_VOTE while recovering. */
   listKeys: query(
     PartitionOnly.extend({
       replicas: ReplicaCount,
@@ -39,14 +42,17 @@ export const readCalls = {
   list: query(
     z.object({
       ranges: z.array(z.object({ partition: PartitionId, range: RangeShape })).max(LIMITS.rangesMax),
-      /** The response is to count towards a quorum: rejects with NO_VOTE if this replica is not in sync. */
+      /** Whether the response counts toward a quorum. If so, a replica that is not in sync rejects with NO_VOTE. */
       asVote: z.boolean().optional(),
       replicas: ReplicaCount.optional(),
       /** Also asks for the first records of the first listing. Earlier releases ignore it. */
       withFrames: z.boolean().optional(),
     }),
   ).returns<{ readonly listings: Listing[]; readonly packed?: Uint8Array }>(),
-  /** As many pages as fit in a response, at least one. Throws NO_VOTE, as do `digests` and `timeRanges`. */
+  /**
+   * Returns the records of as many ranges as fit in a response, at least one. Throws NO_VOTE while recovering, as do
+   * `digests` and `timeRanges`.
+   */
   pages: query(Ranges).returns<PackedPages>(),
   digests: query(Ranges).returns<{ readonly digests: readonly RangeDigest[] }>(),
   frames: query(Versions.extend({ bytesMax: PageBytes })).returns<Packed<FramesResponse>>(),

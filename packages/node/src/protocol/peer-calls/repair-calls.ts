@@ -39,11 +39,12 @@ const Segment = z.int().min(0).max(allRows(0).to);
 export const PROOFS_PER_PAGE = 10_000;
 export const ABANDONED_CLAIMS_MAX = 256;
 
+/** Identifies a claim: a receiver's reservation of offered records for one sender, so that each is sent only once. */
 const ClaimId = z.string().max(100);
 
 const OfferShape = z.object({
   claim: ClaimId,
-  /** Earlier claims of the sender whose pages will not arrive. */
+  /** The sender's earlier claims whose records it will not send after all. */
   abandoned: z.array(ClaimId).max(ABANDONED_CLAIMS_MAX),
   groups: z
     .array(z.object({ partition: PartitionId, versions: Bytes }))
@@ -59,23 +60,30 @@ export type Offer = z.infer<typeof OfferShape>;
 export interface OfferResponse {
   /** A byte for each offered record: 1 if the replica holds it. Empty if it holds none. */
   readonly held: Uint8Array;
-  /** 0 if the others may be sent. Otherwise, offer them again after this time. */
+  /** 0 if the records that the replica lacks may be sent now. Otherwise, the time after which to offer them again. */
   readonly waitMs: number;
   /** The page size that the replica's rate limit allows. */
   readonly bytesMax: number;
 }
 
 export const repairCalls = {
-  /** Precedes `replay` and `fill`, which release the claim. See repair/transfer/intake.ts. */
+  /**
+   * Offers records by version, to learn which the replica lacks and claim those. The `replay` or `fill` that then sends
+   * them releases the claim. See repair/transfer/intake.ts.
+   */
   offer: mutation(OfferShape).returns<OfferResponse>(),
   /**
-   * A page of hints or of a session. Unlike `store`, it does not check placement, because the records may have been
-   * acknowledged. It yields to calls, unless it is urgent.
+   * Stores a page of records from hints or an anti-entropy session. Unlike `store`, it does not check that the
+   * partition is placed on this node, because the records may have been acknowledged. It yields to client requests
+   * unless it is urgent.
    */
   replay: mutation(RecordsToStore.extend({ claim: ClaimId.optional(), isUrgent: z.boolean().optional() }), {
     priority: 'replay',
   }).returns<ApplyResult>(),
-  /** Partition summaries (`sides`), and the partitions this node will soon fetch from `from` (`brought`). */
+  /**
+   * Returns this replica's summary of each partition (`sides`), and the partitions that it will soon fetch from the
+   * node `from` by itself (`brought`).
+   */
   sides: query(Partitions.extend({ from: NodeId.optional() })).returns<{
     readonly sides: readonly ReplicaSummary[];
     readonly brought: readonly string[];
@@ -92,7 +100,7 @@ export const repairCalls = {
   ).returns<{
     readonly sides: readonly ReplicaSummary[];
     readonly taken: readonly boolean[];
-    /** The number of new records of each. Earlier releases omit it. */
+    /** The number of new records in each partition. Earlier releases omit it. */
     readonly added?: readonly number[];
   }>(),
   /** Range streaming: the first page of records in a counter range, and the counter to resume from. */
@@ -101,15 +109,18 @@ export const repairCalls = {
       from: Counter,
       to: Counter,
       bytesMax: PageBytes,
-      /** The caller's BlockShipping format. Earlier releases ignore it. */
+      /** The caller's block format, if it can take compressed blocks as they are. Earlier releases ignore it. */
       format: z.string().max(100).optional(),
     }),
   ).returns<PackedRange>(),
-  /** The records for the items of a session, as many as fit in a response. */
+  /** Returns the records that an anti-entropy session asks for in `items`, as many as fit in a response. */
   items: query(z.object({ partition: PartitionId, items: Bytes, bytesMax: PageBytes })).returns<
     Packed<ItemsResponse>
   >(),
-  /** `answer` holds the sketch symbols; it is undefined if the segments hold too much for a sketch. */
+  /**
+   * Returns symbols of a set reconciliation sketch, from which the caller decodes the differences in these segments.
+   * `answer` is undefined if the segments hold too many records for a sketch.
+   */
   symbols: query(
     z
       .object({
@@ -134,7 +145,9 @@ export const repairCalls = {
   roots: query(PageOfNames).returns<{
     readonly roots: (ReplicaSummary & { readonly partition: string })[];
   }>(),
-  /** Responds when the writes that arrived before it are flushed. */
+  /**
+   * Compares partition fingerprints (fingerprint-check.ts), once the writes that arrived before the call are flushed.
+   */
   verify: query(
     z.object({
       fingerprints: Bytes.refine(({ length }) => length <= VERIFIED_MAX * FINGERPRINT_BYTES),
@@ -142,7 +155,9 @@ export const repairCalls = {
     }),
   ).returns<FingerprintResponse>(),
   proofReport: query(z.object({})).returns<ProofReport>(),
-  /** Continues a deep verification for a moment. It needs the feature `hasLosses`. */
+  /**
+   * Advances this node's part of a deep verification briefly, and returns its progress. Needs the feature `hasLosses`.
+   */
   scanBytes: query(
     z.object({
       id: z.string().max(100),
@@ -152,16 +167,16 @@ export const repairCalls = {
     }),
     { inAnyEpoch: true },
   ).returns<ScanProgress>(),
-  /** This node's proof ledger in name order, starting at the given name. */
+  /** Returns when this node's partitions were last verified and scrubbed, in name order, starting at the given name. */
   proofs: query(
     z.object({ from: z.string().max(LIMITS.partitionNameMax), limit: z.int().min(1).max(PROOFS_PER_PAGE) }),
     { inAnyEpoch: true },
   ).returns<{ readonly proofs: readonly PartitionProof[] }>(),
-  /** The result of a verification, as of `ageMs` before it was sent. */
+  /** Tells a replica whether these partitions were found equal, as of `ageMs` before the call was sent. */
   verified: mutation(
     Partitions.extend({ isEqual: z.boolean(), ageMs: z.number().min(0), sentAtMs: z.number() }),
   ).returns<void>(),
-  /** For records of which no replica has an intact copy. */
+  /** Returns placeholders (version, key and hash, but no value) for records of which no replica has an intact copy. */
   placeholders: query(Versions).returns<{ readonly placeholders: readonly Placeholder[] }>(),
   /** Queues a repair job here, for a node that found missing records or received a repair request. */
   repair: mutation(
@@ -172,10 +187,11 @@ export const repairCalls = {
       priority: z.int().optional(),
     }),
   ).returns<{ readonly jobId: string }>(),
-  /** This and the next correspond to the methods of Store. */
+  /** Raises the fence, the counter at or below which this replica rejects new writes. See Store.fence(). */
   fence: mutation(PartitionAndCounter.extend({ purgedTo: Counter })).returns<{ readonly raised: boolean }>(),
+  /** Raises the purge watermark. See Store.purge() and repair/anti-entropy/purge-adoption.ts. */
   purge: mutation(PartitionAndCounter).returns<void>(),
-  /** A digest of this replica's records up to `upTo`. Without it, only the fence and the purge watermark. */
+  /** Returns this replica's fence and purge watermark and, if `upTo` is given, a digest of its records up to it. */
   purgeDigest: query(z.object({ partition: PartitionId, upTo: Counter.optional() })).returns<PurgeDigest>(),
   tree: query(z.object({ partition: PartitionId, reach: Counter }), { inAnyEpoch: true }).returns<TreeView>(),
   /** Compares this replica with another node's. */

@@ -17,15 +17,21 @@ import { Bytes, Counter } from '../schemas.js';
 import { PartitionAndCounter, PartitionOnly } from './shapes.js';
 
 export const retentionCalls = {
-  /** This and the next correspond to the methods of Store. */
+  /** Trims this replica up to a counter. See Store.trim(). */
   trim: mutation(PartitionAndCounter.extend({ retried: Bytes.optional() })).returns<void>(),
+  /** Returns the keys, attempts and versions of the trimmed appends that were retries. See Store.retriedAppends(). */
   retriedAppends: query(PartitionOnly).returns<{ readonly packed: Uint8Array }>(),
-  /** For retention rules: see ReplicaUsage. */
+  /**
+   * Returns partition sizes for retention rules. ReplicaUsage serves this call, `slices`, `clearance` and `deletions`.
+   */
   sizes: query(SizesRequest).returns<ReplicaSize[]>(),
   slices: query(SlicesRequest).returns<ReplicaSlices[]>(),
   clearance: mutation(ClearanceRequest).returns<Clearance>(),
   deletions: query(z.object({ expiries: z.array(Expiry).max(SURVEYED_MAX) })).returns<Deletion[]>(),
-  /** How far a consumer at this place has handled the records of some counters. Throws NO_VOTE. */
+  /**
+   * Returns the counter, within `from` to `to`, up to which a consumer at the tail position `place` has handled every
+   * record. Throws NO_VOTE while recovering.
+   */
   handled: query(
     PartitionOnly.extend({ place: ArrivalShape, from: Counter, to: Counter }),
   ).returns<Handled>(),

@@ -1,4 +1,4 @@
-/** What the peer calls of several subjects have in common. */
+/** Schemas and types that several groups of peer calls share. */
 
 import { LIMITS } from '@mendlog/core';
 import { z } from 'zod';
@@ -20,7 +20,7 @@ export const Versions = z.object({
   versions: z.array(VersionShape).max(LIMITS.batchRecordsMax),
 });
 
-/** The size at which a page of healing ends. Earlier releases omit and ignore it. */
+/** The byte limit of a page of records that is fetched for repair. Earlier releases omit and ignore it. */
 export const PageBytes = z
   .int()
   .min(1)
@@ -36,13 +36,13 @@ const Source = z.union([z.literal('repair'), z.object({ purgedTo: Counter })]);
  */
 export const ReplicaCount = z.int().min(0);
 
-/** One count per group. */
+/** The replica count that the caller assumes for each group of a request. See ReplicaCount. */
 export const ReplicaCounts = z.array(ReplicaCount).max(LIMITS.batchGroupsMax).optional();
 
 export const RecordsToStore = z.object({ packed: Bytes, source: Source.optional(), replicas: ReplicaCounts });
 
-/** Frames, packed as one group. */
+/** A result whose `frames` (encoded records) are packed into one buffer for the wire. */
 export type Packed<Result> = Omit<Result, 'frames'> & { readonly packed: Uint8Array };
 
-/** A client's request that another node passes on. */
+/** The policy of a peer call that forwards a client's request. */
 export const FORWARDED = { inAnyEpoch: true, servedBy: 'members' } as const;

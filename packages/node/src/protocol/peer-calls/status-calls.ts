@@ -42,8 +42,9 @@ const HandshakeRequest = z.object({
 
 export const statusCalls = {
   /**
-   * `from` names a sender that is listening, and `to` the addressee, which earlier releases omit. An empty request has no
-   * effects. Rejects with BAD_CONFIG if the sender is not a valid peer.
+   * Checks that a peer is alive, and exchanges node state with it. `from` names the sender once it is listening. `to`
+   * names the addressee; earlier releases omit it. An empty request has no side effects. Rejects with BAD_CONFIG if the
+   * sender is not a valid peer.
    */
   heartbeat: query(
     z.object({

@@ -8,19 +8,21 @@ import { mutation, query } from '../peer-call.js';
 import { NoInput } from '../schemas.js';
 
 export const tokenCalls = {
-  /** The node's token ids and revocations, omitted if its digest equals `unless`. */
+  /**
+   * Returns the digest of the node's tokens and, if it differs from `unless`, a summary of their IDs and revocations.
+   */
   tokenSummary: query(z.object({ unless: z.string().max(100).optional() })).returns<{
     readonly digest: string;
     readonly summary?: readonly TokenStatus[] | undefined;
     readonly isComplete: boolean;
   }>(),
-  /** The known tokens among the first `count` of these ids: as many as fit in a page. */
+  /** Returns the known tokens with these IDs, as many as fit in a page. `count` is how many IDs the page covers. */
   tokenPage: query(z.object({ ids: z.array(TokenId).max(LIMITS.tokensMax) }), { inAnyEpoch: true }).returns<{
     readonly tokens: readonly TokenEntry[];
     readonly count: number;
   }>(),
   /** All access tokens in one response, for earlier releases. */
   tokens: query(NoInput, { inAnyEpoch: true }).returns<{ readonly tokens: readonly TokenEntry[] }>(),
-  /** Responds when the tokens are flushed. */
+  /** Stores tokens and revocations from a peer. Responds when they are flushed. */
   learnTokens: mutation(z.object({ tokens: z.array(TokenEntryShape).max(LIMITS.tokensMax) })).returns<void>(),
 };

@@ -15,7 +15,10 @@ export const writeCalls = {
   write: mutation(BatchWriteInput, FORWARDED).returns<PackedOutcomes>(),
   /** A forwarded append with an idempotency key. Earlier releases respond with NOT_FOUND. */
   appendOnce: mutation(KeyedAppendInput, FORWARDED).returns<KeyedResult>(),
-  /** Writes are FENCED if the partition is placed elsewhere, or its placement is being decided. */
+  /**
+   * Stores versioned records on this replica, and responds when they are flushed. Writes are refused as FENCED if the
+   * partition is placed on other nodes, or its placement is still being decided.
+   */
   store: mutation(RecordsToStore).returns<Acknowledgement>(),
   /** A fast-path write: like `store`, but stores nothing unless this replica knows only lower counters. */
   propose: mutation(z.object({ packed: Bytes, replicas: ReplicaCounts })).returns<{

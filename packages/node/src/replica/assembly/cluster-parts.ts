@@ -23,7 +23,9 @@ import { ReplicaRecovery } from '../../repair/recovery/replica-recovery.js';
 import type { ReplicationContext } from './config.js';
 
 export interface ClusterParts<Calls extends PeerCalls = PeerCalls> {
-  /** Random for each start: the origin of the versions that this process assigns. */
+  /**
+   * The origin (the part after the counter) of the versions that this process assigns. Random, and new at each start.
+   */
   readonly incarnation: string;
   readonly view: MembershipView;
   readonly membershipLedger: MembershipLedger;

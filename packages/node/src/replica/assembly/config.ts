@@ -27,15 +27,16 @@ export interface ReplicationContext extends ReplicationConfig, ReplicationPorts 
   readonly store: CompleteStore;
   /** Times the writes to `store`. */
   readonly diskMonitor: DiskMonitor;
-  /** Records the healing history. Like the next field, it is missing if the node keeps no healing history. */
+  /** Records the healing history. Undefined if the node keeps none. */
   readonly recorder?: HealingRecorder;
+  /** Counts delivered records for the healing history. Undefined if the node keeps none. */
   readonly deliveries?: DeliveryCounter;
   readonly holdsFile?: HoldsFile | undefined;
-  /** Keys the record hashes. */
+  /** The secret with which record hashes are keyed. */
   readonly secret: Uint8Array;
   /** The credentials for other nodes, in the order in which they are tried. */
   readonly keys: readonly [PeerKey, ...PeerKey[]];
   readonly secretCheck: string;
-  /** See Heartbeat. */
+  /** The hash secret, encrypted under each accepted cluster secret. Undefined while it is the cluster secret itself. */
   readonly sealedSecret?: readonly string[] | undefined;
 }

@@ -1,4 +1,7 @@
-/** The last stage of a replica: it changes the members of the cluster. Its timers start with the first change. */
+/**
+ * The last stage of a replica's startup: the components that carry out membership changes (moves). Their timers start
+ * with the first change.
+ */
 
 import { MendlogError, toMendlogError } from '@mendlog/core';
 import { layoutText, type NodeFacts } from '@mendlog/core/cluster';
@@ -21,9 +24,15 @@ export interface MoveParts {
   readonly ownReport: () => MemberReport;
   /** Handles the announcement of a node that was started with `join`. Throws BAD_CONFIG. */
   onAnnounced(node: NodeFacts): void;
-  /** Call when this node may have an epoch to act on or a proposal to finish. */
+  /**
+   * Starts the periodic tasks that carry out membership changes, unless they are running. Call it when this node may
+   * have an epoch to act on or a proposal to finish.
+   */
   watchMoves(): void;
-  /** Call once the node listens. A node that waits to be added keeps announcing itself from then on. */
+  /**
+   * Starts the periodic announcements of a node that waits to be added, and does nothing on any other node. Call it
+   * once the node is listening.
+   */
   announce(): Promise<void>;
   closeMoves(): Promise<void>;
 }
@@ -115,7 +124,7 @@ export function startMoveParts(
         nodes: peers.nodeIds,
       });
     if (move === undefined) warnWithoutSeeds();
-    // The worker reports a failure when it tries again.
+    // A failed flush is ignored here: the move worker tries again, and reports the error then.
     membershipLedger.flush().catch(() => {});
     void stopAnnouncing();
     watchMoves();

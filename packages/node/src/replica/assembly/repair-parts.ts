@@ -1,4 +1,4 @@
-/** The second stage of a replica: everything that finds and repairs differences in the background. */
+/** The second stage of a replica's startup: everything that finds and repairs differences in the background. */
 
 import type { FingerprintSource, StoreIntegrity } from '@mendlog/core';
 import { tasksOf } from '@mendlog/transport/tasks';
@@ -31,7 +31,7 @@ import type { ReplicationContext } from './config.js';
 export interface RepairParts {
   readonly transfers: Transfers;
   readonly integrity: StoreIntegrity;
-  /** Set if this node runs the divergence detector. */
+  /** The partition fingerprints that the divergence detector compares. Undefined if this node does not run it. */
   readonly fingerprints: FingerprintSource | undefined;
   readonly detector: DivergenceDetector | undefined;
   readonly ledger: ChangedPartitions;
@@ -113,7 +113,7 @@ export function startRepairParts(parts: ReplicationContext & ClusterParts): Repa
       fingerprints,
       ledger,
       status: () => ({ votes: recovery.greeting.votes, hintsFor: hints.targets, hasFingerprints: true }),
-      // New replicas copy by themselves in the joint phase.
+      // In the joint phase of a membership change, new replicas are expected to differ, and copy records by themselves.
       isPaused: () => antiEntropy.isPaused || peers.view.isJoint,
       repair(partition, differing) {
         parts.recorder?.differenceFound(partition, differing);

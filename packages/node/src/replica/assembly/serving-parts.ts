@@ -1,4 +1,4 @@
-/** The third stage of a replica: it coordinates reads, writes and changes of partitions. */
+/** The third stage of a replica's startup: the components that coordinate reads, writes and partition changes. */
 
 import { NO_VOTE } from '@mendlog/core/quorum';
 import { tasksOf } from '@mendlog/transport/tasks';

@@ -8,7 +8,10 @@ import type { Replica } from '../replica-lifecycle.js';
 
 export function membershipHandlers(replica: Replica): Handlers<typeof membershipCalls> {
   const { self: nodeId, store, view, recovery, membershipLedger } = replica;
-  /** A move's status shows an error beside the node that has made the call. */
+  /**
+   * Rethrows an error with this node's ID in its message, because the status of a membership change would otherwise
+   * attribute it to the calling node.
+   */
   const withNodeId = (cause: unknown): never => {
     const { code, message, details } = toMendlogError(cause);
     throw new MendlogError(code, `on ${nodeId}, ${message}`, { details, cause });

@@ -19,7 +19,10 @@ export function repairHandlers(replica: Replica): Handlers<typeof repairCalls> {
   const { purges, integrity, fingerprints, trees, merkle } = replica;
   const roots = new RootPages(store);
   const { intake } = replica.transfers;
-  /** The caller requests no further page until it has this one, so holding it back yields to calls. */
+  /**
+   * Reads a page, and delays the response while client requests are being served. That slows the whole transfer,
+   * because the caller requests no further page until it has this one.
+   */
   const paced = async <Page extends { readonly packed: Uint8Array }>(read: () => Page): Promise<Page> => {
     const slices = intake.pacer.begin();
     const page = read();
@@ -31,7 +34,7 @@ export function repairHandlers(replica: Replica): Handlers<typeof repairCalls> {
     replay({ packed, source, claim, isUrgent }) {
       const groups = decodePacked(packed);
       const take = () => intake.store(groups, { source, isUrgent }).finally(() => intake.release(claim));
-      // The store cannot tell hints from writes.
+      // Count replayed hints here for the healing history, because the store cannot tell them from writes.
       return source === undefined && replica.deliveries
         ? replica.deliveries.count('hints-replayed', groups, take)
         : take();

@@ -30,7 +30,10 @@ export function statusHandlers(replica: Replica & NodeReports): Handlers<typeof 
   const { catalog, clocks, tokens, tokenSync, appendKeys, fingerprints, hints, sealedSecret } = replica;
   const { totals, history, repairPause } = replica;
   const { rate } = replica.transfers.intake;
-  /** Only a node of this cluster may bring an epoch. Throws BAD_CONFIG. */
+  /**
+   * Adopts a later epoch from a heartbeat request, after checking that the sender belongs to this cluster. Throws
+   * BAD_CONFIG if it does not.
+   */
   const follow = (sender: HeartbeatRequest, state: Membership | undefined): void => {
     try {
       admission.expectCompatible(sender);
@@ -57,7 +60,8 @@ export function statusHandlers(replica: Replica & NodeReports): Handlers<typeof 
       const request = isPeer() ? sender : undefined;
       if (request !== undefined && url !== undefined) peers.advertised(request.node, url);
       if (from !== undefined) peers.heardFrom(from);
-      // This node sends no heartbeats to an unlisted sender, so it could never confirm what that one remembers.
+      // A request without `to` may have been meant for another node, so what it says about this store needs confirming
+      // by a heartbeat from this node. An unlisted sender gets no heartbeats, so its request is taken as it is.
       if (request !== undefined)
         historyChecks?.onRequest(request, {
           mayBeMisdirected: to === undefined && peers.nodeIds.includes(request.node),

@@ -10,13 +10,16 @@ import { setAside } from './data-dir/set-aside.js';
 import { LmdbStore, type ReplaceStore } from './store/lmdb-store.js';
 import { setDamagedStoreAside } from './store/record-damage.js';
 
-/** Migrates an earlier store format first. Rejects like migrateStore() and LmdbStore.open(). */
+/** Opens a store, after migrating it if it has an earlier format. Rejects like migrateStore() and LmdbStore.open(). */
 export async function openMigrated(options: MigrationOptions, replace?: ReplaceStore): Promise<LmdbStore> {
   await migrateStore(options, replace);
   return LmdbStore.open(options, replace);
 }
 
-/** Rejects like openMigrated(), and with LOG_DAMAGED only if too many stores are set aside. */
+/**
+ * Opens a store, and replaces it with an empty one if it is too damaged. Rejects like openMigrated(), but with
+ * LOG_DAMAGED only if too many stores are set aside already.
+ */
 export function openStore(options: MigrationOptions): Promise<LmdbStore> {
   return openMigrated(options, (damage) => {
     const place = setDamagedStoreAside(options.dataDir, damage);
@@ -33,7 +36,7 @@ export function isUnused(store: LmdbStore): boolean {
   return store.catalog().length + store.hintTargets().length === 0;
 }
 
-/** The store must be closed. Returns where it is now. */
+/** Moves an unused store, which must be closed, to `set-aside/`. Returns its new path. */
 export function setAsideUnused(dataDir: string, node: string): string {
   const lock = lockDataDir(dataDir, { node });
   try {

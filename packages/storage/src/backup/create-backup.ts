@@ -4,8 +4,9 @@
  *   copy the journal --> the database --> the segment files --> open the copy, checkpoint and close it
  *                    --> flush and hash the files --> write the manifest, last
  *
- * The database is a snapshot, and at least as new as the checkpoint that the copied journal continues. No segment
- * file is deleted meanwhile, so all that it refers to are there. It works on a full disk too, with a longer journal.
+ * The database is a snapshot, and at least as new as the checkpoint that the copied journal continues. No segment file
+ * is deleted meanwhile, so every file that the snapshot refers to exists. A backup also works if the store's disk is
+ * too full for a checkpoint: the copied journal is then longer.
  */
 
 import { randomUUID } from 'node:crypto';
@@ -59,13 +60,13 @@ export interface BackupSource {
   readonly nodeId: string;
   readonly storeId: string;
   readonly logId: string;
-  /** Identifies the secret that its record hashes are keyed with. */
+  /** Identifies the secret that the store's record hashes are keyed with. */
   readonly secretCheck?: string | undefined;
   readonly sealedSecret?: readonly string[] | undefined;
   readonly cluster?: ClusterIdentity | undefined;
-  /** The store was in sync when the backup began. */
+  /** Whether the store was in sync, rather than recovering, when the backup began. */
   readonly complete?: boolean;
-  /** The changes that were acknowledged when the backup began. */
+  /** The store's count of acknowledged changes when the backup began. The copy must have at least as many. */
   readonly changes: number;
   copyDatabase(to: string): Promise<void>;
   /** Opens the copy as a store, and reports any corruption to `onDamage`. */
@@ -126,13 +127,16 @@ export async function backUpStore(
   }
 }
 
-/** Last, so that the backup has the latest revocations. A corrupt file is left out, as a start would do. */
+/**
+ * Copies the access tokens. Call it last, so that the backup has the latest revocations. A corrupt file is left out,
+ * since a starting node would not use it either.
+ */
 function copyTokens(dataDir: string, folder: string): void {
   const stored = peekTokens(dataDir);
   if (stored !== undefined) saveTokens(folder, stored);
 }
 
-/** A backup inside the data directory would be lost together with the data. */
+/** Throws BAD_CONFIG if the backup is inside the data directory, where it would be lost together with the data. */
 function checkIsOutside(dataDir: string, folder: string): void {
   const path = relative(resolve(dataDir), resolve(folder));
   // The path is absolute if it is on another Windows drive.
@@ -156,7 +160,7 @@ async function copyLog(
   );
   checkDiskSpace(folder, bytesInAll);
   mkdirSync(to);
-  // Synchronously, so that at most one commit is being written, as in a crash.
+  // Copy the journal synchronously, so that at most one commit is partly written, as after a crash.
   for (const name of JOURNAL_FILES) writeFileSync(join(to, name), readFileSync(join(from, name)));
   let bytes = 0;
   // An error of the caller's onProgress fails the backup.
@@ -173,7 +177,7 @@ async function copyLog(
     for (const name of segments()) {
       signal?.throwIfAborted();
       await copyFile(join(from, name), join(to, name), constants.COPYFILE_FICLONE).catch((cause: unknown) => {
-        // Its deletion had begun before the backup.
+        // A file that has vanished is not needed: its deletion began before the backup did.
         if (existsSync(join(from, name))) throw cause;
       });
       bytes += bytesOf(join(to, name));

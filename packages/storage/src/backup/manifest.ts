@@ -72,7 +72,10 @@ export function writeManifest(
   return manifest;
 }
 
-/** Throws BACKUP_INVALID, or FORMAT_UNKNOWN where another version of Mendlog made the backup. */
+/**
+ * Reads and verifies a backup's manifest. Throws BACKUP_INVALID, or FORMAT_UNKNOWN if this version of Mendlog does not
+ * support the backup's format.
+ */
 export function readManifest(folder: string): BackupManifest {
   const path = join(folder, MANIFEST_FILE);
   if (!existsSync(path)) {

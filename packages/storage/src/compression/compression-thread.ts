@@ -1,4 +1,7 @@
-/** Compresses blocks in a worker thread, so that this does not compete with requests. The stores of a process share it. */
+/**
+ * Compresses blocks in a worker thread, so that this does not compete with requests. The stores of a process share the
+ * threads.
+ */
 import { availableParallelism } from 'node:os';
 import { messageOf } from '@mendlog/core';
 import { HelperThread } from '@mendlog/transport/threads';
@@ -6,12 +9,15 @@ import type { EncodedBlock } from '../engine/encoding/block-encoding.js';
 import { compressBlocks } from '../engine/encoding/compress-blocks.js';
 import type { Frames } from '../engine/encoding/frames.js';
 
-/** A smaller job takes a few milliseconds, which is not worth a thread. */
+/**
+ * The job size from which a worker thread is started. A smaller job takes a few milliseconds, which is not worth a
+ * thread.
+ */
 const THREAD_BYTES_MIN = 256 * 1024;
 const THREAD_BLOCKS_MIN = 32;
-/** Once it runs, it takes all but the smallest. */
+/** The job size from which a worker thread that is already running is used. */
 const JOB_BYTES_MIN = 16 * 1024;
-/** A second thread helps when the first is this far behind. Two keep up with all that a node can receive. */
+/** The backlog of jobs at which a second thread is used. Two threads keep up with all that a node can receive. */
 const BACKLOG_JOBS = 4;
 const THREADS_MAX = 2;
 
@@ -28,7 +34,10 @@ export class CompressionThread {
     this.#threads = Array.from({ length }, () => new HelperThread(main, 'mendlog-compression'));
   }
 
-  /** Uses the calling thread if the other cannot run, as under Node.js's permission model. */
+  /**
+   * Compresses blocks. Uses the calling thread for a small job, or if no worker thread can run, as under Node.js's
+   * permission model.
+   */
   async compress(blocks: readonly Frames[]): Promise<EncodedBlock[]> {
     const thread = this.#threadFor(blocks);
     if (thread === undefined) return compressBlocks(blocks);
@@ -51,8 +60,9 @@ export class CompressionThread {
   }
 
   /**
-   * Any thread's first job costs about half a second of CPU time, to load and compile the encoder. So while one is
-   * starting, it takes all jobs: neither a second thread nor the calling one would finish them sooner.
+   * Chooses the worker thread for a job, or returns undefined to use the calling thread. Any thread's first job costs
+   * about half a second of CPU time, to load and compile the encoder. So while one is starting, it takes all jobs:
+   * neither a second thread nor the calling one would finish them sooner.
    */
   #threadFor(blocks: readonly Frames[]): Thread | undefined {
     const thread = this.#threads.reduce((best, next) =>
@@ -73,7 +83,10 @@ export class CompressionThread {
   }
 }
 
-/** The path also holds from `src`, where a thread could not load TypeScript. */
+/**
+ * The process's shared instance. Its path points into `dist` even when this runs from `src`, because a worker thread
+ * could not load TypeScript.
+ */
 export const compressionThread = new CompressionThread(
   new URL('../../dist/compression/thread-main.js', import.meta.url),
 );

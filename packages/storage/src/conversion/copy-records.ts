@@ -1,4 +1,7 @@
-/** Copies the records of a legacy store to their old positions in a new one, and compares the digests of the two. */
+/**
+ * Copies the records of a legacy store to a new store, keeping their positions in the arrival order, and compares the
+ * digests of the two.
+ */
 
 import { isSameRow, packItems, ROW_BYTES } from '@mendlog/core';
 import type { BlockStore } from '../engine/block-store.js';
@@ -23,12 +26,12 @@ export interface CopyContext {
 
 const BATCH_BYTES = 512 * 1024;
 
-/** Continues after the records that the target has. */
+/** Copies the live records. Skips those that the target already has from an interrupted migration. */
 export async function copyRecords(context: CopyContext): Promise<void> {
   const { source, survey, target, pace } = context;
   const [live, batch] = [new LiveRecords(source, survey), new RecordBatch(context)];
   const done = target.lastTakenPosition;
-  // Each is compared when the target has exactly what its index covers.
+  // Compare each partition at the point where the target has exactly the records that its old index covers.
   const uncompared = [...source.partitions.values()]
     .flatMap((partition) => (partition.indexed === undefined ? [] : { partition, ...partition.indexed }))
     .filter(({ applied }) => applied >= arrivalAt(done))
@@ -51,7 +54,10 @@ export async function copyRecords(context: CopyContext): Promise<void> {
   await compareBefore(Number.POSITIVE_INFINITY);
 }
 
-/** Where the roots differ, the segments must agree, except for those with a pending removal or a lost hash. */
+/**
+ * Whether a copied partition matches the digests in the old index. If the root digests differ, the segments must agree,
+ * except for those with a pending trim or purge, or with a record whose hash is lost.
+ */
 async function hasSameDigests(
   { source, survey, target, pace }: CopyContext,
   partition: LegacyPartition,
@@ -92,7 +98,10 @@ class RecordBatch {
     if (this.#bytes >= BATCH_BYTES) await this.flush();
   }
 
-  /** One command at a time, so that a failure leaves no gap for a resumed migration to skip. */
+  /**
+   * Writes the batched records, one command at a time, so that a failure leaves no gap that a resumed migration would
+   * skip.
+   */
   async flush(): Promise<void> {
     const { source, target } = this.#context;
     const parts = consecutive(this.#records, ({ placeholder }) => placeholder !== undefined);

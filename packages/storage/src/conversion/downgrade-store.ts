@@ -20,15 +20,15 @@ import { type MigrationOptions, migrateLocked } from './migrate-store.js';
 import { writeLegacyLog } from './write-legacy-log.js';
 
 export interface DowngradeOptions extends MigrationOptions {
-  /** Defaults to the oldest that can hold the directory. */
+  /** The store format to convert to. Defaults to the oldest that can represent the directory's data. */
   readonly format?: typeof OLDEST_FORMAT | typeof CHECKED_FORMAT | undefined;
 }
 
-/** What the log and its index take for each byte of a frame, and for each record. */
+/** Estimates of the disk space that the old format's log and index take: per byte of a frame, and per record. */
 const EXPANSION = 1.3;
 const RECORD_BYTES = 90;
 
-/** Resolves to the new format. It is safe to interrupt and repeat. */
+/** Downgrades a data directory, and resolves to its new store format. It is safe to interrupt and repeat. */
 export async function downgradeStore(options: DowngradeOptions): Promise<number> {
   const { dataDir, nodeId, onDamage = () => {} } = options;
   const lock = lockDataDir(dataDir, { node: nodeId });
@@ -87,7 +87,8 @@ async function writeDowngraded(store: LmdbStore, options: DowngradeOptions): Pro
       );
     return format;
   } catch (cause) {
-    // While the disk is still full, because LMDB reports that as an I/O error.
+    // Classify the error before freeing space: LMDB reports a full disk as an I/O error, so diskError() checks the free
+    // space.
     const error = diskError(cause, join(dataDir, 'log'));
     discardNextLog(dataDir);
     throw error;
@@ -103,7 +104,10 @@ function obstacleToOldest(store: LmdbStore, { sealedSecret }: StoreMeta): string
   return waiting && `the partition ${waiting.partition} waits for a consumer (waitFor)`;
 }
 
-/** Throws BAD_CONFIG. Earlier releases would refuse such a catalog entry from each other. */
+/**
+ * Throws BAD_CONFIG if any partition has this option. Nodes of earlier releases would reject such a catalog entry from
+ * each other.
+ */
 function expectNoOption(store: LmdbStore, name: 'timeZone' | 'logFormat', flag: string): void {
   const { partition } =
     store.catalog().find(({ options, accepted }) => options[name] ?? accepted?.options[name]) ?? {};
@@ -114,7 +118,7 @@ function expectNoOption(store: LmdbStore, name: 'timeZone' | 'logFormat', flag: 
     );
 }
 
-/** Throws BAD_CONFIG. */
+/** Throws BAD_CONFIG if the cluster has retention rules, which earlier releases do not support. */
 function expectNoRules(store: LmdbStore): void {
   if (store.catalog().some(({ options, accepted }) => options.rules ?? accepted?.options.rules))
     throw new MendlogError(

@@ -42,8 +42,8 @@ export interface MigrationOptions extends NextLogOptions {
 const INCOMPLETE = 'holds an incomplete migration; run mendlog migrate again';
 
 /**
- * Resolves to whether the directory had an earlier format. Rejects with LOG_DAMAGED only if the old log is unusable
- * and there is no `replace`.
+ * Migrates a data directory if it has an earlier store format, and resolves to whether it did. Rejects with LOG_DAMAGED
+ * only if the old log is unusable and there is no `replace`.
  */
 export async function migrateStore(options: MigrationOptions, replace?: ReplaceStore): Promise<boolean> {
   const { dataDir, nodeId, address } = options;
@@ -114,9 +114,9 @@ async function convert(
   await Promise.all([source.log.close(), source.index?.close()]);
   if (source.log.hasLoss) setJournalAside(dataDir, ['journal']);
   if (source.losses.length > 0) new LossFile(folder).add({ cause: 'damaged journal' });
-  // A downgrade has left it.
+  // Delete any stopped.json that a downgrade has left, since it is outdated.
   forgetCleanStop(folder);
-  // The store ID vouches for all acknowledged writes.
+  // A store ID promises that the store has all writes acknowledged under it, so a store with losses gets a new one.
   const renewal = source.losses.length > 0 && {
     storeId: randomUUID(),
     isRenewed: true,
@@ -132,14 +132,20 @@ async function convert(
   for (const what of source.losses) onDamage?.(what);
 }
 
-/** Opening the store reports a meta.json that cannot be read. */
+/**
+ * Whether a data directory has an earlier store format or an unfinished conversion. Returns false if meta.json cannot
+ * be read, which opening the store reports.
+ */
 export function needsMigration(dataDir: string): boolean {
   const meta = metaOf(dataDir);
   if (meta === undefined || meta.refusal !== undefined) return false;
   return meta.format < BLOCK_FORMAT || meta.switchingTo !== undefined;
 }
 
-/** The directory must be empty, or hold an interrupted migration. */
+/**
+ * Creates and locks the target directory of a migration, and copies the small files to it. The directory must be empty,
+ * or hold an interrupted migration.
+ */
 function prepareTarget(folder: string, meta: StoreMeta, dataDir: string): DataDirLock {
   makeDataDir(folder);
   const isEmpty = readdirSync(folder).every(
@@ -171,7 +177,7 @@ function migrationFailure(cause: MendlogError, dataDir: string): MendlogError {
       `${start}: there is no room for a compressed copy of its live records. Free some space, or write the copy to another disk with: mendlog migrate --data ${dataDir} --to DIRECTORY`,
       { cause },
     );
-  // LOG_DAMAGED would have the intact old log set aside.
+  // Do not pass on LOG_DAMAGED, which would make the caller set the intact old log aside.
   if (cause.code === 'LOG_DAMAGED')
     return new MendlogError(
       'DISK_FAILED',

@@ -28,11 +28,11 @@ import type { LmdbStore } from '../store/lmdb-store.js';
 type HashedRecord = Parameters<typeof encodeEntry>[0][number];
 
 const COMMIT_BYTES = 32 * 1024 ** 2;
-/** The memory of a record beside its frame. */
+/** The memory overhead of a buffered record, in addition to its frame. */
 const RECORD_BYTES = 300;
 const PAGE_HINTS = 64;
 
-/** Resolves, once the log is flushed, to the number of records that were corrupt in the store. */
+/** Writes and flushes the old-format log. Resolves to the number of records that were corrupt in the store. */
 export async function writeLegacyLog(
   store: LmdbStore,
   path: string,
@@ -54,8 +54,9 @@ export async function writeLegacyLog(
 }
 
 /**
- * An entry may get records from blocks that are far apart, so each commit adds to what the earlier ones have written.
- * Returns the number of corrupt records.
+ * Writes all records as log entries, one per arrival number. An entry may get records from blocks that are far apart,
+ * so each commit merges its records into the entries that earlier commits have written. Returns the number of corrupt
+ * records.
  */
 function writeEntries(
   root: RootDatabase,
@@ -100,7 +101,7 @@ function writeHints(root: RootDatabase, store: LmdbStore, checksum: Checksum): v
         const hints: StoredHintBatch[] = store.hints({ target, after, limit: PAGE_HINTS });
         for (const hint of hints) {
           const key: HintKey = [target, hint.sequence];
-          // A corrupt one stays corrupt, by a checksum that cannot match.
+          // Keep a corrupt hint marked as corrupt, by giving it a checksum that cannot match.
           table.putSync(key, {
             ...storedHint(key, hint, checksum),
             ...(hint.isDamaged && { payloadChecksum: Buffer.of(0) }),

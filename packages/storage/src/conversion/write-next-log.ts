@@ -22,20 +22,20 @@ interface MigrationProgress {
 }
 
 export interface NextLogOptions extends LmdbStoreOptions {
-  /** A later migration continues where an aborted one has stopped. */
+  /** Aborts the migration. A later migration continues where this one has stopped. */
   readonly signal?: AbortSignal | undefined;
   /** Called many times a second. */
   readonly onProgress?: (progress: MigrationProgress) => void;
 }
 
 interface NextLog {
-  /** The data directory that gets it. */
+  /** The data directory to write the new log to. */
   readonly folder: string;
   readonly storeId: string;
   readonly identity: StoreIdentity;
 }
 
-/** Work between two turns of the event loop. */
+/** How long the migration works before yielding to the event loop. */
 const TURN_MS = 20;
 
 export async function writeNextLog(
@@ -128,7 +128,7 @@ async function readBack(target: BlockStore, pace: CopyContext['pace']): Promise<
 
 function reportMismatch(source: LegacyStore, partition: string, { dataDir, onDamage }: NextLogOptions): void {
   const what = `the records of ${partition} differ from the digests in the old index`;
-  // An index without checksums is the likelier one to be wrong.
+  // If the old index has no checksums, it is more likely to be wrong than the log, so only warn.
   if (source.index?.hasChecksums !== true) onDamage?.(`${what}; they are taken from the log`);
   else
     throw new MendlogError(

@@ -8,7 +8,10 @@ export function checkedJson(name: string, content: object): string {
   return `${JSON.stringify({ ...content, checksum: checksumOf(name, content) }, null, 2)}\n`;
 }
 
-/** Throws unless the checksum matches, or the file has none and matches the `legacy` schema. */
+/**
+ * Parses a checksummed JSON file. Throws unless the checksum matches, or the file has none and matches the `legacy`
+ * schema.
+ */
 export function parseCheckedJson(name: string, text: string, legacy: z.ZodType): unknown {
   const parsed: unknown = JSON.parse(text);
   const { checksum, ...content } = Fields.safeParse(parsed).data ?? {};

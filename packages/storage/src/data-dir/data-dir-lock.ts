@@ -5,8 +5,8 @@
  * linked into place once written and locked, and unlinked before it is unlocked. An unlocked file was
  * therefore left by a dead owner, and the first process to lock it removes it.
  *
- * Releases up to 1efed09 took no lock and relied on the PID and start time at the beginning of the file.
- * Those are still written to keep such releases out, and their files are honored while the process lives.
+ * Early releases take no lock, and rely on the PID and start time at the beginning of the file. Those fields are
+ * written to keep such releases out, and a file of such a release is honored while its process lives.
  */
 import cluster from 'node:cluster';
 import { randomUUID } from 'node:crypto';
@@ -20,7 +20,7 @@ import { isRunning, startTimeOf } from './process-table.js';
 import { WORKER_REMEDY } from './worker-conflict-advice.js';
 
 const LOCK_FILE = 'LOCK';
-/** Limit on removing a dead owner's file. If it keeps coming back, something is wrong. */
+/** The most attempts to remove a dead owner's lock file. If the file keeps coming back, something is wrong. */
 const ATTEMPTS_MAX = 10;
 
 /** The owner's host, node and address, if known. */
@@ -39,7 +39,7 @@ export interface DataDirLock {
   release(): void;
 }
 
-/** Throws DATA_DIR_LOCKED immediately if the directory is locked, by this process or another. */
+/** Locks a data directory. Throws DATA_DIR_LOCKED immediately if it is already locked, by this process or another. */
 export function lockDataDir(dataDir: string, { node, address }: FolderOwner): DataDirLock {
   const path = join(dataDir, LOCK_FILE);
   const create = process.platform === 'win32' ? createInPlace : createAndLink;
@@ -57,7 +57,10 @@ function release(file: number, path: string): void {
   closeSync(file);
 }
 
-/** Returns the locked file, or undefined if the path is taken. */
+/**
+ * Writes and locks a temporary file, then links it to `path`. Returns its descriptor, or undefined if the path is
+ * taken.
+ */
 function createAndLink(path: string, owner: HostedOwner): number | undefined {
   const written = `${path}-${randomUUID()}`;
   try {
@@ -71,7 +74,10 @@ function createAndLink(path: string, owner: HostedOwner): number | undefined {
   }
 }
 
-/** For Windows, where the removed name of an open file lingers, and where no earlier release ran. */
+/**
+ * Creates and locks the file directly at `path`. Returns its descriptor, or undefined if another process got there
+ * first. This is for Windows, where the removed name of an open file lingers, and where no release without locks runs.
+ */
 function createInPlace(path: string, owner: HostedOwner): number | undefined {
   try {
     return keptIf(openSync(path, 'wx'), (file) => {
@@ -85,7 +91,7 @@ function createInPlace(path: string, owner: HostedOwner): number | undefined {
   }
 }
 
-/** Closes the file unless `claim` returns true. */
+/** Returns the file descriptor if `claim` returns true, and otherwise closes it. */
 function keptIf(file: number, claim: (file: number) => boolean): number | undefined {
   let isKept = false;
   try {
@@ -96,7 +102,10 @@ function keptIf(file: number, claim: (file: number) => boolean): number | undefi
   }
 }
 
-/** On a full disk the file stays empty, but the lock still works. */
+/**
+ * Writes the owner's PID, start time and details to the lock file. On a full disk the file stays empty, but the lock
+ * still works.
+ */
 function writeOwner(file: number, owner: HostedOwner): void {
   try {
     writeSync(file, `${process.pid} ${startTimeOf(process.pid)} ${JSON.stringify(owner)}\n`);
@@ -105,7 +114,7 @@ function writeOwner(file: number, owner: HostedOwner): void {
   }
 }
 
-/** Returns false if the path already exists. */
+/** Creates a hard link at `path`. Returns false if the path already exists. */
 function hasLinked(written: string, path: string): boolean {
   try {
     linkSync(written, path);
@@ -130,7 +139,7 @@ function removeAbandoned(dataDir: string, path: string): void {
   }
 }
 
-/** Returns undefined if the file no longer exists. */
+/** Opens an existing lock file in order to lock it. Returns undefined if the file is gone. */
 function openToLock(path: string): number | undefined {
   try {
     // Network file systems need write access to lock, but another user's file may be read-only.
@@ -182,7 +191,10 @@ function ownerIn(text: string): z.infer<typeof Owner> {
   }
 }
 
-/** An old release's file has two fields. After a reboot, this process may have been given its PID. */
+/**
+ * Whether the lock file belongs to a running process of a release without locks, whose files have only two fields. This
+ * process's own PID does not count: after a reboot, it may have been given the old owner's PID.
+ */
 function isOfLivingOldRelease(text: string): boolean {
   const [pidText, startTime, ...rest] = text.trim().split(' ');
   const pid = Number(pidText);

@@ -41,7 +41,10 @@ export function writeDurably(path: string, text: string): void {
   else flushFolder(dirname(path));
 }
 
-/** Like writeDurably(), but flushes in a file thread. It gives way to a write that has overtaken it. One at a time. */
+/**
+ * Like writeDurably(), but writes and flushes in a worker thread. Leaves the file unchanged if `isOvertaken` says that
+ * a newer version was written meanwhile. Calls for one path must not overlap.
+ */
 export async function writeInBackground(
   path: string,
   text: string,
@@ -67,7 +70,10 @@ export async function writeInBackground(
   }
 }
 
-/** Windows refuses to rename a file while another program, such as a virus scanner, has it open. */
+/**
+ * Renames a file, with retries on Windows, which refuses while another program, such as a virus scanner, has the file
+ * open.
+ */
 export function renamePatiently(from: string, to: string): void {
   for (let attempt = 1; ; attempt++) {
     try {
@@ -138,7 +144,7 @@ export async function flushToDisk(path: string, openFile: OpenFile = open): Prom
   }
 }
 
-/** Some file systems, such as network shares, cannot flush directories. */
+/** Whether an error means that the file system cannot flush directories, as on some network shares. */
 function isUnsupported(cause: unknown): boolean {
   return codeOf(cause) === 'EINVAL';
 }

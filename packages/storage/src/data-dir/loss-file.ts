@@ -1,4 +1,7 @@
-/** losses.json, the node's record of losses. It is outside the store, so it outlasts one that is set aside. */
+/**
+ * losses.json, the node's record of possible data losses. It is outside the store, so it survives when a damaged store
+ * is moved to `set-aside/`.
+ */
 
 import { randomBytes } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
@@ -22,7 +25,7 @@ export class LossFile implements LossStorage {
   #syncWrites = 0;
   #saving: Promise<void> = Promise.resolve();
 
-  /** The caller has locked the directory. */
+  /** Loads the file. The caller must have locked the data directory. */
   constructor(dataDir: string) {
     this.#dataDir = dataDir;
     this.#entries = read(dataDir);

@@ -16,7 +16,7 @@ const REASONS: Readonly<Record<string, string>> = {
   EROFS: 'the file system is read-only',
 };
 
-/** Throws BAD_CONFIG, or DISK_FULL. */
+/** Creates the directory if it is missing, and checks that it is accessible. Throws BAD_CONFIG or DISK_FULL. */
 export function makeDataDir(dataDir: string): void {
   if (dataDir === '') throw new MendlogError('BAD_CONFIG', 'the data directory path is empty');
   // Only shells expand ~. A literal ~ directory that an earlier version created is still accepted.

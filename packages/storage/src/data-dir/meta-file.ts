@@ -14,11 +14,16 @@ import { checkedJson, parseCheckedJson } from './checked-json.js';
 import { writeDurably, writeInBackground } from './durable-file.js';
 
 export const STORE_FORMAT = 12;
-/** A store takes this format with its first eraser. Until then, the releases of format 12 can open it. */
+/**
+ * The format that a store switches to when it stores its first eraser (a record that erases another). Until then,
+ * releases that support only format 12 can open it.
+ */
 export const ERASER_FORMAT = 13;
 /** The first format of the block store. It only lacks the latest block encoding, so it opens as it is. */
 export const BLOCK_FORMAT = 11;
-/** Earlier formats are migrated: see storage/conversion. */
+/**
+ * The oldest supported format. Formats below BLOCK_FORMAT are migrated before they are opened: see storage/conversion.
+ */
 export const OLDEST_FORMAT = 8;
 /** The first format with checksums on all metadata. */
 export const CHECKED_FORMAT = 10;
@@ -33,30 +38,37 @@ const Meta = z.object({
   logId: z.string().optional(),
   /** Identifies the cluster secret that keys the record hashes, without revealing it. */
   secretCheck: z.string().optional(),
-  /** The secret that keys the record hashes, encrypted under each one that the node accepts, if they differ from it. */
+  /**
+   * The secret that keys the record hashes, encrypted under each cluster secret that the node accepts. Set only if
+   * those differ from it.
+   */
   sealedSecret: z.array(z.string()).readonly().optional(),
   /** Why no store may open the directory: it is a backup, or incomplete. */
   refusal: z.string().optional(),
-  /** The log in `log/next` is complete and has this format. It replaces the current one. */
+  /**
+   * Set during a format conversion: the format of the complete log in `log/next`, which is to replace the current log.
+   */
   switchingTo: z.int().optional(),
-  /** A hint for the recovery of the journal, which comes before the members can be read. */
+  /**
+   * Whether the node has peers. Journal recovery needs this before the cluster's members can be read from the store.
+   */
   hasPeers: z.boolean().optional(),
-  /** The node runs with `compression: 'none'`, which offline commands follow. */
+  /** Whether the node runs with `compression: 'none'`. Offline commands use the same setting. */
   isUncompressed: z.boolean().optional(),
-  /** Only in format 10. */
+  /** Whether the store has a journal file. Used only in format 10. */
   hasJournal: z.boolean().optional(),
-  /** Set some time after the first write to any node: the cluster has data that it must not lose. */
+  /** Whether the cluster has data that it must not lose. Set some time after the first write to any node. */
   hasData: z.boolean().optional(),
   cluster: ClusterIdentityShape.optional(),
-  /** The log holds the members of the cluster, which replace the peer list. */
+  /** Whether the store holds the cluster's membership, which then replaces the configured peer list. */
   hasEpochs: z.boolean().optional(),
-  /** This file was lost, and the log has not confirmed the node ID yet. */
+  /** Set if meta.json was lost and recreated, until the log has confirmed the node ID. */
   isRewritten: z.boolean().optional(),
-  /** The store has taken a new id in place, after a loss or a rollback. */
+  /** Whether the store has kept its data but changed its ID, after a loss or a rollback. */
   isRenewed: z.boolean().optional(),
   /** The version origins of the processes that have run since recovery began. */
   recoveryOrigins: z.array(z.string()).optional(),
-  /** See Lineage. */
+  /** The partitions that have received an offline import. See Lineage. */
   importedInto: z.array(z.string()).optional(),
   /** The backup that this store was restored from. */
   restoredFrom: z.object({ storeId: z.string(), madeAtMs: z.number() }).optional(),
@@ -90,7 +102,7 @@ export function checkNode(dataDir: string, meta: StoreMeta, nodeId: string): voi
     throw new MendlogError('BAD_CONFIG', `${dataDir} belongs to node ${meta.nodeId}, not to ${nodeId}`);
 }
 
-/** Replaces a missing or corrupt meta.json. The log supplies the rest. */
+/** Replaces a missing or corrupt meta.json. The remaining fields are restored from the log when the store opens. */
 export function rewriteLostMeta(dataDir: string, nodeId: string, formatOfLog: () => number): void {
   try {
     peekMeta(dataDir);
@@ -105,7 +117,7 @@ export function rewriteLostMeta(dataDir: string, nodeId: string, formatOfLog: ()
   }
 }
 
-/** Reads meta.json to open a store. Throws FORMAT_UNKNOWN, or BAD_CONFIG if it is missing or forbids that. */
+/** Reads meta.json to open a store. Throws FORMAT_UNKNOWN, or BAD_CONFIG if the file is missing or has a `refusal`. */
 export function readMeta(dataDir: string): StoreMeta {
   const path = join(dataDir, FILE);
   if (!existsSync(path))

@@ -1,6 +1,6 @@
 /**
- * Replaces the log with one of another store format, which was written to `log/next`. That is on the same file
- * system, even if `log` is a link or a mount point. One write of meta.json decides: before it the old log counts,
+ * Replaces the log with one of another store format, which was written to `log/next`. That is on the same file system,
+ * even if `log` is a link or a mount point. One write of meta.json commits the switch: before it the old log is used,
  * and after it any start finishes the switch.
  */
 
@@ -19,11 +19,14 @@ export function discardNextLog(dataDir: string): void {
   if (existsSync(nextLogOf(dataDir))) rmSync(nextLogOf(dataDir), { recursive: true });
 }
 
-/** The next log must be closed, and its files flushed. `meta` describes the directory afterwards. */
+/**
+ * Replaces the log with the one in `log/next`, which must be closed and flushed. `meta` is the content of meta.json
+ * afterwards.
+ */
 export function switchLog(dataDir: string, meta: StoreMeta): void {
   try {
     flushNames(nextLogOf(dataDir));
-    // The current format keeps earlier releases out meanwhile.
+    // Record the current format during the switch, so that earlier releases refuse to open the directory.
     writeMeta(dataDir, { ...meta, format: STORE_FORMAT, switchingTo: meta.format });
   } catch (cause) {
     if (peekMeta(dataDir).switchingTo === undefined) discardNextLog(dataDir);
@@ -55,6 +58,6 @@ function removeIndex(dataDir: string, logId: string | undefined): void {
   try {
     rmdirSync(folder);
   } catch {
-    // It has other files, or is a link or a mount point.
+    // The directory has other files, or is a link or a mount point. Leave it.
   }
 }

@@ -19,7 +19,10 @@ export class OpenMeta {
     return this.#current;
   }
 
-  /** Flushed on return. If the write fails this throws, and the change is written with the next one. */
+  /**
+   * Changes fields of meta.json, and flushes it before returning. If the write fails this throws, and the change is
+   * written with the next one.
+   */
   update(fields: Partial<StoreMeta>): void {
     this.#current = { ...this.#current, ...fields };
     writeMeta(this.#dataDir, this.#current);
@@ -27,13 +30,16 @@ export class OpenMeta {
     chownToDirOwner(this.#dataDir);
   }
 
-  /** Like update(), but a disk that hangs or is full does not stop the caller. */
+  /**
+   * Like update(), but writes in the background and ignores failures, so that a hung or full disk does not stop the
+   * caller.
+   */
   note(fields: Partial<StoreMeta>): void {
     this.#current = { ...this.#current, ...fields };
     this.#noting ??= this.#writeNotes();
   }
 
-  /** Set while notes are being written. Never rejects. */
+  /** The background write that note() has started, while it is in progress. Never rejects. */
   get noting(): Promise<void> | undefined {
     return this.#noting;
   }
@@ -49,7 +55,10 @@ export class OpenMeta {
     this.#noting = undefined;
   }
 
-  /** The store ID vouches for all acknowledged writes, so a store that may have lost any takes a new one. */
+  /**
+   * Gives the store a new ID. An ID promises that the store has all writes acknowledged under it, so a store that may
+   * have lost any needs a new one.
+   */
   renewStoreId(): void {
     this.update({ storeId: randomUUID(), isRenewed: true, recoveryOrigins: undefined });
   }

@@ -1,5 +1,6 @@
 /**
- * What is in `set-aside/` stays until an operator removes it, and `mendlog salvage` reads it:
+ * Moves or copies damaged data to numbered subdirectories of `set-aside/`, which the code calls "places". They stay
+ * until an operator removes them, and `mendlog salvage` reads them:
  *
  *   store-N   a whole store that could not be opened
  *   files-N   the journal and some segment files of a store that has opened without them
@@ -11,16 +12,18 @@ import { isForeignFile, MendlogError } from '@mendlog/core';
 import { flushFile, flushNames, renamePatiently } from './durable-file.js';
 import { peekMeta } from './meta-file.js';
 
-/** Repeated damage points to a deeper fault. */
+/**
+ * The most stores that may be set aside. Repeated damage points to a deeper fault, so the node then refuses to start.
+ */
 const STORES_MAX = 3;
 const FILE_SETS_MAX = 32;
 const FOLDER = 'set-aside';
-/** Marks a store that was neither damaged nor used. */
+/** The name of the file that marks a set-aside store as unused rather than damaged. */
 const UNUSED_FILE = 'UNUSED';
 
 /**
- * Returns where the store is now. Calls `beforeMove` with that path relative to the data directory. Throws LOG_DAMAGED
- * if too many are set aside.
+ * Moves the store to a new directory in `set-aside/`, and returns that directory's path. First calls `beforeMove` with
+ * the path relative to the data directory. Throws LOG_DAMAGED if too many stores are set aside.
  */
 export function setAside(dataDir: string, cause: MendlogError, beforeMove?: (place: string) => void): string {
   const before = placesIn(dataDir).filter(isWholeStore);
@@ -44,8 +47,9 @@ export function setAside(dataDir: string, cause: MendlogError, beforeMove?: (pla
 }
 
 /**
- * Durably preserves files of the log, and returns their place relative to the data directory. Segment files never
- * change, so a hard link preserves one without taking space. Throws if there are too many such places.
+ * Durably preserves files of the log in a new directory in `set-aside/`, and returns its path relative to the data
+ * directory. Segment files never change, so a hard link preserves one without taking space. Throws if there are too
+ * many such directories.
  */
 export function setFilesAside(
   dataDir: string,
@@ -84,7 +88,7 @@ export function setFilesAside(
   }
 }
 
-/** The places that may hold records, relative to the data directory. */
+/** Lists the directories in `set-aside/` that may hold records, relative to the data directory. */
 export function damagedPlaces(dataDir: string): string[] {
   return placesIn(dataDir).filter((place) => !existsSync(join(dataDir, place, UNUSED_FILE)));
 }

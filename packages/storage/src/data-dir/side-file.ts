@@ -1,6 +1,6 @@
 /**
- * A checksummed JSON file beside the store, for observations that a node can do without. No failure of it reaches the
- * caller. Backups leave it out, and earlier releases ignore it.
+ * A checksummed JSON file beside the store, for observations that a node can do without. Failures are reported to
+ * `onProblem` and never thrown. Backups leave it out, and earlier releases ignore it.
  */
 import { readFileSync, statSync } from 'node:fs';
 import { rename, rm, writeFile } from 'node:fs/promises';
@@ -16,8 +16,8 @@ const BYTES_MAX = 64 * 1024 * 1024;
 const STALL_MS = 3000;
 
 /**
- * The last write in each directory. A hung write occupies one of the four threads that also resolve host names and
- * compress responses, so the side files of a disk take turns.
+ * The tail of each directory's write queue. A hung write occupies one of the four threads that also resolve host names
+ * and compress responses, so the side files of a directory are written one at a time.
  */
 const lastWrites = new Map<string, Promise<boolean>>();
 
@@ -47,7 +47,7 @@ export class SideFile<Content extends object> {
     return this.#problem;
   }
 
-  /** Returns undefined if the file is missing or unusable. */
+  /** Reads the file's content. Returns undefined if the file is missing or unusable. */
   load(): Content | undefined {
     const { name, shape } = this.#options;
     try {
@@ -80,7 +80,10 @@ export class SideFile<Content extends object> {
     return this.#saving;
   }
 
-  /** Saves `last`, if given. Call it before the data directory is unlocked. */
+  /**
+   * Waits for a save in progress, saves `last` if given, and refuses later saves. Call it before the data directory is
+   * unlocked.
+   */
   async close(last?: Content): Promise<void> {
     await this.#saving;
     if (last !== undefined) await this.save(last);

@@ -16,7 +16,7 @@ const FILE = 'stopped.json';
 const Content = z.object({
   format: z.literal(1),
   logId: z.string().optional(),
-  /** The salt and the last commit of the journal. */
+  /** The journal's salt (its random identifier), and the sequence number of its last commit. */
   salt: z.number(),
   sequence: z.number(),
   atMs: z.number(),
@@ -24,7 +24,7 @@ const Content = z.object({
 });
 export type CleanStop = Omit<z.infer<typeof Content>, 'format'>;
 
-/** Undefined if the file is missing or corrupt. */
+/** Reads stopped.json. Returns undefined if the file is missing or corrupt. */
 export function readCleanStop(dataDir: string): CleanStop | undefined {
   try {
     return Content.parse(parseCheckedJson(FILE, readFileSync(join(dataDir, FILE), 'utf8'), z.never()));
@@ -33,12 +33,12 @@ export function readCleanStop(dataDir: string): CleanStop | undefined {
   }
 }
 
-/** Never rejects. It needs no flush, since a torn file counts as missing. */
+/** Writes stopped.json. Never rejects. The file needs no flush, since a torn file counts as missing. */
 export async function writeCleanStop(dataDir: string, stop: CleanStop): Promise<void> {
   await writeFile(join(dataDir, FILE), checkedJson(FILE, { format: 1, ...stop })).catch(() => {});
 }
 
-/** Call before the store accepts a write. Flushed on return. */
+/** Durably deletes stopped.json. Call it before the store accepts a write. */
 export function forgetCleanStop(dataDir: string): void {
   if (!existsSync(join(dataDir, FILE))) return;
   rmSync(join(dataDir, FILE));

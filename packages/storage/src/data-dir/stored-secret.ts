@@ -1,4 +1,4 @@
-/** Finds the hash secret of a directory: the secret that its records are keyed with. */
+/** Finds the hash secret of a directory: the secret that its record hashes are keyed with. */
 
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -10,17 +10,20 @@ import { checkedJson, parseCheckedJson } from './checked-json.js';
 import { writeDurably } from './durable-file.js';
 import { peekMeta, type StoreMeta } from './meta-file.js';
 
-/** Repeats two fields of meta.json, since the records cannot be opened without them. */
+/** The file that keeps a second copy of two fields of meta.json, since the records cannot be verified without them. */
 const COPY_FILE = 'secret.json';
 const Copy = z.object({ secretCheck: z.string(), sealedSecret: z.array(z.string()).readonly() });
 
 export interface OpenedSecret {
   readonly hashSecret: Uint8Array;
-  /** The candidate that the directory accepts. */
+  /** The cluster secret, among the candidates, that the directory accepts. */
   readonly by: Uint8Array;
 }
 
-/** Returns undefined if the directory has no data yet. Throws BAD_CONFIG if it accepts none of the candidates. */
+/**
+ * Finds the directory's hash secret by trying each candidate cluster secret. Returns undefined if the directory has no
+ * data yet. Throws BAD_CONFIG if it accepts none of the candidates.
+ */
 export function openSecret(
   folder: string,
   kernel: DigestKernel,
@@ -37,7 +40,10 @@ export function openSecret(
   throw new MendlogError('BAD_CONFIG', `${folder} was written under another cluster secret: use that one`);
 }
 
-/** Like openSecret(), for the interpretations of one secret. */
+/**
+ * Returns the directory's hash secret like openSecret(). The candidates are the ways in which this and earlier releases
+ * decode one configured secret.
+ */
 export function secretOfFolder(
   folder: string,
   { kernel, secrets: { meant, earlier } }: { kernel: DigestKernel; secrets: DecodedSecret },

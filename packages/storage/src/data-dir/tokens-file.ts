@@ -13,11 +13,14 @@ const LegacyFile = z.array(z.unknown()).transform((tokens) => ({ tokens }));
 
 export interface StoredTokens {
   readonly tokens: readonly TokenEntry[];
-  /** Tokens were lost, and have not all been fetched from the peers yet. */
+  /** Whether tokens were lost, and have not all been fetched from the peers yet. */
   readonly isPartial: boolean;
 }
 
-/** A corrupt file is reported, set aside and grants nothing; the node fetches the tokens from its peers. */
+/**
+ * Loads the access tokens. A corrupt file is reported, moved to `set-aside/` and grants nothing; the node then fetches
+ * the tokens from its peers.
+ */
 export function loadTokens(dataDir: string, onDamage: (what: string) => void): StoredTokens {
   const path = join(dataDir, TOKENS_FILE);
   const setAside = join(dataDir, 'set-aside', TOKENS_FILE);
@@ -34,7 +37,7 @@ export function loadTokens(dataDir: string, onDamage: (what: string) => void): S
   return stored;
 }
 
-/** Read-only. Undefined if the file is missing or corrupt. */
+/** Reads the access tokens without changing any file. Returns undefined if the file is missing or corrupt. */
 export function peekTokens(dataDir: string): StoredTokens | undefined {
   const path = join(dataDir, TOKENS_FILE);
   return existsSync(path) ? parsed(readFileSync(path, 'utf8')) : undefined;

@@ -58,7 +58,10 @@ import type { Outcome } from './writes/execute.js';
 import { purgeStepEnd } from './writes/purges.js';
 
 const NO_CLAIMS = new Uint8Array(0);
-/** A reload reads every row, so a disk that keeps failing gets a pause. */
+/**
+ * The minimum interval between reloads of the state after a failure. A reload reads every row, so it must not run
+ * continuously on a disk that keeps failing.
+ */
 const RELOAD_MS = 5000;
 
 export class BlockStore extends StoreReads implements Store {
@@ -75,7 +78,10 @@ export class BlockStore extends StoreReads implements Store {
   #reloadedMs = Number.NEGATIVE_INFINITY;
   #closed: Promise<void> | undefined;
 
-  /** Throws LOG_DAMAGED if it is unknown what the store has held. */
+  /**
+   * Opens the store and replays its journal. Throws LOG_DAMAGED if corruption makes it impossible to tell what the
+   * store held.
+   */
   constructor(options: BlockStoreOptions) {
     super();
     this.#options = options;
@@ -229,7 +235,7 @@ export class BlockStore extends StoreReads implements Store {
     await this.#engine.checkpointer.runFresh();
   }
 
-  /** Runs one wipe at a time. */
+  /** Removes all deleted values from the files: see Store.wipe(). Concurrent calls run one after another. */
   wipe(onProgress: (progress: WipeProgress) => void = () => {}): Promise<void> {
     const wiping = Promise.resolve(this.#wiping).then(() => {
       const [engine, { runtime, files }] = [this.#engine, this.#options];
@@ -253,19 +259,22 @@ export class BlockStore extends StoreReads implements Store {
     return wiping;
   }
 
-  /** Like `checkpoint`, but also compresses the small blocks that would wait for more. */
+  /**
+   * Like `checkpoint`, but also compresses the small blocks that would otherwise stay in the database until more
+   * accumulate.
+   */
   async compress(): Promise<void> {
     await this.checkpoint();
     this.state.storage.emptyDatabase();
     await this.checkpoint();
   }
 
-  /** A corrupt row was found, and the store has not reloaded yet. */
+  /** Whether a corrupt row was found, and the store has not reloaded its state yet. */
   get isIndexCorrupt(): boolean {
     return this.#engine.failure !== undefined;
   }
 
-  /** Stores records from another store format. With `tags`, they are placeholders. */
+  /** Stores records from another store format. With `tags` (record hashes), they are placeholders for lost records. */
   async restoreRecords(
     groups: readonly PackedGroup[],
     fields: Pick<ApplyCommand, 'positions' | 'tags'>,
@@ -273,7 +282,7 @@ export class BlockStore extends StoreReads implements Store {
     await this.#apply(groups, { hints: [], source: 'repair', ...fields });
   }
 
-  /** A value of null deletes the document. */
+  /** Writes metadata documents of one kind. A value of null deletes the document. */
   putDocuments(of: DocumentKind, entries: readonly (readonly [string, unknown])[]): Promise<void> {
     return this.run({ kind: 'documents', of, entries });
   }
@@ -342,7 +351,7 @@ export class BlockStore extends StoreReads implements Store {
     await this.#wiping;
   }
 
-  /** Has the last checkpoint save which blocks are damaged. */
+  /** Records which blocks are damaged, so that the final checkpoint saves the list for the next start. */
   #keepDamage(): void {
     const { damaged, documents } = this.lastState;
     try {
@@ -382,14 +391,17 @@ export class BlockStore extends StoreReads implements Store {
     );
   }
 
-  /** See StoreIntegrity. */
+  /** Verifies everything on disk in small steps. See StoreIntegrity.checkSteps(). */
   *checkSteps(scope: CheckScope = {}): Generator<IntegrityStep> {
     const sizes = this.#options.files.list();
     markCutOff(this.state, ({ number }) => sizes.get(segmentName(number)) ?? 0);
     yield* this.#whileUsable(scrubSteps(this.state, scope));
   }
 
-  /** Ends the steps with a finding if the store has to reload, so that they do not count as a clean check. */
+  /**
+   * Yields the steps of a check. If the store has to reload meanwhile, ends with a finding, so that the check does not
+   * count as clean.
+   */
   *#whileUsable(steps: Iterable<IntegrityStep>): Generator<IntegrityStep> {
     const engine = this.#engine;
     for (const step of steps) {

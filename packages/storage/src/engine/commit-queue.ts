@@ -1,4 +1,4 @@
-/** Takes commands through the journal in group commits, and executes them once they are flushed. */
+/** Writes commands to the journal in group commits, and executes them once they are flushed. */
 
 import { codeOf, MendlogError, toMendlogError } from '@mendlog/core';
 import { unknownOutcome } from '../system/store-error.js';
@@ -21,7 +21,7 @@ interface CommitQueueOptions {
   readonly storeId: () => string;
   readonly watch: BlockStoreOptions['watch'];
   readonly onExecuted: (command: HashedCommand, outcome: Outcome, index: number) => void;
-  /** The state is unusable. */
+  /** Called if executing a command fails, which leaves the in-memory state unusable. */
   readonly onBroken: (cause: unknown) => void;
 }
 
@@ -32,11 +32,11 @@ interface Waiting extends DecodedCommand {
   readonly reject: (cause: unknown) => void;
 }
 
-/** The memory of a waiting command beside its bytes. */
+/** The memory overhead of a queued command, in addition to its encoded bytes. */
 const COMMAND_BYTES = 512;
 
 export class CommitQueue {
-  /** The last write to the journal has failed. */
+  /** Whether the last write to the journal failed. */
   isRefused = false;
   readonly #options: CommitQueueOptions;
   #waiting: Waiting[] = [];
@@ -48,7 +48,10 @@ export class CommitQueue {
     this.#options = options;
   }
 
-  /** Rejects like Store.apply(), or with OVERLOADED. */
+  /**
+   * Queues a command, and resolves once it is flushed and executed. Rejects like Store.apply(), or with OVERLOADED if
+   * the queue is full.
+   */
   submit(command: Command, groups?: readonly ArrivingFrames[]): Promise<Outcome> {
     return new Promise((resolve, reject) => {
       if (this.#failure !== undefined) throw this.#failure;
@@ -84,7 +87,7 @@ export class CommitQueue {
   }
 
   async #drain(): Promise<void> {
-    // Commands of the same turn share a flush.
+    // Yield first, so that commands submitted in the same tick share a flush.
     await Promise.resolve();
     while (this.#waiting.length > 0) {
       let batch = this.#take();
@@ -114,7 +117,7 @@ export class CommitQueue {
     return this.#waiting.splice(0, count);
   }
 
-  /** Rejects if the batch has records that cannot be accepted. */
+  /** Waits until the batch's records can be accepted, running checkpoints if necessary. Rejects if they cannot be. */
   async #makeRoom(batch: readonly Waiting[]): Promise<void> {
     const { state, journal, checkpointer, reserve } = this.#options;
     if (!batch.some(({ hasRecords }) => hasRecords)) return;
@@ -123,7 +126,10 @@ export class CommitQueue {
       await checkpointer.run();
   }
 
-  /** Rejects with DISK_FULL unless the batch and its checkpoint fit beside the reserve. */
+  /**
+   * Rejects with DISK_FULL unless the batch and its checkpoint fit on the disk without using the space reserved for
+   * maintenance.
+   */
   async #admit(batch: readonly Waiting[]): Promise<void> {
     const { state, checkpointer, reserve, watch } = this.#options;
     const bytes = totalBytes(batch.map(({ encoded }) => encoded));
@@ -145,7 +151,8 @@ export class CommitQueue {
     try {
       while (!journal.hasRoom(false)) await checkpointer.run();
     } catch (cause) {
-      // It may take a trim to make room for the checkpoint. The cleaner would use up that allowance, and can do without.
+      // On a full disk, the checkpoint may fit only after a trim, so the journal may grow somewhat past its limit.
+      // `clean` commands must not use up that margin, since the cleaner also works without the journal.
       const mayOverrun = journal.mayOverrun && batch.some(({ command }) => command.kind !== 'clean');
       if (codeOf(cause) !== 'DISK_FULL' || !mayOverrun) throw cause;
     }

@@ -23,7 +23,10 @@ export interface LoadedState {
   readonly journal: Journal;
 }
 
-/** Throws LOG_DAMAGED if it is unknown what the store has held. `onCorrupt` is told of rows that turn out corrupt later. */
+/**
+ * Loads the last checkpoint and replays the journal. Throws LOG_DAMAGED if corruption makes it impossible to tell what
+ * the store held. `onCorrupt` is called for rows that turn out to be corrupt later.
+ */
 export function loadState(
   options: BlockStoreOptions,
   onCorrupt: (error: MendlogError) => void,
@@ -72,7 +75,8 @@ export function loadState(
       options.onCommand?.(command, sequence, index);
     }
   state.row.sequence = recovered.sequence;
-  // Peers take what a store lacks below its purge watermark to be deleted.
+  // Reset the purge watermarks if writes are missing: peers assume that a record which a store lacks below its purge
+  // watermark was deleted.
   if (recovered.hasGap) for (const name of state.partitions.keys()) state.change(name).row.purgedTo = 0;
   markRemembered(state);
   // Compaction is not journaled, so the blocks of a missing file may be in one that the database does not know.

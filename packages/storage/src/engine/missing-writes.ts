@@ -1,4 +1,7 @@
-/** Bounds the writes that are missing from the journal by the records before and after them. */
+/**
+ * Estimates the ID and time ranges of the writes that are missing from the journal, from the records before and after
+ * the gap.
+ */
 
 import { frameCounter, frameTimeMs, itemsOf } from '@mendlog/core';
 import type { LossEntry } from '@mendlog/core/repair';
@@ -9,7 +12,10 @@ import type { JournalGap } from './journal/recover-journal.js';
 
 export type MissingWrites = Pick<LossEntry, 'cause' | 'partitions' | 'fromMs' | 'toMs'>;
 
-/** Takes the state before the replay. With peers, records arrive out of order, so their IDs bound nothing. */
+/**
+ * Describes the writes that may be lost in a journal gap. `state` must be the state before the replay. With peers,
+ * records arrive out of order, so the ID ranges are left open.
+ */
 export function missingWrites(state: StoreState, gap: JournalGap, hasPeers: boolean): MissingWrites {
   const [heads, nextIds] = [new Map<string, number>(), new Map<string, number>()];
   let [fromMs, toMs] = [0, 0];

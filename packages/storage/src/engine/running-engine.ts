@@ -17,7 +17,7 @@ import { recountStale } from './writes/recount.js';
 
 interface EngineEvents {
   readonly onApplied: (applied: Applied) => void;
-  /** Called once. */
+  /** Called at most once, when the in-memory state becomes unusable and has to be reloaded. */
   readonly onBroken: (cause: unknown) => void;
 }
 
@@ -29,7 +29,7 @@ export class RunningEngine {
   readonly checkpointer: Checkpointer;
   readonly cleaner: Cleaner;
   readonly journal: Journal;
-  /** Set once the state is unusable. */
+  /** The error that calls fail with. Set once the state is unusable. */
   failure: MendlogError | undefined;
   readonly #events: EngineEvents;
   readonly #task: Task | undefined;
@@ -98,7 +98,7 @@ export class RunningEngine {
     tasks.run('storage-cleanup', () => this.cleaner.run());
   }
 
-  /** Resolves when it no longer writes. Never rejects. */
+  /** Stops the background tasks, and resolves once the engine has finished writing. Never rejects. */
   async stop(): Promise<void> {
     this.#task?.stop();
     await Promise.all([this.cleaner.stop(), this.queue.drained()]);

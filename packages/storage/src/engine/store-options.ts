@@ -13,13 +13,13 @@ import type { EngineSettings } from './settings/checkpoint-and-block-sizes.js';
 
 export interface BlockStoreOptions {
   readonly runtime: Runtime;
-  /** The store closes both, unless it fails to open. */
+  /** The store takes ownership of `files` and `database`, and closes them, unless it fails to open. */
   readonly files: Files;
   readonly database: Database;
   readonly settings: EngineSettings;
   readonly kernel: DigestKernel;
   readonly tagKeyOf: (partition: string) => Uint8Array;
-  /** Without it, new blocks stay uncompressed. */
+  /** Compresses blocks. If undefined, new blocks stay uncompressed. */
   readonly compress?: Compress | undefined;
   /** Returns the store's ID. The ID may change at any time, which lowers the fences to the purge watermarks. */
   readonly storeId: () => string;
@@ -27,25 +27,31 @@ export interface BlockStoreOptions {
   readonly identify?: (stored: StoreIdentity | undefined) => StoreIdentity;
   /** Called once, when a new log is durable or an existing one was accepted. */
   readonly onIdentified?: (identity: StoreIdentity) => void;
-  /** While it returns true, no segment file is deleted. */
+  /** Whether a backup is copying the segment files. While this returns true, none is deleted. */
   readonly areFilesHeld?: () => boolean;
-  /** Told when the disk refuses writes. */
+  /** Notified when the disk refuses writes. */
   readonly watch?: Pick<DiskWatch, 'refused'>;
-  /** Whether a broken last commit of the journal counts as a loss, rather than as a torn write. */
+  /**
+   * Whether the node has peers. If so, an invalid last commit of the journal counts as a loss, rather than as a torn
+   * write.
+   */
   readonly hasPeers: boolean;
-  /** Acknowledged writes may be lost. It must durably change the store ID before it returns. */
+  /** Called if acknowledged writes may have been lost. It must durably change the store ID before it returns. */
   readonly onLoss: (what: string) => void;
   /** The journal's salt and last commit at the store's last clean stop, if they are known. */
   readonly lastStop?: { readonly salt: number; readonly sequence: number } | undefined;
   /**
-   * Reports damage that no crash explains, before `onLoss`. The segment files may hold the only copy of records, and
-   * the store will delete them, so it must durably preserve them or throw.
+   * Called, before any `onLoss`, for damage that no crash explains. The listed segment files may hold the only copy of
+   * some records, and the store will delete them, so the callback must durably preserve them or throw.
    */
   readonly onDamagedFiles?: (segments: readonly string[], missing: MissingWrites | undefined) => void;
-  /** Corruption was repaired without a loss. */
+  /** Called when corruption was repaired without losing data. */
   readonly onRepair?: (what: string) => void;
-  /** Background work has failed, and will be retried. */
+  /** Called when background work fails. The work will be retried. */
   readonly onFailure?: (cause: unknown) => void;
-  /** Called after each command with its place in the journal, in a replay too. The simulator checks the engine by it. */
+  /**
+   * Called after each command is executed, also in a replay, with its commit's sequence number and its index in that
+   * commit. The simulator uses this to check the engine.
+   */
   readonly onCommand?: (command: DecodedCommand, sequence: number, index: number) => void;
 }

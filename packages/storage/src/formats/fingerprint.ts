@@ -2,7 +2,10 @@
 import { createHash } from 'node:crypto';
 
 const FINGERPRINT_MODULUS = 2 ** 48;
-/** Covers how far a replica can be ahead of a peer's request. */
+/**
+ * The number of recent fingerprints to remember. It must cover the changes that a replica makes while a peer's request
+ * is in flight.
+ */
 const RECENT_MAX = 32_768;
 
 export class RecentFingerprints {
@@ -23,7 +26,10 @@ export class RecentFingerprints {
   }
 }
 
-/** Record hashes are keyed by partition, so the name is only hashed if there are watermarks. */
+/**
+ * Hashes a partition's name and watermarks for its fingerprint. Returns 0 without watermarks: the name is not needed
+ * then, because record hashes are already keyed by partition.
+ */
 export function watermarkHash({
   name,
   trimmedTo,
@@ -46,7 +52,7 @@ export function add48(a: number, b: number): number {
   return a + b < FINGERPRINT_MODULUS ? a + b : a + b - FINGERPRINT_MODULUS;
 }
 
-/** Little-endian, as the lanes of a digest row are. */
+/** Reads a 48-bit number. It is little-endian, like the sums in a digest row. */
 export function low48(bytes: Uint8Array, at: number): number {
   let value = 0;
   for (let i = 5; i >= 0; i--) value = value * 256 + (bytes[at + i] as number);

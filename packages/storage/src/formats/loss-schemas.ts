@@ -1,4 +1,4 @@
-/** The stored form of a node's record of losses. */
+/** The stored form of a node's record of possible data losses. */
 import { LOSS_CAUSES, LOSS_STATUSES, type LossEntry } from '@mendlog/core/repair';
 import { z } from 'zod';
 

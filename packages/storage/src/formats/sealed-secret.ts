@@ -18,7 +18,9 @@ export function sealSecret(hashSecret: Uint8Array, secret: Uint8Array, runtime: 
   );
 }
 
-/** Returns undefined if none of the copies was sealed under this secret. */
+/**
+ * Decrypts the hash secret from one of its encrypted copies. Returns undefined if none was encrypted under `secret`.
+ */
 export function unsealSecret(sealed: readonly string[], secret: Uint8Array): Uint8Array | undefined {
   for (const bytes of sealed.map((text) => Buffer.from(text, 'base64'))) {
     try {
@@ -26,7 +28,7 @@ export function unsealSecret(sealed: readonly string[], secret: Uint8Array): Uin
       decipher.setAuthTag(bytes.subarray(-TAG_BYTES));
       return Buffer.concat([decipher.update(bytes.subarray(NONCE_BYTES, -TAG_BYTES)), decipher.final()]);
     } catch {
-      // It was sealed under another secret.
+      // This copy was encrypted under another secret.
     }
   }
   return undefined;

@@ -19,17 +19,20 @@ const Patterns = z
   .optional()
   .meta({ examples: [['orders*']] });
 
-/** Partition operations list names or prefix patterns. Cluster operations are booleans. */
+/**
+ * The permissions of an access token. Each partition operation has a list of names or prefix patterns, and each cluster
+ * operation a boolean.
+ */
 export const grantShape = {
   /** The partitions that the token may read. */
   read: Patterns,
-  /** The partitions to which it may append. */
+  /** The partitions to which the token may append. */
   append: Patterns,
-  /** The partitions in which it may set keys. */
+  /** The partitions in which the token may set keys. */
   put: Patterns,
-  /** The partitions in which it may delete keys. */
+  /** The partitions in which the token may delete keys. */
   delete: Patterns,
-  /** The partitions that it may create, configure, trim and drop. */
+  /** The partitions that the token may create, configure, trim and drop. */
   administer: Patterns,
   /** Allows reading health, metrics, hints and jobs. */
   observe: z.boolean().optional(),
@@ -48,7 +51,7 @@ export const TokenEntryShape: z.ZodType<TokenEntry> = z.object({
   name: TokenName,
   hash: z.string().regex(/^[0-9a-f]{64}$/),
   grants: z.object(grantShape),
-  // Includes the prefixes of its issuers.
+  // The token's full prefix, which includes the prefixes of the tokens that issued it.
   prefix: z.string().max(PREFIX_CHARS_MAX),
   issuers: z.array(TokenId).max(ISSUERS_MAX).readonly(),
   createdMs: z.number(),

@@ -17,12 +17,12 @@ export interface IndexedRun extends Version {
   readonly position: number;
   readonly records: number;
   readonly isTombstone: boolean;
-  /** The index has no hashes of compressed records. */
+  /** The record hash. Undefined for compressed records, whose hashes the index does not store. */
   readonly tag: Uint8Array | undefined;
 }
 
 export interface IndexedPartition {
-  /** The arrival number up to which its records are indexed. */
+  /** The arrival number up to which the partition's records are indexed. */
   readonly applied: number;
   readonly head: number;
   /** Trimmed and purged records have left the index up to these counters. */
@@ -34,7 +34,11 @@ export interface IndexedPartition {
 export const BLOCK_COUNTERS = 25;
 export const RANGE_COUNTERS = 2000;
 
-/** applied, head, cleaned to, purged to, bytes f64 | root 24 */
+/**
+ * Decodes a row of the `partitions` table:
+ *
+ *   applied, head, cleaned to, purged to, bytes f64 | root 24
+ */
 export function decodePartitionRow(row: Buffer): IndexedPartition {
   const [applied = 0, head = 0, cleanedTo = 0, purgedTo = 0] = [0, 8, 16, 24].map((at) =>
     row.readDoubleBE(at),
@@ -42,7 +46,11 @@ export function decodePartitionRow(row: Buffer): IndexedPartition {
   return { applied, head, cleanedTo, purgedTo, root: row.subarray(40, 40 + ROW_BYTES) };
 }
 
-/** per record: version 16 | hash 16 | arrival u48 | it has a key u1, it is a tombstone u1, ordinal u14 | bytes u32 */
+/**
+ * Decodes a row of the `blocks` table, which has these fields for each record:
+ *
+ *   version 16 | hash 16 | arrival u48 | it has a key u1, it is a tombstone u1, ordinal u14 | bytes u32
+ */
 export function decodeBlockRow(row: Buffer): IndexedRun[] {
   const runs: IndexedRun[] = [];
   for (let at = 0; at < row.length; at += 44) {
@@ -62,6 +70,8 @@ export function decodeBlockRow(row: Buffer): IndexedRun[] {
 }
 
 /**
+ * Decodes a row of the `ranges` table, which indexes compressed records:
+ *
  *   records u16 | packs u8 | origins u8 | per pack: number f64, bounds 8 | per origin: a version 16
  *   per run: counter in the range u16 | origin u8 | pack u8 | it has keys u1, position u31 | records u16 | bytes u16
  */
@@ -82,7 +92,8 @@ export function decodeRangeRow(row: Buffer, range: number): IndexedRun[] {
 }
 
 /**
- * In format 10, a run counts up in the second word of its keys. It may list the last 8 bytes of each further key.
+ * Decodes a row of append keys. In format 10 the keys are stored in runs, whose keys count up in their second 32-bit
+ * word. A run may list the last 8 bytes of each key after its first.
  *
  *   formats 8 and 9, per key: key 16 | version 16 | attempt u8 | unused 6
  *   format 10, per run:       key 16 | version 16 | attempt u8 | it has a list u1, keys u15 | list

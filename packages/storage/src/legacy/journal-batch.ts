@@ -1,5 +1,6 @@
 /**
- * Reads the journal of store formats 9 and 10: a block with its title, and a ring of batches. Numbers are big-endian.
+ * Reads the journal of store formats 9 and 10: a block with a title line that identifies the file, and a ring of
+ * batches. Numbers are big-endian.
  *
  *   checksum 16 | position u64 | length u32 | per entry: arrival u64, length u32, bytes | zeros up to a whole block
  *
@@ -30,16 +31,22 @@ interface Batch {
 }
 
 interface JournalFacts {
-  /** The positions that LMDB has stored: of the first batch that it lacks, and up to which all were flushed. */
+  /**
+   * Journal positions as recorded in LMDB. `start` is that of the first batch that LMDB lacks, and all batches up to
+   * `end` were flushed.
+   */
   readonly start: number;
   readonly end: number;
   /** Whether meta.json says that there is a journal. */
   readonly isExpected: boolean;
-  /** A broken last batch may be torn, or acknowledged and corrupt. A store with peers assumes the latter. */
+  /**
+   * Whether the node has peers. An invalid last batch may be a torn write, or acknowledged and now corrupt. A store
+   * with peers assumes the latter.
+   */
   readonly hasPeers: boolean;
 }
 
-/** Returns the entries by arrival number. */
+/** Reads the journal's entries, by arrival number, and determines whether acknowledged entries may be lost. */
 export function readJournal(
   file: Buffer,
   facts: JournalFacts,
@@ -67,7 +74,7 @@ interface Recovered {
   readonly entries: readonly NumberedEntry[];
   /** The position after the last batch. */
   readonly end: number;
-  /** A batch is missing before a later one. Batches are flushed one at a time, so this is corruption. */
+  /** Whether a batch is missing before a later one. Batches are flushed one at a time, so this is corruption. */
   readonly hasGap: boolean;
 }
 

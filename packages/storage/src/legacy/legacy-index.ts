@@ -46,11 +46,14 @@ export class LegacyIndex {
   readonly #root: RootDatabase;
   readonly #tables = new Map<string, BinaryTable | undefined>();
 
-  /** Undefined if it is missing or corrupt, which earlier releases answer with a rebuild from the log. */
+  /**
+   * Opens the index. Returns undefined if it is missing or corrupt, in which case earlier releases rebuild it from the
+   * log.
+   */
   static open(path: string, hasChecksums: boolean): LegacyIndex | undefined {
     if (!existsSync(join(path, 'data.mdb')) || existsSync(join(path, 'rebuild'))) return undefined;
     if (corruptionIn(path, hasChecksums ? CHECKED_SCHEMA : UNCHECKED_SCHEMA) !== undefined) return undefined;
-    // With the options that wrote it, so that after a reboot LMDB falls back to the last flushed state.
+    // Open the index with the options that wrote it, so that after a reboot LMDB falls back to the last flushed state.
     return new LegacyIndex(openLmdb(path, { overlappingSync: process.platform !== 'win32' }), hasChecksums);
   }
 
@@ -69,7 +72,7 @@ export class LegacyIndex {
     return { ...found, applied: Math.max(found.applied, this.applied) };
   }
 
-  /** The row that has this counter. */
+  /** Returns the runs of records in the index row that covers this counter of a partition. */
   runsAround(id: number, counter: number): IndexedRun[] {
     const get = (table: string, number: number) =>
       this.#get(table, Buffer.concat([idKey(id), numberKey(number)]));
@@ -80,14 +83,14 @@ export class LegacyIndex {
     return range === undefined ? [] : decodeRangeRow(range, number);
   }
 
-  /** All live records, a row at a time. */
+  /** Yields all live records of a partition, one index row at a time. */
   *runs(id: number): Generator<IndexedRun[]> {
     for (const { value } of this.#rows('blocks', id)) yield decodeBlockRow(value);
     for (const { key, value } of this.hasChecksums ? this.#rows('ranges', id) : [])
       yield decodeRangeRow(value, Number(key.readBigUInt64BE()));
   }
 
-  /** The digest of each segment. Its key is: level u8 | segment u64 */
+  /** Yields the digest of each segment of a partition. A digest row's key is: level u8 | segment u64 */
   *digests(id: number): Generator<[segment: number, digest: Uint8Array]> {
     for (const { key, value } of this.#rows('rows', id))
       if (key[0] === 0 && key.length === 9)
@@ -102,7 +105,9 @@ export class LegacyIndex {
       yield decodeAppendRow(value, this.hasChecksums).map(({ version, ...append }) => ({ version, append }));
   }
 
-  /** The append keys of trimmed records, and the highest that was forgotten, which may be empty. */
+  /**
+   * The append keys of trimmed records, and the highest key that was dropped from the index, or '' if there is none.
+   */
   trimmedKeys(id: number): { claims: AppendClaim[]; forgottenTo: string } {
     const rows = [...this.#rows(this.hasChecksums ? 'trimmed append runs' : 'trimmed appends', id)];
     const claims = rows.flatMap(({ key, value }) => {
@@ -128,13 +133,15 @@ export class LegacyIndex {
     return this.#table(name)?.getBinary(key)?.subarray(0, this.#valueEnd);
   }
 
-  /** Keys come without the partition ID. */
+  /** Yields a partition's rows of a table, with the partition ID removed from their keys. */
   *#rows(name: string, id: number): Generator<StoredRow> {
     for (const { key, value } of this.#table(name)?.getRange({ start: idKey(id), end: idKey(id + 1) }) ?? [])
       yield { key: key.subarray(4), value: value.subarray(0, this.#valueEnd) };
   }
 
-  /** The checksums were verified when the index was opened. */
+  /**
+   * The end offset that cuts the checksum off a value. The checksums were already verified when the index was opened.
+   */
   get #valueEnd(): number | undefined {
     return this.hasChecksums ? -4 : undefined;
   }
@@ -149,7 +156,7 @@ function idKey(id: number): Buffer {
   return numberKey(id).subarray(4);
 }
 
-/** 0 if it is corrupt. */
+/** Decodes a MessagePack number. Returns 0 if it is corrupt. */
 function packedNumber(bytes: Buffer): number {
   try {
     return z

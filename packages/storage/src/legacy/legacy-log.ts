@@ -30,10 +30,10 @@ import { hintOf } from './stored-hint.js';
 export class LegacyLog {
   readonly metadata: LegacyMetadata;
   readonly identity: StoreIdentity;
-  /** The journal may have lost acknowledged entries. */
+  /** Whether the journal may have lost acknowledged entries. */
   readonly hasLoss: boolean;
   readonly lastArrival: number;
-  /** Differs once an earlier release has written to the log again. */
+  /** Identifies the log's current contents. It changes if an earlier release writes to the log again. */
   readonly revision: string;
   readonly #root: RootDatabase;
   readonly #checksum: Checksum;
@@ -41,7 +41,7 @@ export class LegacyLog {
   readonly #packs: BinaryTable | undefined;
   readonly #journaled: ReadonlyMap<number, Uint8Array>;
 
-  /** Throws LOG_DAMAGED only for recognized corruption. */
+  /** Opens the log for reading. Throws LOG_DAMAGED only for recognized corruption. */
   static open(path: string, meta: StoreMeta, kernel: DigestKernel): LegacyLog {
     let root: RootDatabase | undefined;
     try {
@@ -89,7 +89,7 @@ export class LegacyLog {
     const { entries, hasLoss } = readJournal(journal, facts, this.#checksum);
     this.#journaled = entries;
     this.hasLoss = hasLoss;
-    // A corrupt key must not push the positions out of range.
+    // Take the last entry that is valid, so that a corrupt key cannot push the record positions out of range.
     const [last] =
       this.#entries
         ?.getKeys({ reverse: true })
@@ -104,13 +104,16 @@ export class LegacyLog {
     this.revision = `${Reflect.get(root.getStats(), 'lastTxnId')} ${this.lastArrival}`;
   }
 
-  /** The arrival numbers of the entries that are not in a pack. They may be corrupt. */
+  /**
+   * Yields the arrival numbers of the entries that are not in a pack (a compressed group of entries). The numbers may
+   * be corrupt.
+   */
   *entryArrivals(): Generator<number> {
     yield* this.#entries?.getKeys().map(numberOfKey) ?? [];
     yield* this.#journaled.keys();
   }
 
-  /** Undefined if it is missing, corrupt or in a pack. */
+  /** Reads the records of one log entry. Returns undefined if the entry is missing, corrupt or compressed in a pack. */
   entry(arrival: number): EntryRecord[] | undefined {
     if (!isArrival(arrival)) return undefined;
     const bytes = this.#journaled.get(arrival) ?? this.#entries?.getBinary(numberKey(arrival));
@@ -130,7 +133,10 @@ export class LegacyLog {
     return this.#packs && readPack(this.#packs, number, this.#checksum);
   }
 
-  /** A hint whose key is corrupt gets an empty target and sequence 0. */
+  /**
+   * Yields all stored hints. If any have a corrupt key, one damaged hint with an empty target and sequence 0 stands for
+   * them.
+   */
   *hints(): Generator<StoredHintBatch> {
     let left = storedRowCount(this.#root, 'hints');
     for (const { key, value } of readableRows(this.#root, 'hints')) {

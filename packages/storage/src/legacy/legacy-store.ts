@@ -19,7 +19,7 @@ export interface LegacyPartition extends LoggedPartition {
   readonly decidedTo: number;
 }
 
-/** A discarded partition has this suffix until its records are gone. */
+/** Matches the suffix that a discarded partition's name has until its records are removed. */
 const DISCARDED = /#\d+$/;
 
 export class LegacyStore {
@@ -57,15 +57,16 @@ export class LegacyStore {
         decidedTo,
       });
     }
-    // Before format 10, a refill took a peer's purge watermark first, and fetched the records below it afterwards.
+    // Before format 10, a recovering replica adopts a peer's purge watermark first, and fetches the records below it
+    // afterwards. So a store that has not finished recovering may lack live records below its watermark.
     const votedAs = metadata.rows<VoteNote>('votes').get('note')?.storeId ?? '';
     if (!metadata.hasChecksums && votedAs !== meta.storeId && votedAs !== meta.restoredFrom?.storeId)
       this.resetPurges(({ dropped, purgedTo }) => dropped.counter === purgedTo);
   }
 
   /**
-   * A purge watermark tells peers that what this store lacks below it was deleted, so a store that may lack live
-   * records must give it up.
+   * Resets the purge watermark and fence of each partition that may lack live records. Otherwise peers would conclude
+   * that the records which it lacks below the watermark were deleted.
    */
   resetPurges(isIncomplete: (partition: LegacyPartition) => boolean): void {
     for (const [id, partition] of this.partitions) {

@@ -14,18 +14,18 @@ export type BinaryTable = LmdbTable<Buffer, Buffer>;
 export interface LoggedPartition {
   readonly id: number;
   readonly trimmedTo: number;
-  /** A fence counts only for the store that has set it. */
+  /** The partition's fence, which is valid only under the store ID that set it. */
   readonly fence: { readonly counter: number; readonly storeId: string };
   readonly purgedTo: number;
   /** Records at or below both this counter and this arrival number are deleted, even if still in the log. */
   readonly dropped: { readonly counter: number; readonly arrival: number };
-  /** A lower bound. */
+  /** A lower bound on the partition's highest counter. */
   readonly head: number;
-  /** Append keys up to this one, with its namespace, may have been trimmed. */
+  /** Append keys up to this one may have been trimmed and forgotten. The key includes its namespace byte. */
   readonly forgottenTo?: string;
 }
 
-/** What it means to lose both copies of a row. */
+/** The effect on the store of losing both copies of a row, by table. */
 const ON_LOSS = {
   meta: 'unusable',
   partitions: 'unusable',
@@ -50,12 +50,14 @@ export const LEGACY_SCHEMA: LmdbSchema = new Map<string, TableChecks>([
 
 const packr = new Packr();
 
-/** Undefined if an environment that is open for reading lacks it. */
+/**
+ * Opens a table with binary keys and values. Returns undefined if the environment is read-only and has no such table.
+ */
 export function binaryTable(root: RootDatabase, name: string): BinaryTable | undefined {
   return root.openDB({ name, keyEncoding: 'binary', encoding: 'binary' });
 }
 
-/** Ends at the first key that is too corrupt to decode. */
+/** Yields a table's rows, and stops at the first key that is too corrupt to decode. */
 export function* readableRows(root: RootDatabase, name: string): Generator<{ key: Key; value: Buffer }> {
   try {
     yield* namedTable(root, name)?.getRange() ?? [];
@@ -76,7 +78,7 @@ export class LegacyMetadata {
   readonly losses: string[] = [];
   readonly #tables = new Map<string, Map<string, unknown>>();
 
-  /** Throws MALFORMED if the store cannot be used. */
+  /** Reads all metadata tables. Throws MALFORMED if a lost row makes the store unusable. */
   constructor(root: RootDatabase) {
     this.hasChecksums = storedRowCount(root, 'meta mirror') > 0;
     for (const [name, onLoss] of Object.entries(ON_LOSS)) {
@@ -93,7 +95,7 @@ export class LegacyMetadata {
     return this.#tables.get(name) as Map<string, Value>;
   }
 
-  /** From the table `meta`, which has numbers as text. */
+  /** Reads a number from the table `meta`, which stores numbers as text. Returns 0 if it is missing. */
   number(key: string): number {
     return Number(this.rows('meta').get(key) ?? 0);
   }
@@ -106,14 +108,14 @@ export class LegacyMetadata {
       try {
         if (intact !== undefined) rows.set(key, packr.unpack(intact));
       } catch {
-        // It counts as lost.
+        // A row that cannot be decoded counts as lost.
       }
     }
     return rows;
   }
 }
 
-/** Rows without a value are left out. */
+/** Writes the metadata tables of an old-format log. Rows whose value is undefined are left out. */
 export function writeMetadata(
   root: RootDatabase,
   tables: Record<MetadataName, Iterable<readonly [string, unknown]>>,

@@ -28,9 +28,14 @@ const NO_VALUE = new Uint8Array(0);
 export class LiveRecords {
   readonly #store: LegacyStore;
   readonly #survey: Survey;
-  /** The index row that each partition has last needed, and the run in it. Counters mostly arrive in order. */
+  /**
+   * Each partition's most recently used index row, and the current run in it. Cached because counters mostly arrive in
+   * order.
+   */
   readonly #rows = new Map<number, { runs: readonly IndexedRun[]; at: number }>();
-  /** The time of a corrupt record is lost. That of a neighbour keeps time ranges narrow. */
+  /**
+   * The write time of the last copied entry. It replaces a corrupt record's lost time, which keeps time ranges narrow.
+   */
   #timeMs = systemRuntime.wallMs();
 
   constructor(store: LegacyStore, survey: Survey) {
@@ -38,7 +43,10 @@ export class LiveRecords {
     this.#survey = survey;
   }
 
-  /** An arrival at a time. Those that the index does not cover may have superseded records. */
+  /**
+   * Yields the records to copy from one pack (256 arrival numbers), one arrival at a time. Arrivals that the index does
+   * not cover may include superseded records.
+   */
   *ofPack(number: number): Generator<[arrival: number, records: CopiedRecord[]]> {
     for (const [arrival, packed] of recordsOfPack(number, this.#store.log.pack(number)?.blocks ?? [])) {
       const entry = this.#store.log.entry(arrival);

@@ -23,7 +23,7 @@ import {
 import { ORDINALS } from '../engine/blocks/positions.js';
 import { plainView } from '../engine/encoding/frames.js';
 
-/** BLAKE3, keyed by the log's ID. */
+/** A checksum function: BLAKE3, keyed by the log's ID. */
 export type Checksum = (bytes: Uint8Array) => Uint8Array;
 
 export interface LoggedRecord {
@@ -39,7 +39,7 @@ export interface EntryRecord extends LoggedRecord {
   readonly isTombstone: boolean;
 }
 
-/** Every release reads this one. */
+/** The entry format whose checksum is not XORed with the arrival number. Every release can read it. */
 const UNNUMBERED_FORMAT = 3;
 const FORMAT_AT = TAG_BYTES;
 const HEADER_BYTES = FORMAT_AT + 8;
@@ -63,7 +63,7 @@ export function numberKey(number: number): Buffer {
   return key;
 }
 
-/** Returns views, or undefined if the entry is corrupt before its frames. */
+/** Decodes the records of an entry, as views. Returns undefined if the entry is corrupt before its frames. */
 export function decodeEntry(
   stored: Uint8Array,
   arrival: number,
@@ -99,7 +99,7 @@ export function decodeEntry(
   return records;
 }
 
-/** The records ascend by position, and have valid frames. */
+/** Encodes records as one entry. They must ascend by position, and have valid frames. */
 export function encodeEntry(
   records: readonly (LoggedRecord & Pick<EntryRecord, 'tag'>)[],
   checksum: Checksum,
@@ -123,7 +123,7 @@ export function encodeEntry(
   return Buffer.concat([table, ...records.map(({ frame }) => frame)]);
 }
 
-/** Groups the neighbours that have the same key. */
+/** Groups adjacent items that have the same key. */
 export function consecutive<Item, Key>(
   items: readonly Item[],
   keyOfItem: (item: Item) => Key,

@@ -1,5 +1,6 @@
 /**
- * The contents of a block of a pack, once decompressed. Its records have no key or an append key.
+ * Decodes a decompressed block of a pack (a compressed group of log entries in store format 10). Each record in it has
+ * either no key or an append key.
  *
  *   records u32 | bytes of the values u32 | bytes of the frames u32
  *   changed words: the high byte of each record's mask, then the low bytes
@@ -33,11 +34,11 @@ const KEY_AT = FRAME_HEADER_BYTES + 1;
 
 const PARTITION = 0;
 const POSITION = 1;
-/** The frame's format, flags and attempt. */
+/** The index of the word that holds the frame's format, flags and attempt. */
 const KIND = 2;
-/** Six words: the counter, origin and time. */
+/** The index of the first of the six words that hold the counter, origin and time. */
 const VERSION = 3;
-/** Four words. */
+/** The index of the first of the four words that hold the append key. */
 const KEY = 9;
 const WORDS = 13;
 
@@ -51,7 +52,7 @@ function hasKey(words: Int32Array): boolean {
   return ((words[KIND] as number) & 0xff00) !== 0;
 }
 
-/** Throws MALFORMED. */
+/** Restores the frames and addresses of a decompressed block. Throws MALFORMED. */
 export function decodeBlock(encoded: Buffer): BlockRecords {
   if (encoded.length < HEAD_BYTES) throw malformed();
   const records = encoded.readUInt32BE(0);

@@ -17,11 +17,11 @@ import { type Checksum, type LoggedRecord, numberKey } from './log-entry.js';
 import { BLOCK_BYTES_MAX, decodeBlock, PACK_SLOTS, POSITIONS } from './pack-block.js';
 
 export interface Pack {
-  /** Empty if the directory is corrupt. */
+  /** The arrival numbers of the pack's entries. Empty if the pack's directory row is corrupt. */
   readonly arrivals: readonly number[];
   /** The intact blocks, still compressed. */
   readonly blocks: readonly Buffer[];
-  /** Whether the pack has corruption that the store has not given up yet. */
+  /** Whether the pack has corruption that the old store has not already reported as a loss. */
   readonly isCorrupt: boolean;
   readonly isWhole: boolean;
 }
@@ -39,7 +39,7 @@ function arrivalsOfPack(number: number): number[] {
   return Array.from({ length: PACK_SLOTS }, (_, slot) => number * PACK_SLOTS + slot);
 }
 
-/** Undefined if the table has no row of it. */
+/** Reads a pack and verifies its blocks. Returns undefined if the table has no row of that pack. */
 export function readPack(table: BinaryTable, number: number, checksum: Checksum): Pack | undefined {
   const [first] = table.getKeys({ start: numberKey(number), end: numberKey(number + 1), limit: 1 });
   if (first === undefined) return undefined;
@@ -71,7 +71,10 @@ export function readPack(table: BinaryTable, number: number, checksum: Checksum)
   };
 }
 
-/** By arrival number, in no particular order. */
+/**
+ * Decompresses the blocks of a pack, and groups their records by arrival number. The records of an arrival are in no
+ * particular order.
+ */
 export function recordsOfPack(number: number, blocks: readonly Buffer[]): Map<number, LoggedRecord[]> {
   const records = new Map(arrivalsOfPack(number).map((arrival): [number, LoggedRecord[]] => [arrival, []]));
   for (const block of blocks) {

@@ -67,8 +67,8 @@ export function hintOf(key: HintKey, bytes: Buffer, checksumOfLog: Checksum): St
 }
 
 /**
- * Returns undefined if the bytes cannot be decoded. LMDB's own decoder reads past the end of a corrupt value,
- * possibly through the whole file, which takes minutes. Decoding a copy stops at its end.
+ * Decodes a hint's MessagePack bytes, or returns undefined if that fails. LMDB's own decoder reads past the end of a
+ * corrupt value, possibly through the whole file, which takes minutes. Decoding a copy stops at its end.
  */
 function decoded(bytes: Buffer): unknown {
   try {

@@ -19,9 +19,9 @@ export interface SuspectRecord {
 }
 
 export class Survey {
-  /** By arrival number. */
+  /** The records that may be unreadable, by arrival number. */
   readonly suspects = new Map<number, SuspectRecord[]>();
-  /** Entries and packs that are corrupt, and that the index does not describe. */
+  /** The number of entries and packs that are corrupt, and whose records the index does not describe. */
   lostParts = 0;
   readonly #store: LegacyStore;
   /** By pack number, a bit for each arrival that is intact. */
@@ -33,7 +33,10 @@ export class Survey {
     this.#store = store;
   }
 
-  /** Each stands for 256 arrival numbers, compressed or not. */
+  /**
+   * The numbers of the packs in use, ascending. Each stands for 256 arrival numbers, whether their entries are
+   * compressed or not.
+   */
   get packNumbers(): number[] {
     return [...this.#intact.keys()].sort((a, b) => a - b);
   }
@@ -42,7 +45,7 @@ export class Survey {
     return ((this.#intact.get(Math.floor(arrival / PACK_SLOTS)) ?? 0n) & bitOf(arrival)) !== 0n;
   }
 
-  /** Yields between small steps. */
+  /** Verifies the whole store, yielding between small steps. */
   *run(): Generator<void> {
     const { log, index, partitions } = this.#store;
     const decidedTo = [...partitions.values()].reduce(

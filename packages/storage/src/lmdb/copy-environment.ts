@@ -1,7 +1,7 @@
 /**
- * Copies a snapshot of an environment, as mdb_env_copy does: the meta pages between two transactions, then
- * the other pages while a reader keeps them from being reused. The copy of lmdb-js cannot be cancelled, and
- * aborts the whole process if a worker thread ends during it.
+ * Copies a snapshot of an environment, as mdb_env_copy does: the meta pages between two transactions, then the other
+ * pages while a reader keeps them from being reused. The copy function of lmdb-js is not used, because it cannot be
+ * cancelled, and aborts the whole process if a worker thread ends during it.
  */
 import { readSync } from 'node:fs';
 import { open } from 'node:fs/promises';

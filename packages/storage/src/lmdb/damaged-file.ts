@@ -1,4 +1,7 @@
-/** Reads a file that LMDB must not open, and changes nothing. validate-pages.ts describes the layout. */
+/**
+ * Reads a data.mdb that is too damaged for LMDB to open safely, without changing it. validate-pages.ts describes the
+ * layout.
+ */
 
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { codeOf } from '@mendlog/core';
@@ -17,11 +20,11 @@ import {
 export interface LooseRow {
   readonly key: Buffer;
   readonly value: Buffer;
-  /** The transaction that wrote its page. */
+  /** The ID of the transaction that wrote the row's page. */
   readonly transaction: number;
 }
 
-/** Larger than any row. */
+/** A size that no real row reaches. A value that claims to be larger is corrupt. */
 const VALUE_BYTES_MAX = 64 * 1024 ** 2;
 
 export class DamagedFile implements Disposable {
@@ -33,19 +36,22 @@ export class DamagedFile implements Disposable {
     this.#file = openSync(path, 'r');
   }
 
-  /** Newest first. */
+  /** Returns the snapshots whose meta pages are valid, newest first. */
   snapshots(): Snapshot[] {
     return snapshotsIn(this.#file, this.#path);
   }
 
-  /** Undefined if no list of them is intact. */
+  /** Returns a test for free pages, or undefined if every free list is corrupt. */
   freePages(): PageTest | undefined {
     return this.snapshots()
       .map((snapshot) => unlessMalformed(() => freePagesOf(snapshot)))
       .find(Boolean);
   }
 
-  /** Whatever looks like a row, on all other pages. Only its checksum can tell whether it is one, and of which table. */
+  /**
+   * Scans every page that is not free, and yields whatever looks like a row. Only its checksum can tell whether it is
+   * one, and of which table.
+   */
   *looseRows(isFree: PageTest | undefined): Generator<LooseRow> {
     const pageBytes = pageBytesOf(this.#file);
     if (pageBytes === undefined) return;
@@ -78,7 +84,7 @@ export class DamagedFile implements Disposable {
     return start + bytes > fstatSync(this.#file).size ? undefined : this.#read(start, bytes);
   }
 
-  /** A bad sector reads as zeros. */
+  /** Reads part of the file. A bad sector reads as zeros. */
   #read(at: number, length: number): Buffer {
     const bytes = Buffer.alloc(length);
     try {

@@ -17,13 +17,18 @@ import { allocate } from './preallocate.js';
 
 /** Headroom for a commit's branch pages and free list, on top of its payload. */
 const COMMIT_BYTES = 256 * 1024;
-/** Below this, commits are rejected. */
+/** The available space below which commits are rejected. */
 const COMMIT_BYTES_MIN = 64 * 1024;
-/** The reserve grows with the file: the larger it is, the more pages a checkpoint may change. */
+/**
+ * The space to preallocate, as a share of the file's size: the larger the file, the more pages a checkpoint may change.
+ */
 const RESERVE_SHARE = 1 / 8;
 const RESERVE_BYTES_MIN = 512 * 1024;
 const RESERVE_BYTES_MAX = 64 * 1024 ** 2;
-/** The file never returns preallocated space, so it leaves the last of the disk to the journal and the segments. */
+/**
+ * The largest share of the free disk space that one preallocation may take. The file never returns that space, so the
+ * last of the disk must be left to the journal and the segment files.
+ */
 const FREE_SHARE_MAX = 1 / 4;
 /** With this much free, nothing is preallocated. */
 const PLENTY_BYTES = 2 * 1024 ** 3;
@@ -47,7 +52,7 @@ export class DiskSpace {
     this.#use = use;
   }
 
-  /** Throws DISK_FULL if not even a small commit would fit. */
+  /** Preallocates space if the disk is running low. Throws DISK_FULL if not even a small commit would fit. */
   check(): void {
     const free = freeBytes(this.folder);
     if (free >= PLENTY_BYTES) return;
@@ -58,7 +63,7 @@ export class DiskSpace {
       throw new MendlogError('DISK_FULL', 'the disk is full: nothing was written');
   }
 
-  /** Call when the file is replaced. */
+  /** Forgets what was preallocated. Call when the file is replaced. */
   forgetAllocation(): void {
     this.#allocatedTo = 0;
   }

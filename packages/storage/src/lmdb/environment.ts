@@ -33,7 +33,7 @@ import { undoTransaction } from './validate-file.js';
 interface EnvironmentOptions {
   /** Notified of rejected writes. */
   readonly watch?: DiskWatch | undefined;
-  /** Inside a commit: rewrites an existing row. */
+  /** Rewrites an existing row, to test whether the disk accepts writes again. Called inside a commit. */
   readonly touch: () => void;
 }
 
@@ -56,18 +56,21 @@ export class Environment {
   readonly #options: EnvironmentOptions;
   readonly #room: DiskSpace;
   readonly #watch: DiskWatch;
-  /** Set if LMDB does not wait for the drive. */
+  /** Flushes the drive's cache after each commit. Set on the platforms where LMDB does not do that itself. */
   readonly #drive: DriveFlush | undefined;
   readonly #tables: Pick<Table<unknown, string>, 'name' | 'openIn' | 'getStats'>[] = [];
   readonly #copies = new Set<Promise<void>>();
   readonly #commits = new Set<Promise<void>>();
-  /** May be a failed environment that has not been reopened yet. */
+  /** The current LMDB instance. It may be a failed one that has not been reopened yet. */
   #opened: OpenedEnvironment;
   #trouble: Trouble | undefined;
   #isClosed = false;
   /** Whether commit() has been called. */
   #hasCommitted = false;
-  /** Until then, a power cut could bring back the file that this or an earlier process has replaced. */
+  /**
+   * Whether the directory entry of data.mdb has been flushed. Until it is, a power cut could bring back a file that
+   * this or an earlier process has replaced.
+   */
   #isNameFlushed = false;
   #flushingName: Promise<void> | undefined;
   #pageUse = { pageBytes: 0, usedBytes: 0, spareBytes: 0 };
@@ -148,7 +151,7 @@ export class Environment {
     await copy.finally(() => this.#copies.delete(copy));
   }
 
-  /** Whether it is healthy, and no snapshot is being copied. */
+  /** Whether the files may be replaced now: the environment is healthy, and no snapshot is being copied. */
   get isReplaceable(): boolean {
     return !this.#isClosed && this.#trouble === undefined && this.#copies.size === 0;
   }
@@ -159,7 +162,7 @@ export class Environment {
     return { pageBytes, usedBytes, unusedBytes: end - usedBytes, diskFreeBytes: freeBytes(this.path) };
   }
 
-  /** Measured once per commit. */
+  /** Returns the page statistics, which are measured at most once per commit. */
   pageUse(): Record<'pageBytes' | 'usedBytes' | 'spareBytes', number> {
     if (this.#isPageUseStale && this.#opened.failure === undefined && !this.#isClosed) {
       const spareBytes = Math.max(0, this.#freeBytesInFile());
@@ -170,7 +173,10 @@ export class Environment {
     return this.#copies.size > 0 ? { ...this.#pageUse, spareBytes: 0 } : this.#pageUse;
   }
 
-  /** Takes over the files of a closed environment, if it is replaceable. The caller must not commit meanwhile. */
+  /**
+   * Replaces this environment's files with those of the closed environment in `folder`. Resolves to false, without
+   * replacing them, unless `isReplaceable`. The caller must not commit meanwhile.
+   */
   async replaceWith(folder: string, signal: AbortSignal): Promise<boolean> {
     await this.#opened.idle();
     signal.throwIfAborted();
@@ -194,7 +200,7 @@ export class Environment {
   }
 
   #flushName(): Promise<void> {
-    // Concurrent commits share it, and so keep their order.
+    // Concurrent commits share one flush, and so keep their order.
     this.#flushingName ??= flushToDisk(this.path)
       .then(
         () => {
@@ -209,8 +215,8 @@ export class Environment {
   }
 
   /**
-   * An environment that has had only synchronous commits is closed on return. After a failed start its files
-   * are moved or removed at once, which Windows refuses while they are open.
+   * Closes the environment. If it has had only synchronous commits, it is closed before this returns: after a failed
+   * start its files are moved or removed at once, which Windows refuses while they are open.
    */
   async close(): Promise<void> {
     this.#isClosed = true;
@@ -250,7 +256,10 @@ export class Environment {
     return new MendlogError('CLOSED', 'the store is closed');
   }
 
-  /** Settles a failed commit. */
+  /**
+   * Rejects a failed commit: with the disk's error if a later commit overwrites it in time, and otherwise with
+   * WRITE_TIMEOUT.
+   */
   async #outcome({ attempts, refusal }: Trouble): Promise<void> {
     const isKnown = await isInTime(attempts.over, OUTCOME_TIMEOUT_MS);
     if (isKnown && !this.#isClosed) throw refusal;
@@ -263,7 +272,7 @@ export class Environment {
     return { refusal, attempts: new RetryLoop(() => this.#tryAgain()) };
   }
 
-  /** Returns true if the disk accepts a commit again. */
+  /** Attempts a test commit after a failure. Resolves to true if the disk accepts it. */
   async #tryAgain(): Promise<boolean> {
     // Copies in progress still read from the failed environment.
     await Promise.allSettled(this.#copies);
@@ -281,7 +290,7 @@ export class Environment {
     }
   }
 
-  /** Lets reads continue. If reopening fails, it is retried later. */
+  /** Reopens a failed environment, so that reads can continue. If reopening fails, it is retried later. */
   #tryReopen(): void {
     try {
       this.#reopen();
@@ -308,7 +317,10 @@ export class Environment {
     this.#opened = opened;
   }
 
-  /** Opens at transaction `lastBefore`. */
+  /**
+   * Opens the environment at transaction `lastBefore`, undoing the failed transaction after it if that reached the
+   * file.
+   */
   #openAfter(lastBefore: number): OpenedEnvironment {
     for (let isUndone = false; ; isUndone = true) {
       const opened = this.#openNow();

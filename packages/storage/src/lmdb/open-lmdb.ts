@@ -5,8 +5,9 @@ import { join } from 'node:path';
 import { open, type RootDatabase, type RootDatabaseOptions } from 'lmdb';
 
 /**
- * Two defaults of lmdb-js are turned off. With overlapping sync, a commit resolves before it is flushed. With event
- * turn batching, a failed commit also rejects an unreachable promise, which kills the process.
+ * The options for every environment, which turn off two defaults of lmdb-js. With overlapping sync, a commit resolves
+ * before it is flushed. With event turn batching, a failed commit also rejects an unreachable promise, which kills the
+ * process.
  */
 const LMDB_OPTIONS: RootDatabaseOptions & { txnStartThreshold: number } = {
   maxDbs: 32,
@@ -18,14 +19,14 @@ const LMDB_OPTIONS: RootDatabaseOptions & { txnStartThreshold: number } = {
   txnStartThreshold: 250_000,
 };
 
-/** Enough for LMDB's default number of readers. */
+/** The size of lock.mdb, which is enough for LMDB's default number of readers. */
 const LOCK_BYTES = 12 * 1024;
 
 export function openLmdb(path: string, options: RootDatabaseOptions = {}): RootDatabase {
   const lock = join(path, 'lock.mdb');
   mkdirSync(path, { recursive: true });
   try {
-    // LMDB would map a sparse file, which on a full disk ends the process with SIGBUS.
+    // Allocate the lock file here. LMDB would map a sparse file, which on a full disk ends the process with SIGBUS.
     if (!existsSync(lock)) writeFileSync(lock, new Uint8Array(LOCK_BYTES), { mode: 0o664 });
   } catch (cause) {
     rmSync(lock, { force: true });

@@ -133,7 +133,7 @@ export class OpenedEnvironment {
   close(): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
-    // Otherwise a timer would end the read transaction, after the environment is closed.
+    // End the read transaction now. Otherwise a timer would end it after the environment is closed.
     this.root.resetReadTxn();
     Reflect.set(this.#native, 'address', 0);
     this.#native.close();

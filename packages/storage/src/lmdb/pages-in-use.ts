@@ -9,7 +9,7 @@ interface Counted {
   readonly overflowPages: number;
 }
 
-/** Fields missing from lmdb's type declarations. */
+/** The result of getStats(), whose fields are missing from lmdb's type declarations. */
 interface Stats extends Counted {
   readonly pageSize: number;
   /** The table of tables, and the table of free pages. */

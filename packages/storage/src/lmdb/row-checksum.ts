@@ -2,7 +2,10 @@
 import { crc32 } from 'node:zlib';
 
 const CHECKSUM_BYTES = 4;
-/** Up to this size, a loop takes less time than a call to zlib. Most rows are that short. */
+/**
+ * The value size up to which the CRC is computed in JavaScript, which takes less time than a call to zlib. Most rows
+ * are that short.
+ */
 const SHORT_BYTES_MAX = 128;
 const CRC_TABLE = Int32Array.from({ length: 256 }, (_, byte) => ~crc32(Uint8Array.of(byte), 0xffff_ffff));
 
@@ -44,7 +47,7 @@ export class RowChecksum {
     return crc32Within(value, 0, value.length, this.#ofKey(bytes, 0, bytes.length));
   }
 
-  /** FNV-1a, which detects any single changed byte. */
+  /** Hashes a key with FNV-1a, which detects any single changed byte. */
   #ofKey(bytes: Uint8Array, start: number, end: number): number {
     let hash = this.#seed | 0;
     for (let i = start; i < end; i++) hash = Math.imul(hash ^ (bytes[i] as number), 0x01000193);

@@ -27,7 +27,7 @@ export class Table<V, K extends Key> {
     this.#database = root?.openDB<V, K>(this.#options);
   }
 
-  /** The next read overwrites the returned bytes. */
+  /** Returns a row's value, in a buffer that the next read overwrites. */
   getBinaryFast(key: K): Buffer | undefined {
     return this.#open().getBinaryFast(key);
   }
@@ -40,12 +40,12 @@ export class Table<V, K extends Key> {
     return this.#open().getRange(options);
   }
 
-  /** Inside a commit. */
+  /** Queues a write of a row. Call it only inside a commit. */
   put(key: K, value: V): void {
     void this.#open().put(key, value);
   }
 
-  /** Inside a commit. */
+  /** Queues the deletion of a row. Call it only inside a commit. */
   remove(key: K): void {
     void this.#open().remove(key);
   }

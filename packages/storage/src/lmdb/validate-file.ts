@@ -33,7 +33,10 @@ const BOOT_AT = 160;
 const PAGE_BYTES_MAX = 65_536;
 /** 16 TiB in pages of 4 KiB. */
 const PAGES_MAX = 2 ** 32;
-/** LMDB does not write the pages that a transaction both takes and frees. */
+/**
+ * How far a valid file's pages may extend beyond twice its size. LMDB does not write the pages that a transaction both
+ * allocates and frees, so a valid file can be short.
+ */
 const UNWRITTEN_BYTES_MAX = 1024 ** 3;
 const PAGE_SIZES = [4096, 8192, 16_384, 32_768, PAGE_BYTES_MAX];
 const META_BYTES = 176;
@@ -83,7 +86,7 @@ function checkFile(folder: string, schema: LmdbSchema): void {
     if (size < pages * pageBytes) ftruncateSync(file, pages * pageBytes);
     const own = Math.min(pages, u64(snapshot, LAST_PAGE_AT) + 1);
     const repairs = checkPages(snapshotOf(snapshot, { file, path, pageBytes, pages: own }), schema);
-    // Only now is it certain that no other value owns these pages.
+    // Repair the overflow page headers only after the whole check, which proves that no other value owns these pages.
     for (const [number, header] of repairs) writeSync(file, header, 0, header.length, number * pageBytes);
   } finally {
     closeSync(file);
@@ -91,8 +94,8 @@ function checkFile(folder: string, schema: LmdbSchema): void {
 }
 
 /**
- * LMDB cannot open an environment whose reader lock file is not writable. The caller has exclusive use of the
- * data directory, so the existing file can be removed.
+ * Removes LMDB's reader lock file if it is not writable, since LMDB could not open the environment otherwise. The
+ * caller has exclusive use of the data directory, so the existing file can be removed.
  */
 function removeForeignLock(path: string): void {
   try {
@@ -136,7 +139,10 @@ function snapshotOf(meta: Buffer, place: Pick<Snapshot, 'file' | 'path' | 'pageB
   return { ...place, free, tables, transaction: u64(meta, TRANSACTION_AT) };
 }
 
-/** The page size of a damaged file, by the first of its pages that still has its number. */
+/**
+ * Detects the page size of a damaged file: the size at which some page's header has the page number that matches its
+ * offset.
+ */
 export function pageBytesOf(file: number): number | undefined {
   for (let number = 1, { size } = fstatSync(file); number * 4096 < size; number++) {
     const found = PAGE_SIZES.find((bytes) => u64(readMeta(file, number * bytes), 0) === number);

@@ -6,7 +6,7 @@
  * be used only once, each node must fit in its page, and each table must have its stated node count. The
  * schema selects the keys and values to check as well. The layout follows liblmdb's mdb.c, little-endian:
  *
- *   page   number u64 | transaction u64 | u16 | kind u16 | 2 * nodes u16 | lowest node u16 | place of each node u16
+ *   page   number u64 | transaction u64 | u16 | kind u16 | 2 * nodes u16 | lowest node u16 | offset of each node u16
  *   node   low u16, high u16 | top u16 | key bytes u16 | key | value
  *   table  u32 | flags u16 | depth u16 | 3 counts of pages u64 | nodes u64 | root u64
  *
@@ -32,14 +32,17 @@ const OVERFLOW_PAGE = 4;
 export const IN_OWN_PAGES = 1;
 const IS_TABLE = 2;
 const NO_PAGE = -1;
-/** Deeper than any real tree. */
+/** A B-tree depth that no real table reaches. */
 const DEPTH_MAX = 32;
 
 /** Additional checks for one table. */
 export interface TableChecks {
-  /** Keys ascend bytewise. A key that is out of order, in a leaf or a branch, hides rows from lookups. */
+  /**
+   * Whether to check that keys ascend bytewise. A key that is out of order, in a leaf or a branch, hides rows from
+   * lookups.
+   */
   readonly isOrdered?: boolean;
-  /** Every row ends with it. */
+  /** The checksum to verify at the end of every row. */
   readonly checksum?: RowChecksum | undefined;
   readonly isIntact?: (key: Buffer, value: Buffer) => boolean;
   /** Receives the number of rows that the table should have. */
@@ -49,7 +52,10 @@ export interface TableChecks {
 /** The tables that a file may have. LMDB would replace one whose name is corrupt with an empty table. */
 export type LmdbSchema = ReadonlyMap<string, TableChecks>;
 
-/** Offsets, because a large store has a million nodes, and views of their keys would take most of its start. */
+/**
+ * A B-tree node, as offsets into its page. A large store has a million nodes, and creating views of their keys would
+ * take most of its startup time.
+ */
 interface PageNode {
   readonly page: Buffer;
   readonly at: number;
@@ -63,7 +69,7 @@ interface TableWalk extends TableChecks {
   previous?: PageNode;
 }
 
-/** What a meta page describes. */
+/** One committed state of an LMDB file, as a meta page describes it. */
 export interface Snapshot {
   /** The table of free pages, and the table of tables. */
   readonly free: Buffer;
@@ -79,14 +85,17 @@ export interface Snapshot {
 
 interface LmdbFile extends Snapshot {
   readonly schema: LmdbSchema;
-  /** Walks only the tables of the schema, and skips what is corrupt. */
+  /** Whether to walk only the tables of the schema, and to skip what is corrupt instead of failing. */
   readonly isPartial: boolean;
   readonly isFree?: PageTest | undefined;
 }
 
 export type PageTest = (page: number) => boolean;
 
-/** Throws MALFORMED if a snapshot is not safe for LMDB to open. Returns the page headers that have to be rewritten. */
+/**
+ * Checks all pages of a snapshot, and throws MALFORMED if it is not safe for LMDB to open. Returns corrected headers
+ * for corrupt overflow pages, by page number, which the caller has to write.
+ */
 export function checkPages(snapshot: Snapshot, schema: LmdbSchema): ReadonlyMap<number, Buffer> {
   const walk = new PageWalk({ ...snapshot, schema, isPartial: false });
   walk.table(snapshot.free, 0, { isIntact: (_, list) => walk.freePages(list) });
@@ -99,14 +108,17 @@ export function checkPages(snapshot: Snapshot, schema: LmdbSchema): ReadonlyMap<
   return walk.repairs;
 }
 
-/** Tells the pages that no table uses, which may still hold outdated rows. Throws MALFORMED. */
+/** Returns a test for free pages, which no table uses but which may still hold outdated rows. Throws MALFORMED. */
 export function freePagesOf(snapshot: Snapshot): PageTest {
   const walk = new PageWalk({ ...snapshot, schema: new Map(), isPartial: false });
   walk.table(snapshot.free, 0, { isIntact: (_, list) => walk.freePages(list) });
   return (page) => page >= META_PAGES && walk.hasVisited(page);
 }
 
-/** Visits what is left of the schema's tables. It may throw MALFORMED afterwards. */
+/**
+ * Visits the rows of the schema's tables that are still reachable in a damaged snapshot. May throw MALFORMED after
+ * visiting some.
+ */
 export function walkRemains(snapshot: Snapshot, schema: LmdbSchema, isFree: PageTest | undefined): void {
   new PageWalk({ ...snapshot, schema, isFree, isPartial: true }).table(snapshot.tables, 0, {});
 }
@@ -138,7 +150,7 @@ class PageWalk {
     return ((this.#visited[Math.floor(page / 8)] ?? 0) & (1 << (page & 7))) !== 0;
   }
 
-  /** Returns false if the list is truncated. */
+  /** Marks the pages of a free list as visited. Returns false if the list is truncated. */
   freePages(list: Buffer): boolean {
     const length = list.length < 8 ? -1 : u64(list, 0);
     if (length < 0 || 8 * (length + 1) > list.length) return false;
@@ -239,7 +251,10 @@ class PageWalk {
       this.#fail('a corrupt row');
   }
 
-  /** LMDB frees as many pages as this header says. The leaf's reference has the data to repair it. */
+  /**
+   * Checks the header of a value's first overflow page, and records a repair if it is corrupt. LMDB frees as many pages
+   * as this header says, and the leaf's reference has the data to repair it.
+   */
   #checkOverflowHeader(reference: Buffer): void {
     const [first, count] = [u64(reference, 0), u64(reference, 16)];
     const header = this.#bytes(first * this.#lmdb.pageBytes, PAGE_HEADER_BYTES);
@@ -302,7 +317,7 @@ function compareKeys(a: PageNode, b: PageNode): number {
   return a.valueAt - a.keyAt - (b.valueAt - b.keyAt);
 }
 
-/** Values too large to be exact also exceed any file size. */
+/** Reads a little-endian u64 as a number. Precision is lost only for values that exceed any file size. */
 export function u64(bytes: Buffer, at: number): number {
   return bytes.readUInt32LE(at) + bytes.readUInt32LE(at + 4) * 2 ** 32;
 }

@@ -1,4 +1,7 @@
-/** Applies erasers across partitions, because a salvaged block that has lost its row is a partition of its own. */
+/**
+ * Applies erasers (records that erase another record) across partitions. A salvaged block whose database row is lost
+ * becomes a partition of its own, so an eraser and its victim may end up in different partitions.
+ */
 import {
   decodeFrame,
   eraserOf,
@@ -32,7 +35,10 @@ export async function removeErased(store: BlockStore, unassigned: ReadonlySet<st
     );
 }
 
-/** A record's append key, or else its version and write time: a version alone recurs in other partitions. */
+/**
+ * Returns the string that matches a record to its eraser: its append key, or else its version and write time, since a
+ * version alone can recur in other partitions.
+ */
 function nameOf(frame: Uint8Array): string {
   const eraser = eraserOf(frame);
   if (eraser === undefined) return '';

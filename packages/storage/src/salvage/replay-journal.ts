@@ -1,4 +1,7 @@
-/** Repeats the journal of a damaged store in another store. It also has the writes that were refused. */
+/**
+ * Replays the journal of a damaged store into another store. The journal also holds writes that the damaged store
+ * rejected, for example at a fence.
+ */
 
 import { frameVersion, itemsOf, type Version } from '@mendlog/core';
 import type { BlockStore } from '../engine/block-store.js';
@@ -7,12 +10,18 @@ import type { JournalCommit } from '../engine/journal/journal-format.js';
 
 interface Replay {
   readonly target: BlockStore;
-  /** The target has the watermarks that the commits began with. If not, a fence or purge could remove live records. */
+  /**
+   * Whether the target has the watermarks that the damaged store had before these commits. If not, fences and purges
+   * are skipped, since they could remove live records.
+   */
   readonly isExact: boolean;
   readonly signal?: AbortSignal | undefined;
 }
 
-/** Returns how many records of each partition it had only placeholders for. Those are left out. */
+/**
+ * Replays the commits into the target. Records for which the journal has only a placeholder are left out. Returns how
+ * many those are, by partition.
+ */
 export async function replayJournal(
   commits: readonly JournalCommit[],
   replay: Replay,

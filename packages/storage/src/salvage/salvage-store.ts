@@ -34,9 +34,12 @@ interface SalvageOptions extends Pick<LmdbStoreOptions, 'dataDir' | 'kernel' | '
 export interface SalvageReport {
   /** How many records each partition is known to lack. */
   readonly missing: ReadonlyMap<string, number>;
-  /** The partitions that stand for a block without a row. It may have been trimmed, and is not verified. */
+  /**
+   * The names of the partitions created for blocks whose database rows are lost, one per block. Their records may have
+   * been trimmed, and are not verified.
+   */
   readonly unassigned: ReadonlySet<string>;
-  /** Some changes are unknown, so records may be missing, and deleted ones may have returned. */
+  /** Whether some changes are unknown, so that records may be missing, and deleted ones may have returned. */
   readonly isUncertain: boolean;
 }
 
@@ -45,7 +48,10 @@ interface Salvage extends SalvageOptions {
   readonly rows: SurvivingRows;
 }
 
-/** Rejects with BAD_CONFIG, FORMAT_UNKNOWN, or an error of the target. */
+/**
+ * Copies what can be read of the store in `dataDir` to `target`. Rejects with BAD_CONFIG, FORMAT_UNKNOWN, or an error
+ * of the target.
+ */
 export async function salvageStore(options: SalvageOptions): Promise<SalvageReport> {
   const { dataDir } = options;
   const [{ format, secretCheck }, folder] = [readMeta(dataDir), join(dataDir, 'log')];
@@ -132,7 +138,10 @@ function hasAllWatermarks({ mayBeOutdated, blocks, partitions }: SurvivingRows):
   return !mayBeOutdated && blocks.every(({ partitionId }) => partitions.has(partitionId));
 }
 
-/** An eraser may be found after its victim, so the victims are removed in a second pass. */
+/**
+ * Copies each block whose partition is unknown to a partition of its own, and returns their names. Erased records are
+ * removed in a second pass, because an eraser may be found after its victim.
+ */
 async function copyUnassigned(salvage: Salvage): Promise<Set<string>> {
   const { target, signal } = salvage;
   const names = new Set<string>();
@@ -147,7 +156,10 @@ async function copyUnassigned(salvage: Salvage): Promise<Set<string>> {
   return names;
 }
 
-/** What the rows of known partitions do not account for. */
+/**
+ * Yields the stored bytes that belong to no block of a known partition: small blocks from the database, and ranges of
+ * segment files.
+ */
 function* unassignedBytes({
   files,
   rows,

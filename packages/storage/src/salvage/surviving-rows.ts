@@ -12,13 +12,13 @@ import { DamagedFile, type LooseRow } from '../lmdb/damaged-file.js';
 
 export interface SurvivingRows {
   store: StoreRow | undefined;
-  /** Free pages could not be told from used ones, so deleted rows may be among them. */
+  /** Whether free pages could not be told from used ones, so that deleted rows may be among the results. */
   mayBeOutdated: boolean;
   readonly partitions: Map<number, PartitionRow>;
-  /** The trimmed retries of each partition. */
+  /** The packed claims of each partition's trimmed retries, by partition ID. See Store.retriedAppends(). */
   readonly retried: Map<number, Buffer>;
   readonly blocks: { readonly partitionId: number; readonly block: Block }[];
-  /** The small blocks, by ID. */
+  /** The bytes of the small blocks that are stored in the database, by block ID. */
   readonly contents: Map<number, Buffer>;
 }
 
@@ -61,7 +61,7 @@ function add(rows: SurvivingRows, { table, key, value }: TableRow): void {
   if (table === TABLES.blocks)
     rows.blocks.push({ partitionId: scope, block: BLOCK_ROWS.values.decode(intact) });
   else if (table === TABLES.contents) {
-    // Scope 0 has the records of hints.
+    // Skip key prefix 0, which holds the payloads of hints.
     if (scope > 0) rows.contents.set(NUMBER_KEYS.decode(key), intact);
   } else if (scope === METADATA_SCOPES.partitions)
     rows.partitions.set(NUMBER_KEYS.decode(key), PARTITION_ROWS.values.decode(intact));

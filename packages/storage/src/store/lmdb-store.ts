@@ -32,10 +32,16 @@ import { StoreLineage } from './store-lineage.js';
 import type { LmdbStoreOptions } from './store-options.js';
 import { type SystemPorts, withSystemPorts } from './system-ports.js';
 
-/** Receives LOG_DAMAGED while the directory is locked, and must clear the way for an empty store. */
+/**
+ * A callback for a store that is too damaged to open. It runs while the directory is locked, and must move the store
+ * away so that an empty one can be created.
+ */
 export type ReplaceStore = (damage: MendlogError) => void;
 
-/** Restores the format of a store whose meta.json is rewritten. */
+/**
+ * The name of the document which records that the store has erasers, so that its format can be restored if meta.json is
+ * lost.
+ */
 const ERASERS_NOTE = 'erasers';
 
 interface StoreParts {
@@ -70,7 +76,7 @@ export class LmdbStore extends BlockStore {
     }
   }
 
-  /** Closing the store releases the lock. */
+  /** Like open(), for a directory that the caller has locked. Closing the store releases the lock. */
   static openLocked(given: LmdbStoreOptions, lock: DataDirLock, replace?: ReplaceStore): LmdbStore {
     const { dataDir } = given;
     try {
@@ -78,7 +84,7 @@ export class LmdbStore extends BlockStore {
       if (meta.current.format < BLOCK_FORMAT || meta.current.switchingTo !== undefined)
         throw new MendlogError('FORMAT_UNKNOWN', `${dataDir} has to be migrated first`);
       if (meta.current.format < STORE_FORMAT) meta.update({ format: STORE_FORMAT });
-      // What an interrupted downgrade has left.
+      // Delete any new log that an interrupted downgrade has left.
       discardNextLog(dataDir);
       const options = { compresses: meta.current.isUncompressed !== true, ...given };
       const watch = new DiskWatch(options.onDiskTrouble, options.runtime);
@@ -144,7 +150,10 @@ export class LmdbStore extends BlockStore {
     chownToDirOwner(dataDir);
   }
 
-  /** A node must not serve before this resolves. */
+  /**
+   * Waits for the metadata writes that opening the store has started. A node must not serve requests before this
+   * resolves.
+   */
   async ready(): Promise<void> {
     await Promise.all([this.lineage.begun, this.#parts.meta.noting]);
   }
@@ -157,7 +166,10 @@ export class LmdbStore extends BlockStore {
     return noting === undefined ? applied : applied.finally(() => noting);
   }
 
-  /** Keeps earlier releases, which cannot read an eraser, from opening the store. */
+  /**
+   * Raises the store format to ERASER_FORMAT, so that earlier releases, which cannot read an eraser, refuse to open the
+   * store.
+   */
   async #raiseFormat(): Promise<void> {
     await this.putDocuments('notes', [[ERASERS_NOTE, true]]);
     this.#parts.meta.update({ format: ERASER_FORMAT });

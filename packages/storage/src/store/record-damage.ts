@@ -11,7 +11,9 @@ import type { MissingWrites } from '../engine/missing-writes.js';
 import { JOURNAL_PAGE_BYTES } from '../engine/settings/checkpoint-and-block-sizes.js';
 import { SystemFiles } from '../engine/system/system-files.js';
 
-/** Returns where the store is now. Throws like setAside(). */
+/**
+ * Records a damaged store in losses.json, moves it to `set-aside/`, and returns its new path. Throws like setAside().
+ */
 export function setDamagedStoreAside(dataDir: string, damage: MendlogError): string {
   const { held, atMs: toMs = Date.now() } = lastStopOf(dataDir) ?? {};
   const evidence = { held, founders: foundersOf(dataDir) };
@@ -20,7 +22,10 @@ export function setDamagedStoreAside(dataDir: string, damage: MendlogError): str
   );
 }
 
-/** Returns where the files are preserved. Throws like setFilesAside(). */
+/**
+ * Preserves files of a damaged store in `set-aside/`, and records any missing writes in losses.json. Returns the
+ * directory that holds the files. Throws like setFilesAside().
+ */
 export function setDamagedFilesAside(
   { dataDir, losses }: { readonly dataDir: string; readonly losses: LossFile },
   segments: readonly string[],
@@ -34,7 +39,10 @@ export function setDamagedFilesAside(
   return join(dataDir, place);
 }
 
-/** Undefined if the store has run since, as under an earlier release, which leaves the file alone. */
+/**
+ * Returns what the store held at its last clean shutdown. Returns undefined if that is unknown or the store has run
+ * since, as it may have under an earlier release, which does not delete stopped.json.
+ */
 function lastStopOf(dataDir: string): CleanStop | undefined {
   const stop = readCleanStop(dataDir);
   if (stop === undefined || stop.logId !== metaOf(dataDir)?.logId) return undefined;

@@ -18,7 +18,10 @@ import { copySealedSecret } from '../data-dir/stored-secret.js';
 import type { StoreIdentity } from '../engine/index/store-state.js';
 import type { LmdbStoreOptions } from './store-options.js';
 
-/** Creates meta.json in a new directory. Throws FORMAT_UNKNOWN, BAD_CONFIG or LOG_DAMAGED. */
+/**
+ * Reads meta.json, or creates it in a new directory, and checks the node ID, the secret and that the log exists. Throws
+ * FORMAT_UNKNOWN, BAD_CONFIG or LOG_DAMAGED.
+ */
 export function openMeta(options: LmdbStoreOptions): OpenMeta {
   const { dataDir, nodeId } = options;
   const found = ensureMeta(dataDir, nodeId);
@@ -27,7 +30,10 @@ export function openMeta(options: LmdbStoreOptions): OpenMeta {
   return new OpenMeta(dataDir, found);
 }
 
-/** Returns the identity for the log to keep. Throws BAD_CONFIG or LOG_DAMAGED. */
+/**
+ * Checks the identity stored in the log against meta.json and the options, and returns the identity to store. Throws
+ * BAD_CONFIG or LOG_DAMAGED.
+ */
 export function confirmIdentity(
   meta: OpenMeta,
   stored: StoreIdentity | undefined,
@@ -60,7 +66,7 @@ export function recordIdentity(
     isUncompressed: compresses === false || undefined,
   };
   if (found.logId === undefined) flushNames(join(dataDir, 'log'));
-  // A full disk must not keep an unchanged store from opening.
+  // Write only if something has changed, so that an unchanged store can open on a full disk.
   if (JSON.stringify({ ...found, ...fields }) !== JSON.stringify(found)) meta.update(fields);
   copySealedSecret(dataDir, meta.current);
   if (options.recover === true) meta.renewStoreId();
@@ -70,14 +76,14 @@ export function hasPeersIn(membership: MembershipNote | undefined, layout: Known
   return (membership?.membership?.roster.members ?? layout?.nodes ?? []).length > 1;
 }
 
-/** Keeps the journal for inspection, if the disk has room. */
+/** Copies the journal files to `set-aside/` for inspection, if there is enough disk space. */
 export function setJournalAside(dataDir: string, names: readonly string[]): void {
   for (const name of names) {
     try {
       mkdirSync(join(dataDir, 'set-aside'), { recursive: true });
       copyFileSync(join(dataDir, 'log', name), join(dataDir, 'set-aside', name));
     } catch {
-      // It may be missing. Nothing depends on the copy.
+      // The file may be missing. Nothing depends on the copy.
     }
   }
 }

@@ -1,4 +1,7 @@
-/** The identity and history of a store: its ID, its cluster, its runs, and the positions of its peers. */
+/**
+ * The identity and history of a store: its ID, its cluster, its runs (one for each time it was opened), and how far it
+ * has seen each peer's history advance. Nodes use these to detect a store that was rolled back.
+ */
 
 import { randomBytes } from 'node:crypto';
 import type { Lineage } from '@mendlog/core';
@@ -21,7 +24,7 @@ export class StoreLineage implements Lineage {
   readonly #meta: OpenMeta;
   #runs: readonly StoreRun[];
 
-  /** Begins a run. */
+  /** Records a new run in the store's history. */
   constructor(store: BlockStore, meta: OpenMeta) {
     this.#store = store;
     this.#meta = meta;
@@ -41,7 +44,7 @@ export class StoreLineage implements Lineage {
     return this.#meta.current.storeId;
   }
 
-  /** Advances with every flushed change. */
+  /** The store's change count, which advances with every flushed change. */
   get number(): number {
     return this.#store.counters.changes;
   }
@@ -115,7 +118,7 @@ export class StoreLineage implements Lineage {
     return this.#meta.current.importedInto ?? [];
   }
 
-  /** Flushed on return. */
+  /** Durably records in meta.json that a partition has received an import. */
   noteImport(partition: string): void {
     this.#meta.update({ importedInto: [...new Set([...this.importedInto, partition])] });
   }

@@ -8,9 +8,9 @@ export interface LmdbStoreOptions {
   readonly dataDir: string;
   readonly nodeId: string;
   readonly kernel: DigestKernel;
-  /** Keys the record hashes. */
+  /** The secret that keys the record hashes. */
   readonly secret: Uint8Array;
-  /** Replaces the sealed copies of that secret in meta.json. By default they stay as they are. */
+  /** Encrypted copies of `secret`, which replace those in meta.json. By default the stored copies are kept. */
   readonly sealedSecret?: readonly string[] | undefined;
   /** The node's listen address, shown to any process that finds the data directory locked. */
   readonly address?: string | undefined;
@@ -25,8 +25,10 @@ export interface LmdbStoreOptions {
   readonly onDiskTrouble?: (trouble: DiskTrouble | undefined) => void;
   /** Called when background work fails. Nothing is lost, and it is retried. */
   readonly onFailure?: (cause: unknown) => void;
-  /** The directory is a backup in the making, so nothing is written beside the store. */
+  /** Whether the directory is a backup in progress. If so, nothing is written beside the store. */
   readonly isBackup?: boolean;
-  /** Takes a new store id. migrateStore() also replaces a meta.json that is missing or corrupt. */
+  /**
+   * Gives the store a new ID when it opens. migrateStore() then also replaces a meta.json that is missing or corrupt.
+   */
   readonly recover?: boolean | undefined;
 }

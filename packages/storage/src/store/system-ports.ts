@@ -24,7 +24,10 @@ type PortOptions = Pick<
   readonly watch?: DiskWatch;
 };
 
-/** Closes the ports if `create` throws. The caller has locked the directory. */
+/**
+ * Opens the files and the database in `folder`, and passes them to `create`. Closes them if `create` throws. The caller
+ * must have locked the data directory.
+ */
 export function withSystemPorts<Result>(
   folder: string,
   options: PortOptions,

@@ -17,7 +17,7 @@ interface Refusal {
 export class DiskWatch {
   readonly #runtime: Runtime;
   readonly #onChange: (trouble: DiskTrouble | undefined) => void;
-  /** By the part of the store that was refused. */
+  /** The unresolved write failures, by the part of the store whose write failed. */
   readonly #refusals = new Map<string, Refusal>();
   #reported: DiskTrouble | undefined;
   #task: Task | undefined;
@@ -30,13 +30,16 @@ export class DiskWatch {
     this.#onChange = onChange;
   }
 
-  /** Undefined if all rejected writes would now be accepted. */
+  /** Why the disk rejects writes, or undefined if all rejected writes would now be accepted. */
   get trouble(): DiskTrouble | undefined {
     this.#poll();
     return this.#reported;
   }
 
-  /** Records a rejected write of this part. `isOver` returns true once the disk has recovered. */
+  /**
+   * Records that the disk has rejected a write by one part of the store, such as the journal. `isOver` returns true
+   * once the disk has recovered.
+   */
   refused(part: string, error: MendlogError, isOver: () => boolean): void {
     this.#refusals.set(part, { trouble: troubleOf(error), isOver });
     this.#task ??= tasksOf(this.#runtime)

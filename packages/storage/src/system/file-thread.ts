@@ -20,11 +20,16 @@ interface FileThreadEvents {
   readonly onExit: (cause: unknown) => void;
 }
 
-/** A larger write is cut short. Only the pages that were used take memory. */
+/**
+ * The size of the shared write buffer. A larger write becomes a short write. Only the pages that were used take memory.
+ */
 export const WRITE_BYTES_MAX = 4 * 1024 * 1024;
 const [NOTHING, WRITE, MESSAGE] = [0, 1, 2];
 
-/** The thread's code is a script, because Node.js needs the shared pool to load a module. */
+/**
+ * The thread's source code. It is an inline script, because loading a module would need libuv's thread pool, which may
+ * be full.
+ */
 const SCRIPT = `
   const fs = require('node:fs');
   const { parentPort, receiveMessageOnPort, workerData } = require('node:worker_threads');
@@ -54,7 +59,10 @@ export class FileThread {
   };
   readonly #worker: Worker;
 
-  /** Throws if threads are not allowed. It keeps the process alive only while it starts or makes a call. */
+  /**
+   * Starts the thread, or throws if threads are not allowed. The thread keeps the process alive only while it starts or
+   * makes a call.
+   */
   constructor({ onIdle, onExit }: FileThreadEvents) {
     this.#worker = new Worker(SCRIPT, {
       eval: true,
@@ -84,7 +92,7 @@ export class FileThread {
       );
   }
 
-  /** Only while it is idle. */
+  /** Passes a call to the thread, which must be idle. */
   send(call: FileCall): void {
     const { request, fields } = this.#shared;
     if (call[0] === 'writev') fields.set([call[1], this.#share(call[2]), call[3]]);
@@ -98,7 +106,7 @@ export class FileThread {
     void this.#worker.terminate();
   }
 
-  /** Returns the number of bytes that fit. */
+  /** Copies the chunks into the shared buffer, and returns the number of bytes that fit. */
   #share(chunks: readonly Uint8Array[]): number {
     let length = 0;
     for (const chunk of chunks) {

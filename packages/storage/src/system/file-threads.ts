@@ -1,7 +1,7 @@
 /**
  * Makes the file calls that an acknowledgement waits for, outside libuv's thread pool, which the application may fill.
- * The stores of a thread share these threads. A data directory occupies one at a time, and another is started when all
- * are busy, so a disk that hangs holds up no other.
+ * All stores on one JavaScript thread share these worker threads. A data directory occupies one at a time, and another
+ * is started when all are busy, so a disk that hangs holds up no other.
  */
 import fs from 'node:fs';
 import { resolve } from 'node:path';
@@ -14,10 +14,10 @@ export const THREADS_MAX = 16;
 const IDLE_MS = 30_000;
 /** After a thread has failed to start, the next is tried after this long. */
 const RESTART_MS = 10_000;
-/** Only Node.js promises that its threads share file descriptors. */
+/** Whether the runtime is Node.js. Only Node.js promises that its threads share file descriptors. */
 const IS_NODE = !('bun' in process.versions || 'deno' in process.versions);
 
-/** Resolves to the descriptor for `open`, and to the bytes written for `writev`. */
+/** Makes a file call. Resolves to the descriptor for `open`, and to the bytes written for `writev`. */
 export type FileCaller = (...call: FileCall) => Promise<number>;
 
 interface Job {
@@ -40,7 +40,7 @@ export const callInPool: FileCaller = (...[name, ...args]) =>
 export class FileThreads {
   readonly #idleMs: number;
   readonly #running = new Map<FileThread, Job>();
-  /** The most recently used is last. */
+  /** The idle threads, with the most recently used last. */
   #idle: FileThread[] = [];
   #starting: FileThread | undefined;
   #waiting: Job[] = [];
@@ -58,7 +58,10 @@ export class FileThreads {
     return this.#running.size + this.#idle.length + (this.#starting === undefined ? 0 : 1);
   }
 
-  /** The calls use the shared pool if no thread can start, as under Node.js's permission model. */
+  /**
+   * Returns a function that makes a data directory's file calls in a worker thread. It uses libuv's pool instead if no
+   * thread can start, as under Node.js's permission model.
+   */
   callerFor(dataDir: string): FileCaller {
     const directory = resolve(dataDir);
     return (...call) =>
@@ -102,7 +105,7 @@ export class FileThreads {
     return true;
   }
 
-  /** Returns false if no thread can start. */
+  /** Starts another thread. Returns false if none can start. */
   #start(): boolean {
     if (!IS_NODE || systemRuntime.now() < this.#failedAtMs + RESTART_MS) return false;
     try {

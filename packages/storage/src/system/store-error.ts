@@ -16,7 +16,10 @@ const WINDOWS_ERRORS: Readonly<Record<number, string>> = {
 };
 const MDB_MAP_FULL = -30_792;
 const MDB_PANIC = -30_795;
-/** Smaller than any batch that is large enough to be partially written. */
+/**
+ * The free space below which EIO is taken to mean a full disk. This is smaller than any batch that is large enough to
+ * be partially written.
+ */
 const FREE_BYTES_MIN = 1024 * 1024;
 
 /** Whether opening failed because the directory is unusable, rather than because of its contents. */
@@ -41,7 +44,7 @@ export function diskError(cause: unknown, folder: string): MendlogError {
   if (cause instanceof MendlogError) return cause;
   const code = codeOf(cause);
   const name = systemErrorName(code);
-  // Node.js 20 has no name for it.
+  // Also compare the errno, because Node.js 20 has no name for EDQUOT.
   if (name === 'EDQUOT' || (cause as NodeJS.ErrnoException | undefined)?.errno === -constants.errno.EDQUOT)
     return diskFull('the disk quota is exceeded', { cause, details: { reason: 'quota' } });
   if (name === 'ENOSPC' || code === MDB_MAP_FULL || (name === 'EIO' && isNearlyFull(folder)))
@@ -58,7 +61,10 @@ function diskFull(what: string, why: { cause: unknown; details?: ErrorDetails })
   return new MendlogError('DISK_FULL', `${what}: nothing was written`, why);
 }
 
-/** Returns undefined unless the code is a system error. LMDB's own codes are negative. */
+/**
+ * Returns the name of a system error code, such as ENOSPC, or undefined for any other code. LMDB's own codes are
+ * negative.
+ */
 function systemErrorName(code: string | number | undefined): string | undefined {
   if (typeof code === 'string') return Object.hasOwn(constants.errno, code) ? code : undefined;
   if (code === undefined || code <= 0) return undefined;
@@ -80,7 +86,7 @@ export function freeBytes(folder: string): number {
   return bavail * bsize;
 }
 
-/** The error for a failed write that a crash could still revive. */
+/** Returns the WRITE_TIMEOUT error for a failed write that may still turn out to be stored after a crash. */
 export function unknownOutcome(cause: unknown): MendlogError {
   const why = 'the disk failed during the write, which may or may not have been stored';
   return new MendlogError('WRITE_TIMEOUT', why, { cause });

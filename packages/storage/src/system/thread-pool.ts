@@ -1,6 +1,7 @@
 /**
  * Watches libuv's thread pool, which all threads of a process share with the application. The probe is a job that needs
- * no disk. Its delay is counted in checks rather than time, so that a pause of the process is not taken for one.
+ * no disk. Its delay is counted in checks rather than time, so that a pause of the process is not mistaken for a full
+ * pool.
  */
 import { randomBytes } from 'node:crypto';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
@@ -21,10 +22,14 @@ class ThreadPoolWatch {
     return this.#lateChecks >= FULL_CHECKS;
   }
 
-  /** `onChange` must not throw. Returns a function that stops watching. */
+  /**
+   * Calls `onChange`, which must not throw, when the pool becomes full or recovers. Returns a function that stops
+   * watching.
+   */
   watch(onChange: (isFull: boolean) => void): () => void {
     this.#listeners.add(onChange);
-    // After a busy iteration of the event loop, timers run before a finished probe is seen.
+    // Defer each check with setImmediate: after a busy event-loop iteration, timers run before a finished probe is
+    // seen.
     this.#task ??= tasksOf(systemRuntime)
       .every('thread-pool-check', CHECK_MS, () => systemRuntime.setImmediate(() => this.#check()))
       .unref();

@@ -1,4 +1,4 @@
-/** A partition, as far as its blocks are concerned. */
+/** The parts of a partition that the block layer uses. */
 
 import type { BlockExtent } from '@mendlog/core';
 import type { Frames } from '../encoding/frames.js';
@@ -7,12 +7,12 @@ import type { Block } from './block.js';
 
 export interface BlockOwner {
   readonly blocks: Rows<number, Block>;
-  /** The encoded blocks that are stored in the database. */
+  /** The encoded bytes of the blocks that are stored in the database rather than a segment file, by block ID. */
   readonly contents: Rows<number, Uint8Array>;
-  /** The small blocks after its last large one. */
+  /** The IDs of the small blocks that follow the partition's last large block. They are candidates for a merge. */
   readonly smallBlocks: Set<number>;
   /** The disk space of each stored block, by its ID. */
   readonly extents: Map<number, BlockExtent>;
-  /** Returns the record hashes. */
+  /** Computes the record hash of each frame, and returns them concatenated. */
   readonly hash: (frames: Frames) => Uint8Array;
 }

@@ -30,9 +30,12 @@ const ENCODINGS = new Map(
     encoding,
   ]),
 );
-/** The memory of a cache entry beside its bytes. */
+/** The memory overhead of a cache entry, in addition to the cached bytes. */
 const ENTRY_BYTES = 800;
-/** Reading this many records one by one costs about twice as much as reading their whole block. */
+/**
+ * The number of single-record reads at which the whole block is decoded instead. This many cost about twice as much as
+ * reading the whole block.
+ */
 export const POINT_READS_MAX = 16;
 const NO_BYTES = new Uint8Array(0);
 
@@ -43,7 +46,7 @@ export class BlockReader {
   readonly #opened: LruCache<number, BlockContents>;
   readonly #heads: LruCache<number, Uint8Array>;
   readonly #filters: LruCache<number, Uint8Array>;
-  /** Spares consecutive records of a block the lookup. */
+  /** The most recently used block, so that consecutive reads of one block skip the cache lookup. */
   #last: { readonly id: number; readonly access: Access; readonly contents: BlockContents } | undefined;
 
   /** `unwritten` returns a block of the memtable, if it has been compressed. */
@@ -68,12 +71,12 @@ export class BlockReader {
     return this.#last.contents;
   }
 
-  /** Undefined until it has been encoded. */
+  /** Returns a block's encoding, size and checksum, or undefined if the block has not been encoded yet. */
   formatOf({ id, stored }: Readonly<Block>): BlockFormat | undefined {
     return stored ?? this.#unwritten(id)?.format;
   }
 
-  /** Undefined if it is corrupt. */
+  /** Returns a block's Bloom filter of search tokens, or undefined if the filter is corrupt. */
   filter(owner: BlockOwner, block: Readonly<Block>): Uint8Array | undefined {
     const { bytes = 0, summary } = this.formatOf(block) ?? {};
     return (
@@ -87,7 +90,10 @@ export class BlockReader {
     );
   }
 
-  /** The head of a column block, and these starts and ends of its body. Undefined if the head is corrupt. */
+  /**
+   * Reads the head (header) of a columnar block and parts of its body. `extents` lists the start and end offset of each
+   * part. Returns undefined if the head is corrupt.
+   */
   columns(
     owner: BlockOwner,
     block: Readonly<Block>,
@@ -107,7 +113,7 @@ export class BlockReader {
     return head && { head, body };
   }
 
-  /** The block as it is stored, corrupt or not. Undefined if some of it cannot be read. */
+  /** Reads a block's stored bytes without verifying them. Returns undefined if some of them cannot be read. */
   encoded(owner: BlockOwner, block: Readonly<Block>): EncodedBlock | undefined {
     const format = storedOf(block);
     const bytes = this.#read(owner, block, 0, storedBytesOf(format));
@@ -188,13 +194,16 @@ export function sourceOf(
   };
 }
 
-/** All of an intact block, or what is left of a corrupt one. */
+/** Decodes a block. If the block is corrupt, the result has only the records that can still be verified. */
 export function decodeBlock(block: Readonly<Block>, source: BlockSource): BlockContents {
   const [encoding, encoded] = [encodingOf(block), source.readVerified()];
   return (encoded ? tryDecode(encoding, encoded, source) : encoding.open?.(source)) ?? UNREADABLE;
 }
 
-/** Keeps a copy, because a short read is a view of a shared buffer. */
+/**
+ * Returns the bytes and caches them if their checksum matches, and otherwise returns undefined. The cache gets a copy,
+ * because a small read is a view of a shared buffer.
+ */
 function keepIfIntact(
   cache: LruCache<number, Uint8Array>,
   { id }: Readonly<Block>,
@@ -214,7 +223,7 @@ function tryDecode(
   try {
     return encoding.decode(encoded, source);
   } catch (thrown) {
-    // A missing decoder says nothing about the block.
+    // A decoder that cannot be loaded does not mean that the block is corrupt.
     if (codeOf(thrown) === 'KERNEL_UNAVAILABLE') throw thrown;
     return undefined;
   }

@@ -1,4 +1,4 @@
-/** The stored form of a block row. */
+/** The serialization of block rows. A block's row in the database lists its records and says where it is stored. */
 
 import type { TimeWindow } from '@mendlog/core';
 import { NO_TIME } from '@mendlog/query';
@@ -7,7 +7,10 @@ import type { RowsFormat } from '../tables/rows.js';
 import { TABLES } from '../tables/schema.js';
 import { type Block, NONE_DEAD, RECORD_KINDS, type RecordKind, type Run, type StoredBlock } from './block.js';
 
-/** Four numbers per run, relative to the end of the previous one, so that most take one byte. */
+/**
+ * Encodes a block's runs as four numbers each: position, counter, record count, and origin with kind. The first two are
+ * relative to the end of the previous run, so that most numbers take one byte.
+ */
 function packRuns({ id, runs }: Block) {
   const origins = new Map<string, number>();
   const numbers: number[] = [];

@@ -1,6 +1,9 @@
 /**
- * A block holds records of one partition in arrival order. Its contents never change. Its row says which records they
- * are and which of them are dead, so the records of a damaged or missing block are corrupt rather than absent.
+ * A block holds records of one partition in arrival order. Its contents never change. Its row in the database lists
+ * those records and marks the dead (removed) ones, so the records of a damaged or missing block are reported as corrupt
+ * rather than absent.
+ *
+ * A record's "place" is its index within its block. Its "position" is its number in the arrival order of the store.
  */
 
 import {
@@ -17,18 +20,18 @@ import type { BlockFormat } from '../encoding/block-encoding.js';
 export const RECORD_KINDS = ['plain', 'append', 'put', 'tombstone'] as const;
 export type RecordKind = (typeof RECORD_KINDS)[number];
 
-/** Records with consecutive counters and positions. As a version, it is that of the first. */
+/** A run: records with consecutive counters and positions. `counter` and `origin` are those of its first record. */
 export interface Run extends Version {
-  /** In the arrival order of the whole store. */
+  /** The position of the first record in the arrival order of the whole store. */
   readonly position: number;
   readonly kind: RecordKind;
   records: number;
-  /** Set for a placeholder: the hash of the record that it stands for. */
+  /** Set if the run is a placeholder, which stands in for a record with no intact copy: the hash of that record. */
   readonly placeholder: Uint8Array | undefined;
 }
 
 export interface StoredBlock extends BlockFormat {
-  /** The number of its segment file, or IN_DATABASE. */
+  /** The number of the segment file that holds the block, or IN_DATABASE. */
   readonly file: number;
   readonly offset: number;
 }
@@ -36,23 +39,32 @@ export interface StoredBlock extends BlockFormat {
 export const IN_DATABASE = 0;
 
 export interface Block {
-  /** Unique in the store. It is at most its first position, and above all positions of the partition's previous block. */
+  /**
+   * The block's ID, unique in the store. It is at most the position of the block's first record, and above all
+   * positions in the partition's previous block.
+   */
   readonly id: number;
   readonly runs: Run[];
   records: number;
   frameBytes: number;
-  /** A bit for each place, up to the last dead one. */
+  /** A bitmap of the dead records, by index in the block. It may end after the last dead record. */
   dead: Uint8Array;
   deadRecords: number;
-  /** An estimate, since records are trimmed without reading them. */
+  /** The size of the dead records. This is an estimate, since records are trimmed without being read. */
   deadBytes: number;
-  /** Bounds on the write times, which outlast its contents. Earlier releases neither store nor keep them. */
+  /**
+   * Bounds on the records' write times, which stay known if the block's contents are lost. Undefined if unknown:
+   * earlier releases neither write nor preserve this field.
+   */
   written: TimeWindow | undefined;
-  /** Undefined until a checkpoint has written it. */
+  /** The block's location and format on disk. Undefined until a checkpoint has written the block. */
   stored: StoredBlock | undefined;
 }
 
-/** A live record. It is valid until its block is rewritten, which takes an `await`. */
+/**
+ * The location of a live record: its block, run and index in the block. It is valid until the block is rewritten, which
+ * can happen only during an `await`.
+ */
 export interface Located extends Version {
   readonly block: Readonly<Block>;
   readonly run: Readonly<Run>;
@@ -104,7 +116,10 @@ export function addRun(block: Block, run: Run, frameBytes: number): void {
   else block.runs.push(run);
 }
 
-/** Call before the record is added. The time of a placeholder is not that of its record. */
+/**
+ * Widens a block's write-time bounds to cover a record. Call it before the record is added. A placeholder makes the
+ * bounds unknown, because it does not have the time of the record that it stands for.
+ */
 export function addWriteTime(block: Block, { placeholder }: Run, timeMs: number): void {
   const { written, records } = block;
   if (placeholder !== undefined) block.written = undefined;
@@ -117,7 +132,9 @@ export function mayBeWrittenIn({ written }: Readonly<Block>, { fromMs, toMs }: T
   return written === undefined || (written.fromMs <= toMs && written.toMs >= fromMs);
 }
 
-/** `places` are the starts and ends of live records. */
+/**
+ * Marks live records of a block as dead. `places` lists ranges of record indexes, as pairs of start and exclusive end.
+ */
 export function markDead(block: Block, places: readonly number[], meanBytes: number): void {
   if (places.some((place) => place > 8 * block.dead.length))
     block.dead = Buffer.concat([block.dead], Math.ceil(block.records / 8));
@@ -158,7 +175,10 @@ export function liveRecords(
   return found;
 }
 
-/** The starts and ends of the places of the live records with these counters. */
+/**
+ * Finds a block's live records in a counter range. Returns ranges of record indexes, as pairs of start and exclusive
+ * end.
+ */
 export function livePlaces({ runs, dead }: Readonly<Block>, { from, to }: IndexRange): number[] {
   const places: number[] = [];
   const add = (start: number, end: number): void => {

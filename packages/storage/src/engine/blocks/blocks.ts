@@ -1,4 +1,4 @@
-/** Where the contents of all blocks are: in the memtable, the database or a segment file. */
+/** Tracks where each block's contents are (memtable, database or segment file), and which blocks need compaction. */
 
 import type { BlockContents } from '../encoding/block-encoding.js';
 import { storedBytesOf } from '../encoding/block-encoding.js';
@@ -22,16 +22,19 @@ export class Blocks<Owner extends BlockOwner> {
   readonly reader: BlockReader;
   /** The blocks that compaction should write again, by ID. */
   readonly toRewrite = new Map<number, Owner>();
-  /** The first of several compressed blocks that would fill one. They are merged when there is time. */
+  /**
+   * Groups of underfilled compressed blocks that together would fill a block, by the ID of the first in each group.
+   * They are merged at a limited rate.
+   */
   readonly toMerge = new Map<number, Owner>();
-  /** The blocks to check at once, by ID, because another block of their file is damaged. */
+  /** The blocks to verify without waiting for a scrub, by ID, because another block in the same file is damaged. */
   readonly suspects = new Map<number, Owner>();
   /** The size of the stored blocks that have live records. */
   readonly storedBytes = { compressed: 0, uncompressed: 0 };
   readonly compresses: boolean;
   readonly #settings: EngineSettings;
   readonly #inDatabase = new Map<number, Owner>();
-  /** Each partition's latest underfilled blocks: the ID of the first, and their frame bytes. */
+  /** Each partition's latest series of underfilled blocks: the ID of the first, and their total frame bytes. */
   readonly #underfilled = new WeakMap<Owner, { readonly id: number; readonly bytes: number }>();
   #databaseBytes = 0;
   #isEmptyingDatabase = false;
@@ -55,7 +58,10 @@ export class Blocks<Owner extends BlockOwner> {
     return slices === undefined ? this.reader.contents(owner, block, 'scan').all : joinFrames(slices);
   }
 
-  /** Whether a rewrite would renew its summary. With compression off, it would only expand the block. */
+  /**
+   * Whether a block's search summary was built by older rules, so that a rewrite would renew it. Always false with
+   * compression off, when a rewrite would only expand the block.
+   */
   isOutdated({ stored }: Readonly<Block>): boolean {
     return this.compresses && (stored?.summary?.rules ?? SUMMARY_RULES) < SUMMARY_RULES;
   }
@@ -77,7 +83,7 @@ export class Blocks<Owner extends BlockOwner> {
     this.#trackUnderfilled(owner, block);
   }
 
-  /** Gives up a block's contents. Space on disk is reclaimed after the next checkpoint. */
+  /** Releases a block's contents. Its disk space is reclaimed after the next checkpoint. */
   release(owner: Owner, block: Readonly<Block>): void {
     const { id, stored } = block;
     this.reader.evict(id);
@@ -94,14 +100,17 @@ export class Blocks<Owner extends BlockOwner> {
     }
   }
 
-  /** Has all blocks checked that are stored with a damaged one, unless that is already happening. */
+  /** Queues all blocks in the same file as a damaged block for verification, unless that block is already queued. */
   suspectFileOf({ id, stored }: Readonly<Block>): void {
     if (stored === undefined || this.suspects.has(id)) return;
     const neighbours = stored.file === IN_DATABASE ? this.#inDatabase : this.segments.blocksIn(stored.file);
     for (const [other, owner] of neighbours) this.suspects.set(other, owner);
   }
 
-  /** Blocks in the database are not compressed, so they move to a file once they would fill one. */
+  /**
+   * Schedules the blocks in the database to move to a segment file, once there are enough to be worth a file. In the
+   * database they are not compressed.
+   */
   limitDatabase(): void {
     if (this.#databaseBytes >= this.#settings.checkpointBytes / 4) this.emptyDatabase();
   }
@@ -111,7 +120,10 @@ export class Blocks<Owner extends BlockOwner> {
     for (const [id, owner] of this.#inDatabase) this.toRewrite.set(id, owner);
   }
 
-  /** Whether the memtable goes to the database. Call once per checkpoint. */
+  /**
+   * Decides whether a checkpoint stores the memtable in the database instead of a segment file. Call once per
+   * checkpoint.
+   */
   takeInlineChoice(): boolean {
     const isInline = !this.#isEmptyingDatabase && this.memtable.bytes < this.#settings.inlineBytes;
     this.#isEmptyingDatabase = false;
@@ -123,7 +135,10 @@ export class Blocks<Owner extends BlockOwner> {
     this.storedBytes[form] += sign * storedBytesOf(stored);
   }
 
-  /** As a partition that gets few records per checkpoint has them. A query pays for each block. */
+  /**
+   * Whether a compressed block is below a quarter of the full size, as happens in a partition that gets few records per
+   * checkpoint. Such blocks slow down queries, which have a fixed cost per block.
+   */
   isUnderfilled({ stored, frameBytes }: Readonly<Block>): boolean {
     return (
       this.compresses && stored?.summary !== undefined && frameBytes < this.#settings.compressedBlockBytes / 4
@@ -144,7 +159,7 @@ export class Blocks<Owner extends BlockOwner> {
     if (frameBytes < this.#settings.smallBytes) smallBlocks.add(id);
     else for (const earlier of smallBlocks) if (earlier < id) smallBlocks.delete(earlier);
     if (smallBlocks.size < SMALL_BLOCKS_MAX) return;
-    // A rewrite takes the small blocks that follow.
+    // Queue only the first block: its rewrite also merges the small blocks that follow it.
     this.toRewrite.set(Math.min(...smallBlocks), owner);
     smallBlocks.clear();
   }

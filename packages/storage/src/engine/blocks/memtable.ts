@@ -9,7 +9,10 @@ import { RAW_RECORD_BYTES } from '../encoding/raw-encoding.js';
 import { addRun, addWriteTime, type Block, emptyBlock, partOfRun, type Run } from './block.js';
 import type { BlockOwner } from './block-owner.js';
 
-/** Bounds the row of a block of tiny records. A compressed block has at most this many runs. */
+/**
+ * The record count at which an uncompressed block ends, which limits the size of its database row if records are tiny.
+ * A compressed block has at most this many runs.
+ */
 export const BLOCK_RECORDS_MAX = 2048;
 export const COMPRESSED_RECORDS_MAX = 8192;
 
@@ -22,11 +25,11 @@ export class MemoryBlock<Owner> implements BlockContents {
     readonly place: number;
   }[] = [];
   readonly directory = this;
-  /** Set if it has arrived encoded, or has been compressed. */
+  /** The encoded block. Set if another replica sent it in that form, or once it has been compressed. */
   encoded: EncodedBlock | undefined;
-  /** Bounds that it has inherited from the blocks that it replaces. */
+  /** Packed bounds on the records' event times, inherited from the blocks that this one replaces in a rewrite. */
   readonly eventTimes: Uint8Array | undefined;
-  /** Set once its compression has begun. */
+  /** The block's background compression. Set once that has begun. */
   compressing: Promise<unknown> | undefined;
   /** Whether the block will be compressed, and so may grow larger. */
   isLarge = false;
@@ -74,16 +77,16 @@ type PlacedSlice = FrameSlice & { readonly place: number };
 
 export class Memtable<Owner extends BlockOwner> {
   readonly blocks = new Map<number, MemoryBlock<Owner>>();
-  /** About what its blocks will take on disk without compression. */
+  /** The approximate disk space that the memtable's blocks will take without compression. */
   bytes = 0;
-  /** Large blocks that have ended, and can be compressed before their checkpoint. */
+  /** The IDs of large blocks that are full, and so can be compressed ahead of their checkpoint. */
   readonly full: number[] = [];
-  /** The block of each partition that takes its next records. */
+  /** Each partition's open block, to which its next records are appended. */
   readonly #open = new Map<Owner, Block>();
   readonly #blockBytes: number;
   readonly #compressedBytes: number | undefined;
 
-  /** `compressedBytes` is undefined if the store does not compress. */
+  /** Takes the size limits of an uncompressed and a compressed block. The latter is undefined if compression is off. */
   constructor(blockBytes: number, compressedBytes: number | undefined) {
     this.#blockBytes = blockBytes;
     this.#compressedBytes = compressedBytes;
@@ -110,7 +113,10 @@ export class Memtable<Owner extends BlockOwner> {
     return { block: block.id, added };
   }
 
-  /** The bytes that an open block still takes. Its last records tell whether it will be compressed. */
+  /**
+   * Returns how many more bytes fit in an open block. The limit is higher if the block will be compressed, which is
+   * decided from its most recent records.
+   */
   #roomIn({ id, frameBytes, records, runs }: Readonly<Block>): number {
     if (frameBytes < this.#blockBytes && records < BLOCK_RECORDS_MAX) return this.#blockBytes - frameBytes;
     const contents = this.blocks.get(id);
@@ -128,7 +134,7 @@ export class Memtable<Owner extends BlockOwner> {
     return block;
   }
 
-  /** The records of the slice have one write time. */
+  /** Adds a run of records to a block. All records of the slice must have the same write time. */
   add(block: Block, run: Run, slice: FrameSlice): void {
     addWriteTime(block, run, frameTimeAt(slice.frames.bytes, itemStart(slice.frames, slice.from)));
     this.bytes += sliceBytes(slice) + RAW_RECORD_BYTES * run.records;
@@ -136,12 +142,15 @@ export class Memtable<Owner extends BlockOwner> {
     addRun(block, run, sliceBytes(slice));
   }
 
-  /** The partition's next record starts a block. */
+  /** Closes a partition's open block, so that its next record starts a new one. */
   close(owner: Owner): void {
     this.#open.delete(owner);
   }
 
-  /** Call after `close` and the records of a shipped block. Its encoding is kept if one block has taken them all. */
+  /**
+   * Keeps the encoded form of a block that another replica has sent, so that it is not compressed again. Call `close`,
+   * add the block's records, then call this. Does nothing unless the open block has exactly that many records.
+   */
   keepEncoding(owner: Owner, records: number, encoded: EncodedBlock): void {
     const block = this.#open.get(owner);
     const contents = block?.records === records ? this.blocks.get(block.id) : undefined;
@@ -150,7 +159,7 @@ export class Memtable<Owner extends BlockOwner> {
     this.close(owner);
   }
 
-  /** Later records go to new blocks. */
+  /** Closes all open blocks, so that later records go to new ones. */
   seal(): void {
     this.#open.clear();
     this.full.length = 0;

@@ -1,10 +1,11 @@
 /**
- * A position numbers a record in the arrival order of its store. A cursor has it in two parts:
+ * A position numbers a record in the arrival order of its store. Positions are grouped into "arrivals" of up to 512
+ * records, and a tail cursor holds a position as an arrival number and an ordinal within it:
  *
  *   position = arrival * 512 + ordinal
  *
- * An arrival also ends at 32 KiB. So it fits one log entry of the earlier store formats, and a cursor means the same
- * after a migration or a downgrade.
+ * An arrival also ends at 32 KiB of frames. It therefore fits one log entry of the earlier store formats, and a cursor
+ * means the same after a migration or a downgrade.
  */
 
 import type { ArrivalCursor } from '@mendlog/core';
@@ -12,17 +13,20 @@ import type { Frames } from '../encoding/frames.js';
 
 export const ORDINALS = 512;
 const ARRIVAL_BYTES_MAX = 32 * 1024;
-/** How a cursor names the last ordinal. */
+/** The value that stands for an arrival's last ordinal (511) in a cursor. */
 const END_OF_ARRIVAL = 0xffff;
 
 export interface PositionCounter {
-  /** Every journaled record takes a position, stored or not, so that a replay cannot shift them. */
+  /**
+   * The next unused position. Every journaled record takes a position, stored or not, so that a replay cannot shift
+   * them.
+   */
   nextPosition: number;
-  /** The frames of the last arrival. */
+  /** The total frame size of the current arrival. */
   arrivalBytes: number;
 }
 
-/** Returns a position for each frame: the next ones, unless they are given. */
+/** Assigns a position to each frame and advances the counter. Uses the next unused positions, unless `given` is set. */
 export function takePositions(
   counter: PositionCounter,
   { ends }: Frames,

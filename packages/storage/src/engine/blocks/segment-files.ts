@@ -1,6 +1,7 @@
 /**
- * Accounts for the segment files, which hold encoded blocks and nothing else. The block rows are the only record of
- * them: a file that no row refers to is unfinished or dead, unless the database is outdated (check-files.ts).
+ * Tracks the live and dead bytes of the segment files, which hold encoded blocks and nothing else. Only the block rows
+ * in the database say what a file contains: a file that no row refers to is unfinished or dead, unless the database is
+ * outdated (check-files.ts).
  */
 
 import { storedBytesOf } from '../encoding/block-encoding.js';
@@ -10,15 +11,17 @@ export interface SegmentFile<Owner> {
   readonly number: number;
   readonly bytes: number;
   liveBytes: number;
-  /** The size that its blocks require it to have. */
+  /** The minimum size of the file: the end offset of its last known block. A shorter file was truncated. */
   bytesMin: number;
   /** The owners of the file's live blocks, by block ID. */
   readonly blocks: Map<number, Owner>;
-  /** A block of it could not be read, so compaction leaves it alone until a block dies. */
+  /**
+   * Set if a block of the file could not be read. Compaction then skips the file until one of its blocks is released.
+   */
   isUnreadable: boolean;
 }
 
-/** Where the records of a released block were, and their highest counter. */
+/** A block that was released from its file: its partition, its former location, and its highest counter. */
 interface Release<Owner> {
   readonly owner: Owner;
   readonly stored: StoredBlock;
@@ -38,7 +41,7 @@ export function isSegmentName(name: string): boolean {
 
 export class SegmentFiles<Owner> {
   liveBytes = 0;
-  /** While a backup copies the files, none may be deleted. */
+  /** Whether a backup is copying the files. If so, none may be deleted. */
   readonly isHeld: () => boolean;
   readonly #files = new Map<number, SegmentFile<Owner>>();
   readonly #withDeadBytes = new Set<SegmentFile<Owner>>();
@@ -77,7 +80,7 @@ export class SegmentFiles<Owner> {
     this.#count(file, storedBytesOf(stored));
   }
 
-  /** Returns false if it was released before. */
+  /** Counts a block's bytes in its file as dead. Returns false if the block was already released. */
   release(id: number, release: Release<Owner>): boolean {
     const { stored } = release;
     const file = this.#files.get(stored.file);
@@ -101,8 +104,9 @@ export class SegmentFiles<Owner> {
   }
 
   /**
-   * The dead files that may go before the next checkpoint. A replay trims a record without reading it, whereas it finds
-   * a replaced one by its key, and a corrupt key table is rebuilt from the blocks.
+   * Returns the dead files that may be deleted before the next checkpoint: those whose blocks released since the last
+   * checkpoint were all trimmed. After a crash, a replay can trim a record without reading it. But it finds an
+   * overwritten record by its key, and needs the blocks to rebuild a corrupt key table.
    */
   trimmed(isTrimmed: (owner: Owner, counter: number) => boolean): SegmentFile<Owner>[] {
     const needed = new Set(this.#pinned);
@@ -111,7 +115,10 @@ export class SegmentFiles<Owner> {
     return this.dead().filter(({ number }) => !needed.has(number));
   }
 
-  /** The emptiest files, so that the others have at most this many dead bytes, and small ones if there are many. */
+  /**
+   * Selects the files to compact: those that a wipe waits for, the emptiest ones until the rest have at most
+   * `deadBytesMax` dead bytes, and the small ones if there are many.
+   */
   toCompact(deadBytesMax: number): SegmentFile<Owner>[] {
     if (this.isHeld()) return [];
     const files = [...this.#withDeadBytes].filter(isMovable);
@@ -131,26 +138,37 @@ export class SegmentFiles<Owner> {
     ];
   }
 
-  /** Marks the files that have dead bytes now. In a file that was cut short, their number is unknown. */
+  /**
+   * Marks the files that a wipe must compact: those with dead bytes, and truncated ones, whose dead bytes are unknown.
+   */
   markForWipe(): void {
     for (const file of this.#files.values())
       if (this.#withDeadBytes.has(file) || (file.bytes > 0 && file.bytes < file.bytesMin))
         this.#toWipe.add(file);
   }
 
-  /** The marked files that still exist. One that was only being written is dropped once all of it is live. */
+  /**
+   * Returns the files that are marked for a wipe and still exist. A file that only looked dead because it was being
+   * written is unmarked once all of it is live.
+   */
   toWipe(): SegmentFile<Owner>[] {
     for (const file of this.#toWipe)
       if (!this.#withDeadBytes.has(file) && file.bytes >= file.bytesMin) this.#toWipe.delete(file);
     return [...this.#toWipe];
   }
 
-  /** Until the next checkpoint, a crash could bring back blocks of this file that no journaled command removes. */
+  /**
+   * Keeps a file from being deleted before the next checkpoint. Until then, a crash could bring back blocks of this
+   * file that no journaled command removes.
+   */
   pin(number: number): void {
     this.#pinned.add(number);
   }
 
-  /** Call when a checkpoint takes its rows, and call the result if it commits them. */
+  /**
+   * Call when a checkpoint takes its snapshot of the rows. Returns a function to call if the checkpoint commits, which
+   * clears the pins and the releases that the snapshot covers.
+   */
   beginCheckpoint(): () => void {
     const { length } = this.#releases;
     return () => {

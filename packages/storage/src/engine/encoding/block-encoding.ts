@@ -3,13 +3,13 @@
 import type { EventTimes } from './event-times.js';
 import type { Frames } from './frames.js';
 
-/** The records of a block, by their place in it. Results are views, which must not be changed. */
+/** The records of a block, by their index in it. Results are views, which must not be changed. */
 export interface BlockContents {
-  /** Undefined if the record is corrupt. */
+  /** Returns a record's frame, or undefined if the record is corrupt. */
   frame(place: number): Uint8Array | undefined;
-  /** Set if the block stores hashes and sizes. They are then known for corrupt records too. */
+  /** Each record's hash and size, if the block stores them. They are then known for corrupt records too. */
   readonly directory?: { tag(place: number): Uint8Array; bytes(place: number): number } | undefined;
-  /** Set if all frames are intact and lie together. */
+  /** All of the block's frames, if they are intact and contiguous in memory. */
   readonly all?: Frames | undefined;
 }
 
@@ -22,26 +22,34 @@ export interface BlockSource extends BlockSize {
   readonly id: number;
   /** Reads encoded bytes, which may be corrupt or fewer than requested. */
   read(offset: number, length: number): Uint8Array;
-  /** All encoded bytes, if their checksum is right. */
+  /** Reads all encoded bytes. Returns undefined if their checksum does not match. */
   readVerified(): Uint8Array | undefined;
   hash(frames: Frames): Uint8Array;
 }
 
 export interface BlockEncoding {
-  /** Stored with each block. A changed layout needs a new version. */
+  /** The encoding's ID, which is stored with each block. A changed layout needs a new version. */
   readonly version: number;
-  /** Decodes bytes whose checksum is right. If they are invalid nevertheless, it throws or has no records. */
+  /**
+   * Decodes bytes whose checksum has been verified. If they are invalid nevertheless, it throws or returns no records.
+   */
   decode(encoded: Uint8Array, size: BlockSize): BlockContents;
-  /** For an encoding that decodes single records. It verifies them, and reads what is left of a corrupt block. */
+  /**
+   * Opens a block for reading single records, if the encoding supports that. Each record is verified, so this also
+   * reads what is left of a corrupt block.
+   */
   open?(source: BlockSource): BlockContents;
 }
 
-/** What lets a search skip a block. The version of its rules covers the tokens too. */
+/**
+ * The metadata that lets a search skip a block. `rules` is also the version of the rules that extracted the filter's
+ * tokens.
+ */
 interface SearchSummary extends EventTimes {
-  /** The token filter follows the encoded records. 0 if there is none. */
+  /** The size of the Bloom filter of search tokens, which is stored after the encoded records. 0 if there is none. */
   readonly filterBytes: number;
   readonly filterChecksum: number;
-  /** The size and CRC-32 of the head of a column block. */
+  /** The size and CRC-32 of the head (header) of a columnar block. Undefined for other encodings. */
   readonly head: readonly [bytes: number, checksum: number] | undefined;
 }
 
@@ -51,7 +59,10 @@ export interface BlockFormat {
   readonly bytes: number;
   readonly checksum: number;
   readonly summary: SearchSummary | undefined;
-  /** Packed, for text without a summary. Earlier releases neither store nor keep them. */
+  /**
+   * Packed bounds on the event times, for a block of text that has no summary. Earlier releases neither write nor
+   * preserve this field.
+   */
   readonly eventTimes?: Uint8Array | undefined;
 }
 
@@ -66,7 +77,7 @@ export function storedBytesOf({ bytes, summary }: BlockFormat): number {
   return bytes + (summary?.filterBytes ?? 0);
 }
 
-/** Frames to store, with the block that they came in if another replica has shipped it. */
+/** Frames to store. `encoded` is set if another replica has sent them as a compressed block. */
 export interface ArrivingFrames extends Frames {
   readonly encoded?: EncodedBlock;
 }

@@ -1,9 +1,11 @@
 /**
- * Blocks that are compressed as rows: a Brotli stream of predicted headers and whole values, without record hashes.
+ * The row-oriented compressed encoding: a Brotli stream of delta-encoded headers (header-prediction.ts) and whole
+ * values, without record hashes.
  *
  *   records set apart u16 | if any: their frame bytes u32, stream bytes u32, places u16, stream | stream of the others
  *
- * Only blocks with summary rules up to 3 have records set apart.
+ * Records that are "set apart" are in a second stream, and `places` lists their indexes in the block. Only blocks
+ * written with a SUMMARY_RULES version up to 3 have any.
  */
 import { brotliCompressSync, brotliDecompressSync, constants } from 'node:zlib';
 import { itemAt } from '@mendlog/core';

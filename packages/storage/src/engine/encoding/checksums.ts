@@ -6,13 +6,15 @@
 import { loadCrc32 } from '@mendlog/merkle';
 
 const PAGE_BYTES = 8192;
-/** Bits are in the order of CRC-32, in which the highest is the constant term. */
+/** The CRC-32 polynomial, in reflected bit order: the highest bit is the constant term. */
 const POLYNOMIAL = 0xedb8_8320;
 const ONE = 0x8000_0000;
 
 const pageChecksums = new WeakMap<ArrayBufferLike, Uint32Array>();
 let loadedCrc32: ReturnType<typeof loadCrc32> | undefined;
-/** Appending a page multiplies a checksum by this, and adds that of the page. */
+/**
+ * The factor for combining checksums: appending a page multiplies a checksum by this, and adds the page's own checksum.
+ */
 let pageFactor: number | undefined;
 
 export function checksumOf(chunks: readonly Uint8Array[], seed = 0): number {

@@ -5,7 +5,10 @@ import type { Frames } from './frames.js';
 
 const matcher = loadMatcher();
 
-/** Trims and repairs read one segment, so at first only the records around the requested one are decoded. */
+/**
+ * The records of a columnar block, decoded on demand. Trims and repairs read only one digest segment, so at first only
+ * the records around the requested one are decoded.
+ */
 class ColumnContents implements BlockContents {
   readonly #encoded: Uint8Array;
   readonly #size: BlockSize;
@@ -52,5 +55,8 @@ export const COLUMN_ENCODING: BlockEncoding = {
   },
 };
 
-/** Store format 11 has heads without a directory. The matcher tells them apart. */
+/**
+ * The columnar encoding of store format 11, whose block heads have no directory. The same decoder recognizes and reads
+ * both.
+ */
 export const FLAT_COLUMN_ENCODING: BlockEncoding = { ...COLUMN_ENCODING, version: 3 };

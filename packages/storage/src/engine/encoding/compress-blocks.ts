@@ -11,23 +11,37 @@ import { packEventTimes } from './event-times.js';
 import { type Frames, joinFrames } from './frames.js';
 import { buildFilter, SUMMARY_RULES } from './token-filter.js';
 
-/** A listing decodes the records that it hashes, so large ones stay raw. */
+/**
+ * The mean record size above which a block stays uncompressed. Listing the record hashes of a compressed block has to
+ * decode its records.
+ */
 const MEAN_FRAME_BYTES_MAX = 0xffff;
-/** Puts are read one at a time. */
+/** The share of puts above which a block stays uncompressed, because puts are read one at a time. */
 const PUT_SHARE_MAX = 1 / 8;
-/** A sample of 256 random bytes contains about 162 distinct byte values. A sample of text contains fewer than 100. */
+/**
+ * The size of the sample that tells binary data from text. 256 random bytes contain about 162 distinct byte values, and
+ * text contains fewer than 100.
+ */
 const SAMPLE_BYTES = 256;
 const DISTINCT_MAX = 128;
 
-/** The head of a column block outweighs fewer records. */
+/** The minimum record count of a columnar block. With fewer, the block's header outweighs the records. */
 const COLUMN_RECORDS_MIN = 16;
-/** A smaller block is soon merged with its neighbours, and gets its columns then. */
+/**
+ * The minimum size of a columnar block. A smaller block is soon merged with its neighbours, and becomes columnar then.
+ */
 const COLUMN_BYTES_MIN = 16 * 1024;
-/** A query on rows takes ten times as long, so they are used only if they are this much smaller. */
+/**
+ * The row encoding is used only if it is below this share of the columnar size, because a query on rows takes ten times
+ * as long.
+ */
 const ROW_SHARE_MAX = 0.5;
-/** Columns that take less of their records' size are kept without a comparison. */
+/** If the columnar encoding is below this share of the raw size, it is used without trying the row encoding. */
 const GOOD_COLUMN_SHARE = 1 / 12;
-/** This share of a block is compressed as rows first. The whole is tried only if it could be small enough. */
+/**
+ * The share of a block that is compressed as rows as a trial. The whole block is tried only if the trial suggests that
+ * it could be small enough.
+ */
 const TRIAL_SHARE = 1 / 16;
 const TRIAL_GAIN_MAX = 1.3;
 
@@ -47,13 +61,19 @@ function isBinary({ bytes }: Frames): boolean {
   return distinctBytes(bytes.subarray(-SAMPLE_BYTES)) > DISTINCT_MAX;
 }
 
-/** For a block that stays raw. It takes about 5 ms per MiB, which binary values are not worth. */
+/**
+ * Computes packed bounds on the event times of a block that stays uncompressed. Returns undefined for binary values,
+ * which are not worth the cost of about 5 ms per MiB.
+ */
 export function findEventTimes(frames: Frames): Uint8Array | undefined {
   if (isBinary(frames)) return undefined;
   return packEventTimes({ ...matcher.summarize(frames, { wantsColumns: false }), rules: SUMMARY_RULES });
 }
 
-/** Takes about 10 ms per MiB, so a node calls it in a worker thread. `prefersColumns` is for the simulator's tiny blocks. */
+/**
+ * Compresses blocks and builds their search summaries. This takes about 10 ms per MiB, so a node calls it in a worker
+ * thread. `prefersColumns` forces the columnar encoding, for the simulator's tiny blocks.
+ */
 export function compressBlocks(blocks: readonly Frames[], prefersColumns = false): EncodedBlock[] {
   return blocks.map((frames) => {
     const wantsColumns =

@@ -1,10 +1,13 @@
-/** Bounds on the event times of some records. They are stored apart from them, so a search can rule out lost ones. */
+/**
+ * Bounds on the event times of a block's records. They are stored apart from the records, so a search can rule out even
+ * records that are lost.
+ */
 import type { DetectedTimes, TimeWindow } from '@mendlog/core';
 import { joinTimes, NO_TIME } from '@mendlog/query';
 import { SUMMARY_RULES } from './token-filter.js';
 
 export interface EventTimes {
-  /** The version of the rules that found them. */
+  /** The value of SUMMARY_RULES when the times were extracted. */
   readonly rules: number;
   readonly times: TimeWindow;
   readonly detectedTimes: DetectedTimes;
@@ -12,7 +15,7 @@ export interface EventTimes {
 
 const PACKED_BYTES = 7 * 8;
 
-/** Seven little-endian doubles. */
+/** Encodes event-time bounds as seven little-endian doubles. */
 export function packEventTimes({ rules, times, detectedTimes: { absolute, local } }: EventTimes): Uint8Array {
   const packed = Buffer.alloc(PACKED_BYTES);
   const numbers = [rules, ...[times, absolute, local].flatMap(({ fromMs, toMs }) => [fromMs, toMs])];
@@ -20,7 +23,10 @@ export function packEventTimes({ rules, times, detectedTimes: { absolute, local 
   return packed;
 }
 
-/** Bounds that cover all of these. Undefined if one is missing or was found by other rules. */
+/**
+ * Merges packed bounds into bounds that cover them all. Returns undefined if one is missing or has another
+ * SUMMARY_RULES version.
+ */
 export function joinEventTimes(packed: readonly (Uint8Array | undefined)[]): Uint8Array | undefined {
   let [times, absolute, local] = [NO_TIME, NO_TIME, NO_TIME];
   for (const one of packed.map(unpackEventTimes)) {

@@ -1,4 +1,7 @@
-/** Finds blocks whose rows are lost, by trying each encoding at each offset. Their checksums were in those rows. */
+/**
+ * Finds blocks whose database rows are lost, by trying each encoding at each offset of a file. The blocks' checksums
+ * were in those rows, so the results cannot be verified.
+ */
 
 import { brotliDecompressSync } from 'node:zlib';
 import { codeOf, FRAME_HEADER_BYTES } from '@mendlog/core';
@@ -9,7 +12,7 @@ import { directoryBytes, RAW_ENCODING } from './raw-encoding.js';
 
 interface Found {
   readonly frames: Frames | undefined;
-  /** The block takes at least this much. */
+  /** A lower bound on the block's encoded size. */
   readonly bytes: number;
 }
 
@@ -40,7 +43,9 @@ function valid(find: typeof rawAt, bytes: Buffer, at: number): Found | undefined
   }
 }
 
-/** Recognizes a raw block, which begins with ascending ends, and repeats them after its frames. */
+/**
+ * Recognizes a raw block, which begins with the ascending end offsets of its frames, and repeats them after the frames.
+ */
 function rawAt(bytes: Buffer, at: number): Found | undefined {
   for (let records = 1, start = 0; at + 4 * records <= bytes.length; records++) {
     const frameBytes = bytes.readUInt32LE(at + 4 * (records - 1));
@@ -57,7 +62,7 @@ function rawAt(bytes: Buffer, at: number): Found | undefined {
   return undefined;
 }
 
-/** Recognizes a column block, which begins with the stored and the plain size of its head. */
+/** Recognizes a columnar block, which begins with the stored and the uncompressed size of its header. */
 function columnsAt(bytes: Buffer, at: number): Found | undefined {
   const [stored, plain] = [bytes.readUInt32LE(at), bytes.readUInt32LE(at + 4)];
   if (stored < FRAME_HEADER_BYTES || stored > plain || plain > HEAD_BYTES_MAX || at + stored > bytes.length)

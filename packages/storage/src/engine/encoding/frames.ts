@@ -15,7 +15,7 @@ export interface FrameSlice<Of extends Frames = HashedFrames> {
   readonly to: number;
 }
 
-/** The groups of a call usually share a buffer. */
+/** A cache of DataViews, since the frame groups of one write usually share a buffer. */
 const views = new BufferViews();
 
 export function tagAt(tags: Uint8Array, index: number): Uint8Array {
@@ -34,7 +34,7 @@ export function totalBytes(chunks: readonly Uint8Array[]): number {
   return chunks.reduce((sum, { length }) => sum + length, 0);
 }
 
-/** Not zeroed. It is no Buffer, whose views are slower to create. */
+/** Allocates bytes without zeroing them. Returns a plain Uint8Array, because views of a Buffer are slower to create. */
 export function uninitialized(length: number): Uint8Array {
   return plainView(Buffer.allocUnsafe(length));
 }
@@ -43,7 +43,7 @@ export function plainView({ buffer, byteOffset, length }: Uint8Array): Uint8Arra
   return new Uint8Array(buffer, byteOffset, length);
 }
 
-/** The frames may be a view of the slices. */
+/** Concatenates slices of frames with their record hashes. The resulting frames may share memory with the input. */
 export function joinSlices(slices: readonly FrameSlice[]): HashedFrames {
   const { bytes, ends } = joinFrames(slices);
   const tags = uninitialized(ends.length * TAG_BYTES);
@@ -71,7 +71,7 @@ export function joinFrames(slices: readonly FrameSlice<Frames>[]): Frames {
   return { bytes: chunks.length === 1 ? (chunks[0] as Uint8Array) : joinChunks(chunks), ends };
 }
 
-/** The result may be a view of the only frame. */
+/** Concatenates single frames. If there is only one, the result shares its memory. */
 export function asFrames(frames: readonly Uint8Array[]): Frames {
   const ends = new Uint32Array(frames.length);
   for (let i = 0, end = 0; i < frames.length; i++) {
@@ -107,7 +107,7 @@ export function copyFrame(frame: Uint8Array): Uint8Array {
   return copy;
 }
 
-/** Returns the highest counter. Throws MALFORMED. */
+/** Validates the frames, and returns their highest counter. Throws MALFORMED. */
 export function checkFrames({ bytes, ends }: Frames): number {
   const view = views.of({ bytes });
   const base = bytes.byteOffset;

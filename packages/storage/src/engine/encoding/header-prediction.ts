@@ -3,9 +3,10 @@
  *
  *   masks, in 2 byte planes | payload lengths, in 3 | payloads | differences i32
  *
- * A header with its append key is 11 words. Each is predicted from the previous record: the counter and the key's
- * counter advance by one, and the rest stays. A mask has a bit for each word that differs from its prediction, and only
- * those differences are stored. A put key is part of the payload.
+ * A byte plane holds the same byte of every record's number. A header with its append key is 11 words of 32 bits. Each
+ * is predicted from the previous record: the counter and the key's counter advance by one, and the rest stays. A mask
+ * has a bit for each word that differs from its prediction, and only those differences are stored. A put key is part of
+ * the payload.
  */
 
 import {
@@ -21,9 +22,9 @@ import { type Frames, uninitialized } from './frames.js';
 const KEY_AT = FRAME_HEADER_BYTES + 1;
 const APPEND_HEADER_BYTES = KEY_AT + APPEND_KEY_BYTES;
 const PLANES = 5;
-/** The frame's format, flags and attempt. */
+/** The index of the word that holds the frame's format, flags and attempt. */
 const KIND = 0;
-/** Six words: the counter, origin and time. */
+/** The index of the first of the six words that hold the counter, origin and time. */
 const VERSION = 1;
 const KEY = 7;
 const WORDS = 11;
@@ -70,7 +71,7 @@ export function splitHeaders({ bytes, ends }: Frames): Uint8Array {
   return out.subarray(0, payloadAt + differenceAt - differencesAt);
 }
 
-/** Throws MALFORMED. */
+/** Restores the frames from the output of splitHeaders(). Throws MALFORMED. */
 export function joinHeaders(split: Uint8Array, records: number, frameBytes: number): Frames {
   const plane = (number: number, i: number): number => split[number * records + i] as number;
   const ends = new Uint32Array(records);
@@ -115,7 +116,10 @@ export function joinHeaders(split: Uint8Array, records: number, frameBytes: numb
   return { bytes, ends };
 }
 
-/** Like joinHeaders(), for a block whose row is lost: it tries the sizes that add up. */
+/**
+ * Like joinHeaders(), for a block whose record count and size were lost with its database row. Tries each combination
+ * that is consistent with the input's length.
+ */
 export function joinHeadersOfAnySize(split: Uint8Array): Frames | undefined {
   for (let records = 1; PLANES * records <= split.length; records++) {
     // The first plane has only the high bits of masks.
@@ -126,14 +130,17 @@ export function joinHeadersOfAnySize(split: Uint8Array): Frames | undefined {
       try {
         return joinHeaders(split, records, headerBytes + payloadBytes);
       } catch {
-        // Fewer of them have an append key.
+        // Try again, assuming that one record fewer has an append key.
       }
     }
   }
   return undefined;
 }
 
-/** Undefined unless this many records take exactly all the bytes. */
+/**
+ * Returns the total payload size if `split` holds this many records, or undefined if that count does not match its
+ * length.
+ */
 function payloadBytesOf(split: Uint8Array, records: number): number | undefined {
   const plane = (number: number, i: number): number => split[number * records + i] ?? 0;
   let [payloadBytes, otherBytes] = [0, PLANES * records];

@@ -3,7 +3,8 @@
  *
  *   ends u32 | record hashes | CRC-32     frames     ends u32 | CRC-32
  *
- * The ends are little-endian. The checksums start from the block's ID, so another block's bytes fail them.
+ * `ends` are the end offsets of the frames, little-endian. The checksums start from the block's ID, so another block's
+ * bytes fail them.
  */
 
 import { crc32 } from 'node:zlib';
@@ -15,7 +16,7 @@ import { type FrameSlice, type HashedFrames, sliceView, tagAt, totalBytes } from
 
 const CRC_BYTES = 4;
 const SLICES_MAX = 4;
-/** What a record takes beside its frame. */
+/** The bytes that a raw block stores per record in addition to its frame. */
 export const RAW_RECORD_BYTES = 8 + TAG_BYTES;
 
 export const RAW_ENCODING: BlockEncoding = {
@@ -48,7 +49,7 @@ export const RAW_ENCODING: BlockEncoding = {
   },
 };
 
-/** `slices` are those that the frames were joined from. */
+/** Encodes frames as an uncompressed block. `slices` are the slices that the frames were joined from. */
 export function encodeRaw(
   { bytes, ends, tags }: HashedFrames,
   slices: readonly FrameSlice[],
@@ -83,7 +84,10 @@ function directoryOf(head: Uint8Array, ends: Uint32Array): NonNullable<BlockCont
   };
 }
 
-/** Big-endian, because data that is followed by its little-endian CRC drops out of the CRC of the whole block. */
+/**
+ * Concatenates the chunks and appends their CRC-32. The CRC is big-endian, because data that is followed by its own
+ * little-endian CRC would have no effect on the CRC of the whole block.
+ */
 function sealed(chunks: readonly Uint8Array[], id: number): Buffer {
   const length = totalBytes(chunks);
   const bytes = Buffer.concat(chunks, length + CRC_BYTES);

@@ -1,13 +1,16 @@
 /** A Bloom filter of the tokens in a block. An empty filter excludes nothing. */
 
-/** Raise it when the matcher finds other tokens, fields or event times, or the filter changes. Older summaries are ignored. */
+/**
+ * The version of the rules that build a block's search summary. Raise it when the matcher extracts different tokens,
+ * fields or event times, or the filter changes. Summaries of an older version are ignored.
+ */
 export const SUMMARY_RULES = 8;
 
 const PROBES = 6;
 const TOKEN_BITS_MAX = 13;
 /** With fewer bits per token, a filter would skip too little to be worth storing. */
 const TOKEN_BITS_MIN = 4;
-/** A filter's limit, as a share of its block's frames. */
+/** The maximum size of a filter, as a share of its block's frame bytes. */
 const FRAME_SHARE_MAX = 0.02;
 
 export function buildFilter(tokens: Uint32Array, frameBytes: number): Uint8Array {

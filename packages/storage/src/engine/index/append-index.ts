@@ -1,6 +1,7 @@
 /**
- * The claims on a partition's append keys. Trimmed keys stay, to recognize retries, until enough higher ones have been
- * trimmed. Keys are strings with a character per byte, without their namespace.
+ * Indexes a partition's append keys (idempotency keys). Each key maps to its claim: the attempt number and version of
+ * the record that holds it. The keys of trimmed records are kept, to recognize retries, until enough higher keys have
+ * been trimmed. Keys are strings with one character per byte, without their namespace byte.
  */
 
 import {
@@ -32,25 +33,25 @@ import {
 } from './key-runs.js';
 
 export interface TrimmedKeys {
-  /** How many the index still has. */
+  /** The number of trimmed records' keys that the index still holds. */
   count: number;
   highest: string;
-  /** Keys up to this one may have been forgotten. */
+  /** Trimmed keys up to this one may have been removed from the index. */
   forgottenTo: string;
-  /** Buckets up to this one keep no trimmed keys. */
+  /** Buckets (rows of keys with one prefix) up to this one hold no trimmed keys. */
   sweptTo: string;
 }
 
 interface AppendIndexOptions {
   readonly partitionId: number;
-  /** Changed in place. */
+  /** The partition's bookkeeping of trimmed keys, which the index updates in place. */
   readonly trimmed: TrimmedKeys;
   readonly runsMax: number;
 }
 
 const NO_KEYS: KeyBucket = emptyBucket();
 const FORGOTTEN: KeyClaim = { attempt: 0, version: VERSION_LOWEST };
-/** Keys are forgotten in batches of a tenth. */
+/** Trimmed keys are removed only once they exceed their limit by this factor, so that they go in batches. */
 const SWEEP_FACTOR = 1.1;
 const SWEEP_BUCKETS_MAX = 16_384;
 
@@ -67,7 +68,7 @@ export class AppendIndex {
     this.#runsMax = runsMax;
   }
 
-  /** See Store.retriedAppends(). */
+  /** The packed claims of trimmed appends that were retries. See Store.retriedAppends(). */
   get retried(): Uint8Array {
     return this.#retried;
   }
@@ -79,7 +80,7 @@ export class AppendIndex {
     );
   }
 
-  /** The highest claim, live or trimmed. */
+  /** Returns the highest claim on a key, whether its record is live or trimmed. */
   claim(key: string): KeyClaim | undefined {
     const name = key.slice(0, BUCKET_BYTES);
     const [number, suffix] = [key.charCodeAt(BUCKET_BYTES), key.slice(SUFFIX_AT)];
@@ -96,7 +97,9 @@ export class AppendIndex {
     return highest ?? (key <= this.#trimmed.forgottenTo ? FORGOTTEN : undefined);
   }
 
-  /** False proves that no key of the run has a claim that could win. */
+  /**
+   * Whether the bucket `name` may have a claim on any key of the run. False proves that there is no competing claim.
+   */
   mayHold(name: string, run: KeyRun): boolean {
     const { runs, hasOverflow } = this.rows.get(name) ?? NO_KEYS;
     return (
@@ -104,7 +107,10 @@ export class AppendIndex {
     );
   }
 
-  /** Returns the names of the rows that have taken the keys. */
+  /**
+   * Adds a run of keys to the bucket `name`, or to a row per key if the bucket is full. Returns the names of the rows
+   * used.
+   */
   add(name: string, run: KeyRun): string[] {
     const bucket = this.rows.edit(name, emptyBucket);
     const { runs } = bucket;
@@ -124,7 +130,7 @@ export class AppendIndex {
     });
   }
 
-  /** The key of a record, which is in one of these rows. */
+  /** Finds the append key of the record with this version, by searching the rows in `names`. */
   keyOf(
     names: readonly string[],
     version: Version,
@@ -146,7 +152,10 @@ export class AppendIndex {
     );
   }
 
-  /** Counts the keys with these counters as trimmed, after all lower ones. Returns those that were retries. */
+  /**
+   * Counts the keys of the records in a counter range as trimmed. All lower counters must be trimmed already. Returns
+   * the claims of those that were retries.
+   */
   trim(names: readonly string[], counters: IndexRange): AppendClaim[] {
     const trimmed = this.#trimmed;
     const retries: AppendClaim[] = [];

@@ -1,7 +1,7 @@
 /**
- * The records of a partition that were found to be corrupt, with a bit for each place in a damaged block. They stay in
- * listings, because this replica did accept them, but their bytes are never returned, so readers fall back to another
- * replica. A record that is received again is rewritten.
+ * The records of a partition that were found to be corrupt, as a bitmap for each damaged block. They stay in listings,
+ * because this replica did accept them, but their bytes are never returned, so readers fall back to another replica. A
+ * record that is received again is rewritten.
  */
 import type { DamagedBlock } from '@mendlog/core';
 import type { Block, Located } from '../blocks/block.js';
@@ -11,12 +11,12 @@ type Place = Pick<Located, 'block' | 'place'>;
 export interface BlockMarks {
   bits: Uint8Array;
   count: number;
-  /** A cache for reads/damage-reads.ts, which every change clears. */
+  /** A cached description of the block's damage, for reads/damage-reads.ts. Every change of the bitmap clears it. */
   described: { readonly trimmedTo: number; readonly damage: DamagedBlock | undefined } | undefined;
 }
 
 export class CorruptRecordSet {
-  /** By block ID. */
+  /** The bitmap of each damaged block, by block ID. */
   readonly blocks = new Map<number, BlockMarks>();
   readonly #onDamagedBlock: (block: Readonly<Block>) => void;
 
@@ -33,11 +33,14 @@ export class CorruptRecordSet {
     this.addPlaces(block, [place, place + 1]);
   }
 
-  /** `places` are the starts and ends of live records. */
+  /**
+   * Marks live records of a block as corrupt. `places` lists ranges of record indexes, as pairs of start and exclusive
+   * end.
+   */
   addPlaces(block: Readonly<Block>, places: readonly number[]): void {
     if (places.length === 0) return;
     const marks = this.blocks.get(block.id) ?? this.#addBlock(block);
-    // A block in memory still grows.
+    // Extend the bitmap, because a block in the memtable can still gain records.
     if (8 * marks.bits.length < block.records) {
       const known = marks.bits;
       marks.bits = new Uint8Array(Math.ceil(block.records / 8));

@@ -1,4 +1,7 @@
-/** A digest row in memory: two wrapping 64-bit sums of record hashes as 32-bit halves, the records, and their bytes. */
+/**
+ * A digest row in memory: two wrapping 64-bit sums of record hashes, each as two 32-bit halves, then the record count
+ * and the records' total size.
+ */
 
 import { ROW_BYTES, TAG_BYTES } from '@mendlog/core';
 
@@ -19,12 +22,15 @@ export function emptySum(): DigestSum {
   return [0, 0, 0, 0, 0, 0];
 }
 
-/** V8 boxes the numbers of a decoded array, and then those of every sum that is added to it. */
+/**
+ * Copies a decoded sum into a plain array. V8 boxes the numbers of a decoded array, and then those of every sum that is
+ * added to it.
+ */
 export function unboxedSum(sum: Readonly<DigestSum>): DigestSum {
   return [sum[0], sum[1], sum[2], sum[3], sum[4], sum[5]];
 }
 
-/** The halves of `change` may exceed 32 bits. */
+/** Adds `change` to `sum`, or subtracts it, in place. The 32-bit halves of `change` may hold larger values. */
 export function addSum(sum: DigestSum, change: Readonly<DigestSum>, sign: 1 | -1): DigestSum {
   const low0 = sum[0] + sign * change[0];
   const low1 = sum[2] + sign * change[2];
@@ -37,7 +43,10 @@ export function addSum(sum: DigestSum, change: Readonly<DigestSum>, sign: 1 | -1
   return sum;
 }
 
-/** Sums the hashes from `from` up to `to`, without carrying. */
+/**
+ * Sums the record hashes at the indexes from `from` up to `to`. The halves may exceed 32 bits: addSum() does the
+ * carrying.
+ */
 export function sumOfTags(
   tags: Uint8Array,
   { from, to }: { from: number; to: number },
@@ -53,7 +62,7 @@ export function sumOfTags(
   return sum;
 }
 
-/** The form that replicas compare. */
+/** Serializes a sum as the digest that replicas compare. */
 export function digestOf(sum: Readonly<DigestSum>): Uint8Array {
   const row = new Uint8Array(ROW_BYTES);
   for (let i = 0; i < ROW_BYTES; i++)

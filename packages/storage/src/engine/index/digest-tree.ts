@@ -1,6 +1,7 @@
 /**
- * A partition's digest tree, which is also its index: the row of each segment of counters lists the blocks that hold
- * its records. Segments and spans, the two lowest levels, are stored. Higher levels are summed from the spans.
+ * A partition's digest (Merkle) tree, which is also its index. A leaf is a "segment", a fixed range of counters that is
+ * unrelated to segment files, and its row lists the blocks that hold its records. A "span" is the parent of a group of
+ * segments. Only these two levels are stored. Higher levels are summed from the spans.
  */
 
 import { DIGEST_LAYOUT, type IndexRange, type TimeWindow } from '@mendlog/core';
@@ -12,18 +13,21 @@ import { addSum, type DigestSum, emptySum, SUM_RECORDS, unboxedSum } from './dig
 
 export interface SpanRow {
   readonly sum: DigestSum;
-  /** Bounds on the write times. They do not narrow when records leave. */
+  /** Bounds on the records' write times. They do not narrow when records are removed. */
   fromMs: number;
   toMs: number;
 }
 
 export interface SegmentRow extends SpanRow {
-  /** Ascending. */
+  /** The IDs of the blocks that hold the segment's records, ascending. */
   blocks: number[];
-  /** The rows of the append index that have keys of its records. */
+  /** The names of the append index rows that hold keys of the segment's records. */
   readonly buckets: string[];
   hasHadTombstones: boolean;
-  /** The sum counts the hash of a corrupt record as zero, so it is recomputed instead of subtracted from. */
+  /**
+   * Whether the sum counts a corrupt record's unknown hash as zero. If so, a removal recomputes the sum instead of
+   * subtracting from it.
+   */
   isPartial: boolean;
 }
 
@@ -100,14 +104,17 @@ export class DigestTree {
   readonly spans: Rows<number, SpanRow>;
   readonly #root: DigestSum;
 
-  /** Changes `root` in place. */
+  /** `root` is the partition's root digest, which the tree updates in place. */
   constructor(tables: Tables, partitionId: number, root: DigestSum) {
     this.segments = new Rows(tables, SEGMENT_ROWS, partitionId);
     this.spans = new Rows(tables, SPAN_ROWS, partitionId);
     this.#root = root;
   }
 
-  /** Returns the segment's row, to be changed further. */
+  /**
+   * Adds the sum of some records to their segment, its span and the root. Returns the segment's row, which the caller
+   * may edit.
+   */
   add(segment: number, sum: Readonly<DigestSum>, times: TimeWindow): SegmentRow {
     const row = this.segments.edit(segment, emptySegment);
     addToRow(row, sum, times);
@@ -116,12 +123,15 @@ export class DigestTree {
     return row;
   }
 
-  /** Deletes the rows that have no records left. */
+  /**
+   * Subtracts the sum of some records from their segment, its span and the root. Deletes rows that have no records
+   * left.
+   */
   subtract(segment: number, sum: Readonly<DigestSum>): void {
     const span = Math.floor(segment / DIGEST_LAYOUT.fanout);
     addSum(this.#root, sum, -1);
     if (addSum(this.spans.edit(span).sum, sum, -1)[SUM_RECORDS] === 0) this.spans.delete(span);
-    // Last, because `sum` may be this row's own.
+    // Update the segment last, because `sum` may be that row's own array.
     if (addSum(this.segments.edit(segment).sum, sum, -1)[SUM_RECORDS] === 0) this.segments.delete(segment);
   }
 
@@ -133,7 +143,10 @@ export class DigestTree {
   }
 }
 
-/** Counters are dense, so it tries the next index before it searches. */
+/**
+ * Yields the rows that exist in an index range. Counters are dense, so it looks up the next index before it searches
+ * for a key.
+ */
 export function* rowsWithin<Row>(
   rows: Rows<number, Row>,
   { from, to }: IndexRange,

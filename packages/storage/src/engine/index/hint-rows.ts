@@ -1,4 +1,7 @@
-/** Hints, by target and sequence. The records that one carries are stored once, and the rest of it twice. */
+/**
+ * Stores the hints of hinted handoff, by target node and sequence number. A hint's payload (the records that it
+ * carries) is stored once. The rest is in the metadata table, which has two copies.
+ */
 
 import type { StoredHintBatch } from '@mendlog/core';
 import { CONTENT_ROWS } from '../blocks/block-rows.js';
@@ -14,13 +17,16 @@ interface HintRow {
 
 type HintName = Pick<StoredHintBatch, 'target' | 'sequence'>;
 
-/** No partition has this ID. */
+/** The key prefix of hint payloads in the `contents` table. Other rows there use a partition ID, which is never 0. */
 const PAYLOAD_SCOPE = 0;
 
 export class HintRows {
   readonly #hints: Rows<string, HintRow>;
   readonly #payloads: Rows<number, Uint8Array>;
-  /** For each target that may have hints, a sequence below which it has none. Skipping deleted rows is slow. */
+  /**
+   * For each target that may have hints, a sequence below which it has none. Scans start there, because skipping
+   * deleted rows is slow.
+   */
   #starts: Map<string, number> | undefined;
 
   constructor(tables: Tables) {

@@ -1,5 +1,6 @@
 /**
- * Append keys in runs. A writer's keys count up in their eighth byte, as the counters of its records do.
+ * Stores append keys compactly, as runs. A writer's consecutive keys count up in their eighth byte, in step with the
+ * counters of its records. The keys that share their first 7 bytes form a "bucket", which is one database row.
  *
  *   key = bucket 7 | number u8 | suffix 8
  */
@@ -14,18 +15,21 @@ export const BUCKET_BYTES = 7;
 export const SUFFIX_AT = BUCKET_BYTES + 1;
 export const SUFFIX_BYTES = APPEND_KEY_BYTES - SUFFIX_AT;
 
-/** As a version, it is that of its first record. */
+/** A run of consecutive append keys in one bucket. `counter`, `origin` and `number` are those of the first key. */
 export interface KeyRun extends Version {
   readonly number: number;
   readonly keys: number;
   readonly attempt: number;
-  /** One that all keys share, or one each, as in the writes of a token. A character per byte. */
+  /**
+   * The last 8 bytes of the keys, as one character per byte: either one suffix that all keys share, or one for each
+   * key, as in writes made with an access token.
+   */
   readonly suffixes: string;
 }
 
 export interface KeyBucket {
   runs: KeyRun[];
-  /** Some of its keys are in rows of their own, which are named by the whole key. */
+  /** Whether the bucket was full, so that some of its keys are in rows of their own, named by the whole key. */
   hasOverflow: boolean;
 }
 
@@ -69,7 +73,7 @@ export function suffixOf({ suffixes }: KeyRun, index: number): string {
     : suffixes.slice(index * SUFFIX_BYTES, (index + 1) * SUFFIX_BYTES);
 }
 
-/** `bucket` may be a whole key. */
+/** Returns the key at an index of a run. `bucket` may also be a whole key, of which only the prefix is used. */
 export function keyOfRun(bucket: string, run: KeyRun, index: number): string {
   return bucket.slice(0, BUCKET_BYTES) + String.fromCharCode(run.number + index) + suffixOf(run, index);
 }
@@ -78,7 +82,7 @@ export function claimOfRun({ attempt, counter, origin }: KeyRun, index: number):
   return { attempt, version: { counter: counter + index, origin } };
 }
 
-/** The part with these counters: one run or none. */
+/** Returns the part of a run within a counter range, as an array of one run or none. */
 export function keysWithin(run: KeyRun, { from, to }: IndexRange): KeyRun[] {
   const { counter, origin, number, attempt, suffixes: all } = run;
   const [start, end] = [Math.max(0, from - counter), Math.min(run.keys, to - counter + 1)];
@@ -87,7 +91,7 @@ export function keysWithin(run: KeyRun, { from, to }: IndexRange): KeyRun[] {
   return [{ counter: counter + start, origin, number: number + start, keys: end - start, attempt, suffixes }];
 }
 
-/** For runs of one bucket. */
+/** Whether two runs of the same bucket have a key in common. */
 export function sharesKey(a: KeyRun, b: KeyRun): boolean {
   const end = Math.min(a.number + a.keys, b.number + b.keys);
   for (let number = Math.max(a.number, b.number); number < end; number++)
@@ -95,7 +99,7 @@ export function sharesKey(a: KeyRun, b: KeyRun): boolean {
   return false;
 }
 
-/** Undefined unless `next` continues `run`. */
+/** Joins two runs into one. Returns undefined unless `next` continues `run`. */
 export function joinKeyRuns(run: KeyRun, next: KeyRun): KeyRun | undefined {
   const { counter, origin, number, keys, attempt } = run;
   if (next.number !== number + keys || next.counter !== counter + keys) return undefined;

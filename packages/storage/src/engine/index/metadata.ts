@@ -1,4 +1,4 @@
-/** The scopes of the metadata table, and the documents that replication keeps in it. */
+/** The scopes (key prefixes) of the metadata table, and the documents that replication keeps in it. */
 
 import type { CorruptVersions } from '@mendlog/core';
 import type { CatalogSlot } from '@mendlog/core/cluster';
@@ -26,7 +26,7 @@ export function namedRows<Value>(tables: Tables, scope: keyof typeof METADATA_SC
   return new Rows(tables, format, METADATA_SCOPES[scope]);
 }
 
-/** The key for any text. */
+/** Converts any text to a row key: its UTF-8 bytes, as one character per byte. */
 export function rowName(text: string): string {
   return Buffer.from(text).toString('latin1');
 }
@@ -35,11 +35,11 @@ export interface Documents {
   readonly jobs: Rows<string, Job>;
   readonly catalog: Rows<string, CatalogSlot>;
   readonly votes: Rows<string, VoteNote>;
-  /** Records whose blocks are checked when the store opens. */
+  /** Records that were found to be corrupt. Their blocks are verified again when the store opens. */
   readonly corrupt: Rows<string, readonly CorruptVersions[]>;
   /** The node's layout and membership. */
   readonly notes: Rows<string, unknown>;
-  /** The store's runs, and the positions of its peers. */
+  /** The store's runs (one for each time it was opened), and the last seen change positions of its peers. */
   readonly history: Rows<string, unknown>;
 }
 

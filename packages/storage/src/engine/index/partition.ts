@@ -25,9 +25,12 @@ export interface PartitionRow {
   cleanedTo: number;
   fencedTo: number;
   purgedTo: number;
-  /** The position of the most recently stored record. */
+  /** The position, in the store's arrival order, of the partition's most recently stored record. */
   lastPosition: number;
-  /** Whether the partition has given up its name, and goes once its records are gone. */
+  /**
+   * Whether the partition was discarded. Its name is free for reuse, and this row is deleted once its records are
+   * removed.
+   */
   isDiscarded: boolean;
   readonly root: DigestSum;
   readonly trimmedKeys: TrimmedKeys;
@@ -117,11 +120,14 @@ export class Partition implements BlockOwner {
   readonly corrupt: CorruptRecordSet;
   /** Segments whose sums have to be recomputed, because the hash of a record is or was unknown. */
   readonly staleSegments = new Set<number>();
-  /** The spans of the digest tree whose compressed blocks have not changed since a search listed them. */
+  /**
+   * The spans (second-level rows of the digest tree) whose cached block listing for searches is still valid, because
+   * none of their compressed blocks has changed.
+   */
   readonly listedSpans = new Set<number>();
   /** The hash of `appends.retried`. */
   retriedTag: Uint8Array = new Uint8Array(0);
-  /** See StoreIntegrity.rewrites(). */
+  /** How often a record was stored again since the store was opened. See StoreIntegrity.rewrites(). */
   rewrites = 0;
   readonly #kernel: DigestKernel;
 

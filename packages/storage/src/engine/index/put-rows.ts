@@ -1,4 +1,7 @@
-/** The record that holds each put key. With its hash and size, replacing it reads no block. */
+/**
+ * The index from each put key to its current record. A row includes the record's hash and size, so that overwriting the
+ * key reads no block.
+ */
 
 import { frameKeyAt, readVersion, TAG_BYTES, VERSION_BYTES, type Version, writeVersion } from '@mendlog/core';
 import { textOfKey } from '../../bytes/key-text.js';
@@ -12,7 +15,7 @@ export interface PutRow extends Version {
 }
 
 const BYTES_AT = VERSION_BYTES + TAG_BYTES;
-/** One buffer serves all rows, since a view costs more than a copy. */
+/** The buffer for encoding and decoding all rows, since creating a view per row costs more than copying. */
 const scratch = new Uint8Array(BYTES_AT + 4);
 const view = new DataView(scratch.buffer);
 
@@ -40,7 +43,9 @@ export const PUT_ROWS: RowsFormat<string, PutRow> = {
   },
 };
 
-/** The key of the keyed frame at `start`, as both key indexes name it. */
+/**
+ * Returns the key of the frame at `start`, which must have one, in the string form that the put and append indexes use.
+ */
 export function keyNameOf(bytes: Uint8Array, start = 0): string {
   const { from, to } = frameKeyAt(bytes, start);
   return textOfKey(bytes, from, to);

@@ -22,13 +22,19 @@ import type { Partition } from './partition.js';
 export interface RecordHashes {
   readonly tags: Uint8Array;
   readonly frameBytes: number;
-  /** Some are unknown, and count as zero. Any intact copy has a higher hash, and so replaces them. */
+  /**
+   * Whether some hashes are unknown because their records are corrupt. They count as zero, so any intact copy has a
+   * higher hash and replaces the corrupt record.
+   */
   readonly isPartial: boolean;
 }
 
-/** Frames hashed per call of the kernel. */
+/** The frame bytes to hash in one call of the hashing kernel. */
 const HASH_BYTES = 256 * 1024;
-/** Further stale segments are found again by the next read or scrub. */
+/**
+ * The most segments per partition that are queued to have their digests recomputed. The next read or scrub finds any
+ * others again.
+ */
 const STALE_SEGMENTS_MAX = 1024;
 
 /** The records of a segment with these counters, in arrival order. Includes trimmed ones that await removal. */
@@ -53,7 +59,10 @@ export function findRecord({ row, digests, blocks }: Partition, version: Version
   return undefined;
 }
 
-/** The records of a range in its order, a segment at a time. Ignores its limit. */
+/**
+ * Yields the records of a version range in the range's order, one digest segment at a time. Ignores the range's
+ * `limit`.
+ */
 export function* recordsWithin(
   partition: Partition,
   { from, to, descending }: VersionRange,
@@ -74,7 +83,10 @@ function hasAscendingCounters(records: readonly Located[]): boolean {
   return true;
 }
 
-/** Returns a view. Marks the record as corrupt if there is none. */
+/**
+ * Reads a record's frame as a view, or returns undefined if the record is corrupt. Sets or clears its corruption mark
+ * accordingly.
+ */
 export function frameOf(partition: Partition, record: Located, access: Access): Uint8Array | undefined {
   const { storage, corrupt, staleSegments } = partition;
   const frame = record.run.placeholder
@@ -132,7 +144,10 @@ export function sumOfHashes({ tags, frameBytes }: RecordHashes): DigestSum {
   return sumOfTags(tags, { from: 0, to: tags.length / TAG_BYTES }, frameBytes);
 }
 
-/** The put keys of these versions, by formatVersion(). It reads all keys, so it is only for corrupt records. */
+/**
+ * Finds the put keys of these versions, as a map keyed by formatVersion(). This scans the partition's keys, so use it
+ * only for corrupt records, whose frames cannot be read.
+ */
 export function putKeysOf({ puts }: Partition, versions: readonly Version[]): Map<string, string> {
   const wanted = new Set(versions.map(formatVersion));
   const keys = new Map<string, string>();

@@ -21,7 +21,7 @@ import {
   type PartitionRow,
 } from './partition.js';
 
-/** A second copy of these fields of meta.json, which ties the two together. */
+/** The database's copy of these fields of meta.json, which shows that the two belong to the same store. */
 export interface StoreIdentity {
   readonly logId: string;
   readonly nodeId: string | undefined;
@@ -30,21 +30,26 @@ export interface StoreIdentity {
 
 export interface StoreRow extends PositionCounter {
   identity: StoreIdentity | undefined;
-  /** Counts the commands that peers may rely on. */
+  /**
+   * The number of executed commands, not counting internal bookkeeping. Peers use it to detect a rollback of the store.
+   */
   changes: number;
   /** When a watermark last moved. */
   partitionChangedMs: number;
   /** The random number that identifies this store's journal commits. */
   readonly salt: number;
-  /** The last journal commit that was executed. */
+  /** The sequence number of the last journal commit that was executed. */
   sequence: number;
-  /** The position of the most recently stored record. */
+  /** The position of the most recently stored record in the store's arrival order. */
   lastPosition: number;
   nextPartition: number;
   nextHint: number;
-  /** The store that has set the fences. */
+  /** The store ID under which the partitions' fences were set. The fences are invalid under any other ID. */
   storeId: string;
-  /** The tables that a rebuild has emptied, until it is complete. */
+  /**
+   * The tables that an index rebuild has emptied. Cleared when the rebuild completes, so that an interrupted one is
+   * repeated.
+   */
   rebuilding: readonly string[];
 }
 
@@ -56,7 +61,7 @@ interface StateOptions extends Pick<PartitionContext, 'tables' | 'settings' | 'k
 
 export const STORE_ROW_KEY = 'store';
 
-/** Undefined unless this row of the metadata table is the store's, and intact. */
+/** Decodes a row of the metadata table as the StoreRow. Returns undefined if it is another row, or is corrupt. */
 export function storeRowIn({ key, value }: StoredRow): StoreRow | undefined {
   if (!key.equals(TEXT_KEYS.encode(METADATA_SCOPES.store, STORE_ROW_KEY))) return undefined;
   const intact = TABLES.metadata.unseal(key, value);
@@ -72,15 +77,15 @@ export class StoreState implements PartitionContext {
   readonly storage: Blocks<Partition>;
   readonly documents: Documents;
   readonly hints: HintRows;
-  /** Without the discarded ones. */
+  /** The partitions by name, excluding discarded ones. */
   readonly partitions = new Map<string, Partition>();
   readonly partitionsById = new Map<number, Partition>();
   readonly damaged = new Set<Partition>();
   /** The partitions with trimmed records that await removal. */
   readonly uncleaned = new Set<Partition>();
-  /** For ChangeTracking. */
+  /** The partitions that have changed since the last call of ChangeTracking.takeChanged(). */
   readonly changedNames = new Set<string>();
-  /** The index is wrong, although its rows are intact. */
+  /** Set if the index does not match the blocks although its rows pass their checksums. The next reload rebuilds it. */
   needsRebuild = false;
   readonly #unsaved = new Set<Partition>();
   readonly #storeRows: Rows<string, StoreRow>;
@@ -109,7 +114,7 @@ export class StoreState implements PartitionContext {
     this.#load();
   }
 
-  /** Creates the partition if necessary, and notes that it changes. */
+  /** Returns a partition that the caller is about to change, creating it if necessary, and marks it as changed. */
   change(name: string): Partition {
     const partition =
       this.partitions.get(name) ?? this.#add(this.row.nextPartition++, emptyPartitionRow(name));
@@ -128,7 +133,7 @@ export class StoreState implements PartitionContext {
     this.#retriedRows.set(partition.id, partition.appends.retried);
   }
 
-  /** For a discarded partition that has no other rows left. */
+  /** Deletes the last state of a discarded partition, once its records and keys are gone. */
   forget(partition: Partition): void {
     this.partitionsById.delete(partition.id);
     this.damaged.delete(partition);
@@ -137,7 +142,7 @@ export class StoreState implements PartitionContext {
     this.#retriedRows.delete(partition.id);
   }
 
-  /** Takes all changes for a checkpoint. */
+  /** Takes a snapshot of all changed rows for a checkpoint, and closes the memtable's open blocks. */
   freeze(): FrozenRows {
     this.storage.memtable.seal();
     for (const { id, row } of this.#unsaved)
@@ -147,7 +152,10 @@ export class StoreState implements PartitionContext {
     return this.tables.freeze();
   }
 
-  /** A checkpoint for a store that is opening, and has no blocks in memory. */
+  /**
+   * Writes a checkpoint synchronously, after emptying the tables in `cleared`. Only for a store that is opening, and so
+   * has no blocks in memory.
+   */
   saveSync(cleared: readonly string[] = []): void {
     const frozen = this.freeze();
     this.tables.database.commitSync([...frozen.changes()], cleared);

@@ -13,12 +13,18 @@ import { cacheChecksums } from '../encoding/checksums.js';
 import { type Frames, uninitialized } from '../encoding/frames.js';
 import { tupleFormat } from '../tables/row-format.js';
 
-/** `to` is the index after its last frame, and `adopting` the purge watermark that was being adopted, or 0. */
+/**
+ * One partition's frames within a write. `to` is the index after the group's last frame. `adopting` is the purge
+ * watermark that the partition was adopting from a peer when the write was submitted, or 0.
+ */
 export type CommandGroup = readonly [partition: string, to: number, adopting: number];
 
 export type DocumentKind = 'jobs' | 'catalog' | 'votes' | 'corrupt' | 'notes' | 'history';
 
-/** `atMs` is set for a change of a partition's watermarks. */
+/**
+ * A change to the store, as it is journaled. `atMs`, the wall-clock time, is set if it changes a partition's
+ * watermarks.
+ */
 export type Command = Change & { readonly atMs?: number };
 
 type Change =
@@ -29,7 +35,7 @@ type Change =
       readonly counter: number;
       readonly retried: Uint8Array;
     }
-  /** Unconditional without `purgedTo`. */
+  /** Raises a partition's fence. If `purgedTo` is set, it does so only if the purge watermark has that value. */
   | {
       readonly kind: 'fence';
       readonly partition: string;
@@ -42,7 +48,7 @@ type Change =
   | { readonly kind: 'forgetKeys'; readonly partition: string; readonly upTo: RecordKey }
   | { readonly kind: 'putHint'; readonly hint: StoredHintBatch }
   | { readonly kind: 'deleteHints'; readonly hints: readonly Pick<StoredHintBatch, 'target' | 'sequence'>[] }
-  /** A value of null deletes the document. */
+  /** Writes metadata documents. A value of null deletes the document. */
   | {
       readonly kind: 'documents';
       readonly of: DocumentKind;
@@ -56,7 +62,7 @@ type Change =
       'partition' | 'head' | 'trimmedTo' | 'fencedTo' | 'purgedTo'
     >)
   | ({ readonly kind: 'restoreCounters' } & StoreCounters)
-  /** The store has taken this ID. */
+  /** Records that the store has a new ID, which lowers the fences to the purge watermarks. */
   | { readonly kind: 'renew'; readonly storeId: string };
 
 export interface ApplyCommand {
@@ -64,15 +70,21 @@ export interface ApplyCommand {
   readonly groups: readonly CommandGroup[];
   readonly hints: readonly HintBatch[];
   readonly source: RecordSource;
-  /** The positions of the corrupt records that it repairs. A replay may find them readable, but must replace them too. */
+  /**
+   * The arrival positions of the corrupt records that this write repairs. A replay may find those records readable, but
+   * must replace them too.
+   */
   readonly repairs: readonly number[];
-  /** Set if the frames are placeholders: the hashes that they stand for. */
+  /** Set if the frames are placeholders for lost records: the hashes of those records. */
   readonly tags?: Uint8Array;
-  /** Set if the frames were copied from another store format. They ascend from the store's next position or later. */
+  /**
+   * Set if the frames were copied from another store format: their arrival positions there. The positions ascend, and
+   * start at or after this store's next position.
+   */
   readonly positions?: readonly number[];
 }
 
-/** The numbers that a store keeps when it is converted. */
+/** The counters that are preserved when a store is converted to another format. */
 export interface StoreCounters {
   readonly lastArrival: number;
   readonly changes: number;
@@ -82,23 +94,29 @@ export interface StoreCounters {
 
 export interface DecodedCommand {
   readonly command: Command;
-  /** A view of the encoded command. */
+  /** The command's records, as a view of the encoded command. */
   readonly frames: Frames;
-  /** The block that each group came in. It is not journaled, since it only saves work. */
+  /**
+   * For each group, the compressed block in which another replica sent it, if any. It is not journaled, since it only
+   * saves compressing the records again.
+   */
   readonly shipped?: readonly (EncodedBlock | undefined)[] | undefined;
 }
 
 export const NO_CHANGE: Command = { kind: 'documents', of: 'history', entries: [] };
 
 const HEAD_BYTES = 8;
-/** The groups of a write are JSON, which takes a fraction of the time for hundreds of short names. */
+/**
+ * The encoding of a command's fields. A write's groups are encoded as JSON, which for hundreds of short names takes a
+ * fraction of MessagePack's time.
+ */
 const FIELDS = tupleFormat(
   (command: Command) =>
     command.kind === 'apply' ? { ...command, groups: JSON.stringify(command.groups) } : command,
   (fields): Command => (fields.kind === 'apply' ? { ...fields, groups: JSON.parse(fields.groups) } : fields),
 );
 
-/** Copies everything, so that the caller may reuse its buffers. */
+/** Encodes a command and its frames for the journal. Copies everything, so that the caller may reuse its buffers. */
 export function encodeCommand(
   command: Command,
   groups: readonly Frames[] = [],
@@ -126,7 +144,7 @@ export function encodeCommand(
     start += bytes.length;
   }
   cacheChecksums(encoded);
-  // The fields of a plain write share nothing with the caller.
+  // Decoding the fields copies them. A write without hints needs no copy, since it shares nothing with the caller.
   const own = command.kind === 'apply' && command.hints.length === 0 ? command : FIELDS.decode(fields);
   return { encoded, command: own, frames: { bytes: encoded.subarray(framesAt), ends: allEnds } };
 }
@@ -147,7 +165,10 @@ export function decodeCommands(encoded: Uint8Array): DecodedCommand[] {
   return commands;
 }
 
-/** Throws TOO_LARGE for a name that cannot be a key: once it is journaled, every checkpoint would fail. */
+/**
+ * Throws TOO_LARGE if a document name or hint target is too long for a database key. Once such a command was journaled,
+ * every checkpoint would fail.
+ */
 export function checkNames(command: Command): void {
   const hints = command.kind === 'putHint' ? [command.hint] : 'hints' in command ? command.hints : [];
   const names =

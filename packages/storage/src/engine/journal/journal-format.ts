@@ -4,9 +4,9 @@
  *   commit = CRC-32 | stamp | stamp again | commands | zeros up to a whole page
  *   stamp  = salt u32 | length u32 | sequence f64
  *
- * The sequence tells a commit from what an earlier use of the file has left. The salt is a secret of the store, so that
- * a value cannot pose as a commit. The second stamp identifies a commit whose first stamp is corrupt.
- * A commit without commands stands for one that a checkpoint has made unnecessary.
+ * The sequence number distinguishes a commit from leftovers of an earlier use of the file. The salt is a secret of the
+ * store, so that a record's value cannot pose as a commit. The second stamp identifies a commit whose first stamp is
+ * corrupt. A commit without commands is a marker for one that a checkpoint has made unnecessary.
  */
 
 import { crc32 } from 'node:zlib';
@@ -27,11 +27,11 @@ export interface JournalCommit {
 
 export interface ScannedFile {
   readonly commits: readonly JournalCommit[];
-  /** The sequences in the two stamps of each commit that is torn or corrupt. */
+  /** For each torn or corrupt commit, the sequence numbers in the two copies of its header. */
   readonly broken: readonly (readonly number[])[];
-  /** The size that the file must have had. */
+  /** The minimum size that the file must have had, judging by the commits in it. */
   readonly bytesMin: number;
-  /** False if it was truncated or overwritten. */
+  /** False if the file was truncated, or its first page was overwritten. */
   readonly isWhole: boolean;
 }
 
@@ -44,7 +44,7 @@ export function journalTitle({ salt }: JournalLayout): Buffer {
   return Buffer.from(`mendlog journal 2 ${salt}\n`);
 }
 
-/** Undefined unless the file begins with a title. */
+/** Reads the salt from the title line at the start of a journal file. Returns undefined if there is no such line. */
 export function saltInTitle(file: Buffer): number | undefined {
   const salt = /^mendlog journal 2 (\d+)\n/.exec(file.toString('latin1'))?.[1];
   return salt === undefined ? undefined : Number(salt);
@@ -54,7 +54,7 @@ export function wholePages(bytes: number, { pageBytes }: JournalLayout): number 
   return Math.ceil(bytes / pageBytes) * pageBytes;
 }
 
-/** Chunks with this many zeros. */
+/** Returns chunks that together hold this many zero bytes. */
 export function zeros(bytes: number): Uint8Array[] {
   const chunks: Uint8Array[] = [];
   for (let left = bytes; left > 0; left -= ZEROS.length) chunks.push(ZEROS.subarray(0, left));
@@ -77,7 +77,7 @@ export function encodeCommit(
   return [header, ...commands, ...zeros(wholePages(length, layout) - length)];
 }
 
-/** Finds the commits with a sequence above `after`. Accepts any bytes. */
+/** Finds the commits with a sequence above `after`. The file may be arbitrarily corrupt. */
 export function scanJournal(file: Buffer, after: number, layout: JournalLayout): ScannedFile {
   const { salt, pageBytes } = layout;
   const commits: JournalCommit[] = [];

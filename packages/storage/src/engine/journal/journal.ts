@@ -1,6 +1,7 @@
 /**
- * The write-ahead log: two files that take turns. While one is written, a checkpoint makes the other unnecessary. They
- * are filled with zeros ahead of the commits and then reused, so that a flush changes no file system metadata.
+ * The write-ahead log: two files that are used alternately. While one is written, a checkpoint makes the other
+ * unnecessary. They are filled with zeros ahead of the commits and then reused, so that a flush changes no file system
+ * metadata.
  */
 
 import { unknownOutcome } from '../../system/store-error.js';
@@ -15,22 +16,28 @@ interface JournalOptions extends JournalLayout {
   readonly checkpointed: number;
 }
 
-/** Pages that records leave free, for trims on a full disk. */
+/** The pages that a commit with records must leave free in the file, so that trims can be journaled on a full disk. */
 const SPARE_PAGES = 16;
-/** The size of a file, in checkpoints, up to which trims may wait for a checkpoint that does not fit. */
+/**
+ * How far trims may grow a journal file while the disk is too full for a checkpoint, as a multiple of
+ * `checkpointBytes`.
+ */
 const OVERRUN_MAX = 4;
 const IDLE_PAGES = 2 * SPARE_PAGES;
 
 export class Journal {
-  /** The last commit that the database includes. */
+  /** The sequence number of the last commit that the database includes. */
   checkpointed: number;
   readonly #options: JournalOptions;
   #active: JournalFile;
   #other: JournalFile;
   #sequence: number;
-  /** No commit may follow damage until a checkpoint has passed it, or the next replay would stumble over it again. */
+  /**
+   * The last sequence number of a journal that was found damaged, or 0. No commit may be written until a checkpoint
+   * includes it, or the next replay would find the same damage again.
+   */
   readonly #damagedTo: number;
-  /** A failed commit may be on disk, so the next one has to overwrite it. */
+  /** Whether a failed commit may have reached the disk, so that the next commit has to overwrite it. */
   #isInDoubt = false;
   #shrinking: Promise<void> | undefined;
   /** During a wipe, the part of each file that may still hold commits from before it. */
@@ -66,13 +73,16 @@ export class Journal {
     );
   }
 
-  /** One at a time. Resolves to the commit's sequence. Rejects with WRITE_TIMEOUT if a crash could revive it. */
+  /**
+   * Writes and flushes a commit, and resolves to its sequence number. Calls must not overlap. Rejects with
+   * WRITE_TIMEOUT if the write failed but may still be replayed after a crash.
+   */
   async write(commands: readonly Uint8Array[], hasRecords: boolean): Promise<number> {
     const { files, pageBytes } = this.#options;
     if (this.#shrinking !== undefined) await this.#shrinking;
     if (this.#toZero.size > 0) await this.#zeroStep();
     const file = this.#nextFile();
-    // While the disk fails, only the first commit has an unknown outcome.
+    // Erase the failed commit first. If the disk still fails, this commit is then known not to have been written.
     if (this.#isInDoubt) await files.write(file.name, file.end, zeros(pageBytes));
     const chunks = encodeCommit(this.#sequence + 1, commands, this.#options);
     const end = file.end + totalBytes(chunks);
@@ -95,7 +105,10 @@ export class Journal {
     return file.sequence;
   }
 
-  /** Returns the space of the files if no commit is needed any more. Not during a write. Never rejects. */
+  /**
+   * Truncates the files to free disk space, if a checkpoint includes all commits. Must not be called during a write.
+   * Never rejects.
+   */
   async shrink(): Promise<void> {
     if (this.#isInDoubt || this.#toZero.size > 0 || this.#sequence > this.checkpointed) return;
     this.#shrinking ??= this.#truncate()
@@ -107,8 +120,9 @@ export class Journal {
   }
 
   /**
-   * Has each following commit zero a part of the inactive file, once a checkpoint has made that file unnecessary. The files
-   * then switch, and the other is zeroed too. A crash leaves old commits partly overwritten, as reusing a file does.
+   * Starts overwriting both files with zeros, for a wipe, until the result is disposed of. Each following commit zeroes
+   * a part of the inactive file, once a checkpoint has made that file unnecessary. The files then switch, and the other
+   * is zeroed too. A crash leaves old commits partly overwritten, as reusing a file does.
    */
   async beginZeroing(): Promise<Disposable> {
     const { files, pageBytes } = this.#options;
@@ -141,11 +155,12 @@ export class Journal {
   async #truncate(): Promise<void> {
     const { files, pageBytes } = this.#options;
     const bytes = IDLE_PAGES * pageBytes;
-    // It reveals a database that has fallen back to an earlier checkpoint.
+    // An empty commit keeps the last sequence number, so that recovery notices a database that has reverted to an
+    // earlier checkpoint.
     const marker = encodeCommit(this.#sequence, [], this.#options);
     for (const file of [this.#active, this.#other]) {
       if (file.bytes <= bytes) continue;
-      // A commit that the truncation cuts would look like damage.
+      // Overwrite the old commits first: one that the truncation cuts in two would look like damage.
       await files.write(file.name, pageBytes, [...marker, ...zeros(bytes - 2 * pageBytes)]);
       file.bytes = bytes;
       await files.truncate(file.name, bytes);

@@ -15,18 +15,18 @@ export interface JournalFile {
   readonly name: string;
   /** The file's size. All of it is allocated. */
   bytes: number;
-  /** The end and the sequence of its last commit that may still be needed. */
+  /** The end offset and the sequence number of the file's last commit that may still be needed. */
   end: number;
   sequence: number;
 }
 
 export interface RecoveredJournal {
-  /** The one with the last commit comes first. */
+  /** Both journal files. The one with the latest commit comes first. */
   readonly files: readonly JournalFile[];
   readonly commits: readonly JournalCommit[];
   readonly sequence: number;
   readonly hasLoss: boolean;
-  /** A commit is missing before a later one. */
+  /** Whether a commit is missing although a later one exists. */
   readonly hasGap: boolean;
 }
 
@@ -41,13 +41,19 @@ export interface JournalGap {
 }
 
 interface RecoveryOptions extends JournalLayout {
-  /** The last commit that the database includes. */
+  /** The sequence number of the last commit that the database includes. */
   readonly checkpointed: number;
-  /** A broken last commit is either torn, or acknowledged and corrupt. With peers to recover from, assume the worse. */
+  /**
+   * Whether the node has peers. An invalid last commit is either a torn write, or was acknowledged and is now corrupt.
+   * With peers to recover from, it is treated as a loss.
+   */
   readonly hasPeers: boolean;
-  /** The last commit before a clean stop, if that is known. */
+  /** The sequence number of the last commit before a clean shutdown, if known. */
   readonly closedSequence?: number | undefined;
-  /** Called while a crash would still leave the evidence. There is no `gap` if a torn write explains the damage. */
+  /**
+   * Called if acknowledged commits may be lost. It runs before the journal is repaired, so after a crash the loss is
+   * detected again. `gap` is undefined if a torn write could explain the damage.
+   */
   readonly onLoss: (what: string, gap: JournalGap | undefined) => void;
 }
 
@@ -56,7 +62,7 @@ export function createJournal(files: Files, layout: JournalLayout): void {
     files.writeSync(name, 0, Buffer.concat([journalTitle(layout)], 2 * layout.pageBytes));
 }
 
-/** The commits after a checkpoint, in order. It changes nothing. */
+/** Reads the commits after a checkpoint, in order, without changing the files. */
 export function readJournal(
   files: Files,
   checkpointed: number,
@@ -110,7 +116,7 @@ export function recoverJournal(files: Files, options: RecoveryOptions): Recovere
 
   const found = scans.map(({ name, bytes, bytesMin, isWhole, commits: own }): JournalFile => {
     if (bytes < bytesMin) files.writeSync(name, bytes, new Uint8Array(bytesMin - bytes));
-    // This also flushes a commit that a killed process had only written.
+    // Rewriting the title also flushes any commit that a killed process had written but not flushed.
     // @mutation replayed-commit-not-flushed
     if (!isWhole || own.length > 0) files.writeSync(name, 0, journalTitle(options));
     const { end = pageBytes, sequence = 0 } = own.at(-1) ?? {};

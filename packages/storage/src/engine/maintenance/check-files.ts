@@ -1,4 +1,7 @@
-/** Compares the segment files with the block rows. It reads nothing if they agree and no damage is remembered. */
+/**
+ * Compares the segment files with the block rows. No block is read if they agree and no damage was recorded before the
+ * restart.
+ */
 
 import { crc32 } from 'node:zlib';
 import { type Block, livePlaces, liveRecords } from '../blocks/block.js';
@@ -50,8 +53,8 @@ export function unreferencedFiles({ storage }: StoreState): string[] {
 }
 
 /**
- * The files that an outdated database knows by name, but that have other contents now. Only the highest numbers are
- * ever used again, so the search ends at the first file that is as the rows describe it.
+ * Returns the segment files whose names an outdated database refers to, but which have since been reused for other
+ * blocks. Only the highest numbers are ever reused, so the search ends at the first file that matches its block rows.
  */
 export function reusedFiles({ storage }: StoreState, files: Files): string[] {
   const reused: string[] = [];

@@ -9,14 +9,19 @@ import type { RowLoad } from '../tables/tables.js';
 
 /** The pages that a changed row costs: its leaf, and a share of the branches above. */
 const PAGES_PER_ROW = 2;
-/** A typical row without its key. */
+/** The size of a typical row without its key. */
 const ROW_BYTES = 64;
-/** A split leaves pages half empty, and repeats a key in a branch. */
+/**
+ * The file space per byte of new rows: a B-tree page split leaves pages half empty, and repeats a key in a branch page.
+ */
 const SPLIT_FACTOR = 2.5;
-/** The partition and its block with their second copies, and two digest rows. */
+/**
+ * The rows that a write changes per partition: the partition row and a block row, with two copies each, and two digest
+ * rows.
+ */
 const ROWS_PER_GROUP = 6;
 
-/** How much the database's file may grow. */
+/** Estimates by how many bytes the database file may grow when these rows are committed. */
 export function growthOf({ rows, bytes }: RowLoad, { pageBytes, usedBytes, spareBytes }: PageUse): number {
   const copiedBytes = Math.min(usedBytes, PAGES_PER_ROW * rows * pageBytes);
   return Math.max(0, copiedBytes + SPLIT_FACTOR * (bytes + ROW_BYTES * rows) - spareBytes);
@@ -31,7 +36,7 @@ export function sumOfLoads(a: RowLoad, b: RowLoad): RowLoad {
   return { rows: a.rows + b.rows, bytes: a.bytes + b.bytes };
 }
 
-/** The rows that a command's records will change. */
+/** Estimates the number and size of the rows that a command will change. */
 export function loadOf({ command, frames }: DecodedCommand): RowLoad {
   const groups = command.kind === 'apply' ? command.groups.length + command.hints.length : 1;
   return sumOfLoads(keyRowsOf(frames), { rows: ROWS_PER_GROUP * groups, bytes: 0 });

@@ -1,5 +1,5 @@
 /**
- * Writes the memtable and the changed rows, while commands go on. Each step is durable before the next begins:
+ * Writes the memtable and the changed rows, while commands continue. Each step is durable before the next begins:
  *
  *   segment files --> their names --> one database commit --> the journal may be reused, and dead files deleted
  *
@@ -32,10 +32,10 @@ export interface CheckpointOptions extends EncodeOptions {
 
 type WrittenBlock = EncodedPending & { readonly stored: StoredBlock };
 
-/** Work per turn of the event loop. */
+/** The rows to encode before yielding to the event loop. */
 const TURN_ROWS = 1024;
 
-/** Also copies the live blocks of the files in `compacted`, and deletes those. */
+/** Writes a checkpoint. Also copies the live blocks out of the files in `compacted`, and then deletes those files. */
 export async function writeCheckpoint(
   options: CheckpointOptions,
   compacted: readonly SegmentFile<Partition>[],
@@ -46,7 +46,7 @@ export async function writeCheckpoint(
   const dead = segments.dead();
   const onCommitted = segments.beginCheckpoint();
   const fresh = unwrittenBlocks(memtable);
-  // Editing a row makes it part of the frozen state.
+  // edit() marks the rows of the moving blocks as changed, so that the snapshot below includes them.
   const moving = new Map(
     compacted.map((file) => [
       file,
@@ -75,11 +75,12 @@ export async function writeCheckpoint(
     await commitRows(options, frozen, written);
   } catch (cause) {
     frozen.end(false);
-    // A commit that a crash could revive refers to the new files.
+    // After WRITE_TIMEOUT, keep the new files: the commit that refers to them may turn out to be stored after a crash.
     // @mutation files-of-doubtful-commit-deleted
     if (codeOf(cause) !== 'WRITE_TIMEOUT') await deleteFiles(options, created);
     else for (const file of created) segments.pin(file.number);
-    // A replay would find their records corrupt, and then trim them again. So a drop makes room for the checkpoint.
+    // On a full disk, delete the files of trimmed records without a checkpoint, so that dropping a partition frees
+    // space for one. This is safe: a replay would find those records corrupt, and then trim them again.
     if (codeOf(cause) === 'DISK_FULL')
       await deleteFiles(
         options,
@@ -94,7 +95,7 @@ export async function writeCheckpoint(
   await deleteFiles(options, dead);
 }
 
-/** Leaves out those that cannot be read. */
+/** Reads the stored bytes of blocks that compaction will move. Leaves out the blocks that cannot be read. */
 async function readBlocks(
   { runtime, state }: CheckpointOptions,
   blocks: readonly PendingBlock[],
@@ -178,7 +179,10 @@ function adopt({ storage }: StoreState, { partition, block, stored }: WrittenBlo
   }
 }
 
-/** A file that cannot be deleted now, as on Windows while another program has it open, stays dead for the next time. */
+/**
+ * Deletes dead segment files, unless a backup is copying them. A file that cannot be deleted now, as on Windows while
+ * another program has it open, is tried again later.
+ */
 async function deleteFiles(
   { files, state }: CheckpointOptions,
   dead: readonly SegmentFile<Partition>[],

@@ -10,7 +10,7 @@ import { rewriteBlock } from './rewrite-blocks.js';
 
 export interface CheckpointerOptions extends CheckpointOptions {
   readonly watch: Pick<DiskWatch, 'refused'> | undefined;
-  /** Called for the first failure in a row. Nothing is lost, and it is retried. */
+  /** Called for the first of consecutive checkpoint failures. Nothing is lost, and the checkpoint is retried. */
   readonly onFailure: (cause: unknown) => void;
 }
 
@@ -21,7 +21,10 @@ const RETRY_MS = 1000;
 const MERGE_BYTES_PER_MS = 1000;
 
 export class Checkpointer {
-  /** Set while a wipe rewrites many blocks. A pause after each then lets a write take all of its turns of the event loop. */
+  /**
+   * Set while a wipe rewrites many blocks. The rewrite then pauses after each block, long enough for a write to get all
+   * the event-loop iterations that it needs.
+   */
   isGentle = false;
   readonly #options: CheckpointerOptions;
   #running: Promise<void> | undefined;
@@ -54,20 +57,29 @@ export class Checkpointer {
     return this.#running;
   }
 
-  /** Frees the space of what was trimmed, and what is set aside for changed rows, before the next tick. Never rejects. */
+  /**
+   * Runs a checkpoint now if that would free disk space: that of trimmed records, or that budgeted for changed rows.
+   * Never rejects.
+   */
   async reclaim(): Promise<void> {
     await this.#running?.catch(() => {});
     if (this.#hasGarbage || this.#options.state.tables.changedRows > 0) await this.run().catch(() => {});
   }
 
-  /** Call after each commit. */
+  /**
+   * Compresses full blocks, and starts a checkpoint if the journal or the changed rows are at their limit. Call after
+   * each commit.
+   */
   runIfFull(): void {
     const { journal, state } = this.#options;
     if (!this.#isStopped) compressFullBlocks(this.#options, state.storage.memtable);
     if (journal.needsCheckpoint || state.tables.changedRows >= state.settings.checkpointRows) this.#start();
   }
 
-  /** Call every second. */
+  /**
+   * Starts a checkpoint if changes have waited too long, the last one failed, or disk space needs attention. Call every
+   * second.
+   */
   runIfDue(): void {
     const { state, reserve } = this.#options;
     const isOld =
@@ -75,7 +87,9 @@ export class Checkpointer {
     if (isOld || this.#failure !== undefined || reserve.needsAdjusting || this.#hasGarbage) this.#start();
   }
 
-  /** With `saves`, a last checkpoint spares the next start a replay. Never rejects. */
+  /**
+   * Stops checkpointing. With `saves`, writes a last checkpoint, so that the next start needs no replay. Never rejects.
+   */
   async stop(saves: boolean): Promise<void> {
     this.#isStopped = true;
     await this.#running?.catch(() => {});
@@ -96,7 +110,10 @@ export class Checkpointer {
     return !this.#options.reserve.admits(this.#options.state.settings.checkpointBytes);
   }
 
-  /** A little garbage waits for a regular checkpoint: overwriting puts makes some all the time. */
+  /**
+   * Whether enough compaction is pending to start a checkpoint for it. A small amount waits for a regular checkpoint,
+   * because overwriting puts creates some all the time.
+   */
   get #hasGarbage(): boolean {
     const { storage, settings } = this.#options.state;
     const isDue = this.#isShort || this.idleMs >= settings.checkpointMs;
@@ -134,7 +151,8 @@ export class Checkpointer {
       await reserve.adjust();
     } catch (cause) {
       if (this.#failure === undefined) onFailure(cause);
-      // Whatever became of the checkpoint, the commands that wait for it were not written.
+      // Turn WRITE_TIMEOUT into DISK_FAILED: even if the checkpoint's outcome is unknown, the commands that wait for it
+      // were certainly not written.
       const isDoubtful = codeOf(cause) === 'WRITE_TIMEOUT';
       this.#failure = {
         cause: isDoubtful
@@ -155,7 +173,10 @@ export class Checkpointer {
     else this.runIfFull();
   }
 
-  /** What compaction may add to a checkpoint. After a failure, the checkpoint is tried alone. */
+  /**
+   * The bytes that compaction may add to a checkpoint. 0 after a failure, so that the checkpoint is retried without
+   * compaction.
+   */
   get #budgetBytes(): number {
     const { reserve, state } = this.#options;
     const { checkpointBytes } = state.settings;

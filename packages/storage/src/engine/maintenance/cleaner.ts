@@ -11,7 +11,7 @@ interface CleanerOptions {
   readonly state: StoreState;
   readonly checkpointer: Checkpointer;
   readonly submit: (command: Command) => Promise<unknown>;
-  /** The state is unusable. */
+  /** Called if a removal step throws, which leaves the in-memory state unusable. */
   readonly onBroken: (cause: unknown) => void;
 }
 
@@ -40,7 +40,7 @@ export class Cleaner {
     while (state.uncleaned.size > 0)
       for (const partition of state.uncleaned) {
         await runtime.nextIteration();
-        // It goes on if the checkpoint or the journal fails, because on a full disk only removals can make room.
+        // Continue even if the checkpoint or the journal fails, because on a full disk only removals can free space.
         if (state.tables.changedRows >= state.settings.checkpointRows)
           await checkpointer.run().catch(() => {});
         if (this.#isStopped) return;

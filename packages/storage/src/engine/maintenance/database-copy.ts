@@ -1,10 +1,12 @@
-/** Copies a database in steps and in key order, which fills the pages. The source may commit between steps. */
+/**
+ * Copies a database in steps and in key order, which leaves the copy's pages full. The source may commit between steps.
+ */
 
 import type { DatabaseFile, RowChange } from '../ports/database.js';
 import { isIntactRow, TABLE_NAMES, TABLES, type TableSchema } from '../tables/schema.js';
 import { corruptRowError } from '../tables/tables.js';
 
-/** Work per turn of the event loop. */
+/** The most rows that one step copies, which limits how long it blocks the event loop. */
 const STEP_ROWS = 2048;
 
 interface TableCursor {
@@ -16,7 +18,10 @@ interface TableCursor {
 export class DatabaseCopy {
   readonly #source: DatabaseFile;
   readonly #target: DatabaseFile;
-  /** The tables that are not complete yet. Second copies come last, away from the first. */
+  /**
+   * The tables that are not fully copied yet. The redundant second copies of tables come last, so that they end up far
+   * from the first copies in the file.
+   */
   readonly #remaining = new Map<string, TableCursor>();
 
   constructor(source: DatabaseFile, target: DatabaseFile) {
@@ -37,7 +42,7 @@ export class DatabaseCopy {
     await this.#target.commit(this.#nextRows(bytesMax));
   }
 
-  /** Repeats a commit of the source, except for the rows that later steps will read. */
+  /** Applies a commit of the source to the target too, except for the rows that later steps will copy. */
   async follow(changes: readonly RowChange[]): Promise<void> {
     await this.#target.commit(
       changes.filter(({ table, key }) => {
@@ -47,7 +52,10 @@ export class DatabaseCopy {
     );
   }
 
-  /** A corrupt branch page can hide intact rows from a step. */
+  /**
+   * Throws LOG_DAMAGED unless each table has as many rows in the copy as in the source. A corrupt branch page can hide
+   * intact rows from the copying.
+   */
   checkRowCounts(): void {
     for (const table of TABLE_NAMES)
       if (this.#source.rowCount(table) !== this.#target.rowCount(table)) throw corruptRowError(table);

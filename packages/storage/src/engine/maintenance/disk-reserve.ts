@@ -1,6 +1,7 @@
 /**
- * Space that records may not take, so that checkpoints and compaction work on a full disk. Once the disk runs low,
- * files hold that space against other programs, and are removed as maintenance needs it.
+ * Reserves disk space that new records may not use, so that checkpoints and compaction work on a full disk. Once the
+ * disk runs low, zero-filled files ("parts") keep other programs from taking that space, and are deleted as maintenance
+ * needs it.
  */
 
 import { codeOf } from '@mendlog/core';
@@ -11,7 +12,10 @@ import { NO_ROWS, type RowLoad } from '../tables/tables.js';
 import { growthOf, sumOfLoads } from './checkpoint-cost.js';
 
 const PREFIX = 'reserve-';
-/** Three checkpoints: two journals, and one for compacting a file and for the database. */
+/**
+ * The names of the reserve's files. Together they take three times `checkpointBytes`: two for the journal files, and
+ * one for compacting a file and for the database.
+ */
 export const RESERVE_FILES = Array.from({ length: 12 }, (_, i) => PREFIX + i);
 const PARTS_PER_CHECKPOINT = 4;
 
@@ -19,7 +23,7 @@ export class DiskReserve {
   readonly #files: Files;
   readonly #state: StoreState;
   readonly #partBytes: number;
-  /** The size of each part that exists. */
+  /** The size of each reserve file that exists, by name. */
   readonly #held: Map<string, number>;
 
   constructor(files: Files, state: StoreState) {
@@ -29,23 +33,29 @@ export class DiskReserve {
     this.#held = new Map([...files.list()].filter(([name]) => name.startsWith(PREFIX)));
   }
 
-  /** What maintenance may write beside the memtable and the changed rows. */
+  /**
+   * The disk space, including the reserve, that is left for maintenance once the memtable and the changed rows are
+   * written.
+   */
   get roomBytes(): number {
     return this.#roomBeside(NO_ROWS);
   }
 
-  /** How much the database may grow when the changed rows, and these, are written. */
+  /** Estimates by how many bytes the database grows when the changed rows, plus `more`, are written. */
   growthBytes(more: RowLoad = NO_ROWS): number {
     const { unwritten, database } = this.#state.tables;
     return growthOf(sumOfLoads(unwritten, more), database.pageUse());
   }
 
-  /** Whether records of this size, and their rows, leave the reserve alone. They go to the journal, then to a block. */
+  /**
+   * Whether records of this size, and their rows, fit on the disk without using the reserve. They count twice, because
+   * they go to the journal and then to a block.
+   */
   admits(bytes: number, rows: RowLoad = NO_ROWS): boolean {
     return this.#roomBeside(rows) - 2 * bytes >= RESERVE_FILES.length * this.#partBytes;
   }
 
-  /** Whether any one commit would be admitted. */
+  /** Whether so much space is free that any single commit fits, and `admits` need not be checked. */
   get hasPlenty(): boolean {
     return this.roomBytes >= this.#state.settings.plentyBytes;
   }
@@ -55,7 +65,10 @@ export class DiskReserve {
     return this.#isLow && this.growthBytes() > this.#state.settings.checkpointBytes;
   }
 
-  /** Repeats a write that has found the disk full during a shrink, which has to give way. */
+  /**
+   * Runs a write with priority over shrinking the database. If the write finds the disk full during a shrink, cancels
+   * the shrink and retries the write.
+   */
   async beforeShrink<Result>(write: () => Promise<Result>): Promise<Result> {
     const { database } = this.#state.tables;
     const earlier = database.runningShrink;
@@ -77,7 +90,7 @@ export class DiskReserve {
   async adjust(): Promise<void> {
     if (!this.#isLow) return await this.#release(Number.POSITIVE_INFINITY, 0);
     for (let name = this.#missingPart(); name !== undefined; name = this.#missingPart()) {
-      // From now on, or records would be refused while the file grows.
+      // Count the file at its full size already, or records would be refused while it grows.
       this.#held.set(name, this.#partBytes);
       try {
         await this.#files.create(name, zeros(this.#partBytes));
@@ -88,7 +101,10 @@ export class DiskReserve {
     }
   }
 
-  /** The last part is for the journal, so that a drop works even after a checkpoint has taken all the rest. */
+  /**
+   * Tries to make `bytes` of disk space free, by cancelling a database shrink and deleting reserve files. Only the
+   * journal may use the last file, so that dropping a partition works even after a checkpoint has taken all the rest.
+   */
   async free(bytes: number, purpose: 'checkpoint' | 'journal' = 'checkpoint'): Promise<void> {
     if (this.#files.freeBytes() < bytes) await this.#state.tables.database.runningShrink?.cancel();
     await this.#release(bytes, purpose === 'journal' ? 0 : 1);
@@ -98,7 +114,9 @@ export class DiskReserve {
     return this.#availableBytes - this.#state.storage.memtable.bytes - this.growthBytes(rows);
   }
 
-  /** Gives up parts until this much is free. Another program may take it first, so it gives up no more. */
+  /**
+   * Deletes reserve files until `bytes` are free, and no more than that, because another program could take the space.
+   */
   async #release(bytes: number, partsKept: number): Promise<void> {
     for (const name of [...this.#held.keys()].slice(partsKept)) {
       if (this.#files.freeBytes() >= bytes) return;

@@ -13,17 +13,20 @@ export type Compress = (blocks: readonly Frames[]) => Promise<EncodedBlock[]>;
 
 export interface EncodeOptions {
   readonly runtime: Runtime;
-  /** Without it, blocks stay uncompressed. */
+  /** Compresses blocks. If undefined, blocks stay uncompressed. */
   readonly compress: Compress | undefined;
 }
 
 type Unwritten = PendingBlock & { readonly contents: MemoryBlock<Partition> };
 
-/** Work per turn of the event loop. */
+/** The bytes of blocks to encode before yielding to the event loop. */
 const TURN_BYTES = 512 * 1024;
-/** The fixed cost of a block, as bytes. */
+/** The fixed cost of encoding a block, expressed as bytes of TURN_BYTES. */
 const BLOCK_COST = 4096;
-/** A summary would be larger than a block of this size, which gets one when it is merged with others. */
+/**
+ * The size up to which a partition's only block gets no search summary, which would be larger than the block. It gets
+ * one when it is merged with others.
+ */
 const TINY_BYTES = 96;
 
 /** The blocks with these IDs that are still in the memtable. */
@@ -39,7 +42,7 @@ export function unwrittenBlocks(
   });
 }
 
-/** If it fails, their checkpoint tries again. */
+/** Starts compressing the memtable's full blocks in the background. If that fails, their checkpoint tries again. */
 export function compressFullBlocks(options: EncodeOptions, memtable: Memtable<Partition>): void {
   for (const one of unwrittenBlocks(memtable, memtable.full.splice(0)))
     one.contents.compressing = options.runtime
@@ -75,7 +78,8 @@ async function encodePart(
     contents,
     frames: joinSlices(contents.encoded ? [] : contents.slices),
   }));
-  // A filter would let a search skip a placeholder, and so hide that its record is lost.
+  // Blocks with placeholders stay uncompressed: a token filter would let a search skip a placeholder, and so hide that
+  // its record is lost.
   const wanted = joined.filter(
     ({ partition, block, contents, frames }) =>
       compress &&
@@ -102,9 +106,13 @@ function hasPlaceholders({ runs }: Unwritten['block']): boolean {
   return runs.some(({ placeholder }) => placeholder !== undefined);
 }
 
-/** Summaries only speed up searches, and the cluster's own state is not searched. */
+/**
+ * Whether a block should get a search summary. Tiny partitions need none, and the cluster's internal ones are never
+ * searched.
+ */
 function needsSummary({ row }: Partition, { bytes, ends }: Frames): boolean {
-  // Among other blocks, one without a summary would keep searches from skipping its whole segment.
+  // Only a partition's sole block goes without: next to other blocks, it would keep searches from skipping its whole
+  // digest segment.
   const isTinyPartition = bytes.length <= TINY_BYTES && row.head === ends.length;
   return !isTinyPartition && !INTERNAL_PARTITIONS.includes(row.name);
 }

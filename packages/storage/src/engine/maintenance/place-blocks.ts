@@ -31,13 +31,13 @@ export function placeBlocks(
     bytesOf(own) >= OWN_FILE_SHARE * checkpointBytes;
   const streams = [...byPartition.values()].filter(isLarge);
   const shared = [...byPartition.values()].filter((own) => !isLarge(own)).flat();
-  // The reserve has to cover copying any one file.
+  // Limit each file's size, because the reserved disk space must be enough to compact any one file.
   return [...streams, shared].flatMap((stream) =>
     inParts(stream, checkpointBytes / 2, ({ format }) => storedBytesOf(format)),
   );
 }
 
-/** Cuts a list after each item that brings a part to `partSize`. */
+/** Splits a list into consecutive parts. A part ends with the item that brings its size to `partSize` or more. */
 export function inParts<Item>(
   items: readonly Item[],
   partSize: number,

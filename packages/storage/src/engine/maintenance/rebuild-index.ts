@@ -14,10 +14,13 @@ import { indexRun, linkBlock } from '../writes/add-records.js';
 import { FrameRuns } from '../writes/frame-runs.js';
 import { markRemoved } from '../writes/remove-records.js';
 
-/** If the write time of a corrupt record is unknown, every time range has to include it. */
+/** The time range for a corrupt record whose write time is unknown, so that every read by time includes it. */
 const ANY_TIME: TimeWindow = { fromMs: 0, toMs: Number.MAX_SAFE_INTEGER };
 
-/** A key table is kept unless it is corrupt, since the keys of corrupt and trimmed records are nowhere else. */
+/**
+ * Rebuilds the digest tables and the tables in `corrupt`. An intact key table is kept, since the keys of corrupt and
+ * trimmed records are stored nowhere else.
+ */
 export function rebuildIndex(state: StoreState, corrupt: readonly TableSchema[]): void {
   const names = [TABLES.segments, TABLES.spans, ...corrupt].flatMap(({ copies }) => copies);
   state.row.rebuilding = [...new Set([...state.row.rebuilding, ...names])];
@@ -60,7 +63,10 @@ function linkBucket({ digests }: Partition, name: string, { runs }: Readonly<Key
       if (buckets.at(-1) !== name) digests.segments.edit(segment).buckets.push(name);
 }
 
-/** A write that has missed a corrupt key row has left two records of that key. The lower is added to `superseded`. */
+/**
+ * Adds a block's live records to the indexes. A put key can have two live records, if a write overlooked the key's
+ * corrupt row. The lower version is then added to `superseded`.
+ */
 function indexBlock(
   partition: Partition,
   block: Readonly<Block>,

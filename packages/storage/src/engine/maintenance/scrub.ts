@@ -16,7 +16,10 @@ const STEP_ROWS = 1024;
 /** The cursor before the first block. */
 const START = '0 0';
 
-/** A cursor is the IDs of a partition and a block. A resumed scrub skips the rows, which every start verifies. */
+/**
+ * Yields the steps of a scrub. Its cursor consists of a partition ID and a block ID. A resumed scrub skips the database
+ * rows, which every start verifies.
+ */
 export function* scrubSteps(
   state: StoreState,
   { after, includes = () => true }: CheckScope,
@@ -65,7 +68,7 @@ function checkBlock(state: StoreState, partition: Partition, block: Readonly<Blo
     : wrongIndex(state, partition);
 }
 
-/** No checksum reveals a row that is missing. */
+/** Whether the digest tree and the put index have entries for these records. Checksums cannot reveal a missing row. */
 function isIndexed(partition: Partition, records: readonly Located[]): boolean {
   return records.every((record) => {
     if (partition.digests.segments.get(segmentOf(record.counter))?.blocks.includes(record.block.id) !== true)
@@ -91,7 +94,7 @@ function wrongIndex(state: StoreState, { row }: Partition): IntegrityStep {
   };
 }
 
-/** Returns whether all rows are intact. */
+/** Verifies a table's rows in steps, and returns whether all are intact. */
 function* scrubTable(
   database: Database,
   table: TableSchema,
@@ -133,7 +136,10 @@ function scrubBlock(
   return { records: records.length, bytes: block.frameBytes, findings };
 }
 
-/** Checks each segment with the records of its last block, and of a damaged one, whose hashes may now be unknown. */
+/**
+ * Recomputes the digest segments of one block's records, and returns whether their rows were right. A segment is
+ * checked only with its last block, or with a damaged block, whose record hashes may now be unknown.
+ */
 function hasRightDigests(state: StoreState, partition: Partition, records: readonly Located[]): boolean {
   const { id = 0 } = records[0]?.block ?? {};
   return [...new Set(records.map(({ counter }) => segmentOf(counter)))]

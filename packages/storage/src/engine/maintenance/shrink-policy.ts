@@ -7,10 +7,13 @@ type Settings = Pick<EngineSettings, 'checkpointBytes' | 'checkpointMs' | 'shrin
 
 /** Free pages that the file may keep, as a share of the used ones. */
 const UNUSED_SHARE_MAX = 0.1;
-/** Copying takes at most a tenth of the time. */
+/** The pause after a copy, as a multiple of its duration, so that copying takes at most a tenth of the time. */
 const PAUSE_FACTOR = 9;
 
-/** How much more free disk space a copy needs. It takes at most the used pages, and the free ones of a step. */
+/**
+ * Returns how much more free disk space a copy of the database needs, or 0. A copy takes at most the size of the used
+ * pages, plus the pages that one step frees.
+ */
 export function missingBytes(
   { usedBytes, diskFreeBytes }: DatabaseSpace,
   { shrinkStepBytes }: Settings,
@@ -20,7 +23,7 @@ export function missingBytes(
 
 export class ShrinkPolicy {
   readonly #settings: Settings;
-  /** Long enough to include a checkpoint if anything is being written. */
+  /** How long a commit counts as recent. This is long enough to include a checkpoint if anything is being written. */
   readonly #windowMs: number;
   #commits: { readonly rows: number; readonly atMs: number }[] = [];
   #notBeforeMs: number;
@@ -31,7 +34,7 @@ export class ShrinkPolicy {
     this.#notBeforeMs = nowMs + this.#windowMs;
   }
 
-  /** `rows` counts written rows, and not deleted ones. */
+  /** Records a commit of the database. `rows` counts written rows, and not deleted ones. */
   noteCommit(rows: number, nowMs: number): void {
     this.#commits = [...this.#recentCommits(nowMs).filter((one) => one.rows > rows), { rows, atMs: nowMs }];
   }
@@ -47,7 +50,7 @@ export class ShrinkPolicy {
     return nowMs >= this.#notBeforeMs && this.#isWorthwhile(space, workingBytes);
   }
 
-  /** Only a small database is copied then, so that stopping stays quick. */
+  /** Whether to shrink the database while closing it. Only a small one is copied then, so that shutdown stays quick. */
   isDueOnClose(space: DatabaseSpace): boolean {
     return space.usedBytes <= 2 * this.#settings.checkpointBytes && this.#isWorthwhile(space, 0);
   }

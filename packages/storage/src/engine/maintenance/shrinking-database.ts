@@ -1,5 +1,6 @@
 /**
- * Returns LMDB's free pages to the disk, which LMDB never does. Reads and commits go on meanwhile.
+ * Wraps a database, and returns its free pages to the file system, which LMDB never does. Reads and commits continue
+ * meanwhile.
  *
  *   copy the rows in steps, and repeat each commit in the copy --> compare the row counts --> rename it over data.mdb
  *
@@ -24,7 +25,7 @@ import { missingBytes, ShrinkPolicy } from './shrink-policy.js';
 interface ShrinkingOptions {
   readonly runtime: Runtime;
   readonly settings: EngineSettings;
-  /** Nothing is lost, and it is tried again later. */
+  /** Called if a shrink fails. Nothing is lost, and the shrink is retried later. */
   readonly onFailure?: ((cause: unknown) => void) | undefined;
 }
 
@@ -39,7 +40,7 @@ export class ShrinkingDatabase<File extends DatabaseFile = DatabaseFile> impleme
   readonly #options: ShrinkingOptions;
   readonly #policy: ShrinkPolicy;
   readonly #task: Task;
-  /** The last commit or step. They take turns. */
+  /** The tail of the queue that runs commits and copy steps one at a time. */
   #lastTurn: Promise<void> | undefined;
   #shrinking: Promise<void> | undefined;
   #abort = new AbortController();
@@ -111,7 +112,7 @@ export class ShrinkingDatabase<File extends DatabaseFile = DatabaseFile> impleme
     this.file.commitSync(changes, cleared);
   }
 
-  /** Joins the running attempt or starts one. Never rejects. */
+  /** Shrinks the file by replacing it with a compact copy, or joins the shrink in progress. Never rejects. */
   shrink(): Promise<void> {
     const startMs = this.#options.runtime.now();
     this.#shrinking ??= this.#replaceWithCopy()
@@ -124,7 +125,10 @@ export class ShrinkingDatabase<File extends DatabaseFile = DatabaseFile> impleme
     return this.#shrinking;
   }
 
-  /** A running copy may have had a row before it was deleted, so this waits for it and makes another. */
+  /**
+   * Replaces the file with a fresh copy, which has no trace of deleted rows. A copy in progress may have received a row
+   * before it was deleted, so this waits for that copy and then makes another.
+   */
   async dropFreePages(): Promise<void> {
     await this.#shrinking;
     if (this.#task.isClosed) throw new MendlogError('CLOSED', 'the store is closed');
@@ -136,7 +140,8 @@ export class ShrinkingDatabase<File extends DatabaseFile = DatabaseFile> impleme
 
   async close(): Promise<void> {
     this.#task.stop();
-    // After a failed start, the files have to be closed on return.
+    // Skip the awaits if nothing was ever committed or is being copied: after a failed start, the files must be closed
+    // synchronously.
     if (this.#lastTurn !== undefined || this.#shrinking !== undefined) {
       this.#abort.abort(CANCELLED);
       await Promise.all([this.#shrinking, this.#lastTurn]);
@@ -159,7 +164,7 @@ export class ShrinkingDatabase<File extends DatabaseFile = DatabaseFile> impleme
     this.#abort = new AbortController();
     const { signal } = this.#abort;
     const { settings } = this.#options;
-    // The last attempt may have failed to remove its rows.
+    // The previous attempt may have failed to delete its copy.
     await this.file.removeCopy();
     const missing = missingBytes(this.file.space(), settings);
     if (missing > 0)

@@ -1,7 +1,8 @@
 /**
- * The keys of a trim may be spread over their whole table, so deleting them in one commit can take as much free space
- * as the table has. They can go ahead of their checkpoint instead, in small commits that reuse each other's pages:
- * the trim is in the journal, so a replay removes their records whether or not it finds the keys.
+ * Splits a checkpoint's commit when disk space is short. The put keys of trimmed records may be spread over their whole
+ * table, so deleting them in one commit can need as much free space as the table takes. They can be deleted ahead of
+ * the checkpoint instead, in small commits that reuse each other's pages: the trim is in the journal, so a replay
+ * removes the records whether or not it finds their keys.
  */
 
 import { PUT_ROWS } from '../index/put-rows.js';
@@ -13,7 +14,7 @@ import { inParts } from './place-blocks.js';
 
 /** Divides the changes of a checkpoint into commits. Only the last one has to be atomic. */
 export function withTrimmedKeysFirst(state: StoreState, changes: readonly RowChange[]): RowChange[][] {
-  // A backup may have copied the journal before the trim.
+  // Do not split during a backup, which may have copied the journal before the trim was in it.
   if (state.storage.segments.isHeld()) return [[...changes]];
   const trimmed: RowChange[] = [];
   const others: RowChange[] = [];

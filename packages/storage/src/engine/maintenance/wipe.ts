@@ -1,11 +1,12 @@
 /**
- * Removes the bytes of everything that was deleted, overwritten, trimmed or erased, while commands go on.
+ * Removes the bytes of everything that was deleted, overwritten, trimmed or erased, while commands continue.
  *
  *   finish trims --> rewrite blocks with dead records --> compact files with dead blocks --> copy the database
  *                --> zero both journal files
  *
- * Each step takes its list when it begins, so later removals cannot prolong it. All but the last are ordinary maintenance
- * without its thresholds. So a crash at any point leaves a valid store, and the next wipe starts over with less to do.
+ * Each step fixes its list of work when it begins, so later removals cannot prolong it. All but the last are ordinary
+ * maintenance without its thresholds. So a crash at any point leaves a valid store, and the next wipe starts over with
+ * less to do.
  */
 import { MendlogError, type WipeProgress } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
@@ -24,7 +25,7 @@ interface WipeParts {
   readonly checkpointer: Checkpointer;
   /** Commits a command that changes nothing, after those that are waiting. */
   readonly commit: () => Promise<unknown>;
-  /** Throws if the wipe has to end. */
+  /** Reports progress. Throws to abort the wipe. */
   readonly report: (progress: WipeProgress) => void;
 }
 
@@ -36,9 +37,9 @@ interface DirtyBlock {
 }
 
 const TRIM_POLL_MS = 50;
-/** Block rows that are examined per turn of the event loop. */
+/** The block rows to examine before yielding to the event loop. */
 const TURN_BLOCKS = 512;
-/** Checkpoints in a row that may remove no file before the wipe gives up. */
+/** The wipe gives up after this many consecutive checkpoints that remove none of its files. */
 const STALLS_MAX = 4;
 
 export async function wipeStore(parts: WipeParts): Promise<void> {

@@ -16,7 +16,7 @@ export interface RowChange {
 export interface PageUse {
   readonly pageBytes: number;
   readonly usedBytes: number;
-  /** What a commit can write before the file takes more of the disk. */
+  /** The bytes that a commit can write before the file needs more disk space. */
   readonly spareBytes: number;
 }
 
@@ -27,13 +27,16 @@ export interface DatabaseSpace extends Omit<PageUse, 'spareBytes'> {
 }
 
 export interface Database {
-  /** All rows were intact when it opened. */
+  /** Whether all rows were verified as intact when the database was opened. */
   readonly isVerified?: boolean | undefined;
-  /** Keys were out of order when it opened, so a lookup may miss even an intact row. */
+  /** Whether keys were out of order when the database was opened. If so, a lookup may miss even an intact row. */
   readonly mayHideRows?: boolean | undefined;
-  /** The next call may overwrite the result. */
+  /** Returns a row's value, in a buffer that the next call may overwrite. */
   get(table: string, key: Buffer): Buffer | undefined;
-  /** Starts at `from`, inclusive. The iteration must end in the same turn of the event loop. */
+  /**
+   * Iterates over a table's keys, starting at `from`, inclusive. The caller must finish before it yields to the event
+   * loop.
+   */
   keys(table: string, from: Buffer, direction: 1 | -1): Iterable<Buffer>;
   /** All rows in stored order, including those that a corrupt key hides from lookups. */
   rows(table: string): Iterable<StoredRow>;
@@ -42,27 +45,33 @@ export interface Database {
    * until another commit succeeds.
    */
   commit(changes: readonly RowChange[]): Promise<void>;
-  /** Empties the tables in `cleared` first. */
+  /** Commits synchronously: empties the tables in `cleared`, then applies the changes. */
   commitSync(changes: readonly RowChange[], cleared?: readonly string[]): void;
-  /** As of the last commit. */
+  /** Returns the page statistics as of the last commit. */
   pageUse(): PageUse;
-  /** Set while a shrink takes disk space. `cancel` resolves once that is free again. */
+  /**
+   * Set while the database is being copied to a smaller file, which takes extra disk space. `cancel` aborts the copy,
+   * and resolves once that space is free again.
+   */
   readonly runningShrink?: { cancel(): Promise<void> } | undefined;
-  /** Resolves once the file has nothing left of the rows that were deleted before the call. */
+  /** Discards the file's free pages. Resolves once no trace is left of the rows that were deleted before the call. */
   dropFreePages?(): Promise<void>;
   close(): Promise<void>;
 }
 
 /** A database in one file, which a copy can replace. */
 export interface DatabaseFile extends Database {
-  /** Whether it is healthy, and no backup is reading it. */
+  /** Whether a copy may replace the file now: the database is healthy, and no backup is reading it. */
   readonly isReplaceable: boolean;
   rows(table: string, from?: Buffer): Iterable<StoredRow>;
   rowCount(table: string): number;
   space(): DatabaseSpace;
   /** Creates an empty database beside this one. */
   createCopy(): Promise<DatabaseFile>;
-  /** Takes over the closed copy, if it is replaceable, and resolves to whether it was. Until the next commit, a crash may leave either. */
+  /**
+   * Replaces the file with the copy, which must be closed. Resolves to false, without replacing it, unless
+   * `isReplaceable`. Until the next commit, a crash may leave either file in place.
+   */
   replaceWithCopy(signal: AbortSignal): Promise<boolean>;
   removeCopy(): Promise<void>;
 }

@@ -23,7 +23,7 @@ export function firstCorruptVersions({ damaged }: StoreState): CorruptVersions[]
   });
 }
 
-/** One record of each damaged block, which is what a store remembers across a restart. */
+/** Returns one record of each damaged block. The store saves this list, to find those blocks again after a restart. */
 export function damageToRemember({ damaged }: StoreState): CorruptVersions[] {
   return [...damaged].flatMap((partition) => {
     // The record with the highest counter is the last that a trim removes.

@@ -77,7 +77,11 @@ export function rangesOfTime(
   return { ranges, next: undefined };
 }
 
-/** The counters of a segment, less the blocks of other times if one is corrupt: it would fail the read. */
+/**
+ * Returns the counters to read in a digest segment that only partly overlaps a time window. That is normally the whole
+ * segment. If a block outside the window has a corrupt record, which would fail the read, the range narrows to the
+ * blocks that may be inside the window, or is undefined if there are none.
+ */
 function withoutCorruptEnds(partition: Partition, segment: number, time: TimeWindow): IndexRange | undefined {
   const records = recordsOfSegment(partition, segment, partition.visible);
   if (records.every((record) => mayBeWrittenIn(record.block, time) || frameOf(partition, record, 'scan')))
@@ -86,7 +90,10 @@ function withoutCorruptEnds(partition: Partition, segment: number, time: TimeWin
   return counters.length === 0 ? undefined : { from: Math.min(...counters), to: Math.max(...counters) };
 }
 
-/** A corrupt record of unknown size counts as empty, here and in the partition's totals. */
+/**
+ * Yields the totals of a partition's oldest digest segments, up to the first that has had a tombstone. A corrupt record
+ * of unknown size counts as 0 bytes, here and in the partition's totals.
+ */
 export function* oldestSegments(partition: Partition, limit: number): Generator<SegmentTotals> {
   let left = limit;
   for (const [segment, { sum, toMs, hasHadTombstones }] of partition.digests.within(partition.visible)) {

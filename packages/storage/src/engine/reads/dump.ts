@@ -10,7 +10,7 @@ import { placeholdersOf } from './placeholders.js';
 export interface DumpedBlock {
   readonly partition: string;
   readonly corruptRecords: number;
-  /** A corrupt record has the frame of a placeholder. */
+  /** The block's live records. A corrupt record is represented by the frame of a placeholder. */
   readonly records: readonly {
     readonly position: number;
     readonly frame: Uint8Array;
@@ -18,7 +18,10 @@ export interface DumpedBlock {
   }[];
 }
 
-/** Roughly in arrival order: the blocks of different partitions overlap. */
+/**
+ * Yields the live records of every block. The order is only roughly that of arrival, since the blocks of different
+ * partitions overlap.
+ */
 export function* dumpBlocks({ partitions }: StoreState): Generator<DumpedBlock> {
   const all = [...partitions.values()].flatMap((partition) =>
     partition.blocks.keys(0, Number.POSITIVE_INFINITY).map((id) => ({ partition, id })),

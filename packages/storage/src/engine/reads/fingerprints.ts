@@ -7,7 +7,7 @@ import type { Partition } from '../index/partition.js';
 export class RootFingerprints implements FingerprintSource {
   readonly #partitions: () => ReadonlyMap<string, Partition>;
   readonly #recent = new RecentFingerprints();
-  /** Watermarks change far less often than records. */
+  /** The cached hash of each partition's watermarks, which change far less often than its records. */
   readonly #hashed = new WeakMap<Partition, Parameters<typeof watermarkHash>[0] & { hash: number }>();
 
   constructor(partitions: () => ReadonlyMap<string, Partition>) {

@@ -9,7 +9,7 @@ import { findRecord, frameOf, hashesOf, isMarkedCorrupt } from '../index/records
 
 export interface KeyRead {
   readonly state: KeyState;
-  /** A view. */
+  /** The frame of the key's record, as a view that must not be changed. */
   readonly frame?: Uint8Array | undefined;
 }
 
@@ -26,7 +26,7 @@ function readPut(partition: Partition, name: string, wantsFrame: boolean): KeyRe
   const put = partition.puts.get(name);
   if (put === undefined || put.counter <= partition.row.trimmedTo) return ABSENT_KEY;
   const state = { attempt: 0, version: versionOf(put), tag: put.tag };
-  // Only a placeholder has no bytes.
+  // Answer from the index if the record is not known to be corrupt. A size of 0 marks a placeholder for a lost record.
   if (!wantsFrame && put.bytes > 0 && !isMarkedCorrupt(partition, put)) return { state };
   const record = findRecord(partition, put);
   const frame = record && frameOf(partition, record, 'point');

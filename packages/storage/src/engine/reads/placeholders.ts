@@ -1,4 +1,7 @@
-/** Builds placeholders for corrupt records from the indexes alone. Their value bounds the event time, if that is known. */
+/**
+ * Builds placeholders, which stand in for corrupt records, from the indexes alone. A placeholder's value holds bounds
+ * on the lost record's event time, if those are known.
+ */
 
 import { decodeFrame, encodeFrame, formatVersion, type Placeholder, type Version } from '@mendlog/core';
 import { hasPutKey, type Located } from '../blocks/block.js';
@@ -10,7 +13,7 @@ import { findRecord, hashesOf, putKeysOf } from '../index/records.js';
 
 const NO_VALUE = new Uint8Array(0);
 
-/** In packEventTimes() format. */
+/** Returns bounds on a corrupt record's event time in packEventTimes() format, if any are stored. */
 export function eventTimesOfLost(
   partition: Partition,
   { block, run, place }: Located,
@@ -32,7 +35,7 @@ export function placeholdersOf(partition: Partition, versions: readonly Version[
   );
   const { tags } = hashesOf(partition, records);
   return records.map((record, i) => {
-    // Its own time is lost. That of a neighbour keeps the time ranges narrow.
+    // The record's write time is lost. Using the earliest one in its digest segment keeps the time ranges narrow.
     const { fromMs: timeMs, buckets } = partition.digests.segments.expect(segmentOf(record.counter));
     const [put, append] = [putKeys.get(formatVersion(record)), partition.appends.keyOf(buckets, record)];
     const frame = encodeFrame({

@@ -23,7 +23,10 @@ import { findRecord, frameOf, hashesOf, recordsWithin } from '../index/records.j
 /** Up to this many records are read one by one, where the encoding allows it. */
 const POINT_RECORDS_MAX = 8;
 
-/** Returns views, and skips corrupt records. `next` is the first record that was left out. */
+/**
+ * Reads the frames of a version range as views, skipping corrupt records. `next` is the first record that a limit left
+ * out.
+ */
 export function framesWithin(
   partition: Partition,
   range: VersionRange,
@@ -88,7 +91,7 @@ export function arrivalsWithin(partition: Partition, range: VersionRange): Recor
 }
 
 export function countTombstones(partition: Partition, range: VersionRange): TombstoneTotals {
-  // Each tombstone has a key, so a partition of appends needs no count.
+  // Every tombstone has a put key, so a partition without put keys has no tombstones.
   if (partition.corrupt.isEmpty && partition.puts.keys('', 1).length === 0)
     return { records: 0, bytes: 0, next: undefined };
   const from = skipPlainSegments(partition, range);
@@ -98,7 +101,10 @@ export function countTombstones(partition: Partition, range: VersionRange): Tomb
   return { records: tombstones.length, bytes: hashesOf(partition, tombstones).frameBytes, next };
 }
 
-/** Where a range continues after up to `limit` segments that never had a tombstone. Undefined at its end. */
+/**
+ * Skips up to `limit` digest segments that never had a tombstone, and returns the version to continue from. Returns
+ * undefined at the end of the range.
+ */
 function skipPlainSegments({ digests }: Partition, { from, to, limit }: VersionRange): Version | undefined {
   let skipped = 0;
   for (const [segment, { hasHadTombstones }] of digests.within({ from: from.counter, to: to.counter })) {

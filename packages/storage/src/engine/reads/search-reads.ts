@@ -28,7 +28,7 @@ import { frameOf, recordsOfSegment } from '../index/records.js';
 import { countersOfRow, digestRows } from './digest-reads.js';
 import { eventTimesOfLost } from './placeholders.js';
 
-/** Consecutive segments, all of whose blocks have a current summary. */
+/** A range of consecutive digest segments in which every block has an up-to-date search summary. */
 interface Stretch {
   readonly counters: { readonly from: number; to: number };
   records: number;
@@ -43,16 +43,19 @@ interface ListedBlock extends CompressedBlock {
 
 interface Listing {
   readonly ranges: (CompressedRange & { readonly blocks: readonly ListedBlock[] })[];
-  /** A block has changed or turned out corrupt. */
+  /** Whether a listed block has since changed, or turned out to be corrupt. */
   isOutdated: boolean;
 }
 
-/** The memory of a listed block. */
+/** The estimated memory that one block takes in a cached listing. */
 const LISTED_BYTES = 900;
 const UNKNOWN_TIMES = { times: ALL_TIME, detectedTimes: { absolute: ALL_TIME, local: NO_TIME } };
 
 export class SearchReads {
-  /** Spans whose records are all compressed. The digest proves a listing, so the index is not read again. */
+  /**
+   * Cached block listings of the spans (second-level digest rows) whose records are all compressed. A listing is valid
+   * while the span's digest is unchanged, so the index is not read again.
+   */
   readonly #listings: LruCache<string, { readonly digest: Uint8Array; readonly listing: Listing }>;
 
   constructor(cacheBytes: number) {
@@ -93,14 +96,14 @@ export function rangesWithin(
 ): CompressedRange[] {
   const listing = listingOf(partition, stretchesOf(partition, counters));
   const last = segmentOf(counters.to);
-  // One is enough, because a search continues from the end of the counters.
+  // Only the last segment needs listDamaged(), because a search continues from the end of the counter range.
   if (listing.ranges.at(-1)?.counters.to !== segmentCounters(last).to) listDamaged(partition, last, listing);
   return withTokens(listing, tokens);
 }
 
 /**
- * Lists a segment with corrupt records even if some of its blocks are not compressed. The times of a lost block then
- * rule it out of most searches, whereas reading the segment's records would fail them all.
+ * Adds a digest segment that has corrupt records to the listing, even if some of its blocks are not compressed. Most
+ * searches can then skip a lost block by its time bounds, whereas reading the segment's records would fail them all.
  */
 function listDamaged(partition: Partition, segment: number, listing: Listing): void {
   const { digests, corrupt, blocks, storage, visible } = partition;
@@ -120,7 +123,7 @@ function listDamaged(partition: Partition, segment: number, listing: Listing): v
           counters,
         ),
   );
-  // Times are cached by digest, which does not tell one lost segment from another.
+  // Report the range's times as unknown: they are cached by digest, and two lost segments can have the same digest.
   listing.ranges.push({
     ...UNKNOWN_TIMES,
     counters,
@@ -129,7 +132,10 @@ function listDamaged(partition: Partition, segment: number, listing: Listing): v
   });
 }
 
-/** The intact records as one block, and each lost one as another. */
+/**
+ * Lists the records of a block that has no up-to-date summary: the intact records as one block, and each lost record as
+ * a block of its own.
+ */
 function listedRecords(
   partition: Partition,
   records: readonly Located[],
@@ -169,7 +175,11 @@ function listingOf(partition: Partition, stretches: readonly Stretch[]): Listing
   return listing;
 }
 
-/** Reads only the digest rows in which a block ends. Undefined unless the blocks found so have all `records`. */
+/**
+ * Tries to cover a counter range with a single range of summarized blocks, reading only the digest segments in which a
+ * block ends. Returns undefined unless the blocks found this way all have up-to-date summaries and hold exactly
+ * `records` live records.
+ */
 function wholeStretch(
   { storage: { reader }, digests, blocks, visible }: Partition,
   wanted: IndexRange,

@@ -1,6 +1,6 @@
 /**
- * Compressed blocks travel to another replica as they are. The receiver decodes them and applies their records like any
- * others, but keeps the encoded bytes, so that it does not compress them again. See BlockShipping.
+ * Sends compressed blocks to another replica without decoding them. The receiver decodes them and applies their records
+ * like any others, but keeps the encoded bytes, so that it does not compress them again. See BlockShipping.
  */
 
 import { crc32 } from 'node:zlib';
@@ -30,7 +30,7 @@ import { objectFormat } from '../tables/row-format.js';
 
 export const SHIPMENT_FORMAT = `blocks ${COLUMN_ENCODING.version}.${SUMMARY_RULES}`;
 
-/** The receiver decodes and hashes this many blocks in one turn of its event loop. */
+/** The size of a page, in full blocks. The receiver decodes and hashes a page without yielding to its event loop. */
 const PAGE_BLOCKS = 2;
 const RECORDS_MAX = 65_536;
 
@@ -56,7 +56,9 @@ const ShippedBlock = z.object({
     }),
   }),
 });
-/** Blocks, and the frames of the records between them. */
+/**
+ * The wire format of a page: whole compressed blocks, and lists of frames for the records that are not sent as a block.
+ */
 const Parts = z.array(z.union([ShippedBlock, z.array(Bytes)]));
 const WIRE = objectFormat<unknown>();
 
@@ -65,7 +67,10 @@ interface Candidate {
   readonly counters: IndexRange;
 }
 
-/** Undefined if the first page of the range has no block to ship. */
+/**
+ * Reads the first page of a counter range, to send to another replica. Returns undefined if that page has no compressed
+ * block that can be sent whole.
+ */
 export function readShipment(
   partition: Partition,
   range: IndexRange,
@@ -83,7 +88,8 @@ export function readShipment(
   const whole = candidates.filter(isWhole);
   const last = whole.at(-1)?.counters;
   if (last === undefined) return undefined;
-  // The next page starts with a block. Only records of overlapping blocks are sent twice.
+  // If the last block extends past this page, end the page before it, so that the next page starts with a whole block.
+  // Only records of overlapping blocks are sent twice.
   const to = last.to > end && last.from > wanted.from ? last.from - 1 : end;
   let recordBytes = 0;
   const parts = candidates
@@ -109,7 +115,10 @@ export function readShipment(
   };
 }
 
-/** The blocks of the segments that fit in a page, by their lowest counters. */
+/**
+ * Returns the blocks of the first digest segments that fit in a page, sorted by lowest counter, and the page's last
+ * counter.
+ */
 function firstPage(
   { digests, blocks }: Partition,
   wanted: IndexRange,
@@ -145,7 +154,7 @@ function isIntact({ format, chunks: [bytes] }: EncodedBlock): boolean {
   );
 }
 
-/** Throws MALFORMED. */
+/** Verifies and decodes a page that another replica has sent. Throws MALFORMED. */
 export function unpackShipment(partition: string, packed: Uint8Array): (PackedGroup & ArrivingFrames)[] {
   try {
     let [recordsLeft, bytesLeft] = [RECORDS_MAX, LIMITS.messageBytesMax];

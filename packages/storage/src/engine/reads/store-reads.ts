@@ -57,7 +57,7 @@ export const VOTE_NOTE = 'vote';
 
 export abstract class StoreReads {
   abstract readonly storeId: string;
-  /** Throws if the tables cannot be read. */
+  /** The store's state. Accessing it throws while the store is closed or reloading, when its tables cannot be read. */
   protected abstract readonly state: StoreState;
   /** The state even if the store is closed or reloading, for reads of what is held in memory. */
   protected abstract readonly lastState: StoreState;
@@ -229,7 +229,7 @@ export abstract class StoreReads {
     return { lastArrival: arrivalAt(nextPosition - 1), changes, nextHint, partitionChangedMs };
   }
 
-  /** Records up to here were stored or rejected. */
+  /** The last arrival position that was assigned. Every record up to it has been either stored or rejected. */
   get lastTakenPosition(): number {
     return this.lastState.row.nextPosition - 1;
   }
@@ -248,12 +248,12 @@ export abstract class StoreReads {
     return { compressed, uncompressed: uncompressed + this.indexLagBytes };
   }
 
-  /** Bytes that only the journal has on disk. */
+  /** The size of the records that are durable only in the journal, because no checkpoint has written them yet. */
   get indexLagBytes(): number {
     return this.lastState.storage.memtable.bytes;
   }
 
-  /** All live records, a block at a time. It must be consumed in one turn of the event loop. */
+  /** Iterates over all live records, a block at a time. The caller must finish before it yields to the event loop. */
   dump(): Iterable<DumpedBlock> {
     return dumpBlocks(this.state);
   }

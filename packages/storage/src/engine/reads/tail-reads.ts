@@ -1,4 +1,7 @@
-/** Reads in arrival order. A partition's blocks ascend in it, so a tail never reads those of other partitions. */
+/**
+ * Reads records in arrival order. Each partition's blocks are sorted in that order, so tailing one partition never
+ * reads the blocks of another.
+ */
 
 import {
   type CorruptVersions,
@@ -33,7 +36,7 @@ export function readTail(state: StoreState, storeId: string, range: TailRange): 
       'BAD_REQUEST',
       `the cursor is beyond the end of store ${storeId}, which may have been rolled back`,
     );
-  // One more than a page, to tell whether it is the last.
+  // Collect one record more than fits the page, to tell whether this page is the last.
   let arrivals: Arrival[] = [];
   for (const window of windowsOf(range, position))
     if (arrivals.length <= recordsMax)
@@ -129,7 +132,10 @@ function countersAt({ visible }: Partition, { runs }: Readonly<Block>, positions
   return overlapOf(visible, { from, to });
 }
 
-/** A record that was repaired meanwhile has a new position, where the tail will find it. */
+/**
+ * Yields the corrupt records that a tail has skipped and that are still at the same position, and marks them as
+ * corrupt. A record that was repaired meanwhile has a new position, where the tail will find it.
+ */
 function* stillHeld(corrupt: readonly Arrival[]): Generator<CorruptVersions> {
   for (const partition of new Set(corrupt.map((one) => one.partition))) {
     const own = corrupt.filter((one) => one.partition === partition);

@@ -1,4 +1,4 @@
-/** Answers the questions of retention rules from the index, without reading any block. See StoreUsage. */
+/** Implements the lookups that retention rules need, from the index and without reading any block. See StoreUsage. */
 
 import { type IndexRange, rowIndexOf, type StoreUsage, segmentCounters } from '@mendlog/core';
 import { mayBeWrittenIn } from '../blocks/block.js';
@@ -7,9 +7,12 @@ import type { Partition } from '../index/partition.js';
 import { findRecord, recordsOfSegment } from '../index/records.js';
 import { countersOfRow } from './digest-reads.js';
 
-/** Index rows per call. */
+/** The most index rows that one call examines. */
 const ROWS_MAX = 256;
-/** A segment's time stands for all its records if it covers at most this share of the partition's time. */
+/**
+ * A digest segment's latest write time is used for all its records if the segment covers at most this share of the
+ * partition's time range.
+ */
 const TIME_SHARE_MAX = 1 / 32;
 
 export function usageReads(
@@ -36,7 +39,7 @@ function approximateTimeMs({ digests, visible }: Partition, counter: number): nu
   const [first] = digests.within(visible);
   const [last] = digests.within(visible, -1);
   if (row === undefined || first === undefined || last === undefined) return undefined;
-  // The time of a corrupt record cannot be read instead.
+  // The segment has a corrupt record, so the caller could not fall back to reading the exact time.
   if (row.isPartial) return row.toMs;
   return row.toMs - row.fromMs <= TIME_SHARE_MAX * (last[1].toMs - first[1].fromMs) ? row.toMs : undefined;
 }
@@ -65,7 +68,10 @@ function skipOlder(partition: Partition, from: number, beforeMs: number): number
   return Math.max(from, head + 1);
 }
 
-/** Looks at the keys if there are few, as in a log, and otherwise at the records. */
+/**
+ * Skips the records that are not the current value of a put key: see StoreUsage.skipKeyless(). Scans the keys if there
+ * are few, as in a log, and otherwise the records.
+ */
 function skipKeyless(partition: Partition, counters: IndexRange): number {
   const { puts, digests, visible } = partition;
   const keys = puts.keys('', ROWS_MAX);

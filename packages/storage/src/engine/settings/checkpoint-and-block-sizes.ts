@@ -3,9 +3,9 @@
 export interface EngineSettings {
   /** The unit of journal writes, which is part of the format. A torn write harms no other page. */
   readonly pageBytes: number;
-  /** Journal bytes per checkpoint. A segment file ends at half of it. */
+  /** Journal bytes per checkpoint. A segment file is limited to about half this size. */
   readonly checkpointBytes: number;
-  /** Changed rows that start a checkpoint. */
+  /** The number of changed rows that triggers a checkpoint. */
   readonly checkpointRows: number;
   /** The longest time between checkpoints while anything changes. */
   readonly checkpointMs: number;
@@ -13,21 +13,33 @@ export interface EngineSettings {
   readonly blockBytes: number;
   /** Frame bytes at which a block ends if it will be compressed. */
   readonly compressedBlockBytes: number;
-  /** Smaller blocks are merged with their neighbours. */
+  /** The size, in frame bytes, below which a block is merged with its neighbours. */
   readonly smallBytes: number;
-  /** A checkpoint with fewer bytes of blocks is not worth a file or compression. Its blocks wait in the database. */
+  /**
+   * The memtable size below which a checkpoint is not worth a segment file or compression. Its blocks are stored in the
+   * database until more accumulate.
+   */
   readonly inlineBytes: number;
   /** Digest rows per step of a trim or purge. */
   readonly stepRows: number;
   /** Bytes of rows per step of shrinking the database. */
   readonly shrinkStepBytes: number;
-  /** Runs in a row of append keys. Further keys with its prefix get a row each. */
+  /**
+   * The most runs of append keys in one bucket (the database row for a key prefix). Further keys with that prefix get a
+   * row each.
+   */
   readonly bucketRunsMax: number;
-  /** For each of the caches: rows, decoded blocks, block directories, heads and search listings. Filters get twice as much. */
+  /**
+   * The size of each cache: rows, decoded blocks, block directories, columnar block headers and search listings. The
+   * cache of Bloom filters gets twice as much.
+   */
   readonly cacheBytes: number;
-  /** Bytes of commands that wait for the journal. */
+  /** The limit on the bytes of commands that wait for the journal. Beyond it, writes fail with OVERLOADED. */
   readonly queueBytesMax: number;
-  /** With less free space, the reserve is held in a file, so that other programs cannot take it. */
+  /**
+   * The free disk space below which the reserve for maintenance is allocated as files, so that other programs cannot
+   * take it.
+   */
   readonly plentyBytes: number;
 }
 
@@ -35,7 +47,10 @@ const KIB = 1024;
 const MIB = 1024 * KIB;
 export const JOURNAL_PAGE_BYTES = 4 * KIB;
 
-/** The journal and the reserve take five checkpoints, so checkpoints are smaller on a small disk. */
+/**
+ * Returns the default settings for a disk of this size. Checkpoints are smaller on a small disk, because the journal
+ * and the reserved space together take five times `checkpointBytes`.
+ */
 export function settingsForDisk(diskBytes: number): EngineSettings {
   return {
     pageBytes: JOURNAL_PAGE_BYTES,

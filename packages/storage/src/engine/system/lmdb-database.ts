@@ -15,7 +15,7 @@ import type { DatabaseFile, DatabaseSpace, PageUse, RowChange, StoredRow } from 
 import { isIntactRow, TABLE_NAMES, TABLES, type TableSchema } from '../tables/schema.js';
 import { SALVAGE_FOLDER, salvageTables } from './salvage-tables.js';
 
-/** Holds the row that the environment rewrites to probe a disk that has failed. */
+/** The name of the table whose one row is rewritten to test whether a failed disk accepts writes again. */
 const PROBE_TABLE = 'probe';
 const SECOND_COPIES = new Set(Object.values(TABLES).flatMap(({ copies }) => copies.slice(1)));
 const ALL_TABLES = [...TABLE_NAMES, PROBE_TABLE];
@@ -33,10 +33,13 @@ export class LmdbDatabase implements DatabaseFile {
   readonly #copyFolder: string;
   readonly #tables = new Map<string, Table<Buffer, Buffer>>();
 
-  /** Throws LOG_DAMAGED if the file has pages that LMDB would crash on, and the other tables cannot replace them. */
+  /**
+   * Verifies and opens the database. Throws LOG_DAMAGED if the file has pages that LMDB would crash on, and their rows
+   * cannot be recovered from the other tables.
+   */
   constructor(folder: string, { watch, onRepair }: DatabaseOptions = {}) {
     this.#copyFolder = join(folder, 'shrinking');
-    // What an interrupted shrink or repair has left.
+    // Delete any copy that an interrupted shrink or repair has left.
     for (const copy of [this.#copyFolder, join(folder, SALVAGE_FOLDER)])
       rmSync(copy, { recursive: true, force: true });
     const schemaOf = (checks: TableChecks): LmdbSchema => new Map(ALL_TABLES.map((name) => [name, checks]));
@@ -63,7 +66,10 @@ export class LmdbDatabase implements DatabaseFile {
     );
   }
 
-  /** Two installed copies of lmdb-js can share one native library, and then garble each other's keys. */
+  /**
+   * Whether LMDB correctly reads back a row that is known to be in the file. Two installed copies of lmdb-js can share
+   * one native library, and then garble each other's keys.
+   */
   #reads({ key, value }: StoredRow): boolean {
     const [table] = TABLES.metadata.copies;
     const [first] = this.keys(table, key, 1);
@@ -91,7 +97,8 @@ export class LmdbDatabase implements DatabaseFile {
 
   async commit(changes: readonly RowChange[]): Promise<void> {
     await this.#environment.commit(() => this.#apply(changes));
-    // The previous snapshot stands in for a corrupt meta page or table of tables, so it must have these rows too.
+    // Commit again, so that LMDB's previous snapshot has these rows too. Salvage falls back to that snapshot if the
+    // latest meta page or table of tables is corrupt.
     await this.#environment.commit(() => this.#touch()).catch(() => {});
   }
 
@@ -120,7 +127,8 @@ export class LmdbDatabase implements DatabaseFile {
   }
 
   async createCopy(): Promise<DatabaseFile> {
-    // Creating a table commits on this thread, which must not wait for the disk. The copy's first step flushes them.
+    // Create the tables without a flush, because that commits on this thread, which must not wait for the disk. The
+    // copy's first step flushes them.
     const root = openLmdb(this.#copyFolder, { noSync: true });
     try {
       for (const name of ALL_TABLES) root.openDB({ name, keyEncoding: 'binary' });
@@ -152,7 +160,8 @@ export class LmdbDatabase implements DatabaseFile {
   }
 
   #apply(changes: readonly RowChange[]): void {
-    // LMDB allocates pages in this order. Side by side, both copies of a row would be lost to one bad spot.
+    // Write the second copies after all first copies, since LMDB allocates pages in write order. If the two copies of a
+    // row were adjacent, one bad spot on the disk could destroy both.
     for (const isSecond of [false, true])
       for (const { table, key, value } of changes.filter(
         (change) => SECOND_COPIES.has(change.table) === isSecond,

@@ -36,14 +36,22 @@ export const SALVAGE_FOLDER = 'salvaged';
 
 interface Source {
   readonly snapshot: Snapshot;
-  /** A corrupt page number may lead to such a page, whose rows are intact but outdated. */
+  /**
+   * Tests whether a page is free. A corrupt page number may lead to a free page, whose rows are intact but outdated.
+   */
   readonly isFree?: PageTest | undefined;
 }
 
-/** A row that fails its checksum, so the engine rebuilds the table that has it. */
+/**
+ * The key and value of a deliberately invalid row. It fails its checksum, which makes the engine rebuild the table that
+ * has it.
+ */
 const CORRUPT_ROW = Buffer.of(0);
 
-/** Returns false, having changed no data, if both copies of a row are lost. */
+/**
+ * Replaces data.mdb with a new file of its readable rows. Returns false, having changed no data, if both copies of a
+ * row are lost.
+ */
 export function salvageTables(folder: string, schema: LmdbSchema): boolean {
   if (freeBytes(folder) < 2 * statSync(join(folder, 'data.mdb')).size)
     for (const name of RESERVE_FILES) rmSync(join(folder, name), { force: true });
@@ -63,7 +71,8 @@ function copyBestSource(folder: string, schema: LmdbSchema, path: string): boole
   using file = new DamagedFile(join(folder, 'data.mdb'));
   const all = file.snapshots();
   const [newest, previous] = all;
-  // With a damaged journal, only the last snapshot will do. The engine then reports the loss.
+  // Accept the latest snapshot even if the journal is damaged: the engine then reports the loss. Any other snapshot
+  // needs a journal that continues from it.
   const last =
     previous !== undefined && newest?.transaction === previous.transaction + 1 ? newest : undefined;
   const current = all.filter((snapshot) => snapshot === last || isCurrent(folder, snapshot));
@@ -72,7 +81,7 @@ function copyBestSource(folder: string, schema: LmdbSchema, path: string): boole
       .filter((snapshot) => unlessMalformed(() => checkPages(snapshot, schema)))
       .map((snapshot) => ({ snapshot })),
     ...current.map((snapshot) => ({ snapshot, isFree: unlessMalformed(() => freePagesOf(snapshot)) })),
-    // The damage may be in the list of free pages.
+    // As a last resort, ignore the list of free pages, since the damage may be in that list.
     ...current.map((snapshot) => ({ snapshot })),
   ];
   return sources.some((source) => {
@@ -105,7 +114,10 @@ function isCurrent(folder: string, snapshot: Snapshot): boolean {
   }
 }
 
-/** Compaction is not journaled. A snapshot from before one would take the only copy of the moved blocks for dead. */
+/**
+ * Whether all segment files that a snapshot refers to still exist. Compaction is not journaled, so with a snapshot from
+ * before a compaction, the engine would treat the only copy of the moved blocks as dead.
+ */
 function hasAllFiles(snapshot: Snapshot, sizes: ReadonlyMap<string, number>): boolean {
   let hasAll = true;
   for (const name of TABLES.blocks.copies)
@@ -117,7 +129,10 @@ function hasAllFiles(snapshot: Snapshot, sizes: ReadonlyMap<string, number>): bo
   return hasAll;
 }
 
-/** Returns the number of rows that the table should have, or undefined if it cannot be found. */
+/**
+ * Calls `onRow` for each readable row of a table. Returns the number of rows that the table should have, or undefined
+ * if the table cannot be found.
+ */
 function walkTable(
   { snapshot, isFree }: Source,
   name: string,
@@ -137,9 +152,12 @@ function walkTable(
   return expected;
 }
 
-/** Merges the intact rows of its copies. Returns false if some are missing, and the engine cannot do without them. */
+/**
+ * Writes a table to the new file, merging the intact rows of its copies. Returns false if rows are missing that the
+ * engine cannot do without.
+ */
 function copyTable(given: Source, table: TableSchema, root: RootDatabase): boolean {
-  // Outdated contents fail the checksum in their block's row.
+  // For `contents`, accept rows on free pages too: an outdated one is detected by the checksum in its block's row.
   const source = table === TABLES.contents ? { snapshot: given.snapshot } : given;
   return table.copies.every((name) => {
     const target = root.openDB<Buffer, Buffer>({ name, keyEncoding: 'binary', encoding: 'binary' });

@@ -21,22 +21,34 @@ import { totalBytes } from '../encoding/frames.js';
 import { inParts } from '../maintenance/place-blocks.js';
 import type { Files } from '../ports/files.js';
 
-/** Windows has no O_DSYNC, and on macOS it may leave a write in the drive's cache. */
+/**
+ * Whether O_DSYNC makes a write durable. Windows has no O_DSYNC, and on macOS it may leave a write in the drive's
+ * cache.
+ */
 const WRITES_FLUSH = process.platform === 'linux';
-/** A file is flushed in slices, because the journal's flushes queue behind each. */
+/**
+ * The bytes of a new file to write per flush. It is flushed in slices, because the journal's flushes queue behind each
+ * one.
+ */
 const SLICE_BYTES = 512 * 1024;
 const READERS_MAX = 256;
 /** Files are opened again after this time, to notice one that was deleted or replaced. */
 const READERS_MS = 1000;
 /** Errors that say that the data is gone. Others, such as permissions, must not make records look corrupt. */
 const DATA_ERRORS: readonly unknown[] = ['ENOENT', 'EIO', 'EBADMSG', 'EUCLEAN'];
-/** With this much free, the disk is not asked for a while: even the fastest cannot fill it in that time. */
+/**
+ * With this much free space, the last measurement is reused for PLENTY_MS: even the fastest disk cannot fill up in that
+ * time.
+ */
 const PLENTY_BYTES = 4 * 1024 ** 3;
 const PLENTY_MS = 100;
 
 export class SystemFiles implements Files {
   readonly #folder: string;
-  /** For the journal. Checkpoints use the shared pool, so that commits do not queue behind them. */
+  /**
+   * Makes the journal's file calls in a dedicated thread. Checkpoints use libuv's pool, so that commits do not queue
+   * behind them.
+   */
   readonly #call: FileCaller;
   readonly #readers = new Map<string, number>();
   readonly #writers = new Map<string, number>();
@@ -189,7 +201,7 @@ function closeIn(descriptors: Map<string, number>, name: string): void {
   if (descriptor !== undefined) closeSync(descriptor);
 }
 
-/** After a short write, writing the rest yields the reason. */
+/** Writes all chunks. After a short write it writes the rest, which raises the underlying error, if there is one. */
 async function writeAll(
   call: FileCaller,
   chunks: readonly Uint8Array[],

@@ -8,8 +8,9 @@ import type { Database, StoredRow } from '../ports/database.js';
 import { INDEX_TABLES, isIntactRow, originalKey, TABLES, type TableSchema } from './schema.js';
 
 /**
- * Returns the index tables that have to be rebuilt. Throws LOG_DAMAGED if both copies of a row are corrupt. With
- * `isSuspect` it also looks up each row, which finds corrupt keys in the inner pages of a tree.
+ * Repairs the tables that have redundant copies, and returns the index tables that have to be rebuilt. Throws
+ * LOG_DAMAGED if both copies of a row are corrupt. With `isSuspect` it also looks up each row, which finds corrupt keys
+ * in the inner pages of a B-tree.
  */
 export function repairTables(
   database: Database,
@@ -46,7 +47,7 @@ function isIntact(database: Database, table: TableSchema): boolean {
   return counts.every((rows) => rows !== undefined && rows === counts[0]);
 }
 
-/** Undefined unless all are valid. */
+/** Counts the rows. Returns undefined if any is invalid. */
 function count(rows: Iterable<StoredRow>, isValid: (row: StoredRow) => boolean): number | undefined {
   let valid = 0;
   for (const row of rows) {

@@ -3,16 +3,19 @@
 import { lowerBound } from '../../bytes/lower-bound.js';
 import type { RowKey } from './row-format.js';
 
-/** Recent keys join the sorted ones in batches, so that a range read after each write does not sort them all. */
+/**
+ * The number of recent keys above which they are merged into the sorted list. Merging in batches means that a range
+ * read after each write does not sort all keys.
+ */
 const RECENT_KEYS_MAX = 512;
 
 export class RowChanges<Key extends RowKey, Value> {
-  /** Null stands for a deleted row. */
+  /** The new value of each changed row, or null for a deleted row. */
   readonly values = new Map<Key, Value | null>();
   #sorted: Key[] = [];
   #recent: Key[] = [];
   #isRecentSorted = true;
-  /** Appends change the newest row again and again. */
+  /** The most recently set key, cached because appends change the newest row repeatedly. */
   #lastKey: Key | undefined;
   #lastValue: Value | null | undefined;
 

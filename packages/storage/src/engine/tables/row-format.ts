@@ -7,20 +7,20 @@ export const NUMBER_KEY_BYTES = SCOPE_BYTES + 8;
 
 export type RowKey = number | string;
 
-/** Preserves the order of keys. */
+/** Encodes keys as bytes that sort in the same order as the keys. */
 export interface KeyFormat<Key extends RowKey> {
   encode(scope: number, key: Key): Buffer;
   decode(bytes: Buffer): Key;
 }
 
 export interface ValueFormat<Value> {
-  /** The next call may overwrite the result. */
+  /** Encodes a value into a buffer that the next call may overwrite. */
   encode(value: Value): Uint8Array;
-  /** The result must not refer to `bytes`. */
+  /** Decodes a value. The result must not share memory with `bytes`. */
   decode(bytes: Uint8Array): Value;
 }
 
-/** For numbers that are not negative, whose big-endian doubles sort bytewise. */
+/** The key format for non-negative numbers, whose big-endian doubles sort bytewise. */
 export const NUMBER_KEYS: KeyFormat<number> = {
   encode(scope, key) {
     const bytes = Buffer.allocUnsafe(NUMBER_KEY_BYTES);
@@ -31,7 +31,7 @@ export const NUMBER_KEYS: KeyFormat<number> = {
   decode: (bytes) => bytes.readDoubleBE(SCOPE_BYTES),
 };
 
-/** For strings with one character per byte. */
+/** The key format for strings with one character per byte. */
 export const TEXT_KEYS: KeyFormat<string> = {
   encode(scope, key) {
     const bytes = Buffer.allocUnsafe(SCOPE_BYTES + key.length);
@@ -48,12 +48,14 @@ export function scopeOf(key: Buffer): number {
 
 const packr = new Packr({ useRecords: false, copyBuffers: true });
 
-/** MessagePack, with the names of fields. */
+/** Returns a value format that encodes objects as MessagePack, including their field names. */
 export function objectFormat<Value>(): ValueFormat<Value> {
   return { encode: (value) => packr.pack(value), decode: (bytes) => packr.unpack(bytes) };
 }
 
-/** MessagePack without the names of fields, for tables with many rows. */
+/**
+ * Returns a value format that encodes objects as MessagePack tuples, without field names, for tables with many rows.
+ */
 export function tupleFormat<Value, Tuple>(
   toTuple: (value: Value) => Tuple,
   fromTuple: (tuple: Tuple) => Value,

@@ -1,5 +1,6 @@
 /**
- * The rows of one scope of a table. Changes are visible at once, and reach the database with the next checkpoint.
+ * The rows of a table that share one scope (key prefix), usually a partition's. Changes are visible at once, and reach
+ * the database with the next checkpoint. A lookup tries these layers in order:
  *
  *   get() --> changed --> frozen for the running checkpoint --> cached --> database
  */
@@ -33,19 +34,22 @@ export class Rows<Key extends RowKey, Value> {
     this.#scope = scope;
   }
 
-  /** Use `edit` to change the result. Throws LOG_DAMAGED. */
+  /** Returns a row, which must not be modified: use `edit` for that. Throws LOG_DAMAGED if the row is corrupt. */
   get(key: Key): Readonly<Value> | undefined {
     const pending = this.#pending(key);
     if (pending !== undefined) return pending ?? undefined;
     return this.#cached?.get(key) ?? this.#load(key);
   }
 
-  /** For a key that was listed, or that another row refers to. */
+  /**
+   * Returns a row that must exist, because its key was listed or another row refers to it. Throws LOG_DAMAGED
+   * otherwise.
+   */
   expect(key: Key): Readonly<Value> {
     return this.get(key) ?? this.#throwCorrupt();
   }
 
-  /** Returns a row to change in place before the next `await`. Without `create`, it must exist. */
+  /** Returns a row that the caller may change in place until its next `await`. Without `create`, the row must exist. */
   edit(key: Key, create?: () => Value): Value {
     const changed = this.#changed?.get(key);
     if (changed) return changed;
@@ -87,7 +91,7 @@ export class Rows<Key extends RowKey, Value> {
     return [...found].sort((a, b) => direction * compareRowKeys(a, b)).slice(0, limit);
   }
 
-  /** Ascends from `from`. Rows may change between steps. */
+  /** Yields the rows in ascending key order, starting at `from`. Rows may be changed during the iteration. */
   *entries(from: Key): Generator<[Key, Readonly<Value>]> {
     let last: Key | undefined;
     for (let limit = 4; ; limit = Math.min(1024, 4 * limit)) {

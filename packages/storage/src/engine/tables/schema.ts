@@ -11,9 +11,9 @@ import type { StoredRow } from '../ports/database.js';
 import { NUMBER_KEY_BYTES } from './row-format.js';
 
 export interface TableSchema {
-  /** The names of its copies in the database. */
+  /** The names of the database tables that each hold a copy of this table. */
   readonly copies: readonly [string, ...string[]];
-  /** Set if it covers the whole of each row. */
+  /** The table's row checksum. Set only if the checksum covers the whole of each row. */
   readonly checksum?: RowChecksum;
   seal(key: Buffer, value: Uint8Array): Buffer;
   /** Returns a view of the value, or undefined if the row is corrupt. */
@@ -40,7 +40,10 @@ export const TABLES = {
   spans: checked('spans'),
   appends: checked('appends'),
   puts: checked('puts'),
-  /** A value begins with a copy of its key, so that a corrupt key does not lose a block. */
+  /**
+   * The small blocks and hint payloads. Each value begins with a copy of its key, so that a corrupt key does not lose a
+   * block.
+   */
   contents: {
     copies: ['contents'],
     seal: (key, value) => Buffer.concat([KEY_CHECKSUM.append('', key), value]),

@@ -3,15 +3,15 @@
 import { MendlogError } from '@mendlog/core';
 import type { Database, RowChange } from '../ports/database.js';
 
-/** Changes that no longer change, so that they can be written while commands go on. */
+/** An immutable snapshot of changed rows, which a checkpoint can write while commands continue. */
 export interface FrozenRows {
-  /** Leaves out the rows with these values. */
+  /** Yields the database changes, leaving out the rows whose values are in `except`. */
   changes(except?: ReadonlySet<unknown>): Iterable<RowChange>;
-  /** If they were not committed, they become part of the next checkpoint. */
+  /** Releases the snapshot. If its changes were not committed, they become part of the next checkpoint. */
   end(isCommitted: boolean): void;
 }
 
-/** Changed rows, with the size of their keys and of the values that may be large. */
+/** A number of changed rows, and the total size of their keys and of the values that may be large. */
 export interface RowLoad {
   readonly rows: number;
   readonly bytes: number;
@@ -57,7 +57,10 @@ export class Tables {
     this.#changed.add(rows);
   }
 
-  /** Empties all caches when they are full, so that a hit needs no bookkeeping. */
+  /**
+   * Counts a newly cached row against the budget. Empties all caches when it is exceeded, so that a hit needs no
+   * bookkeeping.
+   */
   countCached(rows: TrackedRows, bytes: number): void {
     this.#caching.add(rows);
     this.#cachedBytes += bytes;
@@ -67,7 +70,7 @@ export class Tables {
     this.#cachedBytes = 0;
   }
 
-  /** The previous result must have ended. */
+  /** Takes a snapshot of all changed rows for a checkpoint. `end` must have been called on the previous snapshot. */
   freeze(): FrozenRows {
     const all = [...this.#changed].map((rows) => rows.freeze());
     this.#changed.clear();

@@ -17,7 +17,10 @@ export function storeRun(partition: Partition, added: FrameRun): void {
   partition.row.lastPosition = run.position + run.records - 1;
 }
 
-/** Returns the row of its segment, which the caller links to the block. */
+/**
+ * Adds a run of records to the digest tree and the key indexes. Returns the row of its digest segment, which the caller
+ * must link to the run's block.
+ */
 export function indexRun(partition: Partition, added: FrameRun): SegmentRow {
   const { frames, from, run, timeMs, putName, appends } = added;
   const { counter, origin } = run;

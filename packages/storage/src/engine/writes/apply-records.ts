@@ -1,6 +1,7 @@
 /**
- * Decides which records of a command are stored, by the rules of Store.apply(). A run that no watermark, version or key
- * stands in the way of is stored whole. Late, repeated and retried records, erasers and puts are decided one by one.
+ * Decides which records of a command are stored, by the rules of Store.apply(). A run of consecutive records is stored
+ * whole if it conflicts with no watermark, stored version or key. Late, repeated and retried records, puts and erasers
+ * (records that erase another) are decided one by one.
  */
 
 import {
@@ -106,7 +107,7 @@ class PartitionWrite {
   readonly #repairs: readonly number[];
   readonly #fencedTo: number;
   readonly #purgedTo: number;
-  /** No record has a higher counter. */
+  /** An upper bound on the counters of the partition's records, including those that this command has stored. */
   #highest: number;
   #hasReplacedHighest = false;
 
@@ -149,7 +150,10 @@ class PartitionWrite {
     this.#store(run);
   }
 
-  /** For a run of one record. */
+  /**
+   * Checks a single record against the watermarks and any record with the same version or key, and stores it if it
+   * wins.
+   */
   #contest(record: FrameRun): void {
     const { partition } = this;
     const { name, trimmedTo } = partition.row;
@@ -176,7 +180,10 @@ class PartitionWrite {
     else this.#replace(record, key, undefined);
   }
 
-  /** A record that was superseded within the command does not count. */
+  /**
+   * Raises the partition's head to its highest stored counter. A record that was superseded within this command does
+   * not count.
+   */
   raiseHead(): void {
     const { row } = this.partition;
     const before = row.head;
@@ -197,7 +204,7 @@ class PartitionWrite {
     else partition.rewrites++;
     if (other !== undefined) removeKeys(partition, [other]);
     if (holder?.run.kind === 'append') removeKeys(partition, [holder]);
-    // Before the removals, so that overwriting the only record of the open block does not end that block.
+    // Store before removing, so that overwriting the only record of the open block does not delete that block.
     this.#store(record);
     if (other !== undefined) markRemoved(partition, [other]);
     if (holder !== undefined) markRemoved(partition, [holder], hashes);
@@ -226,7 +233,10 @@ class PartitionWrite {
     };
   }
 
-  /** The higher hash wins, and with equal hashes the intact copy. A placeholder replaces no intact record. */
+  /**
+   * Whether an incoming record replaces the stored one with the same version. The higher hash wins, and with equal
+   * hashes the intact copy. A placeholder never replaces an intact record.
+   */
   #beats({ frames, from, run }: FrameRun, present: Located): boolean {
     const order = compareTags(tagAt(frames.tags, from), hashesOf(this.partition, [present]).tags);
     if (run.placeholder !== undefined) return order > 0 && this.#isCorrupt(present);

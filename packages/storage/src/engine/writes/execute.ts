@@ -20,7 +20,10 @@ export interface HashedCommand extends DecodedCommand {
   readonly frames: HashedFrames;
 }
 
-/** A fence results in whether it was accepted. */
+/**
+ * The result of a command: `Applied` for a write, and otherwise whether the command was accepted, which matters for a
+ * fence.
+ */
 export type Outcome = Applied | boolean;
 
 const NO_TAGS = new Uint8Array(0);
@@ -45,7 +48,7 @@ export function hashCommand(
   return { command, frames: { bytes, ends, tags }, shipped };
 }
 
-/** If it throws, the state is unusable. */
+/** Applies a command to the in-memory state. If this throws, the state may be half changed and must not be used. */
 export function execute(state: StoreState, { command, frames, shipped }: HashedCommand): Outcome {
   if (isCounted(command)) state.row.changes++;
   switch (command.kind) {
@@ -82,7 +85,10 @@ export function execute(state: StoreState, { command, frames, shipped }: HashedC
   }
 }
 
-/** Bookkeeping does not count, or two idle nodes would advance each other's positions for ever. */
+/**
+ * Whether a command advances the store's change count. Bookkeeping does not: nodes store each other's counts, so two
+ * idle nodes would advance them forever.
+ */
 function isCounted(command: Command): boolean {
   if (command.kind !== 'documents') return command.kind !== 'clean' && command.kind !== 'renew';
   return command.of !== 'history' && command.of !== 'corrupt';

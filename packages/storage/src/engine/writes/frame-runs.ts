@@ -1,4 +1,6 @@
-/** Cuts valid frames into runs, which the engine decides on and indexes as a whole. */
+/**
+ * Splits validated frames into runs of consecutive records, so that the engine can check and index each run as a whole.
+ */
 
 import {
   APPEND_KEY_BYTES,
@@ -16,8 +18,8 @@ import { BUCKET_BYTES, type KeyRun, SUFFIX_AT, SUFFIX_BYTES } from '../index/key
 import { keyNameOf } from '../index/put-rows.js';
 
 /**
- * Consecutive records in one segment and one bucket, with one write time. A record with a put key is a run of its
- * own.
+ * Consecutive records with the same digest segment, append key prefix (bucket) and write time. A record with a put key
+ * is a run of its own.
  */
 export interface FrameRun extends FrameSlice {
   readonly run: Run;
@@ -94,7 +96,10 @@ export class FrameRuns {
     );
   }
 
-  /** The attempt and the bucket are the eight bytes before the number. */
+  /**
+   * Whether the append key of the frame at `next` continues that of the frame at `first`. Its number must be `distance`
+   * higher, and the eight bytes before the number, which are the attempt and the bucket, must be equal.
+   */
   #continuesKey(first: number, next: number, distance: number): boolean {
     const numberAt = KEY_AT + BUCKET_BYTES;
     const isNext = this.#view.getUint8(next + numberAt) === this.#view.getUint8(first + numberAt) + distance;

@@ -1,4 +1,7 @@
-/** Erases records that have no append key. Those that have one lose it to their eraser like an earlier attempt. */
+/**
+ * Erases records that have no append key. The eraser (the record that erases another) then has its victim's version as
+ * its key. A record with an append key needs none of this: its eraser takes over the key, as a later attempt would.
+ */
 import { APPEND_KEY_BYTES, ERASER_ATTEMPT, itemAt, keylessVictimOf, versionKey } from '@mendlog/core';
 import { textOfKey } from '../../bytes/key-text.js';
 import type { Run } from '../blocks/block.js';
@@ -7,7 +10,10 @@ import { findRecord } from '../index/records.js';
 import type { FrameRun } from './frame-runs.js';
 import { markRemoved } from './remove-records.js';
 
-/** Keys that are versions sort before this one, and generated keys after it. */
+/**
+ * The boundary between append keys that encode a version, which sort before it, and generated keys, which sort after
+ * it.
+ */
 const VERSION_KEYS_END = '\x01';
 
 /** Whether the partition holds the eraser of any record in a run without keys. */
@@ -21,7 +27,10 @@ export function hasErasedRecord({ appends }: Partition, { counter, origin, recor
   return false;
 }
 
-/** Call after storing an eraser, or its placeholder. */
+/**
+ * Removes the keyless record that an eraser names, if it is stored. Call after storing an eraser, or an eraser's
+ * placeholder.
+ */
 export function removeKeylessVictim(partition: Partition, { frames, from }: FrameRun): void {
   const version = keylessVictimOf(itemAt(frames, from));
   const victim = version && findRecord(partition, version);

@@ -6,7 +6,7 @@ import type { Partition } from '../index/partition.js';
 import { recordsOfSegment } from '../index/records.js';
 import { removeRecords } from './remove-records.js';
 
-/** Passing over a row without tombstones costs about this share of purging one. */
+/** The cost of skipping a digest segment without tombstones, relative to the cost of purging one. */
 const PASSED_ROW_COST = 1 / 64;
 
 export function raiseFence({ row }: Partition, counter: number): void {
@@ -28,7 +28,11 @@ export function purgePartition(partition: Partition, counter: number): void {
   row.purgedTo = counter;
 }
 
-/** How far one command should purge. The proof that allows a purge also allows every lower one. */
+/**
+ * Returns the counter up to which the next purge command should go, to limit its work to about `stepRows` digest
+ * segments. Purging in steps is safe: the proof that replicas are identical up to `counter` also covers every lower
+ * counter.
+ */
 export function purgeStepEnd(
   { row, digests, visible }: Partition,
   counter: number,

@@ -1,6 +1,6 @@
 /**
- * Recomputes digest rows from their records. The hash of a corrupt record may be unknown, and then counts as zero. So
- * the digests show what a listing shows, and differ from those of an intact replica.
+ * Recomputes digest rows from their records. The hash of a corrupt record may be unknown, and then counts as zero. The
+ * digests thus agree with a listing of the record hashes, and differ from those of an intact replica.
  */
 
 import { addSum } from '../index/digest-sum.js';
@@ -8,7 +8,10 @@ import type { Partition } from '../index/partition.js';
 import { hashesOf, recordsOfSegment, sumOfHashes } from '../index/records.js';
 import type { StoreState } from '../index/store-state.js';
 
-/** Returns false if the row was wrong although no corrupt record explains it. */
+/**
+ * Recomputes a segment's digest row from its records. Returns false if the row was wrong and no corrupt record explains
+ * that.
+ */
 export function recount(state: StoreState, partition: Partition, segment: number): boolean {
   const { digests, staleSegments } = partition;
   const hashes = hashesOf(partition, recordsOfSegment(partition, segment));

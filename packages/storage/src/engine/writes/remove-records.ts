@@ -8,7 +8,7 @@ import type { Partition } from '../index/partition.js';
 import { keyNameOf } from '../index/put-rows.js';
 import { frameOf, hashesOf, putKeysOf, type RecordHashes, sumOfHashes } from '../index/records.js';
 
-/** Removes records of one segment with their keys. */
+/** Removes records, all of one digest segment, together with their keys. */
 export function removeRecords(partition: Partition, records: readonly Located[]): void {
   removeKeys(partition, records);
   markRemoved(partition, records);
@@ -22,7 +22,10 @@ export function removeKeys(partition: Partition, records: readonly Located[]): v
   for (const key of putKeysOf(partition, removePutKeys(partition, records)).values()) puts.delete(key);
 }
 
-/** Returns the puts that are corrupt, whose keys remain. */
+/**
+ * Removes the put keys of these records from the index. Returns the corrupt puts, whose keys cannot be read and so
+ * remain.
+ */
 export function removePutKeys(partition: Partition, records: readonly Located[]): Located[] {
   const unread: Located[] = [];
   for (const record of records) {
@@ -39,7 +42,10 @@ export function removePutKeys(partition: Partition, records: readonly Located[])
   return unread;
 }
 
-/** Removes records of one segment, except for their keys. If they are all that it has, it reads no block. */
+/**
+ * Removes records, all of one digest segment, but leaves their keys in the indexes. Reads no block if they are all of
+ * the segment's records.
+ */
 export function markRemoved(partition: Partition, records: readonly Located[], known?: RecordHashes): void {
   const { digests } = partition;
   if (records[0] === undefined) return;
@@ -64,8 +70,8 @@ export function markRemoved(partition: Partition, records: readonly Located[], k
 }
 
 /**
- * Removes all records of a segment by their runs, except for their append keys. Returns false and changes nothing if
- * they have to be visited one by one, because some may be puts or corrupt.
+ * Removes all records of a digest segment, a run at a time, but leaves their append keys in the index. Returns false
+ * and changes nothing if the records have to be visited one by one, because some may be puts or corrupt.
  */
 export function removeSegment(partition: Partition, segment: number): boolean {
   const { digests, blocks, corrupt } = partition;

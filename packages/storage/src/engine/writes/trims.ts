@@ -1,4 +1,7 @@
-/** Trims and discards. The watermark rises at once, and the records leave in steps of whole digest rows. */
+/**
+ * Trims and discards partitions. The watermark rises at once, and the records are then removed in steps, a few digest
+ * segments at a time.
+ */
 
 import {
   APPEND_KEY_BYTES,
@@ -26,7 +29,10 @@ export function trimPartition(state: StoreState, partition: Partition, counter: 
   cleanStep(state, partition);
 }
 
-/** Adopts another replica's trimmed retries, and removes their earlier attempts. */
+/**
+ * Adopts another replica's claims of appends that were retried and then trimmed, and removes the earlier attempts of
+ * those appends.
+ */
 export function adoptRetried(state: StoreState, partition: Partition, retried: Uint8Array): void {
   const claims = unpackAppendClaims(retried).filter(
     ({ version }) => version.counter <= partition.row.trimmedTo,
@@ -45,7 +51,10 @@ export function discardPartition(state: StoreState, partition: Partition): void 
   trimPartition(state, partition, partition.row.head);
 }
 
-/** Removes the next trimmed records. It may forget append keys, which changes the decisions about later attempts. */
+/**
+ * Removes the next batch of trimmed records. This may drop old append keys from the index, which affects whether later
+ * attempts with those keys are stored.
+ */
 export function cleanStep(state: StoreState, partition: Partition): void {
   const { row, digests, appends } = partition;
   const uncleaned = { from: row.cleanedTo + 1, to: row.trimmedTo };
@@ -81,7 +90,7 @@ export function cleanStep(state: StoreState, partition: Partition): void {
   if (row.isDiscarded) state.forget(partition);
 }
 
-/** Returns false if there were none. */
+/** Deletes a batch of a discarded partition's append or put keys. Returns false if none were left. */
 function deleteSomeKeys({ settings }: StoreState, { appends, puts }: Partition): boolean {
   return [appends.rows, puts].some((rows) => {
     const keys = rows.keys('', settings.stepRows * DIGEST_LAYOUT.segmentSize);

@@ -9,7 +9,7 @@ const TOKEN_KEY = 'mendlog-token';
 /** Keeps the URL of a batch within the 8 KB that proxies accept. */
 const BATCH_CALLS_MAX = 10;
 
-/** The token is kept until the tab is closed. */
+/** The access token entered at sign-in. It is kept until the tab is closed. */
 export const token = {
   get: () => sessionStorage.getItem(TOKEN_KEY) ?? '',
   set(text: string): void {
@@ -18,7 +18,7 @@ export const token = {
   },
 };
 
-// Streamed, so that a fast call does not wait for a slow one.
+// The responses of a batch are streamed, so that a fast call does not wait for a slow one.
 const clientOf = (maxItems: number) =>
   createTRPCClient<AppRouter>({
     links: [
@@ -34,5 +34,7 @@ const clientOf = (maxItems: number) =>
 const client = clientOf(BATCH_CALLS_MAX);
 
 export const api = () => client;
-/** Each search has a request of its own, because closing the request is what cancels it. */
+/**
+ * The search procedures, unbatched: each search needs its own HTTP request, because closing that is what cancels it.
+ */
 export const searchApi = clientOf(1).search;

@@ -4,7 +4,7 @@ import { TRPCClientError } from '@trpc/client';
 export interface Failure {
   readonly code: string;
   readonly message: string;
-  /** `position` is that of an error in a query, from 1. */
+  /** Details of the error. For an invalid query, `position` is the 1-based offset of the mistake. */
   readonly details?: { readonly position?: unknown } | undefined;
 }
 

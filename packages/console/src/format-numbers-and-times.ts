@@ -9,7 +9,7 @@ export const short = (value: number) => SHORT.format(value);
 export const time = (at: number | string) => TIME.format(new Date(at));
 export const timeZone = () => TIME.resolvedOptions().timeZone;
 
-/** `2026-11-24 12:00:00.000` in the viewer's time zone. */
+/** Formats a time as `2026-11-24 12:00:00.000`, in the viewer's time zone. */
 export function instant(ms: number): string {
   const local = new Date(ms - new Date(ms).getTimezoneOffset() * 60_000);
   return local.toISOString().replace('T', ' ').slice(0, -1);
@@ -24,22 +24,22 @@ export function counted(count: number, what: string): string {
   return `${number(count)} ${what}${count === 1 ? '' : 's'}`;
 }
 
-/** `90 s`, `12 min`, `3 h`, `5 days`. */
+/** Formats a duration, such as `90 s`, `12 min`, `3 h` or `5 days`. */
 export function duration(ms: number): string {
   if (ms < 120_000) return `${Math.round(ms / 1000)} s`;
   if (ms < 7_200_000) return `${Math.round(ms / 60_000)} min`;
   return ms < 172_800_000 ? `${Math.round(ms / 3_600_000)} h` : `${Math.round(ms / 86_400_000)} days`;
 }
 
-/** `a, b and c`. */
+/** Joins names as `a, b and c`. */
 export function listed(names: readonly string[]): string {
   return names.length < 2 ? names.join() : `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;
 }
 
-/** `a, b, c and 27 more`. */
+/** Joins names, and shortens a list of more than four: `a, b, c and 27 more`. */
 export function few(names: readonly string[]): string {
   return listed(names.length > 4 ? [...names.slice(0, 3), `${number(names.length - 3)} more`] : names);
 }
 
-/** `0.4 ms`, `1,250 ms`. */
+/** Formats a latency, such as `0.4 ms` or `1,250 ms`. */
 export const latency = (ms: number) => `${ms < 10 ? ms.toFixed(1) : number(Math.round(ms))} ms`;

@@ -22,7 +22,10 @@ export function useIsVisible(): boolean {
 
 export const pause = (ms: number) => new Promise((resolve) => window.setTimeout(resolve, ms));
 
-/** `key` identifies the query. When it changes, the previous value is discarded. */
+/**
+ * Calls `fetchValue` every `everyMs` while the page is visible. `key` identifies the query: when it changes, the
+ * previous value is discarded.
+ */
 export function useLive<Value>(fetchValue: () => Promise<Value>, everyMs: number, key = ''): Live<Value> {
   const [state, setState] = useState<{ key: string; value?: Value; failure?: Failure }>({ key });
   const [epoch, setEpoch] = useState(0);

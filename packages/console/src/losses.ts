@@ -7,20 +7,29 @@ export type Loss = NonNullable<Health['losses']>[number];
 
 export interface LossReport
   extends Pick<Loss, 'summary' | 'advice' | 'partitions' | 'hasMorePartitions' | 'isExact' | 'setAside'> {
-  /** Absent for nodes of earlier releases, whose losses cannot be acknowledged. */
+  /**
+   * The ID by which the loss is acknowledged. Absent for nodes of earlier releases, whose losses cannot be
+   * acknowledged.
+   */
   readonly id?: string;
 }
 
 const UNKNOWN_EXTENT = { partitions: [], hasMorePartitions: true, isExact: false, setAside: [] };
 
-/** Nodes of earlier releases send only `lostRecords` and `lostStores`, in which current nodes repeat their losses. */
+/**
+ * Lists the data losses in a health report. Nodes of earlier releases send only `lostRecords` and `lostStores`. Current
+ * nodes repeat their `losses` in those fields, so the fields are read only for nodes that no loss names.
+ */
 export function lossesOf({ losses = [], nodes }: Health): LossReport[] {
   const earlier = nodes.filter(({ id }) => !losses.some((loss) => loss.nodes.includes(id)));
   const isCounted = losses.some(({ cause }) => cause === 'corrupt records');
   return [...losses, ...lostRecordsOf(earlier, isCounted), ...lostStoresOf(earlier)];
 }
 
-/** `isCounted` means that another report has a count, probably of the same records. */
+/**
+ * Merges the nodes' `lostRecords` into at most one report. With `isCounted` it omits the count, because another report
+ * has one, probably of the same records.
+ */
 function lostRecordsOf(nodes: Health['nodes'], isCounted: boolean): LossReport[] {
   const reports = nodes.flatMap(({ id, lostRecords }) => (lostRecords ? { id, ...lostRecords } : []));
   if (reports.length === 0) return [];
@@ -53,7 +62,7 @@ function lostStoresOf(nodes: Health['nodes']): LossReport[] {
   ];
 }
 
-/** The label that replaces "equal" for a partition. Undefined if no loss can concern it. */
+/** Returns the label to show instead of "equal" for a partition that has or may have lost data, otherwise undefined. */
 export function lossIn(losses: readonly LossReport[], name: string): string | undefined {
   const ranges = losses.flatMap(({ partitions }) => partitions.filter((one) => one.partitionId === name));
   if (ranges.some(({ records }) => records > 0)) return 'has lost data';

@@ -19,7 +19,7 @@ import { FailureNote } from './parts/basics.tsx';
 import { fetchGrants, PermissionsProvider, permissionsOf } from './permissions.ts';
 import { badgeOf } from './problems.ts';
 
-/** `#/page/name?parameters`. */
+/** Returns the current route, parsed from a URL hash of the form `#/page/name?parameters`. */
 function useRoute(): { readonly path: readonly string[]; readonly parameters: string } {
   const [hash, setHash] = useState(location.hash);
   useEffect(() => {

@@ -23,7 +23,7 @@ export function permissionsOf(grants: Grants): Permissions {
   };
 }
 
-/** Rejects if a token is required, or if the current one is expired or revoked. */
+/** Fetches the current token's grants. Rejects if a token is required but missing, or if it is expired or revoked. */
 export async function fetchGrants(): Promise<Grants> {
   const { tokens, granted } = await api().tokens.list.query();
   const [, id] = token.get().split('_');

@@ -27,7 +27,7 @@ const MISSING_SHARE = 0.01;
 
 const STATUS_WORDS = { UP: 'All up', DEGRADED: 'Degraded', DOWN: 'Down' } as const;
 
-/** The state in the header of every page. `health` is undefined if it could not be fetched. */
+/** Returns the status badge for the header of every page. `health` is undefined if it could not be fetched. */
 export function badgeOf(health: Health | undefined): { kind: string; text: string } {
   if (health === undefined) return { kind: 'down', text: 'Unknown' };
   const { status, isRepairPaused } = health;

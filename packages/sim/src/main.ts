@@ -8,7 +8,7 @@ import { formatTraceLine } from './world/trace.js';
 import type { Counts } from './world/world.js';
 
 const TRACE_LINES = 60;
-/** One bug usually fails many seeds. */
+/** How many failing seeds are shown with a trace. One bug usually fails many seeds. */
 const TRACES_MAX = 3;
 
 const USAGE = `usage: npm run sim -- [options]
@@ -55,7 +55,7 @@ for (const name of Object.keys(totals).sort()) console.log(`${String(totals[name
 console.log(`${runs} ${runs === 1 ? 'run' : 'runs'}, ${failed.length} with violations`);
 if (failed.length > 0) process.exitCode = 1;
 
-/** Exits with status 2 if they are invalid. */
+/** Parses the command-line arguments. Exits with status 2 if they are invalid. */
 function readArguments() {
   try {
     const { values } = parseArgs({

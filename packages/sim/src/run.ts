@@ -3,7 +3,7 @@
  *
  *   operations and faults --> all faults end --> recovery --> writes --> convergence --> reads --> checks --> epilogue
  *
- * I16, liveness: each phase after the faults has a deadline.
+ * Each phase after the faults has a deadline, which checks liveness (I16). An epilogue is a final scripted test.
  */
 
 import { DIGEST_LAYOUT, LIMITS } from '@mendlog/core';
@@ -66,9 +66,12 @@ export interface RunResult {
 }
 
 const EVENTS_MAX = 2_000_000;
-/** Less than the longest repair schedule, so that hints and the divergence detector have to do it. */
+/**
+ * The deadline for replicas to converge. It is shorter than the longest interval of scheduled repair, so that hints and
+ * the divergence detector have to do the work.
+ */
 const CONVERGENCE_MS = 40_000;
-/** With a node down, its peers and clients first have to notice. */
+/** The deadline for calls to succeed after a node goes down, which its peers and clients first have to notice. */
 const FAILOVER_MS = 20_000;
 /** The simulations of one store, without a cluster. */
 const STORE_RUNS: Partial<Record<Simulation, typeof runStorage>> = { storage: runStorage, wipes: runWipes };
@@ -85,7 +88,7 @@ const EPILOGUES = {
   reconnection: checkReconnection,
 };
 
-/** One run at a time in a thread: it lowers the global limits. */
+/** Runs one seed. A thread can run only one at a time, because a run overrides the global LIMITS and DIGEST_LAYOUT. */
 export async function runSeed(
   seed: number,
   { trace = false, simulation = 'records' }: RunOptions = {},
@@ -99,7 +102,7 @@ export async function runSeed(
   const { stackTraceLimit } = Error;
   Object.assign(LIMITS, scenario.limits);
   Object.assign(DIGEST_LAYOUT, scenario.digestLayout);
-  // Most errors are responses here, and their stacks would take a tenth of the time.
+  // Most errors here are expected responses, and capturing their stacks would take a tenth of the run time.
   if (!trace) Error.stackTraceLimit = 0;
   process.on('unhandledRejection', onThrown);
   world.trace.note('fault', JSON.stringify(scenario));

@@ -1,4 +1,7 @@
-/** Prints the balance and the idle traffic of healthy clusters: `node packages/sim/dist/scale.js 10 30 100`. */
+/**
+ * Prints how evenly partitions are spread, and the idle traffic, for healthy clusters of the given sizes: `node
+ * packages/sim/dist/scale.js 10 30 100`.
+ */
 import { decodeFrame } from '@mendlog/transport/link-frames';
 import { Cluster } from './cluster/cluster.js';
 import { Monitors } from './invariants/monitors.js';
@@ -21,7 +24,7 @@ for (const size of process.argv.slice(2).map(Number)) {
 }
 console.table(rows);
 
-/** The last node is added after the others have been filled. */
+/** Returns the scenario for a cluster of `size` nodes. The last node is added after the others have been filled. */
 function scenarioOf({ random }: World, size: number): Scenario {
   return {
     ...SCENARIOS.records(random),
@@ -56,7 +59,7 @@ async function measure(cluster: Cluster, row: Record<string, number | string>): 
   });
 }
 
-/** The bytes of requests and their responses in one round. Nothing is written meanwhile. */
+/** Measures the bytes of requests and responses during one repair interval. Nothing is written meanwhile. */
 async function trafficOf({ network, world }: Cluster): Promise<Record<'heartbeats' | 'repair', number>> {
   const sums = { heartbeats: 0, repair: 0 };
   network.tap = ({ bytes }) => {

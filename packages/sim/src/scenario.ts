@@ -1,4 +1,4 @@
-/** What a seed decides before anything runs: the cluster, its clients, and what may go wrong. */
+/** Scenarios: the cluster, the clients and the possible faults of a run, all chosen from its seed before it starts. */
 import { type DigestLayout, type LIMITS, preferenceList } from '@mendlog/core';
 import type { HintPolicy } from '@mendlog/core/repair';
 import type { NodeOptions } from '@mendlog/node';
@@ -16,14 +16,14 @@ import type { Random } from './world/random.js';
 
 /** How clients use a partition, and so what its history must satisfy. */
 export type PartitionKind =
-  /** Majorities and real-time order only: all invariants hold. */
+  /** Clients use only majority quorums and real-time order, so all invariants hold. */
   | 'strict'
-  /** Any level and any order: keys are not linearizable. */
+  /** Clients use any consistency level and write order, so keys are not linearizable. */
   | 'loose'
-  /** Users or retention trim it, or it is dropped. */
+  /** Clients or retention trim the partition, or it is dropped. */
   | 'trimmed';
 
-/** How replicas get what they lack. With hints alone, no fault may lose a hint. */
+/** The repair mechanisms that a run may rely on. With hints alone, no fault may lose a hint. */
 export const HEALINGS = ['hints and anti-entropy', 'hints alone', 'anti-entropy alone'] as const;
 
 export const SIMULATIONS = [
@@ -60,9 +60,9 @@ export interface MemberChanges {
   readonly zones: Readonly<Record<string, string>>;
   readonly sizeMin: number;
   readonly factorMin: number;
-  /** Nodes are lost for good, and removed as gone. */
+  /** Whether nodes fail permanently, and are then removed with the `gone` option. */
   readonly losesNodes: boolean;
-  /** Clients mostly use ALL, whose meaning changes with every epoch. */
+  /** Whether clients mostly use consistency ALL, whose replica count changes with the membership epoch. */
   readonly prefersAll?: boolean;
 }
 
@@ -87,12 +87,12 @@ export interface Scenario {
   readonly nodeIds: readonly string[];
   readonly members?: MemberChanges;
   readonly node: Partial<NodeOptions> & { readonly replicationFactor: number };
-  /** Limits that are lowered, so that they are reached. */
+  /** Overrides of the global LIMITS, low enough for a short run to reach them. */
   readonly limits: Partial<Record<keyof typeof LIMITS, number>>;
   /** A finer digest tree, so that a few records fill many of its rows. */
   readonly digestLayout?: Partial<DigestLayout>;
   readonly callsMax: number;
-  /** Nodes cut the pages of a scan to so many records, as they do with large records. */
+  /** The most records that nodes return in one page of a scan. It imitates the short pages that large records cause. */
   readonly pageRecordsMax: number | undefined;
   readonly healing: (typeof HEALINGS)[number];
 
@@ -102,24 +102,24 @@ export interface Scenario {
   readonly durationMs: number;
   readonly thinkMsMax: number;
   readonly clientTimeoutMs: number;
-  /** Scans repair what they read. Without them, replicas stay behind for longer. */
+  /** Whether clients scan. Scans repair what they read, so without them replicas stay behind for longer. */
   readonly hasScans: boolean;
-  /** No fault can lose a hint, so a write that was acknowledged at ANY must arrive. */
+  /** True if no fault can lose a hint, so that a write that was acknowledged at ANY must arrive. */
   readonly areHintsSafe: boolean;
 
   readonly faultKinds: readonly FaultKind[];
   readonly faults: number;
   /** One fault that lasts for `durationMs`, or until its node has healed. */
   readonly degradation?: Degradation;
-  /** For the whole run, the first host of each pair cannot connect to the second. */
+  /** Pairs of hosts in which the first cannot connect to the second, for the whole run. */
   readonly blocked: readonly (readonly [string, string])[];
-  /** For the whole run. */
+  /** Extra network latency that applies for the whole run. */
   readonly latency: Partial<Latency> | undefined;
   /** A minority of nodes whose clocks are wrong by days. */
   readonly wrongClocks: readonly string[];
-  /** How far the other clocks are from true time, at most. */
+  /** The largest offset from true time of the clocks that are not in `wrongClocks`. */
   readonly clockSkewMs: number;
-  /** A last experiment on the healed cluster. */
+  /** The scripted test that runs last, on the healed cluster. */
   readonly epilogue:
     | 'no epilogue'
     | 'minority down'
@@ -140,7 +140,7 @@ export function losesData({ faultKinds, members }: Pick<Scenario, 'faultKinds' |
 }
 
 const HINTS_KEPT: HintPolicy = { expiryMs: 3_600_000, attemptsMax: 1000, backoffMs: 200, backoffMaxMs: 800 };
-/** So late that a fence may come first. */
+/** Retries hints so late that the replica may already have fenced their versions off for a tombstone purge. */
 const HINTS_LATE: HintPolicy = { ...HINTS_KEPT, backoffMs: 2400, backoffMaxMs: 6000 };
 const HINTS_DROPPED: HintPolicy = { expiryMs: 1, attemptsMax: 1, backoffMs: 80, backoffMaxMs: 400 };
 
@@ -156,7 +156,10 @@ export const SCENARIOS: Record<Simulation, (random: Random) => Scenario> = {
     return { ...base, node, simulation: 'controls', blocked: [], epilogue: 'no epilogue' };
   },
 
-  /** Long and quiet, because a verified time takes several polls to advance. */
+  /**
+   * Checks the times at which replicas were verified equal, and the healing history. Runs are long and quiet, because a
+   * verified time takes several polls to advance.
+   */
   proof(random) {
     const base = recordsScenario(random, random.of([HEALINGS[0], HEALINGS[2]]));
     return {
@@ -305,7 +308,10 @@ export const SCENARIOS: Record<Simulation, (random: Random) => Scenario> = {
     };
   },
 
-  /** So many appends time out that the lookups of their retries are in flight when an epoch ends. */
+  /**
+   * Retried appends during membership changes. So many appends time out that the lookups of their retries are in flight
+   * when an epoch ends.
+   */
   retries(random) {
     const base = recordsScenario(random, 'anti-entropy alone');
     return {
@@ -329,7 +335,7 @@ export const SCENARIOS: Record<Simulation, (random: Random) => Scenario> = {
     };
   },
 
-  /** Tiny clusters change so often that crashes and repair jobs meet the end of a move. */
+  /** Tiny clusters whose membership changes so often that crashes and repair jobs coincide with the end of a change. */
   removals(random) {
     const base = recordsScenario(random, 'hints and anti-entropy');
     return {
@@ -366,7 +372,10 @@ export const SCENARIOS: Record<Simulation, (random: Random) => Scenario> = {
     };
   },
 
-  /** The limits make idle tails share their polls, and cursors advance their places record by record. */
+  /**
+   * Workers that share the partitions of a pattern. The low limits make idle tails share their polls, and make a cursor
+   * advance its positions at the replicas record by record.
+   */
   groups: (random) => ({
     ...SCENARIOS.rollbacks(random),
     simulation: 'groups',
@@ -398,7 +407,7 @@ export const SCENARIOS: Record<Simulation, (random: Random) => Scenario> = {
     };
   },
 
-  /** Runs one store and no cluster, so only the limits and the layout apply. */
+  /** Runs one store and no cluster, so only the scenario's `limits` and `digestLayout` apply. */
   storage: (random) => ({
     ...recordsScenario(random),
     simulation: 'storage',
@@ -423,7 +432,7 @@ export const SCENARIOS: Record<Simulation, (random: Random) => Scenario> = {
 
   columns: (random) => ({ ...onBlockStores(SCENARIOS.search(random), random), hasLogs: true }),
 
-  /** Timeouts and limits are the defaults, because I24 is a promise about them. */
+  /** One lasting fault of one node. Timeouts and limits are the defaults, because I24 promises progress with those. */
   degraded(random) {
     const nodeIds = NODE_IDS.slice(0, random.of([3, 3, 4, 5]));
     const replicationFactor = random.of([3, nodeIds.length]);
@@ -450,7 +459,10 @@ export const SCENARIOS: Record<Simulation, (random: Random) => Scenario> = {
     };
   },
 
-  /** Random faults seldom hit one node in the order of this epilogue. */
+  /**
+   * A short run without faults, followed by the return of a replaced store. Random faults seldom hit one node in the
+   * order that this needs.
+   */
   rollbacks(random) {
     const base = recordsScenario(random, 'hints and anti-entropy');
     return {
@@ -466,7 +478,9 @@ export const SCENARIOS: Record<Simulation, (random: Random) => Scenario> = {
 
   'late-jobs': (random) => ({ ...SCENARIOS.rollbacks(random), epilogue: 'late job' }),
 
-  /** Timeouts are the defaults, because I28 is a promise about them. */
+  /**
+   * Faults that leave sockets open but useless. Timeouts are the defaults, because I28 promises recovery with those.
+   */
   reconnection: (random) => ({
     ...SCENARIOS.rollbacks(random),
     node: { replicationFactor: 3, access: 'open' },
@@ -478,7 +492,7 @@ export const SCENARIOS: Record<Simulation, (random: Random) => Scenario> = {
     epilogue: 'reconnection',
   }),
 
-  /** Lost disks and new members receive compressed blocks. */
+  /** Refills replaced disks and new members, which receive their records as compressed blocks. */
   refills(random) {
     const base = recordsScenario(random, 'anti-entropy alone');
     const members = { founders: 3, zones: {}, sizeMin: 3, factorMin: 3, losesNodes: false };
@@ -524,7 +538,7 @@ function recordsScenario(
   }[healing];
   const purgeIntervalMs = isHintsAlone ? 0 : random.of([0, 150, 150, 400]);
   const isTight = !isHintsAlone && random.chance(0.25);
-  // Two nodes coordinate the same partition, and late responses make what they know stale.
+  // In a split run, two nodes coordinate the same partition, and late responses make their view of it stale.
   const [first = '', second] = preferenceList(shared, nodeIds, replicationFactor).primaries;
   const isSplit = second !== undefined && random.chance(0.2);
   const lateRate = isSplit ? 0.2 : random.of([0, 0, 0.02]);
@@ -533,7 +547,7 @@ function recordsScenario(
     nodeIds,
     node: {
       replicationFactor,
-      // Fences follow twice this behind the head, so with a short one late messages meet them.
+      // The purge fence trails the newest write by twice this timeout. With a short one, late writes hit the fence.
       writeTimeoutMs: purgeIntervalMs > 0 && random.chance(0.3) ? random.between(60, 120) : timeoutMs,
       readTimeoutMs: timeoutMs,
       hints,
@@ -587,18 +601,24 @@ function recordsScenario(
   };
 }
 
-/** The second node takes the first for down, and so do some clients: both nodes coordinate. */
+/**
+ * Returns the blocked connections that make both nodes coordinate: `second` and some clients cannot connect to `first`,
+ * and so consider it down.
+ */
 function splitBetween(first: string, second: string): Scenario['blocked'] {
   return [second, 'client2', 'client3', 'operator'].map((host) => [host, first]);
 }
 
-/** Often only a few kinds, which then overlap with themselves: swarm testing (Groce et al., ISSTA 2012). */
+/**
+ * Chooses the fault kinds of a run. It often picks only a few, so that faults of one kind overlap. This is swarm
+ * testing (Groce et al., ISSTA 2012).
+ */
 function someOf(random: Random, kinds: readonly FaultKind[]): readonly FaultKind[] {
   return random.chance(0.4) ? kinds : Array.from({ length: random.between(1, 4) }, () => random.of(kinds));
 }
 
 function onBlockStores(base: Scenario, random: Random): Scenario {
-  // A snapshot would bring flipped bits back, so a run has either.
+  // Restoring a snapshot would bring flipped bits back, so a run has either data loss or corruption, never both.
   const omitted: readonly FaultKind[] = random.chance(0.5)
     ? DATA_LOSS_FAULTS
     : ['corrupt metadata', 'corrupt records'];

@@ -7,12 +7,13 @@ import type { Simulation } from './scenario.js';
 /** A result without its trace. */
 export type SeedResult = Omit<RunResult, 'trace'>;
 
-/** Most of what a run allocates then dies young. */
+/** Gives each thread a large young generation, so that most of what a run allocates is collected there. */
 const resourceLimits = { maxYoungGenerationSizeMb: 192 };
 
 /**
- * A run spreads its time over a thousand functions, and by default V8 spends a third of the CPU time on optimizing
- * them. Every core is busy with seeds, so V8's background threads gain nothing either. Other versions have other flags.
+ * Flags that speed up runs on V8 11. Other versions have other flags. A run spreads its time over a thousand functions,
+ * and by default V8 spends a third of the CPU time on optimizing them. Every core is busy with seeds, so V8's
+ * background threads gain nothing either.
  */
 const V8_11_FLAGS = [
   '--interrupt-budget=150000',
@@ -35,7 +36,7 @@ export async function runOnThreads(
   if (process.versions.v8.startsWith('11.')) setFlagsFromString(V8_11_FLAGS.join(' '));
   const left = seeds[Symbol.iterator]();
   const runAll = async () => {
-    // The path also holds from `src`, where a thread could not load TypeScript.
+    // This path leads to `dist` even from `src`, because a worker thread cannot load TypeScript.
     const worker = new Worker(new URL('../dist/seed-thread.js', import.meta.url), {
       workerData: simulation,
       resourceLimits,

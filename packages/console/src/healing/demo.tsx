@@ -1,4 +1,4 @@
-/** The demo's buttons, which cause the faults that each mechanism repairs. Other clusters show nothing. */
+/** The demo's buttons, which cause the faults that each repair mechanism fixes. Renders nothing outside the demo. */
 import type { DemoAction } from '@mendlog/node';
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';

@@ -30,7 +30,7 @@ export function HealingPage({ health, refreshHealth, parameters }: HealingProps)
   const { status, verification, findings, foundLosses, verify, failure } = useProof(health);
   const reported = lossesOf(health);
   const losses = reported.length > 0 ? reported : foundLosses;
-  // Only a verification names the partitions without the prefix of the token.
+  // Use both sources to match partitions by name: only a verification reports names without the token's prefix.
   const allLosses = [...reported, ...foundLosses];
   const [requested, setRequested] = useState<Subject>();
   useEffect(() => {
@@ -44,7 +44,7 @@ export function HealingPage({ health, refreshHealth, parameters }: HealingProps)
   const verdict = status && !failure ? verdictOf({ status, verification, down, isPaused }) : unknown;
   const pause = may.cluster('operate') && <PauseRepair isPaused={isPaused} changed={refreshHealth} />;
   const obstacles = problemsOf(health, undefined).filter(
-    // A loss takes the headline, which otherwise names the nodes that are down.
+    // The banner normally names the nodes that are down. While it shows a data loss instead, list them here.
     ({ isLoss, isSevere, delaysRepair, isOutage }) =>
       !isLoss && (isSevere || delaysRepair || (isOutage && losses.length > 0)),
   );

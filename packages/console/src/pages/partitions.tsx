@@ -49,7 +49,10 @@ type FetchPage<Row> = (page: {
   cursor: string | undefined;
 }) => Promise<{ partitions: readonly Row[]; next?: string | undefined }>;
 
-/** Loads more columns for all partitions, by name. Undefined while they are unknown. */
+/**
+ * Loads extra table columns for all partitions, as a map by partition name. Returns undefined while loading, after a
+ * failure, or without `isAllowed`.
+ */
 function useColumns<Row extends { partitionId: string }>(fetchPage: FetchPage<Row>, isAllowed = true) {
   const [rows, setRows] = useState<ReadonlyMap<string, Row>>();
   useEffect(() => {

@@ -30,7 +30,9 @@ import { useRows } from '../search/results/use-rows.ts';
 import { Sidebar } from '../search/sidebar.tsx';
 import { useQuery } from '../search/use-query.ts';
 
-/** While following, the histogram is counted this often, and the fields and patterns less often. */
+/**
+ * While following new records, the histogram is refreshed this often, and the fields and patterns every SUMMARIZE_MS.
+ */
 const RECOUNT_MS = 3000;
 const SUMMARIZE_MS = 15_000;
 const NO_QUORUM = ['UNAVAILABLE', 'READ_TIMEOUT'];
@@ -54,7 +56,7 @@ export function SearchPage({ parameters }: { parameters: string }) {
     [search],
     isFollowing ? RECOUNT_MS : undefined,
   );
-  // The fields wait, so that they do not slow down the rows and the histogram.
+  // Load the field names only after the rows and the histogram, so as not to slow those down.
   const isCounted = rows.value && (buckets.value ?? buckets.failure);
   const fields = useQuery(search && isCounted && ((run) => fieldNames(search, run)), [search], everyMs);
   const names = fields.value?.names ?? [];
@@ -72,7 +74,7 @@ export function SearchPage({ parameters }: { parameters: string }) {
         ? { ...draft, view: '' }
         : draft,
     );
-  // Following is not a step in the history.
+  // Replace the URL, so that toggling Follow adds no entry to the browser's history.
   const follow = (isOn: boolean) =>
     isOn !== isFollowing &&
     location.replace(hashOf({ ...address, follow: isOn ? '1' : '', ...(isOn && { to: '' }) }));

@@ -34,7 +34,7 @@ export function Combobox<Item extends Option>(props: ComboboxProps<Item>) {
     attributes,
   } = props;
   const id = useId();
-  // By its text, because options arrive while the list is open.
+  // The highlighted option is tracked by its text, not its index, because options arrive while the list is open.
   const [activeText, setActiveText] = useState<string>();
   const shown = isOpen ? options : [];
   const at = shown.findIndex(({ text }) => text === activeText);

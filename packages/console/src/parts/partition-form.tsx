@@ -9,7 +9,7 @@ type Consistency = NonNullable<Details['consistency']>;
 const LEVELS: readonly Consistency[] = ['ONE', 'TWO', 'THREE', 'QUORUM', 'ALL'];
 const DAY_MS = 24 * 3600 * 1000;
 
-/** An empty field means no limit. */
+/** Parses a limit and multiplies it by `factor`. Returns undefined, meaning no limit, for an empty field. */
 function amount(text: string, factor = 1): number | undefined {
   return text.trim() === '' ? undefined : Math.round(Number(text) * factor);
 }

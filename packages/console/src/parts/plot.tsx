@@ -3,7 +3,7 @@ import { short } from '../format-numbers-and-times.ts';
 
 interface Line {
   readonly name: string;
-  /** The oldest first; all lines end now. */
+  /** The samples, `stepMs` apart and oldest first. The last one is drawn at the current time. */
   readonly values: readonly number[];
 }
 

@@ -4,7 +4,7 @@ import type { ComponentChildren } from 'preact';
 import { useCallback, useLayoutEffect, useRef, useState } from 'preact/hooks';
 
 const ROW_PIXELS = 30;
-/** Items beyond each edge, which the Tab key can reach. */
+/** How many items are rendered beyond each edge of the view, so that the Tab key can reach them. */
 const OVERSCAN = 12;
 
 interface VirtualTableProps<Item> {

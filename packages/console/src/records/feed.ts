@@ -11,7 +11,9 @@ import { type Entry, NO_RECORDS, type Page, type RecordList, withArrivals, withO
 import { openTail } from './tail.ts';
 
 export interface Source {
-  /** The page at the cursor `next` of the previous one, else from the record `last` on, else the first. */
+  /**
+   * Fetches a page: at the previous page's cursor `next` if given, else from the record `last` on, else the first page.
+   */
   page(start: { next?: string | undefined; last?: Entry | undefined }, signal: AbortSignal): Promise<Page>;
   readonly partitionId: string;
   readonly query?: string;
@@ -28,7 +30,9 @@ interface FeedState {
 }
 
 export interface Feed extends FeedState {
-  /** The caller has to stop following, or new records would push the older ones out again. */
+  /**
+   * Loads the next page of older records. The caller has to stop following, or new records would push them out again.
+   */
   readonly loadOlder: () => void;
 }
 
@@ -38,7 +42,10 @@ const RENDER_MS = 250;
 const RESTART_MS = 1000;
 const LOADING: FeedState = { list: NO_RECORDS, isLoading: true };
 
-/** A new `source` starts a new list. Without one, nothing is loaded. */
+/**
+ * Loads the records of `source`, and with `isFollowing` keeps adding new ones. A new `source` object starts a new list.
+ * Without one, nothing is loaded.
+ */
 export function useFeed(source: Source | undefined, isFollowing: boolean): Feed {
   const [stored, setStored] = useState({ ...LOADING, source });
   const state = stored.source === source ? stored : LOADING;
@@ -68,7 +75,10 @@ export function useFeed(source: Source | undefined, isFollowing: boolean): Feed 
   return { ...state, loadOlder: () => load(state.list) };
 }
 
-/** Pages can be empty or repeat known records, so this reads until the list ends further back. */
+/**
+ * Extends the list with older records. Pages can be empty or repeat known records, so this reads until the list has an
+ * older last record, or no page is left.
+ */
 async function extended(list: RecordList, source: Source, signal: AbortSignal): Promise<RecordList> {
   const last = list.records.at(-1);
   let longer = list;
@@ -95,7 +105,10 @@ async function follow(source: Source, update: Update, signal: AbortSignal): Prom
   }
 }
 
-/** Follows until records may be missed. Returns how long the first page took. */
+/**
+ * Subscribes, loads the newest page, and adds arriving records until the subscription fails or falls behind. Returns
+ * how long that page took to load, in milliseconds.
+ */
 async function followOnce(source: Source, update: Update, signal: AbortSignal): Promise<number> {
   const { partitionId, query } = source;
   let list = NO_RECORDS;

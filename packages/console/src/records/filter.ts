@@ -6,7 +6,7 @@ import type { Failure } from '../failure.ts';
 
 export function checkFilter(text: string): {
   readonly terms?: readonly TextTerm[];
-  /** Shown if nothing matches. */
+  /** Advice on the query, to show if nothing matches. */
   readonly hint?: string | undefined;
   readonly failure?: Failure;
 } {

@@ -5,7 +5,7 @@ import type { Field } from './value.ts';
 
 export interface Piece {
   readonly text: string;
-  /** `syntax` is the keys and punctuation of JSON. */
+  /** How the piece is styled. `syntax` is for the keys and punctuation of JSON. */
   readonly kind: 'match' | 'syntax' | 'plain';
 }
 
@@ -26,7 +26,7 @@ export function highlighterOf(terms: readonly TextTerm[]): Highlighter {
   return (field) => byField.get(field) ?? anywhere;
 }
 
-/** Terminal colours are left out. */
+/** Splits text into the matches of `pattern` and the pieces between them. ANSI escape codes are removed first. */
 export function piecesOf(
   coloured: string,
   pattern: RegExp | undefined,
@@ -43,7 +43,10 @@ export function piecesOf(
   return [...pieces, { text: text.slice(at), kind }];
 }
 
-/** The start of a value or, if that has no match, the part around the first one. */
+/**
+ * Returns a one-line preview of a value, as styled pieces: its start or, if the first match is beyond that, the part
+ * around the match.
+ */
 export function lineOf(text: string, fields: readonly Field[], highlighter: Highlighter): Piece[] {
   const pieces = fields.flatMap(({ name, start, end }, i) => [
     ...piecesOf(text.slice(fields[i - 1]?.end, start), highlighter(), 'syntax'),

@@ -7,14 +7,14 @@ import type { Responses } from '../api.ts';
 
 export type Entry = Responses['records']['scan']['records'][number] & {
   readonly partitionId: string;
-  /** Present in search results, which are ordered by it. */
+  /** The time of the logged event. Present only in search results, which are ordered by it. */
   readonly eventTimeMs?: number;
   readonly eventTimeNanos?: number | undefined;
 };
 
 export interface Page {
   readonly records: readonly Entry[];
-  /** Absent on the last page. */
+  /** The cursor of the next, older page. Absent on the last page. */
   readonly next?: string | undefined;
 }
 
@@ -35,7 +35,9 @@ export const NO_RECORDS: RecordList = { records: [], hasOlder: false };
 
 export const keyOf = ({ partitionId, version }: Entry) => `${partitionId} ${version}`;
 
-/** A scan has no event times, so its records are ordered by version. */
+/**
+ * Returns a record's position in the order of search hits. A scan has no event times, so its records sort by version.
+ */
 export function positionOf({
   eventTimeMs = 0,
   eventTimeNanos: nanos,
@@ -67,7 +69,10 @@ export function withOlder(list: RecordList, { records, next }: Page): RecordList
   return { records: all.slice(dropped), next, hasOlder: next !== undefined, hasNewer };
 }
 
-/** Keeps the objects of `known`, so that their rows are not rendered again. */
+/**
+ * Merges two lists without duplicates, newest first. Keeps the objects of `known`, so that their rows do not render
+ * again.
+ */
 function union(known: readonly Entry[], added: readonly Entry[]): Entry[] {
   return [...new Map([...added, ...known].map((entry) => [keyOf(entry), entry])).values()].sort(newestFirst);
 }

@@ -18,7 +18,7 @@ export interface RowOptions {
 
 interface RowsProps extends RowOptions {
   readonly records: readonly Entry[];
-  /** The record whose surroundings these are. */
+  /** In the "Surrounding lines" dialog, the record whose neighbours are listed. Its row is highlighted. */
   readonly centre?: Entry;
 }
 

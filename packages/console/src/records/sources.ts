@@ -25,7 +25,7 @@ export function scanSource(partitionId: string, toTime: number | undefined): Sou
   };
 }
 
-/** Only the search of a single partition can be followed. */
+/** Returns a source that runs the search `q`. It can be followed only if the scope is a single partition. */
 export function searchSource(scope: Scope, q: string): Source {
   return {
     partitionId: scope.partition,

@@ -5,7 +5,7 @@
 import type { TailEvent } from '@mendlog/node';
 import { token } from '../api.ts';
 
-/** A server that says nothing for one to two of these periods counts as lost. */
+/** The ping interval. A server that sends nothing for one to two intervals counts as disconnected. */
 const PING_MS = 4000;
 /** How far the records may fall behind before it is quicker to start over from the newest. */
 const LAG_MS_MAX = 3000;
@@ -16,7 +16,7 @@ export interface TailOptions {
   readonly onEvent: (event: TailEvent) => void;
 }
 
-/** Resolves when the tail has begun or failed. `isLive()` turns false once records may be missed. */
+/** Opens a tail, and resolves when it has begun or failed. `isLive()` turns false once records may be missed. */
 export function openTail(
   partitionId: string,
   { query, signal, onEvent }: TailOptions,
@@ -26,7 +26,10 @@ export function openTail(
   let hasBegun = false;
   let isLive = true;
   let isHeard = false;
-  /** The least delay so far, which includes the difference between the clocks. */
+  /**
+   * The lowest delay so far from a record's write to its arrival. It includes the clock offset, so lag is measured from
+   * it.
+   */
   let delayMsMin = Number.POSITIVE_INFINITY;
   return new Promise((resolve) => {
     const settle = () => resolve({ isLive: () => isLive });

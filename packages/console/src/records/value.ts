@@ -4,7 +4,7 @@ import type { Entry } from './list.ts';
 type JsonType = 'object' | 'array' | 'string' | 'number' | 'boolean' | 'null';
 
 export interface Value {
-  /** `text` is UTF-8 that is not JSON. */
+  /** The kind of value. The type `text` means UTF-8 that is not JSON. */
   readonly type: JsonType | 'text' | 'bytes' | 'deleted';
   /** The content of a JSON string, and anything else as it is stored. */
   readonly text: string;
@@ -56,7 +56,10 @@ function jsonValue(json: string): Value {
   return { type, text: type === 'string' ? JSON.parse(json) : json };
 }
 
-/** The leaves of a JSON object or array, also of one inside a string: at most one more than FIELDS_MAX. */
+/**
+ * Returns the leaf fields of a JSON object or array, or of an object encoded in a JSON string. Stops at FIELDS_MAX + 1,
+ * so that the caller can detect truncation.
+ */
 export function fieldsOf({ type, text }: Value): Field[] {
   const isNested = type === 'string' && /^\s*\{/.test(text) && isJson(text);
   if (type !== 'object' && type !== 'array' && !isNested) return [];

@@ -6,15 +6,15 @@ export interface Address {
   /** The partitions to search: names and `prefix*` patterns, separated by commas. */
   readonly partition: string;
   readonly query: string;
-  /** An age such as `15m`, an ISO time, or empty. */
+  /** The start of the time range: an age such as `15m`, an ISO time, or empty. `to` has the same format. */
   readonly from: string;
   readonly to: string;
   readonly follow: string;
-  /** `patterns`, `chart`, or empty for the rows. */
+  /** The selected tab: `patterns`, `chart`, or empty for the rows. */
   readonly view: string;
   /** The field whose patterns are listed, or empty for messages and error texts. */
   readonly of: string;
-  /** `ONE`, or empty for each partition's own level. */
+  /** The consistency level: `ONE`, or empty for each partition's own level. */
   readonly consistency: string;
   readonly columns: readonly string[];
 }
@@ -88,7 +88,7 @@ export function toggled(names: readonly string[], name: string): string[] {
 export function timeOf(text: string, nowMs: number): number | undefined {
   if (text === '') return undefined;
   const [, count, unit = ''] = /^(\d+)([smhd])$/.exec(text) ?? [];
-  // In a URL, the plus sign of a zone stands for a space.
+  // URL decoding turns the plus sign of a time zone offset into a space, so restore it.
   const isoMs = /^\d{4}-\d\d-\d\d/.test(text)
     ? Date.parse(text.replace(/(T[\d:.]+) (?=\d)/, '$1+'))
     : Number.NaN;

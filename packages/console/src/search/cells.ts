@@ -4,12 +4,15 @@ import { stringify } from 'csv-stringify/browser/esm/sync';
 
 export const LEVELS: readonly string[] = ['fatal', 'error', 'warn', 'info', 'debug', 'trace'];
 
-/** Structured logs often have a fixed message, and the cause in such a field. */
+/**
+ * Whether a field's name suggests an error message, such as `err` or `error.message`. Structured logs often have a
+ * fixed message, and the cause in such a field.
+ */
 export function isErrorText(field: string): boolean {
   return /(?:^|\.)(?:err|error|exception)(?:[._]?(?:message|msg))?$/i.test(field);
 }
 
-/** A field may be named like a property of every object, such as `constructor`. */
+/** Returns a row's value for a field. It ignores inherited properties, because a field may be named `constructor`. */
 export function cellOf(row: QueryRow, name: string): unknown {
   return Object.hasOwn(row, name) ? row[name] : undefined;
 }
@@ -34,7 +37,10 @@ export interface Order {
   readonly isDescending: boolean;
 }
 
-/** Missing values come first, then numbers, times and text, as in the `sort` pipe. */
+/**
+ * Sorts rows by one column. In ascending order missing values come first, then numbers, times and text, as in the
+ * `sort` pipe.
+ */
 export function sorted(rows: readonly QueryRow[], { column, isDescending }: Order): QueryRow[] {
   const sign = isDescending ? -1 : 1;
   return rows
@@ -53,7 +59,7 @@ function sortKey(cell: unknown): { rank: number; value: number | bigint | string
   return { rank: text === '' ? 0 : 3, value: text };
 }
 
-/** The byte order mark makes Excel read it as UTF-8. */
+/** Formats rows as CSV. The leading byte order mark makes Excel read it as UTF-8. */
 export function csvOf(columns: readonly string[], rows: readonly QueryRow[]): string {
   const cells = rows.map((row) => columns.map((name) => cellOf(row, name)));
   return `\ufeff${stringify([columns, ...cells], SPREADSHEET_CSV)}`;

@@ -23,12 +23,15 @@ const READ_RECORDS_MAX = 50_000;
 const SAMPLES_MAX = 20;
 const SAMPLE_RECORDS = 100;
 const VALUES_MAX = 10;
-/** Built-in fields whose values rarely repeat, and the name that no query can spell. */
+/**
+ * Fields that are not listed: built-in ones whose values rarely repeat, and the empty name, which no query can refer
+ * to.
+ */
 const UNLISTED = ['_time', '_message', '_version', '_raw', ''];
 
 /**
- * `field_names` reads whole records. So a large result is sampled by partition and level instead, since errors
- * are rare and have fields of their own.
+ * Lists the field names of the matching records. The `field_names` pipe reads whole records, so a large result is
+ * sampled instead. Samples are taken by partition and level, since errors are rare and have fields of their own.
  */
 export async function fieldNames({ scope, selection }: Selected, run: RunQuery): Promise<FieldNames> {
   const { rows: groups } = await run({

@@ -15,21 +15,26 @@ import type { Scope } from './address.ts';
 
 export interface ParsedQuery {
   readonly text: string;
-  /** The filter and the pipes right after it that filter or add fields. The histogram, fields and patterns describe its records. */
+  /**
+   * The leading part of the query that selects records: the filter, and the pipes right after it that filter or add
+   * fields. The histogram, fields and patterns describe those records.
+   */
   readonly selection: string;
   readonly pipes: readonly Pipe[];
   readonly terms: readonly TextTerm[];
-  /** The names and patterns of the result. Undefined if it consists of whole records. */
+  /** The result's column names and wildcard patterns. Undefined if the result consists of whole records. */
   readonly columns: readonly string[] | undefined;
   readonly isPaged: boolean;
 }
 
-/** A new object runs all queries again. */
+/**
+ * A parsed query with its partitions and time range. Hooks compare it by identity, so a new object reruns all queries.
+ */
 export interface Search extends ParsedQuery {
   readonly scope: Scope;
 }
 
-/** Throws BAD_REQUEST. */
+/** Parses a query. Throws BAD_REQUEST if it is invalid. */
 export function parse(text: string): ParsedQuery {
   const pipeline = parsePipeline(text);
   const { columns, removed } = fieldUse(pipeline);
@@ -49,7 +54,10 @@ function selectingStages(pipes: readonly Pipe[]): number {
   return 1 + (other < 0 ? pipes.length : other);
 }
 
-/** Adds a term to the selection. After an `extract` it becomes a pipe, because it may name an extracted field. */
+/**
+ * Returns the query with one more filter term in its `selection`. If that has pipes, such as `extract`, the term
+ * becomes a `filter` pipe after them, because it may name an extracted field.
+ */
 export function narrowed({ text, selection, pipes }: ParsedQuery, term: string): string {
   const start =
     selectingStages(pipes) === 1 ? withTerm(selection, term) : `${selection.trim()} | filter ${term}`;

@@ -12,7 +12,7 @@ import { Cell } from './results/cell.tsx';
 import { type Outcome, useQuery } from './use-query.ts';
 
 const SHOWN_MAX = 100;
-/** Each open field is a query. */
+/** The most fields that can be expanded at once, since each runs a query. */
 const OPEN_MAX = 8;
 /** The fields that the table always has columns for. */
 const FIXED = ['_partition', '_level'];
@@ -21,7 +21,7 @@ interface SidebarProps {
   readonly search: Search;
   readonly fields: Outcome<FieldNames>;
   readonly address: Address;
-  /** All matching records. */
+  /** The number of matching records. */
   readonly total: number;
   readonly everyMs: number | undefined;
   readonly onFilter: (term: string) => void;

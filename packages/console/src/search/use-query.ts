@@ -9,7 +9,7 @@ import { pause, useIsVisible } from '../live.ts';
 export type Result = QueryResult & { readonly tookMs: number };
 export type RunQuery = (input: Parameters<typeof searchApi.rows.query>[0]) => Promise<Result>;
 
-/** Neither is set while the first attempt runs. */
+/** The latest value and error of a query. Neither is set while the first attempt runs. */
 export interface Outcome<Value> {
   readonly value?: Value;
   readonly failure?: Failure;

@@ -18,7 +18,7 @@ import { groupsOf } from './groups.js';
 import { mayHaveTaken } from './trims.js';
 import { appendsWithVersions, judgeOrder } from './version-order.js';
 
-/** I9. Appends to a partition without a final line are left unchecked. */
+/** Checks I9, exactly-once append. Appends to a partition without a final read are left unchecked. */
 export function checkExactlyOnce(history: History): CheckReport {
   const builder = new ReportBuilder('I9', 'exactly-once append');
   const appends = history.operations.filter(({ op }) => op === 'append');
@@ -84,7 +84,7 @@ function listed(versions: readonly Version[]): string {
   return versions.length > VERSIONS_SHOWN_MAX ? `${shown}, …` : shown;
 }
 
-/** I10. */
+/** Checks I10, session order: each client's sequential appends have ascending versions. */
 export function checkSessionOrder(history: History): CheckReport {
   const builder = new ReportBuilder('I10', 'session order');
   const sessions = groupsOf(

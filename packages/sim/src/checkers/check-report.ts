@@ -5,12 +5,12 @@
 import { formatVersion } from '@mendlog/core';
 import type { Operation } from '../history/history-line.js';
 
-/** The invariants are defined in docs/internals/testing.md. */
+/** The ID of an invariant that a history check covers. docs/internals/testing.md defines them. */
 export type Invariant = 'I3' | 'I4' | 'I5' | 'I6' | 'I9' | 'I10';
 
 export interface Violation {
   readonly partition: string;
-  /** Null if the violation does not concern a single key. */
+  /** The affected key, or null if the violation does not concern a single key. */
   readonly key: string | null;
   /** A one-sentence description. */
   readonly message: string;
@@ -46,7 +46,7 @@ export class ReportBuilder<Found extends Violation = Violation> {
     this.#check = check;
   }
 
-  /** Calls `violation` only if the result is kept, because explaining one can be expensive. */
+  /** Counts a violation. Calls `violation` only if the result is kept, because explaining one can be expensive. */
   found(violation: () => Found): void {
     this.#count += 1;
     if (this.#kept.length < VIOLATIONS_KEPT_MAX) this.#kept.push(violation());

@@ -3,7 +3,7 @@ import { type CheckReport, describeOperation, type Violation } from './check-rep
 
 const OPERATIONS_SHOWN_MAX = 12;
 
-/** The verdict, then each kept violation with its operations. */
+/** Formats a report as lines: the verdict, then each kept violation with its operations. */
 export function describeReport(report: CheckReport): string[] {
   const { invariant, check, checked, unchecked, violationCount, violations } = report;
   const verdict = violationCount === 0 ? 'ok  ' : 'FAIL';

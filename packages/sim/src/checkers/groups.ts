@@ -19,7 +19,7 @@ export function namedGroupsOf<Item>(
   return [...groups];
 }
 
-/** The result is unique because partition names cannot contain a slash. */
+/** Returns `partition/key`, which is unambiguous because partition names cannot contain a slash. */
 export function keyName({ partition, key }: Operation): string {
   return `${partition}/${key}`;
 }

@@ -17,7 +17,7 @@ export interface DisorderViolation extends Violation {
   readonly prefix: readonly Operation[];
 }
 
-/** Reports at most one violation per key. Keys are initially absent. */
+/** Checks that each key is linearizable, starting as absent. Reports at most one violation per key. */
 export function checkLinearizable(history: History): CheckReport<DisorderViolation> {
   const builder = new ReportBuilder<DisorderViolation>('I3', 'linearizable registers');
   const keyed = history.operations.filter(({ op }) => op !== 'append');

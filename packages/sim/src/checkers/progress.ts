@@ -1,10 +1,11 @@
 /**
- * I24, as clients see it. From the start of a lasting fault until its node has returned:
+ * Checks I24, progress during a lasting fault of one node, from the timings of client calls. From the start of the
+ * fault until the node has recovered:
  *
  *   - every call succeeds, except that a put sent before the failover may have an unknown outcome
  *   - no call takes over a second longer than the slowest one before the fault
  *   - coordination does not flap
- *   - a far replica leaves each median within 1.5 times that before the fault, plus 5 ms
+ *   - with one distant replica, each median latency stays within 1.5 times its value before the fault, plus 5 ms
  */
 import type { Outcome } from '../history/history-line.js';
 import { namedGroupsOf } from './groups.js';
@@ -16,7 +17,7 @@ export interface TimedCall {
   /** A written value, which identifies the call in the trace. */
   readonly value?: string | undefined;
   readonly startMs: number;
-  /** Infinity while it is in flight. */
+  /** When the call ended, or Infinity while it is in flight. */
   endMs: number;
   outcome: Outcome;
   error?: string;
@@ -41,13 +42,19 @@ export interface Finding {
 }
 
 const EXTRA_MS_MAX = 1000;
-/** While nodes learn of a change at different times, a client may pass through a second coordinator. */
+/**
+ * How often a partition's coordinator may change during the fault, and again after it. Nodes learn of a change at
+ * different times, so a client may pass through a second coordinator.
+ */
 const MOVES_MAX = 2;
 const MOVES_SHOWN = 8;
-/** Latency has to be measured before calls can avoid it, and the median of a few calls is noise. */
+/**
+ * Limits for the comparison of median latencies. The first `settlingMs` of the fault are skipped, because latency has
+ * to be measured before calls can avoid a slow replica. The median of fewer than `callsMin` calls is noise.
+ */
 const MEDIAN = { factor: 1.5, extraMs: 5, settlingMs: 3000, callsMin: 12 };
 
-/** `calls` are in the order of their starts, here and below. */
+/** Finds calls that failed or took too long. Like the other checks in this file, it expects `calls` in start order. */
 export function checkCalls(calls: readonly TimedCall[], { baseline, fault }: Timeline): Finding[] {
   const usual = within(calls, baseline);
   if (usual.length === 0) return [{ atMs: baseline.toMs, text: 'no call has ended before the fault' }];
@@ -93,8 +100,8 @@ export function checkMedians(calls: readonly TimedCall[], { baseline, fault }: T
 }
 
 /**
- * Finds a coordinator that changes back and forth. It follows writes that do not overlap, because concurrent ones
- * may be on either side of one move.
+ * Finds partitions whose coordinator changes back and forth. Only writes that do not overlap are compared, because
+ * concurrent ones may be on either side of a single change.
  */
 export function checkFlapping(calls: readonly TimedCall[], { fault }: Timeline): Finding[] {
   const writes = calls.filter(({ coordinator }) => coordinator !== undefined);

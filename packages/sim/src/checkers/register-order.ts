@@ -30,7 +30,7 @@ export interface RegisterOrder {
   readonly order: readonly Interval[];
 }
 
-/** The register is absent before its first write. */
+/** Searches for a linearization of one register's operations. The register is absent before its first write. */
 export function orderRegister(intervals: readonly Interval[]): RegisterOrder {
   const { puts, deletes, absences, impossible } = unitsOf(intervals);
   if (impossible.length > 0) return { linearizable: false, order: [] };

@@ -13,13 +13,15 @@ import { groupsOf } from './groups.js';
 export interface Interval {
   readonly operation: Operation;
   readonly start: number;
-  /** Infinity if the outcome is unknown: the operation takes effect any time after its start, or never. */
+  /**
+   * When the operation ended. Infinity if its outcome is unknown: it takes effect any time after its start, or never.
+   */
   readonly end: number;
 }
 
 export interface Unit {
   readonly kind: 'put' | 'delete' | 'absence';
-  /** In linearization order: the write, then the reads. */
+  /** The unit's operations in linearization order: the write, then the reads. */
   readonly members: readonly Interval[];
   /** The earliest end of any member. The unit precedes everything that starts later. */
   readonly end: number;
@@ -75,7 +77,7 @@ export function unitsOf(intervals: readonly Interval[]): RegisterUnits {
   return { puts, deletes, absences, impossible };
 }
 
-/** Sorts the unit's reads by start time, which preserves their real-time order. */
+/** Builds a unit. Its reads are sorted by start time, which preserves their real-time order. */
 function unitOf(kind: Unit['kind'], members: readonly Interval[]): Unit {
   const [write, ...reads] = members;
   let end = Number.POSITIVE_INFINITY;

@@ -21,7 +21,7 @@ import { ScanReports } from './scan-reports.js';
 
 export interface ScannedRecord {
   readonly version: Version;
-  /** Null for an append. */
+  /** The record's key, or null for an append. */
   readonly key: string | null;
   readonly value: string;
 }
@@ -84,9 +84,9 @@ interface KeyState {
 }
 
 interface PartitionState {
-  /** Sorted by version. */
+  /** The acknowledged appends, sorted by version. */
   readonly appends: Acknowledged[];
-  /** By value. */
+  /** Every put and append that has started, by its value. */
   readonly issued: Map<string, Issued>;
   readonly keys: Map<string, KeyState>;
   /** Values of appends that scans returned before they were acknowledged. */
@@ -178,7 +178,9 @@ export class ScanJudge {
     return { partition, tick: ++this.#tick, from, keys };
   }
 
-  /** `records` must be in ascending version order, regardless of the scan direction. */
+  /**
+   * Checks the result of a completed scan. `records` must be in ascending version order, whatever the scan direction.
+   */
   judge(start: ScanStart, records: readonly ScannedRecord[], extent: ScanExtent): void {
     const state = this.#state(start.partition);
     const to = extent.isWhole ? undefined : records.at(-1)?.version;
@@ -323,8 +325,8 @@ export class ScanJudge {
       if (issued?.shownTick === undefined || issued.shownTick > tick || byValue.has(value)) continue;
       const isSettled = !issued.isRetried || (issued.acknowledgedTick ?? Number.POSITIVE_INFINITY) < tick;
       if (!isOnePage && !isSettled) continue;
-      // Every attempt is in the range only if the range's first append was acknowledged before this one
-      // began.
+      // The scan's range is sure to include every attempt of this append only if the append at the start of the range
+      // was acknowledged before this one began.
       if (from !== undefined && from.tick > issued.tick) continue;
       this.#reports.gone(partition, null, `a scan missed ${value}, which an earlier scan returned`);
     }

@@ -18,7 +18,7 @@ export function mayHaveTaken({ to, end, outcome }: Trim, { version, start }: Ope
   return version !== null && version.counter <= to;
 }
 
-/** I5. Partitions without a final line are left unchecked. */
+/** Checks I5: trimmed records never return. Partitions without a final read are left unchecked. */
 export function checkTrimmed({ trims, finals }: History): CheckReport {
   const builder = new ReportBuilder('I5', 'trimmed records stay away');
   const trimmedTo = new Map<string, number>();

@@ -54,7 +54,10 @@ export class UnitsByStart {
   }
 }
 
-/** Enables deletes in start order and returns the enabled one that ends first. Each is returned once. */
+/**
+ * The queue of deletes. `takeEnabled` considers those that start at or before its bound ("enabled"), and returns the
+ * one that ends first. Each is returned once.
+ */
 export class Deletes {
   readonly #units: readonly Unit[];
   readonly #enabled: Unit[] = [];

@@ -19,13 +19,13 @@ interface ObservedRecord {
   readonly partition: string;
   readonly version: Version;
   readonly key: string | null;
-  /** Null for a tombstone. */
+  /** The record's value, or null for a tombstone. */
   readonly value: string | null;
-  /** Undefined if the record comes from a final read. */
+  /** The operation that wrote or read the record. Undefined if the record comes from a final read. */
   readonly operation?: Operation;
 }
 
-/** I6, over the records seen in acknowledgements, gets and final reads. */
+/** Checks I6, unique versions, over the records seen in acknowledgements, gets and final reads. */
 export function checkUniqueVersions(history: History): CheckReport {
   const builder = new ReportBuilder('I6', 'unique versions');
   const seen = new Map<string, ObservedRecord>();
@@ -65,7 +65,7 @@ function describeRecord({ key, value }: ObservedRecord): string {
     : `${describeValue(key)} = ${describeValue(value)}`;
 }
 
-/** I4. */
+/** Checks I4, monotonic reads: a get never returns an older version than one that ended before it started. */
 export function checkMonotonicReads(history: History): CheckReport {
   const gets = history.operations.filter(({ op, outcome }) => op === 'get' && outcome === 'ok');
   const builder = new ReportBuilder('I4', 'monotonic reads');
@@ -77,7 +77,7 @@ export function checkMonotonicReads(history: History): CheckReport {
   return builder.report();
 }
 
-/** I3: the part guaranteed by R + W > N alone. */
+/** Checks that gets see earlier acknowledged writes, which is the part of I3 that R + W > N alone guarantees. */
 export function checkReadsAfterWrites(history: History): CheckReport {
   const keyed = history.operations.filter(({ op, outcome }) => op !== 'append' && outcome === 'ok');
   const builder = new ReportBuilder('I3', 'reads after acknowledged writes');
@@ -92,7 +92,7 @@ export function checkReadsAfterWrites(history: History): CheckReport {
   return builder.report();
 }
 
-/** I3: the real-time order of puts, deletes and appends in a partition, across all clients. */
+/** Checks part of I3: the versions of a partition's puts, deletes and appends follow real time, across all clients. */
 export function checkWriteOrder(history: History): CheckReport {
   const builder = new ReportBuilder('I3', 'order of writes in real time');
   const keyed = history.operations.filter(({ op }) => op === 'put' || op === 'delete');

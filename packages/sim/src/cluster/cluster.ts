@@ -19,10 +19,10 @@ export class Cluster {
   readonly network: Network;
   readonly machines: readonly Machine[];
   readonly clientHosts: string[] = [];
-  /** The latest that any node has adopted. */
+  /** The latest membership that any node has adopted. */
   #membership: Membership;
   readonly #preferred = new Map<string, Machine[]>();
-  /** The nodes that have been members. */
+  /** The IDs of all nodes that are or ever were members. */
   readonly #added = new Set<string>();
   readonly #urls: Readonly<Record<string, string>>;
 
@@ -78,7 +78,7 @@ export class Cluster {
     for (const { id } of membersOf(membership)) this.#added.add(id);
   }
 
-  /** The machines in the latest epoch, including those that are joining. */
+  /** The machines that are members in the latest membership epoch, including those that are joining. */
   get members(): readonly Machine[] {
     if (this.scenario.members === undefined) return this.machines;
     const members = membersOf(this.#membership);
@@ -94,7 +94,10 @@ export class Cluster {
     for (const machine of this.machines) machine.observer = observer;
   }
 
-  /** By default with the cluster's replication factor. During a move, the old replicas. */
+  /**
+   * Returns a partition's replicas in order of preference, by default for the cluster's replication factor. During a
+   * membership change, these are the old replicas.
+   */
   replicasOf(partition: string, replicationFactor = this.#membership.roster.replicationFactor): Machine[] {
     const preferred =
       this.#preferred.get(partition) ??
@@ -105,7 +108,7 @@ export class Cluster {
     return preferred.slice(0, replicationFactor);
   }
 
-  /** By the catalog of one node. */
+  /** Returns a partition's replicas for the replication factor that is in the catalog on `machine`'s disk. */
   currentReplicasOf(partition: string, machine = this.members[0]): Machine[] {
     return this.replicasOf(
       partition,
@@ -117,13 +120,13 @@ export class Cluster {
     return this.members.filter((other) => other !== machine);
   }
 
-  /** A connection to one node, from a host that no fault cuts off. */
+  /** Opens a connection to one node, from a host that no fault cuts off. */
   connectTo({ id }: Machine, token: string): Connection<NodeCalls> {
     const ports = this.network.portsOf(new SimProcess(this.world, `probe of ${id}`));
     return new Connection({ url: this.#urls[id] ?? '', token }, ports);
   }
 
-  /** A client in a process of its own. Without a token it has the cluster secret. */
+  /** Creates a client in a simulated process of its own. Without a token, it authenticates with the cluster secret. */
   connect(host: string, options: Partial<Pick<ClientOptions, 'token' | 'nodes'>> = {}): Client {
     this.clientHosts.push(host);
     return createClientOn(this.network.portsOf(new SimProcess(this.world, host)), {

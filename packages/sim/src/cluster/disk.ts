@@ -1,6 +1,7 @@
 /**
- * A node's data directory. Writes are atomic and flushed in order, in group commits. They are visible and acknowledged
- * only then. A crash loses the writes that are not flushed, or keeps the first of them unacknowledged.
+ * A node's simulated data directory. Writes are atomic and flushed in order, in group commits. A write is visible and
+ * acknowledged only once it is flushed. A crash loses the unflushed writes, or keeps the first few of them without
+ * acknowledging them.
  */
 
 import {
@@ -19,7 +20,7 @@ import { BlockVolume } from '../storage/block-volume.js';
 import type { SimProcess } from '../world/process.js';
 import type { World } from '../world/world.js';
 
-/** What a data directory holds beside the store. */
+/** The node metadata that a data directory holds beside the store. */
 export interface Metadata {
   storeId: string;
   /** How many writes were flushed. */
@@ -42,7 +43,7 @@ export interface Metadata {
 export interface StoredRecord {
   readonly partition: string;
   readonly version: Version;
-  /** The version as text, if it is at hand. */
+  /** The formatted version, if already known, which saves formatting it again. */
   readonly name?: string;
 }
 
@@ -61,27 +62,27 @@ export class Disk {
   readonly storeOptions: MemoryStoreOptions;
   /** The flushed state, including corrupt records. Checks read it; nodes do not. */
   readonly flushed: MemoryStore;
-  /** By `recordName`. */
+  /** The records that are corrupt on this disk, by `recordName`. */
   readonly corrupt = new Map<string, StoredRecord>();
   /** The text of each file beside the store. */
   readonly sideFiles: Map<string, string>;
-  /** How many records it has added, by their source. Hints arrive as writes. */
+  /** How many records were added to this disk, by their source. Replayed hints count as `write`. */
   readonly gained = { write: 0, repair: 0, replica: 0 };
   /** Whether the disk was rolled back, and its node has not noticed yet. */
   isStale = false;
-  /** When another disk replaced it. */
+  /** When another disk replaced this one, in virtual time. Infinity while it is in use. */
   lostMs = Number.POSITIVE_INFINITY;
-  /** Set if its node runs the block store. `contents` then mirrors it. */
+  /** The block store's files and database, if the node runs the block store. `contents` then mirrors that store. */
   volume: BlockVolume | undefined;
   hasFlippedBits = false;
   isFull = false;
-  /** What a slow disk adds to a flush, at most. */
+  /** The maximum extra latency of a flush, while the disk is slow. */
   slowMsMax = 0;
   readonly #world: World;
   #pending: PendingWrite[] = [];
   #isFlushing = false;
   #hangs = 0;
-  /** The operations that would have completed, were the disk not hung. */
+  /** Completion callbacks that are held back while the disk hangs. */
   readonly #stalled: (() => void)[] = [];
   #waiters: (() => void)[] = [];
 
@@ -120,7 +121,7 @@ export class Disk {
   renew(): void {
     this.isStale = false;
     Object.assign(this.meta, { storeId: this.#world.random.uuid(), isRenewed: true, recoveryOrigins: [] });
-    // The block store does it with its next command.
+    // A block store lowers its fences itself, with its next command.
     if (this.volume !== undefined) return;
     for (const partition of this.contents.partitions.values()) partition.fencedTo = partition.purgedTo;
   }
@@ -129,7 +130,7 @@ export class Disk {
     if (this.isFull) throw new MendlogError('DISK_FULL', 'the disk is full: nothing was written');
   }
 
-  /** No flush completes, and none fails, until the result is called. A restart does not help. */
+  /** Hangs the disk: flushes neither complete nor fail until the returned function is called, even across a restart. */
   hang(): () => void {
     this.#hangs++;
     return () => {
@@ -164,12 +165,14 @@ export class Disk {
     for (const waiter of this.#waiters.splice(0)) waiter();
   }
 
-  /** Resolves when a write begins to wait for its flush. */
+  /** Resolves when the next write starts to wait for its flush. */
   nextWrite(): Promise<void> {
     return new Promise((resolve) => void this.#waiters.push(resolve));
   }
 
-  /** The process has died. The first `kept` pending writes turn out to be on disk. */
+  /**
+   * Simulates the death of the node's process. The first `kept` unflushed writes reach the disk, and the rest are lost.
+   */
   crash(kept: number): void {
     this.volume?.crash(kept === 0);
     for (const { apply } of this.#pending.splice(0).slice(0, kept)) apply(this.flushed).catch(() => {});

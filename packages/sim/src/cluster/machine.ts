@@ -1,4 +1,7 @@
-/** A machine that runs the production node on fake ports. It keeps its disk and its clock when the process ends. */
+/**
+ * A simulated machine, which runs the production node on simulated storage, network and time. Its disk and its clock
+ * outlive the node's process.
+ */
 
 import { inspect } from 'node:util';
 import { toMendlogError } from '@mendlog/core';
@@ -25,26 +28,29 @@ import { createServer } from './server.js';
 import { sideFilesOn } from './side-files.js';
 import { SimStore, type StoreObserver } from './store.js';
 
-/** How checks watch a node. */
+/** The hooks through which the invariant checks observe a node. */
 export interface NodeObserver extends StoreObserver {
   decisionsOf(machine: Machine): ReplicationObserver;
-  /** May wrap the handlers in place. */
+  /** Called with a node's request handlers before it starts to serve. The observer may wrap them in place. */
   serving(machine: Machine, handlers: NodeHandlers): void;
 }
 
 export interface MachineOptions {
-  /** Like an earlier release, it reports no condition. Nodes that see different peers then keep coordinating side by side. */
+  /**
+   * Omits the node's condition (the state of its links and disk) from heartbeat responses, as earlier releases do.
+   * Nodes that reach different peers then keep coordinating the same partition at once.
+   */
   readonly hidesCondition: boolean;
   readonly world: World;
   readonly network: Network;
   readonly node: NodeOptions;
-  /** Calls in flight on one connection. */
+  /** The maximum number of calls in flight on one connection. */
   readonly callsMax: number;
   readonly hasBlockStore: boolean | undefined;
   readonly hasLogs: boolean | undefined;
-  /** Whether the node runs the healing history and polls for proof, as real nodes do. */
+  /** Whether the node records the healing history and polls for proof that replicas are equal, as real nodes do. */
   readonly keepsHistory: boolean;
-  /** Whether the cluster has removed it, so that it must not start. */
+  /** Whether the cluster has removed this node, in which case it is expected to fail to start. */
   readonly isRemoved: () => boolean;
 }
 
@@ -55,16 +61,16 @@ export class Machine {
   readonly id: string;
   readonly clock: ClockError = { offsetMs: 0, driftRate: 0 };
   disk: Disk;
-  /** The disks that it has lost, as they were then. */
+  /** The machine's earlier disks, each in the state in which it was replaced. */
   readonly lostDisks: Disk[] = [];
   observer: NodeObserver | undefined;
-  /** Sees what the node logs. */
+  /** Called with each message that the node logs. */
   onLog: Log['info'] | undefined;
   process: SimProcess | undefined;
-  /** Set once the process has started. */
+  /** The running node. Undefined until its startup has finished, and once it has crashed or begun to shut down. */
   node: RunningNode | undefined;
   blockStore: BlockStore | undefined;
-  /** No fault may start it. */
+  /** While true, `start` does nothing, so the end of a fault cannot restart the node. */
   isHeldDown = false;
   readonly #options: MachineOptions;
 
@@ -78,7 +84,10 @@ export class Machine {
     return this.node !== undefined && this.process?.isRunning === true;
   }
 
-  /** Resolves when the node has started, failed to start, or crashed meanwhile. A failure is a violation by default. */
+  /**
+   * Starts the node. Resolves when it has started, failed to start, or crashed meanwhile. Without `onFailure`, a
+   * failure to start is a violation, unless the node has been removed.
+   */
   start(onFailure?: (error: unknown) => void): Promise<void> {
     const { world, network, node, callsMax } = this.#options;
     if (this.process !== undefined || this.isHeldDown) return Promise.resolve();
@@ -145,7 +154,7 @@ export class Machine {
     );
   }
 
-  /** SIGKILL. The first `kept` writes that wait for their flush reach the disk. */
+  /** Kills the process, like SIGKILL. The first `kept` writes that wait for their flush still reach the disk. */
   crash(kept = 0): void {
     const { process } = this;
     if (process === undefined) return;
@@ -177,7 +186,7 @@ export class Machine {
     return this.start();
   }
 
-  /** SIGTERM. */
+  /** Shuts the node down gracefully, like SIGTERM. Exceeding SHUTDOWN_MS_MAX is a violation. */
   async shutDown(): Promise<void> {
     const { node, process } = this;
     if (node === undefined || process === undefined) return;
@@ -190,7 +199,7 @@ export class Machine {
     await this.#whileAlive(node.close().then(() => this.crash()));
   }
 
-  /** Crashes, and will start with another data directory. */
+  /** Kills the process and swaps in another data directory for the next start. */
   replaceDisk(disk: Disk): void {
     this.crash();
     this.disk.lostMs = this.#options.world.scheduler.nowMs;
@@ -198,7 +207,7 @@ export class Machine {
     this.disk = disk;
   }
 
-  /** The promises of a process that has exited never settle. */
+  /** Waits for `work` or for the process to exit, because the promises of an exited process never settle. */
   #whileAlive(work: Promise<void>): Promise<void> {
     return Promise.race([work, new Promise<void>((resolve) => this.process?.onExit(resolve))]);
   }

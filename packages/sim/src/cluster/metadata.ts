@@ -1,4 +1,4 @@
-/** The ports for a node's metadata, on a simulated disk. */
+/** Implements the node's metadata interfaces, `NodeNotes` and `Lineage`, on a simulated disk. */
 import {
   type ClusterIdentity,
   hasPassed,
@@ -30,13 +30,16 @@ export function notesOf(disk: Disk, store: SimStore): NodeNotes {
   };
 }
 
-/** A class, because V8 keeps an object literal with getters as a hash table, and every heartbeat reads it. */
+/**
+ * The store's identity and history, from which rollbacks are detected. This is a class because V8 keeps an object
+ * literal with getters as a hash table, and every heartbeat reads it.
+ */
 export class SimLineage implements Lineage {
   readonly #disk: Disk;
   readonly #meta: Metadata;
   readonly #store: SimStore;
 
-  /** Begins a run of the store, unless the disk is full. */
+  /** Records a new run (one process's use of the store) in the store's history, unless the disk is full. */
   constructor(disk: Disk, store: SimStore, runId: string) {
     const { meta } = disk;
     this.#disk = disk;

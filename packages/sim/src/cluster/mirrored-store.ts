@@ -1,4 +1,7 @@
-/** Runs a node on the block store. The disk's MemoryStore follows its commands, for the checks to read. */
+/**
+ * Opens the real block store for a simulated node. Each of its commands is repeated on the disk's MemoryStore, which
+ * the checks read.
+ */
 
 import { frameVersion, itemsOf } from '@mendlog/core';
 import type { BlockStore, DecodedCommand } from '@mendlog/storage/engine';
@@ -22,7 +25,7 @@ export function openMirrored(volume: BlockVolume, context: NodeContext): BlockSt
     process,
     condition: disk,
     store: disk.storeOptions,
-    // No journal is corrupted here, so a broken last commit is torn.
+    // Cluster simulations never corrupt the journal, so an invalid last commit is a torn write and not a loss.
     hasPeers: false,
     onLoss: (what) => world.violated('I22', `${process.host}: ${what}`),
     onCommand: (command) => follow(context, command),

@@ -1,4 +1,7 @@
-/** The server port: the node's own admission and dispatch, on simulated sockets instead of HTTP and WebSockets. */
+/**
+ * A simulated node's server: the production admission control and dispatch, on simulated sockets instead of HTTP and
+ * WebSockets.
+ */
 import { MendlogError } from '@mendlog/core';
 import type { ApiServerOptions } from '@mendlog/node';
 import { binaryEndpoint, type GuardedRequest, type NodeServer, RequestGuard } from '@mendlog/node/internal';

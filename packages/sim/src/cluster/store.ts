@@ -1,4 +1,4 @@
-/** The store port on a simulated disk: a `MemoryStore` whose writes wait for a flush, and whose records can be corrupt. */
+/** A simulated node's store: a `MemoryStore` whose writes wait for a flush, and whose records can be corrupt. */
 
 import {
   type ApplyResult,
@@ -23,15 +23,15 @@ import type { MembershipNote } from '@mendlog/node';
 import type { SimProcess } from '../world/process.js';
 import { type Disk, recordName, type StoredRecord } from './disk.js';
 
-/** Checks what a store flushes. */
+/** The hooks through which the invariant checks observe what a store flushes. */
 export interface StoreObserver {
   stored(disk: Disk, groups: readonly PackedGroup[]): void;
-  /** Writes or hints are about to be applied. The result is called when they are. */
+  /** Called before client writes or replayed hints are applied. The returned function is called afterwards. */
   writing(disk: Disk, groups: readonly PackedGroup[]): () => void;
-  /** A purge or a discard begins. The result is called when it is done. */
+  /** Called before a tombstone purge or a partition discard. The returned function is called afterwards. */
   removing(disk: Disk, partition: string): () => void;
   discarded(disk: Disk, partition: string): void;
-  /** A node is in this epoch, whether or not its disk will have it. */
+  /** Called when a node adopts a membership, before that is flushed and even if it never is. */
   adopted(membership: Membership): void;
   membershipStored(disk: Disk, note: MembershipNote): void;
   catalogStored(disk: Disk): void;
@@ -45,7 +45,10 @@ type Arguments<Name extends keyof Store> = Store[Name] extends ((...args: infer 
 export class SimStore extends MemoryStore {
   readonly #disk: Disk;
   readonly #observer: StoreObserver;
-  /** Applies the flushed writes, and so has the arrival listeners. */
+  /**
+   * The store to which writes are applied when they are flushed, and its process. Arrival listeners must therefore be
+   * registered with this store.
+   */
   readonly #writer: { readonly process: SimProcess; readonly store: MemoryStore };
   readonly #changed: Set<string>;
   /** The corrupt records that a read or the scrub has found. */
@@ -91,7 +94,8 @@ export class SimStore extends MemoryStore {
     },
     rewrites: (partition) => this.#rewrites.get(partition) ?? 0,
     rememberDamaged: async () => {},
-    // A placeholder here is the record itself, marked as corrupt: nobody can read it either way.
+    // A placeholder stands in for a corrupt record. Here it is the record itself, marked as corrupt, which is equally
+    // unreadable.
     placeholders: (partition, versions) =>
       this.#disk.flushed
         .readVersions(partition, versions, Number.POSITIVE_INFINITY)
@@ -229,7 +233,10 @@ export class SimStore extends MemoryStore {
     return { frames, truncated: page.truncated && frames.length > 0 };
   }
 
-  /** A record that is rewritten arrives again, so a tail may pass over a corrupt one. */
+  /**
+   * Reads a tail page, and lists corrupt records as unreadable. A tail may skip them, because a record that is repaired
+   * arrives again.
+   */
   override tail(...args: Arguments<'tail'>): TailPage {
     const page = super.tail(...args);
     const records = page.records.filter(({ partition, frame }) =>
@@ -242,7 +249,10 @@ export class SimStore extends MemoryStore {
     return { ...page, records, unreadable };
   }
 
-  /** The real store reserves space for trims, so they work on a full disk. */
+  /**
+   * Applies a write with the next flush. Only trims work on a full disk, because the real store reserves space for
+   * them.
+   */
   async #write<Result>(apply: (store: MemoryStore) => Promise<Result>, isTrim = false): Promise<Result> {
     if (!isTrim) this.#disk.expectSpace();
     return await this.#disk.write(this.#writer, (store) => {
@@ -272,7 +282,7 @@ export class SimStore extends MemoryStore {
     });
   }
 
-  /** Drops the corrupt copies of these records, and stores them again whatever the watermarks say. */
+  /** Replaces the corrupt copies of a group's records with intact ones, even below the fence or the purge watermark. */
   #rewriteCorrupt(store: MemoryStore, group: PackedGroup): void {
     const { partition } = group;
     const known = this.#disk.contents.partitions.get(partition);

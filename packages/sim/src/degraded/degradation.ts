@@ -1,8 +1,14 @@
-/** What a seed of the `degraded` simulation decides: one lasting fault of one node, in a cluster with default settings. */
+/**
+ * Chooses the scenario of a `degraded` run from its seed: one lasting fault of one node, the victim, in a cluster with
+ * default settings.
+ */
 import { preferenceList } from '@mendlog/core';
 import type { Random } from '../world/random.js';
 
-/** A seed selects its kind by its remainder. The first kind shows that the checks themselves can be met. */
+/**
+ * The kinds of lasting fault, indexed by the seed modulo their number. `no fault` is a control, which shows that the
+ * checks can pass.
+ */
 export const LASTING_FAULTS = [
   'no fault',
   'hung disk',
@@ -26,10 +32,16 @@ export interface Degradation {
   readonly victim: string;
   /** The other nodes, in random order. */
   readonly healthy: readonly string[];
-  /** The victim is the first replica of `led`, and a later one of `followed`. */
+  /**
+   * The partitions of the run. The victim is the first replica of `led`, and a later one of `followed`. `backlog` takes
+   * the bulk writes that load a slow link.
+   */
   readonly partitions: { readonly led: string; readonly followed: string; readonly backlog: string };
   readonly comparesMedians: boolean;
-  /** A fault that drops packets affects one direction of all connections, instead of those that one side opens. */
+  /**
+   * Whether a fault that drops packets affects one direction of all connections between the victim and its peers,
+   * instead of the connections that one side opens.
+   */
   readonly dropsOneWay: boolean;
 }
 
@@ -65,7 +77,10 @@ export function degradationOf(
   };
 }
 
-/** Calls make up most of the cost of a run, so only the runs that need many have many. */
+/**
+ * Chooses how long the fault lasts and how long clients pause between calls. Calls make up most of the cost of a run,
+ * so only the runs that need a high load get one.
+ */
 export function loadOf(
   { kind, comparesMedians }: Degradation,
   random: Random,

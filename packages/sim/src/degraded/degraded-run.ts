@@ -1,5 +1,6 @@
 /**
- * I24: progress during one lasting fault. Clients call at a steady rate through all of these phases:
+ * Runs the `degraded` simulation, which checks I24: the cluster makes progress during a lasting fault of one node, the
+ * victim. Clients call at a steady rate through all of these phases:
  *
  *   warm-up --> baseline --> the fault, and healing over a slow link --> the victim coordinates again
  *
@@ -25,7 +26,7 @@ const WARM_UP_MS = 500;
 const BASELINE_MS = 500;
 const MEDIAN_BASELINE_MS = 3000;
 const RETURN_MS_MAX = 60_000;
-/** Coordination has to stay with the victim for so long. */
+/** How long the victim must coordinate without interruption to count as having returned. */
 const RETURNED_MS = 500;
 const STEP_ASIDE_MS = 4000;
 const POLL_MS = 100;
@@ -126,7 +127,10 @@ export class DegradedRun {
     return undefined;
   }
 
-  /** Returns a function that stops watching. */
+  /**
+   * Watches the logs for "peer is down" between two nodes that are both not `suspects`. Returns a function that stops
+   * watching and records such false alarms as a finding.
+   */
   #watchForFalseAlarms(suspects: readonly string[]): () => void {
     const { machines, world } = this.#context.cluster;
     const alarms: Finding[] = [];
@@ -147,7 +151,10 @@ export class DegradedRun {
     };
   }
 
-  /** The other replicas can acknowledge writes without the victim's disk, so the calls alone do not show this. */
+  /**
+   * Checks that a victim with a hung disk stops coordinating. Failed or slow calls would not reveal this, because the
+   * other replicas can acknowledge writes without the victim's disk.
+   */
   #checkSteppedAside({ fault }: Timeline): Finding[] {
     const { kind, victim } = this.#degradation;
     if (kind !== 'hung disk') return [];
@@ -160,7 +167,7 @@ export class DegradedRun {
     return late ? [{ atMs: late.startMs, text: `the victim still coordinates at ${ms(late.startMs)}` }] : [];
   }
 
-  /** One violation lists all findings, the earliest first. */
+  /** Runs the checks, and reports all findings as one violation, the earliest first. */
   #report(title: string, timeline: Timeline): void {
     const { cluster } = this.#context;
     const { partitions, comparesMedians } = this.#degradation;

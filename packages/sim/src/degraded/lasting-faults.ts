@@ -14,7 +14,7 @@ interface Target extends Degradation {
 }
 
 export interface LastingFault {
-  /** What the seed has chosen, for the report. */
+  /** The fault's randomly chosen parameters, for the report. */
   readonly details?: string;
   /** The nodes that may be declared down, and may declare others down. */
   readonly suspects: readonly string[];
@@ -27,7 +27,10 @@ const FAR_ROUND_TRIP_MS = 80;
 /** Healing may take this long, plus a multiple of the time that one link needs for the backlog. */
 const HEALING = { baseMs: 10_000, transfers: 3 };
 const DOWN_MS = 500;
-/** The bulk writes over a collapsing link. They end before a long fault does, which keeps the run cheap. */
+/**
+ * The rate and timing of the bulk writes in `link collapses`. They end before a long fault does, which keeps the run
+ * cheap.
+ */
 const BULK = { bytesPerMs: 400, beforeMs: 500, totalMs: 5000 };
 
 export const lastingFaults: Record<
@@ -51,7 +54,10 @@ export const lastingFaults: Record<
     drop(target, incoming(target), (peer) => `${peer}>${target.victim}`),
   'cut off from peers': (target) => block(target, 'cut', linksBetween([target.victim], target.healthy)),
 
-  /** With five replicas, the victim's side may have two nodes, so that each side has a quorum with the bridge. */
+  /**
+   * Splits the cluster into two sides that both still reach one node, the bridge. With five replicas, the victim's side
+   * may have two nodes, so that each side has a quorum with the bridge.
+   */
   'bridged partition'({ cluster: { world, network, scenario }, victim, healthy }) {
     const bridge = world.random.of(healthy);
     const there = healthy.filter((id) => id !== bridge);
@@ -84,7 +90,9 @@ function block({ cluster, victim }: Target, how: 'cut' | 'refuse', links: readon
   return { details: links.join(' '), suspects: [victim], end: cluster.network[how](links) };
 }
 
-/** Drops the packets of these connections, or else all packets in that direction between the victim and its peers. */
+/**
+ * Drops the packets of `connections` or, with `dropsOneWay`, of the one-way link that `linkWith` gives for each peer.
+ */
 function drop(target: Target, connections: readonly Link[], linkWith: (peer: string) => Link): LastingFault {
   return block(target, 'cut', target.dropsOneWay ? target.healthy.map(linkWith) : connections);
 }
@@ -93,7 +101,7 @@ function outgoing({ victim, healthy }: Target): Link[] {
   return connectionsFrom([victim], healthy);
 }
 
-/** In half of the runs, clients still reach the victim. */
+/** Returns the connections that are opened to the victim: those of its peers and, in half of the runs, of clients. */
 function incoming({ cluster: { world, clientHosts }, victim, healthy }: Target): Link[] {
   return connectionsFrom([...healthy, ...(world.random.chance(0.5) ? clientHosts : [])], [victim]);
 }
@@ -102,7 +110,10 @@ function allLinks({ cluster, victim, healthy }: Target): Link[] {
   return linksBetween([victim], [...healthy, ...cluster.clientHosts]);
 }
 
-/** The victim misses or loses a backlog that takes its link seconds and cannot be compressed, and starts again. */
+/**
+ * Makes the victim miss or lose a backlog of records, and restarts it behind a slow link. The backlog is
+ * incompressible, and takes that link several seconds.
+ */
 async function returnOverSlowLink(target: Target, cause: 'hints' | 'empty disk'): Promise<LastingFault> {
   const { cluster, machine, partitions } = target;
   const { random, scheduler } = cluster.world;
@@ -131,7 +142,7 @@ async function returnOverSlowLink(target: Target, cause: 'hints' | 'empty disk')
   };
 }
 
-/** The victim's links to its peers, or one of them, drop to a third of the write rate while data is on its way. */
+/** Throttles the victim's links to its peers, or one of them, to a third of the write rate while data is in flight. */
 async function collapseUnderLoad({ cluster, victim, healthy, partitions }: Target): Promise<LastingFault> {
   const { random, scheduler } = cluster.world;
   const everyMs = random.of([50, 250, 1000]);

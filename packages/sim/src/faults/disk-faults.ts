@@ -41,7 +41,10 @@ export const diskFaults: Record<DiskFaultKind, Fault> = {
     });
   },
 
-  /** Corrupts stored records. It prefers records that some replica lacks: there a wrong response does harm. */
+  /**
+   * Corrupts stored records. It prefers records that some replica lacks, because a wrong response about those does
+   * harm.
+   */
   async 'corrupt records'({ cluster, when, begin }) {
     const { random, trace } = cluster.world;
     for (let left = random.between(2, 6); left > 0; left--) {
@@ -76,7 +79,10 @@ export const diskFaults: Record<DiskFaultKind, Fault> = {
       return disk;
     }),
 
-  /** Peers have to notice it. If none has seen the node further on, the operator passes `--recover`. */
+  /**
+   * Puts a node back on an old snapshot of its disk, which its peers have to detect. If none of them has seen a later
+   * state of that disk, or the network is faulty, this acts as an operator who passes `--recover`.
+   */
   rollback: (context) =>
     context.exclusively(async () => {
       const { cluster, machine, begin } = context;
@@ -98,7 +104,7 @@ export const diskFaults: Record<DiskFaultKind, Fault> = {
       await machine.start();
     }),
 
-  /** Checksums fail at the next start, and the store discards what they cover. */
+  /** Corrupts one metadata table: its checksums fail at the next start, and the store discards what they cover. */
   'corrupt metadata': (context) =>
     loseData(context, () => {
       const { world } = context.cluster;
@@ -127,9 +133,11 @@ export const diskFaults: Record<DiskFaultKind, Fault> = {
 };
 
 /**
- * It prefers a moment when the node shares a record with a bare majority, and often isolates the other holder: the node
- * and those that lack the record would then be a majority. Or the others flush slowly, so that the node is back while
- * what it acknowledged is still on its way to their disks.
+ * Replaces a node's disk with `replacement()` and restarts it, at a moment when the cluster can survive that.
+ *
+ * It prefers a moment when only a bare majority, including this node, holds some record, and then often isolates
+ * another holder. This node and those that lack the record would then be a majority. It may also slow the other disks,
+ * so that the node is back before they have flushed the writes that it acknowledged.
  */
 async function loseData(context: FaultContext, replacement: () => Disk): Promise<void> {
   const { cluster, machine, when, begin, over } = context;

@@ -17,13 +17,13 @@ const SNAPSHOT_MS = 400;
 export class FaultInjector {
   readonly #cluster: Cluster;
   readonly #snapshots = new Map<Machine, Snapshot[]>();
-  /** Each ends a fault that is active. */
+  /** The functions that end the injected faults. */
   readonly #ends = new Set<() => void>();
   #active = 0;
   #isExclusive = false;
   #isHealed = false;
 
-  /** Sets the clocks, so it comes before the nodes start. */
+  /** Sets each machine's clock offset and drift, so the injector must be created before the nodes start. */
   constructor(cluster: Cluster) {
     const { world, scenario, machines } = cluster;
     const { random } = world;

@@ -18,7 +18,7 @@ export const DELAYING_FAULTS = [...NETWORK_FAULTS, 'pause', 'slow disk', 'hung d
 /** The faults that lose nothing that is flushed. */
 export const TRANSIENT_FAULTS = [...DELAYING_FAULTS, 'crash', 'shutdown', 'power cut', 'disk full'] as const;
 
-/** After these, a node has to recover from the other replicas. */
+/** The faults that lose flushed data, after which a node has to recover from the other replicas. */
 export const DATA_LOSS_FAULTS = ['disk lost', 'restore', 'rollback', 'corrupt metadata'] as const;
 
 export const FAULT_KINDS = [...TRANSIENT_FAULTS, ...DATA_LOSS_FAULTS, 'corrupt records'] as const;

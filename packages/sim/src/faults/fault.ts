@@ -5,7 +5,7 @@ import type { Link } from '../world/network.js';
 
 export interface FaultContext {
   readonly cluster: Cluster;
-  /** A random one. */
+  /** The randomly chosen machine that the fault targets. */
   readonly machine: Machine;
   /** Earlier states of each machine's disk, the oldest first. */
   readonly snapshots: ReadonlyMap<Machine, readonly Snapshot[]>;
@@ -13,7 +13,7 @@ export interface FaultContext {
   readonly over: Promise<void>;
   /** Waits for a moment at which the fault can begin. Resolves with false if the run heals first. */
   when(isPossible: () => boolean): Promise<boolean>;
-  /** Counts and traces the fault, and starts its time. */
+  /** Counts and traces the fault, and starts the timer that resolves `over`. */
   begin(): void;
   /** Runs a task during which no other fault is active. */
   exclusively(task: () => Promise<void>): Promise<void>;
@@ -24,7 +24,7 @@ export interface Snapshot {
   readonly takenMs: number;
 }
 
-/** Resolves when the fault has ended. */
+/** Injects one fault. Resolves when the fault has ended. */
 export type Fault = (context: FaultContext) => Promise<void>;
 
 /** Applies a change, and undoes it when the fault ends. */
@@ -35,7 +35,7 @@ export async function lasting({ begin, over }: FaultContext, apply: () => () => 
   undo();
 }
 
-/** Both directions between two sets of hosts. */
+/** Returns the links in both directions between two sets of hosts. */
 export function linksBetween(here: readonly string[], there: readonly string[]): Link[] {
   return here.flatMap((a) => there.flatMap((b): Link[] => [`${a}>${b}`, `${b}>${a}`]));
 }
@@ -52,7 +52,10 @@ export function isolate({ network, scenario, clientHosts }: Cluster, { id }: Mac
   );
 }
 
-/** With more than two nodes out, hardly anything would be acknowledged. */
+/**
+ * Whether a fault may stop or pause this machine. At most two members are out at once, or hardly any write would be
+ * acknowledged.
+ */
 export function canTakeOut({ members }: Cluster, machine: Machine): boolean {
   return machine.isRunning && members.filter(({ isRunning }) => !isRunning).length < 2;
 }

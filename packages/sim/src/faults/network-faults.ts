@@ -1,4 +1,4 @@
-/** Partitions, firewalls, resets, half-open connections, stale names, delays and slow links. */
+/** Network faults: partitions, firewalls, resets, half-open connections, stale DNS names, delays and slow links. */
 import type { Link } from '../world/network.js';
 import { type LinkShape, MBIT_BYTES } from '../world/wire.js';
 import { connectionsFrom, type Fault, type FaultContext, lasting, linksBetween } from './fault.js';
@@ -16,7 +16,7 @@ export const networkFaults: Record<(typeof NETWORK_FAULTS | typeof SOCKET_FAULTS
     );
   },
 
-  /** Some nodes take this one for down, while it still reaches them. */
+  /** Blocks the connections that some nodes open to this one. They consider it down, while it still reaches them. */
   'connections blocked'(context) {
     const { cluster, machine } = context;
     const blocked = cluster.othersThan(machine).filter(() => cluster.world.random.chance(0.7));
@@ -40,7 +40,10 @@ export const networkFaults: Record<(typeof NETWORK_FAULTS | typeof SOCKET_FAULTS
     }
   },
 
-  /** Either for good, or their requests arrive after the callers have moved on to new connections. */
+  /**
+   * Stalls some existing connections to a node. They either stay stalled for good, or resume and deliver their requests
+   * after the callers have moved on to new connections.
+   */
   'connections half open'(context) {
     const { network, world } = context.cluster;
     return lasting(context, () => {
@@ -49,7 +52,10 @@ export const networkFaults: Record<(typeof NETWORK_FAULTS | typeof SOCKET_FAULTS
     });
   },
 
-  /** The sockets that reach the wrong node stay open when the fault ends. */
+  /**
+   * Redirects some connections for one node to another, as a stale DNS name does. The sockets that reach the wrong node
+   * stay open when the fault ends.
+   */
   'wrong address'(context) {
     const { network, world, scenario } = context.cluster;
     const others = scenario.nodeIds.filter((id) => id !== context.machine.id);
@@ -73,7 +79,7 @@ export const networkFaults: Record<(typeof NETWORK_FAULTS | typeof SOCKET_FAULTS
     return lasting(context, () => network.degrade({ delayMsMax: world.random.of([40, 160]) }));
   },
 
-  /** Records are tiny in most simulations, so only low rates build a queue. */
+  /** Limits the bandwidth of a node's links. Records are tiny in most simulations, so only low rates build a queue. */
   'slow link': (context) =>
     shape(context, { bytesPerSecond: context.cluster.world.random.of([0.02, 0.1, 1]) * MBIT_BYTES }),
 
@@ -87,7 +93,7 @@ function someConnectionsTo({ cluster: { scenario, clientHosts, world }, machine 
   );
 }
 
-/** Most links of one node, each direction by itself. */
+/** Applies a rate limit or a delay to most links of one node, choosing each direction independently. */
 function shape(context: FaultContext, how: LinkShape): Promise<void> {
   const { network, scenario, clientHosts, world } = context.cluster;
   const { id } = context.machine;

@@ -45,7 +45,10 @@ export const processFaults: Record<'pause' | 'crash' | 'shutdown' | 'power cut',
   },
 };
 
-/** The longer a flush takes, the more other nodes have seen of what will be lost. */
+/**
+ * Waits until the machine is probably in the middle of a flush. The disks of `slowed` are slow meanwhile: the longer a
+ * flush takes, the more other nodes have seen of the writes that the crash will lose.
+ */
 async function duringFlush(
   { cluster, machine, over }: FaultContext,
   slowed: readonly Machine[],

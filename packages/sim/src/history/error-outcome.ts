@@ -2,7 +2,7 @@
 import type { ErrorCode } from '@mendlog/core';
 import type { OperationKind, Outcome } from './history-line.js';
 
-/** Nothing was written. */
+/** Error codes that guarantee that nothing was written. */
 const REFUSED: ReadonlySet<ErrorCode> = new Set([
   'UNAVAILABLE',
   'OVERLOADED',
@@ -14,7 +14,10 @@ const REFUSED: ReadonlySet<ErrorCode> = new Set([
   'TRIMMED',
   'FENCED',
 ]);
-/** The outcome is unknown. A node that is shutting down returns CLOSED for calls it has forwarded. */
+/**
+ * Error codes that leave a write's outcome unknown. A node that is shutting down returns CLOSED for calls it has
+ * forwarded.
+ */
 const UNKNOWN: ReadonlySet<ErrorCode> = new Set(['WRITE_TIMEOUT', 'CONNECTION_LOST', 'CLOSED']);
 const READ_ERRORS: ReadonlySet<ErrorCode> = new Set([
   'UNAVAILABLE',
@@ -29,13 +32,21 @@ const READ_ERRORS: ReadonlySet<ErrorCode> = new Set([
 /** Errors of partition changes: the partition is missing, or already exists. */
 const CHANGE_ERRORS: ReadonlySet<ErrorCode> = new Set(['NOT_FOUND', 'PARTITION_EXISTS']);
 
-/** A change has several steps, including a read. If that times out, the outcome is unknown. */
+/**
+ * An error that a partition change may also return, because one of its steps is a read. The outcome is then unknown.
+ */
 const WHILE_CHANGING: ErrorCode = 'READ_TIMEOUT';
 
-/** A `change` affects a whole partition. The history records those that remove records, as trims. */
+/**
+ * The kinds of client call. A `change` affects a whole partition. The history records the changes that remove records,
+ * as trims.
+ */
 export type CalledKind = OperationKind | 'scan' | 'change';
 
-/** A failed read has no effect. A failed write has an unknown outcome unless its code rules that out. */
+/**
+ * Returns the outcome of a call that failed with `code`. A failed read has no effect. A failed write has an unknown
+ * outcome unless its code rules that out.
+ */
 export function outcomeOf(kind: CalledKind, code: ErrorCode): Exclude<Outcome, 'ok'> {
   if (kind === 'get' || kind === 'scan') return 'fail';
   // A change has several steps, and only the last may have been rejected.

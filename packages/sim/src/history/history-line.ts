@@ -15,15 +15,15 @@ export interface Operation {
   readonly client: number;
   readonly op: OperationKind;
   readonly partition: string;
-  /** Null if and only if the operation is an append. */
+  /** The key, which is null if and only if the operation is an append. */
   readonly key: string | null;
   /** The value written by a put or append, or returned by a successful get (null if absent). */
   readonly value: string | null;
-  /** Set only if the outcome is ok. Always set for a successful append. */
+  /** The version that was written or read. Set only if the outcome is ok, and always for a successful append. */
   readonly version: Version | null;
-  /** Nanoseconds on a monotonic clock shared by all clients. */
+  /** When the call started, in nanoseconds on a monotonic clock shared by all clients. */
   readonly start: number;
-  /** Null if no response arrived, in which case the outcome is unknown. */
+  /** When the response arrived. Null if none did, in which case the outcome is unknown. */
   readonly end: number | null;
   readonly outcome: Outcome;
 }

@@ -13,9 +13,9 @@ import {
 
 export interface History {
   readonly operations: readonly Operation[];
-  /** Allowed only in partitions without keys. */
+  /** Trims and partition drops. They are allowed only in partitions without keys. */
   readonly trims: readonly Trim[];
-  /** By partition. */
+  /** The final read of each partition, by partition name. */
   readonly finals: ReadonlyMap<string, FinalRead>;
 }
 
@@ -34,7 +34,7 @@ export class HistoryCollector {
     this.#linesMax = options.linesMax ?? HISTORY_LIMITS.linesMax;
   }
 
-  /** Throws MALFORMED if the line breaks a rule, or TOO_LARGE if there are too many lines. */
+  /** Adds a line. Throws MALFORMED if it breaks a rule, or TOO_LARGE if there are too many lines. */
   add(line: HistoryLine): void {
     if (this.#operations.length + this.#trims.length + this.#finals.size >= this.#linesMax) {
       throw new MendlogError('TOO_LARGE', `history exceeds ${this.#linesMax} lines`);

@@ -14,7 +14,9 @@ export interface ReadOptions {
   readonly lineBytesMax?: number;
 }
 
-/** Throws MALFORMED or TOO_LARGE, with the 1-based line number in `details.line` and in the message. */
+/**
+ * Parses a history. Throws MALFORMED or TOO_LARGE, with the 1-based line number in `details.line` and in the message.
+ */
 export async function readHistory(
   chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
   options: ReadOptions = {},

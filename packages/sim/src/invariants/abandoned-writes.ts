@@ -1,6 +1,6 @@
 /**
- * I27: a put that its client has abandoned never outranks that client's next acknowledged write of the key.
- * Linearizability allows that, since a write with an unknown outcome may take effect at any later time.
+ * Checks I27: a put that its client has abandoned never overwrites that client's next acknowledged write of the key.
+ * Linearizability alone would allow it, since a write with an unknown outcome may take effect at any later time.
  */
 
 import { compareVersions, decodeFrame, formatVersion } from '@mendlog/core';
@@ -33,7 +33,9 @@ export function checkAbandonedWrites(
   }
 }
 
-/** Stages what random faults seldom do: a put arrives within its deadline, but after its client's next one. */
+/**
+ * Tests a case that random faults seldom produce: a put arrives within its deadline, but after its client's next put.
+ */
 export async function checkLatePut(cluster: Cluster): Promise<void> {
   const { world, network } = cluster;
   await using client = cluster.connect('hasty');

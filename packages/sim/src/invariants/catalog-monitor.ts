@@ -1,10 +1,10 @@
 /**
- * I11: a partition changes one step after another.
+ * Checks I11: changes to a partition's catalog entry (create, configure, drop) are serialized.
  *
  *   - A version has one entry, no node goes back to an older one, and each committed entry builds on all before it.
  *   - A change that succeeded is what the next change finds, or an ancestor of that. One that failed is never committed.
- *   - No read succeeds with the replica set from before a partition has grown.
- *   - A node that has recovered keeps the promises of its lost disk.
+ *   - No read succeeds with the old replica set once a partition's replication factor has been raised.
+ *   - A node that has recovered keeps the Paxos promises that were on its lost disk.
  *   - Every majority of a partition's replicas has each acknowledged record. A drop removes none that came after it.
  *
  * Each change has unique settings, so an entry's content identifies its change.
@@ -24,13 +24,16 @@ import type { Disk } from '../cluster/disk.js';
 import type { Machine } from '../cluster/machine.js';
 import type { LedgerRecord, RecordLedger } from './record-ledger.js';
 
-/** The content of an entry and its ancestry, whichever node proposes it under whichever version. */
+/**
+ * One proposed change: the content of a catalog entry and its ancestry. It stays the same plan whichever node proposes
+ * it, under whichever version.
+ */
 interface Plan {
   readonly entry: CatalogEntry;
-  /** Undefined for the first entry of a partition. */
+  /** The plan that this one builds on. Undefined for the first entry of a partition. */
   readonly base: Plan | undefined;
   readonly beganMs: number;
-  /** The changes that have proposed it and have not reported a failure. */
+  /** The catalog changes that have proposed this plan and have not reported a failure. */
   readonly proposers: Set<CatalogChangeObserver>;
 }
 
@@ -40,7 +43,7 @@ class PartitionLog {
   readonly committed = new Map<string, CatalogEntry>();
   /** The plans of the changes that reported success. */
   readonly succeeded: Plan[] = [];
-  /** By node: the highest ballot that it has shared with another node. */
+  /** For each node, the highest ballot that both it and some other node have stored. */
   readonly sharedBallots = new Map<string, number>();
   latest: CatalogEntry | undefined;
 
@@ -130,7 +133,10 @@ export class CatalogMonitor {
         );
   }
 
-  /** A read reaches a node. The result is called if it succeeds. */
+  /**
+   * Called when a read reaches a node. Call the returned function if the read succeeds: it reports a violation if the
+   * node used an outdated, smaller replica set.
+   */
   reading(machine: Machine, partition: string): () => void {
     const log = this.#logOf(partition);
     const { latest } = log;
@@ -153,7 +159,7 @@ export class CatalogMonitor {
     return this.#ledger.live(partition, this.#logOf(partition).latest?.floor ?? 0);
   }
 
-  /** Whether any change of the entry has reported success. */
+  /** Whether any change to this partition's catalog entry has reported success. */
   hasChanged(partition: string): boolean {
     return this.#logOf(partition).succeeded.length > 0;
   }
@@ -203,7 +209,10 @@ export class CatalogMonitor {
     }
   }
 
-  /** A replica that is recovering is in no majority. */
+  /**
+   * Checks that no majority of a partition's replicas lacks an acknowledged record. A recovering replica does not count
+   * as lacking it, because it takes part in no quorum.
+   */
   checkPlacement(partition: string): void {
     const { latest } = this.#logOf(partition);
     if (latest === undefined || this.#cluster.scenario.simulation !== 'partitions') return;
@@ -285,7 +294,10 @@ export class CatalogMonitor {
   }
 }
 
-/** The disk accepts no entry with a lower counter. The slot `*` holds a promise for all partitions. */
+/**
+ * Returns the highest ballot that a disk has promised, accepted or committed for a partition. The disk accepts no entry
+ * with a lower counter. The catalog slot `*` holds a promise for all partitions.
+ */
 function ballotOf({ contents: { catalog } }: Disk, partition: string): number {
   const { version, promised, accepted } = catalog.get(partition) ?? {};
   return Math.max(

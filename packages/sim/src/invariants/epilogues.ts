@@ -1,17 +1,22 @@
-/** Last experiments on a healed cluster, with faults that go beyond what its other invariants survive. */
+/**
+ * Epilogues: scripted tests at the end of a run, on the healed cluster. Their faults go beyond those under which the
+ * other invariants hold.
+ */
 import type { Cluster } from '../cluster/cluster.js';
 import { Disk, recordName, type StoredRecord } from '../cluster/disk.js';
 import { versionOf } from '../workloads/recorder.js';
 
 const MERGE_MS = 3000;
-/** Enough for a node and its peers to save what they have seen of each other. */
+/** Time for a node and its peers to save what they have seen of each other's stores. */
 const SAVE_MS = 3000;
-/** Just less than a job waits for one peer before it goes on to the next. */
+/**
+ * How long a replica delays its repair responses: just less than a repair job waits for one peer before it moves on.
+ */
 const STALL_MS = 950;
 
 /**
- * I17: two histories never merge. A majority loses its disks while the third node is down, founds a new cluster and takes
- * a write. When the third node returns, both sides keep exactly their own records.
+ * Checks I17: two clusters never merge their data. Two of three nodes lose their disks while the third is down, form a
+ * new cluster and accept a write. When the third node returns, both sides keep exactly their own records.
  */
 export async function checkSecondCluster(cluster: Cluster): Promise<void> {
   const { world, machines, scenario } = cluster;
@@ -69,7 +74,10 @@ export async function checkLostRecord(cluster: Cluster): Promise<void> {
   );
 }
 
-/** I13: a store that was replaced recovers when it returns, even if its successor has forgotten its own generation. */
+/**
+ * Checks I13: a node that restarts on a store that has since been replaced detects the rollback and recovers, even if
+ * the replacement store had lost its generation number.
+ */
 export async function checkOldStore(cluster: Cluster): Promise<void> {
   const { world } = cluster;
   const machine = world.random.of(cluster.machines);
@@ -90,7 +98,10 @@ export async function checkOldStore(cluster: Cluster): Promise<void> {
   if (old.meta.storeId === storeId) world.violated('I13', `${machine.id} has not noticed its rollback`);
 }
 
-/** I20: a repair job that is held up at one replica while a move ends does not refill the next, which has lost the partition. */
+/**
+ * Checks I20 for a repair job that is delayed at one replica while a membership change ends. The job must not go on to
+ * refill the next node, which is not a replica of the partition any more.
+ */
 export async function checkLateJob(cluster: Cluster): Promise<void> {
   const { world } = cluster;
   const partition = 'shrinking';

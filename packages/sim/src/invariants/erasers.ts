@@ -1,7 +1,9 @@
-/** Part of I30: no store holds both an eraser and its victim. */
+/**
+ * Checks part of I30: no store holds both an erased record (the victim) and the eraser, the record that replaces it.
+ */
 import { decodeFrame, eraserOf, frameIsEraser, type Store, victimOf } from '@mendlog/core';
 
-/** Names a record whose eraser the store holds too. */
+/** Describes a record that the store holds together with its eraser, or returns undefined if there is none. */
 export function besideItsEraser(store: Store): string | undefined {
   const { records } = store.tail({ recordsMax: 2 ** 20, bytesMax: 2 ** 30 });
   const erased = new Set(

@@ -1,8 +1,8 @@
 /**
- * What holds once the faults are over and the replicas have healed.
+ * Checks the state of the disks once the faults are over and the replicas have healed.
  *
  *   I2  the replicas of a partition hold the same records and watermarks, no corrupt record, and no hint
- *   I5  no key has gone back behind an acknowledged write
+ *   I5  no key has reverted to a state older than an acknowledged write
  */
 import { compareVersions, decodeFrame, formatVersion, putKey } from '@mendlog/core';
 import type { Cluster } from '../cluster/cluster.js';
@@ -57,7 +57,7 @@ export function checkKeysKept(cluster: Cluster, { operations }: History): void {
   }
 }
 
-/** The appends that the replicas hold. */
+/** Builds a partition's final read from the appends on the disk of its first replica. */
 export function finalReadOf(cluster: Cluster, partition: string): FinalRead {
   const stored =
     cluster.replicasOf(partition)[0]?.disk.contents.partitions.get(partition)?.records.values() ?? [];

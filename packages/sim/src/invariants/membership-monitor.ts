@@ -1,8 +1,9 @@
 /**
- * I20: the members change one epoch after another.
+ * Checks I20: membership changes are serialized into epochs, and lose no records. A change (a "move") has a joint
+ * phase, in which quorums span the old and the new replicas.
  *
  *   - An epoch has one membership, whichever node adopts it or majority accepts it.
- *   - After its barrier, a replica stores nothing for an earlier epoch.
+ *   - Once a replica has answered an epoch's barrier request, it stores nothing for an earlier epoch.
  *   - When a move commits, every new replica has what was acknowledged before the joint phase.
  *   - In every epoch, every majority of a partition's replicas has each record that a majority acknowledged.
  *   - In the end all members are in the last epoch, and none holds records that are placed elsewhere.
@@ -53,7 +54,10 @@ export class MembershipMonitor {
     }
   }
 
-  /** An acceptor has flushed its state. A value is chosen once a majority has accepted it under one ballot. */
+  /**
+   * Called when a Paxos acceptor has flushed its state. A value is chosen once a majority has accepted it under one
+   * ballot.
+   */
   flushed(disk: Disk, { accepted }: MembershipNote): void {
     if (accepted === undefined) return;
     const { value, ballot } = accepted;
@@ -66,7 +70,10 @@ export class MembershipMonitor {
     if (acceptors.size >= majorityOf(voters.length)) this.#chosen(value);
   }
 
-  /** Wraps the handlers in place. It also delays read repairs, since few would meet a barrier by chance. */
+  /**
+   * Wraps a node's peer handlers in place, to check that it stores nothing for an earlier epoch after a barrier. Also
+   * delays some read repairs during a move, since few would race with a barrier by chance.
+   */
   serving({ id, process }: Machine, peer: NodeHandlers['peer']): void {
     const { world } = this.#cluster;
     const { barrier, store } = peer;
@@ -98,7 +105,10 @@ export class MembershipMonitor {
     this.#epochs.set(epoch, known);
   }
 
-  /** With lost or corrupt disks, only a majority is promised. */
+  /**
+   * Checks that every replica has the records that were acknowledged before the joint phase. Skipped if disks may be
+   * lost or corrupt, because only a majority is then guaranteed to have them.
+   */
   #checkCopied(partition: string): void {
     const { scenario, world } = this.#cluster;
     const mayLose = losesData(scenario) || scenario.faultKinds.includes('corrupt records');
@@ -109,7 +119,10 @@ export class MembershipMonitor {
           world.violated('I20', `${id} has not copied ${recordName(record)}`, partition);
   }
 
-  /** A replica that is recovering is in no majority. */
+  /**
+   * Checks that no majority of a partition's replicas lacks an acknowledged record. A recovering replica does not count
+   * as lacking it, because it takes part in no quorum.
+   */
   checkPlacement(partition: string): void {
     if (this.#cluster.membership.epoch === 0 || kindOfPartition(partition) !== 'strict') return;
     const replicas = this.#cluster.replicasOf(partition);
@@ -125,7 +138,7 @@ export class MembershipMonitor {
     }
   }
 
-  /** Why the last change has not ended everywhere yet; undefined if it has. */
+  /** Why the last membership change has not finished on every node yet; undefined if it has. */
   difference(): string | undefined {
     const { membership, members, scenario } = this.#cluster;
     if (membership.move !== undefined) return `a move is still in phase ${membership.move.phase}`;

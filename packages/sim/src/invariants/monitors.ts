@@ -138,7 +138,8 @@ export class Monitors implements NodeObserver {
     this.membership.checkPlacement(partition);
     const { epoch } = this.#cluster.membership;
     for (const [machine, { peer, disk }] of this.#peerHandlers) {
-      // An epilogue has other monitors, so these may be the handlers of a process that has lost its disk.
+      // Skip the handlers of a process whose disk has been replaced. During an epilogue, new processes register with
+      // another Monitors instance, so the entries here can be outdated.
       if (disk !== machine.disk) continue;
       if (machine.lostDisks.length === 0 || !this.#cluster.network.listeners.has(machine.id)) continue;
       if (!this.#cluster.currentReplicasOf(partition, machine).includes(machine)) continue;

@@ -1,9 +1,15 @@
-/** I26: while a replica lacks an acknowledged record, no node claims a verified time well after that gap opened. */
+/**
+ * Checks I26: while a replica lacks an acknowledged record (a gap), no node claims that the replicas were verified
+ * equal at a time well after the gap opened.
+ */
 import type { Cluster } from '../cluster/cluster.js';
 import { recordName } from '../cluster/disk.js';
 import type { RecordLedger } from './record-ledger.js';
 
-/** Followers are compared through their leader, so a proof may combine rounds that are this far apart. */
+/**
+ * How far a verified time may be after the start of a gap. Replicas are compared through their leader, so one
+ * verification may combine rounds that are this far apart.
+ */
 const TOLERANCE_MS = 2000;
 
 export class ProofMonitor {
@@ -20,7 +26,7 @@ export class ProofMonitor {
     this.#partition = partition;
   }
 
-  /** Call several times a second. */
+  /** Checks each node's verified time against the oldest open gap. Call it several times a second. */
   check(): void {
     const { world, machines } = this.#cluster;
     const { nowMs } = world.scheduler;
@@ -43,7 +49,10 @@ export class ProofMonitor {
     }
   }
 
-  /** A record that no replica holds is no difference. It is in a hint, or its only copy was lost. */
+  /**
+   * Describes each acknowledged record that a replica lacks. A record that no replica holds is skipped, because the
+   * replicas do not differ in it: it is in a hint, or its only copy was lost.
+   */
   #openGaps(): string[] {
     const replicas = this.#cluster.replicasOf(this.#partition);
     const trimmedTo = Math.max(...replicas.map(({ disk }) => disk.flushed.trimmedTo(this.#partition)));

@@ -1,4 +1,6 @@
-/** I28: five seconds after the network and its names are right again, all nodes and running clients work. */
+/**
+ * Checks I28: five seconds after the network and name resolution have recovered, all nodes and running clients work.
+ */
 
 import { messageOf } from '@mendlog/core';
 import type { Cluster } from '../cluster/cluster.js';
@@ -8,7 +10,10 @@ import { checkLatePut } from './abandoned-writes.js';
 const RECOVERY_MS = 5000;
 const BALANCER = 'http://127.0.0.1:7100';
 
-/** Leaves sockets open but useless in one way after another. One client reaches only a load balancer. */
+/**
+ * Injects a series of faults that leave sockets open but useless, and checks recovery after each. One of the two
+ * clients reaches only a load balancer.
+ */
 export async function checkReconnection(cluster: Cluster): Promise<void> {
   const { world, network, machines } = cluster;
   const { scheduler, random } = world;
@@ -23,7 +28,10 @@ export async function checkReconnection(cluster: Cluster): Promise<void> {
   await using direct = cluster.connect('direct');
   await using balanced = cluster.connect('balanced', { nodes: [BALANCER] });
 
-  /** Checks that calls succeed. It uses puts, because a client does not repeat them. */
+  /**
+   * Waits RECOVERY_MS, then checks that the nodes reach each other and that calls succeed. It uses puts, because a
+   * client does not retry them.
+   */
   const expectWorking = async (after: string, reachable = nodeIds): Promise<void> => {
     const violated = (what: string): void =>
       world.violated('I28', `${RECOVERY_MS} ms after ${after}, ${what}`);

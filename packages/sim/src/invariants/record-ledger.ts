@@ -1,4 +1,7 @@
-/** Every record that any disk has flushed, and when it was acknowledged. I6: no version has two records. I9: no rejected write is stored. */
+/**
+ * Tracks every record that any disk has flushed, and when it was acknowledged. Checks I6 (no version has two records)
+ * and I9 (no rejected write is stored).
+ */
 import {
   appendKey,
   compareVersions,
@@ -16,17 +19,17 @@ import type { World } from '../world/world.js';
 export interface LedgerRecord extends KeyClaim, StoredRecord {
   readonly frame: Uint8Array;
   readonly isTombstone: boolean;
-  /** All records of its key, itself included. */
+  /** All records with the same put key or append key, including this one. */
   readonly rivals: readonly LedgerRecord[];
-  /** True time of its write, as near as anybody knows. */
+  /** The best estimate of when the record was written, on a perfect clock. */
   writtenMs: number;
-  /** Virtual time. Infinity until it is acknowledged. */
+  /** When the write was acknowledged, in virtual time. Infinity until then. */
   acknowledgedMs: number;
   /** When the request that was acknowledged reached its node. */
   requestedMs: number;
 }
 
-/** No record takes longer from its timestamp to its first flush. */
+/** An upper bound on the time from a record's timestamp to its first flush. */
 const UNFLUSHED_MS_MAX = 20_000;
 
 export class RecordLedger {
@@ -41,7 +44,7 @@ export class RecordLedger {
     this.#world = world;
   }
 
-  /** A disk was asked to store the record. */
+  /** Registers a record that a disk was asked to store, and returns its ledger entry. */
   offered(partition: string, frame: Uint8Array): LedgerRecord {
     const version = frameVersion(frame);
     const name = formatVersion(version);
@@ -73,14 +76,14 @@ export class RecordLedger {
     return record;
   }
 
-  /** A disk has kept the record: it was not trimmed, fenced or superseded on arrival. */
+  /** Notes that a disk has kept the record: it was not trimmed, fenced or superseded on arrival. */
   kept(record: LedgerRecord): void {
     if (this.#kept.has(record)) return;
     this.#kept.add(record);
     this.#note(record.partition, record.frame, this.#stored);
   }
 
-  /** A node has responded that nothing was written. */
+  /** Notes that a node has rejected this write, with an error that guarantees that nothing was written. */
   rejected(partition: string, frame: Uint8Array): void {
     this.#note(partition, frame, this.#rejected);
   }
@@ -116,7 +119,10 @@ export class RecordLedger {
   }
 }
 
-/** The order of the records of one key. It repeats the rule in core, so that a bug planted there shows. */
+/**
+ * Orders the records of one key: by attempt, then by version. This duplicates the rule in core, so that a mutation
+ * planted there is detected.
+ */
 export function compareClaims(a: KeyClaim, b: KeyClaim): number {
   return a.attempt - b.attempt || compareVersions(a.version, b.version);
 }

@@ -1,12 +1,13 @@
 /**
- * Looks at the disks while nodes respond, as no client can.
+ * Checks the invariants that no client can observe, by inspecting the disks at the moment when a node responds.
  *
- *   I1   when a write is acknowledged, enough replicas have flushed it, or what replaced it
+ *   I1   when a write is acknowledged, enough replicas have flushed it or a record that supersedes it
  *   I4   when a scan with blocking repair responds, enough replicas have what it returns
  *   I5   a key never goes back to an older record, and no scan returns what was trimmed before it began
  *   I10  a coordinator gives ascending versions to the writes that reach it one after another
- *   I13  a purge removes no live record, and its watermark rises only when it is true; a replica that has lost data
- *        counts toward quorums only when it has the acknowledged records again
+ *   I13  a purge removes no live record, and the purge watermark rises only if the replica has every live record and
+ *        no deleted one below it; a replica that has lost data counts toward quorums only when it has the acknowledged
+ *        records again
  */
 
 import {
@@ -60,15 +61,17 @@ export class ReplicaMonitor {
       );
   }
 
-  /** A node that gets the partition back starts afresh. */
+  /** Forgets which records a disk held of a discarded partition, because a node that gets it back starts empty. */
   discarded(disk: Disk, partition: string): void {
     const holders = this.#holders.get(disk);
     for (const [key, record] of holders ?? []) if (record.partition === partition) holders?.delete(key);
   }
 
   /**
-   * A group of drafts reaches a node. The result takes its outcome. A group that the node forwards has no place in its
-   * order of arrival, even if it comes back from a draining coordinator.
+   * Called when a group of writes, still without versions, reaches a node. Pass the outcome to the returned function.
+   *
+   * The order of arrival (I10) is checked only with `isCoordinated`. A group that the node forwards is exempt, even if
+   * it comes back from a draining coordinator.
    */
   writing(machine: Machine, group: PackedGroup, isCoordinated: boolean): (outcome: WriteOutcome) => void {
     const { partition } = group;
@@ -110,11 +113,13 @@ export class ReplicaMonitor {
     };
   }
 
-  /** A scan reaches a node. The result takes the page that it returns. */
+  /**
+   * Called when a scan reaches a node. Pass the page that the node returns to the returned function, which checks it.
+   */
   scanning(machine: Machine, partition: string, level: Level): (frames: readonly Uint8Array[]) => void {
     const replicas = this.#replicasKnownTo(machine, partition);
     const needed = responsesNeeded(level, replicas.length);
-    // Whichever replicas it asks, one of them has trimmed this far.
+    // Whichever replicas the scan reads, at least one of them has trimmed up to `trimmedTo`.
     const watermarks = replicas.map(({ disk }) => (disk.isInSync ? disk.flushed.trimmedTo(partition) : 0));
     const trimmedTo = watermarks.sort((a, b) => a - b)[needed - 1] ?? 0;
     const { membership } = this.#cluster;
@@ -142,7 +147,9 @@ export class ReplicaMonitor {
     };
   }
 
-  /** The node counts toward the quorums of this partition. */
+  /**
+   * Checks that a node that counts toward this partition's quorums has the acknowledged live records of its lost disks.
+   */
   inSync({ id, disk, lostDisks }: Machine, partition: string): void {
     const trimmedTo = Math.max(...this.#allDisks().map(({ flushed }) => flushed.trimmedTo(partition)));
     const missing = this.#ledger
@@ -160,7 +167,7 @@ export class ReplicaMonitor {
       );
   }
 
-  /** A purge or a discard begins. The result is called when it is done. */
+  /** Called before a purge or a partition discard. Call the returned function afterwards, to check what was removed. */
   removing(disk: Disk, partition: string): () => void {
     const trimmedTo = Math.max(...this.#allDisks().map(({ flushed }) => flushed.trimmedTo(partition)));
     const live = this.#ledger.live(partition, trimmedTo);
@@ -213,7 +220,10 @@ export class ReplicaMonitor {
     );
   }
 
-  /** The nodes that have flushed a record, or have let it go for good, also on a disk that they have lost since. */
+  /**
+   * Returns the nodes that have flushed a record, or have trimmed, purged or superseded it. Disks that a node has lost
+   * since count too.
+   */
   #holdersOf(stored: StoredRecord): string[] {
     const { partition, version } = stored;
     const record = this.#ledger.find(partition, version);
@@ -231,7 +241,10 @@ export class ReplicaMonitor {
       .map(({ id }) => id);
   }
 
-  /** A node whose disk is slow may act on a later catalog entry, which so far only others have flushed. */
+  /**
+   * Returns the replica set that a node uses for a partition. If its disk is slow, the node may act on a later catalog
+   * entry that only other nodes have flushed so far.
+   */
   #replicasKnownTo(machine: Machine, partition: string): Machine[] {
     const counterOn = ({ disk }: Machine): number =>
       disk.contents.catalog.get(partition)?.version.counter ?? 0;
@@ -242,7 +255,9 @@ export class ReplicaMonitor {
     return later.find(({ length }) => length === used) ?? this.#cluster.currentReplicasOf(partition, machine);
   }
 
-  /** While a partition changes, nodes disagree on its replicas. */
+  /**
+   * Returns the smallest replica count in any node's catalog. Nodes disagree on it while a partition is being changed.
+   */
   #fewestReplicas(partition: string): number {
     return Math.min(
       ...this.#cluster.machines.map((machine) => this.#cluster.currentReplicasOf(partition, machine).length),

@@ -1,9 +1,9 @@
 /**
- * I12: retention removes a live, acknowledged record only if enough newer ones are live, or if it is old enough by true
- * time, whatever the clocks of some nodes say.
+ * Checks I12: retention removes a live, acknowledged record only if enough newer ones are live, or if it is old enough
+ * by true time, whatever the clocks of some nodes say.
  *
- * A leader decides while others write, delete and configure. So every record that was live at some time since its pass
- * began counts in its favour, and so does every setting that was current since then.
+ * The retention leader decides while clients write, delete and configure. So a trim may be justified by any record that
+ * was live, and any setting that was current, at some time since the leader's pass began.
  */
 import { compareVersions } from '@mendlog/core';
 import type { Retention } from '@mendlog/core/logs';
@@ -27,7 +27,9 @@ export class RetentionMonitor {
     this.#catalog = catalog;
   }
 
-  /** A pass begins. The result is called before each of its trims. */
+  /**
+   * Called when a retention pass begins. The returned function is called before each trim of the pass, and checks it.
+   */
   passing(leader: Disk, partition: string): (counter: number) => void {
     const { world } = this.#cluster;
     const beganMs = world.scheduler.nowMs;
@@ -58,7 +60,7 @@ export class RetentionMonitor {
     };
   }
 
-  /** After healing, all replicas have what retention was to keep. */
+  /** Checks that, after healing, all replicas have every live record that retention has not trimmed. */
   checkEnd(): void {
     const { scenario, world } = this.#cluster;
     if (scenario.simulation !== 'retention') return;
@@ -72,7 +74,7 @@ export class RetentionMonitor {
     return this.#ledger.live(partition, this.#trimmedTo.get(partition) ?? 0);
   }
 
-  /** How many keys and appends may have had a newer live record at some time since then. */
+  /** Counts the keys and appends that may have had a live record newer than this one at some time since `sinceMs`. */
   #countNewer({ partition, version }: LedgerRecord, sinceMs: number): number {
     const mayBeLive = (record: LedgerRecord): boolean =>
       !record.isTombstone &&

@@ -14,7 +14,7 @@ import type { CatalogMonitor } from './catalog-monitor.js';
 import type { LedgerRecord, RecordLedger } from './record-ledger.js';
 import { SKEW_MS_MAX } from './retention-monitor.js';
 
-/** What a block of one record may take on disk, beyond its frame. */
+/** The most disk space that a block with one record takes in addition to the record's frame. */
 const BLOCK_BYTES_MAX = 400;
 
 export class RuleMonitor {
@@ -29,7 +29,9 @@ export class RuleMonitor {
     this.#catalog = catalog;
   }
 
-  /** A pass begins. The result is called before each of its trims. */
+  /**
+   * Called when a pass over the rules begins. The returned function is called before each of its trims, and checks it.
+   */
   passing(): (partition: string, counter: number) => void {
     const { world, scenario } = this.#cluster;
     const options = new Map(
@@ -79,7 +81,7 @@ export class RuleMonitor {
     };
   }
 
-  /** After healing, all replicas have what the rules were to keep. */
+  /** Checks that, after healing, all replicas have every live record that no rule has trimmed. */
   checkEnd(): void {
     const { scenario, world } = this.#cluster;
     if (scenario.simulation !== 'rules') return;
@@ -100,7 +102,10 @@ export class RuleMonitor {
         this.#cluster.world.violated('I23', `the live key of ${recordName(record)} is trimmed`, partition);
   }
 
-  /** What a majority has removed no longer counts, whatever a replica with a full disk still holds. */
+  /**
+   * Returns the counter up to which a majority has trimmed a partition. Those records do not count toward a size limit,
+   * even if a replica with a full disk still holds them. Returns 0 if the run may lose data or change members.
+   */
   #goneTo(partition: string): number {
     if (losesData(this.#cluster.scenario) || this.#cluster.scenario.members !== undefined) return 0;
     const watermarks = this.#cluster

@@ -3,7 +3,10 @@ import { type AnyNode, type Node, parse } from 'acorn';
 import { findNodeAfter } from 'acorn-walk';
 import type { Change, Mutation } from './mutation.js';
 
-/** Returns a module without the mutation's anchor unchanged. Throws if the change does not fit the marked code. */
+/**
+ * Applies a mutation to a module's source. Returns the source unchanged if it lacks the mutation's anchor comment.
+ * Throws if the change does not fit the code after the anchor.
+ */
 export function mutated(source: string, { name, change }: Mutation): string {
   const anchor = source.search(new RegExp(`// @mutation ${name}$`, 'm'));
   if (anchor < 0) return source;

@@ -1,4 +1,7 @@
-/** Where the search for each mutation begins, so that a rare bug is found quickly. main.ts updates the file. */
+/**
+ * The seed at which the search for each mutation begins, so that a rare bug is found quickly. main.ts in this directory
+ * saves them in first-seeds.json.
+ */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { MUTATIONS } from './mutation-list.js';
 

@@ -1,4 +1,4 @@
-/** Prints and saves the first seed that finds each mutation, or each that is named. */
+/** Finds, prints and saves a seed that detects each mutation. Arguments limit this to the named mutations. */
 import { availableParallelism } from 'node:os';
 import { saveFirstSeed } from './first-seeds.js';
 import { MUTATIONS } from './mutation-list.js';

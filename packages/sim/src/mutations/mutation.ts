@@ -9,9 +9,9 @@ export type Change =
   | { readonly statement: string }
   /** The condition of an `if`. */
   | { readonly condition: string }
-  /** What is returned, or what a variable is declared with. */
+  /** The expression of a `return`, or the initializer of a variable. */
   | { readonly value: string }
-  /** Text that occurs once in it. */
+  /** A text replacement. `find` must occur exactly once in the marked code. */
   | { readonly find: string; readonly replace: string };
 
 export interface Mutation {
@@ -19,10 +19,10 @@ export interface Mutation {
   /** The bug, in a sentence. */
   readonly breaks: string;
   readonly change: Change;
-  /** Defaults to `records`. */
+  /** The simulation that detects the bug. Defaults to `records`. */
   readonly simulation?: Simulation;
-  /** A violation of any of these finds the bug. */
+  /** The IDs of the invariants whose violation counts as detecting the bug. One is enough. */
   readonly invariants: readonly string[];
-  /** The search skips the seeds whose scenarios are unlikely to show the bug. */
+  /** Whether a scenario is likely to show the bug. The search skips the seeds of other scenarios. */
   readonly needs?: (scenario: Scenario) => boolean;
 }

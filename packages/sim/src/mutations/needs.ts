@@ -9,7 +9,7 @@ export function all(...conditions: Condition[]): Condition {
   return (scenario) => conditions.every((condition) => condition(scenario));
 }
 
-/** Many faults, mostly of these kinds. */
+/** Matches scenarios with at least six faults, of all these kinds and at most one other. */
 export function faults(...kinds: FaultKind[]): Condition {
   return ({ faultKinds, faults: count }) =>
     count >= 6 && faultKinds.length <= kinds.length + 1 && kinds.every((kind) => faultKinds.includes(kind));

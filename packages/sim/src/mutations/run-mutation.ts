@@ -1,4 +1,4 @@
-/** Searches for one mutation in a process of its own. */
+/** Searches for a seed that detects one mutation, in a child process. */
 
 import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
@@ -15,7 +15,10 @@ export interface MutationRun {
   readonly violations: readonly Violation[];
 }
 
-/** Mutations apply to compiled code, also when a test imports this file from `src`. */
+/**
+ * The search script. It is always taken from `dist`, even when a test imports this file from `src`, because mutations
+ * apply to compiled code.
+ */
 const SEARCH = fileURLToPath(new URL('../../dist/mutations/search.js', import.meta.url));
 
 export async function runMutation({ name }: Mutation, runsMax = 2000): Promise<MutationRun> {

@@ -1,4 +1,7 @@
-/** All that a block store keeps on a simulated drive, with tiny thresholds that a seed has chosen. */
+/**
+ * The files and the database of a block store on a simulated drive. The store's size thresholds are tiny, and chosen by
+ * the seed.
+ */
 
 import { type MemoryStoreOptions, MendlogError } from '@mendlog/core';
 import {
@@ -19,7 +22,7 @@ import { SimFiles } from './sim-files.js';
 interface OpenOptions extends Pick<BlockStoreOptions, 'onLoss' | 'hasPeers'> {
   readonly process: SimProcess;
   readonly condition: DriveCondition;
-  /** Without it, the database does not shrink. */
+  /** Receives the ShrinkingDatabase that wraps the store's database. If omitted, the database never shrinks. */
   readonly onDatabase?: (database: ShrinkingDatabase) => void;
   readonly store: MemoryStoreOptions;
   /** Called once for each command that takes effect, however often it is replayed. */
@@ -62,7 +65,7 @@ export class BlockVolume {
       settings: this.settings,
       kernel: store.kernel,
       tagKeyOf: store.tagKeyOf,
-      // Three in four become column blocks.
+      // About three in four compressed blocks use the columnar format.
       compress: this.compresses
         ? async (blocks) => blocks.flatMap((frames) => compressBlocks([frames], frames.bytes.length % 4 > 0))
         : undefined,
@@ -80,7 +83,9 @@ export class BlockVolume {
     });
   }
 
-  /** The process has died. Its unflushed writes stay in the page cache unless the power is cut. */
+  /**
+   * Simulates the death of the store's process. Its unflushed writes stay in the page cache unless the power is cut.
+   */
   crash(isPowerCut: boolean): void {
     this.database.crash(this.#world);
     this.files.takenBytes = 0;

@@ -1,4 +1,4 @@
-/** I22: a block store holds what the commands that it has executed give in a MemoryStore. */
+/** Checks I22: a block store holds the same data as a MemoryStore (the oracle) that has executed the same commands. */
 
 import {
   allRows,
@@ -21,7 +21,7 @@ import {
 import type { BlockStore } from '@mendlog/storage/engine';
 
 export interface Comparison {
-  /** Records may then be corrupt, but never absent or different. */
+  /** Whether the block store may have corrupt records. Even then, none may be absent or different. */
   readonly mayBeCorrupt: boolean;
   /** Keys to look up in every partition. */
   readonly keys?: readonly RecordKey[];
@@ -36,7 +36,7 @@ const UNBOUNDED = Number.POSITIVE_INFINITY;
 
 type Pair = readonly [what: string, actual: unknown, expected: unknown];
 
-/** Describes the first difference. */
+/** Describes the first difference between the two stores, or returns undefined if they are equal. */
 export function differenceOfStores(
   store: BlockStore,
   oracle: MemoryStore,
@@ -141,7 +141,8 @@ function* pairsOfRecords(
       typeof state === 'string' ? undefined : state.version.counter,
     );
     if (actual === 'unknown' && mayBeCorrupt && (other ?? 0) > trimmedTo) continue;
-    // Each store forgets trimmed keys at its own time. It may then doubt a key, but not deny it.
+    // Each store forgets trimmed keys at its own pace. It may then report counter 0 for a key, meaning "possibly
+    // trimmed", but must not report a trimmed key as never used.
     if (own === 0 && (other ?? 0) <= trimmedTo) continue;
     if (other === 0 && (own ?? 0) <= trimmedTo) continue;
     yield [`the key ${textOf(keys[i])} of ${partition}`, packKeyStates([actual]), packKeyStates([expected])];

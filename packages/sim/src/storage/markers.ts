@@ -4,7 +4,7 @@ import type { BlockVolume } from './block-volume.js';
 
 export const markerOf = (number: number): string => `MARK${number}END`;
 
-/** The markers in the bytes of a file, and in the blocks of a segment file, live or dead. */
+/** Returns the markers in a file's raw bytes and, for a segment file, in its decoded blocks, whether live or dead. */
 export function markersIn(bytes: Uint8Array, name = ''): string[] {
   const blocks = name.endsWith('.segment')
     ? Array.from(findBlocks(Buffer.from(bytes)), ({ frames }) => frames.bytes)
@@ -17,7 +17,7 @@ export function markersIn(bytes: Uint8Array, name = ''): string[] {
   );
 }
 
-/** Says where one of these markers is. Undefined if none is anywhere. */
+/** Describes where one of `markers` remains on the drive, or returns undefined if none does. */
 export function residueOn(
   { files, database }: BlockVolume,
   markers: ReadonlySet<string>,

@@ -25,7 +25,10 @@ export function groupsOf({ command, frames }: DecodedCommand): PackedGroup[] {
   );
 }
 
-/** The methods of a MemoryStore take effect before they return. */
+/**
+ * Applies a block store's command to the mirror. Nothing is awaited, because the methods of a MemoryStore take effect
+ * before they return.
+ */
 export function mirrorCommand(
   { contents, flushed }: Mirror,
   decoded: DecodedCommand,

@@ -11,12 +11,13 @@ import { STORE_PARTITIONS } from './store-calls.js';
 import { damageBlock, damagedFile, damageRow, findingsOf, heal } from './store-damage.js';
 import { StoreRig } from './store-rig.js';
 
-/** What an uncompressed block adds to a frame, if it has only that one. */
+/** The bytes that an uncompressed block with a single record takes in addition to the record's frame. */
 const RECORD_OVERHEAD_BYTES = 32;
 
 export async function runStorage(world: World): Promise<void> {
   const { random, scheduler } = world;
-  // With an unknown hash, a corrupt record could lose to another of its version.
+  // A run has either version collisions or corrupt blocks. A corrupt record's hash is unknown, so it could wrongly lose
+  // to another record of the same version.
   const hasCollisions = random.chance(0.25);
   const rig = new StoreRig(world, hasCollisions);
   const often = (weight: number): number => (random.chance(0.7) ? weight : 0);
@@ -94,7 +95,9 @@ async function untilDelicate(rig: StoreRig): Promise<void> {
   }
 }
 
-/** A disk that has room for writes before and after a shrink does not refuse them in between. */
+/**
+ * Checks that a disk with space for writes before and after a database shrink does not refuse them during the shrink.
+ */
 async function shrinkOnTightDisk(rig: StoreRig): Promise<void> {
   const { world, volume } = rig;
   const refusals = (): number => world.counts['call failed: DISK_FULL'] ?? 0;
@@ -111,7 +114,7 @@ async function shrinkOnTightDisk(rig: StoreRig): Promise<void> {
   rig.check();
 }
 
-/** The store either has everything, or says that it may not. */
+/** Damages the journal, and checks that the store either still has everything or reports a possible loss. */
 async function damageJournal(rig: StoreRig): Promise<void> {
   const { random } = rig.world;
   for (let writes = random.between(1, 6); writes > 0; writes--) await rig.write();
@@ -132,7 +135,7 @@ async function damageJournal(rig: StoreRig): Promise<void> {
   if (!rig.hasReportedLoss) rig.check();
 }
 
-/** Another program fills the disk. Drops still work, and return the space of their records. */
+/** Fills the disk, as another program might. Checks that dropping partitions still works and frees their space. */
 async function reclaimSpace(rig: StoreRig): Promise<void> {
   const { world, volume, mirror, store } = rig;
   const { files, database, settings } = volume;
@@ -145,7 +148,7 @@ async function reclaimSpace(rig: StoreRig): Promise<void> {
     const liveBytes = mirror.flushed
       .partitions()
       .reduce((sum, { bytes, records }) => sum + bytes + RECORD_OVERHEAD_BYTES * records, 0);
-    // Up to half of a block may be dead, and with space to spare, some of a file.
+    // Dead records may take up half of a block and, while the disk has free space, part of a file.
     const bytesMax = liveBytes === 0 ? 0 : 2.1 * liveBytes + settings.checkpointBytes + settings.blockBytes;
     await world.eventually('I22', () =>
       files.bytes('.segment') > bytesMax

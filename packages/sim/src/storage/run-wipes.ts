@@ -1,8 +1,9 @@
 /**
- * The `wipes` simulation: one block store that removes values in every way, and is wiped while commands go on. Most wipes
- * end in a crash or a power cut, at any step.
+ * The `wipes` simulation: one block store removes values in every way, and is wiped (cleared of the bytes of removed
+ * values) while commands continue. Most wipes end in a crash or a power cut, at any step.
  *
- * I30: the store never holds both an eraser and its victim. I31: after a wipe, no file has a value that was removed before.
+ * I30: the store never holds both an erased record and its eraser. I31: after a wipe, no file has a value that was
+ * removed before.
  */
 import {
   encodeFrame,
@@ -89,7 +90,7 @@ const WEIGHTS = {
   checkpoint: 2,
 };
 
-/** Calls whose values each have a marker. */
+/** Makes random store calls. Each written value contains a unique marker, by which it can be found on the drive. */
 class MarkedCalls {
   readonly #rig: StoreRig;
   readonly #acknowledged = new Set<string>();
@@ -100,7 +101,7 @@ class MarkedCalls {
     this.#rig = rig;
   }
 
-  /** The markers that the store has had, and no longer has. */
+  /** Returns the markers of the acknowledged values that have since been removed from the store. */
   removed(): Set<string> {
     const { flushed } = this.#rig.mirror;
     const held = [

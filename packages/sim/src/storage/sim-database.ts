@@ -1,4 +1,7 @@
-/** Sorted tables with atomic commits. Lookups use binary search, so a corrupt key hides rows as it does in LMDB. */
+/**
+ * A simulated database: sorted tables with atomic commits. Lookups use binary search, so a corrupt key hides rows as it
+ * does in LMDB.
+ */
 
 import { MendlogError } from '@mendlog/core';
 import type { DatabaseFile, RowChange, StoredRow } from '@mendlog/storage/engine';
@@ -13,9 +16,9 @@ export class SimDatabase {
   readonly tables = new Map<string, StoredRow[]>();
   /** The blocks and hinted records whose rows were deleted or replaced, which stay in free pages. */
   freed: Buffer[] = [];
-  /** A failed commit that a crash may revive. */
+  /** The changes of a failed commit, which may still turn out to be on disk after a crash. */
   #inDoubt: readonly RowChange[] = [];
-  /** A copy takes all the free space of the disk, as a large one would. */
+  /** Whether the copy that a shrink makes takes all the free space of the disk, as a large one would. */
   hasLargeCopies = false;
   #copy: SimDatabase | undefined;
   /** The file that a shrink has replaced, while a crash may bring it back. */
@@ -33,7 +36,10 @@ export class SimDatabase {
     this.#apply(this.#inDoubt.length > 0 && random.chance(0.5) ? this.#inDoubt : []);
   }
 
-  /** Returns the offset of the changed byte, or undefined if the table is empty. */
+  /**
+   * Flips one bit in the key or value of a random row. Returns the offset of the changed byte, or undefined if the
+   * table is empty.
+   */
   flipBit(table: string, part: keyof StoredRow, random: Random): number | undefined {
     const rows = this.#rows(table);
     const at = random.below(rows.length);
@@ -52,7 +58,7 @@ export class SimDatabase {
         return isReplaceable();
       },
       rowCount: (table) => this.#rows(table).length,
-      // Only a copy takes space from the files.
+      // The database reports unlimited spare space: only a shrink's copy competes with the files for disk space.
       pageUse: () => ({ pageBytes: PAGE_BYTES, usedBytes: 0, spareBytes: Number.POSITIVE_INFINITY }),
       space: () => ({
         pageBytes: PAGE_BYTES,
@@ -80,7 +86,7 @@ export class SimDatabase {
         this.#replaced = undefined;
         return true;
       },
-      // For nodes, which run without a ShrinkingDatabase.
+      // Lets a wipe clear the free pages on simulated nodes, which run without a ShrinkingDatabase.
       dropFreePages: async () => {
         await delay();
         this.freed = [];

@@ -5,22 +5,22 @@ import type { SimProcess } from '../world/process.js';
 import type { Random } from '../world/random.js';
 import type { World } from '../world/world.js';
 
-/** What a fault may change at any time. */
+/** The health of a drive, which a fault may change at any time. */
 export interface DriveCondition {
-  /** What a slow drive adds to a flush, at most. */
+  /** The maximum extra latency of a flush, while the drive is slow. */
   readonly slowMsMax: number;
   readonly isFull: boolean;
   /** The share of writes that fail. */
   readonly failureRate?: number;
-  /** Takes the place of the scheduler, for a drive that can hang. */
+  /** Schedules the completion of an operation. It is used instead of the scheduler, for a drive that can hang. */
   after?(durationMs: number, complete: () => void): void;
 }
 
-/** How a process reaches the drive. */
+/** One process's access to a drive, with its random delays and failures. */
 export interface DriveAccess {
   readonly world: World;
   readonly condition: DriveCondition;
-  /** The time of half a write. It never ends if the process dies. */
+  /** Waits for half the duration of a write. Never resolves if the process dies. */
   delay(): Promise<void>;
   fails(): boolean;
 }
@@ -43,7 +43,7 @@ export function driveFailure(): MendlogError {
   return new MendlogError('DISK_FAILED', 'the disk refuses writes: nothing was written');
 }
 
-/** Returns a copy. */
+/** Returns a copy of `bytes` with one random bit flipped. */
 export function withFlippedBit(bytes: Buffer, random: Random): Buffer {
   const [copy, at] = [Buffer.from(bytes), random.below(bytes.length)];
   copy[at] = (copy[at] as number) ^ (1 << random.below(8));

@@ -6,7 +6,7 @@ import type { Random } from '../world/random.js';
 import type { World } from '../world/world.js';
 import { type DriveAccess, type DriveCondition, driveFailure } from './sim-drive.js';
 
-/** Immutable, so that a snapshot shares it. */
+/** A file's cached (`visible`) and flushed (`durable`) contents. It is immutable, so that snapshots can share it. */
 interface SimFile {
   readonly visible: Buffer;
   readonly durable: Buffer;
@@ -19,9 +19,9 @@ const NEW_FILE: SimFile = { visible: EMPTY, durable: EMPTY, isNameDurable: false
 
 export class SimFiles {
   capacityBytes = 2 ** 30;
-  /** What a copy of the database takes. */
+  /** The disk space that a shrink's copy of the database occupies. */
   takenBytes = 0;
-  /** Reads of these fail for now. */
+  /** The names of the files whose reads temporarily return nothing. */
   readonly unreadable = new Set<string>();
   readonly #files: Map<string, SimFile>;
   readonly #deleted = new Map<string, SimFile>();
@@ -52,7 +52,7 @@ export class SimFiles {
     return isFull ? 0 : Math.max(0, this.capacityBytes - this.takenBytes - this.bytes());
   }
 
-  /** Changes a file behind the store's back. Undefined deletes it. */
+  /** Changes a file without the store's knowledge. If `change` returns undefined, the file is deleted. */
   damage(name: string, change: (bytes: Buffer) => Buffer | undefined): void {
     const visible = change(this.#file(name).visible);
     if (visible === undefined) this.#files.delete(name);

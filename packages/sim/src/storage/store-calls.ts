@@ -1,4 +1,4 @@
-/** Random calls of the storage port, which collide often: on versions, keys and watermarks. */
+/** Generates random calls to a store, which often collide on versions, keys and watermarks. */
 
 import {
   appendKey,
@@ -38,7 +38,7 @@ export class StoreCalls {
   readonly #random: Random;
   readonly #oracle: MemoryStore;
   readonly #hasCollisions: boolean;
-  /** By partition and version. */
+  /** The last frame that was generated for each partition and version. */
   readonly #frames = new Map<string, Uint8Array>();
   readonly #appendIds: Uint8Array[] = [];
   #serial = 0;
@@ -78,7 +78,7 @@ export class StoreCalls {
     return { groups, hints, source: random.of(SOURCES) };
   }
 
-  /** Any call other than a write. */
+  /** Makes a random call other than a write. */
   other(store: BlockStore): Promise<unknown> {
     const random = this.#random;
     const partition = random.of(STORE_PARTITIONS);
@@ -144,7 +144,10 @@ export class StoreCalls {
     });
   }
 
-  /** Sixteen consecutive keys share a bucket. */
+  /**
+   * Returns a new append ID. Sixteen consecutive IDs share a prefix, and so one row (a bucket) of the store's key
+   * index.
+   */
   #newId(isBound: boolean): Uint8Array {
     const { length } = this.#appendIds;
     const id = Buffer.concat([Buffer.alloc(8), isBound ? this.#random.bytes(8) : Buffer.alloc(8, 0x80)]);

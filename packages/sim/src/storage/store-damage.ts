@@ -8,9 +8,9 @@ import { withFlippedBit } from './sim-drive.js';
 import type { StoreRig } from './store-rig.js';
 
 const ROW_TABLES = ['metadata', 'metadata copy', 'blocks', 'blocks copy', 'segments', 'spans', 'puts'];
-/** A small block's value starts with a copy of its key. Damage there must heal without a peer. */
+/** The length of the copy of the row key at the start of a small block's row. Damage there must heal without a peer. */
 const KEY_COPY_BYTES = 16;
-/** No random write has this source. */
+/** The record source that marks a repair from a peer. No random write uses it, so the two cannot be confused. */
 const FROM_PEER = { purgedTo: 0 };
 
 export function findingsOf(store: BlockStore): IntegrityFinding[] {
@@ -19,12 +19,16 @@ export function findingsOf(store: BlockStore): IntegrityFinding[] {
   );
 }
 
-/** Keys are corrupted only while the store is down, since only a start verifies their order. */
+/**
+ * Flips a bit in a random database row. To corrupt a key it first crashes the store, since only startup verifies the
+ * order of keys.
+ */
 export function damageRow(rig: StoreRig): void {
   const { random } = rig.world;
   const part = random.of(['key', 'value'] as const);
   if (part === 'key') rig.crash();
-  // On a full disk, trimmed blocks may be deleted early. A key that is in neither its block nor its row is lost.
+  // Spare the `appends` table if the disk may fill up. Trimmed blocks may then be deleted early, and an append key that
+  // is in neither its block nor its row is lost.
   const tables = [
     ...ROW_TABLES,
     ...(part === 'key' ? ['contents'] : []),
@@ -65,7 +69,7 @@ export function damagedFile(
   return kind === 'flipped' ? withFlippedBit(bytes, random) : bytes.subarray(0, random.below(bytes.length));
 }
 
-/** Ends all faults of the drive. Afterwards nothing on it is corrupt. */
+/** Ends all faults of the drive, then scrubs and repairs the store until nothing on it is corrupt. */
 export async function heal(rig: StoreRig): Promise<void> {
   const { world, volume, mirror } = rig;
   // Only a damaged block may need a peer.

@@ -1,4 +1,6 @@
-/** One block store on a simulated drive, beside the MemoryStore that says what it has to hold. */
+/**
+ * A test rig: one block store on a simulated drive, and a MemoryStore (the mirror) with the contents that it must have.
+ */
 
 import {
   type ApplyResult,
@@ -36,7 +38,10 @@ export class StoreRig {
   #running: { readonly store: BlockStore; readonly process: SimProcess } | undefined;
   /** The writes that have not been acknowledged, by their contents. */
   readonly #writes = new Map<string, { isRefused: boolean; result?: ApplyResult | undefined }>();
-  /** A reader that keeps its cursor through everything, and the places at which it has seen each record. */
+  /**
+   * The cursor of a tail that continues across all faults. `#tailed` holds each record that it has seen, with its
+   * arrival position.
+   */
   #cursor: ArrivalCursor | undefined;
   readonly #tailed = new Set<string>();
 
@@ -48,7 +53,7 @@ export class StoreRig {
     this.calls = new StoreCalls(world.random, this.mirror.flushed, hasCollisions);
   }
 
-  /** Opens it if necessary, which a failing drive may interrupt. */
+  /** The running store, opened first if necessary. An open that the failing drive interrupts is retried. */
   get store(): BlockStore {
     while (this.#running === undefined) {
       const process = new SimProcess(this.world, 'store');
@@ -79,7 +84,7 @@ export class StoreRig {
     this.world.trace.note('fault', event);
   }
 
-  /** Resolves to whether it was acknowledged. */
+  /** Makes a random write, and compares its result with the mirror's. Resolves to whether it was acknowledged. */
   async write(): Promise<boolean> {
     const { groups, hints, source } = this.calls.write();
     const name = textOf([groups, source]);
@@ -130,7 +135,10 @@ export class StoreRig {
     }
   }
 
-  /** Every record is where the reader has seen it, so it has skipped none and its cursors stay valid. */
+  /**
+   * Advances the tail, and checks that it has seen every record at its current arrival position, so that it has skipped
+   * none and its cursors stay valid. Returns the problem, if any.
+   */
   #checkTail(store: BlockStore): string | undefined {
     if (this.damage === 'block') return undefined;
     const placeOf = ({ partition, frame, arrival, ordinal }: TailRecord): string =>
@@ -148,7 +156,8 @@ export class StoreRig {
     const all = store.tail({ recordsMax: 2 ** 20, bytesMax: 2 ** 30 }).records.map(placeOf);
     const expected = this.mirror.flushed.partitions().reduce((sum, { records }) => sum + records, 0);
     if (all.length !== expected) return `a tail has ${all.length} of ${expected} records`;
-    // A replay that finds a record corrupt stores a duplicate that it had ignored, so that record moves.
+    // If a journal replay finds a record corrupt, it stores a duplicate that was ignored the first time. The record
+    // then has a new arrival position, so after block damage positions are not compared.
     const nameOf = (place: string): string =>
       this.mayHaveMoved ? place.slice(0, place.indexOf(' ')) : place;
     const tailed = new Set([...this.#tailed].map(nameOf));

@@ -1,7 +1,10 @@
 import { toMendlogError } from '@mendlog/core';
 import type { World } from '../world/world.js';
 
-/** Counts the outcome of an operator's call, and resolves to undefined if it fails. I8: it fails only for a fault. */
+/**
+ * Awaits a call and counts its success. Resolves to undefined if it fails. INTERNAL and BAD_REQUEST violate I8, because
+ * no injected fault explains them.
+ */
 export async function attempt<Result>(
   world: World,
   name: string,

@@ -27,7 +27,7 @@ export class ConsumersWorkload implements Workload {
   readonly #processes = new Map<number, Process>();
   /** The keys of LISTED whose put was acknowledged. */
   readonly #existing = new Set<string>();
-  /** When the partition began to wait. Tombstones from before then may have been purged. */
+  /** When the partition was configured to wait for the consumer. Tombstones from before then may have been purged. */
   #heldSinceMs = Number.POSITIVE_INFINITY;
   #appended = 0;
 
@@ -113,7 +113,10 @@ export class ConsumersWorkload implements Workload {
       });
   }
 
-  /** Such a record may be on only one replica, and not on the consumer's. It would be lost with that disk. */
+  /**
+   * Appends at consistency ONE, so the record may be on only one replica, and not the one that the consumer reads.
+   * Skipped in runs that lose data, where the record could be lost with that disk.
+   */
   async #appendAtOne(): Promise<void> {
     const { recorder, cluster } = this.#context;
     if (losesData(cluster.scenario)) return;
@@ -136,7 +139,7 @@ export class ConsumersWorkload implements Workload {
     const existing = [...this.#existing];
     const listed: string[] = [];
     const { outcome } = await recorder.attempt('scan', async () => {
-      // Pages of two keys.
+      // List the keys in pages of two, until a page is empty.
       for (let count = -1; count < listed.length; ) {
         count = listed.length;
         for await (const { key } of this.#operator

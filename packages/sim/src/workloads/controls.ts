@@ -1,6 +1,7 @@
 /**
- * An operator who pauses and cancels repair jobs, preferably running ones. Between steps and after the last, they
- * resume what health shows as paused. So a pause that health hides keeps the replicas from converging.
+ * An operator who pauses and cancels repair jobs, preferably running ones. Between steps and after the last, the
+ * operator resumes whatever the health report shows as paused. So a pause that the report omits is detected: it keeps
+ * the replicas from converging.
  */
 import type { Client } from '@mendlog/client';
 import { toMendlogError } from '@mendlog/core';
@@ -14,7 +15,7 @@ export class ControlsWorkload implements Workload {
   readonly #client: Client;
   #isActing = false;
   #isClosed = false;
-  /** Calls to resume that are in flight or have failed, and so may arrive at any time. */
+  /** The number of resume calls that are in flight or have failed, and so may still take effect at any time. */
   #resumesInDoubt = 0;
 
   constructor({ cluster }: WorkloadContext) {

@@ -1,8 +1,9 @@
 /**
- * Clients that append, erase and read, and send late attempts of what they have erased.
+ * Clients that append, erase and read, and send late retries of appends that they have erased.
  *
- * I30: no quorum read that begins after an acknowledged erase returns the record, and no store holds it beside its eraser.
- * Every other acknowledged record stays, and reaches a tail. I31: after a wipe, no node's drive has an erased value.
+ * I30: no quorum read that begins after an acknowledged erase returns the record, and no store holds it together with
+ * its eraser (the record that replaces it). Every other acknowledged record stays, and reaches a tail. I31: after a
+ * wipe, no node's drive has an erased value.
  */
 import { type Client, textCodec } from '@mendlog/client';
 import { poolOf } from '@mendlog/client/internal';
@@ -56,7 +57,9 @@ class ErasingCalls {
     else await this.read(client);
   }
 
-  /** Resolves to whether the read has succeeded. */
+  /**
+   * Reads the partition at QUORUM, and checks it against the erasures so far. Resolves to whether the read succeeded.
+   */
   async read(client: Client): Promise<boolean> {
     const { world, members } = this.#cluster;
     const before = this.#records.map((record) => ({ record, wasErased: record.state === 'erased' }));
@@ -89,7 +92,10 @@ class ErasingCalls {
     }
   }
 
-  /** Checks the tail. Then a replica misses an erasure, and wipes begin before it has healed. */
+  /**
+   * Checks that the tail has delivered every live record. Then erases records while one replica is down, and starts
+   * wipes before that replica has been repaired.
+   */
   async finish(client: Client): Promise<void> {
     const cluster = this.#cluster;
     const { world } = cluster;
@@ -116,7 +122,10 @@ class ErasingCalls {
     });
   }
 
-  /** Resolves to why the wipe has not completed. */
+  /**
+   * Wipes the cluster, and checks that no erased value is left on a drive. Resolves to the error text if the wipe
+   * fails.
+   */
   async #wipe(client: Client): Promise<string | undefined> {
     const { world, members } = this.#cluster;
     const failure = await client.cluster.wipe({ waitMs: 1000 }).then(() => undefined, String);

@@ -1,9 +1,11 @@
 /**
- * Three workers that share more partitions than they have slots, some of which always fail.
+ * Three workers that consume more partitions than they can handle at once (their slots). The handler always fails on
+ * some of the partitions.
  *
  * I29: no worker exceeds its concurrency, and every acknowledged record of the other partitions is handled. On the
- * healed cluster, replacing the workers and stopping a node in the middle of a backlog repeats nothing, a late
- * record is swept up, a record is tried no more than `attemptsMax` times, and no slot stays unused while work waits.
+ * healed cluster, replacing the workers and stopping a node in the middle of a backlog repeats nothing, the periodic
+ * sweep finds a late record, a record is tried no more than `attemptsMax` times, and no slot stays unused while work
+ * waits.
  */
 import type { Client, ConsumePatternOptions } from '@mendlog/client';
 import { encodeFrame, ORIGIN_LOWEST, packItems, toMendlogError } from '@mendlog/core';
@@ -12,7 +14,9 @@ import type { Workload, WorkloadContext } from './workload.js';
 const WORKERS = [1, 2, 3];
 const CONCURRENCY = 2;
 const TENANTS = 8;
-/** Two sweeps. */
+/**
+ * The deadline for handling a record: long enough for two of a worker's periodic sweeps over partitions without lag.
+ */
 const CATCH_UP_MS = 130_000;
 const BACKLOG = 40;
 const ATTEMPTS_MAX = 3;
@@ -27,7 +31,7 @@ export class GroupsWorkload implements Workload {
   readonly #context: WorkloadContext;
   readonly #operator: Client;
   readonly #workers = new Map<number, Worker>();
-  /** Records as `PARTITION/VERSION`. */
+  /** The acknowledged records, as `PARTITION/VERSION`. */
   #acknowledged: string[] = [];
   readonly #handled: string[] = [];
   /** Partitions with a failed drop, which may still take effect. */
@@ -77,7 +81,7 @@ export class GroupsWorkload implements Workload {
     await this.#operator.close();
   }
 
-  /** Two failing partitions take turns in one slot. */
+  /** Checks that `attemptsMax` holds while two failing partitions alternate in a worker's only slot. */
   async #checkAttempts(): Promise<void> {
     const { world } = this.#context.cluster;
     let [attempts, isDone] = [0, false];
@@ -97,7 +101,10 @@ export class GroupsWorkload implements Workload {
     await world.eventually('I29', () => (isDone ? undefined : 'failing records are not set aside'));
   }
 
-  /** Two workers start together, and may choose the same partition. */
+  /**
+   * Checks that two workers with one slot each both get work, although they start together and may pick the same
+   * partition.
+   */
   async #checkSlots(): Promise<void> {
     const { world } = this.#context.cluster;
     let busy = 0;
@@ -115,7 +122,10 @@ export class GroupsWorkload implements Workload {
     await world.eventually('I29', () => (busy >= 2 ? undefined : 'a partition gets no turn'));
   }
 
-  /** A record arrives below the position of a partition that no worker holds, so its lag stays zero. */
+  /**
+   * Checks that the periodic sweep finds a late record. The record arrives below the consumer's position in a partition
+   * that no worker holds, so the partition's lag stays zero.
+   */
   async #checkSweep(): Promise<void> {
     const { world, machines } = this.#context.cluster;
     const handled: string[] = [];

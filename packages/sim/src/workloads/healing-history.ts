@@ -1,8 +1,8 @@
 /**
  * An operator who reads the healing history.
  *
- * I26: it counts no more deliveries than a node's stores have gained. After healing, every incident ends, and each
- * node's entries are copied and within their bound.
+ * I26: the history counts no more repaired records for a node than were added to its stores. After healing, every
+ * incident ends, and each node's entries have copies on other nodes and number at most HISTORY_ENTRIES_MAX.
  */
 import type { Client } from '@mendlog/client';
 import { HISTORY_ENTRIES_MAX, type HistoryEntry, totalOf } from '@mendlog/core/repair';
@@ -49,7 +49,7 @@ export class HealingHistoryWorkload implements Workload {
     return this.#client.close();
   }
 
-  /** A run is too short to reach the bound, so one node gets a long past. */
+  /** Fills one node's history with old entries, because a run is too short to reach HISTORY_ENTRIES_MAX by itself. */
   #overfill(): void {
     const { world, machines } = this.#cluster;
     const { id, node } = world.random.of(machines);
@@ -59,7 +59,10 @@ export class HealingHistoryWorkload implements Workload {
     world.count('history overfilled');
   }
 
-  /** Checks the counts, and returns what has not settled yet. */
+  /**
+   * Reads the history and checks its counts of repaired records. Describes an open incident, a warning or a failed
+   * read, if there is one.
+   */
   async #read(): Promise<string | undefined> {
     const { world } = this.#cluster;
     const history = await attempt(world, 'history', this.#client.cluster.history({ limit: 100 }));
@@ -91,7 +94,7 @@ export class HealingHistoryWorkload implements Workload {
   #problemOn(machine: Machine): string | undefined {
     const entries = entriesOn(machine);
     if (entries.length > HISTORY_ENTRIES_MAX) return `${machine.id} keeps ${entries.length} entries`;
-    // Each node evicts by itself.
+    // In a full history each node evicts entries independently, so copies may be missing.
     if (this.#isOverfilled) return undefined;
     const others = this.#cluster.othersThan(machine).map(entriesOn);
     const copiesOf = ({ id, revision }: HistoryEntry): number =>

@@ -12,7 +12,7 @@ import { versionOf } from './recorder.js';
 import type { Workload, WorkloadContext } from './workload.js';
 
 const KEYED_PARTITION = 'keyed-1';
-/** All clients move on to a new key so often. */
+/** The interval at which all clients move on to a new idempotency key. */
 const KEY_MS = 150;
 
 interface Response {
@@ -58,7 +58,9 @@ class KeyedCalls {
     await this.#append(client, key, leaving.signal);
   }
 
-  /** No key may be stuck. */
+  /**
+   * Repeats an append with every key used so far, to check that none is stuck. Resolves to whether each got a version.
+   */
   async repeatAll(client: Client): Promise<boolean> {
     for (const key of this.#responses.keys()) {
       if (!this.#repeated.has(key) && !(await this.#append(client, key))) return false;
@@ -86,7 +88,9 @@ class KeyedCalls {
     }
   }
 
-  /** Resolves to whether the response has a version. */
+  /**
+   * Appends with an idempotency key. Resolves to true on success or on IDEMPOTENCY_CONFLICT, which both name a version.
+   */
   async #append(client: Client, key: string, signal?: AbortSignal): Promise<boolean> {
     const { world } = this.#cluster;
     const value = `${key}=${world.random.chance(0.9) ? 'a' : 'b'}`;

@@ -1,4 +1,4 @@
-/** An operator who adds, removes and replaces nodes, changes the replication factor, and often loses patience. */
+/** An operator who adds, removes and replaces nodes, changes the replication factor, and often aborts a change. */
 import type { Client, MembershipOptions } from '@mendlog/client';
 import { type ErrorCode, toMendlogError } from '@mendlog/core';
 import type { MembershipRequest } from '@mendlog/node';
@@ -6,7 +6,9 @@ import type { Machine } from '../cluster/machine.js';
 import type { MemberChanges } from '../scenario.js';
 import type { Workload, WorkloadContext } from './workload.js';
 
-/** The operator's view is often outdated, and faults interrupt the commands. */
+/**
+ * The errors that a membership command may return, since the operator's view is often outdated and faults interrupt it.
+ */
 const EXPECTED: ReadonlySet<ErrorCode> = new Set([
   'BAD_REQUEST',
   'CONNECTION_LOST',
@@ -25,7 +27,7 @@ export class MembersWorkload implements Workload {
   readonly #changes: MemberChanges;
   readonly #client: Client;
 
-  /** Two operators compete, each through nodes of its own choice. */
+  /** Creates operator `number`. A run has two, which compete, each through a client of its own. */
   constructor(number: number, changes: MemberChanges, context: WorkloadContext) {
     this.#context = context;
     this.#changes = changes;
@@ -74,7 +76,7 @@ export class MembersWorkload implements Workload {
     return this.#client.close();
   }
 
-  /** Requests from one member to another arrive late, often after their epoch has ended. */
+  /** Briefly cuts the connections from one member to another, so that requests arrive late, often after their epoch. */
   async #holdUp(): Promise<void> {
     const { members, network, world } = this.#context.cluster;
     const restore = network.cut([`${world.random.of(members).id}=>${world.random.of(members).id}`]);
@@ -82,7 +84,7 @@ export class MembersWorkload implements Workload {
     restore();
   }
 
-  /** Another member proposes a rival epoch at about the same time. */
+  /** Makes a random member propose a competing membership change at about the same time. */
   #compete(change: MembershipRequest): void {
     const { members, world } = this.#context.cluster;
     const { node, process } = world.random.of(members);
@@ -92,13 +94,13 @@ export class MembersWorkload implements Workload {
     );
   }
 
-  /** A lost node stays down until the change has ended, and then tries to come back. */
+  /** Runs a membership change. The `lost` node stays down until the change has ended, and then tries to come back. */
   async #change(change: MembershipOptions, lost: Machine | undefined): Promise<void> {
     const { cluster } = this.#context;
     if (lost !== undefined && cluster.machines.some(({ isHeldDown }) => isHeldDown)) return;
     lost?.holdDown();
     if (lost !== undefined) await cluster.world.scheduler.sleep(cluster.world.random.below(500));
-    // A move must not depend on other repairs, which would hide what it misses.
+    // Pause anti-entropy in some runs, because it would hide any records that the membership change fails to copy.
     const { simulation, healing } = cluster.scenario;
     const pauses =
       simulation === 'records' && healing === 'anti-entropy alone' && this.#changes.factorMin === 1;

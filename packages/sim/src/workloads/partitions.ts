@@ -10,7 +10,7 @@ import type { LedgerRecord } from '../invariants/record-ledger.js';
 import { losesData } from '../scenario.js';
 import type { Workload, WorkloadContext } from './workload.js';
 
-/** Each client has a range of its own. */
+/** The size of each client's range of `maxRecords` values, which keeps the settings of different clients distinct. */
 const VALUES_PER_CLIENT = 100_000;
 
 export class PartitionsWorkload implements Workload {
@@ -70,7 +70,7 @@ export class PartitionsWorkload implements Workload {
     return { retention: { maxRecords: VALUES_PER_CLIENT * this.#number + this.#values++ } };
   }
 
-  /** Half of the records have a key, which no other record has. */
+  /** Writes a record: half the time an append, otherwise a put with a unique key. Resolves to whether it succeeded. */
   async #write(partition: Partition<string>): Promise<boolean> {
     const { recorder, cluster } = this.#context;
     const value = `${this.#number}.${this.#values++}`;

@@ -1,4 +1,7 @@
-/** An operator who reads the verified times, and in some runs verifies. I26: after healing, all times advance unaided. */
+/**
+ * An operator who reads the times at which replicas were verified equal, and in some runs requests verifications. I26:
+ * after healing, all those times advance without a request.
+ */
 import type { Client } from '@mendlog/client';
 import type { Cluster } from '../cluster/cluster.js';
 import { ProofMonitor } from '../invariants/proof-monitor.js';

@@ -8,7 +8,7 @@ import { kindOfPartition, type PartitionKind } from '../scenario.js';
 import type { World } from '../world/world.js';
 
 export interface Call extends Pick<Operation, 'client' | 'op' | 'partition' | 'key' | 'value'> {
-  /** The client may send it again until it is acknowledged. */
+  /** Whether the client may retry the write until it is acknowledged. */
   readonly isRetried?: boolean;
 }
 
@@ -32,7 +32,7 @@ export class Recorder {
     this.#world = world;
   }
 
-  /** Never rejects. */
+  /** Performs a call and adds it, with its timing and outcome, to the history. Never rejects. */
   async record(call: Call, perform: () => Promise<Result>): Promise<Operation> {
     const { client, op, partition, key, value, isRetried = false } = call;
     const kind = kindOfPartition(partition);
@@ -79,14 +79,17 @@ export class Recorder {
       const outcome = outcomeOf(kind, code);
       this.#world.count(`${kind} ${outcome}`);
       if (!isExpected(kind, code)) this.#world.violated('I8', `a ${kind} fails with ${code}: ${message}`);
-      // Calls that fail at once would otherwise make up most of a run.
+      // Back off, or calls that fail immediately would make up most of a run.
       if (outcome === 'fail' || kind === 'change')
         await this.#world.scheduler.sleep(this.#world.random.below(BACKOFF_MS_MAX));
       return { outcome };
     }
   }
 
-  /** Virtual time stands still during an event, but each step within it gets an instant of its own. */
+  /**
+   * Returns a strictly increasing timestamp in nanoseconds. Virtual time stands still during an event, so this gives
+   * each step within the event a distinct time.
+   */
   instantNs(): number {
     this.#lastNs = Math.max(this.#world.scheduler.nowUs * 1000, this.#lastNs + 1);
     return this.#lastNs;

@@ -12,7 +12,9 @@ export class RecordsWorkload implements Workload {
   readonly #number: number;
   readonly #context: WorkloadContext;
   readonly #client: Client;
-  /** Readers do not wait for writes, so they see states that writers miss. */
+  /**
+   * Whether this client mostly reads. It then seldom waits for a write, and so sees states that writing clients miss.
+   */
   readonly #isReader: boolean;
   #values = 0;
   #lastCounter = 1;
@@ -115,7 +117,7 @@ export class RecordsWorkload implements Workload {
     return this.#record(call, (value) => partition.append(value, options));
   }
 
-  /** Resolves with whether it succeeded. */
+  /** Scans a partition and, if it is strict, checks the result. Resolves with whether the scan succeeded. */
   async #scan(partition: Partition<string>): Promise<boolean> {
     const { recorder, cluster, monitors } = this.#context;
     const { partialPages } = monitors;
@@ -152,7 +154,7 @@ export class RecordsWorkload implements Workload {
     );
   }
 
-  /** Values are unique, so a value identifies its write. */
+  /** Performs and records a call. Each put and append gets a unique value, by which the checkers identify it. */
   async #record(
     call: Omit<Call, 'client' | 'value'>,
     perform: (value: string) => Promise<{ version: string } | undefined>,
@@ -199,7 +201,7 @@ export class RecordsWorkload implements Workload {
       return world.random.chance(0.85)
         ? undefined
         : world.random.of(['ALL', { r: majority, w: all }, { r: all, w: majority }] as const);
-    // What only one replica has acknowledged is lost with its disk.
+    // ONE is left out if disks may be lost, because a write that only one replica has is lost with its disk.
     return world.random.of<Level>([
       'QUORUM',
       ...(all > 1 ? (['TWO'] as const) : []),

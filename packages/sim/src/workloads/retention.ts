@@ -1,13 +1,13 @@
 /** An operator who changes the retention of partitions now and then. */
 import type { Workload, WorkloadContext } from './workload.js';
 
-/** Some records get as old as the first age in a run, and none as old as the second. */
+/** The choices for `maxAgeMs`. Some records reach the first age during a run, and none reaches the second. */
 const AGES_MS = [3000, 3_600_000] as const;
 
 export function retentionWorkload({ cluster, recorder }: WorkloadContext): Workload {
   const { random, scheduler } = cluster.world;
   const client = cluster.connect('operator');
-  // It is never reached, and makes each setting unique.
+  // This limit is never reached. Incrementing it makes each setting unique.
   let maxBytes = 1_000_000_000;
   return {
     async step() {

@@ -1,7 +1,7 @@
 /** An operator who sets and removes retention rules, and exempts partitions from them. */
 import type { Workload, WorkloadContext } from './workload.js';
 
-/** A partition that gets no puts, so nothing holds a rule back. */
+/** A partition that gets no puts, so that no live key keeps a rule from trimming it. */
 export const LOG_PARTITION = 'kept-1';
 const TRIM_MS_MAX = 20_000;
 const PATTERNS = ['*', 'kept*', 'kept*', LOG_PARTITION] as const;
@@ -10,7 +10,7 @@ export function rulesWorkload({ cluster, recorder }: WorkloadContext): Workload 
   const { world, scenario } = cluster;
   const { random, scheduler } = world;
   const client = cluster.connect('operator');
-  // It makes each setting unique.
+  // A counter that is mixed into the settings, to make each one unique.
   let changes = 0;
   const limits = () => ({
     maxAgeMs: random.of([300, 300, 3000, 3_600_000, 3_600_000]) + changes++,
@@ -19,7 +19,9 @@ export function rulesWorkload({ cluster, recorder }: WorkloadContext): Workload 
   const operations = {
     set: () => client.retention.set(random.of(PATTERNS), limits()),
     remove: () => client.retention.remove(random.of(PATTERNS)),
-    /** A leader that misses the second change has records to trim by the first. */
+    /**
+     * Sets a tiny age limit, then a large one. A leader that misses the second change would wrongly trim by the first.
+     */
     async relax() {
       await client.retention.set(LOG_PARTITION, { maxAgeMs: ++changes });
       await scheduler.sleep(random.below(1000));
@@ -41,7 +43,10 @@ export function rulesWorkload({ cluster, recorder }: WorkloadContext): Workload 
       );
       await scheduler.sleep(random.below(800));
     },
-    /** I16: on a healed cluster, a rule does trim. It may take another attempt, since a change that timed out can still arrive. */
+    /**
+     * Checks that a rule does trim on a healed cluster (I16). This may take another attempt, since an earlier change
+     * that timed out can still take effect.
+     */
     async read() {
       const { outcome } = await recorder.attempt('change', async () => {
         await client.partition(LOG_PARTITION).append(`last ${changes++}`);

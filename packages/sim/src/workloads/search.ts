@@ -9,7 +9,7 @@ import { kindOfPartition } from '../scenario.js';
 import { versionOf } from './recorder.js';
 import type { Workload, WorkloadContext } from './workload.js';
 
-/** Each query with a predicate that does not use the matcher. */
+/** The test queries, each with an equivalent predicate that does not depend on the production matcher. */
 const QUERIES: readonly (readonly [query: string, matches: (value: string) => boolean])[] = [
   ['', () => true],
   ['level:error', (value) => value.includes('"error"')],
@@ -29,7 +29,7 @@ export class SearchWorkload implements Workload {
   readonly #number: number;
   readonly #context: WorkloadContext;
   readonly #client: Client;
-  /** The partitions that clients write with majorities only. */
+  /** The partitions to search: those that clients write only with majority quorums. */
   readonly #partitions: readonly string[];
   #values = 0;
 
@@ -130,7 +130,9 @@ export class SearchWorkload implements Workload {
     return true;
   }
 
-  /** Grouping by version shows which records the merged partial results have counted. */
+  /**
+   * Runs and checks a `stats` query. It groups by version, to reveal which records the merged partial results counted.
+   */
   async #query(): Promise<boolean> {
     const { cluster, recorder, monitors } = this.#context;
     const search = this.#begin();
@@ -206,7 +208,7 @@ function problemOf(search: Search, { hit, record, previous }: Returned): string 
   return previous === undefined || isBefore(previous, hit) ? undefined : 'out of order, from';
 }
 
-/** The order of hits. It repeats the rule in core, so that a bug planted there shows. */
+/** Whether hit `a` sorts before `b`. This duplicates the rule in core, so that a mutation planted there is detected. */
 function isBefore(a: SearchHit<string>, b: SearchHit<string>): boolean {
   if (a.eventTimeMs !== b.eventTimeMs) return a.eventTimeMs > b.eventTimeMs;
   if (a.partition !== b.partition) return a.partition < b.partition;

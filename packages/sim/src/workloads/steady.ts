@@ -1,4 +1,7 @@
-/** Timed appends, puts, gets and scans at QUORUM. They do not wait for each other, so a stall does not lower the load. */
+/**
+ * A client that makes appends, puts, gets and scans at QUORUM, and times them. The calls do not wait for each other, so
+ * a stall does not lower the load.
+ */
 import { type Client, type Partition, textCodec } from '@mendlog/client';
 import { formatVersion, toMendlogError } from '@mendlog/core';
 import type { TimedCall } from '../checkers/progress.js';
@@ -45,7 +48,9 @@ export class SteadyWorkload implements Workload {
     await world.scheduler.sleep(world.random.unit() * scenario.thinkMsMax);
   }
 
-  /** The calls in flight have to end first, so that the history is complete. */
+  /**
+   * Tries an append. Resolves with false while earlier calls are in flight, so that the history is complete afterwards.
+   */
   async write(): Promise<boolean> {
     return this.calls.every(({ endMs }) => Number.isFinite(endMs)) && (await this.#call('append'));
   }
@@ -58,7 +63,7 @@ export class SteadyWorkload implements Workload {
     return this.#client.close();
   }
 
-  /** Resolves with whether it succeeded. */
+  /** Makes one call and records its timing. Resolves with whether it succeeded. */
   async #call(op: TimedCall['op']): Promise<boolean> {
     const { cluster, recorder } = this.#context;
     const { random, scheduler } = cluster.world;
@@ -105,7 +110,10 @@ export class SteadyWorkload implements Workload {
     return outcome === 'ok';
   }
 
-  /** The recorder pauses after a failure, which must not count. */
+  /**
+   * Notes a call's end time and error as soon as it settles, so that the recorder's backoff after a failure is not
+   * timed.
+   */
   async #timed<Result>(call: TimedCall, result: Promise<Result>): Promise<Result> {
     try {
       return await result;
@@ -118,7 +126,7 @@ export class SteadyWorkload implements Workload {
     }
   }
 
-  /** Only the latest records, so that scans cost the same throughout a run and fit a slow link. */
+  /** Scans and checks only the latest records, so that scans cost the same throughout a run and fit a slow link. */
   async #scan(partition: Partition<string>): Promise<void> {
     const { recorder, monitors, cluster } = this.#context;
     const { partialPages } = monitors;

@@ -29,7 +29,9 @@ export class TailWorkload implements Workload {
     await scheduler.sleep(random.below(4000));
   }
 
-  /** The appends that it still waits for. */
+  /**
+   * Returns the values of the acknowledged appends that the tail has yet to deliver. Restarts the tail if it has ended.
+   */
   missing(): string[] {
     if (this.#running === undefined) this.#restart();
     return this.#context.recorder.histories.strict

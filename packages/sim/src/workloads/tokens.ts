@@ -18,14 +18,14 @@ interface Holder {
   readonly id: string;
   readonly token: string;
   readonly client: Client;
-  /** Undefined while a revocation has an unknown outcome. */
+  /** Whether the token is revoked. Undefined while a revocation has an unknown outcome. */
   isRevoked: boolean | undefined;
   revocation?: Revocation;
 }
 
 interface Revocation {
   readonly acknowledgedMs: number;
-  /** The processes that were running on the nodes that had not confirmed it. */
+  /** The processes that were running on the nodes that had not confirmed the revocation. */
   readonly unconfirmed: ReadonlySet<SimProcess | undefined>;
 }
 
@@ -54,7 +54,10 @@ export class TokensWorkload implements Workload {
     else if (this.#holders.length < HOLDERS_MAX) await this.#create(this.#endMs);
   }
 
-  /** Random faults rarely hide a revocation from a node for long, or restart that node meanwhile. */
+  /**
+   * Revokes a token while one node is isolated, and may restart that node meanwhile. Random faults rarely do either for
+   * long enough.
+   */
   async epilogue(): Promise<void> {
     const { cluster } = this.#context;
     const { random, scheduler } = cluster.world;
@@ -94,7 +97,9 @@ export class TokensWorkload implements Workload {
     );
   }
 
-  /** Every node is probed with the new token until `endMs`. */
+  /**
+   * Creates a token, and keeps calling every node with it until `endMs`. Resolves to undefined if the creation fails.
+   */
   async #create(endMs: number): Promise<Holder | undefined> {
     const { cluster, recorder } = this.#context;
     const { result } = await recorder.attempt('change', () =>

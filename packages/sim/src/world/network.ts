@@ -1,4 +1,4 @@
-/** The network port of all processes: who listens where, which links are cut, and how long messages take. */
+/** The simulated network of all processes: who listens where, which links are cut, and how long messages take. */
 import { createHash } from 'node:crypto';
 import { inspect } from 'node:util';
 import { MendlogError } from '@mendlog/core';
@@ -27,7 +27,10 @@ export interface Latency {
   readonly lateMsMax: number;
 }
 
-/** `a>b` drops all packets from a to b. `a=>b` drops those of the connections that a has opened to b. */
+/**
+ * A path between two hosts that a fault can affect. `a>b` means all packets from a to b. `a=>b` means the packets, in
+ * both directions, of the connections that a has opened to b.
+ */
 export type Link = `${string}>${string}`;
 
 export interface SentMessage {
@@ -42,13 +45,13 @@ const HANDSHAKE_TIMEOUT_MS = 2000;
 const TRACED_CHARACTERS_MAX = 1200;
 
 export class Network {
-  /** By host. */
+  /** The listening server of each host. */
   readonly listeners = new Map<string, Listener>();
-  /** Sees each message that is sent. */
+  /** If set, called with each message that is sent. */
   tap: ((message: SentMessage) => void) | undefined;
   readonly #world: World;
   readonly #hostOfUrl: (url: string) => string;
-  /** A link appears once for each fault that cuts it. */
+  /** The links that are cut. A link appears once for each fault that cuts it. */
   readonly #cuts: Link[] = [];
   readonly #refusals: Link[] = [];
   readonly #redirects: { readonly connections: readonly Link[]; readonly host: string }[] = [];
@@ -73,7 +76,7 @@ export class Network {
     return { runtime: process, dial: (target, events) => this.#dial(process, target, events) };
   }
 
-  /** Returns a function that restores the links. */
+  /** Drops all packets on these links. Returns a function that restores them. */
   cut(links: readonly Link[]): () => void {
     this.#world.trace.note('fault', `cut ${links.join(' ')}`);
     this.#cuts.push(...links);
@@ -97,7 +100,9 @@ export class Network {
     for (const socket of this.#socketsOf(connections)) socket.terminate();
   }
 
-  /** Drops the packets of these connections' present sockets, while new ones work. Returns a function that ends it. */
+  /**
+   * Drops the packets of these connections' existing sockets, while new sockets work. Returns a function that ends it.
+   */
   stall(connections: readonly Link[]): () => void {
     this.#world.trace.note('fault', `stall ${connections.join(' ')}`);
     const sockets = this.#socketsOf(connections);
@@ -107,7 +112,7 @@ export class Network {
     };
   }
 
-  /** Leads these connections' new sockets to another host, as a stale name does. Returns a function that ends it. */
+  /** Redirects these connections' new sockets to `host`, as a stale DNS name does. Returns a function that ends it. */
   redirect(connections: readonly Link[], host: string): () => void {
     this.#world.trace.note('fault', `redirect ${connections.join(' ')} to ${host}`);
     const redirect = { connections, host };
@@ -130,7 +135,7 @@ export class Network {
     };
   }
 
-  /** Returns a function that undoes it. */
+  /** Overrides the latency of the whole network. Returns a function that undoes it. */
   degrade(latency: Partial<Latency>): () => void {
     this.#degradations.push(latency);
     this.#latency = { ...this.#latency, ...latency };

@@ -1,4 +1,7 @@
-/** A simulated process: the ports for time and randomness, and an event loop that can be paused or killed. */
+/**
+ * A simulated process: a `Runtime` with virtual time, seeded randomness, and an event loop that can be paused or
+ * killed.
+ */
 import type { Runtime, Timer } from '@mendlog/transport/runtime';
 import type { ScheduledEvent } from './scheduler.js';
 import type { World } from './world.js';
@@ -22,12 +25,12 @@ class VirtualTimer implements Timer {
 }
 
 export class SimProcess implements Runtime {
-  /** The machine that it runs on. */
+  /** The name of the machine that the process runs on. */
   readonly host: string;
   readonly #world: World;
   readonly #clock: ClockError;
   readonly #startedUs: number;
-  /** What became due while the process was paused. */
+  /** The callbacks that became due while the process was paused. */
   readonly #backlog: (() => void)[] = [];
   readonly #exitListeners = new Set<() => void>();
   #iterationEndsUs = 0;
@@ -54,12 +57,15 @@ export class SimProcess implements Runtime {
     else if (this.#state !== 'exited') this.#backlog.push(callback);
   }
 
-  /** SIGSTOP. */
+  /** Pauses the process, like SIGSTOP. */
   suspend(): void {
     if (this.isRunning) this.#state = 'paused';
   }
 
-  /** SIGCONT. Each callback of the backlog gets an event of its own, so that its microtasks run before the next. */
+  /**
+   * Resumes the process, like SIGCONT. Each callback of the backlog gets an event of its own, so that its microtasks
+   * run before the next.
+   */
   resume(): void {
     if (this.#state === 'paused') this.#state = 'running';
     if (!this.isRunning || this.#backlog.length === 0) return;
@@ -74,7 +80,7 @@ export class SimProcess implements Runtime {
     for (const listener of this.#exitListeners) listener();
   }
 
-  /** Returns a function that removes the listener. */
+  /** Calls `listener` when the process exits. Returns a function that removes the listener. */
   onExit(listener: () => void): () => void {
     this.#exitListeners.add(listener);
     return () => void this.#exitListeners.delete(listener);
@@ -112,7 +118,10 @@ export class SimProcess implements Runtime {
     this.clearTimeout(timer);
   }
 
-  /** An iteration lasts a random time, so other events may come before its immediates. */
+  /**
+   * Runs a callback at the end of the current event-loop iteration. An iteration lasts a random time, so other events
+   * may come first.
+   */
   setImmediate(callback: () => void): void {
     const { scheduler, random } = this.#world;
     if (this.#iterationEndsUs <= scheduler.nowUs)

@@ -16,7 +16,7 @@ export class Random {
     for (let i = 0; i < 12; i++) this.bits();
   }
 
-  /** 32 bits, as a number from 0. */
+  /** Returns a random unsigned 32-bit integer. */
   bits(): number {
     const sum = (this.#a + this.#b + this.#count) | 0;
     this.#count = (this.#count + 1) | 0;
@@ -26,12 +26,12 @@ export class Random {
     return sum >>> 0;
   }
 
-  /** From 0 to below 1. */
+  /** Returns a number in [0, 1). */
   unit(): number {
     return this.bits() / 2 ** 32;
   }
 
-  /** A whole number from 0 to below this. */
+  /** Returns an integer in [0, bound). */
   below(bound: number): number {
     return Math.floor(this.unit() * bound);
   }

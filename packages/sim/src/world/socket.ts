@@ -14,14 +14,19 @@ export interface Route {
 
 type Deliver = (peer: SimSocket) => void;
 
-/** Counted for a message that has waited long in the kernel, where nothing can overtake it. */
+/**
+ * The event that is counted when a message waits over LONG_WAIT_MS in a socket's send buffer, where nothing can
+ * overtake it.
+ */
 export const LONG_WAIT = 'message queued for seconds';
 const LONG_WAIT_MS = 3000;
 /** The IP, TCP and WebSocket headers of a message. */
 const HEADER_BYTES = 60;
-/** What the kernel accepts before the process sees a backlog. */
+/** The size of the kernel's send buffer. The process sees only the backlog beyond it. */
 const SEND_BUFFER_BYTES = 256 * 1024;
-/** As in Linux, the pause doubles with each retransmission. So data can arrive long after a fault has ended. */
+/**
+ * The first retransmission delay. As in Linux, it doubles each time, so data can arrive long after a fault has ended.
+ */
 const RETRANSMIT_MS = 200;
 const RETRANSMIT_MS_MAX = 120_000;
 const ABNORMAL_CLOSURE = 1006;
@@ -36,7 +41,7 @@ export class SimSocket implements MessageSocket {
   readonly #process: SimProcess;
   readonly #route: Route;
   readonly #inFlight: { readonly arrivesUs: number; readonly deliver: Deliver }[] = [];
-  /** What waits for a link with a limited rate. The first is being transferred. */
+  /** The messages queued for a rate-limited link. The first is being transferred. */
   readonly #unsent: { readonly bytes: number; readonly queuedMs: number; readonly deliver: Deliver }[] = [];
   #unsentBytes = 0;
   #abandonTransfer: (() => void) | undefined;
@@ -54,7 +59,7 @@ export class SimSocket implements MessageSocket {
     return Math.max(0, this.#unsentBytes - SEND_BUFFER_BYTES);
   }
 
-  /** Nothing that it sends now would arrive promptly. */
+  /** Whether the socket is stalled or retransmitting, so that nothing sent now would arrive promptly. */
   get isHeldUp(): boolean {
     return this.stalls > 0 || this.#retransmits > 0;
   }
@@ -77,7 +82,7 @@ export class SimSocket implements MessageSocket {
     this.#closed(code, reason);
   }
 
-  /** What is on its way may still arrive, long after the sender has given up, or be lost. */
+  /** Closes the socket abruptly. Messages in flight may be lost, or still arrive long after the sender has given up. */
   terminate(): void {
     const { random } = this.#world;
     if (this.isOpen) this.#dropUnsent();

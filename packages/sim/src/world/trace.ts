@@ -19,7 +19,7 @@ export class Trace {
     this.#scheduler = scheduler;
   }
 
-  /** Check `isOn` first if the text is expensive to build. */
+  /** Adds a line if tracing is on. Check `isOn` first if the text is expensive to build. */
   note(source: string, text: string): void {
     if (!this.isOn) return;
     this.lines.push({ atMs: this.#scheduler.nowMs, source, text });

@@ -1,9 +1,12 @@
-/** One direction between two hosts. The connections that have something to send share its rate equally, as in TCP. */
+/**
+ * The bandwidth and delay of one direction between two hosts. Connections with data to send share the rate equally, as
+ * in TCP.
+ */
 import type { ScheduledEvent, Scheduler } from './scheduler.js';
 
 export interface LinkShape {
   readonly bytesPerSecond?: number;
-  /** One way, in addition to the latency of the whole network. */
+  /** The one-way delay, in addition to the latency of the whole network. */
   readonly delayMs?: number;
 }
 
@@ -35,13 +38,19 @@ export class Wire {
     return Number.isFinite(this.#bytesPerMs);
   }
 
-  /** If shapes overlap, the lowest rate applies and the delays add up. Returns a function that undoes it. */
+  /**
+   * Applies a rate limit or a delay, and returns a function that undoes it. If several apply, the lowest rate wins and
+   * the delays add up.
+   */
   shape(shape: LinkShape): () => void {
     this.#update(() => this.#shapes.push(shape));
     return () => this.#update(() => this.#shapes.splice(this.#shapes.indexOf(shape), 1));
   }
 
-  /** A connection transfers one message at a time. Returns a function that abandons it. */
+  /**
+   * Starts to send one message, and calls `onSent` when it is through. A connection sends one message at a time.
+   * Returns a function that abandons the transfer.
+   */
   transfer(bytes: number, onSent: () => void): () => void {
     const transfer = { bytesLeft: bytes, onSent };
     this.#update(() => this.#transfers.add(transfer));

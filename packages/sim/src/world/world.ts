@@ -41,7 +41,10 @@ export class World {
     this.counts[name] = (this.counts[name] ?? 0) + 1;
   }
 
-  /** Polls until `problem` returns nothing. If it still does at the deadline, that is a violation. */
+  /**
+   * Polls `problem` until it returns undefined, and resolves with true. If a problem remains at the deadline, it
+   * records a violation of `invariant` and resolves with false.
+   */
   async eventually(
     invariant: string,
     problem: () => Promise<string | undefined> | string | undefined,

@@ -1,4 +1,4 @@
-/** How the timeline labels and places incidents. */
+/** Labels, filters and lays out the incidents of the healing timeline. */
 import type { Responses } from '../../api.ts';
 import { few } from '../../format-numbers-and-times.ts';
 import { type LossReport, lossIn } from '../../losses.ts';
@@ -20,7 +20,10 @@ const OUTCOMES: Readonly<Record<Incident['status'], { tone: string; text: string
   lost: { tone: 'bad', text: 'no intact copy' },
 };
 
-/** An open loss is stated only in the verdict, and no incident of its partitions looks healed. */
+/**
+ * Returns an incident's badge and summary, and whether to draw its bar of repaired records. An unacknowledged data loss
+ * is described only in the page's banner, and no incident of its partitions is shown as healed.
+ */
 export function outcomeOf(
   {
     status,
@@ -48,35 +51,38 @@ const INCIDENTS_IN_VIEW = 4;
 const BRIEF_MS = 60_000;
 const ROUTINE: readonly Entry['kind'][] = ['node-down', 'stepped-aside', 'repair-paused', 'replicas-equal'];
 
-/** Brief restarts and pauses that needed no repair, if they would push other incidents out of view. */
+/**
+ * Returns the incidents to hide by default: brief restarts and pauses that needed no repair. Returns none unless they
+ * could push other incidents out of view.
+ */
 export function minorOf<
   One extends { status: Incident['status']; entries: readonly Pick<Entry, 'kind' | 'durationMs'>[] },
 >(incidents: readonly One[]): One[] {
   const minor = incidents.filter(
     ({ status, entries }) =>
       (status === 'equal' || status === 'ended') &&
-      // Damage and losses have no entries.
+      // Incidents of damage or data loss have no entries, and are never minor.
       entries.length > 0 &&
       entries.every(({ kind, durationMs }) => ROUTINE.includes(kind) && durationMs < BRIEF_MS),
   );
   return incidents.length > INCIDENTS_IN_VIEW && minor.length < incidents.length ? minor : [];
 }
 
-/** The mechanisms that delivered records. */
+/** Returns the repair mechanisms that delivered records in an incident, each with its count. */
 export function workOf({ repairedBy }: Pick<Incident, 'repairedBy'>) {
   return MECHANISMS.map((one) => ({ ...one, records: repairedBy[one.key] })).filter(
     ({ records }) => records > 0,
   );
 }
 
-/** Missed records that have not arrived, so that the bar of an unfinished repair is not full. */
+/** Counts the missed records that have not arrived yet, so that the bar of an unfinished repair is not drawn full. */
 export function outstandingOf({ status, entries, records }: Incident): number {
   if (status !== 'ongoing' && status !== 'unverified') return 0;
   const missed = entries.reduce((sum, entry) => sum + (entry.kind === 'hints-stored' ? entry.records : 0), 0);
   return Math.max(0, missed - records);
 }
 
-/** Places spans on an axis that covers them all, in percent. */
+/** Adds each span's `left` and `width`, in percent of a time axis that covers all the spans. */
 export function placed<Span extends { startMs: number; durationMs: number }>(spans: readonly Span[]) {
   const firstMs = Math.min(...spans.map(({ startMs }) => startMs));
   const totalMs = Math.max(1, ...spans.map(({ startMs, durationMs }) => startMs + durationMs - firstMs));

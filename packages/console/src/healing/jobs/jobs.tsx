@@ -66,7 +66,7 @@ export function Jobs({ pause, losses }: { pause: ComponentChildren; losses: read
 interface JobRowProps {
   readonly job: Job;
   readonly loss: string | undefined;
-  /** Without it, the job has no controls. */
+  /** Called after the job is paused, resumed or cancelled. If undefined, the row has no buttons. */
   readonly changed: (() => void) | undefined;
 }
 

@@ -1,4 +1,4 @@
-/** One loss in the verdict: what is lost, what to do, and the button that acknowledges it. */
+/** One data loss in the Healing page's banner: what is lost, what to do, and the button that acknowledges it. */
 import { useState } from 'preact/hooks';
 import { api } from '../../api.ts';
 import { number } from '../../format-numbers-and-times.ts';
@@ -41,7 +41,7 @@ export function LossNotice({ loss, changed }: { loss: LossReport; changed: () =>
   );
 }
 
-/** The partitions, ID ranges and files of a loss, on demand. */
+/** An expandable list of the partitions, ID ranges and files that a data loss affects. */
 export function LossExtent({
   loss: { partitions, hasMorePartitions, isExact, setAside },
 }: {

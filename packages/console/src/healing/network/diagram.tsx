@@ -4,7 +4,7 @@ import { conditionOf, type Link, type NodeHealth } from './links.ts';
 import { arrowOf, type Point, ringOf } from './ring.ts';
 
 const NAME_MAX = 10;
-/** Keeps the end, where the names of a cluster usually differ. */
+/** Shortens a long node ID in the middle. It keeps the end, where the IDs of a cluster usually differ. */
 const shortened = (id: string) => (id.length > NAME_MAX ? `${id.slice(0, 3)}…${id.slice(-5)}` : id);
 
 interface DiagramProps {
@@ -72,7 +72,9 @@ export function Diagram({ nodes, links, chosen }: DiagramProps) {
   );
 }
 
-/** The latency of the slower direction, and the most urgent note. */
+/**
+ * Labels the link between two nodes with the latency of its slower direction and, with `hasNote`, its most urgent note.
+ */
 function LinkLabel({ at, both, hasNote }: { at: Point; both: readonly Link[]; hasNote: boolean }) {
   const times = both.flatMap(({ latencyMs }) => latencyMs ?? []);
   const lines = [

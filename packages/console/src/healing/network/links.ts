@@ -10,10 +10,13 @@ export interface Sample {
   readonly links: readonly Counters[];
 }
 
-/** The most urgent first. `offline` means that one end is down, which is no fault of the link. */
+/** The states of a link, the most urgent first. `offline` means that one end is down, which is no fault of the link. */
 const KINDS = ['broken', 'slow', 'merkle', 'hints', 'waiting', 'offline', 'idle'] as const;
 
-/** Less than this is an exchange of digests, which equal replicas also have. */
+/**
+ * The lowest rate that is shown as repair traffic. Anything less is an exchange of digests, which equal replicas also
+ * do.
+ */
 const REPAIR_BYTES_PER_SECOND_MIN = 1024;
 
 export interface Link {
@@ -21,14 +24,14 @@ export interface Link {
   readonly to: string;
   readonly kind: (typeof KINDS)[number];
   readonly latencyMs: number | null;
-  /** Empty if the link works and carries no repairs. */
+  /** Short texts on the link's problems and repair traffic, the most urgent first. Empty if it has neither. */
   readonly notes: readonly string[];
 }
 
 /** Returns the links, the most urgent first. Traffic is the growth of the counters since `before`. */
 export function linksOf(now: Sample, before: Sample | undefined, nodes: readonly NodeHealth[]): Link[] {
   const up = new Set(nodes.filter(({ status }) => status === 'UP').map(({ id }) => id));
-  // A node that did not respond has no counters, so its return is not traffic.
+  // A node that did not respond has no counters. Skip its links, or their whole totals would count as new traffic.
   const known = before?.links.filter(({ state }) => state !== 'unknown') ?? [];
   const earlier = new Map(known.map((link) => [`${link.from} ${link.to}`, link]));
   const seconds = Math.max(now.atMs - (before?.atMs ?? 0), 1) / 1000;

@@ -17,7 +17,7 @@ export function Network({ nodes }: { nodes: readonly NodeHealth[] }) {
     last.current = { links, atMs: performance.now() };
     return { before, now: last.current };
   };
-  // The response grows with the square of the nodes.
+  // Poll less often in large clusters, because the response grows with the square of the number of nodes.
   const { value, failure } = useLive(sample, Math.max(2000, 200 * nodes.length));
   const [chosen, setChosen] = useState(nodes[0]?.id ?? '');
   const links = value && !failure ? linksOf(value.now, value.before, nodes) : [];

@@ -5,7 +5,10 @@ export interface Point {
   readonly y: number;
 }
 
-/** Above this, nodes are dots with their names outside, and links have no labels. */
+/**
+ * The most nodes that are drawn in detail. With more, nodes are dots with their names outside, and links have no
+ * labels.
+ */
 const DETAILED_NODES_MAX = 5;
 const WIDTH = 420;
 

@@ -1,4 +1,6 @@
-/** The verdict at the top of the page, with the losses and the Verify buttons. */
+/**
+ * The banner at the top of the Healing page: whether the replicas are equal, any data losses, and the Verify buttons.
+ */
 import type { ComponentChildren } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { bytes } from '../../format-numbers-and-times.ts';
@@ -16,7 +18,7 @@ interface BannerProps {
   readonly verify: () => Promise<Verification>;
   readonly losses: readonly LossReport[];
   readonly refreshHealth: () => void;
-  /** More buttons. */
+  /** Extra buttons, shown after the Verify buttons. */
   readonly children: ComponentChildren;
 }
 

@@ -1,4 +1,7 @@
-/** Runs a deep verification. The nodes read only while they are asked to continue, so leaving the page stops it. */
+/**
+ * Runs a deep verification, which checks the stored bytes on every replica. The nodes read only while they are asked to
+ * continue, so leaving the page stops it.
+ */
 import { useEffect, useState } from 'preact/hooks';
 import { api } from '../../api.ts';
 import { type Failure, failureOf } from '../../failure.ts';

@@ -1,16 +1,22 @@
-/** Polls the times that the nodes keep, which is cheap, and compares the replicas only while those leave a doubt. */
+/**
+ * Tracks whether the replicas are equal. It polls the times at which the nodes last verified each partition, which is
+ * cheap, and requests a comparison of the replicas only while those times leave a doubt.
+ */
 import { useRef, useState } from 'preact/hooks';
 import { api, type Responses } from '../../api.ts';
 import { useLive } from '../../live.ts';
 import { type Evidence, isSuperseded, type Verification } from './verdict.ts';
 
 const ROWS_MAX = 10;
-/** 5,000 partitions are compared at most every 50 seconds. */
+/** The pause between automatic comparisons, per partition: 5,000 partitions are compared at most every 50 seconds. */
 const PAUSE_MS_PER_PARTITION = 10;
 
 type Health = Responses['cluster']['health'];
 
-/** A key that changes with whatever outdates a verification. Empty while the cluster is healthy. */
+/**
+ * Returns a key made of the down or corrupt nodes and the data losses, or '' while the cluster is healthy. A
+ * verification is outdated once the key changes.
+ */
 function troubleOf({ status, nodes, losses = [] }: Health): string {
   const unfit = nodes.filter((node) => node.status === 'DOWN' || node.corruptRecords);
   return status === 'UP' ? '' : JSON.stringify([...unfit, ...losses].map(({ id }) => id));
@@ -21,7 +27,7 @@ export function useProof(health: Health) {
   const [everyMs, setEveryMs] = useState(2000);
   const { value: status, ...poll } = useLive(async () => {
     const fetched = await api().proof.status.query({ order: order.current, limit: ROWS_MAX });
-    // While all are current, the oldest change with every poll.
+    // Sort by name unless some partition is stale, because otherwise the oldest ones would change with every poll.
     order.current = fetched.stale > 0 ? 'oldest' : 'name';
     setEveryMs(fetched.total > 500 ? 10_000 : 2000);
     return fetched;

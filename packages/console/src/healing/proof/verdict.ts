@@ -1,4 +1,6 @@
-/** Decides the first sentence of the page. It says "equal" only with a time at which that was verified. */
+/**
+ * Decides the verdict, the headline of the Healing page. It says "equal" only with a time at which that was verified.
+ */
 import type { Responses } from '../../api.ts';
 import { bytes, counted, few, number, time } from '../../format-numbers-and-times.ts';
 import type { LossReport } from '../../losses.ts';
@@ -9,7 +11,7 @@ type Finding = Verification['partitions'][number];
 
 export interface Evidence {
   readonly status: ProofStatus;
-  /** `pending` if the last one is outdated, because the cluster's health has changed. */
+  /** The latest comparison of the replicas, or `pending` if a change in the cluster's health has outdated it. */
   readonly verification: Verification | 'pending' | undefined;
   readonly down: readonly string[];
   readonly isPaused: boolean;
@@ -21,7 +23,10 @@ export interface Verdict {
   readonly detail: string;
 }
 
-/** Whether the nodes have since found every partition equal. That says nothing about a loss. */
+/**
+ * Whether the nodes have found every partition equal since this verification ended. Always false if it reported a data
+ * loss, which equal replicas do not disprove.
+ */
 export function isSuperseded({ startedAt, durationMs, losses }: Verification, status: ProofStatus): boolean {
   if (losses !== undefined) return false;
   return status.stale === 0 && Date.parse(status.oldestVerifiedAt ?? '') > Date.parse(startedAt) + durationMs;
@@ -92,7 +97,7 @@ const PROBLEMS: Readonly<Record<Verification['nodes'][number]['problem'], string
   'too busy': 'is too busy',
 };
 
-/** `node3 lacks 800 records and node2 is down`. */
+/** Summarizes the findings of a verification, such as `node3 lacks 800 records and node2 is down`. */
 export function describeFindings(
   findings: readonly Finding[],
   { nodes = [], isComplete = true }: { nodes?: Verification['nodes']; isComplete?: boolean } = {},
@@ -111,13 +116,13 @@ export function describeFindings(
   return few([...new Set(phrases)]) || 'the digests differ';
 }
 
-/** Whether the outcome of a Verify button no longer fits under a verdict of this tone. */
+/** Whether the result of a manual verification contradicts a verdict of this tone, and so should be hidden. */
 export function contradicts({ isEqual, losses }: Verification, tone: Verdict['tone']): boolean {
   if (losses !== undefined) return tone !== 'bad';
   return isEqual ? tone === 'warn' || tone === 'bad' : tone === 'good';
 }
 
-/** The outcome of a Verify button. It leaves the count of a loss to the verdict. */
+/** Describes the result of a manual verification. It omits the number of lost records, which the banner states. */
 export function describeVerification(found: Verification): string {
   const { deep, losses, isEqual } = found;
   const outcome = isEqual ? 'no differences' : losses ? 'a loss is unacknowledged' : findingsOf(found);
@@ -128,7 +133,10 @@ export function describeVerification(found: Verification): string {
   return `Compared ${counted(found.total, 'partition')} in ${number(Math.ceil(found.durationMs))} ms on ${time(found.startedAt)}: ${outcome}.`;
 }
 
-/** The count is left out, because it is a sum over the replicas and would contradict the history. */
+/**
+ * Says whether a deep verification found corrupt records. It omits the count, which is a sum over the replicas and
+ * would contradict the history.
+ */
 function describeCorruption(copies: number): string {
   if (copies === 0) return 'No corrupt record was found.';
   return 'Corrupt records were found: the history shows what was replaced or lost.';

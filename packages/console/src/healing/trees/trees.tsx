@@ -11,7 +11,9 @@ import { TreePairView } from './tree-pair.tsx';
 const CHOICES_MAX = 100;
 
 interface TreesProps {
-  /** A partition that was chosen elsewhere. Each new object moves the focus here. */
+  /**
+   * A partition that was selected elsewhere on the page or in the URL. Each new object moves the focus to this card.
+   */
   readonly requested: Subject | undefined;
   readonly findings: Verification['partitions'];
   readonly losses: readonly LossReport[];
@@ -27,7 +29,7 @@ export function Trees({ requested, findings, losses, down }: TreesProps) {
   const choose = (partitionId: string) =>
     setSubject({ partitionId, ...differenceIn(partitionId), isChosen: true });
 
-  // The card moves to a difference by itself, and stays there after the repair.
+  // Unless the user has chosen a partition, select one whose replicas differ. It stays selected after the repair.
   const worst = differenceIn(subject?.partitionId) ?? (subject?.isChosen ? undefined : worstOf(findings));
   const [largest] = list.value?.partitions.toSorted((a, b) => b.records - a.records) ?? [];
   useEffect(() => {

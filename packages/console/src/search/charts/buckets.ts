@@ -17,7 +17,7 @@ const BARS_MAX = 100;
 const HOUR_MS = 3_600_000;
 const DAY_MS = 24 * HOUR_MS;
 const WEEK_MS = 7 * DAY_MS;
-/** Each step is a multiple of the one before, so that buckets can be joined. */
+/** The possible bucket widths. Each is a multiple of the one before, so that buckets can be merged. */
 const STEPS_MS = [
   ...[1, 5, 10, 50, 100, 500],
   ...[1, 5, 10, 30, 60, 300, 600, 1800].map((seconds) => seconds * 1000),
@@ -25,7 +25,10 @@ const STEPS_MS = [
   ...[1, 7, 28, 364, 3640, 36_400, 3_640_000].map((days) => days * DAY_MS),
 ];
 
-/** Without a start time, this step is tried first. For a day to a year of logs, no second query is needed. */
+/**
+ * The bucket width that is tried first for a search without a start time. For a day to a year of logs, no second query
+ * is needed.
+ */
 const FIRST_STEP_MS = HOUR_MS / 2;
 /** The smallest bucket width for a search without a start time. Searches with one may use smaller widths. */
 const FINEST_STEP_MS = 1000;

@@ -6,11 +6,13 @@ import type { Buckets } from './buckets.ts';
 import type { Drawing } from './series.ts';
 import { PLOT_INSET, TimeChart } from './time-chart.tsx';
 
-/** Even a single record gets this share of the height. */
+/** The share of the chart's height that even a single record gets, so that it stays visible. */
 const VISIBLE_SHARE = 0.015;
 
 interface HistogramProps {
-  /** Undefined while counting. The element stays, so that it keeps the keyboard focus. */
+  /**
+   * The counts to draw, or undefined while they load. The chart stays mounted meanwhile, to keep the keyboard focus.
+   */
   readonly buckets: Buckets | undefined;
   readonly onZoom: (fromMs: number, toMs: number) => void;
   readonly onFilter: (term: string) => void;
@@ -101,7 +103,10 @@ export function Histogram({ buckets, onZoom, onFilter }: HistogramProps) {
   );
 }
 
-/** Each level is drawn up to the sum of itself and the more severe ones, which are drawn over it. */
+/**
+ * Builds stacked bars from overlapping series: each level is drawn up to the sum of itself and the more severe levels,
+ * which are drawn over it.
+ */
 function stacked({ levels, startMs, stepMs }: Buckets): Drawing {
   const sumAt = (bar: number, count: number) =>
     levels.slice(0, count).reduce((sum, { counts }) => sum + (counts[bar] ?? 0), 0);

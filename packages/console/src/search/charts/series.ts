@@ -4,11 +4,11 @@ import { excerpt } from '../../records/highlight.ts';
 import { cellOf, LEVELS, textOf } from '../cells.ts';
 
 export interface Drawing {
-  /** Lines have a cursor and a legend. */
+  /** The type of chart. Only a line chart has a cursor and a legend. */
   readonly kind: 'bars' | 'lines';
   readonly timesMs: number[];
   readonly rangeMs: [number, number];
-  /** `colour` names a CSS variable. */
+  /** The series to draw, each with one value per entry of `timesMs`. `colour` names a CSS variable. */
   readonly series: readonly {
     readonly label: string;
     readonly colour: string;
@@ -37,7 +37,7 @@ export function numberIn(row: QueryRow, name: string): number | null {
   return Number.isFinite(value) ? value : null;
 }
 
-/** Draws the groups with the highest peaks. */
+/** Builds a line for each of the LINES_MAX groups with the highest peaks. `groups` in the result counts all groups. */
 export function linesOf(
   rows: readonly QueryRow[],
   { name, keys, stepMs, empty }: LineOptions,
@@ -54,7 +54,7 @@ export function linesOf(
     groups.set(id, group);
     times.add(ms);
   }
-  // The first and the last bucket of a gap stand for all of it. A local day may have 23 or 25 hours.
+  // Fill each run of empty buckets with only its first and last. Round, because a local day may have 23 or 25 hours.
   const timesMs = [...times]
     .sort((a, b) => a - b)
     .flatMap((ms, i, all) => {

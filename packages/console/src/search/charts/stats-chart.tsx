@@ -1,4 +1,4 @@
-/** One function of a `stats` result: as lines if it has buckets of time, and otherwise as a bar per group. */
+/** Charts one column of a `stats` result: as lines if it is grouped by time, and otherwise as a bar per group. */
 import { addedFields, type Pipe, type QueryRow } from '@mendlog/query';
 import { useMemo, useState } from 'preact/hooks';
 import { number } from '../../format-numbers-and-times.ts';
@@ -13,7 +13,7 @@ export function StatsChart({ pipes, rows }: { pipes: readonly Pipe[]; rows: read
   const [chosen, setChosen] = useState('');
   const functions = useMemo(() => {
     if (stats === undefined) return [];
-    // What a later pipe computes, such as a ratio, is the point of the query.
+    // List first what a later pipe computes, such as a ratio, because that is the point of the query.
     const computed = [...new Set(pipes.slice(pipes.indexOf(stats)).flatMap(addedFields))];
     return [
       ...computed.map((name) => ({ name, kind: 'math' })),
@@ -54,7 +54,7 @@ export function StatsChart({ pipes, rows }: { pipes: readonly Pipe[]; rows: read
   );
 }
 
-/** The bars keep the order of the result. */
+/** Draws a bar for each of the BARS_MAX largest values, in the order of the result's rows. */
 function Bars({ rows, keys, name }: { rows: readonly QueryRow[]; keys: readonly string[]; name: string }) {
   const sizeOf = (row: QueryRow = {}) => Math.abs(numberIn(row, name) ?? 0);
   const highest = useMemo(

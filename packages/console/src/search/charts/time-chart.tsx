@@ -1,4 +1,4 @@
-/** Draws values over time with uPlot, in the page's colours and at the width of its place. */
+/** Draws values over time with uPlot, in the page's colours and at the width of its container. */
 import type { ComponentChildren } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import uPlot from 'uplot';
@@ -105,7 +105,7 @@ function optionsFor(
   };
 }
 
-/** The date appears below the first time of each day. */
+/** Formats the ticks of the time axis. The date appears below the first time of each day. */
 function timeLabels(ticksMs: readonly number[], stepMs: number): string[] {
   const parts = ticksMs.map((ms) => instant(ms).split(' '));
   return parts.map(([date = '', time = ''], i) => {

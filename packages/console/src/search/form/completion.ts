@@ -1,14 +1,17 @@
-/** Decides what can follow the text before the caret. That text is unfinished, so the parser is of no help. */
+/**
+ * Suggests completions for the query text before the caret. That text is unfinished, so the query parser cannot be
+ * used.
+ */
 import { fieldEquals, type PipeName, quotedName, STATS_FUNCTIONS, unquote } from '@mendlog/query';
 import { excerpt } from '../../records/highlight.ts';
 
 export interface Place {
-  /** `name` is a field in a pipe, and `field` one in a filter. */
+  /** What is being typed at the caret. `name` is a field name in a pipe, and `field` is a field name in a filter. */
   readonly kind: 'pipe' | 'function' | 'name' | 'field' | 'value';
   /** The offset from which a completion replaces the text. */
   readonly start: number;
   readonly prefix: string;
-  /** The field and the comparison before a value. */
+  /** For the kind `value`, the field that the value belongs to. `operator` is the comparison between the two. */
   readonly field?: string;
   readonly operator?: string;
 }
@@ -68,7 +71,10 @@ export function placeAt(before: string): Place | undefined {
   return { kind: isFunction ? 'function' : 'name', ...place };
 }
 
-/** `known` has the names of the fields or, at a value, the values of its field. */
+/**
+ * Returns the completions that contain the typed prefix, those that start with it first. `known` holds the field names
+ * or, if a value is being typed, the values of its field.
+ */
 export function completionsAt(place: Place, known: readonly string[]): Completion[] {
   const offsetIn = ({ text }: Completion) => text.toLowerCase().indexOf(place.prefix.toLowerCase());
   return candidatesAt(place, known)

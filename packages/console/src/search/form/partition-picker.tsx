@@ -54,7 +54,10 @@ export function PartitionPicker({ value, onInput, onPick }: PartitionPickerProps
   );
 }
 
-/** Beyond the first page, it finds only the names that start with the text. */
+/**
+ * Fetches the partition names that contain `text`. Beyond the first LISTED_MAX partitions, it reliably finds only names
+ * that start with it.
+ */
 async function namesWith(text: string): Promise<string[]> {
   const { list } = api().partitions;
   const { partitions, next } = await list.query({ limit: LISTED_MAX });

@@ -26,7 +26,7 @@ export function QueryBox({ draft, shownFields, failure, onInput }: QueryBoxProps
   const { query } = draft;
   const input = useRef<HTMLInputElement>(null);
   useLayoutEffect(() => input.current?.focus(), []);
-  /** Undefined while the list is closed. */
+  /** The caret's offset in the query, or undefined while the list of suggestions is closed. */
   const [caret, setCaret] = useState<number>();
   const place =
     caret === undefined || caret > QUERY_LIMITS.lengthMax ? undefined : placeAt(query.slice(0, caret));
@@ -54,7 +54,10 @@ export function QueryBox({ draft, shownFields, failure, onInput }: QueryBoxProps
   );
 }
 
-/** A failed request only means fewer suggestions. */
+/**
+ * Loads the field names to suggest or, if a value is being typed, the most frequent values of its field. A failed
+ * request only means fewer suggestions.
+ */
 function useKnown(
   draft: Address,
   place: Place | undefined,

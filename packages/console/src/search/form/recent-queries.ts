@@ -15,7 +15,10 @@ export function rememberQuery(query: string): void {
   if (query.trim() !== '') store([...new Set([query.trim(), ...recentQueries()])].slice(0, QUERIES_MAX));
 }
 
-/** Queries can contain values from logs, which the next user may not be allowed to read. */
+/**
+ * Clears the recent queries at sign-out. They can contain values from logs that the next user may not be allowed to
+ * read.
+ */
 export function forgetQueries(): void {
   store([]);
 }

@@ -11,7 +11,10 @@ interface CellProps {
   readonly highlighted?: RegExp | undefined;
 }
 
-/** A query can give the names `_time` and `_level` to any value. */
+/**
+ * Renders a value. `_level` becomes a badge and `_time` a local time, but only if the value is valid, because a query
+ * can give those names to any value.
+ */
 export function Cell({ name, value, highlighted }: CellProps) {
   const text = textOf(value);
   if (name === '_level' && LEVELS.includes(text)) return <span class={`level ${text}`}>{text}</span>;

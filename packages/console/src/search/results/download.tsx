@@ -12,7 +12,7 @@ import { queriesUntil } from '../use-query.ts';
 import { storedRecord } from './stored-record.ts';
 
 const PAGE = 1000;
-/** The file is built in memory. The page that reaches a limit is the last. */
+/** Limits on a download, since the file is built in memory. The page of results that reaches a limit is the last. */
 const RECORDS_MAX = 100_000;
 const BYTES_MAX = 128 * 1024 * 1024;
 
@@ -70,7 +70,9 @@ async function save(search: Search, signal: AbortSignal, report: (text: string) 
   );
 }
 
-/** In `_raw`, U+FFFD stands for bytes that are not UTF-8. */
+/**
+ * Returns a record's original bytes. If `_raw` has U+FFFD, which replaces invalid UTF-8, it fetches the stored record.
+ */
 async function bytesOf(row: QueryRow, scope: Scope): Promise<BlobPart> {
   const text = textOf(row._raw);
   return text.includes('\ufffd') ? storedBytes(await storedRecord(row, scope)) : text;

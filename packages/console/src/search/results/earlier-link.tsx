@@ -1,4 +1,7 @@
-/** Links of earlier releases ran `search`, which detects no formats. If `query` finds other records, this shows theirs too. */
+/**
+ * Shows the original result of a link from an earlier release, if its record count differs from the current result's.
+ * Such links ran `search`, which unlike `query` detects no log formats.
+ */
 import { useMemo, useState } from 'preact/hooks';
 import { searchApi } from '../../api.ts';
 import { counted } from '../../format-numbers-and-times.ts';

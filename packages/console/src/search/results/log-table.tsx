@@ -1,4 +1,7 @@
-/** Whole records: time, level, partition, the chosen fields and the message. A row opens to its fields and stored text. */
+/**
+ * The table of log records: time, level, partition, the chosen fields and the message. A row expands to show its fields
+ * and stored text.
+ */
 import { BUILT_IN_FIELDS, type QueryRow } from '@mendlog/query';
 import { useMemo, useState } from 'preact/hooks';
 import { instant, timeZone } from '../../format-numbers-and-times.ts';
@@ -41,7 +44,7 @@ const keyOf = ({ _partition, _version }: QueryRow) => `${_partition} ${_version}
 const keyOfLine = ({ row }: Line) => keyOf(row);
 const ownFields = (row: QueryRow) => Object.entries(row).filter(([name]) => !BUILT_IN_FIELDS.includes(name));
 
-/** Turns the fields that `stream_context` adds into a note on the row. */
+/** Replaces the `_match` and `_group` fields that the `stream_context` pipe adds to a row with display flags. */
 function withoutMarks({ _match, _group, ...row }: QueryRow, i: number, rows: readonly QueryRow[]): Line {
   return { row, isMatch: _match === true, startsGroup: i > 0 && rows[i - 1]?._group !== _group };
 }
@@ -141,7 +144,10 @@ interface MessageProps {
   readonly highlighter: Highlighter;
 }
 
-/** The rest of the line has the record's ids, and as many of its other fields as fit. */
+/**
+ * Renders a record's message, followed by as many of its other fields as fit, and by links for its trace or request
+ * IDs.
+ */
 function Message({ row, columns, highlighter }: MessageProps) {
   const message = textOf(row._message);
   const fields = ownFields(row)

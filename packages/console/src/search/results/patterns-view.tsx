@@ -15,7 +15,7 @@ const ERROR_FIELDS_MAX = 3;
 interface PatternsViewProps {
   readonly search: Search;
   readonly address: Address;
-  /** Undefined until they are known. */
+  /** The field names of the matching records, or undefined while they load. */
   readonly fieldNames: readonly string[] | undefined;
   readonly everyMs: number | undefined;
   readonly onField: (name: string) => void;

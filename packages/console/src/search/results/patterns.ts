@@ -11,7 +11,10 @@ const FILTER_PARTS_MAX = 200;
 
 type Listed = Result & { readonly isComplete: boolean };
 
-/** Rows have `new`, `count`, `_level`, `field`, `pattern` and `example`. New ones come first. */
+/**
+ * Lists the log patterns of a search, and marks those that the preceding period of equal length lacks as new. Rows have
+ * `new`, `count`, `_level`, `field`, `pattern` and `example`. New ones come first.
+ */
 export async function comparePatterns(
   { scope, selection }: Search,
   { fields, nowMs }: { fields: readonly string[]; nowMs: number },
@@ -59,7 +62,10 @@ export async function comparePatterns(
   };
 }
 
-/** A pattern has one space for any white space. Of a long one, only the start is compared. */
+/**
+ * Returns a filter for the records whose `field` matches a log pattern. A space in the pattern matches any white space.
+ * Only the start of a long pattern is compared.
+ */
 export function patternFilter(field: string, pattern: string): string {
   const parts = pattern.match(/<\*>|./gsu) ?? [];
   const source = parts

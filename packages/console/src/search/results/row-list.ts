@@ -8,7 +8,7 @@ import type { Result, RunQuery } from '../use-query.ts';
 export interface RowList extends Result {
   /** The first rows were dropped to make space for later pages. */
   readonly hasNewer?: boolean;
-  /** A sort has more rows than the page asks for. */
+  /** Whether a result that cannot be paged, such as a sorted one, was cut off at PAGE_ROWS rows. */
   readonly isTruncated?: boolean;
 }
 
@@ -32,7 +32,7 @@ export async function firstPage(search: Search, run: RunQuery): Promise<RowList>
   };
 }
 
-/** The lines of one request often have the same time, and then belong in the order in which they were written. */
+/** Sorts rows by time, and rows of equal time in write order. The log lines of one request often have the same time. */
 function oldestFirst(rows: readonly QueryRow[]): QueryRow[] {
   const counterOf = ({ _version }: QueryRow) => Number.parseInt(String(_version), 10);
   const written = rows.toSorted((a, b) => counterOf(a) - counterOf(b));

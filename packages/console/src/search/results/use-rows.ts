@@ -1,4 +1,6 @@
-/** Loads the rows of a search. Following loads its first page again and again, so that late records take their place. */
+/**
+ * Loads the rows of a search. Following reloads the first page repeatedly, so that late records appear in time order.
+ */
 import { useLayoutEffect, useState } from 'preact/hooks';
 import type { Search } from '../query.ts';
 import { type Outcome, useQuery } from '../use-query.ts';
@@ -8,7 +10,9 @@ const FOLLOW_MS = 1000;
 
 export interface Rows extends Outcome<RowList> {
   readonly isLoading: boolean;
-  /** The caller has to stop following, since new records no longer appear. */
+  /**
+   * Loads the next page of older rows. The caller has to stop following, since new records do not appear afterwards.
+   */
   readonly loadOlder: () => void;
 }
 

@@ -13,6 +13,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
+import { saveTokens } from '@mendlog/storage/data-dir';
 import { frame } from '@mendlog/test-support/records';
 import { spoilFrame, spoilIndex } from '@mendlog/test-support/spoil-frame';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
@@ -221,6 +222,23 @@ describe('backup', () => {
       before,
     );
   });
+
+  test.each(['copying', 'hashing'])(
+    'backup: an abort leaves no file, not even the tokens (step=%s)',
+    async (until) => {
+      await using made = await BackedUp.make();
+      saveTokens(made.at('data'), { tokens: [], isPartial: false });
+      const [before, abort] = [made.names(), new AbortController()];
+      const backup = made.store.backup(made.at('aborted'), {
+        signal: abort.signal,
+        onProgress: ({ step }) => {
+          if (step === until) abort.abort(new Error('enough'));
+        },
+      });
+      await expect(backup).rejects.toThrow('enough');
+      expect(made.names()).toEqual(before);
+    },
+  );
 
   test('backup: a corrupt index is rebuilt in the backup', async () => {
     await using made = await BackedUp.make();

@@ -10,7 +10,7 @@ import { dataDirError, makeDataDir } from '../data-dir/make-data-dir.js';
 /** Everything that a backup or restore creates in the directory. */
 const CREATED = [
   ...['log', 'index', 'LOCK', 'set-aside', 'losses.json', 'stopped.json'],
-  ...['meta.json', 'meta.json.new', 'manifest.json', 'manifest.json.new'],
+  ...['meta.json', 'meta.json.new', 'tokens.json', 'tokens.json.new', 'manifest.json', 'manifest.json.new'],
 ];
 
 export class TargetDirectory {

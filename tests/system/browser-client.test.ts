@@ -93,6 +93,8 @@ async function useClient(partition: string): Promise<unknown> {
   const colour = await orders.get('colour');
   await orders.delete('colour');
   const gone = await orders.get('colour');
+  const latest: unknown[] = [];
+  for await (const { value } of orders.scan({ reverse: true, limit: 1 })) latest.push(value);
   const refusal = await client
     .partition('no spaces')
     .append(1)
@@ -105,6 +107,7 @@ async function useClient(partition: string): Promise<unknown> {
     acks,
     followed,
     scanned,
+    latest,
     key: colour?.key,
     gone: gone === undefined,
     refusal,
@@ -125,6 +128,7 @@ test.each([true, false])(
       acks: 1,
       followed: [{ item: 'tea' }, '<b>green</b>'],
       scanned: ['<b>green</b>', { item: 'tea' }],
+      latest: [{ item: 'tea' }],
       key: 'colour',
       gone: true,
       refusal: 'BAD_REQUEST',

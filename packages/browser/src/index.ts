@@ -127,8 +127,9 @@ export class BrowserPartition {
     let range = { from, to };
     for (let left = limit; left > 0; ) {
       const page = await this.#page({ ...range, reverse, limit: Math.min(left, PAGE) });
-      for (const record of page.records) if (record.deleted !== true) yield recordOf(record);
-      left -= page.records.length;
+      const live = page.records.filter(({ deleted }) => deleted !== true);
+      yield* live.map(recordOf);
+      left -= live.length;
       if (page.next === undefined) return;
       range = reverse ? { from, to: page.next } : { from: page.next, to };
     }

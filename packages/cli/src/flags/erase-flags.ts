@@ -35,9 +35,9 @@ export function addEraseCommands(program: Command): void {
     .addHelpText(
       'after',
       examples(
-        `mendlog erase 'app*' 'user.email:="ann@example.com"'`,
-        'mendlog erase app --record 1042-0k3v9x2m7q1ab',
-        "mendlog erase 'app*' - --backups s3://logs/backups --yes < filter.txt",
+        `mendlog erase 'logs*' 'user.email:="ann@example.com"' --dry-run`,
+        'mendlog erase logs --record 1042-0k3v9x2m7q1ab --no-wipe --yes',
+        "mendlog erase 'logs*' '*hunter2*' --backups ./backups --yes",
       ),
     )
     .action((names, filter, options) =>

@@ -64,7 +64,8 @@ test('1,000 tenants: each event is handled once through a rolling deploy, and at
 }, async () => {
   using folder = temporaryFolder();
   await using service = await startService(folder.path);
-  await using client = createClient({ nodes: service.urls });
+  // The instances share two cores with other tests. The producer must not take a starved one for a frozen one.
+  await using client = createClient({ nodes: service.urls, suspectAfterMs: 1500 });
   const expected = new Map<number, string[]>();
   let [events, rounds, left] = [0, 0, 0];
   const write = async (tenant: number, count: number) => {

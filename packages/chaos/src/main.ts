@@ -1,12 +1,13 @@
 #!/usr/bin/env node
-import { mkdtempSync, rmSync } from 'node:fs';
-import { constants, tmpdir } from 'node:os';
 /**
  * The chaos command: `npm run chaos -- --seconds 60 --seed 7 --history FILE`.
  *
  * Exit status: 0 if all checks pass; 1 on a violation, in which case the history and node data are kept; 2 if
  * the run could not be performed; 128 plus the signal number if interrupted.
  */
+
+import { mkdtempSync, rmSync } from 'node:fs';
+import { constants, tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { toMendlogError } from '@mendlog/core';
 import { Run } from './combined/run.js';

@@ -116,7 +116,9 @@ export function writePorts(
       );
       options.onAcknowledged?.(node, stored?.position);
       report = () =>
-        stored === undefined ? writes().onFastPathRefused(commit, node) : writes().onStored(commit, node, stored);
+        stored === undefined
+          ? writes().onFastPathRefused(commit, node)
+          : writes().onStored(commit, node, stored);
     } catch (thrown) {
       report = () => writes().onNotStored(commit, node, toMendlogError(thrown));
     }

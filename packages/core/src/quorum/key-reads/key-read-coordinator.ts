@@ -455,7 +455,10 @@ export class KeyReadCoordinator {
   }
 
   #respond(round: KeyReadRound): void {
-    assert(round.winners.length === round.reads.length, 'a round responds only once each read has its winner');
+    assert(
+      round.winners.length === round.reads.length,
+      'a round responds only once each read has its winner',
+    );
     for (const [i, read] of round.reads.entries()) {
       const winner = round.winners[i];
       const trimmed = round.trimmed.get(read);

@@ -472,7 +472,10 @@ export class WriteCoordinator {
     if (commit.isReleased) return;
     commit.isReleased = true;
     this.#inFlight--;
-    assert(this.#inFlight >= 0 && this.#inFlight <= this.#unfinished.size, 'only unfinished commits are in flight');
+    assert(
+      this.#inFlight >= 0 && this.#inFlight <= this.#unfinished.size,
+      'only unfinished commits are in flight',
+    );
   }
 }
 

@@ -15,13 +15,13 @@
  */
 import type { DigestKernel } from '../../digest/kernel.js';
 import { rowSpan, segmentCounters } from '../../digest/layout.js';
+import { assert } from '../../errors/assert.js';
 import {
   LISTING_ENTRY_BYTES,
   type Listing,
   rangeOfCounters,
   type VersionRange,
 } from '../../protocol/listing.js';
-import { assert } from '../../errors/assert.js';
 import { type RecordItem, TAG_PREFIX_BYTES } from '../../protocol/record-items.js';
 import { mergeListings, type RangeReadResponse } from '../../quorum/range-reads/merge-listings.js';
 import { type DifferingSegment, planDiff, type SketchPlan } from './plan-diff.js';

@@ -1,9 +1,9 @@
-export { isLoopback, ownerProof } from '@mendlog/transport/psk';
-export { asClientIssuers } from '../../common/client-issuers.js';
 /** Configuration checks that run before a node or gateway starts. Loads neither storage nor the server. */
 
 export { nearestName } from '@mendlog/core';
 export { makeDataDir } from '@mendlog/storage/files';
+export { isLoopback, ownerProof } from '@mendlog/transport/psk';
+export { asClientIssuers } from '../../common/client-issuers.js';
 export { clusterSecret, clusterSecrets } from '../../common/cluster-secret.js';
 export { peersFromText } from '../../common/peer-list.js';
 export {

@@ -48,7 +48,6 @@ describe('session: finds the difference', () => {
         rounds: 0,
         missingHere: 0,
         missingThere: 0,
-        differences: [],
       });
       expect(run.bytes).toBe(ROW_BYTES);
     }
@@ -430,9 +429,11 @@ describe('session: malicious responses', () => {
     const [first, second] = step.ranges.map((range) => here.list(range));
     if (first === undefined || second === undefined) throw new Error('two segments differ');
     // Only what both sides listed was compared.
-    expect(session.onListings([first, second], [listing([])])).toMatchObject({
+    expect(session.onListings([first, second], [listing([])])).toMatchObject({ need: 'transfer' });
+    expect(session.onTransferred(0)).toEqual({ need: 'roots' });
+    expect(session.onRoots(here.root(), here.root())).toMatchObject({
       need: 'nothing',
-      outcome: { equal: false, missingThere: 1, recordsCompared: 1 },
+      outcome: { missingThere: 1, recordsCompared: 1 },
     });
   });
 

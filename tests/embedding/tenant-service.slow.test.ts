@@ -75,11 +75,12 @@ test('1,000 tenants: each event is handled once through a rolling deploy, and at
   };
   const replaceTenant = async () => {
     expected.delete(BUSY + left);
-    await eventually(
-      'a drop',
-      () => client.partition(`events.${BUSY + left}`).drop(),
-      () => true,
-    );
+    const partition = client.partition(`events.${BUSY + left}`);
+    // A drop whose node is stopping has an unknown outcome, and its retry may then find no partition.
+    await eventually('a drop', async () => {
+      await partition.drop().catch(() => {});
+      return (await partition.details()) === undefined;
+    });
     await write(TENANTS + left++, 5);
   };
   const writeRound = async () => {

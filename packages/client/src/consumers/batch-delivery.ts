@@ -69,7 +69,8 @@ interface Waiting<Item> {
   readonly index: number;
   readonly frame: Uint8Array;
   /**
-   * The decoded record. Cleared once it was passed to the handler, which may have mutated it, so a retry decodes anew.
+   * The decoded record. It is cleared once it was passed to the handler, which may have mutated it. A retry decodes
+   * the frame again.
    */
   record: Item | undefined;
 }

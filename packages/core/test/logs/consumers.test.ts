@@ -4,6 +4,7 @@ import { completeStore, MemoryStore, packItems, putKey } from '../../src/index.j
 import { CONSUMER_LEASE_MS, ConsumerLeases } from '../../src/logs/consumers/consumer-leases.js';
 import { deadLetterKey } from '../../src/logs/consumers/consumer-names.js';
 import { handledRecords } from '../../src/logs/consumers/handled-records.js';
+import { LeaseVotes } from '../../src/logs/consumers/lease-votes.js';
 import { oracleKernel } from '../support/oracle-kernel.js';
 
 test('leases: a lease expires only after the coordinator has seen no renewal for its full duration', () => {
@@ -54,4 +55,19 @@ test('handled records: the handled range ends just before a record that arrived 
   expect(handled(1)).toEqual({ to: 2, mayContinue: false });
   expect(handled(4)).toEqual({ to: 5, mayContinue: false });
   expect(handled(1, 'another store')).toEqual({ to: 0, mayContinue: false });
+});
+
+test('lease votes: one coordinator gets the vote for a state, until a later state is stored or the vote expires', () => {
+  const votes = new LeaseVotes();
+  const vote = (coordinator: string, counter: number, nowMs: number) =>
+    votes.vote({ consumer: 'p/c', coordinator, counter }, nowMs);
+  expect([vote('a', 7, 0), vote('b', 7, 1), vote('b', 6, 2), vote('a', 7, 3)]).toEqual([
+    true,
+    false,
+    false,
+    true,
+  ]);
+  expect([vote('b', 9, 10), vote('a', 7, 11), vote('a', 9, 12)]).toEqual([true, false, false]);
+  // Repeating the request does not prolong the vote.
+  expect([vote('b', 9, CONSUMER_LEASE_MS), vote('a', 9, 10 + CONSUMER_LEASE_MS)]).toEqual([true, true]);
 });

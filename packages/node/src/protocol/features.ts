@@ -44,6 +44,8 @@ const INFERRED = {
   hasLogFormats: ({ hasOffers }: Announcement) => hasOffers === true,
   /** The setting `textFields` in a partition's `logFormat`. */
   hasTextFields: ({ hasLosses }: Announcement) => hasLosses === true,
+  /** The peer call `leaseVote`, which came in the same release as wipes. */
+  hasLeaseVotes: ({ hasWipes }: Announcement) => hasWipes === true,
   /** The peer calls `pauseRepair`, `pauseJob` and `stopAdoption`. */
   hasJobControl: ({ hasOffers }: Announcement) => hasOffers === true,
   /**

@@ -590,6 +590,13 @@ export const MUTATIONS: readonly Mutation[] = [
     invariants: ['I29'],
   },
   {
+    name: 'lease-without-vote',
+    breaks: 'a coordinator grants a lease without the votes of a majority',
+    change: { value: 'true' },
+    simulation: 'groups',
+    invariants: ['I29'],
+  },
+  {
     name: 'no-sweep',
     breaks: 'a partition without lag never gets a turn',
     change: { value: '[]' },

@@ -4,11 +4,12 @@
  *
  * I29: no worker exceeds its concurrency, and every acknowledged record of the other partitions is handled. On the
  * healed cluster, replacing the workers and stopping a node in the middle of a backlog repeats nothing, the periodic
- * sweep finds a late record, a record is tried no more than `attemptsMax` times, and no slot stays unused while work
- * waits.
+ * sweep finds a late record, a record is tried no more than `attemptsMax` times, no slot stays unused while work
+ * waits, and rival coordinators give a lease to at most one worker.
  */
 import type { Client, ConsumePatternOptions } from '@mendlog/client';
 import { encodeFrame, ORIGIN_LOWEST, packItems, toMendlogError } from '@mendlog/core';
+import { LOCAL_CALLER } from '@mendlog/node/internal';
 import type { Workload, WorkloadContext } from './workload.js';
 
 const WORKERS = [1, 2, 3];
@@ -73,6 +74,7 @@ export class GroupsWorkload implements Workload {
     await this.#checkAttempts();
     await this.#checkSlots();
     if (this.#context.cluster.world.random.chance(0.3)) await this.#checkSweep();
+    await this.#checkRivalCoordinators();
     await this.#checkDeploy();
   }
 
@@ -146,6 +148,18 @@ export class GroupsWorkload implements Workload {
     for (const { node } of machines)
       await node?.storage.store.apply([packItems(handled[0] ?? '', [frame])], []);
     await until(3);
+  }
+
+  /** Checks that a lease gets at most one owner although every node acts as the consumers' coordinator at once. */
+  async #checkRivalCoordinators(): Promise<void> {
+    const { world, machines } = this.#context.cluster;
+    const granted = await Promise.all(
+      machines.map(({ id, node }) =>
+        node?.replica.consumers.renew({ partitionId: 'contested', name: 'deliver', owner: id }, LOCAL_CALLER),
+      ),
+    );
+    const owners = granted.filter((progress) => progress !== undefined).length;
+    if (owners > 1) world.violated('I29', `a lease is granted to ${owners} workers at once`);
   }
 
   async #fill(prefix: string, partitions: number): Promise<void> {

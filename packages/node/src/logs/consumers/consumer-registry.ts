@@ -3,7 +3,7 @@
  * this, one call at a time per consumer.
  */
 
-import { LIMITS, MendlogError } from '@mendlog/core';
+import { LIMITS, MendlogError, parseRecordId } from '@mendlog/core';
 import { CONSUMERS_PARTITION, ConsumerLeases } from '@mendlog/core/logs';
 import type { Runtime } from '@mendlog/transport/runtime';
 import { counterBefore, endCursor, type TailCursor } from '@mendlog/transport/tail';
@@ -22,6 +22,7 @@ import {
   READ_CONSUMERS_MAX,
   type StoredConsumer,
 } from './consumer-store.js';
+import { LeaseElection } from './lease-election.js';
 import { LeasePolls } from './lease-polls.js';
 import { type HeadSources, partitionHeads } from './partition-heads.js';
 
@@ -73,6 +74,7 @@ const RECLAIMED_MAX = 256;
 export class ConsumerRegistry {
   readonly stored: ConsumerStore;
   readonly polls: LeasePolls;
+  readonly election: LeaseElection;
   readonly #options: ConsumerRegistryOptions;
   readonly #leases = new ConsumerLeases();
   readonly #mutex = new KeyedMutex();
@@ -82,6 +84,7 @@ export class ConsumerRegistry {
     this.#options = options;
     this.stored = new ConsumerStore(options.records);
     this.polls = new LeasePolls({ ...options, stored: this.stored, leases: this.#leases });
+    this.election = new LeaseElection(options);
   }
 
   /**
@@ -112,20 +115,25 @@ export class ConsumerRegistry {
           await this.stored.write('progress', id, { ...found, ...commit }, caller);
         if (!isOwner) return undefined;
       }
-      const { runtime } = this.#options;
-      if (
-        !isOwner &&
-        found?.owner !== undefined &&
-        !this.#leases.hasExpired(id, found.version, runtime.now(), found.leaseMs)
-      )
-        return undefined;
+      if (!isOwner && !(await this.#mayGrant(id, found))) return undefined;
       const before = found ?? (await this.#create(renewal, { position: 0, sinceMs }, caller));
       const after = { ...before, ...commit, leaseMs, owner: release === true ? undefined : owner };
       if (commit !== undefined || after.owner !== before.owner)
         await this.stored.write('progress', id, after, caller);
-      this.#leases.renew(id, runtime.now());
+      this.#leases.renew(id, this.#options.runtime.now());
       return after;
     });
+  }
+
+  /** Whether the lease is free or has expired, and no other coordinator is granting it at the same time. */
+  async #mayGrant(id: string, found: StoredConsumer | undefined): Promise<boolean> {
+    const nowMs = this.#options.runtime.now();
+    if (found?.owner !== undefined && !this.#leases.hasExpired(id, found.version, nowMs, found.leaseMs))
+      return false;
+    const counter = found === undefined ? 0 : parseRecordId(found.version).counter;
+    // @mutation lease-without-vote
+    const isWon = await this.election.isWon(id, counter);
+    return isWon;
   }
 
   /**

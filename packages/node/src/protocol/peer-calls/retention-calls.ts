@@ -35,4 +35,9 @@ export const retentionCalls = {
   handled: query(
     PartitionOnly.extend({ place: ArrivalShape, from: Counter, to: Counter }),
   ).returns<Handled>(),
+  /** Returns whether this replica lets the coordinator give a consumer a new owner. Needs `hasLeaseVotes`. */
+  leaseVote: mutation(
+    z.object({ consumer: z.string().max(1000), coordinator: z.string().max(1000), counter: Counter }),
+    { inAnyEpoch: true },
+  ).returns<boolean>(),
 };

@@ -12,6 +12,7 @@ export function retentionHandlers({
   store,
   recovery,
   usage,
+  consumers,
 }: Replica): Handlers<typeof retentionCalls> {
   return {
     trim: (trim) => adoptTrim(store, trim),
@@ -24,5 +25,6 @@ export function retentionHandlers({
       recovery.expectInSync(request.partition, undefined);
       return runCooperatively(runtime, handledRecords(store, request), caller);
     },
+    leaseVote: (request) => consumers.election.vote(request),
   };
 }

@@ -1,9 +1,10 @@
 // A request that is retried after a restore leaves one record, whether or not the backup had it.
 import type { Client } from '@mendlog/client';
+import { IDEMPOTENCY_PARTITION } from '@mendlog/core/logs';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { startCluster } from '@mendlog/testing';
 import { expect, onTestFinished, test } from 'vitest';
-import { backupCluster, pruneBackups, restoreCluster } from '../src/index.js';
+import { backupCluster, pruneBackups, restoreCluster, saveReceipt } from '../src/index.js';
 import { all, onFlush } from './records.js';
 
 const append = (client: Client, key: string) =>
@@ -33,4 +34,43 @@ test('restore: idempotency keys match the restored records, also those written d
   for (const key of [...keys, ...keys]) await append(target.client, key);
   const stored = await all(target.client.partition('audit').scan());
   expect(stored.map(({ value }) => value).sort()).toEqual(keys.sort());
+});
+
+test('restore: a retry does not revive an erased record that was written during the backup', async () => {
+  using folder = temporaryFolder();
+  await using source = await startCluster({ nodes: 1 });
+  // Over REST, one key covers a whole batch, and a retry sends all of its values again.
+  const send = async ([url]: readonly string[], key: string) => {
+    const response = await fetch(`${url}/api/write/audit`, {
+      method: 'POST',
+      headers: { 'idempotency-key': key },
+      body: `"${key} secret"\n"${key} kept"\n"${key} secret"\n`,
+    });
+    expect(response.status, await response.text()).toBe(201);
+  };
+  const keys: string[] = [];
+  const write = async () => {
+    keys.push(`key-${keys.length}`);
+    await send(source.urls, keys.at(-1));
+  };
+  await write();
+  const flushes = await onFlush(write);
+  onTestFinished(() => flushes.mockRestore());
+  await backupCluster(source.client, { to: folder.path });
+  flushes.mockRestore();
+  await source.client.erase('audit', 'secret', {
+    onReceipt: (receipt) => saveReceipt(receipt, { backups: folder.path }),
+  });
+
+  await using target = await startCluster({ nodes: 1 });
+  await restoreCluster(target.client, { from: folder.path });
+  // The backup has no trace of the keys that were used after it had read them.
+  const known = new Set(
+    (await all(target.client.partition(IDEMPOTENCY_PARTITION).scan())).map(({ key }) => key),
+  );
+  const retried = keys.slice(0, known.size);
+  expect((await all(target.client.partition('audit').scan())).length).toBeLessThan(retried.length);
+  for (const key of retried) await send(target.urls, key);
+  const stored = await all(target.client.partition('audit').scan());
+  expect(stored.map(({ value }) => value).sort()).toEqual(retried.map((key) => `${key} kept`).sort());
 });

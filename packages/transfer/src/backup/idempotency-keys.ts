@@ -2,17 +2,23 @@
  * Backs up and restores idempotency keys. See the nodes' key-register.ts for their layout.
  *
  * A key is registered before its record is sent, and the keys are read after the records, so each record in a backup
- * has its key. A key may lack its record. Its outcome then counts as unknown, and a retry stores what is missing, unless
- * a receipt says that the record was erased.
+ * has its key. A key may lack its record. Its outcome then counts as unknown, and a retry stores what is missing, except
+ * the records that a receipt names as erased.
  */
 import { bytesCodec, jsonCodec } from '@mendlog/client';
 import { forEachConcurrently, formatVersion, readFrame } from '@mendlog/core';
 import { IDEMPOTENCY_PARTITION, type IdempotencyState } from '@mendlog/core/logs';
+import { loadFrames } from '../cluster/load-frames.js';
 import type { PartitionSource } from '../cluster/partition-source.js';
 import { type ChunkWriter, readChunk } from './chunks.js';
 import type { InternalChunk, Manifest } from './manifest.js';
 import type { RestoreParts } from './partition-loader.js';
 import { ErasedRecords } from './receipts.js';
+
+interface KeyRestoreParts extends RestoreParts {
+  readonly manifest: Manifest;
+  readonly erasedIn: (partition: string) => Promise<ErasedRecords>;
+}
 
 const PARALLEL_KEYS = 256;
 const QUORUM = { consistency: 'QUORUM' } as const;
@@ -61,30 +67,37 @@ export async function restoreIdempotencyKeys(manifest: Manifest, parts: RestoreP
     await forEachConcurrently(await readChunk(store, chunk, calls.signal), PARALLEL_KEYS, async (frame) => {
       const saved: IdempotencyState | null = JSON.parse(Buffer.from(readFrame(frame).value).toString());
       const state =
-        saved && (await restoredState(saved, watermarks.get(saved.partition), { ...parts, erasedIn }));
+        saved &&
+        (await restoredState(saved, watermarks.get(saved.partition), { ...parts, manifest, erasedIn }));
       if (state !== null)
         await calls.retried(() => registers.put(`${registerOf(frame)}/restored`, state, QUORUM));
     });
 }
 
+/** Returns the state that a key has in the restored cluster, or null if its records were trimmed or dropped. */
 async function restoredState(
   saved: IdempotencyState,
   trimmedTo: number | undefined,
-  {
-    client,
-    calls,
-    erasedIn,
-  }: RestoreParts & { readonly erasedIn: (partition: string) => Promise<ErasedRecords> },
+  { client, calls, manifest, erasedIn }: KeyRestoreParts,
 ): Promise<IdempotencyState | null> {
   if (trimmedTo === undefined) return null;
-  if (saved.step === 'sending') return saved;
-  const { written, ...sent } = saved;
-  // Check the batch's last record, because a backup may hold only the first part of a batch.
-  const last = { counter: written.firstCounter + sent.appendKeys.length - 1, origin: written.origin };
-  if (last.counter <= trimmedTo) return null;
-  const partition = client.partition(sent.partition, { codec: bytesCodec });
-  const record = await calls.retried(() => partition.read(formatVersion(last), QUORUM));
-  if (record !== undefined) return saved;
-  const isErased = (await erasedIn(sent.partition)).has(Buffer.from(sent.appendKeys.at(-1) ?? '', 'base64'));
-  return isErased ? saved : { ...sent, step: 'sending' };
+  const erased = await erasedIn(saved.partition);
+  const ids = saved.appendKeys.map((key) => Buffer.from(key, 'base64'));
+  let unknown = saved;
+  if (saved.step === 'stored') {
+    const { written, ...sent } = saved;
+    const { firstCounter, origin } = written;
+    if (firstCounter + ids.length - 1 <= trimmedTo) return null;
+    // Check the last record that was not erased, because a backup may hold only the first part of a batch.
+    const last = ids.findLastIndex((id) => !erased.has(id));
+    if (last < 0 || firstCounter + last <= trimmedTo) return saved;
+    const partition = client.partition(sent.partition, { codec: bytesCodec });
+    const version = formatVersion({ counter: firstCounter + last, origin });
+    if ((await calls.retried(() => partition.read(version, QUORUM))) !== undefined) return saved;
+    unknown = { ...sent, step: 'sending' };
+  }
+  // A retry sends all of the key's values again. Only an eraser keeps it from storing one that was erased.
+  const erasers = ids.flatMap((id) => erased.eraserFor(id, Date.parse(manifest.madeAt)) ?? []);
+  await loadFrames(calls, saved.partition, erasers);
+  return unknown;
 }

@@ -6,12 +6,15 @@
 import type { Client, EraseReceipt } from '@mendlog/client';
 import {
   decodeFrame,
+  type Eraser,
   encodeFrame,
   eraserOf,
   frameIsEraser,
   LIMITS,
   MendlogError,
+  parseRecordId,
   readFrame,
+  type Version,
   versionAfter,
   victimOf,
 } from '@mendlog/core';
@@ -89,7 +92,8 @@ export async function saveReceiptsOf(
 export class ErasedRecords {
   /** The number of erasers among the frames returned by replaceIn(), including those that the backup already had. */
   count = 0;
-  readonly #appendKeys = new Set<string>();
+  /** The versions of the erased records, by their hexadecimal append keys. */
+  readonly #versions = new Map<string, string>();
 
   /** Reads the partition's receipts. Rejects with BACKUP_INVALID if one is corrupt or from a later release. */
   static async read(
@@ -99,13 +103,25 @@ export class ErasedRecords {
   ): Promise<ErasedRecords> {
     const erased = new ErasedRecords();
     for await (const { records } of receiptsIn(store, folderOf(partition), signal))
-      for (const { appendKey } of records) erased.#appendKeys.add(appendKey);
+      for (const { appendKey, version } of records) erased.#versions.set(appendKey, version);
     return erased;
   }
 
   /** Whether a receipt names this append key. */
   has(appendKey: Buffer): boolean {
-    return this.#appendKeys.has(appendKey.toString('hex'));
+    return this.#versions.has(appendKey.toString('hex'));
+  }
+
+  /**
+   * Builds an eraser for a record that the backup may lack, or returns undefined if no receipt names its append key.
+   * The version skips the one that replaceIn() uses, since two different frames must not share a version.
+   */
+  eraserFor(id: Buffer, timeMs: number): Uint8Array | undefined {
+    const text = this.#versions.get(id.toString('hex'));
+    if (text === undefined) return undefined;
+    const version = parseRecordId(text) as Version;
+    const victim = encodeFrame({ version, timeMs, value: new Uint8Array(0), append: { id, attempt: 0 } });
+    return eraserFrameOf(victim, versionAfter(version) ?? version);
   }
 
   /**
@@ -114,10 +130,9 @@ export class ErasedRecords {
    */
   replaceIn(frames: readonly Uint8Array[]): Uint8Array[] {
     const replaced = frames.map((frame) => {
-      const eraser = this.#appendKeys.size === 0 ? undefined : eraserOf(frame);
-      if (eraser === undefined || !this.#appendKeys.has(victimOf(eraser).appendKey)) return frame;
-      const { version, timeMs } = readFrame(frame);
-      return encodeFrame({ ...eraser, version: versionAfter(version) ?? version, timeMs });
+      const eraser = this.#versions.size === 0 ? undefined : eraserOf(frame);
+      if (eraser === undefined || !this.#versions.has(victimOf(eraser).appendKey)) return frame;
+      return eraserFrameOf(frame, readFrame(frame).version);
     });
     this.count += replaced.filter((frame) => frameIsEraser(frame)).length;
     return replaced;
@@ -128,6 +143,12 @@ export class ErasedRecords {
       ? []
       : [`erased records of ${partition} that are counted, but were not restored: ${this.count}`];
   }
+}
+
+/** Encodes the eraser of an appended record, under the version that follows `after`. */
+function eraserFrameOf(victim: Uint8Array, after: Version): Uint8Array {
+  const { timeMs } = readFrame(victim);
+  return encodeFrame({ ...(eraserOf(victim) as Eraser), version: versionAfter(after) ?? after, timeMs });
 }
 
 /**

@@ -17,7 +17,10 @@ export interface MerkleComparison {
   readonly consistent: boolean;
   readonly root1: string;
   readonly root2: string;
-  /** The counter ranges in which the replicas differ, both ends included. */
+  /**
+   * The counter ranges in which the replicas differ, both ends included. If there are too many, the last one covers the
+   * rest.
+   */
   readonly differences: { readonly from: number; readonly to: number }[];
   readonly missingOnNode1: number;
   readonly missingOnNode2: number;

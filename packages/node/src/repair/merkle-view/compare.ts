@@ -11,7 +11,7 @@ import {
 import type { Caller } from '@mendlog/core/quorum';
 import { countersOfGaps, type Gap, versionsInGap } from '@mendlog/core/repair';
 import type { MerkleComparison, TreeView } from '../../protocol/merkle-messages.js';
-import { findGaps } from '../proof/find-gaps.js';
+import { gapsOf } from '../proof/find-gaps.js';
 import { PartitionCheck } from '../proof/partition-check.js';
 import { type ReaderParts, ReplicaReaders } from '../proof/replica-readers.js';
 import { BRIEF_PAUSES_MS, SEGMENTS_MAX } from '../proof/verifier.js';
@@ -65,9 +65,7 @@ export async function compareWithPeer(
 
   const readers = new ReplicaReaders(parts, caller);
   const check = new PartitionCheck(partition, [peers.self, other]);
-  const gaps: Gap[][] = [];
-  for await (const ended of findGaps({ runtime, readers }, [check], EFFORT))
-    gaps.push(...ended.flatMap((one) => one.gaps));
+  const gaps = await gapsOf({ runtime, readers }, check, EFFORT);
   const [failed] = readers.failed.keys();
   if (failed !== undefined) throw new MendlogError('READ_TIMEOUT', `${failed} did not respond in time`);
   return {
@@ -75,7 +73,7 @@ export async function compareWithPeer(
     consistent: here.rootHash === there.rootHash,
     root1: here.rootHash,
     root2: there.rootHash,
-    differences: segmentRanges(gaps).slice(0, RANGES_MAX),
+    differences: differingRanges(gaps, check.unlistedFrom, Math.max(here.head, there.head)),
     missingOnNode1: check.missingOn(peers.self),
     missingOnNode2: check.missingOn(other),
     records: firstRecords(gaps),
@@ -84,12 +82,22 @@ export async function compareWithPeer(
   };
 }
 
-/** The counters of the segments that hold these ascending groups of gaps. Adjacent segments form one range. */
-function segmentRanges(groups: readonly Gap[][]): IndexRange[] {
+/**
+ * The counters of the segments that hold these ascending groups of gaps. Adjacent segments form one range. If there are
+ * too many to list, the last range extends to the partition's head, so that the ranges still cover every difference.
+ */
+export function differingRanges(
+  groups: readonly Gap[][],
+  unlistedFrom: number | undefined,
+  head: number,
+): IndexRange[] {
+  const found = groups.flatMap(segmentsOf).map((segment) => segmentCounters(segment));
+  if (unlistedFrom !== undefined)
+    found.push({ from: unlistedFrom, to: segmentCounters(rowIndexOf(Math.max(head, unlistedFrom), 0)).to });
   const ranges: { from: number; to: number }[] = [];
-  for (const { from, to } of groups.flatMap(segmentsOf).map((segment) => segmentCounters(segment))) {
+  for (const { from, to } of found) {
     const last = ranges.at(-1);
-    if (last?.to === from - 1) last.to = to;
+    if (last !== undefined && (last.to === from - 1 || ranges.length === RANGES_MAX)) last.to = to;
     else ranges.push({ from, to });
   }
   return ranges;

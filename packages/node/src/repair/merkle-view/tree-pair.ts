@@ -16,7 +16,7 @@ import {
 import type { Caller } from '@mendlog/core/quorum';
 import { branchesAt, type Gap, treeShape, versionsInGap } from '@mendlog/core/repair';
 import type { MerkleTreePair } from '../../protocol/proof-messages.js';
-import { findGaps } from '../proof/find-gaps.js';
+import { gapsOf } from '../proof/find-gaps.js';
 import { PartitionCheck } from '../proof/partition-check.js';
 import { type ReaderParts, ReplicaReaders } from '../proof/replica-readers.js';
 import { BRIEF_PAUSES_MS } from '../proof/verifier.js';
@@ -68,9 +68,7 @@ export async function treePair(
   const shape = treeShape({ from, to }, request.depth);
 
   const check = new PartitionCheck(partition, [node1, node2], shape.counters);
-  const gaps: Gap[][] = [];
-  for await (const ended of findGaps({ runtime, readers }, [check], EFFORT))
-    gaps.push(...ended.flatMap((one) => one.gaps));
+  const gaps = await gapsOf({ runtime, readers }, check, EFFORT);
   const missing = gaps.flat().flatMap((gap) => versionsInGap(gap));
   const { unlistedFrom = Number.POSITIVE_INFINITY } = check;
   const hasDifference = (branch: IndexRange) =>

@@ -77,6 +77,16 @@ export async function* findGaps(
   yield [...undecided];
 }
 
+/** Runs one check to its end, and returns its groups of gaps. */
+export async function gapsOf(
+  parts: Parameters<typeof findGaps>[0],
+  check: PartitionCheck,
+  effort: Effort,
+): Promise<Gap[][]> {
+  for await (const _ended of findGaps(parts, [check], effort));
+  return check.gaps;
+}
+
 /** Picks a partition's summaries from those of whole nodes. */
 export function summariesFor(
   { partition, replicas }: PartitionCheck,

@@ -37,7 +37,7 @@ export const COMMAND_SETTINGS = {
     meaning: 'cluster secret file; alternatively, set `MENDLOG_CLUSTER_SECRET`',
   }),
   previousSecretFile: text({
-    form: 'text',
+    form: 'path',
     expected: 'a file',
     meaning: 'the secret that is being rotated out; alternatively, set `MENDLOG_PREVIOUS_SECRET`',
   }),

@@ -145,7 +145,10 @@ export async function eraseMatches(
   let page = await pageAt(undefined);
   const { partitions, warnings = [] } = page;
   const keys: ErasedMatches['keys'][number][] = [];
-  for (let [erased, isComplete] = [0, true]; ; page = await pageAt(page.next)) {
+  for (let [erased, isComplete] = [0, true]; ; ) {
+    // Search for the next page while this one is erased. If the erasure fails first, the search's error is irrelevant.
+    const next = page.next === undefined ? undefined : pageAt(page.next);
+    next?.catch(() => {});
     for (const [partition, versions] of versionsByPartition(page.rows)) {
       const result = await eraseVersions(pool, partition, versions, how);
       erased += result.erased.length;
@@ -153,8 +156,9 @@ export async function eraseMatches(
       keys.push(...result.keys.slice(0, KEYS_MAX - keys.length).map((key) => ({ partition, key })));
       onProgress?.(erased);
     }
-    if (page.next === undefined)
+    if (next === undefined)
       return { erased, keys, isComplete: isComplete && consistency === 'ALL', partitions, warnings };
+    page = await next;
   }
 }
 

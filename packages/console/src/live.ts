@@ -32,10 +32,10 @@ export function useLive<Value>(fetchValue: () => Promise<Value>, everyMs: number
   // `fetchValue` is not a dependency of the effect: it changes on every render, and `key` stands in for it.
   const current = state.key === key ? state : { key };
   useEffect(() => {
-    let isOver = false;
+    let [isOver, isFetching] = [false, false];
     let timer: number | undefined;
     const run = async () => {
-      timer = undefined;
+      [timer, isFetching] = [undefined, true];
       try {
         const value = await fetchValue();
         if (!isOver) setState({ key, value });
@@ -43,10 +43,11 @@ export function useLive<Value>(fetchValue: () => Promise<Value>, everyMs: number
         const failure = failureOf(thrown);
         if (!isOver) setState((before) => ({ ...(before.key === key ? before : {}), key, failure }));
       }
+      isFetching = false;
       if (!isOver && !document.hidden) timer = window.setTimeout(run, everyMs);
     };
     const onVisibilityChange = () => {
-      if (!document.hidden && timer === undefined) void run();
+      if (!document.hidden && timer === undefined && !isFetching) void run();
     };
     void run();
     document.addEventListener('visibilitychange', onVisibilityChange);

@@ -58,7 +58,7 @@ export {
 export {
   checkSnapshots,
   EMPTY_REPLICA,
-  isWhole,
+  hasAllRecords,
   type PartitionSnapshot,
   partitionSnapshots,
   replicaSummary,

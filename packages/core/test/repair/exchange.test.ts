@@ -12,7 +12,7 @@ import {
 } from '../../src/repair/anti-entropy/exchange.js';
 import {
   checkSnapshots,
-  isWhole,
+  hasAllRecords,
   type PartitionSnapshot,
   partitionSnapshots,
   replicaSummary,
@@ -56,7 +56,7 @@ async function run(
     steps.push(step.need);
     meanwhile();
     switch (step.need) {
-      case 'sides': {
+      case 'summaries': {
         const of = (store: MemoryStore, names: readonly string[]) =>
           names.map((name) => replicaSummary(store, name));
         step = exchange.onSummaries(of(here, step.partitions), of(there, step.partitions));
@@ -75,7 +75,11 @@ async function run(
         step = exchange.onPulled(
           wholes.map((whole, i): MovedPartition => {
             const side = replicaSummary(here, whole.records.partition);
-            return { here: side, there: whole.side, isWhole: isWhole(whole) && taken[i] === true };
+            return {
+              here: side,
+              there: whole.side,
+              isTransferred: hasAllRecords(whole) && taken[i] === true,
+            };
           }),
         );
         break;
@@ -86,7 +90,11 @@ async function run(
         step = exchange.onPushed(
           wholes.map((whole, i): MovedPartition => {
             const side = replicaSummary(there, whole.records.partition);
-            return { here: whole.side, there: side, isWhole: isWhole(whole) && taken[i] === true };
+            return {
+              here: whole.side,
+              there: side,
+              isTransferred: hasAllRecords(whole) && taken[i] === true,
+            };
           }),
         );
         break;
@@ -112,7 +120,7 @@ describe('exchange', () => {
     expect(outcome.equal.get('p0')).toEqual({ missingHere: 0, missingThere: 0, recordsCompared: 0 });
     expect(outcome.equal.get('p1')).toEqual({ missingHere: 10, missingThere: 0, recordsCompared: 10 });
     // As many in a page as one that fills a replica may have records.
-    expect(steps).toEqual(['sides', ...Array(10).fill('pull'), 'nothing']);
+    expect(steps).toEqual(['summaries', ...Array(10).fill('pull'), 'nothing']);
   });
 
   test('exchange: missing records are copied in both directions', async () => {
@@ -147,7 +155,7 @@ describe('exchange', () => {
     await here.trim('behind', 5);
     const { outcome, steps } = await run([here, there], ['trimmed', 'purged', 'behind']);
     expect(outcome.left).toEqual(['behind']);
-    expect(steps.slice(0, 3)).toEqual(['sides', 'raise', 'sides']);
+    expect(steps.slice(0, 3)).toEqual(['summaries', 'raise', 'summaries']);
     expect([here.trimmedTo('trimmed'), here.purgedTo('purged')]).toEqual([5, 9]);
     for (const name of ['trimmed', 'purged']) expect(sameRoots([here, there], name)).toBe(true);
   });
@@ -168,12 +176,12 @@ describe('exchange', () => {
   test('exchange: a partition is not reported as equal if the peer cannot send all its records', () => {
     const exchange = new Exchange(['p']);
     const [empty, held] = [holding({}), holding({ p: frames(1, 3) })];
-    expect(exchange.start().need).toBe('sides');
+    expect(exchange.start().need).toBe('summaries');
     const there = replicaSummary(held, 'p');
     expect(exchange.onSummaries([replicaSummary(empty, 'p')], [there]).need).toBe('pull');
     const damaged = { records: packItems('p', frames(1, 2)), side: there };
-    expect(isWhole(damaged)).toBe(false);
-    const step = exchange.onPulled([{ here: there, there, isWhole: isWhole(damaged) }]);
+    expect(hasAllRecords(damaged)).toBe(false);
+    const step = exchange.onPulled([{ here: there, there, isTransferred: hasAllRecords(damaged) }]);
     expect(step).toEqual({ need: 'nothing', outcome: { equal: new Map(), left: ['p'] } });
   });
 

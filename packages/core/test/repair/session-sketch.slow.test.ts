@@ -34,7 +34,7 @@ describe('session: sketches find the difference', () => {
     const differing = new Set([...lostHere, ...lostThere].map((counter) => Math.floor(counter / 250)));
     const { outcome, needed, bytes, pulled, pushed } = runSession(here, there);
     const [missingHere, missingThere] = [lostHere.length, lostThere.length];
-    expect(outcome).toMatchObject({ equal: true, isWhole: true, rounds: 1, missingHere, missingThere });
+    expect(outcome).toMatchObject({ equal: true, isCaughtUp: true, rounds: 1, missingHere, missingThere });
     expect(sorted(countersOf(pulled))).toEqual(sorted(lostHere));
     expect(sorted(countersOf(pushed))).toEqual(sorted(lostThere));
     expect(needed).toMatchObject({ held: 1, listings: 0, transfer: 1 });
@@ -160,7 +160,7 @@ describe('session: sketches under writes', () => {
       find: (item) => (item.counter === 777 ? undefined : there.find(item)),
     });
     const { outcome, pulled } = runSession(here, vanishing);
-    expect(outcome).toMatchObject({ equal: false, isWhole: false, rounds: LIMITS.sessionRoundsMax });
+    expect(outcome).toMatchObject({ equal: false, isCaughtUp: false, rounds: LIMITS.sessionRoundsMax });
     expect(countersOf(pulled)).toEqual(LOST.filter((counter) => counter !== 777));
   });
 });
@@ -228,7 +228,7 @@ describe('session: falling back from sketches to listings', () => {
     const { outcome, needed } = runSession(here, peerWith(there, { symbols }));
     expect(outcome).toMatchObject({
       equal: true,
-      isWhole: true,
+      isCaughtUp: true,
       rounds: 1,
       missingHere: LOST.length,
       missingThere: 3,
@@ -245,7 +245,7 @@ describe('session: falling back from sketches to listings', () => {
       equal: false,
       rounds: LIMITS.sessionRoundsMax,
       missingHere: 0,
-      isWhole: false,
+      isCaughtUp: false,
     });
     expect(needed).toMatchObject({ symbols: LIMITS.sessionRoundsMax, listings: 0 });
   });
@@ -290,7 +290,7 @@ describe('session: falling back from sketches to listings', () => {
         step = round.next();
       }
     }
-    expect(step).toEqual({ need: 'end', isWhole: true, hasSketchFailed: true });
+    expect(step).toEqual({ need: 'end', isFullyCompared: true, hasSketchFailed: true });
     expect(sorted(listed)).toEqual(counters(1, 200));
   });
 

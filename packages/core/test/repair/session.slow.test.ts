@@ -274,9 +274,9 @@ describe('session: bounds', () => {
       },
     });
     const { outcome } = runSession(here, busy);
-    expect(outcome).toMatchObject({ equal: false, isWhole: true });
+    expect(outcome).toMatchObject({ equal: false, isCaughtUp: true });
     expect(here.get(version(3))).toBeDefined();
-    expect(runSession(here, there).outcome).toMatchObject({ equal: true, isWhole: true });
+    expect(runSession(here, there).outcome).toMatchObject({ equal: true, isCaughtUp: true });
   });
 
   test('session: the local copy is reported as incomplete after partial rounds', () => {
@@ -284,7 +284,7 @@ describe('session: bounds', () => {
     const peer = (list: Peer['list']) => peerWith(there, { list, apply: () => {} });
     // As if it had more than it ever lists.
     const endless = peer(({ from }) => listing([{ version: from, tag: tag(1) }], true));
-    expect(runSession(new MemoryReplica(), endless).outcome).toMatchObject({ isWhole: false });
+    expect(runSession(new MemoryReplica(), endless).outcome).toMatchObject({ isCaughtUp: false });
   });
 
   test('session: stops at the round limit if the peer stores nothing', () => {

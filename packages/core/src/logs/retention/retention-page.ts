@@ -31,7 +31,7 @@ export interface RetentionPage {
   /** The counter to trim to. */
   readonly cut: number;
   /** The whole page is trimmed, so more may follow. */
-  readonly isWhole: boolean;
+  readonly isFullyTrimmed: boolean;
   /** The tombstones among the trimmed records. */
   readonly tombstones: { readonly records: number; readonly bytes: number };
 }
@@ -62,7 +62,8 @@ export function retentionPage(
   const { records, bytes } = held;
   const totals = { records, bytes, ...(tombstones === undefined ? {} : { tombstones }) };
   const unread = segmentCut(store.oldestSegments(partition, PAGE_SEGMENTS), totals, retention, nowMs);
-  if (unread !== undefined) return { cut: unread, isWhole: true, tombstones: { records: 0, bytes: 0 } };
+  if (unread !== undefined)
+    return { cut: unread, isFullyTrimmed: true, tombstones: { records: 0, bytes: 0 } };
   const [first] = store.oldestSegments(partition, 1);
   const limit = Math.min(PAGE_RECORDS, (first?.records ?? PAGE_RECORDS) + 1);
   const range = { from: VERSION_LOWEST, to: VERSION_HIGHEST, limit };
@@ -107,7 +108,7 @@ export function retentionPage(
   const goneBytes = gone.reduce((sum, record) => sum + record.bytes, 0);
   return {
     cut,
-    isWhole: cut >= (corrupt[0]?.counter ?? last),
+    isFullyTrimmed: cut >= (corrupt[0]?.counter ?? last),
     tombstones: { records: gone.length, bytes: goneBytes },
   };
 }

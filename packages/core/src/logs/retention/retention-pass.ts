@@ -65,7 +65,7 @@ export class RetentionPass {
 
   cleaned(): RetentionStep {
     if (this.#page !== undefined)
-      return this.#page.isWhole && this.#countNewTombstones() ? this.#trim() : NOTHING;
+      return this.#page.isFullyTrimmed && this.#countNewTombstones() ? this.#trim() : NOTHING;
     // Count tombstones as records first: if nothing expires even then, there is no need to sync.
     if (this.#oldest() === undefined) return NOTHING;
     const { primaries, self } = this.#ports;
@@ -75,11 +75,11 @@ export class RetentionPass {
   }
 
   /**
-   * Takes the result of the `level` step. `isWhole` means that this node now has everything that each peer held when
+   * Takes the result of the `level` step. `isCaughtUp` means that this node now has everything that each peer held when
    * its session began.
    */
-  synced(isWhole: boolean): RetentionStep {
-    return isWhole ? { need: 'tombstones' } : NOTHING;
+  synced(isCaughtUp: boolean): RetentionStep {
+    return isCaughtUp ? { need: 'tombstones' } : NOTHING;
   }
 
   counted(tombstones: NonNullable<HeldTotals['tombstones']>): RetentionStep {

@@ -6,11 +6,11 @@
  * A pure state machine: the caller performs each step and passes in the result. A round has these steps, and there are
  * up to ROUNDS_MAX rounds:
  *
- *   sides    get both replicas' summaries (root digest and watermarks) of the partitions that are still open
- *   raise    raise the local trim and purge watermarks, where the peer's are higher
- *   pull     fetch all of the peer's records of partitions that are tiny, or nearly empty on one replica
- *   push     send all local records of such partitions, if the peer has none or still differs after the pull
- *   nothing  done; a partition that needs anything else, or still differs after the last round, is left to a session
+ *   summaries  get both replicas' summaries (root digest and watermarks) of the partitions that are still open
+ *   raise      raise the local trim and purge watermarks, where the peer's are higher
+ *   pull       fetch all of the peer's records of partitions that are tiny, or nearly empty on one replica
+ *   push       send all local records of such partitions, if the peer has none or still differs after the pull
+ *   nothing    done; a partition that needs anything else, or still differs after the last round, is left to a session
  *
  * Once all of a partition's records are pulled, this node has everything the peer held at that time, regardless of
  * concurrent writes.
@@ -36,7 +36,7 @@ export interface RaisedMarks {
 
 export type ExchangeStep =
   /** Get both replicas' summaries of these partitions. */
-  | { readonly need: 'sides'; readonly partitions: readonly string[] }
+  | { readonly need: 'summaries'; readonly partitions: readonly string[] }
   /** Raise the local watermarks. */
   | { readonly need: 'raise'; readonly marks: readonly RaisedMarks[] }
   /** Store the peer's partitionSnapshots() of a prefix of these partitions locally. */
@@ -49,11 +49,8 @@ export type ExchangeStep =
 export interface MovedPartition {
   readonly here: ReplicaSummary;
   readonly there: ReplicaSummary;
-  /**
-   * Whether the transfer was complete: the snapshot had all of the sender's records, and the receiver accepted them
-   * all. This is stricter than isWhole() in partition-snapshots.ts, which checks only the first condition.
-   */
-  readonly isWhole: boolean;
+  /** Whether the snapshot had all of the sender's records, and the receiver accepted them all. */
+  readonly isTransferred: boolean;
 }
 
 export interface ExchangedPartition {
@@ -105,7 +102,7 @@ export class Exchange {
       return { need: 'nothing', outcome: { equal: this.#equal, left } };
     }
     this.#rounds++;
-    return { need: 'sides', partitions: [...this.#open.keys()] };
+    return { need: 'summaries', partitions: [...this.#open.keys()] };
   }
 
   /** Takes one summary per requested partition, in order. */
@@ -146,13 +143,13 @@ export class Exchange {
 
   /** Takes the results of a pull, for a prefix of the requested partitions. */
   onPulled(moved: readonly MovedPartition[]): ExchangeStep {
-    for (const [partition, { here, there, isWhole }] of this.#takeTransferred(this.#pull, moved)) {
+    for (const [partition, { here, there, isTransferred }] of this.#takeTransferred(this.#pull, moved)) {
       const open = this.#stateOf(partition);
       open.missingHere += gained(open.here, here);
       open.recordsCompared += recordsOf(there);
       open.here = here;
       open.there = there;
-      if (!isWhole) this.#leaveToSession(partition);
+      if (!isTransferred) this.#leaveToSession(partition);
       else if (summariesAreEqual(here, there)) this.#markEqual(partition, open);
       else this.#push.push(partition);
     }
@@ -161,11 +158,11 @@ export class Exchange {
 
   /** Takes the results of a push, for a prefix of the requested partitions. */
   onPushed(moved: readonly MovedPartition[]): ExchangeStep {
-    for (const [partition, { here, there, isWhole }] of this.#takeTransferred(this.#push, moved)) {
+    for (const [partition, { here, there, isTransferred }] of this.#takeTransferred(this.#push, moved)) {
       const open = this.#stateOf(partition);
       open.missingThere += gained(open.there, there);
       open.recordsCompared += recordsOf(here);
-      if (!isWhole) this.#leaveToSession(partition);
+      if (!isTransferred) this.#leaveToSession(partition);
       else if (summariesAreEqual(here, there)) this.#markEqual(partition, open);
     }
     return this.#next();

@@ -58,9 +58,9 @@ export function partitionSnapshots(
 
 /**
  * Whether a snapshot contains every record that its summary counts. A snapshot omits corrupt records and those that
- * exceed its size limit. This says nothing about the receiver; for that, see MovedPartition.isWhole in exchange.ts.
+ * exceed its size limit.
  */
-export function isWhole({ records, side }: PartitionSnapshot): boolean {
+export function hasAllRecords({ records, side }: PartitionSnapshot): boolean {
   return records.ends.length === recordsOf(side);
 }
 

@@ -8,7 +8,7 @@
  *   differences    the records that one sketch or listing step has found; the caller transfers them and calls next()
  *   end            no segment is left
  *
- * Invariant: `end` reports `isWhole` only if every segment was compared, by a decoded sketch or by complete listings.
+ * Invariant: `end` reports `isFullyCompared` only if every segment was compared, by a decoded sketch or by complete listings.
  *
  * Example: segments 3 and 9 differ. The peer lacks one of 250 records in 3, and all records in 9. A sketch of 3 yields
  * the one record, listings of 9 yield the others, and the round ends.
@@ -42,11 +42,8 @@ export type RoundStep =
       readonly push: readonly RecordItem[];
       readonly recordsCompared: number;
     }
-  /**
-   * The round is over. Here `isWhole` means only that every segment was compared to its end. Whether the differences
-   * were also transferred is tracked by the session (SessionOutcome.isWhole).
-   */
-  | { readonly need: 'end'; readonly isWhole: boolean; readonly hasSketchFailed: boolean };
+  /** The round is over. The session tracks whether the differences that it found were also transferred. */
+  | { readonly need: 'end'; readonly isFullyCompared: boolean; readonly hasSketchFailed: boolean };
 
 /** Segments listed per step: about 4,000 records, or 128 KiB per replica. */
 const SEGMENTS_PER_STEP = 16;
@@ -64,7 +61,7 @@ export class SegmentRound {
   /** The ranges last requested. Responses must stay within them. */
   #requested: readonly VersionRange[] = [];
   #continuationsLeft = CONTINUATIONS_MAX;
-  #isWhole = true;
+  #isFullyCompared = true;
 
   constructor(
     kernel: DigestKernel,
@@ -93,7 +90,7 @@ export class SegmentRound {
     const fitting = Math.ceil(this.#listingBytesMax() / (rowSpan(0) * LISTING_ENTRY_BYTES));
     const chunk = this.#unlisted.splice(0, Math.min(SEGMENTS_PER_STEP, fitting));
     if (chunk.length === 0)
-      return { need: 'end', isWhole: this.#isWhole, hasSketchFailed: this.#hasSketchFailed };
+      return { need: 'end', isFullyCompared: this.#isFullyCompared, hasSketchFailed: this.#hasSketchFailed };
     this.#requested = chunk;
     return { need: 'listings', ranges: chunk };
   }
@@ -116,7 +113,7 @@ export class SegmentRound {
       const hereListing = here[i];
       const thereListing = there[i];
       if (hereListing === undefined || thereListing === undefined) {
-        this.#isWhole = false;
+        this.#isFullyCompared = false;
         break;
       }
       const merged = mergeListings(
@@ -128,7 +125,7 @@ export class SegmentRound {
       );
       if (merged.next !== undefined) {
         if (this.#continuationsLeft-- > 0) this.#unlisted.push({ ...range, from: merged.next });
-        else this.#isWhole = false;
+        else this.#isFullyCompared = false;
       }
       recordsCompared += merged.entries.length;
       pull.push(...itemsMissing(merged, 'here'));

@@ -113,7 +113,7 @@ export interface SessionOutcome {
    * and fetched all that it found. False if the roots differed but the round found nothing, because then the rows,
    * symbols or listings hid a difference. Recovery relies on this to declare a partition in sync.
    */
-  readonly isWhole: boolean;
+  readonly isCaughtUp: boolean;
   readonly rounds: number;
   /** Records found missing on each replica, whether or not they were transferred. */
   readonly missingHere: number;
@@ -138,9 +138,9 @@ export class AntiEntropySession {
   #segments: SegmentRound | undefined;
   #hasSketchFailed = false;
   /** Whether the current round has so far compared every differing row and segment, and pulled all that it found. */
-  #isRoundWhole = false;
-  /** Whether the last finished round was complete in the sense of `#isRoundWhole`, and found a difference. */
-  #isWhole = false;
+  #isRoundComplete = false;
+  /** Whether the last finished round was complete in the sense of `#isRoundComplete`, and found a difference. */
+  #isCaughtUp = false;
   /** Differences that this round has found. */
   #found = 0;
   #raises = 0;
@@ -187,7 +187,7 @@ export class AntiEntropySession {
     if (here.root.every((byte, i) => byte === there.root[i])) return this.#end(true);
     if (this.#rounds >= LIMITS.sessionRoundsMax) return this.#end(false);
     this.#rounds++;
-    this.#isRoundWhole = true;
+    this.#isRoundComplete = true;
     this.#found = 0;
     // For a small partition, skip to the leaves: it has no more segments than one step down the tree could return.
     const isSmall = Math.max(rowCount(here.root), rowCount(there.root)) <= DIGEST_LAYOUT.fanout;
@@ -206,7 +206,7 @@ export class AntiEntropySession {
       this.#level === 0 ? LIMITS.sessionSegmentsMax : Math.ceil(LIMITS.rowsMax / DIGEST_LAYOUT.fanout);
     const indexes = new Float64Array(capacity);
     const count = this.#kernel.diffRows(here, there, indexes);
-    if (count === capacity) this.#isRoundWhole = false;
+    if (count === capacity) this.#isRoundComplete = false;
     const differing = [...indexes.subarray(0, count)];
     const unexpected = differing.find(
       (index) => !this.#requestedRows.some(({ from, to }) => from <= index && index <= to),
@@ -250,7 +250,7 @@ export class AntiEntropySession {
 
   /** Ends a transfer. `missing` counts records that could not be pulled, which make the round incomplete. */
   onTransferred(missing: number): SessionStep {
-    if (missing > 0) this.#isRoundWhole = false;
+    if (missing > 0) this.#isRoundComplete = false;
     return this.#followRound(this.#round.next());
   }
 
@@ -267,7 +267,7 @@ export class AntiEntropySession {
         return { need: 'transfer', pull, push, purgedTo: this.#purgedTo };
       }
       case 'end':
-        if (!step.isWhole) this.#isRoundWhole = false;
+        if (!step.isFullyCompared) this.#isRoundComplete = false;
         this.#hasSketchFailed ||= step.hasSketchFailed;
         return this.#nextRound();
       default:
@@ -287,8 +287,8 @@ export class AntiEntropySession {
   }
 
   #nextRound(): SessionStep {
-    this.#isWhole = this.#isRoundWhole && this.#found > 0;
-    return this.#isBrief && this.#isRoundWhole ? this.#end(false) : { need: 'roots' };
+    this.#isCaughtUp = this.#isRoundComplete && this.#found > 0;
+    return this.#isBrief && this.#isRoundComplete ? this.#end(false) : { need: 'roots' };
   }
 
   #end(equal: boolean): SessionStep {
@@ -296,7 +296,7 @@ export class AntiEntropySession {
       need: 'nothing',
       outcome: {
         equal,
-        isWhole: equal || this.#isWhole,
+        isCaughtUp: equal || this.#isCaughtUp,
         rounds: this.#rounds,
         missingHere: this.#missingHere,
         missingThere: this.#missingThere,

@@ -142,9 +142,9 @@ export class MoveCopier {
     const start = isFinal ? (await peer.call.peer.arrivals.query({ partition })).cursor : undefined;
     for (let sessions = 0; sessions < SESSIONS_MAX; sessions++) {
       const options = { isBrief: true, ignoresReplaced: true, onlyNeedsPull: true };
-      const { equal, isWhole } = await this.#comparisons.session(partition, source, options);
-      if (equal || (start === undefined && isWhole)) return;
-      if (start !== undefined && isWhole) return await this.#copyArrivals(source, partition, start);
+      const { equal, isCaughtUp } = await this.#comparisons.session(partition, source, options);
+      if (equal || (start === undefined && isCaughtUp)) return;
+      if (start !== undefined && isCaughtUp) return await this.#copyArrivals(source, partition, start);
     }
     throw new MendlogError('UNAVAILABLE', `${partition} still differs from ${source}`);
   }

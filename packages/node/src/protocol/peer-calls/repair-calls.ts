@@ -199,3 +199,20 @@ export const repairCalls = {
     inAnyEpoch: true,
   }).returns<MerkleComparison>(),
 };
+
+/** Gives the calls that transfer whole partitions and ranges descriptive names. Their wire names are released. */
+export function bulkCalls<Peer extends Record<'sides' | 'wholes' | 'fill' | 'stretch', unknown>>(
+  peer: Peer,
+): {
+  readonly summaries: Peer['sides'];
+  readonly fetchSnapshots: Peer['wholes'];
+  readonly storeSnapshots: Peer['fill'];
+  readonly streamRange: Peer['stretch'];
+} {
+  return {
+    summaries: peer.sides,
+    fetchSnapshots: peer.wholes,
+    storeSnapshots: peer.fill,
+    streamRange: peer.stretch,
+  };
+}

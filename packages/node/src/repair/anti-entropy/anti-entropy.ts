@@ -191,7 +191,7 @@ export class AntiEntropy {
 
   /**
    * Runs a session now, outside the queue, and resolves to whether this node has caught up with the peer
-   * (SessionOutcome.isWhole). Rejects like runSession(), with FENCED if the partition has moved, or with OVERLOADED
+   * (SessionOutcome.isCaughtUp). Rejects like runSession(), with FENCED if the partition has moved, or with OVERLOADED
    * while repair is paused.
    */
   async compareNow(partition: string, peerId: string): Promise<boolean> {
@@ -209,7 +209,7 @@ export class AntiEntropy {
     });
     this.#sessions.set(stop, partition);
     try {
-      return (await this.#comparisons.session(partition, peerId, {}, counted)).isWhole;
+      return (await this.#comparisons.session(partition, peerId, {}, counted)).isCaughtUp;
     } finally {
       this.#sessions.delete(stop);
     }

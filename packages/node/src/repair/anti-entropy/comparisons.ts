@@ -18,6 +18,7 @@ import type { Log } from '../../common/log.js';
 import type { Peers } from '../../peers/peers.js';
 import type { Placement } from '../../peers/placement.js';
 import type { ReplicationMetrics } from '../../ports/metrics.js';
+import { bulkCalls } from '../../protocol/peer-calls/repair-calls.js';
 import { abortablePeer } from '../transfer/abortable-peer.js';
 import type { Transfers } from '../transfer/transfers.js';
 import type { CorruptionRepair } from './corruption-repair.js';
@@ -44,7 +45,7 @@ export interface ComparisonsOptions {
   readonly sessionBegins: () => (
     partition: string,
     nodeId: string,
-    report: Pick<SessionOutcome, 'isWhole'>,
+    report: Pick<SessionOutcome, 'isCaughtUp'>,
   ) => void;
   /** Whether this node runs the jobs of a partition. */
   readonly leads: (partition: string) => boolean;
@@ -129,7 +130,7 @@ export class Comparisons {
     try {
       const report = await runExchange(this.with(peerId, supervision), partitions);
       metrics.compared(report.equal.size);
-      for (const partition of report.equal.keys()) ended(partition, peerId, { isWhole: true });
+      for (const partition of report.equal.keys()) ended(partition, peerId, { isCaughtUp: true });
       return report;
     } catch (thrown) {
       log.debug('a batch comparison failed', { peer: peerId, error: toMendlogError(thrown).message });
@@ -163,7 +164,7 @@ export class Comparisons {
       recordsCompared: report.recordsCompared,
       missing: { here: 0, there: 0 },
     });
-    return fetched + missingHere > 0 || (missingThere > 0 && !report.isWhole);
+    return fetched + missingHere > 0 || (missingThere > 0 && !report.isCaughtUp);
   }
 
   /**
@@ -185,11 +186,11 @@ export class Comparisons {
         !brings(partition, peerId),
     );
     if (!peers.features.has(peerId, 'exchanges')) return differing;
-    const { sides } = peers.connectionTo(peerId).call.peer;
+    const { summaries } = bulkCalls(peers.connectionTo(peerId).call.peer);
     const left: string[] = [];
     for (let at = 0; at < differing.length; at += LIMITS.batchGroupsMax) {
       const partitions = differing.slice(at, at + LIMITS.batchGroupsMax);
-      const brought = new Set((await sides.query({ partitions, from: peers.self })).brought);
+      const brought = new Set((await summaries.query({ partitions, from: peers.self })).brought);
       left.push(...partitions.filter((partition) => !brought.has(partition)));
     }
     return left;
@@ -197,7 +198,7 @@ export class Comparisons {
 
   /**
    * Fetches a partition by comparing listings, where a session has failed. If the replicas still differ, the peer is
-   * asked to repair its own copy. The outcome's `isWhole` (this node has caught up) is true if the purge watermarks are
+   * asked to repair its own copy. The outcome's `isCaughtUp` is true if the purge watermarks are
    * equal, since the copy has then stored everything that the peer listed.
    */
   async #copy(partition: string, { peer, link, signal, onProgress }: RepairPeers): Promise<SessionOutcome> {
@@ -220,7 +221,7 @@ export class Comparisons {
       await peer.call.peer.repair.mutate({ partition, reason: 'divergence' });
     return {
       equal,
-      isWhole: here.purgedTo === there.purgedTo,
+      isCaughtUp: here.purgedTo === there.purgedTo,
       rounds: 1,
       missingHere,
       missingThere: 0,

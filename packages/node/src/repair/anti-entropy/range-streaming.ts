@@ -7,6 +7,7 @@
 import { decodePacked, encodePacked, type IndexRange, MendlogError, type Store } from '@mendlog/core';
 import { firstGap, missingByRows, missingRanges, RANGE_ROWS, streamedPage } from '@mendlog/core/repair';
 import type { PackedRange } from '../../protocol/packed-snapshots.js';
+import { bulkCalls } from '../../protocol/peer-calls/repair-calls.js';
 import { packedBytes } from '../transfer/healing-link.js';
 import { adoptTrim } from './adopt-trim.js';
 import type { RepairPeers } from './session-peers.js';
@@ -48,7 +49,9 @@ export function serveRange(
 
 export async function streamRanges(replicas: RepairPeers, partition: string): Promise<void> {
   const { store } = replicas;
-  const { sides: there } = await replicas.peer.call.peer.sides.query({ partitions: [partition] });
+  const { sides: there } = await bulkCalls(replicas.peer.call.peer).summaries.query({
+    partitions: [partition],
+  });
   const { trimmedTo = 0, purgedTo = 0 } = there[0] ?? {};
   // If the peer must trim or purge first, leave that to a session.
   if (trimmedTo < store.trimmedTo(partition) || purgedTo < store.purgedTo(partition)) return;
@@ -111,7 +114,7 @@ async function fetchPage(
   const format = shipping &&
     link.intake.rate.pageBytesMax >= SHIPMENT_PAGE_BYTES_MIN && { format: shipping.format };
   const page = await link.pull(
-    (bytesMax) => peer.call.peer.stretch.query({ ...range, ...format, bytesMax }),
+    (bytesMax) => bulkCalls(peer.call.peer).streamRange.query({ ...range, ...format, bytesMax }),
     packedBytes,
   );
   if (page.next !== undefined && (page.next <= range.from || page.next > range.to))

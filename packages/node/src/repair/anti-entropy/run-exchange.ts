@@ -11,7 +11,7 @@ import {
   Exchange,
   type ExchangeOutcome,
   type ExchangeStep,
-  isWhole,
+  hasAllRecords,
   type MovedPartition,
   missingByRoots,
   partitionFrames,
@@ -20,6 +20,7 @@ import {
   replicaSummary,
 } from '@mendlog/core/repair';
 import { packSnapshots, unpackSnapshots } from '../../protocol/packed-snapshots.js';
+import { bulkCalls } from '../../protocol/peer-calls/repair-calls.js';
 import { packedBytes } from '../transfer/healing-link.js';
 import { adoptTrim } from './adopt-trim.js';
 import type { RepairPeers } from './session-peers.js';
@@ -39,13 +40,13 @@ export async function runExchange(
   for (;;) {
     link.intake.checkOpen();
     switch (step.need) {
-      case 'sides': {
+      case 'summaries': {
         const names = [...step.partitions];
-        const { sides } = await peer.sides.query({ partitions: names });
+        const { sides: summaries } = await bulkCalls(peer).summaries.query({ partitions: names });
         const ours = localSummaries(names);
-        step = exchange.onSummaries(ours, sides);
+        step = exchange.onSummaries(ours, summaries);
         for (const [i, partition] of names.entries()) {
-          const [here, there] = [ours[i] ?? EMPTY_REPLICA, sides[i] ?? EMPTY_REPLICA];
+          const [here, there] = [ours[i] ?? EMPTY_REPLICA, summaries[i] ?? EMPTY_REPLICA];
           theirs.set(partition, there);
           onProgress(partition, { missing: missingByRoots(here.root, there.root) });
         }
@@ -94,7 +95,10 @@ async function pull(
   partitions: string[],
 ): Promise<MovedPartition[]> {
   const snapshots = unpackSnapshots(
-    await link.pull((bytesMax) => peer.call.peer.wholes.query({ partitions, bytesMax }), packedBytes),
+    await link.pull(
+      (bytesMax) => bulkCalls(peer.call.peer).fetchSnapshots.query({ partitions, bytesMax }),
+      packedBytes,
+    ),
   );
   checkSnapshots(partitions, snapshots);
   const { taken, added } = await storeSnapshots({ store, intake: link.intake }, snapshots);
@@ -104,7 +108,7 @@ async function pull(
     return {
       here: replicaSummary(store, partition),
       there: snapshot.side,
-      isWhole: isWhole(snapshot) && taken[i] === true,
+      isTransferred: hasAllRecords(snapshot) && taken[i] === true,
     };
   });
 }
@@ -129,7 +133,10 @@ async function push(
     peer,
     async send(groups, claim) {
       const page = groups.map((records) => ({ records, side: ours.get(records.partition) ?? EMPTY_REPLICA }));
-      const { sides, taken, added } = await peer.call.peer.fill.mutate({ ...packSnapshots(page), claim });
+      const { sides, taken, added } = await bulkCalls(peer.call.peer).storeSnapshots.mutate({
+        ...packSnapshots(page),
+        claim,
+      });
       for (const [i, { partition, bytes }] of groups.entries()) {
         const side = sides[i] ?? EMPTY_REPLICA;
         const recordsRepaired =
@@ -145,7 +152,7 @@ async function push(
     return {
       here: snapshot.side,
       there: there(partition),
-      isWhole: isWhole(snapshot) && !refused.has(partition),
+      isTransferred: hasAllRecords(snapshot) && !refused.has(partition),
     };
   });
 }

@@ -29,7 +29,7 @@ export async function runSession(
   partition: string,
   options: SessionOptions & {
     /**
-     * If set, this node counts as caught up (SessionOutcome.isWhole) even if records disappear from the peer before
+     * If set, this node counts as caught up (SessionOutcome.isCaughtUp) even if records disappear from the peer before
      * they are pulled, by being overwritten, trimmed or purged. The caller must fetch any newer versions itself.
      */
     readonly ignoresReplaced?: boolean;

@@ -2,6 +2,7 @@
  * Reads digests and listings from any node, for one comparison, with calls that earlier releases serve too. A node
  * whose call fails is left out from then on, so it costs one timeout.
  */
+
 import {
   decodeItems,
   encodeItems,
@@ -23,6 +24,7 @@ import { type ReplicaSummary, replicaSummary } from '@mendlog/core/repair';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { Log } from '../../common/log.js';
 import type { PeerCalls, Peers } from '../../peers/peers.js';
+import { bulkCalls } from '../../protocol/peer-calls/repair-calls.js';
 import type { ReplicaProblem } from '../../protocol/proof-messages.js';
 import { summariesOf } from '../anti-entropy/watermark-sync.js';
 
@@ -109,7 +111,7 @@ export class ReplicaReaders {
     if (!peers.features.has(node, 'exchanges')) return await this.allSummaries(node);
     const found = new Map<string, ReplicaSummary>();
     for (const partitions of chunksOf(names, LIMITS.batchGroupsMax)) {
-      const { sides } = await remote.sides.query({ partitions }, BULK);
+      const { sides } = await bulkCalls(remote).summaries.query({ partitions }, BULK);
       for (const [i, partition] of partitions.entries()) found.set(partition, present(sides[i]));
     }
     return found;

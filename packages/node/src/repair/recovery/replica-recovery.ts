@@ -255,13 +255,13 @@ export class ReplicaRecovery {
 
   /**
    * Call when a session begins, and call the returned function when it ends. The session counts towards recovery only
-   * if its outcome has `isWhole`, meaning that this node now has everything that the peer held.
+   * if its outcome has `isCaughtUp`, meaning that this node now has everything that the peer held.
    */
-  sessionBegins(): (partition: string, nodeId: string, report: Pick<SessionOutcome, 'isWhole'>) => void {
+  sessionBegins(): (partition: string, nodeId: string, report: Pick<SessionOutcome, 'isCaughtUp'>) => void {
     const state = this.#state;
     const { tick } = state;
-    return (partition, nodeId, { isWhole }) => {
-      if (!isWhole) return;
+    return (partition, nodeId, { isCaughtUp }) => {
+      if (!isCaughtUp) return;
       state.onFetched(partition, nodeId, tick);
       this.#notify();
     };

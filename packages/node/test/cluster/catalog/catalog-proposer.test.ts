@@ -11,19 +11,23 @@ afterEach(() => {
   vi.restoreAllMocks();
 });
 
-test('catalog: a change that may still be committed is not reported as failed', async () => {
-  await using cluster = await TestCluster.start(3, {}, createNode);
+/** Makes only the first of three nodes accept the next proposal. Later proposals are handled as usual. */
+function acceptOnOneNodeOnly() {
   const { answer } = Catalog.prototype;
-  let accepting = 0;
+  const verdicts = ['accept', 'refuse', 'refuse'];
   vi.spyOn(Catalog.prototype, 'answer').mockImplementation(async function (
     this: Catalog,
     question: CatalogRequest,
   ): Promise<CatalogResponse> {
-    // The first of the three accepts.
-    if (question.accept !== undefined && [2, 3].includes(++accepting))
+    if (question.accept !== undefined && verdicts.shift() === 'refuse')
       return { entries: [], acceptance: 'outdated' };
     return await answer.call(this, question);
   });
+}
+
+test('catalog: a change that may still be committed is not reported as failed', async () => {
+  await using cluster = await TestCluster.start(3, {}, createNode);
+  acceptOnOneNodeOnly();
   const isKnown = vi.spyOn(PartitionChanges.prototype, 'isKnown');
   isKnown.mockResolvedValueOnce(false).mockResolvedValueOnce(true);
 

@@ -79,6 +79,6 @@ test('session: a duplicate record does not hide a missing one', async () => {
 
 test('session: all records are transferred from a healthy peer', async () => {
   const { sides, here } = sidesWith((items) => items);
-  expect(await runSession(sides, 'p')).toMatchObject({ equal: true, isWhole: true });
+  expect(await runSession(sides, 'p')).toMatchObject({ equal: true, isCaughtUp: true });
   expect([...itemsOf(groupOf('p', framesOf(here, 'p')))]).toHaveLength(RECORDS);
 });

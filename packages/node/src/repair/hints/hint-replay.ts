@@ -7,13 +7,14 @@
  *      |                                                 or load was the cause, which uses up no attempt
  *      '------expired, failed too often, or corrupt----> deleted, and then a repair job is requested
  *
- * A job is also requested after a replay, if the target's fence rejected records or this node could not read some, and
- * after redirecting a hint whose target is not a replica any more.
+ * A job is also requested after a replay, if this node could not read some records, or the target rejected some as
+ * below its fence (the counter up to which it takes no new writes). So is one after redirecting a hint whose target is
+ * not a replica any more.
  *
  * Invariant: when a replay deletes a hint, either the target has flushed all of the hint's untrimmed records, or a
  * repair is requested right after the deletion.
  *
- * The deletion comes first, and the request (`onLost`) is neither atomic with it nor awaited. If the node crashes in
+ * The deletion comes first, and the request (`requestRepair`) is neither atomic with it nor awaited. If the node crashes in
  * between, or the job cannot be queued, there is neither a hint nor a job. The target then lacks the records until
  * divergence detection, a scheduled comparison or read repair finds the difference. No repair can restore a write at
  * consistency ANY whose only copy was in a discarded hint.
@@ -64,7 +65,7 @@ export interface HintReplayOptions {
   /** The clock for hint expiry. It must not jump ahead with the wall clock. */
   readonly nowMs: () => number;
   /** Requests a repair for hints that were not fully delivered. Called after the hints have been deleted. */
-  readonly onLost: (target: string, partitions: readonly string[]) => void;
+  readonly requestRepair: (target: string, partitions: readonly string[]) => void;
   /** Called with the target of a discarded hint that is so corrupt that its partitions are unknown. */
   readonly onUnreadable: (target: string) => void;
   /** Called before a hint with corrupt records is deleted. */
@@ -136,7 +137,7 @@ export class HintReplay {
   async #discard(hint: StoredHintBatch, as: 'expired' | 'failed' | 'damaged'): Promise<void> {
     if (as === 'damaged') return await this.#endDamaged(hint);
     await this.#end([hint], as);
-    this.#options.onLost(hint.target, hintedPartitions([hint]));
+    this.#options.requestRepair(hint.target, hintedPartitions([hint]));
   }
 
   /**
@@ -145,11 +146,14 @@ export class HintReplay {
    * fails.
    */
   async #redirect(hints: readonly StoredHintBatch[]): Promise<boolean> {
-    const { redirect, onLost } = this.#options;
+    const { redirect, requestRepair } = this.#options;
     for (const { payload } of hints)
       if (payload !== undefined && !(await redirect?.deliver(decodePacked(payload)))) return false;
-    await this.#end(hints, 'replayed');
-    onLost(hints[0]?.target ?? '', hintedPartitions(hints));
+    try {
+      await this.#end(hints, 'replayed');
+    } finally {
+      requestRepair(hints[0]?.target ?? '', hintedPartitions(hints));
+    }
     return true;
   }
 
@@ -157,7 +161,7 @@ export class HintReplay {
     { target, isUrgent, isOver }: Round,
     { hints, records, unread }: DueHints,
   ): Promise<boolean> {
-    const { give, peers, policy, nowMs, runtime, store, log, onLost, redirect } = this.#options;
+    const { give, peers, policy, nowMs, runtime, store, log, requestRepair, redirect } = this.#options;
     const checkOpen = (): void => {
       if (isOver()) throw new MendlogError('CLOSED', 'the replay was stopped');
     };
@@ -165,15 +169,23 @@ export class HintReplay {
     if (hints.some((hint) => redirect?.isObsolete(hint))) return false;
     try {
       const partitions = await give(target, records, { isUrgent, checkOpen });
-      await this.#end(hints, 'replayed', isUrgent);
-      if (partitions.length > 0) {
-        // Anti-entropy restores records that other replicas have, but a write at consistency ANY may exist only here.
-        const keptAtAny = hints.some(({ payload }) => payload !== undefined);
-        log.warn('hinted records were rejected by a fence on the target', { target, partitions, keptAtAny });
-        onLost(target, partitions);
+      try {
+        await this.#end(hints, 'replayed', isUrgent);
+      } finally {
+        // Hints are deleted in slices, so some may be gone although the deletion has failed.
+        if (partitions.length > 0) {
+          // Anti-entropy restores records that other replicas have, but a write at consistency ANY may exist only here.
+          const keptAtAny = hints.some(({ payload }) => payload !== undefined);
+          log.warn('hinted records were rejected by a fence on the target', {
+            target,
+            partitions,
+            keptAtAny,
+          });
+          requestRepair(target, partitions);
+        }
+        // Anti-entropy must find unreadable records on another replica.
+        if (unread.size > 0) requestRepair(target, [...unread]);
       }
-      // Anti-entropy must find unreadable records on another replica.
-      if (unread.size > 0) onLost(target, [...unread]);
       return true;
     } catch (thrown) {
       const error = toMendlogError(thrown);
@@ -201,7 +213,7 @@ export class HintReplay {
 
   /** Deletes a corrupt hint, so it is logged only once. */
   async #endDamaged(hint: StoredHintBatch): Promise<void> {
-    const { log, onLost, onUnreadable } = this.#options;
+    const { log, requestRepair, onUnreadable } = this.#options;
     const { target, groups } = hint;
     if (hint.payload !== undefined) await this.#options.onCorruptRecords?.(hint);
     await this.#end([hint], 'failed');
@@ -226,6 +238,6 @@ export class HintReplay {
         first: versions.slice(0, VERSIONS_LOGGED_MAX),
       },
     );
-    onLost(target, hintedPartitions([hint]));
+    requestRepair(target, hintedPartitions([hint]));
   }
 }

@@ -79,7 +79,7 @@ export class HintedHandoff {
     } catch (error) {
       this.#options.log.warn('a hint could not be stored', { target: hint.target, error });
       this.#options.recorder?.hintDropped(hint, 'not stored');
-      this.#options.onLost(hint.target, hintedPartitions([hint]));
+      this.#options.requestRepair(hint.target, hintedPartitions([hint]));
     }
   }
 
@@ -169,7 +169,7 @@ export class HintedHandoff {
           if (count > 0) for (const partition of hintedPartitions([hint])) lost.add(partition);
         }),
       );
-      if (lost.size > 0) this.#options.onLost(target, [...lost]);
+      if (lost.size > 0) this.#options.requestRepair(target, [...lost]);
       for (const outcome of ended) if (outcome.status === 'rejected') throw outcome.reason;
     }
     return dropped;

@@ -97,7 +97,7 @@ export function startRepairParts(parts: ReplicationContext & ClusterParts): Repa
     redirect: new HintRedirect(parts),
     give: hintDelivery(peers, transfers),
     nowMs: () => clocks.ownTrustedMs(),
-    onLost: (target, partitions) => antiEntropy.repairSoon(partitions, 'hint-lost', { target }),
+    requestRepair: (target, partitions) => antiEntropy.repairSoon(partitions, 'hint-lost', { target }),
     onCorruptRecords: (hint) => recordCorruptHint({ ...parts, losses }, hint),
     onUnreadable: () => tasksOf(parts.runtime).watch('scheduled-comparison', antiEntropy.compareAll()),
   });

@@ -19,10 +19,15 @@ async function setUp({
   hints = 1,
   valueBytes = 1,
   give = async () => {},
+  rejected = [],
   ...options
-}: { hints?: number; valueBytes?: number; give?: (counters: readonly number[]) => Promise<void> } & Partial<
-  Omit<HintedHandoffOptions, 'give'>
-> = {}) {
+}: {
+  hints?: number;
+  valueBytes?: number;
+  give?: (counters: readonly number[]) => Promise<void>;
+  /** The partitions whose records the target rejects. */
+  rejected?: string[];
+} & Partial<Omit<HintedHandoffOptions, 'give'>> = {}) {
   const store = new MemoryStore({ storeId: 'in memory', kernel, tagKeyOf });
   const write = (counter: number) => {
     const group = groupOf('p', [frame(counter, 'x'.repeat(valueBytes))]);
@@ -39,7 +44,7 @@ async function setUp({
     policy: HINT_POLICY_DEFAULT,
     log: silentLog,
     nowMs: () => Date.now(),
-    onLost: (target, partitions) => lost.push(`${target} ${partitions.join()}`),
+    requestRepair: (target, partitions) => lost.push(`${target} ${partitions.join()}`),
     onUnreadable: (target) => lost.push(target),
     peers: { self: 'n1', canStore: () => true, onAlive() {} },
     async give(_, records, { isUrgent }) {
@@ -49,7 +54,7 @@ async function setUp({
       );
       asked.push(brought);
       await give(brought);
-      return [];
+      return rejected;
     },
     ...options,
   });
@@ -90,6 +95,14 @@ describe('hinted handoff', () => {
       expect([new Set(asked.flat()), handoff.pendingFor('n2')]).toEqual([new Set(counters(1, 300)), 0]);
     },
   );
+
+  test('hinted handoff: rejected records get a repair even if deleting their hints fails', async () => {
+    const { handoff, store, lost } = await setUp({ rejected: ['p'] });
+    vi.spyOn(store, 'deleteHints').mockImplementationOnce(refusing('DISK_FULL'));
+    await vi.advanceTimersByTimeAsync(500);
+    expect(lost).toEqual(['n2 p']);
+    await handoff.close();
+  });
 
   test('hinted handoff: a lost connection uses up no attempt', async () => {
     const { handoff, asked, attempts } = await setUp({ give: refusing('CONNECTION_LOST') });

@@ -13,6 +13,8 @@ import { expect, test } from 'vitest';
 const IDS = ['a', 'b', 'c'];
 const TENANTS = 1000;
 const BUSY = 100;
+/** The longest wait is for 4,000 paced writes, which take 20 seconds even on an idle machine. */
+const WRITES_DEADLINE_MS = 240_000;
 
 async function startService(folder: string) {
   const port = await freeBasePort();
@@ -60,7 +62,7 @@ async function startService(folder: string) {
 }
 
 test('1,000 tenants: each event is handled once through a rolling deploy, and at least once through a kill', {
-  timeout: 300_000,
+  timeout: 600_000,
 }, async () => {
   using folder = temporaryFolder();
   await using service = await startService(folder.path);
@@ -108,7 +110,7 @@ test('1,000 tenants: each event is handled once through a rolling deploy, and at
     await eventually('all events', missing, ({ length }) => length === 0);
   };
   const untilWritten = (count: number, from = events) =>
-    eventually('writes', () => events >= from + count, Boolean);
+    eventually('writes', () => events >= from + count, Boolean, WRITES_DEADLINE_MS);
 
   await Promise.all(Array.from({ length: TENANTS }, (_, tenant) => write(tenant, 20)));
   await underLoad(async () => {

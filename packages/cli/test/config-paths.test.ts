@@ -4,7 +4,7 @@ import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, test } from 'vitest';
 import { readConfig } from '../src/common/config.js';
 
-test.each(['dataDir', 'secretFile', 'previousSecretFile'])(
+test.each(['dataDir', 'secretFile', 'previousSecretFile'] as const)(
   'configuration: a relative %s starts from the directory of the file',
   (key) => {
     using folder = temporaryFolder();

@@ -50,8 +50,9 @@ test('restore: a retry does not revive an erased record that was written during 
   };
   const keys: string[] = [];
   const write = async () => {
-    keys.push(`key-${keys.length}`);
-    await send(source.urls, keys.at(-1));
+    const key = `key-${keys.length}`;
+    keys.push(key);
+    await send(source.urls, key);
   };
   await write();
   const flushes = await onFlush(write);

@@ -432,9 +432,9 @@ export class Partition<T, Input = never> {
   }
 
   /**
-   * Replaces all of the partition's options; omitted ones revert to the cluster defaults. Rejects with
-   * NOT_FOUND if the partition does not exist. After WRITE_TIMEOUT or CONNECTION_LOST the change may still
-   * take effect: check with `details()`.
+   * Replaces the partition's options. Omitted ones revert to the cluster defaults, except for `timeZone` and
+   * `logFormat`, which are kept. Rejects with NOT_FOUND if the partition does not exist. After WRITE_TIMEOUT or
+   * CONNECTION_LOST the change may still take effect: check with `details()`.
    */
   async configure(options: ConfigureOptions): Promise<PartitionDetails> {
     checkNames('configure', options, CHANGE_OPTION_NAMES.configure);

@@ -48,8 +48,8 @@ export async function missedReadings(gap: Gap, countBuckets: CountBuckets): Prom
 }
 
 /**
- * Returns the time between replayed checks: a divisor of the rule's window (`overMs`) that is close to the check
- * interval.
+ * Returns the time between replayed checks. It divides the rule's window (`overMs`) evenly, into about one step per
+ * check interval, but into at most CHECKS_PER_QUERY steps.
  */
 function stepOf({ overMs, intervalMs }: Gap): number {
   let buckets = Math.min(Math.ceil(overMs / intervalMs), CHECKS_PER_QUERY);

@@ -18,11 +18,11 @@ export function addTokenCommands(program: Command): void {
     .option('--delete <partition>', allow('deletes'), listed)
     .option(
       '--administer <partition>',
-      'allow create, configure, trim and drop (name or pattern, repeatable)',
+      'allow create, configure, trim, erase and drop (name or pattern, repeatable)',
       listed,
     )
     .option('--observe', 'allow reading health, metrics, hints and jobs')
-    .option('--operate', 'allow starting and stopping repairs; implies --observe')
+    .option('--operate', 'allow starting and stopping repairs, and wiping; implies --observe')
     .option('--prefix <text>', 'restrict the token to partitions with this prefix, which it omits from names')
     .option('--expires <duration>', 'lifetime, such as 30d (default: 1y)', durationMs)
     .option('--keep <file>', 'save the token to a file instead of printing it; keeps an existing valid token')

@@ -1,5 +1,6 @@
 /**
- * Which counters each leaf of the Merkle tree view covers.
+ * Which counters each leaf of the Merkle tree view covers. That binary tree is only shown to operators, by the
+ * `merkle` calls. Repair compares the digest tree of layout.ts.
  *
  * The tree is built from the digest rows, without touching a record: a Merkle segment is a whole number
  * of digest segments, and at depth d each of the 2^d leaves covers the same power-of-two number of

@@ -15,8 +15,8 @@ export class EventTimeCache {
   }
 
   /**
-   * Returns the cached event times of the range with this digest. `zone` identifies the time zone and log format with
-   * which `query` detected the times, and is empty for the times of `search`.
+   * Returns the cached event times of the range with this digest. Times that are parsed from log text depend on the
+   * time zone and log format, so `zone` identifies both. It is empty if the times depend on neither.
    */
   get(digest: Uint8Array, zone = ''): TimeWindow | undefined {
     return this.#entries.get(textOf(digest) + zone);

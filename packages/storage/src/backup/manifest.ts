@@ -35,7 +35,7 @@ const Partition = z.strictObject({
   bytes: Count,
   head: Count,
   trimmedTo: Count,
-  /** The sum of all digest rows, in hex. */
+  /** The partition's Merkle root in hex: 24 bytes that hold the sum of its record hashes and its record count. */
   root: z.string().regex(/^[0-9a-f]{48}$/),
 });
 

@@ -21,11 +21,15 @@ export interface BlockStoreOptions {
   readonly tagKeyOf: (partition: string) => Uint8Array;
   /** Compresses blocks. If undefined, new blocks stay uncompressed. */
   readonly compress?: Compress | undefined;
-  /** Returns the store's ID. The ID may change at any time, which lowers the fences to the purge watermarks. */
+  /**
+   * Returns the store's ID, which may change at any time, such as after a loss of writes. A store with a new ID cannot
+   * vouch for its old contents, so each partition's fence (the counter up to which it rejects writes) drops to the
+   * counter up to which its tombstones were purged.
+   */
   readonly storeId: () => string;
   /** Receives the stored identity before the journal is replayed, and throws or returns the one to store. */
   readonly identify?: (stored: StoreIdentity | undefined) => StoreIdentity;
-  /** Called once, when a new log is durable or an existing one was accepted. */
+  /** Called once, when a new store is durable or an existing one was accepted. */
   readonly onIdentified?: (identity: StoreIdentity) => void;
   /** Whether a backup is copying the segment files. While this returns true, none is deleted. */
   readonly areFilesHeld?: () => boolean;
@@ -38,7 +42,9 @@ export interface BlockStoreOptions {
   readonly hasPeers: boolean;
   /** Called if acknowledged writes may have been lost. It must durably change the store ID before it returns. */
   readonly onLoss: (what: string) => void;
-  /** The journal's salt and last commit at the store's last clean stop, if they are known. */
+  /**
+   * The journal's salt (a random number that identifies it) and last commit at the last clean stop, if they are known.
+   */
   readonly lastStop?: { readonly salt: number; readonly sequence: number } | undefined;
   /**
    * Called, before any `onLoss`, for damage that no crash explains. The listed segment files may hold the only copy of

@@ -48,7 +48,8 @@ export function useProof(health: Health) {
   const isOutdated = last.trouble !== trouble;
   const found =
     isOutdated || (last.found && status && isSuperseded(last.found, status)) ? undefined : last.found;
-  // Without the permission `observe`, only a verification reveals a loss.
+  // Without the permission `observe`, the health report omits nodes and data losses. If the cluster is then unhealthy,
+  // only a verification can show whether data was lost.
   const isUnexplained = health.status !== 'UP' && health.nodes.length === 0;
   const isInDoubt = isOutdated || isUnexplained || (status?.stale ?? 0) > 0 || found?.isEqual === false;
   const attempt = useRef<Promise<unknown> | undefined>(undefined);

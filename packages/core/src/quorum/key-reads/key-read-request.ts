@@ -6,7 +6,10 @@ import type { Level } from '../consistency-levels.js';
 import type { KeyQuery } from './key-read-ports.js';
 import type { TrimmedAppend } from './key-winner.js';
 
-/** When read repair runs: before the response (blocking), after it (async), or never (off). */
+/**
+ * When a read sends a replica the records that it lacks: before the response (blocking), after it (async), or never
+ * (off). A corrupt record is replaced in every mode.
+ */
 export type ReadRepairMode = 'blocking' | 'async' | 'off';
 
 export type KeyOutcome =

@@ -13,8 +13,10 @@ import { checkDraft } from '../../record/record.js';
 import type { WriteLevel } from '../consistency-levels.js';
 
 /**
- * The ordering guarantees that a write can ask for. `real-time` orders a record after all writes acknowledged before
- * it. `causal` skips the counter round, so a record is ordered only after those that its coordinator has seen.
+ * The orders that a write can ask for. With `real-time`, the coordinator first asks a majority of the replicas for
+ * their highest counter, so the record is ordered after every write that a majority had acknowledged. With `causal`, or
+ * at a consistency level below a majority, it does not ask, and the record is ordered only after those that the
+ * coordinator has seen.
  */
 export const WRITE_ORDERS = ['real-time', 'causal'] as const;
 /** Which earlier writes a record's version is guaranteed to exceed. See the `order` option of a write. */
@@ -40,8 +42,8 @@ export interface WriteOptions {
    */
   readonly mayShareCall?: boolean | undefined;
   /**
-   * Whether the groups consist of erasers (record/eraser.ts) made by the coordinator's own process. No client request
-   * can set this.
+   * Whether the groups consist of erasers (records that erase an earlier append) made by the coordinator's own
+   * process. No client request can set this.
    */
   readonly areErasers?: boolean | undefined;
 }
@@ -66,9 +68,9 @@ export type WriteOutcome =
 const GROUP_BYTES_MAX = LIMITS.messageBytesMax - 64 * 1024;
 
 /**
- * Validates a group before it is sent, because afterwards a replica's rejection would leave its outcome unknown. Also
- * keeps the drafts from using the attempt number that is reserved for erasers. `view` covers the group's whole buffer.
- * Throws BAD_REQUEST, TOO_LARGE or MALFORMED.
+ * Validates a group before it is sent, because afterwards a replica's rejection would leave its outcome unknown.
+ * Rejects erasers (records that erase an earlier append), and lowers in place a draft's attempt number if it is the one
+ * reserved for them. `view` covers the group's whole buffer. Throws BAD_REQUEST, TOO_LARGE or MALFORMED.
  */
 export function checkDrafts({ bytes, ends }: PackedGroup, view: DataView): void {
   const records = ends.length;

@@ -17,8 +17,8 @@
  *
  * A "row" is a node of the Merkle tree: the digest and count of the records in a range of counters. A "segment" is the
  * range of a leaf. A "listing" has the version and hash of each record. A "sketch" is a rateless invertible Bloom
- * lookup table (segment-sketch.ts), whose size depends only on the number of differences. "Here" is the replica that
- * runs the session, and "there" is its peer.
+ * lookup table (segment-sketch.ts), whose size depends only on the number of differences: `held` reads the local records
+ * for it, and `symbols` fetches the peer's part. "Here" is the replica that runs the session, and "there" is its peer.
  *
  * Invariant: a session reports `equal` only after it has seen equal roots, whatever the steps between them claimed.
  *

@@ -28,7 +28,10 @@ export type ReplicaVerdict =
 
 /** The most partitions that one round compares. */
 export const VERIFIED_MAX = 16_384;
-/** The most suspects (partitions that have mismatched before) in one round. A request also carries their names. */
+/**
+ * The most suspects (partitions that have mismatched before) in one round. The limit is lower because a peer is sent a
+ * name and two hashes for a suspect, but only one hash for any other partition.
+ */
 const SUSPECTS_MAX = 1024;
 const MISMATCHES_FOR_RECORDS = 3;
 const MISMATCHES_FOR_WATERMARKS = 6;

@@ -9,8 +9,8 @@ const DATE_TIME =
   /^([0-9]{4}-[0-9]{2}-[0-9]{2})[Tt ]([0-9]{2}:[0-9]{2})(:[0-9]{2}(?:[.,][0-9]+)?)? ?(?:[Zz]|([+ -])([0-9]{2}):?([0-9]{2})?)$/;
 
 /**
- * Matches a date without separators, such as 20261124, 202611241200 or 20261124120000, which must not be read as
- * milliseconds (a time in 1970 or after 2600).
+ * Matches a date without separators, such as 20261124, 202611241200 or 20261124120000. Such text is rejected, because
+ * as milliseconds it would be in the 1970s or centuries ahead.
  */
 const DATE_IN_DIGITS =
   /^(?:19|20)[0-9]{2}(?:0[1-9]|1[0-2])(?:0[1-9]|[12][0-9]|3[01])(?:(?:[01][0-9]|2[0-3])[0-5][0-9](?:[0-5][0-9])?)?$/;

@@ -20,6 +20,8 @@ export class ScriptedCluster {
       nodeIds: [...ids],
       node: { replicationFactor: Math.min(3, ids.length), access: 'open', scrub: { pauseMs: 3000 }, ...node },
       callsMax: 4096,
+      // A scenario may have a timeout that is too short for any call, but a script needs its calls to succeed.
+      clientTimeoutMs: 10_000,
     });
     this.cluster.observeWith(new Monitors(this.cluster));
   }

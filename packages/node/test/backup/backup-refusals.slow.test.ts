@@ -235,6 +235,8 @@ describe('backup', () => {
           if (step === until) abort.abort(new Error('enough'));
         },
       });
+      // Copying reports its progress on a timer, which a backup this small may never reach.
+      if (until === 'copying') abort.abort(new Error('enough'));
       await expect(backup).rejects.toThrow('enough');
       expect(made.names()).toEqual(before);
     },

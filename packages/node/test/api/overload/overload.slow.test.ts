@@ -15,6 +15,8 @@ const VALUE = Buffer.from('x');
 const ONCE = { idempotent: false } as const;
 /** The maximum number of requests that a client has in flight to one node. */
 const IN_FLIGHT_MAX = 16;
+/** The number of full requests that a client sends without pausing between them. */
+const FULL_IN_FLIGHT_MAX = 4;
 
 const folder = temporaryFolder();
 let node: MendlogNode;
@@ -98,7 +100,8 @@ describe('overload', () => {
 
   test("overload: a call that times out in the client's queue is not sent", async () => {
     const state = held();
-    await using client = createClient({ nodes: [node.url], timeoutMs: 600 });
+    const timeoutMs = 600;
+    await using client = createClient({ nodes: [node.url], timeoutMs });
     const partition = client.partition('p', { codec: bytesCodec });
     await partition.details();
     // One request each, all in one event-loop iteration, so no response frees a slot in between.
@@ -106,9 +109,13 @@ describe('overload', () => {
     // All get the same deadline, however long their values take to copy.
     const now = vi.spyOn(systemRuntime, 'now').mockReturnValue(systemRuntime.now());
     const calls = Array.from({ length: 4 * IN_FLIGHT_MAX }, () => partition.append(value, ONCE));
+    const settled = Promise.allSettled(calls);
     expect(now).toHaveBeenCalled();
+    // The clock stands still until the first requests have arrived, or one could time out on its way.
+    await soon('the requests to arrive', () => state.requests === FULL_IN_FLIGHT_MAX);
+    now.mockReturnValue(systemRuntime.now() + timeoutMs + 1);
+    const ended = await settled;
     now.mockRestore();
-    const ended = await Promise.allSettled(calls);
     const codes = ended.map((call) => (call.status === 'rejected' ? toMendlogError(call.reason).code : ''));
     const [sent, unsent] = ['CONNECTION_LOST', 'REQUEST_TIMEOUT'].map(
       (code) => codes.filter((one) => one === code).length,

@@ -1,4 +1,4 @@
-// One instance of a service: an embedded node, and a consumer with default settings for all tenants.
+// One instance of a service: an embedded node, and a consumer with the default concurrency for all tenants.
 import { once } from 'node:events';
 import { appendFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -20,6 +20,7 @@ await node.client().consume(
       records.map(({ value, version }) => `${options.id} ${value} ${version}\n`).join(''),
     );
   },
-  { signal: stop.signal, onError() {}, onGap() {} },
+  // An instance that other tests starve for the default three seconds would count as crashed, and be replaced.
+  { signal: stop.signal, leaseMs: 10_000, onError() {}, onGap() {} },
 );
 await node.close();

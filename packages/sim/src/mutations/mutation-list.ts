@@ -597,6 +597,13 @@ export const MUTATIONS: readonly Mutation[] = [
     invariants: ['I29'],
   },
   {
+    name: 'renewal-elsewhere-ignored',
+    breaks: 'a coordinator replaces an owner that renews its lease at another',
+    change: { condition: 'false' },
+    simulation: 'groups',
+    invariants: ['I29'],
+  },
+  {
     name: 'no-sweep',
     breaks: 'a partition without lag never gets a turn',
     change: { value: '[]' },

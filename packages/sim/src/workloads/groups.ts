@@ -9,6 +9,7 @@
  */
 import type { Client, ConsumePatternOptions } from '@mendlog/client';
 import { encodeFrame, ORIGIN_LOWEST, packItems, toMendlogError } from '@mendlog/core';
+import { CONSUMERS_PARTITION } from '@mendlog/core/logs';
 import { LOCAL_CALLER } from '@mendlog/node/internal';
 import type { Workload, WorkloadContext } from './workload.js';
 
@@ -75,6 +76,7 @@ export class GroupsWorkload implements Workload {
     await this.#checkSlots();
     if (this.#context.cluster.world.random.chance(0.3)) await this.#checkSweep();
     await this.#checkRivalCoordinators();
+    await this.#checkRenewalElsewhere();
     await this.#checkDeploy();
   }
 
@@ -160,6 +162,23 @@ export class GroupsWorkload implements Workload {
     );
     const owners = granted.filter((progress) => progress !== undefined).length;
     if (owners > 1) world.violated('I29', `a lease is granted to ${owners} workers at once`);
+  }
+
+  /** Checks that an owner keeps its lease by renewing it at one node, while a rival asks another node for it. */
+  async #checkRenewalElsewhere(): Promise<void> {
+    const { world, machines } = this.#context.cluster;
+    const replicas = machines[0]?.node?.replica.placement.replicaSet(CONSUMERS_PARTITION) ?? [];
+    const [first, second] = machines
+      .filter(({ id }) => replicas.includes(id))
+      .map(({ node }) => node?.replica.consumers);
+    if (first === undefined || second === undefined) return;
+    const named = { partitionId: 'renewed', name: 'deliver' };
+    for (let asks = 0; asks < 10; asks++) {
+      await first.renew({ ...named, owner: 'owner' }, LOCAL_CALLER);
+      if (await second.renew({ ...named, owner: 'rival' }, LOCAL_CALLER))
+        world.violated('I29', 'an owner is replaced while it renews its lease');
+      await world.scheduler.sleep(500);
+    }
   }
 
   async #fill(prefix: string, partitions: number): Promise<void> {

@@ -22,6 +22,8 @@ export interface LeaseVoteRequest {
   readonly coordinator: string;
   /** The counter of the stored state that this node has read, or 0 if the consumer does not exist. */
   readonly counter: number;
+  /** The duration of the stored owner's lease. Set only if the node wants to replace that owner. */
+  readonly leaseMs?: number | undefined;
 }
 
 export class LeaseVotes {

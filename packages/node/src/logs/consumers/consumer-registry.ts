@@ -4,7 +4,7 @@
  */
 
 import { LIMITS, MendlogError, parseRecordId } from '@mendlog/core';
-import { CONSUMERS_PARTITION, ConsumerLeases } from '@mendlog/core/logs';
+import { CONSUMER_LEASE_MS, CONSUMERS_PARTITION, ConsumerLeases } from '@mendlog/core/logs';
 import type { Runtime } from '@mendlog/transport/runtime';
 import { counterBefore, endCursor, type TailCursor } from '@mendlog/transport/tail';
 import type { Catalog } from '../../cluster/catalog/catalog.js';
@@ -84,7 +84,7 @@ export class ConsumerRegistry {
     this.#options = options;
     this.stored = new ConsumerStore(options.records);
     this.polls = new LeasePolls({ ...options, stored: this.stored, leases: this.#leases });
-    this.election = new LeaseElection(options);
+    this.election = new LeaseElection({ ...options, leases: this.#leases });
   }
 
   /**
@@ -131,8 +131,9 @@ export class ConsumerRegistry {
     if (found?.owner !== undefined && !this.#leases.hasExpired(id, found.version, nowMs, found.leaseMs))
       return false;
     const counter = found === undefined ? 0 : parseRecordId(found.version).counter;
+    const leaseMs = found?.owner === undefined ? undefined : (found.leaseMs ?? CONSUMER_LEASE_MS);
     // @mutation lease-without-vote
-    const isWon = await this.election.isWon(id, counter);
+    const isWon = await this.election.isWon({ consumer: id, counter, leaseMs });
     return isWon;
   }
 

@@ -1,5 +1,10 @@
 /** Collects the votes that a coordinator needs to give a consumer a new owner (see lease-votes.ts in core). */
-import { CONSUMERS_PARTITION, type LeaseVoteRequest, LeaseVotes } from '@mendlog/core/logs';
+import {
+  CONSUMERS_PARTITION,
+  type ConsumerLeases,
+  type LeaseVoteRequest,
+  LeaseVotes,
+} from '@mendlog/core/logs';
 import { majorityOf } from '@mendlog/core/quorum';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { Peers } from '../../peers/peers.js';
@@ -9,7 +14,10 @@ interface ElectionParts {
   readonly runtime: Runtime;
   readonly peers: Peers;
   readonly placement: Placement;
+  readonly leases: ConsumerLeases;
 }
+
+const TIMEOUT_MS = 2000;
 
 export class LeaseElection {
   readonly #parts: ElectionParts;
@@ -19,25 +27,31 @@ export class LeaseElection {
     this.#parts = parts;
   }
 
-  /** Returns this replica's vote. */
+  /** Returns this replica's vote. It refuses to replace an owner that is still renewing its lease here. */
   vote(request: LeaseVoteRequest): boolean {
-    return this.#votes.vote(request, this.#parts.runtime.now());
+    const { runtime, leases } = this.#parts;
+    const { consumer, leaseMs } = request;
+    // @mutation renewal-elsewhere-ignored
+    if (leaseMs !== undefined && leases.isRenewed(consumer, runtime.now(), leaseMs)) return false;
+    return this.#votes.vote(request, runtime.now());
   }
 
   /**
-   * Resolves to true as soon as a majority of the replicas has voted for this node, and to false if that fails. A
-   * replica that does not respond counts as a refusal.
+   * Resolves to whether this node may store a new owner. A free lease needs the votes of a majority. Replacing an owner
+   * also needs that no replica refuses, because only one of them sees the owner's renewals.
    */
-  isWon(consumer: string, counter: number): Promise<boolean> {
+  isWon(wanted: Omit<LeaseVoteRequest, 'coordinator'>): Promise<boolean> {
     const { peers, placement } = this.#parts;
     const replicas = placement.replicaSet(CONSUMERS_PARTITION);
+    const isFree = wanted.leaseMs === undefined;
     let needed = majorityOf(replicas);
     return new Promise((resolve) => {
       const votes = peers.worthWaitingFor(replicas).map(async (node) => {
-        const isFor = await this.#ask(node, { consumer, coordinator: peers.self, counter });
-        if (isFor && --needed === 0) resolve(true);
+        if (await this.#ask(node, { ...wanted, coordinator: peers.self })) needed--;
+        else if (!isFree) resolve(false);
+        if (isFree && needed <= 0) resolve(true);
       });
-      void Promise.allSettled(votes).then(() => resolve(false));
+      void Promise.allSettled(votes).then(() => resolve(needed <= 0));
     });
   }
 
@@ -46,6 +60,6 @@ export class LeaseElection {
     if (node === peers.self) return this.vote(request);
     // A node of an earlier release does not vote, and must not hold up consumers during an upgrade.
     if (!peers.features.has(node, 'hasLeaseVotes')) return true;
-    return peers.connectionTo(node).call.peer.leaseVote.mutate(request);
+    return peers.connectionTo(node).call.peer.leaseVote.mutate(request, { timeoutMs: TIMEOUT_MS });
   }
 }

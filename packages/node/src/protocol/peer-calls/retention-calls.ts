@@ -37,7 +37,12 @@ export const retentionCalls = {
   ).returns<Handled>(),
   /** Returns whether this replica lets the coordinator give a consumer a new owner. Needs `hasLeaseVotes`. */
   leaseVote: mutation(
-    z.object({ consumer: z.string().max(1000), coordinator: z.string().max(1000), counter: Counter }),
+    z.object({
+      consumer: z.string().max(1000),
+      coordinator: z.string().max(1000),
+      counter: Counter,
+      leaseMs: z.number().min(0).optional(),
+    }),
     { inAnyEpoch: true },
   ).returns<boolean>(),
 };

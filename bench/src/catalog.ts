@@ -13,6 +13,10 @@ const ENTRIES: Readonly<Record<string, Entry>> = {
     summary: 'kernel, merkle, quorum and repair in one table (the default)',
     load: () => import('./suites/overview.js'),
   },
+  mission: {
+    summary: 'each performance target beside its result',
+    load: () => import('./suites/mission.js'),
+  },
   kernel: { summary: 'the Rust kernel beside blake3-wasm', load: () => import('./suites/kernel.js') },
   merkle: { summary: 'the Merkle comparison of two replicas', load: () => import('./suites/merkle.js') },
   quorum: { summary: 'quorum writes and reads on three nodes', load: () => import('./suites/quorum.js') },

@@ -22,6 +22,7 @@ const ROWS: Readonly<Record<string, readonly string[]>> = {
     'get with read repair',
     'hint replay',
   ],
+  mission: ['writes a second', 'comparing 1 GB', 'detection of a loss', 'CPU overhead', 'network overhead'],
   'event-loop': ['idle: busy', 'appends per second', 'recovery: busy'],
   'logs-cluster': ['ingest, lines/s', 'ingest with retention, lines/s', 'recovery, lines/s', 'move, lines/s'],
   quorum: [

@@ -47,6 +47,7 @@ export class RunningEngine {
       journal,
       reserve,
       compress,
+      storeId,
       watch,
       onFailure,
     });

@@ -1,7 +1,7 @@
 import { counters, frameOf, groupOf } from '@mendlog/test-support/records';
 import { TestStore } from '@mendlog/test-support/test-store';
 import { afterEach, expect, test, vi } from 'vitest';
-import { Checkpointer } from '../../src/engine/maintenance/checkpointer.js';
+import { Checkpointer, checkpointIntervalMs } from '../../src/engine/maintenance/checkpointer.js';
 
 afterEach(() => void vi.restoreAllMocks());
 
@@ -28,3 +28,8 @@ test.each([
     expect(runs.mock.calls.length > 0).toBe(isEarly);
   },
 );
+
+test('checkpoints: the intervals of stores are spread over the last third of the longest one', () => {
+  const seconds = counters(1, 200).map((n) => Math.floor(checkpointIntervalMs(`store ${n}`, 30_000) / 1000));
+  expect(new Set(seconds)).toEqual(new Set(counters(20, 29)));
+});

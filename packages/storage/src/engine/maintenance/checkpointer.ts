@@ -1,5 +1,6 @@
 /** Decides when to write a checkpoint, and how much compaction goes with it. */
 
+import { crc32 } from 'node:zlib';
 import { codeOf, MendlogError, toMendlogError } from '@mendlog/core';
 import type { DiskWatch } from '../../system/disk-watch.js';
 import type { SegmentFile } from '../blocks/segment-files.js';
@@ -9,6 +10,7 @@ import { compressFullBlocks } from './encode-blocks.js';
 import { rewriteBlock } from './rewrite-blocks.js';
 
 export interface CheckpointerOptions extends CheckpointOptions {
+  readonly storeId: () => string;
   readonly watch: Pick<DiskWatch, 'refused'> | undefined;
   /** Called for the first of consecutive checkpoint failures. Nothing is lost, and the checkpoint is retried. */
   readonly onFailure: (cause: unknown) => void;
@@ -19,6 +21,14 @@ const DEAD_SHARE_MAX = 0.05;
 const RETRY_MS = 1000;
 /** Underfilled blocks are merged at this rate, in the time between checkpoints. It takes a few percent of a core. */
 const MERGE_BYTES_PER_MS = 1000;
+
+/**
+ * Returns the time after which a store writes a checkpoint of its changes: between two thirds of `longestMs` and all of
+ * it. Stores differ in this, so that replicas do not all slow down at once, which would delay every quorum.
+ */
+export function checkpointIntervalMs(storeId: string, longestMs: number): number {
+  return longestMs * (1 - crc32(storeId) / 2 ** 32 / 3);
+}
 
 export class Checkpointer {
   /**
@@ -81,9 +91,8 @@ export class Checkpointer {
    * second.
    */
   runIfDue(): void {
-    const { state, reserve } = this.#options;
-    const isOld =
-      this.#hasChanges && (this.idleMs >= state.settings.checkpointMs || this.#isShort || reserve.isExposed);
+    const { reserve } = this.#options;
+    const isOld = this.#hasChanges && (this.#isTimeUp || this.#isShort || reserve.isExposed);
     if (isOld || this.#failure !== undefined || reserve.needsAdjusting || this.#hasGarbage) this.#start();
   }
 
@@ -99,6 +108,11 @@ export class Checkpointer {
   /** The time since the last checkpoint. */
   get idleMs(): number {
     return this.#options.runtime.now() - this.#endedMs;
+  }
+
+  get #isTimeUp(): boolean {
+    const { storeId, state } = this.#options;
+    return this.idleMs >= checkpointIntervalMs(storeId(), state.settings.checkpointMs);
   }
 
   get #hasChanges(): boolean {

@@ -12,7 +12,7 @@ export {
   RESTRICTION_PREFIX,
 } from './consumers/consumer-names.js';
 export { type Handled, handledRecords } from './consumers/handled-records.js';
-export { type LeaseVoteRequest, LeaseVotes } from './consumers/lease-votes.js';
+export { type LeaseVote, type LeaseVoteRequest, LeaseVotes } from './consumers/lease-votes.js';
 export {
   checkIdempotencyKey,
   IDEMPOTENCY_KEY_LENGTH_MAX,

@@ -26,6 +26,9 @@ export interface LeaseVoteRequest {
   readonly leaseMs?: number | undefined;
 }
 
+/** `no` if the replica has voted for another coordinator, and `veto` if it knows that the owner is alive. */
+export type LeaseVote = 'yes' | 'no' | 'veto';
+
 export class LeaseVotes {
   readonly #cast = new LruCache<string, LeaseVoteRequest & { readonly untilMs: number }>(LIMITS.consumersMax);
 

@@ -116,8 +116,10 @@ export class ConsumerRegistry {
         if (!isOwner) return undefined;
       }
       if (!isOwner && !(await this.#mayGrant(id, found))) return undefined;
-      const before = found ?? (await this.#create(renewal, { position: 0, sinceMs }, caller));
-      const after = { ...before, ...commit, leaseMs, owner: release === true ? undefined : owner };
+      const lease = { leaseMs, owner: release === true ? undefined : owner };
+      // A new consumer is stored with its owner, or another coordinator could find its lease free.
+      const before = found ?? (await this.#create(renewal, { position: 0, sinceMs, ...lease }, caller));
+      const after = { ...before, ...commit, ...lease };
       if (commit !== undefined || after.owner !== before.owner)
         await this.stored.write('progress', id, after, caller);
       this.#leases.renew(id, this.#options.runtime.now());
@@ -134,7 +136,10 @@ export class ConsumerRegistry {
     const leaseMs = found?.owner === undefined ? undefined : (found.leaseMs ?? CONSUMER_LEASE_MS);
     // @mutation lease-without-vote
     const isWon = await this.election.isWon({ consumer: id, counter, leaseMs });
-    return isWon;
+    if (!isWon || found?.owner === undefined) return isWon;
+    // The vote may have waited for a slow replica. A commit of the owner during that time must not be overwritten.
+    const [current] = await this.stored.read([id]);
+    return current?.version === found.version;
   }
 
   /**

@@ -2,6 +2,7 @@
 import {
   CONSUMERS_PARTITION,
   type ConsumerLeases,
+  type LeaseVote,
   type LeaseVoteRequest,
   LeaseVotes,
 } from '@mendlog/core/logs';
@@ -27,18 +28,18 @@ export class LeaseElection {
     this.#parts = parts;
   }
 
-  /** Returns this replica's vote. It refuses to replace an owner that is still renewing its lease here. */
-  vote(request: LeaseVoteRequest): boolean {
+  /** Returns this replica's vote, which is a veto if the owner to be replaced is still renewing its lease here. */
+  vote(request: LeaseVoteRequest): LeaseVote {
     const { runtime, leases } = this.#parts;
     const { consumer, leaseMs } = request;
     // @mutation renewal-elsewhere-ignored
-    if (leaseMs !== undefined && leases.isRenewed(consumer, runtime.now(), leaseMs)) return false;
-    return this.#votes.vote(request, runtime.now());
+    if (leaseMs !== undefined && leases.isRenewed(consumer, runtime.now(), leaseMs)) return 'veto';
+    return this.#votes.vote(request, runtime.now()) ? 'yes' : 'no';
   }
 
   /**
-   * Resolves to whether this node may store a new owner. A free lease needs the votes of a majority. Replacing an owner
-   * also needs that no replica refuses, because only one of them sees the owner's renewals.
+   * Resolves to whether this node may store a new owner, which needs the votes of a majority. To replace an owner, it
+   * also waits for a veto from every responsive replica, because only one of them sees the owner's renewals.
    */
   isWon(wanted: Omit<LeaseVoteRequest, 'coordinator'>): Promise<boolean> {
     const { peers, placement } = this.#parts;
@@ -47,19 +48,20 @@ export class LeaseElection {
     let needed = majorityOf(replicas);
     return new Promise((resolve) => {
       const votes = peers.worthWaitingFor(replicas).map(async (node) => {
-        if (await this.#ask(node, { ...wanted, coordinator: peers.self })) needed--;
-        else if (!isFree) resolve(false);
+        const vote = await this.#ask(node, { ...wanted, coordinator: peers.self });
+        if (vote === 'veto') resolve(false);
+        if (vote === 'yes') needed--;
         if (isFree && needed <= 0) resolve(true);
       });
       void Promise.allSettled(votes).then(() => resolve(needed <= 0));
     });
   }
 
-  #ask(node: string, request: LeaseVoteRequest): boolean | Promise<boolean> {
+  #ask(node: string, request: LeaseVoteRequest): LeaseVote | Promise<LeaseVote> {
     const { peers } = this.#parts;
     if (node === peers.self) return this.vote(request);
     // A node of an earlier release does not vote, and must not hold up consumers during an upgrade.
-    if (!peers.features.has(node, 'hasLeaseVotes')) return true;
+    if (!peers.features.has(node, 'hasLeaseVotes')) return 'yes';
     return peers.connectionTo(node).call.peer.leaseVote.mutate(request, { timeoutMs: TIMEOUT_MS });
   }
 }

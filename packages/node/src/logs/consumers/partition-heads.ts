@@ -1,4 +1,7 @@
-/** Asks one live replica of each partition for its head (highest counter) and its trim watermark. */
+/**
+ * Asks one live replica of each partition for its head (highest counter) and its trim watermark. Both are lower bounds,
+ * because that replica may be behind.
+ */
 
 import { type Store, VERSION_HIGHEST } from '@mendlog/core';
 import { coordinatorAmong } from '../../peers/choose-coordinator.js';

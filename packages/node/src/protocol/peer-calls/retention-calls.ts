@@ -1,4 +1,4 @@
-import type { Handled } from '@mendlog/core/logs';
+import type { Handled, LeaseVote } from '@mendlog/core/logs';
 import { z } from 'zod';
 import { ArrivalShape } from '../consumer-messages.js';
 import { mutation, query } from '../peer-call.js';
@@ -13,7 +13,7 @@ import {
   SlicesRequest,
   SURVEYED_MAX,
 } from '../retention-messages.js';
-import { Bytes, Counter } from '../schemas.js';
+import { Bytes, Counter, NodeId } from '../schemas.js';
 import { PartitionAndCounter, PartitionOnly } from './shapes.js';
 
 export const retentionCalls = {
@@ -35,14 +35,14 @@ export const retentionCalls = {
   handled: query(
     PartitionOnly.extend({ place: ArrivalShape, from: Counter, to: Counter }),
   ).returns<Handled>(),
-  /** Returns whether this replica lets the coordinator give a consumer a new owner. Needs `hasLeaseVotes`. */
+  /** Returns this replica's vote on whether the coordinator may give a consumer a new owner. Needs `hasLeaseVotes`. */
   leaseVote: mutation(
     z.object({
       consumer: z.string().max(1000),
-      coordinator: z.string().max(1000),
+      coordinator: NodeId,
       counter: Counter,
       leaseMs: z.number().min(0).optional(),
     }),
     { inAnyEpoch: true },
-  ).returns<boolean>(),
+  ).returns<LeaseVote>(),
 };

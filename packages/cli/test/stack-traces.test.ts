@@ -91,6 +91,30 @@ test.each(Object.entries(WRAPPERS))(
   },
 );
 
+test.each([
+  { between: 1, isJoined: true },
+  { between: 64, isJoined: true },
+  { between: 65, isJoined: false },
+])(
+  'multiline auto: a split line with $between lines of the other stream between its parts',
+  ({ between, isJoined }) => {
+    const others = Array.from({ length: between }, (_, i) => `${TIME} stderr F level=warn msg=${i}`);
+    const lines = [`${TIME} stdout P {"a":`, ...others, `${TIME} stdout F 1}`];
+    const input = Buffer.from(`${lines.join('\n')}\n`);
+    expect(cut(input)).toMatchObject({
+      records: isJoined ? [`${TIME} stdout F {"a":1}`, ...others] : lines,
+      bytes: input.length,
+    });
+  },
+);
+
+test('multiline auto: lines between the parts of a split line stay in the file until its last part', () => {
+  const input = Buffer.from(
+    `${TIME} stdout P a\n${TIME} stderr F level=warn\n${TIME} stderr F level=error\n`,
+  );
+  expect(cut(input, 'nothing')).toMatchObject({ records: [], bytes: 0 });
+});
+
 test('multiline auto: the lines of two containers or streams are never joined', () => {
   const lines = [`shop-1  | ${FAILED}`, 'db-1    |   at pay', `${TIME} stdout P a`, `${TIME} stderr F b`];
   expect(cut(Buffer.from(lines.join('\n'))).records).toEqual(lines);

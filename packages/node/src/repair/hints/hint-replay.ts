@@ -14,8 +14,8 @@
  * Invariant: when a replay deletes a hint, either the target has flushed all of the hint's untrimmed records, or a
  * repair is requested right after the deletion.
  *
- * The deletion comes first, and the request (`requestRepair`) is neither atomic with it nor awaited. If the node crashes in
- * between, or the job cannot be queued, there is neither a hint nor a job. The target then lacks the records until
+ * The deletion comes first, and the request (`requestRepair`) is neither atomic with it nor awaited. If the node crashes
+ * in between, or the job cannot be queued, there is neither a hint nor a job. The target then lacks the records until
  * divergence detection, a scheduled comparison or read repair finds the difference. No repair can restore a write at
  * consistency ANY whose only copy was in a discarded hint.
  *
@@ -136,8 +136,7 @@ export class HintReplay {
 
   async #discard(hint: StoredHintBatch, as: 'expired' | 'failed' | 'damaged'): Promise<void> {
     if (as === 'damaged') return await this.#endDamaged(hint);
-    await this.#end([hint], as);
-    this.#options.requestRepair(hint.target, hintedPartitions([hint]));
+    await this.#end([hint], as, { toRepair: hintedPartitions([hint]) });
   }
 
   /**
@@ -146,14 +145,10 @@ export class HintReplay {
    * fails.
    */
   async #redirect(hints: readonly StoredHintBatch[]): Promise<boolean> {
-    const { redirect, requestRepair } = this.#options;
+    const { redirect } = this.#options;
     for (const { payload } of hints)
       if (payload !== undefined && !(await redirect?.deliver(decodePacked(payload)))) return false;
-    try {
-      await this.#end(hints, 'replayed');
-    } finally {
-      requestRepair(hints[0]?.target ?? '', hintedPartitions(hints));
-    }
+    await this.#end(hints, 'replayed', { toRepair: hintedPartitions(hints) });
     return true;
   }
 
@@ -161,7 +156,7 @@ export class HintReplay {
     { target, isUrgent, isOver }: Round,
     { hints, records, unread }: DueHints,
   ): Promise<boolean> {
-    const { give, peers, policy, nowMs, runtime, store, log, requestRepair, redirect } = this.#options;
+    const { give, peers, policy, nowMs, runtime, store, log, redirect } = this.#options;
     const checkOpen = (): void => {
       if (isOver()) throw new MendlogError('CLOSED', 'the replay was stopped');
     };
@@ -169,23 +164,13 @@ export class HintReplay {
     if (hints.some((hint) => redirect?.isObsolete(hint))) return false;
     try {
       const partitions = await give(target, records, { isUrgent, checkOpen });
-      try {
-        await this.#end(hints, 'replayed', isUrgent);
-      } finally {
-        // Hints are deleted in slices, so some may be gone although the deletion has failed.
-        if (partitions.length > 0) {
-          // Anti-entropy restores records that other replicas have, but a write at consistency ANY may exist only here.
-          const keptAtAny = hints.some(({ payload }) => payload !== undefined);
-          log.warn('hinted records were rejected by a fence on the target', {
-            target,
-            partitions,
-            keptAtAny,
-          });
-          requestRepair(target, partitions);
-        }
-        // Anti-entropy must find unreadable records on another replica.
-        if (unread.size > 0) requestRepair(target, [...unread]);
+      if (partitions.length > 0) {
+        // Anti-entropy restores records that other replicas have, but a write at consistency ANY may exist only here.
+        const keptAtAny = hints.some(({ payload }) => payload !== undefined);
+        log.warn('hinted records were rejected by a fence on the target', { target, partitions, keptAtAny });
       }
+      // Anti-entropy must also find unreadable records on another replica.
+      await this.#end(hints, 'replayed', { toRepair: [...new Set([...partitions, ...unread])], isUrgent });
       return true;
     } catch (thrown) {
       const error = toMendlogError(thrown);
@@ -200,23 +185,33 @@ export class HintReplay {
     }
   }
 
-  async #end(hints: readonly StoredHintBatch[], as: HintEnding, isUrgent = false): Promise<void> {
-    const { store, transfers } = this.#options;
+  /** Deletes hints of one target, and then requests a repair of the partitions in `toRepair`. */
+  async #end(
+    hints: readonly StoredHintBatch[],
+    as: HintEnding,
+    { toRepair, isUrgent = false }: { readonly toRepair: readonly string[]; readonly isUrgent?: boolean },
+  ): Promise<void> {
+    const { store, transfers, requestRepair } = this.#options;
     const slices = transfers.intake.pacer.begin(isUrgent);
-    for (const rest = [...hints]; rest.length > 0; ) {
-      const slice = rest.splice(0, recordsIn(slices.bytesMax()));
-      await store.deleteHints(slice);
-      for (const hint of slice) this.#counts.ended(hint, as);
-      await slices.did(slice.length * TYPICAL_RECORD_BYTES);
+    try {
+      for (const rest = [...hints]; rest.length > 0; ) {
+        const slice = rest.splice(0, recordsIn(slices.bytesMax()));
+        await store.deleteHints(slice);
+        for (const hint of slice) this.#counts.ended(hint, as);
+        await slices.did(slice.length * TYPICAL_RECORD_BYTES);
+      }
+    } finally {
+      // Hints are deleted in slices, so some may be gone although the deletion has failed.
+      if (hints[0] !== undefined && toRepair.length > 0) requestRepair(hints[0].target, toRepair);
     }
   }
 
   /** Deletes a corrupt hint, so it is logged only once. */
   async #endDamaged(hint: StoredHintBatch): Promise<void> {
-    const { log, requestRepair, onUnreadable } = this.#options;
+    const { log, onUnreadable } = this.#options;
     const { target, groups } = hint;
     if (hint.payload !== undefined) await this.#options.onCorruptRecords?.(hint);
-    await this.#end([hint], 'failed');
+    await this.#end([hint], 'failed', { toRepair: hintedPartitions([hint]) });
     if (groups.length === 0) {
       log.warn(
         'discarded a corrupt hint; writes at consistency ANY that were stored only in this hint are lost',
@@ -238,6 +233,5 @@ export class HintReplay {
         first: versions.slice(0, VERSIONS_LOGGED_MAX),
       },
     );
-    requestRepair(target, hintedPartitions([hint]));
   }
 }

@@ -39,7 +39,7 @@ export default defineSuite(FLAGS, async (run, { partitions, workload: workloads,
   printTable(isCost ? 'Divided by the baseline:' : 'Seconds after a loss, as median and range:', rows);
 });
 
-async function loaded(
+export async function loaded(
   nodes: ClusterNodes,
   count: number,
   workload: Workload,

@@ -1,13 +1,16 @@
 /** Erases one record in a hundred by filter on three nodes, and then wipes them while others are appended. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { createClient } from '@mendlog/client';
+import { megabytesOf } from '../cluster/process-usage.js';
 import { COUNT, flag, optional, PATH } from '../harness/flags.js';
-import { quantile } from '../harness/statistics.js';
+import { quantile, timed } from '../harness/statistics.js';
 import { defineSuite } from '../harness/suite.js';
 import { printTable } from '../harness/table.js';
 import { writeInBatches } from '../load/bulk-writes.js';
 import { callsDuring } from '../load/calls-during.js';
 import { requestEvent } from '../load/events.js';
+
+const MEMORY_SAMPLE_MS = 20;
 
 const FLAGS = {
   records: flag(COUNT, 'records in the partition', { default: 1_000_000, smoke: 2000 }),
@@ -26,9 +29,15 @@ export default defineSuite(FLAGS, async (run, { records, every, rate, profile })
     log.appendMany(numbers.map((n) => ({ ...requestEvent(), ...(n % every === 0 && { user: 'ann' }) }))),
   );
   run.progress('Erasing and wiping ...');
-  const startedMs = performance.now();
-  const { erased } = await client.erase('log', 'user:=ann', { signal });
-  const eraseMs = performance.now() - startedMs;
+  const pids = process.platform === 'linux' ? [process.pid, ...Object.values(nodes.pids)] : [];
+  const peaks = pids.map(() => 0);
+  const sampler = setInterval(() => {
+    for (const [i, pid] of pids.entries()) peaks[i] = Math.max(peaks[i] ?? 0, megabytesOf(pid, 'RssAnon'));
+  }, MEMORY_SAMPLE_MS);
+  const [eraseMs, { erased }] = await timed(() =>
+    client.erase('log', 'user:=ann', { signal }).finally(() => clearInterval(sampler)),
+  );
+  const [clientPeak, ...nodePeaks] = peaks;
   const { total } = await client.count('log', '');
   if (erased !== Math.ceil(records / every) || total !== records - erased)
     throw new Error(`${erased} records were erased, and ${total} are left`);
@@ -52,7 +61,10 @@ export default defineSuite(FLAGS, async (run, { records, every, rate, profile })
     {
       labels: { step: `erase ${erased}, without appends` },
       samples: 1,
-      figures: { seconds: eraseMs / 1000 },
+      figures: {
+        seconds: eraseMs / 1000,
+        ...(pids.length > 0 && { 'peak MB of the client': clientPeak, 'of a node': Math.max(...nodePeaks) }),
+      },
     },
   ]);
 });

@@ -29,7 +29,11 @@ export default defineSuite(FLAGS, async (run, options) => {
   printTable(title, (await timeMerkle(run, options)).map(timingRow));
 });
 
-export async function timeMerkle(run: Run, { records, seconds }: OptionsOf<typeof FLAGS>): Promise<Timing[]> {
+export async function timeMerkle(
+  run: Run,
+  { records, seconds }: OptionsOf<typeof FLAGS>,
+  only?: readonly (typeof CASES)[number]['name'][],
+): Promise<Timing[]> {
   run.progress(`Comparing replicas of ${formatCell(records)} records ...`);
   const kernel = loadKernel();
   const stores: LmdbStore[] = [];
@@ -42,6 +46,7 @@ export async function timeMerkle(run: Run, { records, seconds }: OptionsOf<typeo
     const complete = await storeWithout([]);
     const calls: TimedCall[] = [];
     for (const { name, count, isContiguous } of CASES) {
+      if (only?.includes(name) === false) continue;
       const step = isContiguous ? 1 : Math.floor(records / count);
       const first = isContiguous ? Math.floor(records / 2) + 17 : Math.min(17, step);
       const store = await storeWithout(Array.from({ length: count }, (_, i) => first + i * step));

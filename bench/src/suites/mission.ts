@@ -1,12 +1,11 @@
 /** Measures each of Mendlog's performance targets, and prints the results beside them. */
-import { createClient } from '@mendlog/client';
 import type { Run } from '../harness/run.js';
 import { defineSuite } from '../harness/suite.js';
 import { type Cell, printTable, type Row } from '../harness/table.js';
 import { type Timing, timingRow } from '../harness/time-calls.js';
-import { BusyPartitions } from '../repair/busy-partitions.js';
 import { countOverheads } from '../repair/overheads.js';
 import { measureLosses } from '../repair/silent-losses.js';
+import { loaded } from './detection.js';
 import { timeMerkle } from './merkle.js';
 import { timeQuorum } from './quorum.js';
 import { timeRepair } from './repair.js';
@@ -20,7 +19,7 @@ export default defineSuite({}, async (run) => {
   const timings = [
     ...(await timeQuorum(run, { seconds })),
     ...(await timeRepair(run, { seconds: 2 * seconds, hints, rounds: 1 })),
-    ...(await timeMerkle(run, { seconds: seconds / 2, records })),
+    ...(await timeMerkle(run, { seconds: seconds / 2, records }, ['1 difference', '1,000 scattered'])),
   ];
   run.progress('Losing records ...');
   const { detected } = await detectLosses(run, partitions);
@@ -51,11 +50,8 @@ export default defineSuite({}, async (run) => {
 });
 
 async function detectLosses(run: Run, partitions: number): Promise<Row['figures']> {
-  await using nodes = await run.startNodes();
-  await using client = createClient({ nodes: nodes.urls });
-  const busy = new BusyPartitions(client, partitions, 'appends');
-  await busy.fill();
-  return (await measureLosses(run, { nodes, busy }, 0)).figures;
+  await using cluster = await loaded(await run.startNodes(), partitions, 'appends');
+  return (await measureLosses(run, cluster, 0)).figures;
 }
 
 function row(figure: string, target: string | undefined, measured: Cell): Row {

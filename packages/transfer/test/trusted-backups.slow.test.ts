@@ -1,9 +1,10 @@
 // The latest backup is a whole one of the same cluster, and a restore says what it will not keep.
 
+import type { Client } from '@mendlog/client';
 import { spoilFrames } from '@mendlog/test-support/spoil-frame';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { TestCluster } from '@mendlog/test-support/test-cluster';
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { readManifest, writeManifest } from '../src/backup/manifest.js';
 import { backupCluster, exportFromCluster, restoreCluster, verifyClusterBackup } from '../src/index.js';
 import { openStore } from '../src/stores/open-store.js';
@@ -14,43 +15,62 @@ async function single() {
   return Object.assign(cluster, { own: cluster.client('n1') });
 }
 
-test.each(['this release', 'an earlier release'])(
-  'backup: only the original or a restored cluster may add to a location written by %s',
-  async (release) => {
-    using folder = temporaryFolder();
-    const to = folder.path;
-    await using production = await single();
-    await using staging = await single();
-    await using restored = await single();
-    const backUp = async ({ own }: typeof production) => {
-      await backupCluster(own, { to });
-      using store = await openStore(to, undefined);
-      const { founders: _, ...manifest } = await readManifest(store, {});
-      if (release === 'an earlier release') await writeManifest(store, manifest, undefined);
-    };
-    await production.own.partition('orders').putMany([1, 2, 3].map((n) => [`k${n}`, n]));
-    await backUp(production);
-    await expect(backUp(staging)).rejects.toThrow('another cluster');
-    await staging.own.partition('orders').appendMany([1, 2, 3, 4]);
-    await expect(backUp(staging)).rejects.toThrow('another cluster');
-    expect(await restoreCluster(restored.own, { from: to })).toMatchObject({ records: 3, warnings: [] });
-    await backUp(restored);
-    await production.own.partition('orders').trim(3);
-    await backUp(production);
-    expect((await verifyClusterBackup({ from: to })).id).toMatch(/^000003-/);
-    if (release !== 'this release') return;
-    await backupCluster(staging.own, { to, newCluster: true });
-    for (const former of [production, restored])
-      await expect(backUp(former)).rejects.toThrow('another cluster');
-  },
-);
+/** Starts a cluster with three records, and backs it up. */
+async function production(backUp: (client: Client) => Promise<unknown>) {
+  const cluster = await single();
+  await cluster.own.partition('orders').putMany([1, 2, 3].map((n) => [`k${n}`, n]));
+  await backUp(cluster.own);
+  return cluster;
+}
 
-test.each([1, 3])(
-  'backup: records with no intact copy do not keep the others from being saved (nodes=%d)',
-  async (nodes) => {
+describe.each(['this release', 'an earlier release'])('a backup location written by %s', (release) => {
+  const backUpTo = (to: string) => async (client: Client) => {
+    await backupCluster(client, { to });
+    using store = await openStore(to, undefined);
+    const { founders: _, ...manifest } = await readManifest(store, {});
+    if (release === 'an earlier release') await writeManifest(store, manifest, undefined);
+  };
+
+  test('refuses another cluster, whether it is empty or has a partition of the same name', async () => {
     using folder = temporaryFolder();
-    const [to, from] = [folder.path, folder.path];
-    await using cluster = await TestCluster.start(nodes, { consistency: 'ALL' });
+    const backUp = backUpTo(folder.path);
+    await using _original = await production(backUp);
+    await using staging = await single();
+    await expect(backUp(staging.own)).rejects.toThrow('another cluster');
+    await staging.own.partition('orders').appendMany([1, 2, 3, 4]);
+    await expect(backUp(staging.own)).rejects.toThrow('another cluster');
+  });
+
+  test('accepts a cluster that was restored from it, and still the original', async () => {
+    using folder = temporaryFolder();
+    const [from, backUp] = [folder.path, backUpTo(folder.path)];
+    await using original = await production(backUp);
+    await using restored = await single();
+    expect(await restoreCluster(restored.own, { from })).toMatchObject({ records: 3, warnings: [] });
+    await backUp(restored.own);
+    await original.own.partition('orders').trim(3);
+    await backUp(original.own);
+    expect((await verifyClusterBackup({ from })).id).toMatch(/^000003-/);
+  });
+});
+
+test('backup: after newCluster, a location refuses the original and the restored cluster', async () => {
+  using folder = temporaryFolder();
+  const to = folder.path;
+  await using original = await production((client) => backupCluster(client, { to }));
+  await using restored = await single();
+  await restoreCluster(restored.own, { from: to });
+  await backupCluster(restored.own, { to });
+  await using successor = await single();
+  await backupCluster(successor.own, { to, newCluster: true });
+  for (const { own } of [original, restored])
+    await expect(backupCluster(own, { to })).rejects.toThrow('another cluster');
+});
+
+describe.each([1, 3])('two records have no intact copy (nodes=%d)', (nodes) => {
+  /** Backs up one record, writes four more, and corrupts two of those on every node. */
+  async function corrupted(to: string) {
+    const cluster = await TestCluster.start(nodes, { consistency: 'ALL' });
     await cluster.withClient(async (client) => {
       const visits = client.partition('visits');
       await visits.append('first');
@@ -65,16 +85,27 @@ test.each([1, 3])(
     for (const id of cluster.ids) spoilFrames(cluster.dataDirOf(id), [Buffer.from('doomed')], 0);
     await cluster.startAll();
     await cluster.allSeen();
-    const client = cluster.client('n1');
+    return Object.assign(cluster, { own: cluster.client('n1') });
+  }
 
+  test('an export fails after the intact records, and has no end marker', async () => {
+    using folder = temporaryFolder();
+    await using cluster = await corrupted(folder.path);
     let lines = '';
     const exportAll = async () => {
-      for await (const chunk of exportFromCluster(client, 'visits')) lines += chunk;
+      for await (const chunk of exportFromCluster(cluster.own, 'visits')) lines += chunk;
     };
     await expect(exportAll()).rejects.toMatchObject({ details: { damaged: 2, records: 3 } });
     expect(lines).not.toContain('"end"');
+  });
+
+  test('a backup saves the other records, but only with allowIncomplete, and is not the default of a restore', async () => {
+    using folder = temporaryFolder();
+    const [to, from] = [folder.path, folder.path];
+    await using cluster = await corrupted(to);
+    const client = cluster.own;
     await expect(backupCluster(client, { to })).rejects.toThrow(/record 2-\w+ of visits.*--allow-incomplete/);
-    // A write meanwhile makes it list the keys.
+    // A write during the backup makes it list the keys.
     const flush = await onFlush(() => client.partition('visits').put('b', 'third'));
     const { id, ...backup } = await backupCluster(client, { to, allowIncomplete: true }).finally(() =>
       flush.mockRestore(),
@@ -88,8 +119,8 @@ test.each([1, 3])(
     await using restored = await single();
     await restoreCluster(restored.own, { from, id });
     expect(await restored.contents('visits')).toEqual(['b=third', 'first', 'second']);
-  },
-);
+  });
+});
 
 test.each([{ maxAgeMs: 1 }, { maxRecords: 0 }, { maxBytes: 1 }])(
   'restore: warns about records that retention will delete immediately (%o)',

@@ -1,15 +1,15 @@
 // Nodes that are started with another list of nodes, or another factor, than their records were placed by.
-import { cpSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { decodeFrame, encodeDraft, packItems, preferenceList, putKey } from '@mendlog/core';
-import { createGateway, createNode, type NodeOptions, type Service } from '@mendlog/node';
+import { createGateway, createNode, type Service } from '@mendlog/node';
 import { restoreBackup } from '@mendlog/node/backup';
 import { soon } from '@mendlog/test-support/eventually';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { TestCluster } from '@mendlog/test-support/test-cluster';
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 
 const PARTITION = 'settings';
+const ANY_PORT = '127.0.0.1:0';
 
 async function put(service: Service, value: string): Promise<void> {
   const group = packItems(PARTITION, [encodeDraft({ key: 'k', value: Buffer.from(value) })]);
@@ -23,6 +23,11 @@ async function get(service: Service): Promise<string | undefined> {
 }
 
 const badConfig = (message: RegExp) => ({ code: 'BAD_CONFIG', message: expect.stringMatching(message) });
+
+function warningLog() {
+  const warnings: string[] = [];
+  return { warnings, log: { debug() {}, info() {}, warn: (line: string) => void warnings.push(line) } };
+}
 
 async function stopAll(cluster: TestCluster): Promise<void> {
   for (const { id } of cluster.running) await cluster.stop(id);
@@ -98,61 +103,64 @@ test('layout: a dead node is replaced, and the next one after the first is in sy
   );
 });
 
-test('layout: nodes with incompatible peer lists reject each other and report why', async () => {
+test('layout: a node with another replication factor is refused with both layouts', async () => {
   using folder = temporaryFolder();
   await using cluster = await TestCluster.start(2);
-  const listen = '127.0.0.1:0';
-  const { n1 = '', n2 = '' } = cluster.urls;
-  const options: NodeOptions = { id: 'n2', dataDir: join(folder.path, 'n2'), listen, peers: { n1, n2 } };
   await cluster.stop('n2');
+  const options = { id: 'n2', dataDir: folder.path, listen: ANY_PORT, peers: cluster.urls };
   await expect(createNode({ ...options, replicationFactor: 1 })).rejects.toMatchObject(
     badConfig(/^n2 was started with n1, n2 with replication\.factor 1, and n1 with n1, n2 /),
   );
-  const lines: string[] = [];
-  const log = { debug() {}, info() {}, warn: (line: string) => void lines.push(line) };
-  await using _stranger = await createNode({
-    ...options,
-    id: 'n3',
-    dataDir: join(folder.path, 'n3'),
-    log,
-  });
-  expect(lines).toContain('n3 is not in the peer list of n1: add it to that list, or stop n3');
-  await using _gateway = await createGateway({ listen: [listen], nodes: { n1 }, log });
-  expect(lines.join('\n')).toMatch(/^n1 was started with n1, n2 .*, but this gateway with n1 with/m);
 });
 
-test.each(['a folder of its own', 'a copy of the folder'])(
-  'duplicate node ID: the second process is refused with both addresses, and the others keep running (%s)',
-  async (what) => {
-    using folder = temporaryFolder();
-    await using cluster = await TestCluster.start(2);
-    const dataDir = join(folder.path, 'n2');
+test('layout: a node that is not in the peer list logs that', async () => {
+  using folder = temporaryFolder();
+  await using cluster = await TestCluster.start(2);
+  const { log, warnings } = warningLog();
+  const options = { id: 'n3', dataDir: folder.path, listen: ANY_PORT, peers: cluster.urls, log };
+  await using _stranger = await createNode(options);
+  expect(warnings).toContain('n3 is not in the peer list of n1: add it to that list, or stop n3');
+});
+
+test('layout: a gateway with another list of nodes logs both lists', async () => {
+  await using cluster = await TestCluster.start(2);
+  const { log, warnings } = warningLog();
+  await using _gateway = await createGateway({ listen: [ANY_PORT], nodes: { n1: cluster.urlOf('n1') }, log });
+  expect(warnings.join('\n')).toMatch(/^n1 was started with n1, n2 .*, but this gateway with n1 with/m);
+});
+
+describe.each(['an empty folder', 'a copy of the folder'])('duplicate node ID, with %s', (what) => {
+  /** Returns the options of a second process that calls itself n2. */
+  async function impostorIn(cluster: TestCluster) {
     if (what === 'a copy of the folder') {
       await cluster.stop('n2');
-      mkdirSync(dataDir);
-      cpSync(cluster.dataDirOf('n2'), dataDir, { recursive: true });
+      cluster.copy('n2', 'impostor');
       await cluster.start('n2');
       await cluster.allSeen();
     }
-    const second = { id: 'n2', dataDir, listen: '127.0.0.1:0', peers: cluster.urls };
-    await expect(createNode(second)).rejects.toMatchObject(
-      badConfig(
-        new RegExp(
-          `^duplicate node ID n2: it runs at ${cluster.urls.n2} and at 127\\.0\\.0\\.1:0 on .+, and n1 `,
-        ),
-      ),
-    );
+    return { id: 'n2', dataDir: cluster.dataDirOf('impostor'), listen: ANY_PORT, peers: cluster.urls };
+  }
+
+  test('the second process is refused with both addresses, and the others keep running', async () => {
+    await using cluster = await TestCluster.start(2);
+    const message = `^duplicate node ID n2: it runs at ${cluster.urls.n2} and at 127\\.0\\.0\\.1:0 on .+, and n1 `;
+    await expect(createNode(await impostorIn(cluster))).rejects.toMatchObject(badConfig(new RegExp(message)));
     await cluster.allSeen();
     for (const { service } of cluster.running) await put(service, 'x');
+  });
 
-    // Where the first one comes later, the second one is let in, and then left alone.
+  test('a process that started while the real node was down is cut off when that node returns', async () => {
+    await using cluster = await TestCluster.start(2);
+    const options = await impostorIn(cluster);
+    await put(cluster.node('n1').service, 'x');
     await cluster.stop('n2');
-    await using twin = await createNode(second);
-    const seenByTwin = async () => (await twin.service.health()).nodes.find(({ id }) => id === 'n1')?.status;
-    expect(await seenByTwin()).toBe('UP');
+    await using impostor = await createNode(options);
+    const statusOfN1 = async () =>
+      (await impostor.service.health()).nodes.find(({ id }) => id === 'n1')?.status;
+    expect(await statusOfN1()).toBe('UP');
     await cluster.start('n2');
     await cluster.allSeen();
-    await soon('the second to be left alone', seenByTwin, (status) => status === 'DOWN');
+    await soon('the impostor to be cut off', statusOfN1, (status) => status === 'DOWN');
     for (const { service } of cluster.running) await put(service, 'y');
-  },
-);
+  });
+});

@@ -145,6 +145,7 @@ export class Tail {
     }
   }
 
+  /** Starts at the current ends of the replicas. Unlike endCursor(), this needs only one of them to respond. */
   async #beginNow(): Promise<void> {
     for (;;) {
       const askedMs = this.#nodes.runtime.now();

@@ -246,7 +246,7 @@ export class PartitionChanges {
       throw new MendlogError('NOT_FOUND', `there is no partition ${partition}`);
   }
 
-  /** The highest counter known to a majority of the replicas. */
+  /** Returns the highest counter among a majority of the replicas, so no write acknowledged at QUORUM is above it. */
   async #head(partition: string, replicas: ReplicaSet): Promise<number> {
     const { reportHead, peers } = this.#options;
     this.#expectMajority(replicas, partition);

@@ -9,6 +9,8 @@ import { isolatedTest } from './support/isolated-test.js';
 import { NetworkedCluster, partitionOf } from './support/networked-cluster.js';
 import { Workload } from './support/workload.js';
 
+const SAMPLE_MS = 500;
+
 /** This host's TCP connections to another, including closed ones that still have bytes to deliver. */
 function socketsTo({ address }: Host): { port: number; unacknowledgedBytes: number }[] {
   const lines = run('ss', ['--tcp', '--numeric', '--no-header', 'dst', address]).split('\n');
@@ -81,7 +83,8 @@ isolatedTest('packet loss: health keeps naming the node that loses 10%, and no o
   cluster.network.dropPackets({ of: cluster.hosts.node3, percent: 10 });
   await eventually(
     'both links to node3 to be reported',
-    () => cluster.healthAt('node1'),
+    // Each health check sends packets from node1 to node3. Frequent ones make TCP repair a loss before a heartbeat is late.
+    () => delay(SAMPLE_MS).then(() => cluster.healthAt('node1')),
     ({ nodes }) =>
       nodes.every(({ links }) => links?.some(({ state }) => state === 'slow')) &&
       nodes[2]?.steppedAside === 'links',
@@ -89,7 +92,7 @@ isolatedTest('packet loss: health keeps naming the node that loses 10%, and no o
   for (let sample = 0; sample < 20; sample++) {
     const health = await cluster.healthAt(sample % 2 === 0 ? 'node1' : 'node2');
     expect([health.status, blamedIn(health)], JSON.stringify(health)).toEqual(['DEGRADED', ['node3']]);
-    await delay(500);
+    await delay(SAMPLE_MS);
   }
   cluster.network.restore();
   await workload.verify();

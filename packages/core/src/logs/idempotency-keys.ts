@@ -13,11 +13,11 @@ export const IDEMPOTENCY_KEY_LENGTH_MAX = 255;
 export interface SendingKey {
   readonly step: 'sending';
   readonly partition: string;
-  /** The hash of the first attempt's values, or of the stored ones. */
+  /** The hash of the first attempt's values. In a StoredKey, that of the values which were finally stored. */
   readonly hash: string;
   /** Set if the value is the first of an `appendAll`: the hash of all its values. */
   readonly batchHash?: string | undefined;
-  /** The append key of each value, in base64. */
+  /** For each value, the internal ID by which replicas recognize a retry of its append (its append key), in base64. */
   readonly appendKeys: readonly string[];
   readonly attempt: number;
 }

@@ -29,7 +29,7 @@ import { compareClaims, type LedgerRecord, type RecordLedger } from './record-le
 export class ReplicaMonitor {
   readonly #cluster: Cluster;
   readonly #ledger: RecordLedger;
-  /** The record that last held each key on each disk. A key is identified by its `rivals`. */
+  /** The record that last held each key on each disk, by `LedgerRecord.rivals`: one array that a key's records share. */
   readonly #holders = new WeakMap<Disk, Map<unknown, LedgerRecord>>();
   /** Acknowledged writes by coordinator and partition. */
   readonly #pipelines = new Map<string, { readonly arrival: number; readonly counter: number }[]>();
@@ -83,7 +83,7 @@ export class ReplicaMonitor {
     const isRetry = [...itemsOf(group)].some((draft) => (frameKey(draft)?.attempt ?? 0) > 0);
     return (outcome) => {
       if (!outcome.ok) {
-        // A coordinator writes the versions into the drafts, which makes them the frames that replicas would store.
+        // The coordinator has filled in the versions in place, so the ledger can recognize these records if one is stored.
         if (outcomeOf('put', outcome.error.code) === 'fail')
           for (const draft of itemsOf(group)) this.#ledger.rejected(partition, draft);
         return;

@@ -66,7 +66,10 @@ const Meta = z.object({
   isRewritten: z.boolean().optional(),
   /** Whether the store has kept its data but changed its ID, after a loss or a rollback. */
   isRenewed: z.boolean().optional(),
-  /** The version origins of the processes that have run since recovery began. */
+  /**
+   * The origins (the random part of a version) that this node has used since it began to refill this store from its
+   * peers. Records with such an origin are new, so the recovery keeps them even if a peer lacks them.
+   */
   recoveryOrigins: z.array(z.string()).optional(),
   /** The partitions that have received an offline import. See Lineage. */
   importedInto: z.array(z.string()).optional(),

@@ -110,8 +110,9 @@ export interface Lease {
   readonly startsAfter?: number | undefined;
   readonly sinceMs?: number | undefined;
   /**
-   * Whether the consumer must read a replica from its start if the cursor has no position for that replica's store,
-   * instead of skipping to the cursor's low-water mark. Set only when the lease is acquired.
+   * Whether the consumer must read a replica that its cursor does not know from the start. Normally it skips the records
+   * below the cursor's low-water mark, a counter and time up to which it has seen everything, but that would miss old
+   * records that were imported since. Set only when the lease is acquired.
    */
   readonly ignoresLowWater: boolean;
   /** The counter up to which dropping the partition has removed its records. Nodes of earlier releases omit it. */

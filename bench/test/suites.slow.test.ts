@@ -107,7 +107,7 @@ describe.concurrent('bench', () => {
   });
 
   test.each([
-    ['lgos', 'there is no suite "lgos": use one of overview, kernel,'],
+    ['lgos', 'there is no suite "lgos": use one of overview, mission, kernel,'],
     ['kernel --fast', 'the suite kernel has no flag --fast: its flags are --seconds, --smoke'],
     ['kernel --seconds soon', '--seconds takes a number from 0.01 to 86400, not "soon"'],
     // Without a name, the flags of the api suite select it.

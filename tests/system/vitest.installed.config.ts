@@ -15,7 +15,8 @@ export default {
   },
   test: {
     ...COMMON,
-    maxWorkers: 2,
+    // This run takes the place of one worker of the outer run, whose other workers keep the remaining cores busy.
+    maxWorkers: 1,
     include: [
       'tests/commands/cluster-commands.slow.test.ts',
       'tests/embedding/mounted-handler.slow.test.ts',

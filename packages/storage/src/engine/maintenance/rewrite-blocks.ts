@@ -18,8 +18,10 @@ const MERGED_MAX = 16;
 
 /** Rewrites a block together with the small ones that follow it. */
 export function rewriteBlock({ storage, settings }: StoreState, partition: Partition, id: number): void {
-  const merged: { block: Readonly<Block>; records: Located[]; frames: Uint8Array[] }[] = [];
-  let [bytes, count, runs] = [0, 0, 0];
+  const merged: Readonly<Block>[] = [];
+  let records: Located[] = [];
+  let frames: Uint8Array[] = [];
+  let [bytes, runs] = [0, 0];
   const [isRequired, isMerge] = [storage.toRewrite.delete(id), storage.toMerge.delete(id)];
   if (partition.blocks.get(id) === undefined) return;
   for (const next of partition.blocks.keys(id, isMerge ? 4 * MERGED_MAX : MERGED_MAX)) {
@@ -32,37 +34,35 @@ export function rewriteBlock({ storage, settings }: StoreState, partition: Parti
     const isLarge = isMerge || (storage.compresses && block.stored?.summary !== undefined);
     const isFull = isLarge
       ? bytes + block.frameBytes > settings.compressedBlockBytes ||
-        count + block.records > COMPRESSED_RECORDS_MAX ||
+        records.length + block.records > COMPRESSED_RECORDS_MAX ||
         runs >= BLOCK_RECORDS_MAX / 2
-      : bytes >= settings.blockBytes || count >= BLOCK_RECORDS_MAX / 2;
+      : bytes >= settings.blockBytes || records.length >= BLOCK_RECORDS_MAX / 2;
     if (!isWanted || block.stored === undefined || (isFull && next !== id)) break;
-    const records = liveRecords(block);
+    const live = liveRecords(block);
     const contents = storage.contents(partition, block, 'scan');
-    const frames = records.map(({ place }) => contents.frame(place));
+    const liveFrames = live.map(({ place }) => contents.frame(place));
     // A corrupt record stays where it is until it is repaired or removed: it may become readable again.
-    if (!frames.every((frame) => frame !== undefined)) break;
-    merged.push({ block, records, frames });
-    bytes += totalBytes(frames);
-    count += records.length;
+    if (!liveFrames.every((frame) => frame !== undefined)) break;
+    merged.push(block);
+    records = records.concat(live);
+    frames = frames.concat(liveFrames);
+    bytes += totalBytes(liveFrames);
     runs += block.runs.length;
   }
   if (merged.length < (isRequired ? 1 : 2)) return;
 
-  const packed = packItems(
-    '',
-    merged.flatMap(({ frames }) => frames),
-  );
-  const frames = { bytes: packed.bytes, ends: packed.ends, tags: partition.hash(packed) };
-  const eventTimes = joinEventTimes(merged.map(({ block }) => block.stored?.eventTimes));
-  for (const { block } of merged) {
+  const packed = packItems('', frames);
+  const hashed = { bytes: packed.bytes, ends: packed.ends, tags: partition.hash(packed) };
+  const eventTimes = joinEventTimes(merged.map(({ stored }) => stored?.eventTimes));
+  for (const block of merged) {
     if (block.stored !== undefined) storage.segments.pin(block.stored.file);
     removeBlock(partition, block);
   }
   const block = storage.memtable.create(partition, id, eventTimes);
-  for (const [i, { run, counter }] of merged.flatMap(({ records }) => records).entries()) {
+  for (const [i, { run, counter }] of records.entries()) {
     // @mutation rewrite-shifts-positions
     const moved = partOfRun(run, counter - run.counter, 1);
-    storage.memtable.add(block, moved, { frames, from: i, to: i + 1 });
+    storage.memtable.add(block, moved, { frames: hashed, from: i, to: i + 1 });
     if (run.placeholder !== undefined) partition.corrupt.add({ block, place: i });
     linkBlock(partition.digests.segments.edit(segmentOf(counter)), id);
   }

@@ -130,7 +130,7 @@ export class Checkpointer {
    */
   get #hasGarbage(): boolean {
     const { storage, settings } = this.#options.state;
-    const isDue = this.#isShort || this.idleMs >= settings.checkpointMs;
+    const isDue = this.#isShort || this.#isTimeUp;
     if (storage.toRewrite.size > 0 && (isDue || this.#hasMuchToRewrite)) return true;
     if (storage.toMerge.size > 0 && this.idleMs >= settings.checkpointMs / 2 && !this.#isShort) return true;
     const files = [...storage.segments.dead(), ...this.#filesToCompact()];

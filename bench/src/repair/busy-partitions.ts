@@ -1,5 +1,5 @@
 /** Partitions under a steady write load, in which silent losses are hardest to find. */
-import { bytesCodec, type Client, type Partition } from '@mendlog/client';
+import { bytesCodec, type Client, createClient, type Partition } from '@mendlog/client';
 import type { ClusterNodes } from '../cluster/cluster-nodes.js';
 import { atFixedRate } from '../load/fixed-rate.js';
 
@@ -72,4 +72,24 @@ export class BusyPartitions {
       this.failed++;
     }
   }
+}
+
+/** Fills `count` partitions on the nodes. Disposing of the result stops the nodes. */
+export async function loaded(
+  nodes: ClusterNodes,
+  count: number,
+  workload: Workload,
+): Promise<LoadedCluster & AsyncDisposable> {
+  const client = createClient({ nodes: nodes.urls });
+  const busy = new BusyPartitions(client, count, workload);
+  await busy.fill();
+  if (workload === 'hints') await nodes.stop('node3');
+  return {
+    nodes,
+    busy,
+    async [Symbol.asyncDispose]() {
+      await client.close();
+      await nodes[Symbol.asyncDispose]();
+    },
+  };
 }

@@ -1,11 +1,9 @@
 /** Measures how fast anti-entropy finds and repairs silent losses in busy partitions, or what looking for them costs. */
-import { createClient } from '@mendlog/client';
-import type { ClusterNodes } from '../cluster/cluster-nodes.js';
 import { CHECKOUT, COUNT, decimal, flag, listOf, oneOf, optional, toggle } from '../harness/flags.js';
 import { hasProgram } from '../harness/requirements.js';
 import { defineSuite } from '../harness/suite.js';
 import { printTable, type Row } from '../harness/table.js';
-import { BusyPartitions, type LoadedCluster, WORKLOADS, type Workload } from '../repair/busy-partitions.js';
+import { loaded, WORKLOADS } from '../repair/busy-partitions.js';
 import { measureCost } from '../repair/detection-cost.js';
 import { measureLosses } from '../repair/silent-losses.js';
 
@@ -38,22 +36,3 @@ export default defineSuite(FLAGS, async (run, { partitions, workload: workloads,
     }
   printTable(isCost ? 'Divided by the baseline:' : 'Seconds after a loss, as median and range:', rows);
 });
-
-export async function loaded(
-  nodes: ClusterNodes,
-  count: number,
-  workload: Workload,
-): Promise<LoadedCluster & AsyncDisposable> {
-  const client = createClient({ nodes: nodes.urls });
-  const busy = new BusyPartitions(client, count, workload);
-  await busy.fill();
-  if (workload === 'hints') await nodes.stop('node3');
-  return {
-    nodes,
-    busy,
-    async [Symbol.asyncDispose]() {
-      await client.close();
-      await nodes[Symbol.asyncDispose]();
-    },
-  };
-}

@@ -1,5 +1,4 @@
 /** Erases one record in a hundred by filter on three nodes, and then wipes them while others are appended. */
-import { setTimeout as delay } from 'node:timers/promises';
 import { createClient } from '@mendlog/client';
 import { megabytesOf } from '../cluster/process-usage.js';
 import { COUNT, flag, optional, PATH } from '../harness/flags.js';
@@ -10,7 +9,8 @@ import { writeInBatches } from '../load/bulk-writes.js';
 import { callsDuring } from '../load/calls-during.js';
 import { requestEvent } from '../load/events.js';
 
-const MEMORY_SAMPLE_MS = 20;
+const MEMORY_SAMPLE_MS = 100;
+const BASELINE_MS = 5000;
 
 const FLAGS = {
   records: flag(COUNT, 'records in the partition', { default: 1_000_000, smoke: 2000 }),
@@ -53,10 +53,9 @@ export default defineSuite(FLAGS, async (run, { records, every, rate, profile })
     };
     return { labels: { step }, samples: latenciesMs.length, figures };
   };
-  const pause = () => delay(run.isSmoke ? 100 : 5000, undefined, { signal });
-  await appendsDuring('warm-up', pause());
+  await appendsDuring('warm-up', run.pause(BASELINE_MS));
   printTable(`${records} JSON events of 200 bytes, and ${rate} appends a second:`, [
-    await appendsDuring('appends alone', pause()),
+    await appendsDuring('appends alone', run.pause(BASELINE_MS)),
     await appendsDuring('wipe', client.cluster.wipe({ signal })),
     {
       labels: { step: `erase ${erased}, without appends` },

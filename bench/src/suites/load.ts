@@ -1,4 +1,4 @@
-/** Keeps a fixed number of calls in flight on a new cluster. docs/performance.md explains the output. */
+/** Keeps a fixed number of calls in flight on a new cluster. bench/README.md explains the output. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import {

@@ -2,13 +2,14 @@
  * The launcher of all suites: local nodes, each a process with its own data directory. Each has its own process
  * group, so Ctrl-C reaches only the benchmark, which then stops them. They also exit if the benchmark dies.
  */
-import { type ChildProcess, fork } from 'node:child_process';
+import { fork } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { preferenceList } from '@mendlog/core';
 import type { NodeOptions } from '@mendlog/node';
 import { freePorts } from '@mendlog/node/free-ports';
+import { Child } from '@mendlog/testing/child';
 import { GATEWAY_PROCESS, NODE_PROCESS, THIS_CHECKOUT } from './checkout.js';
 import { seesItsPeers } from './gauges.js';
 
@@ -38,18 +39,12 @@ export interface ClusterNodesOptions {
   readonly node?: Pick<NodeOptions, 'reconciliation' | 'retention'>;
 }
 
-interface Running {
-  readonly child: ChildProcess;
-  readonly exited: Promise<void>;
-}
-
 export class ClusterNodes implements AsyncDisposable {
   readonly #options: ClusterNodesOptions;
   readonly #urlOf: Record<string, string> = {};
   /** The nodes that founded the cluster. Later ones join through them. */
   #founders: Readonly<Record<string, string>> = {};
-  /** A process is removed before it is stopped on purpose. */
-  readonly #running = new Map<string, Running>();
+  readonly #running = new Map<string, Child>();
   readonly #exits: Promise<void>[] = [];
 
   /** The entry point for `--beside` in other checkouts. Suites use `Run.startNodes`. */
@@ -86,7 +81,7 @@ export class ClusterNodes implements AsyncDisposable {
 
   /** The IDs of the running processes, by node ID. */
   get pids(): Readonly<Record<string, number>> {
-    return Object.fromEntries(Array.from(this.#running, ([id, { child }]) => [id, child.pid ?? 0]));
+    return Object.fromEntries(Array.from(this.#running, ([id, child]) => [id, child.process.pid ?? 0]));
   }
 
   url(id: string): string {
@@ -145,21 +140,20 @@ export class ClusterNodes implements AsyncDisposable {
 
   /** Resolves when the process has exited. */
   async stop(id: string, signal: 'SIGTERM' | 'SIGKILL' = 'SIGTERM'): Promise<void> {
-    const running = this.#running.get(id);
-    if (running === undefined) return;
+    const child = this.#running.get(id);
+    if (child === undefined) return;
     this.#running.delete(id);
-    const { child, exited } = running;
-    child.kill(signal);
+    const exited = child.stop(signal);
     // A frozen process handles the signal only once it continues.
-    if (process.platform !== 'win32') child.kill('SIGCONT');
-    const timer = setTimeout(() => child.kill('SIGKILL'), STOP_TIMEOUT_MS);
+    if (process.platform !== 'win32') child.process.kill('SIGCONT');
+    const timer = setTimeout(() => child.process.kill('SIGKILL'), STOP_TIMEOUT_MS);
     await exited;
     clearTimeout(timer);
   }
 
   /** Suspends a node. To its peers, that looks like a machine that has lost power. */
   freeze(id: string): void {
-    this.#running.get(id)?.child.kill('SIGSTOP');
+    this.#running.get(id)?.process.kill('SIGSTOP');
   }
 
   /** Stops a node and deletes its data. */
@@ -174,10 +168,10 @@ export class ClusterNodes implements AsyncDisposable {
   }
 
   /** Resolves to the first message of the process. */
-  #fork(id: string, program: string, options: object): Promise<string> {
+  async #fork(id: string, program: string, options: object): Promise<string> {
     const { profiles, onLost, signal } = this.#options;
     signal.throwIfAborted();
-    const child = fork(program, [JSON.stringify(options)], {
+    const forked = fork(program, [JSON.stringify(options)], {
       detached: true,
       execArgv:
         profiles === undefined
@@ -185,18 +179,12 @@ export class ClusterNodes implements AsyncDisposable {
           : ['--cpu-prof', `--cpu-prof-dir=${profiles}`, `--cpu-prof-name=${id}.cpuprofile`],
       stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
     });
-    const exited = new Promise<void>((resolve) =>
-      child.once('error', () => resolve()).once('exit', () => resolve()),
-    );
-    this.#running.set(id, { child, exited });
-    this.#exits.push(exited);
-    return new Promise((resolve, reject) => {
-      child.once('message', (message) => resolve(String(message)));
-      void exited.then(() => {
-        const why = new Error(`${id} exited unexpectedly`);
-        reject(why);
-        if (this.#running.get(id)?.child === child) onLost(why);
-      });
-    });
+    const why = new Error(`${id} exited unexpectedly`);
+    const child = new Child(forked).onLost(() => onLost(why));
+    this.#running.set(id, child);
+    this.#exits.push(child.exited);
+    const message = await child.nextMessage<string>();
+    if (message === undefined) throw why;
+    return message;
   }
 }

@@ -2,10 +2,11 @@
  * A closed loop whose callers are divided among processes. Clients in one process share a generator of append
  * keys, so only separate processes show what independent writers cost the store.
  */
-import { type ChildProcess, fork } from 'node:child_process';
+import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { LatencyHistogram } from '@mendlog/core';
+import { Child } from '@mendlog/testing/child';
 import type { Run } from '../harness/run.js';
 import type { TimeSlot } from '../load/time-slots.js';
 import { THIS_CHECKOUT, WRITER_PROCESS } from './checkout.js';
@@ -30,10 +31,8 @@ export interface WriterReport {
 export class WriterProcesses implements AsyncDisposable {
   readonly latencies = new LatencyHistogram();
   readonly errors = new Map<string, number>();
-  readonly #children: ChildProcess[];
-  readonly #exits: Promise<void>[];
+  readonly #children: Child[];
   readonly #signal: AbortSignal;
-  #stopped = false;
 
   /** The load starts at once. Losing a process aborts the run. */
   constructor(
@@ -49,26 +48,25 @@ export class WriterProcesses implements AsyncDisposable {
         detached: true,
         serialization: 'advanced',
       });
-      return child.on('message', (report: WriterReport) => this.#record(report));
+      child.on('message', (report: WriterReport) => this.#record(report));
+      return new Child(child).onLost(() =>
+        run.stopping.abort(new Error('a writer process exited unexpectedly')),
+      );
     });
-    const exited = () => {
-      if (!this.#stopped) run.stopping.abort(new Error('a writer process exited unexpectedly'));
-    };
-    this.#exits = this.#children.map((child) => once(child, 'exit').then(exited, exited));
   }
 
   get pids(): number[] {
-    return this.#children.flatMap(({ pid }) => pid ?? []);
+    return this.#children.flatMap((child) => child.process.pid ?? []);
   }
 
   /** Resolves when every process has started its loop. */
   async started(): Promise<void> {
-    for (const child of this.#children) await once(child, 'message', { signal: this.#signal });
+    for (const child of this.#children) await once(child.process, 'message', { signal: this.#signal });
   }
 
   /** Resolves when every process has exited after `stop`. */
   async run(): Promise<void> {
-    await Promise.all(this.#exits);
+    await Promise.all(this.#children.map(({ exited }) => exited));
   }
 
   /** Discards the counts from the warm-up. */
@@ -78,8 +76,7 @@ export class WriterProcesses implements AsyncDisposable {
   }
 
   stop(): void {
-    this.#stopped = true;
-    for (const child of this.#children) child.kill();
+    for (const child of this.#children) void child.stop('SIGTERM');
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

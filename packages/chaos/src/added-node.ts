@@ -5,14 +5,16 @@
 import { join } from 'node:path';
 import { MendlogError } from '@mendlog/core';
 import type { NodeOptions } from '@mendlog/node';
+import type { Child } from '@mendlog/testing/child';
 import { NODE_OPTIONS } from './chaos-node.js';
-import { NodeChild } from './node-child.js';
+import { forkNode } from './node-child.js';
+import type { StartupMessage } from './node-process.js';
 
 export class AddedNode {
   readonly id: string;
   readonly #options: NodeOptions;
   readonly #onLost: (why: MendlogError) => void;
-  #running: NodeChild | undefined;
+  #running: Child | undefined;
 
   constructor(
     id: string,
@@ -27,18 +29,17 @@ export class AddedNode {
   /** Starts the node unless it is running. A startup error is ignored, as the node may have been removed meanwhile. */
   async start(): Promise<void> {
     if (this.#running !== undefined) return;
-    const running = new NodeChild({ node: this.#options, clockShiftMs: 0, environment: {} });
+    const running = forkNode({ node: this.#options, clockShiftMs: 0, environment: {} });
     this.#running = running;
-    const startup = await running.startup();
+    const startup = await running.nextMessage<StartupMessage>();
     if (startup !== undefined && 'failure' in startup) return await this.kill();
-    void running.exited.then(() => {
-      if (!running.isKilled)
-        this.#onLost(new MendlogError('INTERNAL', `${this.id} exited unexpectedly ${running.ending}`));
-    });
+    running.onLost((ending) =>
+      this.#onLost(new MendlogError('INTERNAL', `${this.id} exited unexpectedly ${ending}`)),
+    );
   }
 
   async kill(): Promise<void> {
-    await this.#running?.kill();
+    await this.#running?.stop();
     this.#running = undefined;
   }
 }

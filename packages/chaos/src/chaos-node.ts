@@ -6,11 +6,14 @@ import { cpSync, existsSync, rmSync } from 'node:fs';
 import { MendlogError } from '@mendlog/core';
 import type { Health, NodeOptions } from '@mendlog/node';
 import { restoreBackup } from '@mendlog/node/backup';
+import type { Child } from '@mendlog/testing/child';
 import { FailingDisk } from '@mendlog/testing/failing-disk';
+import type { ClockCommand } from './clock-shift.js';
 import { type Fault, failDisk, type NodeId } from './fault.js';
 import type { Network } from './network.js';
 import { backupOf, hasBackup } from './node-backup.js';
-import { NodeChild } from './node-child.js';
+import { forkNode } from './node-child.js';
+import type { StartupMessage } from './node-process.js';
 
 const HEALTH_TIMEOUT_MS = 500;
 
@@ -41,8 +44,8 @@ export class ChaosNode {
   readonly id: NodeId;
   readonly #options: ChaosNodeOptions;
   readonly #disk: FailingDisk | undefined;
-  #running: NodeChild | undefined;
-  #twin: NodeChild | undefined;
+  #running: Child | undefined;
+  #twin: Child | undefined;
   #clockShiftMs = 0;
   #url = '';
   #recover = false;
@@ -64,14 +67,11 @@ export class ChaosNode {
   async start(): Promise<void> {
     const running = this.#spawn(this.#options.dataDir);
     this.#running = running;
-    void running.exited.then(() => {
-      if (running.isKilled) return;
-      this.#options.onLost(
-        new MendlogError('INTERNAL', `${this.id} exited unexpectedly ${running.ending}`.trim()),
-      );
-    });
-    const startup = await running.startup();
-    if (startup === undefined || running.isKilled) return;
+    running.onLost((ending) =>
+      this.#options.onLost(new MendlogError('INTERNAL', `${this.id} exited unexpectedly ${ending}`)),
+    );
+    const startup = await running.nextMessage<StartupMessage>();
+    if (startup === undefined || running.isStopped) return;
     if ('failure' in startup)
       throw new MendlogError('INTERNAL', `${this.id} did not start: ${startup.failure}`);
     this.#url = startup.url;
@@ -82,7 +82,7 @@ export class ChaosNode {
   async kill(signal?: 'SIGTERM'): Promise<void> {
     const running = this.#running;
     if (running === undefined) return;
-    await running.kill(signal);
+    await running.stop(signal);
     this.#running = undefined;
     await this.#options.network.setPort(this.id, 0);
   }
@@ -145,17 +145,19 @@ export class ChaosNode {
   }
 
   stop(): void {
-    this.#running?.stop();
+    this.#running?.process.kill('SIGSTOP');
   }
 
   continue(): void {
-    this.#running?.continue();
+    this.#running?.process.kill('SIGCONT');
   }
 
   /** Sets the offset of the node's clock from the real time. The offset persists across restarts. */
   shiftClock(shiftMs: number): void {
     this.#clockShiftMs = shiftMs;
-    this.#running?.shiftClock(shiftMs);
+    const command: ClockCommand = { clockShiftMs: shiftMs };
+    // A process that is exiting gets the offset at its next start.
+    if (this.#running?.process.connected) this.#running.process.send(command, () => {});
   }
 
   /** Begins a disk fault, or ends it if undefined. */
@@ -171,7 +173,7 @@ export class ChaosNode {
   }
 
   async endTwin(): Promise<void> {
-    await this.#twin?.kill();
+    await this.#twin?.stop();
     this.#twin = undefined;
     rmSync(this.#twinFolder, { recursive: true, force: true });
   }
@@ -180,7 +182,7 @@ export class ChaosNode {
     return `${this.#options.dataDir}-twin`;
   }
 
-  #spawn(dataDir: string): NodeChild {
+  #spawn(dataDir: string): Child {
     const { id, network } = this.#options;
     const node: NodeOptions = {
       ...NODE_OPTIONS,
@@ -190,6 +192,6 @@ export class ChaosNode {
       recover: this.#recover,
     };
     const environment = { ...network.environmentFor(id), ...this.#disk?.environment };
-    return new NodeChild({ node, clockShiftMs: this.#clockShiftMs, environment });
+    return forkNode({ node, clockShiftMs: this.#clockShiftMs, environment });
   }
 }

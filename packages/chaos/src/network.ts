@@ -1,7 +1,8 @@
 /** The parent's handle to the network process: provides each node's peer URLs and sets link states. */
-import { type ChildProcess, fork } from 'node:child_process';
+import { fork } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { MendlogError } from '@mendlog/core';
+import { Child } from '@mendlog/testing/child';
 import type { NodeId } from './fault.js';
 import type { LinkState } from './link-states.js';
 import type { NetworkCommand, NetworkReply } from './network-process.js';
@@ -11,8 +12,9 @@ const ROUTES = new URL('./routes.js', import.meta.url).href;
 const HOST = '127.0.0.1';
 
 export class Network implements AsyncDisposable {
-  readonly #child: ChildProcess;
-  readonly #exited: Promise<void>;
+  readonly #child = new Child(
+    fork(NETWORK_PROCESS, { detached: true, stdio: ['ignore', 'inherit', 'inherit', 'ipc'] }),
+  );
   readonly #ports: Record<NodeId, number> = { node1: 0, node2: 0, node3: 0 };
   readonly #waiting = new Map<number, () => void>();
   #links: readonly { readonly from: NodeId; readonly to: NodeId; readonly port: number }[] = [];
@@ -22,25 +24,22 @@ export class Network implements AsyncDisposable {
   static async start(): Promise<Network> {
     const network = new Network();
     await new Promise<void>((resolve, reject) => {
-      network.#child.on('message', (reply: NetworkReply) => {
+      network.#child.process.on('message', (reply: NetworkReply) => {
         if ('links' in reply) {
           network.#links = reply.links;
           resolve();
         } else network.#done(reply.number);
       });
-      void network.#exited.then(() => reject(new MendlogError('INTERNAL', 'the network process has exited')));
+      void network.#child.exited.then(() =>
+        reject(new MendlogError('INTERNAL', 'the network process has exited')),
+      );
     });
     return network;
   }
 
   private constructor() {
-    this.#child = fork(NETWORK_PROCESS, { detached: true, stdio: ['ignore', 'inherit', 'inherit', 'ipc'] });
-    this.#exited = new Promise((resolve) => {
-      this.#child.once('error', () => resolve());
-      this.#child.once('exit', () => resolve());
-    });
     // Release waiting callers, or they would hang once the process has exited.
-    void this.#exited.then(() => {
+    void this.#child.exited.then(() => {
       for (const number of [...this.#waiting.keys()]) this.#done(number);
     });
   }
@@ -82,8 +81,7 @@ export class Network implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    this.#child.kill('SIGKILL');
-    await this.#exited;
+    await this.#child.stop();
   }
 
   async #sync(): Promise<void> {
@@ -92,10 +90,10 @@ export class Network implements AsyncDisposable {
       ports: { ...this.#ports },
       linkStates: this.#linkStates,
     };
-    if (!this.#child.connected) throw new MendlogError('INTERNAL', 'the network process has exited');
+    if (!this.#child.process.connected) throw new MendlogError('INTERNAL', 'the network process has exited');
     await new Promise<void>((resolve) => {
       this.#waiting.set(command.number, resolve);
-      this.#child.send(command);
+      this.#child.process.send(command);
     });
   }
 

@@ -3,6 +3,7 @@ import { spawn, spawnSync } from 'node:child_process';
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { eventually } from '@mendlog/test-support/eventually';
+import { Child } from '@mendlog/testing/child';
 
 const PROMETHEUS_FOLDER = resolve(import.meta.dirname, '../../../ops/prometheus');
 const CHECKED_IN_TARGETS = ['127.0.0.1:8081', '127.0.0.1:8082', '127.0.0.1:8083'];
@@ -38,11 +39,11 @@ interface QueryResult {
 
 export class Prometheus implements AsyncDisposable {
   readonly #url: string;
-  readonly #end: () => Promise<void>;
+  readonly #child: Child;
 
-  private constructor(url: string, end: () => Promise<void>) {
+  private constructor(url: string, child: Child) {
     this.#url = url;
-    this.#end = end;
+    this.#child = child;
   }
 
   /** Resolves when it is ready. `targets` take the place of the three checked-in ones, in order. */
@@ -63,7 +64,7 @@ export class Prometheus implements AsyncDisposable {
   /** Like start(), with any configuration file. */
   static async startWith(file: string, options: { folder: string; port: number }): Promise<Prometheus> {
     const listen = `127.0.0.1:${options.port}`;
-    const child = spawn(
+    const spawned = spawn(
       'prometheus',
       [
         `--config.file=${file}`,
@@ -73,33 +74,17 @@ export class Prometheus implements AsyncDisposable {
       ],
       { stdio: ['ignore', 'ignore', 'pipe'] },
     );
-    let said = '';
-    child.stderr.setEncoding('utf8').on('data', (text: string) => {
-      said += text;
-    });
-    let ended = false;
-    const end = new Promise<void>((resolve) => {
-      child.once('error', (error) => {
-        said += error.message;
-        ended = true;
-        resolve();
-      });
-      child.once('close', () => {
-        ended = true;
-        resolve();
-      });
-    });
-    const prometheus = new Prometheus(`http://${listen}`, async () => {
-      child.kill('SIGKILL');
-      await end;
+    let ending: string | undefined;
+    const child = new Child(spawned).onLost((how) => {
+      ending = how;
     });
     await eventually(
       'Prometheus to be ready or to have ended',
-      async () => ended || (await fetch(`http://${listen}/-/ready`)).ok,
+      async () => ending !== undefined || (await fetch(`http://${listen}/-/ready`)).ok,
       Boolean,
     );
-    if (ended) throw new Error(`Prometheus ended: ${said}`);
-    return prometheus;
+    if (ending !== undefined) throw new Error(`Prometheus ended ${ending}`);
+    return new Prometheus(`http://${listen}`, child);
   }
 
   /** Runs an instant query. Rejects with Prometheus's error if the expression is invalid. */
@@ -142,7 +127,7 @@ export class Prometheus implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    await this.#end();
+    await this.#child.stop();
   }
 
   async #get<T>(path: string, parameters: Record<string, string>): Promise<T> {

@@ -1,9 +1,9 @@
 /** A node that runs as `mendlog serve`, with its log in a file. */
-import { type ChildProcess, spawn } from 'node:child_process';
-import { once } from 'node:events';
+import { spawn } from 'node:child_process';
 import { closeSync, cpSync, existsSync, mkdirSync, openSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Health } from '@mendlog/node';
+import { Child } from '@mendlog/testing/child';
 import type { Run } from './run.js';
 import { hasMounts, mountDisk, unmountDisk } from './small-disks.js';
 
@@ -30,7 +30,7 @@ export class ServedNode implements AsyncDisposable {
   readonly #run: Run;
   readonly #flags: readonly string[];
   readonly #environment: Readonly<Record<string, string>>;
-  #child: ChildProcess | undefined;
+  #child: Child | undefined;
 
   constructor(run: Run, { id, port, flags = [], environment }: ServedNodeOptions) {
     this.id = id;
@@ -60,23 +60,16 @@ export class ServedNode implements AsyncDisposable {
       },
     );
     closeSync(log);
-    this.#child = child;
-    child.once('exit', (status, signal) => {
-      if (this.#child !== child) return;
-      this.#child = undefined;
-      run.fail(`${this.id} exited unexpectedly (${signal ?? status})`);
-    });
+    this.#child = new Child(child).onLost((ending) => run.fail(`${this.id} exited unexpectedly ${ending}`));
     await run.until(`${this.id} to start`, () => this.#get('/livez'));
   }
 
   async stop(signal: 'SIGKILL' | 'SIGTERM' = 'SIGKILL'): Promise<void> {
-    const child = this.#child;
-    this.#child = undefined;
-    if (child?.kill(signal)) await once(child, 'exit');
+    await this.#child?.stop(signal);
   }
 
   setFrozen(isFrozen: boolean): void {
-    this.#child?.kill(isFrozen ? 'SIGSTOP' : 'SIGCONT');
+    this.#child?.process.kill(isFrozen ? 'SIGSTOP' : 'SIGCONT');
   }
 
   wipe(): void {

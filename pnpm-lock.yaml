@@ -435,6 +435,9 @@ importers:
       '@mendlog/client':
         specifier: workspace:*
         version: link:../client
+      '@mendlog/testing':
+        specifier: workspace:*
+        version: link:../testing
       '@opentelemetry/api':
         specifier: 1.9.0
         version: 1.9.0
@@ -756,6 +759,9 @@ importers:
       '@mendlog/core':
         specifier: workspace:*
         version: link:../../packages/core
+      '@mendlog/embedded':
+        specifier: workspace:*
+        version: link:../../packages/embedded
       '@mendlog/merkle':
         specifier: workspace:*
         version: link:../../packages/merkle
@@ -765,6 +771,9 @@ importers:
       '@mendlog/query':
         specifier: workspace:*
         version: link:../../packages/query
+      '@mendlog/testing':
+        specifier: workspace:*
+        version: link:../../packages/testing
       '@mendlog/transport':
         specifier: workspace:*
         version: link:../../packages/transport

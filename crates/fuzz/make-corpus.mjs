@@ -71,7 +71,7 @@ const search = [
 
 const formats = ['log-formats', 'log-families']
   .flatMap((name) =>
-    readFileSync(new URL(`../../packages/query/test/${name}.jsonl`, crate), 'utf8')
+    readFileSync(new URL(`../../tests/support/${name}.jsonl`, crate), 'utf8')
       .trim()
       .split('\n'),
   )

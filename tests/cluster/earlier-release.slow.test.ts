@@ -8,6 +8,8 @@ import { readMeta } from '@mendlog/storage';
 import { runMendlog } from '@mendlog/test-support/command';
 import { copyAsCrashed } from '@mendlog/test-support/crash-image';
 import { soon } from '@mendlog/test-support/eventually';
+import { LOG_FORMATS, WRITTEN_MS } from '@mendlog/test-support/log-formats';
+import { frameOf } from '@mendlog/test-support/matchers';
 import { groupOf, version } from '@mendlog/test-support/records';
 import { loadRelease, type Release } from '@mendlog/test-support/releases';
 import { spoilFrame } from '@mendlog/test-support/spoil-frame';
@@ -15,8 +17,6 @@ import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { type Create, TestCluster } from '@mendlog/test-support/test-cluster';
 import { statusOf } from '@mendlog/test-support/token-requests';
 import { expect, test } from 'vitest';
-import { LOG_FORMATS, WRITTEN_MS } from '../../packages/query/test/log-formats.js';
-import { frameOf } from '../../packages/query/test/matchers.js';
 
 const earlier = await loadRelease('1efed09');
 const previous = await loadRelease('84d24d0');

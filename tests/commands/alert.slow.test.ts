@@ -5,8 +5,8 @@ import { mendlog, runMendlog } from '@mendlog/test-support/command';
 import { eventually } from '@mendlog/test-support/eventually';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { startWebhook } from '@mendlog/test-support/webhook';
+import { startCluster } from '@mendlog/testing';
 import { expect, test } from 'vitest';
-import { startCluster } from '../../packages/testing/dist/index.js';
 
 const TIMEOUT_MS = 120_000;
 const headingOf = (text: string) => text.split('*')[1];

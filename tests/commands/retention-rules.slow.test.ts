@@ -4,8 +4,8 @@ import { type Client, createClient } from '@mendlog/client';
 import type { Disks, Health } from '@mendlog/node';
 import { runMendlog } from '@mendlog/test-support/command';
 import { eventually } from '@mendlog/test-support/eventually';
+import { startCluster } from '@mendlog/testing';
 import { expect, test } from 'vitest';
-import { startCluster } from '../../packages/testing/src/index.js';
 
 const OPTIONS = { retention: { intervalMs: 100 } };
 const YEAR = { maxAgeMs: 365 * 86_400_000 };

@@ -1,8 +1,8 @@
 // Four nodes with three replicas, and a gateway. A firewall can keep clients from the addresses that the nodes advertise.
 import { join } from 'node:path';
+import { createNode, type MendlogNode } from '@mendlog/embedded';
 import { createGateway, type Gateway } from '@mendlog/node';
-import { createNode, type MendlogNode } from '../../packages/embedded/dist/index.js';
-import { Link, LinkGate, type LinkMode } from '../../packages/testing/dist/link.js';
+import { Link, LinkGate, type LinkMode } from '@mendlog/testing/link';
 import { eventually } from './eventually.js';
 import { freeBasePort } from './ports.js';
 import { temporaryFolder } from './temporary-folder.js';

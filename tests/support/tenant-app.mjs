@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { appendFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
-import { createNode } from '../../packages/embedded/dist/index.js';
+import { createNode } from '@mendlog/embedded';
 
 const { deliveries, ...options } = JSON.parse(process.argv[2]);
 const node = await createNode(options);

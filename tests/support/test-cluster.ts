@@ -14,9 +14,9 @@ import {
   peerToken,
   type Service,
 } from '@mendlog/node';
+import { restoreBackup } from '@mendlog/node/backup';
 import { freePort, freePorts } from '@mendlog/node/free-ports';
 import { Connection } from '@mendlog/transport/connection';
-import { restoreBackup } from '../../packages/node/src/backup/restore-backup.js';
 import { soon } from './eventually.js';
 import { temporaryFolder } from './temporary-folder.js';
 

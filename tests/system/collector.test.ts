@@ -4,12 +4,12 @@ import { join } from 'node:path';
 import { createClient } from '@mendlog/client';
 import { createNode } from '@mendlog/node';
 import { startCommand } from '@mendlog/test-support/command';
+import { docBlocks } from '@mendlog/test-support/doc-blocks';
 import { eventually } from '@mendlog/test-support/eventually';
 import { freeBasePort } from '@mendlog/test-support/ports';
 import { numbered, stopCleanly } from '@mendlog/test-support/shipper';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, test } from 'vitest';
-import { docBlocks } from './support/doc-blocks.js';
 
 const secret = 'a secret for the test of the collector';
 const LINES = 200;

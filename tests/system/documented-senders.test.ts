@@ -4,13 +4,13 @@ import { join } from 'node:path';
 import { createClient } from '@mendlog/client';
 import { createNode } from '@mendlog/node';
 import { type Command, mendlog, runMendlog, startCommand } from '@mendlog/test-support/command';
+import { docBlocks } from '@mendlog/test-support/doc-blocks';
 import { eventually } from '@mendlog/test-support/eventually';
 import { freeBasePort } from '@mendlog/test-support/ports';
 import { numbered, portOf, stopCleanly } from '@mendlog/test-support/shipper';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { startWebhook } from '@mendlog/test-support/webhook';
 import { expect, test } from 'vitest';
-import { docBlocks } from './support/doc-blocks.js';
 import { runTool } from './support/tool.js';
 
 const LINES = 200;

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { createClient, jsonCodec } from '@mendlog/client';
 import { ownerProof } from '@mendlog/node/config';
 import { startCommand } from '@mendlog/test-support/command';
+import { docBlocks } from '@mendlog/test-support/doc-blocks';
 import { eventually } from '@mendlog/test-support/eventually';
 import { startGateway } from '@mendlog/test-support/gateway';
 import { NODE_IDS, Nodes } from '@mendlog/test-support/nodes';
@@ -11,7 +12,6 @@ import { freeBasePort } from '@mendlog/test-support/ports';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { pino } from 'pino';
 import { expect, test } from 'vitest';
-import { docBlocks } from './support/doc-blocks.js';
 import { pinoElasticsearch } from './support/pino-elasticsearch.js';
 
 const secret = 'a secret for the tests of senders';

@@ -1,6 +1,7 @@
 // A new user's first commands, in a checkout that has nothing installed. Needs zsh and NODE_VERSIONS.
+
+import { docBlocks } from '@mendlog/test-support/doc-blocks';
 import { expect, test } from 'vitest';
-import { docBlocks } from './support/doc-blocks.js';
 import { PNPM, Project } from './support/project.js';
 
 const INSTALLS = 'Installing the dependencies';

@@ -1,12 +1,12 @@
 // A real Prometheus with the configuration and the rules of docs/alerts.md.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { docBlocks } from '@mendlog/test-support/doc-blocks';
 import { eventually } from '@mendlog/test-support/eventually';
 import { freeBasePort } from '@mendlog/test-support/ports';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { startCluster } from '@mendlog/testing';
 import { expect, test } from 'vitest';
-import { docBlocks } from './support/doc-blocks.js';
 import { Prometheus } from './support/prometheus.js';
 
 test('log alerts: error lines fire an alert, and so does a cluster that cannot answer', async () => {

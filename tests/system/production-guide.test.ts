@@ -1,10 +1,10 @@
 // The commands of docs/production.md, with the units in ops/systemd. Needs root and `promtool`.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { docBlocks } from '@mendlog/test-support/doc-blocks';
 import { eventually } from '@mendlog/test-support/eventually';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, test } from 'vitest';
-import { docBlocks } from './support/doc-blocks.js';
 import { Network } from './support/namespaces.js';
 import { Machine } from './support/systemd-machine.js';
 

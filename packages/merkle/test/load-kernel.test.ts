@@ -1,6 +1,6 @@
+import { nativeBuild } from '@mendlog/test-support/native-build';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { loadKernel } from '../src/index.js';
-import { nativeBuild } from './native-build.js';
 
 const built = nativeBuild().files.length > 0;
 let before: string | undefined;

@@ -1,7 +1,8 @@
 // The addon is optional: without it, these tests check the fallback behaviour.
+
+import { nativeBuild } from '@mendlog/test-support/native-build';
 import { expect, test } from 'vitest';
 import { loadKernel } from '../src/index.js';
-import { nativeBuild } from './native-build.js';
 import { sourcesOf } from './sources.js';
 
 const { files, sources } = nativeBuild();

@@ -7,6 +7,7 @@ import type { KnownLayout } from '@mendlog/core/cluster';
 import { loadKernel, partitionKey } from '@mendlog/merkle';
 import { clusterSecret, createNode, type NodeNotes } from '@mendlog/node';
 import { soon } from '@mendlog/test-support/eventually';
+import { recordingLog } from '@mendlog/test-support/recording-log';
 import { draftsOf, frame, groupOf } from '@mendlog/test-support/records';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { TestCluster } from '@mendlog/test-support/test-cluster';
@@ -118,8 +119,7 @@ test('custom stores: persisted metadata rejects a node list under which records 
 test('custom stores: hashes keyed with another secret are rejected, or logged on the first record', async () => {
   const other = Buffer.from('the secret of another cluster');
   const store = newStore(other);
-  const warnings: string[] = [];
-  const log = { debug() {}, info() {}, warn: (text: string) => void warnings.push(text) };
+  const { log, warnings } = recordingLog();
   const node = await createNode({ ...alone, store, log });
   await write(node, 'x');
   expect(warnings).toEqual([expect.stringMatching(/does not hash its records with the cluster secret/)]);

@@ -1,9 +1,9 @@
 // Random records and queries. Both are drawn from one small vocabulary, so that matches and near misses are common.
 
 import type { Query } from '@mendlog/query';
+import { ARRIVAL_MS } from '@mendlog/test-support/matchers';
 import { SEED, scaled } from '@mendlog/test-support/seed';
 import fc from 'fast-check';
-import { ARRIVAL_MS } from './matchers.js';
 
 export const RUNS = {
   seed: SEED,

@@ -11,6 +11,8 @@ import {
   TopHits,
   timeZoneNamed,
 } from '@mendlog/query';
+import { LOG_FORMATS, WRITTEN_MS } from '@mendlog/test-support/log-formats';
+import { frameOf, MATCHERS } from '@mendlog/test-support/matchers';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
@@ -28,8 +30,6 @@ import {
   WORDS,
 } from './arbitraries.js';
 import { columnsOf, onColumns, onRows } from './column-search.js';
-import { LOG_FORMATS, WRITTEN_MS } from './log-formats.js';
-import { frameOf, MATCHERS } from './matchers.js';
 import { runnerOf } from './run-plan.js';
 import { OracleRecord } from './search-oracle.js';
 

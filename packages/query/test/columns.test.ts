@@ -1,8 +1,8 @@
 import { packItems } from '@mendlog/core';
 import { ALL_TIME, planQuery, prepareSearch } from '@mendlog/query';
+import { ARRIVAL_MS, frameOf, MATCHERS } from '@mendlog/test-support/matchers';
 import { describe, expect, test } from 'vitest';
 import { columnsOf, onColumns, onRows } from './column-search.js';
-import { ARRIVAL_MS, frameOf, MATCHERS } from './matchers.js';
 
 const hash = (n: number) => Math.imul(n + 1, 0x9e3779b1) >>> 0;
 const eventOf = (n: number) => ({

@@ -1,8 +1,8 @@
 // Comparisons with units and dates, and the budget of a query's work.
 import { packItems } from '@mendlog/core';
 import { planQuery, readingOf } from '@mendlog/query';
+import { frameOf, MATCHERS } from '@mendlog/test-support/matchers';
 import { describe, expect, test } from 'vitest';
-import { frameOf, MATCHERS } from './matchers.js';
 import { runnerOf } from './run-plan.js';
 
 const REQUESTS = [

@@ -2,8 +2,8 @@
 
 import { LIMITS, packItems } from '@mendlog/core';
 import { ALL_TIME, compileSearch, GroupCounts } from '@mendlog/query';
+import { ARRIVAL_MS, frameOf, MATCHERS } from '@mendlog/test-support/matchers';
 import { describe, expect, test } from 'vitest';
-import { ARRIVAL_MS, frameOf, MATCHERS } from './matchers.js';
 import { runnerOf } from './run-plan.js';
 
 const DAY_MS = 86_400_000;

@@ -2,9 +2,9 @@
 import { MendlogError, packItems } from '@mendlog/core';
 import type { LogFormat } from '@mendlog/core/cluster';
 import { planQuery, readingOf } from '@mendlog/query';
+import { frameOf, MATCHERS } from '@mendlog/test-support/matchers';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { frameOf, MATCHERS } from './matchers.js';
 
 const [WRITTEN, _time] = ['2026-12-01T00:00:00.000Z', '2026-04-03T21:05:06.000Z'];
 const TILL = { pattern: '<_time> <_level> [<till>] <_message>', timeLayout: '%d/%m/%y %T' };

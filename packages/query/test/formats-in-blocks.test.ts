@@ -2,11 +2,11 @@
 import { readFileSync } from 'node:fs';
 import { candidatesFor, packItems } from '@mendlog/core';
 import { ALL_TIME, planQuery, prepareSearch, timeZoneNamed } from '@mendlog/query';
+import { ALL_FORMATS, WRITTEN_MS } from '@mendlog/test-support/log-formats';
+import { frameOf, MATCHERS } from '@mendlog/test-support/matchers';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { columnsOf, onColumns, onRows } from './column-search.js';
-import { ALL_FORMATS, WRITTEN_MS } from './log-formats.js';
-import { frameOf, MATCHERS } from './matchers.js';
 import { runnerOf } from './run-plan.js';
 
 const GUIDE = readFileSync(new URL('../../../docs/incident.md', import.meta.url), 'utf8');

@@ -1,7 +1,8 @@
 // What a query detects in a line.
+
+import { ALL_FORMATS, WRITTEN_MS } from '@mendlog/test-support/log-formats';
+import { MATCHERS } from '@mendlog/test-support/matchers';
 import { describe, expect, test } from 'vitest';
-import { ALL_FORMATS, WRITTEN_MS } from './log-formats.js';
-import { MATCHERS } from './matchers.js';
 import { runnerOf } from './run-plan.js';
 
 describe.each(MATCHERS)('formats ($kind)', ({ matcher }) => {

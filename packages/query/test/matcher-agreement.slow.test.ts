@@ -1,9 +1,9 @@
 // On random records and queries, the compiled matchers agree with the oracle.
 import { candidatesFor, packItems } from '@mendlog/core';
+import { ARRIVAL_MS, frameOf, MATCHERS } from '@mendlog/test-support/matchers';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { combined, damaged, intact, joined, of, RUNS, search, term } from './arbitraries.js';
-import { ARRIVAL_MS, frameOf, MATCHERS } from './matchers.js';
 import { OracleRecord } from './search-oracle.js';
 
 test.for(MATCHERS)('matcher: agrees with the oracle ($kind, random records and queries)', ({ matcher }) => {

@@ -1,7 +1,7 @@
 import { packItems } from '@mendlog/core';
 import { fieldEquals, type MatchOptions, parseQuery, QUERY_LIMITS } from '@mendlog/query';
+import { ARRIVAL_MS, frameOf, MATCHERS } from '@mendlog/test-support/matchers';
 import { describe, expect, test } from 'vitest';
-import { ARRIVAL_MS, frameOf, MATCHERS } from './matchers.js';
 import { OracleRecord } from './search-oracle.js';
 
 const raw = String.raw;

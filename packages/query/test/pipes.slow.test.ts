@@ -1,6 +1,7 @@
 // The pipes, and their limits. tests/long/logsql.test.ts compares them with VictoriaLogs.
+
+import { MATCHERS } from '@mendlog/test-support/matchers';
 import { describe, expect, test } from 'vitest';
-import { MATCHERS } from './matchers.js';
 import { runnerOf } from './run-plan.js';
 
 const EVENTS = [

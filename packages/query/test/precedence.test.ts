@@ -1,12 +1,12 @@
 // A line means the same in every envelope, and no text changes what its record states.
 import { packItems } from '@mendlog/core';
 import { Aggregation, ALL_TIME, planQuery, type ReadingOptions, readingOf } from '@mendlog/query';
+import { ALL_FORMATS, WRITTEN_MS } from '@mendlog/test-support/log-formats';
+import { frameOf, MATCHERS } from '@mendlog/test-support/matchers';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { columnsOf, onColumns, onRows } from './column-search.js';
 import { ENVELOPES } from './envelopes.js';
-import { ALL_FORMATS, WRITTEN_MS } from './log-formats.js';
-import { frameOf, MATCHERS } from './matchers.js';
 
 const LATE = '2026-12-30T08:07:31.000Z';
 const framesOf = (lines: string[]) =>

@@ -1,9 +1,9 @@
 // Fuzzes the parser of pipes, and the matcher with what it accepts.
 import { MendlogError } from '@mendlog/core';
 import { ALL_TIME, planOnCoordinator, splitPipeline } from '@mendlog/query';
+import { MATCHERS } from '@mendlog/test-support/matchers';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { MATCHERS } from './matchers.js';
 import { runnerOf } from './run-plan.js';
 
 const PIPES = [

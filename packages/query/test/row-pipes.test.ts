@@ -9,9 +9,9 @@ import {
   syntaxOf,
   timeZoneNamed,
 } from '@mendlog/query';
+import { frameOf, MATCHERS } from '@mendlog/test-support/matchers';
 import { describe, expect, test } from 'vitest';
 import { columnsOf, onColumns, onRows } from './column-search.js';
-import { frameOf, MATCHERS } from './matchers.js';
 import { runnerOf } from './run-plan.js';
 
 const raw = String.raw;

@@ -2,8 +2,8 @@
 
 import { itemAt, packItems } from '@mendlog/core';
 import { Aggregation, ALL_TIME, type Matcher, planQuery, timeZoneNamed } from '@mendlog/query';
-import { WRITTEN_MS } from './log-formats.js';
-import { frameOf } from './matchers.js';
+import { WRITTEN_MS } from '@mendlog/test-support/log-formats';
+import { frameOf } from '@mendlog/test-support/matchers';
 
 export function runnerOf(matcher: Matcher) {
   return (

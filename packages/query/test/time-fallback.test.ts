@@ -1,9 +1,9 @@
 // What the matcher notes about records without a time, and about values that are not numbers.
 import { packItems } from '@mendlog/core';
 import { Aggregation, ALL_TIME, planQuery, timeZoneNamed } from '@mendlog/query';
+import { frameOf, MATCHERS } from '@mendlog/test-support/matchers';
 import { describe, expect, test } from 'vitest';
 import { columnsOf, onColumns, onRows } from './column-search.js';
-import { frameOf, MATCHERS } from './matchers.js';
 import { runnerOf } from './run-plan.js';
 
 describe.each(MATCHERS)('time fallback ($kind)', ({ matcher }) => {

@@ -1,9 +1,9 @@
 // Backups and prunes that are paused or killed at any operation on their store.
 
 import { encodeFrame, originFromBits } from '@mendlog/core';
+import { Seeded } from '@mendlog/core/conformance';
 import { SEED, scaled } from '@mendlog/test-support/seed';
 import { expect, test, vi } from 'vitest';
-import { Seeded } from '../../core/src/conformance/seeded.js';
 import { CHUNKS, type Chunk, ChunkWriter } from '../src/backup/chunks.js';
 import { backupsIn } from '../src/backup/list-backups.js';
 import {

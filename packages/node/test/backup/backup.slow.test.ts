@@ -4,13 +4,13 @@ import { chmodSync, existsSync, mkdirSync, readdirSync, rmSync, statSync, writeF
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { frameVersion, putKey, type Store } from '@mendlog/core';
+import { readMeta, writeMeta } from '@mendlog/storage/data-dir';
 import { counters, frame, groupOf } from '@mendlog/test-support/records';
 import { scaled } from '@mendlog/test-support/seed';
 import { expectDigestsOf, framesOf, hex, UNBOUNDED } from '@mendlog/test-support/store-digests';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { kernel, openStore, secret } from '@mendlog/test-support/test-store';
 import { expect, test } from 'vitest';
-import { readMeta, writeMeta } from '../../../storage/src/data-dir/meta-file.js';
 import { restoreBackup, verifyBackup } from '../../src/backup/index.js';
 import { createNode } from '../../src/process/create-node.js';
 import { BackedUp, held, keyed, summariesOf } from '../support/backed-up.js';

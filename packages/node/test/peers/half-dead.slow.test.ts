@@ -4,9 +4,10 @@ import { bytesCodec } from '@mendlog/client';
 import { MemoryStore, preferenceList } from '@mendlog/core';
 import { createNode } from '@mendlog/node';
 import { eventually, soon } from '@mendlog/test-support/eventually';
+import { recordingLog } from '@mendlog/test-support/recording-log';
 import { TestCluster } from '@mendlog/test-support/test-cluster';
+import { Link, LinkGate } from '@mendlog/testing/link';
 import { expect, onTestFinished, test } from 'vitest';
-import { Link, LinkGate } from '../../../testing/src/link.js';
 import type { Health } from '../../src/api/calls/cluster/procedures.js';
 import { memoryStoreOptions } from '../support/memory-store-options.js';
 
@@ -63,13 +64,10 @@ async function dialThrough(cluster: TestCluster, out: LinkGate, targets: string[
     link.setTarget(Number(new URL(cluster.urlOf(id)).port));
     peers[id] = `http://127.0.0.1:${await link.listen()}`;
   }
-  const lines: string[] = [];
+  const { log, infos } = recordingLog();
   await cluster.stop('n1');
-  await cluster.start('n1', {
-    peers,
-    log: { debug() {}, warn() {}, info: (line: string) => void lines.push(line) },
-  });
-  return lines;
+  await cluster.start('n1', { peers, log });
+  return infos;
 }
 
 test('hung disk: the node steps aside, says why, refuses to queue records, and returns by itself', async () => {

@@ -4,6 +4,7 @@ import { decodeFrame, encodeDraft, packItems, preferenceList, putKey } from '@me
 import { createGateway, createNode, type Service } from '@mendlog/node';
 import { restoreBackup } from '@mendlog/node/backup';
 import { soon } from '@mendlog/test-support/eventually';
+import { recordingLog } from '@mendlog/test-support/recording-log';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { describe, expect, test } from 'vitest';
@@ -23,11 +24,6 @@ async function get(service: Service): Promise<string | undefined> {
 }
 
 const badConfig = (message: RegExp) => ({ code: 'BAD_CONFIG', message: expect.stringMatching(message) });
-
-function warningLog() {
-  const warnings: string[] = [];
-  return { warnings, log: { debug() {}, info() {}, warn: (line: string) => void warnings.push(line) } };
-}
 
 async function stopAll(cluster: TestCluster): Promise<void> {
   for (const { id } of cluster.running) await cluster.stop(id);
@@ -116,7 +112,7 @@ test('layout: a node with another replication factor is refused with both layout
 test('layout: a node that is not in the peer list logs that', async () => {
   using folder = temporaryFolder();
   await using cluster = await TestCluster.start(2);
-  const { log, warnings } = warningLog();
+  const { log, warnings } = recordingLog();
   const options = { id: 'n3', dataDir: folder.path, listen: ANY_PORT, peers: cluster.urls, log };
   await using _stranger = await createNode(options);
   expect(warnings).toContain('n3 is not in the peer list of n1: add it to that list, or stop n3');
@@ -124,7 +120,7 @@ test('layout: a node that is not in the peer list logs that', async () => {
 
 test('layout: a gateway with another list of nodes logs both lists', async () => {
   await using cluster = await TestCluster.start(2);
-  const { log, warnings } = warningLog();
+  const { log, warnings } = recordingLog();
   await using _gateway = await createGateway({ listen: [ANY_PORT], nodes: { n1: cluster.urlOf('n1') }, log });
   expect(warnings.join('\n')).toMatch(/^n1 was started with n1, n2 .*, but this gateway with n1 with/m);
 });

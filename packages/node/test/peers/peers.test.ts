@@ -4,6 +4,7 @@ import { LIMITS } from '@mendlog/core';
 import { loadKernel } from '@mendlog/merkle';
 import { clusterSecret, createGateway, peerToken } from '@mendlog/node';
 import { soon } from '@mendlog/test-support/eventually';
+import { recordingLog } from '@mendlog/test-support/recording-log';
 import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { Connection } from '@mendlog/transport/connection';
 import { pskOf } from '@mendlog/transport/psk';
@@ -15,8 +16,7 @@ const secret = clusterSecret(undefined, '127.0.0.1');
 
 test('peers: a process that resumes after a pause does not mark its peers as dead (n=1)', async () => {
   await using cluster = await TestCluster.start(1);
-  const lines: string[] = [];
-  const log = { debug() {}, info: (line: string) => void lines.push(line), warn() {} };
+  const { log, infos } = recordingLog();
   const peers = new Peers({
     ...systemNetwork,
     self: '',
@@ -40,7 +40,7 @@ test('peers: a process that resumes after a pause does not mark its peers as dea
   await beatsAgain();
   Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 200);
   await beatsAgain();
-  expect(lines).toEqual(['peer is up']);
+  expect(infos).toEqual(['peer is up']);
   peers.close();
 });
 

@@ -6,15 +6,15 @@ import { preferenceList } from '@mendlog/core';
 import { HistoryLog } from '@mendlog/core/repair';
 import { createGateway, createNode, type HealingHistory, type HealingIncident } from '@mendlog/node';
 import { runMendlog } from '@mendlog/test-support/command';
+import { docBlocks } from '@mendlog/test-support/doc-blocks';
 import { eventually, soon } from '@mendlog/test-support/eventually';
 import { counters, frame, groupOf } from '@mendlog/test-support/records';
 import { loadRelease } from '@mendlog/test-support/releases';
 import { spoilFrame } from '@mendlog/test-support/spoil-frame';
 import { type Create, TestCluster } from '@mendlog/test-support/test-cluster';
 import { CLOSED, gatewayOf, ownerOf } from '@mendlog/test-support/token-requests';
+import { startCluster } from '@mendlog/testing';
 import { expect, test } from 'vitest';
-import { docBlocks } from '../../../../tests/system/support/doc-blocks.js';
-import { startCluster } from '../../../testing/src/index.js';
 
 const TIMEOUT_MS = 90_000;
 const lines = (count: number) => counters(1, count).map((i) => `line ${i}`);

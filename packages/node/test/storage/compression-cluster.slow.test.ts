@@ -3,13 +3,13 @@
 import { type Client, type SearchOptions, textCodec } from '@mendlog/client';
 import { loadKernel } from '@mendlog/merkle';
 import { clusterSecret } from '@mendlog/node';
+import { LmdbStore } from '@mendlog/storage';
 import { eventually } from '@mendlog/test-support/eventually';
 import { keyedLineFrame, lineFrame, lineOf, requestOf, START_MS } from '@mendlog/test-support/log-lines';
 import { counters, groupOf, version } from '@mendlog/test-support/records';
 import { spoilBlock } from '@mendlog/test-support/spoil-frame';
 import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { expect, test } from 'vitest';
-import { LmdbStore } from '../../../storage/src/store/lmdb-store.js';
 
 const LINES = 4500;
 /** The lines end in the second span of the digest tree, and fill the end of the first. */

@@ -1,8 +1,8 @@
+import type { DiskTrouble } from '@mendlog/core';
 import { MendlogError } from '@mendlog/core';
 import { fakeTimersOf } from '@mendlog/test-support/fake-timers';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import type { DiskTrouble } from '../../../core/src/ports/disk-trouble.js';
 import { DiskWatch } from '../../src/system/disk-watch.js';
 
 const { useFakeTimers, useRealTimers } = fakeTimersOf(systemRuntime);

@@ -1,6 +1,7 @@
 // Connections that a node ends are logged with a reason and an address, and a neighbour goes on meanwhile.
 import { createNode, type MendlogNode } from '@mendlog/node';
 import { soon } from '@mendlog/test-support/eventually';
+import { recordingLog } from '@mendlog/test-support/recording-log';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { Connection } from '@mendlog/transport/connection';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -9,7 +10,7 @@ import { sendRaw } from '../../support/raw-http.js';
 
 const folder = temporaryFolder();
 const reasons: unknown[] = [];
-const complaints: string[] = [];
+const { log, warnings: complaints } = recordingLog();
 let node: MendlogNode;
 let neighbour: Neighbour;
 
@@ -97,7 +98,7 @@ function temporaryNode() {
     listen: '127.0.0.1:0',
     peers: { n1: node.url },
     secret: 'quite another secret',
-    log: { debug() {}, info() {}, warn: (message) => complaints.push(message) },
+    log,
   });
   return {
     node: starting,

@@ -8,13 +8,13 @@ import { createClient } from '@mendlog/client';
 import { MendlogError, toMendlogError } from '@mendlog/core';
 import { loadKernel } from '@mendlog/merkle';
 import { createGateway, createNode, type MendlogNode, type NodeCalls, type NodeOptions } from '@mendlog/node';
+import { LmdbStore } from '@mendlog/storage';
 import { soon } from '@mendlog/test-support/eventually';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { Connection, type ConnectionOptions } from '@mendlog/transport/connection';
 import { isLoopback, pskClientOptions, pskOf } from '@mendlog/transport/psk';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { WebSocket } from 'ws';
-import { LmdbStore } from '../../../../storage/src/store/lmdb-store.js';
 import { Neighbour } from '../../support/neighbour.js';
 import { sendRaw } from '../../support/raw-http.js';
 

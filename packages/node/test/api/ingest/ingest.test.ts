@@ -1,6 +1,7 @@
 // The routes that take logs in a sender's own format, through a gateway.
 import { gzipSync } from 'node:zlib';
 import { createGateway, createNode, type Gateway, type MendlogNode } from '@mendlog/node';
+import { recordingLog } from '@mendlog/test-support/recording-log';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { ownerProof } from '@mendlog/transport/psk';
 import fc from 'fast-check';
@@ -25,7 +26,7 @@ import {
 
 const secret = 'a secret for the tests of ingest';
 const folder = temporaryFolder();
-const warnings: string[] = [];
+const { log, warnings } = recordingLog();
 let node: MendlogNode;
 let gateway: Gateway;
 let url: string;
@@ -36,7 +37,7 @@ const startGateway = (options: Partial<Parameters<typeof createGateway>[0]>) =>
 
 beforeAll(async () => {
   node = await createNode({ id: 'n1', dataDir: folder.path, secret });
-  gateway = await startGateway({ log: { debug() {}, info() {}, warn: (message) => warnings.push(message) } });
+  gateway = await startGateway({ log });
   url = gateway.urls[0] ?? '';
 });
 afterAll(async () => {

@@ -2,9 +2,9 @@
 
 import { LIMITS } from '@mendlog/core';
 import type { TokenEntry } from '@mendlog/core/cluster';
+import { TokenEntryShape } from '@mendlog/storage/formats';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { expect, test } from 'vitest';
-import { TokenEntryShape } from '../../../../storage/src/formats/token-schemas.js';
 import { tokenHandlers } from '../../../src/api/calls/tokens/handlers.js';
 import { TokenStore } from '../../../src/cluster/tokens/token-store.js';
 import { MembershipView } from '../../../src/peers/membership-view.js';

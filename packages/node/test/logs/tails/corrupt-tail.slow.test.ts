@@ -3,11 +3,11 @@
 import { type Client, type ConsumeOptions, textCodec } from '@mendlog/client';
 import { loadKernel } from '@mendlog/merkle';
 import { clusterSecret } from '@mendlog/node';
+import { LmdbStore } from '@mendlog/storage';
 import { counters, frame, groupOf } from '@mendlog/test-support/records';
 import { loseSegments, spoilFrame } from '@mendlog/test-support/spoil-frame';
 import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { expect, test, vi } from 'vitest';
-import { LmdbStore } from '../../../../storage/src/store/lmdb-store.js';
 
 const lineAt = (n: number) => frame(n, `line ${n}.`);
 

@@ -2,11 +2,11 @@
 import { join } from 'node:path';
 import { loadKernel } from '@mendlog/merkle';
 import { createGateway, createNode } from '@mendlog/node';
+import { LmdbStore } from '@mendlog/storage';
 import { soon } from '@mendlog/test-support/eventually';
 import { frame, groupOf } from '@mendlog/test-support/records';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, test } from 'vitest';
-import { LmdbStore } from '../../../../storage/src/store/lmdb-store.js';
 import { clusterSecrets } from '../../../src/common/cluster-secret.js';
 import { chooseSecrets } from '../../../src/process/startup/choose-secret.js';
 

@@ -1,11 +1,11 @@
 // Writes at ANY: while no replica is reachable, the receiving node stores the write and delivers it later.
 import { decodeFrame, LIMITS, preferenceList, VERSION_HIGHEST, VERSION_LOWEST } from '@mendlog/core';
 import { soon } from '@mendlog/test-support/eventually';
+import { recordingLog } from '@mendlog/test-support/recording-log';
 import { draftsOf } from '@mendlog/test-support/records';
 import { spoilFrame } from '@mendlog/test-support/spoil-frame';
 import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { describe, expect, test } from 'vitest';
-import { silentLog } from '../../../src/common/log.js';
 
 const NODES = ['n1', 'n2', 'n3', 'n4'];
 const EVERYTHING = { from: VERSION_LOWEST, to: VERSION_HIGHEST, limit: 100 };
@@ -99,8 +99,7 @@ describe('ANY', () => {
   });
 
   test('ANY: a corrupt stored write is reported as lost and not delivered, and the others are delivered', async () => {
-    const warnings: string[] = [];
-    const log = { ...silentLog, warn: (message: string) => warnings.push(message) };
+    const { log, warnings } = recordingLog();
     await using cluster = await TestCluster.start(4, { log });
     const { name, primaries } = partitionWithoutN4();
     for (const id of primaries) await cluster.stop(id);

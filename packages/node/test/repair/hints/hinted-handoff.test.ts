@@ -4,6 +4,7 @@
 import { MemoryStore, MendlogError, readCounter } from '@mendlog/core';
 import { HINT_POLICY_DEFAULT } from '@mendlog/core/repair';
 import { fakeTimersOf } from '@mendlog/test-support/fake-timers';
+import { recordingLog } from '@mendlog/test-support/recording-log';
 import { counters, frame, groupOf, hintFor } from '@mendlog/test-support/records';
 import { kernel, tagKeyOf } from '@mendlog/test-support/test-store';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
@@ -165,8 +166,7 @@ describe('hinted handoff', () => {
   });
 
   test('hinted handoff: corrupt hints are reported once and discarded, and do not block others', async () => {
-    const warnings: string[] = [];
-    const log = { ...silentLog, warn: (message: string) => warnings.push(message) };
+    const { log, warnings } = recordingLog();
     const { handoff, store, asked, lost } = await setUp({ hints: 3, log });
     const [first, second] = store.hints({ limit: 2 });
     if (first === undefined || second === undefined) throw new Error('there are no hints');

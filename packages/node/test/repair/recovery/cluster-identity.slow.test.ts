@@ -1,14 +1,14 @@
 // Two histories are never merged silently.
 
 import { preferenceList } from '@mendlog/core';
+import { LmdbStore } from '@mendlog/storage';
+import { readMeta } from '@mendlog/storage/data-dir';
 import { copyAsCrashed } from '@mendlog/test-support/crash-image';
 import { soon } from '@mendlog/test-support/eventually';
 import { filesOf } from '@mendlog/test-support/files-of';
 import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { kernel } from '@mendlog/test-support/test-store';
 import { expect, test } from 'vitest';
-import { readMeta } from '../../../../storage/src/data-dir/meta-file.js';
-import { LmdbStore } from '../../../../storage/src/store/lmdb-store.js';
 import { exportPartition } from '../../../src/backup/export-partition.js';
 import { importPartition } from '../../../src/backup/import-partition.js';
 import { clusterSecret } from '../../../src/common/cluster-secret.js';

@@ -1,14 +1,10 @@
 // Nodes, clients and gateways that meet a cluster from the other side of a membership change.
 import { createGateway } from '@mendlog/node';
+import { recordingLog } from '@mendlog/test-support/recording-log';
 import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { expect, test } from 'vitest';
 
 const SOON = { timeout: 30_000 };
-
-function warningsIn(lines: string[]) {
-  const warn = (line: string) => void lines.push(line);
-  return { log: { debug() {}, info() {}, warn, error: warn } };
-}
 
 async function snapshot(cluster: TestCluster, id: string) {
   await cluster.stop(id);
@@ -31,11 +27,11 @@ test.each([false, true])(
     await cluster.stopAll();
     cluster.copy('n4', 'n4-after');
     for (const id of added) cluster.copy(`${id}-before`, id);
-    const lines: string[] = [];
+    const { log, warnings } = recordingLog();
     await cluster.startAll();
-    await cluster.startAll({ recover, ...warningsIn(lines) }, added);
+    await cluster.startAll({ recover, log }, added);
     for (const id of added)
-      await expect.poll(() => lines.join(), SOON).toMatch(`${id} is older than a membership change`);
+      await expect.poll(() => warnings.join(), SOON).toMatch(`${id} is older than a membership change`);
     expect((await cluster.node('n1').service.health()).status).toBe('DOWN');
 
     // One such node recovers from the others.
@@ -61,10 +57,10 @@ test('rejoin: a first node that was rolled back keeps the writes that it accepte
   await cluster.start('a');
   await settings().put('colour', 'written alone');
   await cluster.stop('a');
-  const lines: string[] = [];
-  await cluster.start('a', warningsIn(lines));
+  const { log, warnings } = recordingLog();
+  await cluster.start('a', { log });
   await cluster.startAll({}, ['b', 'c']);
-  await expect.poll(() => lines.join(), SOON).toMatch('has taken writes since');
+  await expect.poll(() => warnings.join(), SOON).toMatch('has taken writes since');
   await cluster.stopAll();
   await cluster.start('a');
   expect(await cluster.contents('settings')).toEqual(['colour=written alone']);

@@ -3,12 +3,12 @@
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { preferenceList } from '@mendlog/core';
+import { readMeta } from '@mendlog/storage/data-dir';
 import { copyAsCrashed } from '@mendlog/test-support/crash-image';
 import { counters, draftsOf } from '@mendlog/test-support/records';
 import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { TestStore } from '@mendlog/test-support/test-store';
 import { expect, test } from 'vitest';
-import { readMeta } from '../../../../storage/src/data-dir/meta-file.js';
 
 const ALL = { consistency: 'ALL' } as const;
 const storeIdOf = (cluster: TestCluster, id: string) => readMeta(cluster.dataDirOf(id)).storeId;

@@ -1,7 +1,7 @@
 // The output of scripts/build-native.sh. A fresh checkout has none.
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 
-const folder = new URL('../native/', import.meta.url);
+const folder = new URL('../../packages/merkle/native/', import.meta.url);
 
 /** The addons, and the digests of the sources that they were built from. */
 export function nativeBuild(): { files: string[]; sources: string } {

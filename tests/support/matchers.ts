@@ -1,7 +1,7 @@
 // The matchers of this process, and frames to run them on.
 import { encodeFrame, type LogRecord } from '@mendlog/core';
-import { loadMatcher } from '../../merkle/src/index.js';
-import { nativeBuild } from '../../merkle/test/native-build.js';
+import { loadMatcher } from '@mendlog/merkle';
+import { nativeBuild } from './native-build.js';
 
 export const ARRIVAL_MS = 1_700_000_000_123;
 

@@ -5,8 +5,8 @@
 //! as in Yang et al., "Practical Rateless Set Reconciliation" (SIGCOMM 2024).
 //! There a gap is (i + 1.5) * (1 / sqrt(u) - 1) for a uniform u, in floating
 //! point. Here the factor is one of 4,096 from a table, in integers, so that it is
-//! the same on every machine and costs a fraction; as many symbols are needed
-//! (docs/performance.md):
+//! the same on every machine and cheaper to compute. Decoding needs no more
+//! symbols than with the formula:
 //!
 //! ```text
 //! state = state * MULTIPLIER                       (64 bits, wrapping)

@@ -3,8 +3,10 @@
 use serde::{Deserialize, Serialize};
 
 use crate::escapes::{Decoded, has_backslash};
+use crate::json::{Cursor, Leaf};
 use crate::number::is_canonical;
 use crate::readable::{ESCAPE, without_colours};
+use crate::texts::is_same;
 use crate::work::Work;
 
 #[derive(Clone, Copy, Default, PartialEq)]
@@ -37,6 +39,23 @@ pub enum Kind {
     Json,
     /// A number, or a word such as `true`.
     Literal,
+}
+
+impl Kind {
+    /// Visits the strings and literals in a value of this kind, until `visit` returns `None`.
+    pub fn visit_leaves(self, text: &[u8], visit: &mut dyn FnMut(Leaf) -> Option<()>) -> Option<()> {
+        match self {
+            Self::Json => Cursor::new(text).leaves(&mut |leaf| visit(leaf)),
+            kind => visit(Leaf { raw: text, is_string: kind == Self::Text, has_escapes: false }),
+        }
+    }
+}
+
+/// Whether `name` is `path`, or a field below it.
+#[inline(always)]
+pub fn is_within(name: &[u8], path: &[u8]) -> bool {
+    matches!(name.get(path.len()), None | Some(b'.'))
+        && name.get(..path.len()).is_some_and(|start| is_same(start, path))
 }
 
 #[derive(Clone, Copy)]

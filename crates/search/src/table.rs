@@ -8,7 +8,7 @@ pub mod units;
 use std::ops::Range;
 
 use crate::Error;
-use crate::fields::{Field, Fields, Kind};
+use crate::fields::{Field, Fields, Kind, is_within};
 use crate::json::{Cursor, Leaf, visit_below};
 use crate::texts::is_same;
 use crate::time::EventTime;
@@ -170,13 +170,6 @@ impl Table<'_> {
         }
         Some(true)
     }
-}
-
-/// Whether `name` is `path`, or a field below it.
-#[inline(always)]
-pub fn is_within(name: &[u8], path: &[u8]) -> bool {
-    matches!(name.get(path.len()), None | Some(b'.'))
-        && name.get(..path.len()).is_some_and(|start| is_same(start, path))
 }
 
 /// Like [`is_within`], for a name or a prefix that ends in `*`.

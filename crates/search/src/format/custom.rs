@@ -17,12 +17,10 @@ use super::precedence::Holder;
 use super::stated_time::StatedTime;
 use super::{Event, detect, read_message, read_structured, with_inferred};
 use crate::Error;
-use crate::fields::{Field, Fields, Kind, Source, Span};
+use crate::fields::{Field, Fields, Kind, Source, Span, is_within};
 use crate::json::Leaf;
 use crate::readable::{ESCAPE, without_colours};
 use crate::reader::Reader;
-use crate::table::cell::Value;
-use crate::table::is_within;
 use line_pattern::LinePattern;
 use time_layout::TimeLayout;
 
@@ -190,8 +188,7 @@ impl CustomFormat {
 pub fn visit_detected(line: &[u8], visit: &mut impl FnMut(Leaf) -> Option<()>) {
     let mut fields = Fields::default();
     detect(line, &mut fields);
-    let value_of = |field: &Field| Value { text: fields.get(field.value), kind: field.kind };
-    fields.list.iter().try_for_each(|field| value_of(field).visit_leaves(visit));
+    fields.list.iter().try_for_each(|field| field.kind.visit_leaves(fields.get(field.value), visit));
 }
 
 /// The value under the first of the names that the line has. An inner line's field beats its envelope's.

@@ -3,7 +3,7 @@
 use std::cell::LazyCell;
 
 use super::precedence::Holder::{self, Collector, Record, Runtime};
-use crate::fields::{Field, Fields, Span};
+use crate::fields::{Field, Fields, Span, is_within};
 use crate::number::small_integer;
 use crate::readable::without_colours;
 use crate::record::is_time_name;
@@ -85,7 +85,7 @@ pub fn holder_of(fields: &Fields, own: &[Field], carrier: &[u8], has_level: bool
     let names = || own.iter().map(|field| fields.get(field.name));
     let has = |wanted: &[u8]| names().any(|name| name == wanted);
     let has_only = |members: &[&str]| {
-        names().all(|name| members.iter().any(|member| crate::table::is_within(name, member.as_bytes())))
+        names().all(|name| members.iter().any(|member| is_within(name, member.as_bytes())))
     };
     let is_usual = LazyCell::new(|| has_only(USUAL));
     // A collector may have merged the members of a logger's record into its envelope.

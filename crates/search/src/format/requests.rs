@@ -8,9 +8,8 @@ use super::header::Reader;
 use super::layout::{Step, compile};
 use super::layouts::TARGET;
 use super::words::is_method;
-use crate::fields::{Fields, Source, Span};
+use crate::fields::{Fields, Source, Span, is_within};
 use crate::needle::{LANES, load};
-use crate::table::is_within;
 use Anchor::{BeforeMethod, Method, Outcome, Start};
 
 /// A request starts this early in its message.

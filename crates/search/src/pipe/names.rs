@@ -1,8 +1,8 @@
 //! `fields`, `delete` and `rename`. A name includes the fields below it, and one that ends in `*` is a prefix.
 
 use crate::Error;
-use crate::fields::{Field, Fields};
-use crate::table::{Table, covers, is_within};
+use crate::fields::{Field, Fields, is_within};
+use crate::table::{Table, covers};
 use crate::work::FIELD_COST;
 
 pub fn keep_fields(table: &mut Table, names: &[Vec<u8>]) -> Result<(), Error> {

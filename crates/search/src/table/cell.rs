@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use crate::decimal::Decimal;
 use crate::fields::Kind;
 use crate::format::level::Level;
-use crate::json::{Cursor, Leaf};
+use crate::json::Leaf;
 use crate::number::{Number, is_canonical, parse_float};
 use crate::quantity::Quantity;
 use crate::time::parse_event_time;
@@ -46,10 +46,7 @@ impl<'a> Value<'a> {
     }
 
     pub fn visit_leaves(self, visit: &mut dyn FnMut(Leaf) -> Option<()>) -> Option<()> {
-        match self.kind {
-            Kind::Json => Cursor::new(self.text).leaves(&mut |leaf| visit(leaf)),
-            kind => visit(Leaf { raw: self.text, is_string: kind == Kind::Text, has_escapes: false }),
-        }
+        self.kind.visit_leaves(self.text, visit)
     }
 
     /// A number, a duration in milliseconds, or a size in bytes.

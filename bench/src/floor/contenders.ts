@@ -3,6 +3,7 @@
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
+import { Child } from '@mendlog/testing/child';
 import { importClient } from '../cluster/checkout.js';
 import { metricSum } from '../cluster/gauges.js';
 import { StaleReplicas } from '../cluster/stale-replicas.js';
@@ -29,13 +30,7 @@ export async function startFloor(run: Run): Promise<Contender> {
       join(run.folder(), 'journal'),
       ...peers,
     ]);
-    const exited = once(child, 'exit');
-    run.own({
-      async [Symbol.asyncDispose]() {
-        child.kill();
-        await exited;
-      },
-    });
+    run.own(new Child(child));
     return (await once(child, 'message'))[0];
   };
   const url = await start(await Promise.all([start(), start()]));

@@ -43,6 +43,7 @@ describe('full disk', () => {
       status: 1,
       stderr: expect.stringContaining('A disk does not accept writes'),
     });
+    await expect(client.cluster.wipe({ waitMs: 0 })).rejects.toThrow('the disk of n3 refuses writes: full');
     await cluster.stop('n2');
     cluster.wipe('n2');
     await cluster.start('n2');

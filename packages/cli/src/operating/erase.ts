@@ -140,7 +140,7 @@ function* remarksOn(
   if (keys.length > 0)
     yield 'These keys were not erased. Remove them with mendlog delete, and run this again:';
   else if (!isComplete)
-    yield 'A replica did not respond, and may hold more: run this again when all nodes are up.';
+    yield 'A replica did not respond, and may hold more: run this again when all nodes are up and can write.';
   for (const { partition, key } of keys) yield `  ${partition} ${JSON.stringify(key)}`;
   if (!wipe) yield 'The bytes stay on the nodes until you run mendlog wipe.';
   else if (!isWiped)

@@ -76,6 +76,8 @@ export interface WipeState {
    */
   readonly hasHints: boolean;
   readonly isRepairing: boolean;
+  /** Why the node's disk refuses writes, if it does. */
+  readonly disk?: string;
 }
 
 /**

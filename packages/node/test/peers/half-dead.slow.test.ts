@@ -23,6 +23,10 @@ class HangingStore extends MemoryStore {
     return await super.apply(...write);
   }
 
+  async wipe() {
+    await this.hang;
+  }
+
   override async putCatalogEntries(...write: Parameters<MemoryStore['putCatalogEntries']>) {
     await this.hang;
     await super.putCatalogEntries(...write);
@@ -69,6 +73,21 @@ async function dialThrough(cluster: TestCluster, out: LinkGate, targets: string[
   await cluster.start('n1', { peers, log });
   return infos;
 }
+
+test.each([1, 3])('hung disk: a wipe names it although nothing else writes (%i nodes)', async (count) => {
+  const store = newStore();
+  await using cluster = await TestCluster.start(count, { diskStallMs: 120 }, ({ dataDir: _, ...options }) =>
+    createNode({ ...options, store: options.id === 'n1' ? store : newStore() }),
+  );
+  const client = cluster.client(`n${count}`);
+  await client.cluster.wipe();
+  let resume = () => {};
+  store.hang = new Promise((resolve) => {
+    resume = resolve;
+  });
+  await expect(client.cluster.wipe({ waitMs: 0 }).finally(resume)).rejects.toThrow(/n1.* stalled/);
+  expect(await client.cluster.wipe()).toMatchObject({ isComplete: true });
+});
 
 test('hung disk: the node steps aside, says why, refuses to queue records, and returns by itself', async () => {
   const store = newStore();

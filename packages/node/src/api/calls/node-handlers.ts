@@ -59,7 +59,7 @@ export function nodeHandlers(
       ownChanges: (after) => partitionUpdates(replica, after),
     }),
     membership: membershipHandlers({ ...replica, hasSecret }),
-    erasure: erasureOnNode(replica),
+    erasure: erasureOnNode(replica, totals),
     proof: proofOnNode(replica),
     merkle: merkleOnNode(replica),
     hints: hintsOnNode(replica),

@@ -34,10 +34,15 @@ export class LocalWipes {
 
   /** Starts a wipe unless its ID is known, and reports on it. Rejects with OVERLOADED if too many are running. */
   async advance(id: string): Promise<NodeWipe> {
-    const { runtime } = this.#parts;
+    const { runtime, store } = this.#parts;
     const wipe = this.#wipes.get(id) ?? this.#start(id);
     wipe.askedMs = runtime.now();
-    if (!wipe.ended.signal.aborted) await runtime.pause(WAIT_MS, wipe.ended.signal);
+    const { report, ended } = wipe;
+    if (ended.signal.aborted) return report;
+    await runtime.pause(WAIT_MS, ended.signal);
+    // A wipe without progress may be waiting for a hung disk. Only a pending write lets the disk monitor notice that,
+    // and an idle node has none, so flush an empty one.
+    if (wipe.report === report) store.apply([], []).catch(() => {});
     return wipe.report;
   }
 

@@ -13,6 +13,7 @@ import { MendlogError, rowCount } from '@mendlog/core';
 import type { Catalog } from '../../cluster/catalog/catalog.js';
 import type { Placement } from '../../peers/placement.js';
 import type { NodeWipe, WipeState, WipeStatus } from '../../protocol/erasure-messages.js';
+import type { NodeTotals } from '../../protocol/node-status.js';
 import type { RequestCaller } from '../../protocol/request-caller.js';
 import type { AntiEntropy } from '../../repair/anti-entropy/anti-entropy.js';
 import type { HintedHandoff } from '../../repair/hints/hinted-handoff.js';
@@ -28,6 +29,7 @@ interface WipingParts extends ReaderParts {
   readonly antiEntropy: AntiEntropy;
   readonly hints: HintedHandoff;
   readonly diskMonitor: { readonly problem: string | undefined };
+  readonly totals: () => Pick<NodeTotals, 'disk'>;
   readonly wipes: LocalWipes;
 }
 
@@ -39,12 +41,14 @@ const REPAIRS_MAX = 1000;
 /** The pause between two surveys of the nodes, so that trims and read repairs in flight can arrive. */
 const IN_FLIGHT_MS = 250;
 
-export function wipeStateOf({ incarnation, catalog, hints, antiEntropy }: WipingParts): WipeState {
+export function wipeStateOf({ incarnation, catalog, hints, antiEntropy, totals }: WipingParts): WipeState {
+  const { disk } = totals();
   return {
     process: incarnation,
     catalog: catalog.digest.join(),
     hasHints: hints.targets.length > 0 || hints.hasPayloads,
     isRepairing: antiEntropy.isTransferring,
+    ...(disk !== undefined && { disk }),
   };
 }
 
@@ -64,11 +68,16 @@ export async function advanceWipe(
   try {
     const absent = absentMembers(parts);
     if (absent.length > 0) return unfinished(absent);
-    const { signature } = await statesOf(parts);
+    const { states, signature } = await statesOf(parts);
     if (cursor?.startsWith(signature) !== true) {
       // @mutation wipe-skips-healing
       const obstacles = await unhealed(parts, caller);
-      return unfinished(obstacles, obstacles.length > 0 ? WAITING : `${signature}-${runtime.randomUUID()}`);
+      if (obstacles.length === 0) return unfinished([], `${signature}-${runtime.randomUUID()}`);
+      // A disk that refuses writes is the likely reason why its replicas do not heal.
+      const disks = states.flatMap(([node, { disk }]) =>
+        disk === undefined ? [] : `the disk of ${node} refuses writes: ${disk}`,
+      );
+      return unfinished([...disks, ...obstacles], WAITING);
     }
     for (const [i, { node }] of nodes.entries()) {
       const report = await (node === peers.self
@@ -150,6 +159,8 @@ async function differingReplicas(
   if (nodes.length > 0) return nodes.map(({ node, problem }) => `${node} cannot be verified: ${problem}`);
   return partitions.map(({ partitionId, replicas }) => {
     const { node, problem } = replicas.find((replica) => replica.problem !== undefined) ?? {};
+    if (problem === 'corrupt')
+      return `${partitionId} on ${node} has corrupt records: repair them with mendlog verify --deep, or trim them if they are lost`;
     if (problem !== undefined) return `${partitionId} on ${node} cannot be verified: ${problem}`;
     antiEntropy.repairSoon([partitionId], 'divergence');
     return `the replicas of ${partitionId} differ`;

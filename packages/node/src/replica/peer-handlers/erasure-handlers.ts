@@ -4,8 +4,9 @@ import { wipeStateOf } from '../../logs/erasure/wipe-cluster.js';
 import type { Handlers } from '../../protocol/handler-types.js';
 import type { erasureCalls } from '../../protocol/peer-calls/erasure-calls.js';
 import type { Replica } from '../replica-lifecycle.js';
+import type { NodeReports } from './status-handlers.js';
 
-export function erasureHandlers(replica: Replica): Handlers<typeof erasureCalls> {
+export function erasureHandlers(replica: Replica & NodeReports): Handlers<typeof erasureCalls> {
   return {
     erase: (request, caller) => eraseRecords(replica, request, caller),
     victims: ({ partition, versions }) => victimsHere(replica, partition, versions),

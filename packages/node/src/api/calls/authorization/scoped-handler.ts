@@ -32,7 +32,7 @@ export function scopedHandler(
       return () => {
         throw new MendlogError(
           'FORBIDDEN',
-          'backups, restores and imports need the cluster secret, not a token',
+          'backups, erase receipts, restores and imports need the cluster secret, not a token',
         );
       };
     case 'custom':

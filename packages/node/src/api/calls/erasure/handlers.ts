@@ -4,6 +4,7 @@ import { eraseRecords, expectErasers } from '../../../logs/erasure/erase-records
 import { advanceWipe } from '../../../logs/erasure/wipe-cluster.js';
 import { coordinatorOf } from '../../../peers/choose-coordinator.js';
 import type { Handlers, LocalHandlers } from '../../../protocol/handler-types.js';
+import type { NodeTotals } from '../../../protocol/node-status.js';
 import { forwardedFor, type RequestCaller } from '../../../protocol/request-caller.js';
 import type { Replica } from '../../../replica/replica-lifecycle.js';
 import type { Nodes } from '../cluster-nodes.js';
@@ -13,7 +14,7 @@ const FORWARD_TIMEOUT_MS = 120_000;
 
 const optionsOf = (caller: RequestCaller) => ({ timeoutMs: FORWARD_TIMEOUT_MS, ...forwardedFor(caller) });
 
-export function erasureOnNode(replica: Replica): Handlers<typeof erasure> {
+export function erasureOnNode(replica: Replica, totals: () => NodeTotals): Handlers<typeof erasure> {
   const { peers } = replica;
   return {
     erase(input, caller) {
@@ -26,7 +27,7 @@ export function erasureOnNode(replica: Replica): Handlers<typeof erasure> {
         ? eraseRecords(replica, request, caller)
         : peers.connectionTo(node).call.peer.erase.mutate(request, optionsOf(caller));
     },
-    wipe: ({ cursor }, caller) => advanceWipe(replica, cursor, caller),
+    wipe: ({ cursor }, caller) => advanceWipe({ ...replica, totals }, cursor, caller),
   };
 }
 

@@ -184,6 +184,7 @@ export {
   victimOf,
   withoutErasers,
 } from './record/eraser.js';
+export { EraserSet } from './record/eraser-set.js';
 export { expectSameRecord, ImportConflicts } from './record/import-conflict.js';
 export { type KeyPage, type KeyRange, keyRangeOf, mergeKeyPages } from './record/key-pages.js';
 export { checkPartitionName, PARTITION_NAME_PATTERN } from './record/partition-name.js';

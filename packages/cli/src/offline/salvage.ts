@@ -28,10 +28,10 @@ export async function runSalvage(
       warn(`${partition} lacks ${counted(records, 'record')}`);
     if (files === 0) throw new MendlogError('NOT_FOUND', `${dataDir} has no intact records`);
     if (report.isUncertain)
-      warn('some changes are unknown: records may be missing, and deleted ones may have returned');
+      warn('some changes are unknown: records may be missing, and deleted or erased ones may have returned');
     if (report.unassigned.size > 0)
       warn(
-        `${join(to, 'unassigned')} has ${counted(report.unassigned.size, 'block')} of unknown partitions: their records are not verified, and may have been trimmed or replaced`,
+        `${join(to, 'unassigned')} has ${counted(report.unassigned.size, 'block')} of unknown partitions: their records are not verified, and may have been trimmed, replaced or erased; repeat your erasures by filter after importing them`,
       );
     warn(
       'import each file with mendlog import FILE --into NAME; if its partition was written to since, choose a new name, because IDs may have been used again',

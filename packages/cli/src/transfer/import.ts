@@ -8,6 +8,7 @@ import { importArchive, importIntoCluster } from '@mendlog/transfer';
 import { whyUnreadable } from '../common/file-errors.js';
 import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
 import { type FolderOptions, openInsteadOfCluster } from '../offline/stopped-node.js';
+import { warn } from '../search/partition-argument.js';
 import { counted } from '../terminal/format-numbers.js';
 import { MessagePrinter } from '../terminal/message-printer.js';
 import { ifInterrupted, TRANSFER_CLIENT } from './cluster-backup.js';
@@ -47,6 +48,7 @@ export async function runImport(
   }
   printer.clear();
   process.stdout.write(`${inWords(result)}\n`);
+  for (const warning of result.warnings ?? []) warn(warning);
   // Fail if records were left out. For a mirror's archive this includes records in the trimmed range, since getting
   // those back is the purpose of importing it.
   if (result.fencedTo > 0 || (result.trimmedTo > 0 && path !== undefined && isArchive(path)))

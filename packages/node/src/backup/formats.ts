@@ -6,3 +6,4 @@ export { flushToDisk } from '@mendlog/storage/files';
 export { type Chunks, exportedText } from './decode-export.js';
 export { endLine, headerLine, recordLine } from './export-format.js';
 export { type ImportOptions, type ImportResult, type ImportTarget, importLines } from './import-lines.js';
+export { SourceErasures } from './source-erasures.js';

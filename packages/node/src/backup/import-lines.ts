@@ -3,6 +3,7 @@ import { checkPartitionName, LIMITS, MendlogError } from '@mendlog/core';
 import { type Chunks, exportedText } from './decode-export.js';
 import { readHeader, readLine } from './export-format.js';
 import { malformed, type NumberedLine, numberedLines } from './line-splitter.js';
+import { SourceErasures, type SourceReader } from './source-erasures.js';
 
 export interface ImportOptions {
   /** The partition that the export must contain. */
@@ -32,9 +33,11 @@ export interface ImportResult {
    * 0.
    */
   readonly fencedTo: number;
+  /** Set if the import left out erased records, or could not check for them. */
+  readonly warnings?: readonly string[];
 }
 
-export interface ImportTarget {
+export interface ImportTarget extends SourceReader {
   /** Resolves once the records that need storing are flushed. */
   store(frames: readonly Uint8Array[]): Promise<void>;
   outcome(): Omit<ImportResult, 'partition' | 'records'>;
@@ -44,6 +47,8 @@ export interface ImportTarget {
 class ImportBatch {
   readonly partition: string;
   readonly target: ImportTarget;
+  /** Undefined under the exported name, where the partition itself refuses erased records. */
+  readonly erasures: SourceErasures | undefined;
   #frames: Uint8Array[] = [];
   #bytes = 0;
   /** Records added so far, including the current batch. */
@@ -51,9 +56,10 @@ class ImportBatch {
   /** Records in flushed batches. */
   applied = 0;
 
-  constructor(partition: string, target: ImportTarget) {
+  constructor(partition: string, target: ImportTarget, source: string) {
     this.partition = partition;
     this.target = target;
+    this.erasures = source === partition ? undefined : new SourceErasures(target, source);
   }
 
   /** Adds a record, and returns true if the batch is now full. */
@@ -65,7 +71,7 @@ class ImportBatch {
   }
 
   async apply(): Promise<void> {
-    await this.target.store(this.#frames);
+    await this.target.store((await this.erasures?.filter(this.#frames)) ?? this.#frames);
     this.applied = this.records;
     this.#frames = [];
     this.#bytes = 0;
@@ -95,7 +101,7 @@ export async function importLines(
         const { partition: exported, head } = read(line, readHeader);
         checkPartition(exported, expected);
         const partition = into ?? exported;
-        batch = new ImportBatch(partition, open(partition, head));
+        batch = new ImportBatch(partition, open(partition, head), exported);
         continue;
       }
       const content = read(line, readLine);
@@ -122,7 +128,12 @@ export async function importLines(
     throw batch === undefined ? cause : unfinished(cause, batch.applied);
   }
   onProgress?.(batch.records);
-  return { partition: batch.partition, records: batch.records, ...batch.target.outcome() };
+  return {
+    partition: batch.partition,
+    records: batch.records,
+    ...batch.target.outcome(),
+    ...batch.erasures?.outcome(),
+  };
 }
 
 function unfinished(cause: unknown, applied: number): unknown {

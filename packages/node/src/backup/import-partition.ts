@@ -5,6 +5,7 @@ import type { KnownLayout } from '@mendlog/core/cluster';
 import type { Chunks } from './decode-export.js';
 import { ImportConflictResolver } from './import-conflicts.js';
 import { type ImportOptions, type ImportResult, type ImportTarget, importLines } from './import-lines.js';
+import { recordPages } from './record-pages.js';
 
 /**
  * A store to import into. If it has a cluster layout, the import checks it for other nodes, which may hold newer values
@@ -43,6 +44,13 @@ export function importPartition(
         totals.added += added;
         for (const { trimmedTo } of trimmed) totals.trimmedTo = trimmedTo;
         for (const { fencedTo } of fenced) totals.fencedTo = fencedTo;
+      },
+      countersOf: async (source) => ({
+        from: (store.summary(source)?.trimmedTo ?? 0) + 1,
+        to: store.head(source),
+      }),
+      async *pagesOf(source) {
+        for (const { frames } of recordPages(store, source)) yield frames;
       },
       outcome: () => ({ ...totals, kept: values.conflicts.kept, replaced: values.conflicts.replaced }),
     };

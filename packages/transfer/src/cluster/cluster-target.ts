@@ -9,6 +9,7 @@ import {
   expectSameRecord,
   formatVersion,
   ImportConflicts,
+  type IndexRange,
   LIMITS,
   type LogRecord,
   MendlogError,
@@ -67,6 +68,17 @@ export class ClusterTarget implements ImportTarget {
 
   async store(frames: readonly Uint8Array[], order?: KeyOrder): Promise<void> {
     for (const batch of batchesOf(frames, LIMITS.rangesMax)) await this.#store(batch, order);
+  }
+
+  async countersOf(partition: string): Promise<IndexRange> {
+    const { trimmedTo, head } = await new PartitionSource(this.#calls, partition).describe();
+    return { from: trimmedTo + 1, to: head };
+  }
+
+  pagesOf(partition: string, counters: IndexRange): AsyncIterable<readonly Uint8Array[]> {
+    return new PartitionSource(this.#calls, partition, { skipsLost: true }).pages(counters, {
+      withErasers: true,
+    });
   }
 
   outcome(): ReturnType<ImportTarget['outcome']> {

@@ -2,7 +2,7 @@
 
 import type { Client } from '@mendlog/client';
 import { checkPartitionName, isForeignFile, MendlogError, messageOf, readFrame } from '@mendlog/core';
-import { exportedText, type ImportOptions, type ImportResult } from '@mendlog/node/formats';
+import { exportedText, type ImportOptions, type ImportResult, SourceErasures } from '@mendlog/node/formats';
 import { ClusterTarget } from '../cluster/cluster-target.js';
 import { OBJECT_BYTES_MAX, type ObjectStore } from '../stores/object-store.js';
 import { openStore } from '../stores/open-store.js';
@@ -48,6 +48,7 @@ export async function importArchive(client: Client, options: ArchiveImportOption
       `name the folder of one partition or day, which ends in partition=${options.partition ?? source} or date=YYYY-MM-DD: ${from} has files of ${[source, ...others].slice(0, 3).join(', ')}`,
     );
   const target = new ClusterTarget(client, into ?? source, options);
+  const erasures = new SourceErasures(target, source);
   async function* allRecords() {
     for (const name of names) yield (await framesIn(store, name, signal)).map(readFrame);
   }
@@ -58,11 +59,11 @@ export async function importArchive(client: Client, options: ArchiveImportOption
     // Only an archive with keys is read twice.
     if (keys === undefined && frames.some((frame) => readFrame(frame).key !== undefined))
       keys = await ArchivedKeys.of(allRecords());
-    await target.store(frames, keys);
+    await target.store(await erasures.filter(frames), keys);
     records += frames.length;
     onProgress?.(records);
   }
-  return { partition: into ?? source, records, ...target.outcome() };
+  return { partition: into ?? source, records, ...target.outcome(), ...erasures.outcome() };
 }
 
 async function framesIn(

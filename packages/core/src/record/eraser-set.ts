@@ -1,0 +1,31 @@
+/** A set of erasers (records that erase another record), which recognizes their victims outside their partition. */
+import { eraserOf, victimOf } from './eraser.js';
+import { decodeFrame, frameHasKey, frameIsEraser } from './record.js';
+
+export class EraserSet {
+  /** Two names for each victim: its append key, and its version with its write time. */
+  readonly #names = new Set<string>();
+
+  get isEmpty(): boolean {
+    return this.#names.size === 0;
+  }
+
+  /** Adds the frame if it is an eraser. */
+  add(frame: Uint8Array): void {
+    if (!frameIsEraser(frame)) return;
+    const eraser = decodeFrame(frame);
+    this.#names.add(victimOf(eraser).appendKey).add(String.fromCharCode(...eraser.value));
+  }
+
+  /**
+   * Whether the set has the eraser of a record. A record without an append key must have the victim's write time too,
+   * since a version alone can recur in other partitions and clusters.
+   */
+  erases(frame: Uint8Array): boolean {
+    const eraser = this.isEmpty ? undefined : eraserOf(frame);
+    if (eraser === undefined) return false;
+    return this.#names.has(
+      frameHasKey(frame) ? victimOf(eraser).appendKey : String.fromCharCode(...eraser.value),
+    );
+  }
+}

@@ -1,0 +1,83 @@
+// No way of importing an older copy of a partition revives a record that was erased from it.
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Client } from '@mendlog/client';
+import { clusterSecret } from '@mendlog/node';
+import { importPartition } from '@mendlog/node/backup';
+import { all } from '@mendlog/test-support/client-api';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
+import { TestCluster } from '@mendlog/test-support/test-cluster';
+import { openStore } from '@mendlog/test-support/test-store';
+import { expect, test } from 'vitest';
+import { exportFromCluster, importArchive, importIntoCluster } from '../src/index.js';
+
+const LEFT_OUT = ['erased records of app that were left out: 2'];
+
+const valuesOf = async (client: Client, name: string) =>
+  (await all(client.partition(name).scan())).map(({ value }) => value);
+
+/** Writes records with and without append keys, and resolves to their export. */
+async function fill(client: Client): Promise<string[]> {
+  for (const idempotent of [true, false])
+    await client.partition('app').appendAll(['kept', 'secret'], { idempotent });
+  return await all(exportFromCluster(client, 'app'));
+}
+
+test.each([
+  ['an export', 'app', undefined],
+  ['an export', 'copy', LEFT_OUT],
+  ['an archive', 'app', LEFT_OUT],
+  ['an archive', 'copy', LEFT_OUT],
+])('import: %s into %s lacks the erased records, with a node down', async (kind, into, warnings) => {
+  using folder = temporaryFolder();
+  await using cluster = await TestCluster.start(3);
+  const client = cluster.client('n1');
+  const exported = await fill(client);
+  const from = join(folder.path, 'partition=app', 'date=2027-01-01');
+  const lines = (await all(client.partition('app').scan())).map(({ version, timeMs, value }) =>
+    JSON.stringify({ version, timeMs, message: JSON.stringify(value) }),
+  );
+  mkdirSync(from, { recursive: true });
+  writeFileSync(join(from, '1.ndjson'), lines.join('\n'));
+  await client.erase('app', 'secret');
+  await cluster.stop('n3');
+  const result = await (kind === 'an export'
+    ? importIntoCluster(client, exported, { into })
+    : importArchive(client, { from, into }));
+  expect([await valuesOf(client, into), result.warnings]).toEqual([['kept', 'kept'], warnings]);
+});
+
+test('import: a copy in a stopped node lacks the erased records', async () => {
+  await using cluster = await TestCluster.start(1);
+  const exported = await cluster.withClient(fill);
+  await cluster.withClient((client) => client.erase('app', 'secret'));
+  await cluster.stop('n1');
+  const store = openStore(cluster.dataDirOf('n1'), { secret: clusterSecret(undefined, '127.0.0.1') });
+  expect(await importPartition(store, exported, { into: 'copy' }).finally(() => store.close())).toMatchObject(
+    { added: 2, warnings: LEFT_OUT },
+  );
+});
+
+test('import: records of another cluster stay, although they have the versions of erased ones', async () => {
+  await using cluster = await TestCluster.start(1);
+  const client = cluster.client('n1');
+  await client.partition('app').append('secret', { idempotent: false });
+  const exported = (await all(exportFromCluster(client, 'app'))).join('');
+  await client.erase('app', 'secret');
+  const foreign = exported.replace(/"timeMs":\d+/, '"timeMs":1');
+  expect(await importIntoCluster(client, [foreign], { into: 'copy' })).toMatchObject({ added: 1 });
+});
+
+test('import: it warns if the only replica of the source is down', async () => {
+  await using cluster = await TestCluster.start(3);
+  const {
+    primaries: [replica = ''],
+  } = await cluster.withClient((client) => client.createPartition('app', { replicationFactor: 1 }));
+  const client = cluster.client(replica === 'n1' ? 'n2' : 'n1');
+  const exported = await fill(client);
+  await cluster.stop(replica);
+  expect(await importIntoCluster(client, exported, { into: 'copy' })).toMatchObject({
+    added: 4,
+    warnings: [expect.stringMatching(/^app could not be read .* erase them/)],
+  });
+});

@@ -6,6 +6,7 @@ import { Command, InvalidArgumentError, Option } from 'commander';
 import { run } from './common/run-command.js';
 import { addCompletion } from './completion.js';
 import { addClusterCommands } from './flags/cluster-commands.js';
+import { CONFIG, SECRET_FILE } from './flags/shared-flags.js';
 import { addShipCommand } from './flags/ship-flags.js';
 import { addTransferCommands } from './flags/transfer-flags.js';
 import { integerFrom, listed, numberFrom } from './flags/value-parsers.js';
@@ -25,7 +26,7 @@ program.allowExcessArguments().hook('preAction', (_, command) => {
 });
 
 program.commandsGroup('Run and maintain a node:');
-program
+const serve = program
   .command('serve')
   .description('run one node')
   .option('--id <node>', 'id of this node')
@@ -44,42 +45,26 @@ program
   .option(
     '--recover',
     'recover from the other replicas first, as after a rolled-back snapshot or a lost meta.json',
-  )
-  .option('--peer <id=url>', 'cluster member (repeat for each node)', collectPeer)
-  .option('--secret-file <file>', 'cluster secret file (default: read MENDLOG_CLUSTER_SECRET)')
-  .option(
-    '--previous-secret-file <file>',
-    'secret that is being rotated out (default: read MENDLOG_PREVIOUS_SECRET)',
-  )
-  .option('--config <file>', 'configuration file (default: mendlog.json, if it exists)')
-  .option('--stop-with-stdin', 'exit when stdin closes, for example when the parent process dies')
-  .action((options) =>
-    run(async (signal) => await (await import('./server/serve.js')).runServe(options, signal)),
   );
+withServerOptions(serve).action((options) =>
+  run(async (signal) => await (await import('./server/serve.js')).runServe(options, signal)),
+);
 
-program
+const gateway = program
   .command('gateway')
   .description('run a gateway, which serves the cluster API but stores no data')
-  .option('--listen <host:port...>', 'one or more addresses to listen on')
-  .option('--peer <id=url>', 'cluster member (repeat for each node)', collectPeer)
-  .option('--secret-file <file>', 'cluster secret file (default: read MENDLOG_CLUSTER_SECRET)')
-  .option(
-    '--previous-secret-file <file>',
-    'secret that is being rotated out (default: read MENDLOG_PREVIOUS_SECRET)',
-  )
-  .option('--config <file>', 'configuration file (default: mendlog.json, if it exists)')
-  .option('--stop-with-stdin', 'exit when stdin closes, for example when the parent process dies')
-  .action((options) =>
-    run(async (signal) => await (await import('./server/run-gateway.js')).runGateway(options, signal)),
-  );
+  .option('--listen <host:port...>', 'one or more addresses to listen on');
+withServerOptions(gateway).action((options) =>
+  run(async (signal) => await (await import('./server/run-gateway.js')).runGateway(options, signal)),
+);
 
 program
   .command('check')
   .description('check the data of a stopped node for corruption')
   .option('--data <dir>', 'data directory of the node')
   .option('--partitions', 'list the partitions that have records, instead of checking')
-  .option('--secret-file <file>', 'cluster secret file (default: read MENDLOG_CLUSTER_SECRET)')
-  .option('--config <file>', 'configuration file (default: mendlog.json, if it exists)')
+  .option(...SECRET_FILE)
+  .option(...CONFIG)
   .action((options) =>
     run(async (signal) => await (await import('./offline/check.js')).runCheck(options, signal)),
   );
@@ -89,8 +74,8 @@ program
   .description('export the intact records of a damaged store')
   .requiredOption('--data <dir>', 'the damaged store, such as data/set-aside/store-1')
   .requiredOption('--to <dir>', 'empty directory that gets an export of each partition')
-  .option('--secret-file <file>', 'cluster secret file (default: read MENDLOG_CLUSTER_SECRET)')
-  .option('--config <file>', 'configuration file (default: mendlog.json, if it exists)')
+  .option(...SECRET_FILE)
+  .option(...CONFIG)
   .action((options) =>
     run(async (signal) => await (await import('./offline/salvage.js')).runSalvage(options, signal)),
   );
@@ -100,8 +85,8 @@ program
   .description('convert the data of a stopped node to the current store format, as its start would')
   .option('--data <dir>', 'data directory of the node')
   .option('--to <dir>', 'write to this empty directory, and leave the original as it is')
-  .option('--secret-file <file>', 'cluster secret file (default: read MENDLOG_CLUSTER_SECRET)')
-  .option('--config <file>', 'configuration file (default: mendlog.json, if it exists)')
+  .option(...SECRET_FILE)
+  .option(...CONFIG)
   .action((options) =>
     run(async (signal) => await (await import('./offline/migrate.js')).runMigrate(options, signal)),
   );
@@ -113,8 +98,8 @@ program
     new Option('--format <number>', 'store format (default: the oldest possible)').choices(['8', '10']),
   )
   .option('--data <dir>', 'data directory of the node')
-  .option('--secret-file <file>', 'cluster secret file (default: read MENDLOG_CLUSTER_SECRET)')
-  .option('--config <file>', 'configuration file (default: mendlog.json, if it exists)')
+  .option(...SECRET_FILE)
+  .option(...CONFIG)
   .action((options) => run(async () => await (await import('./offline/downgrade.js')).runDowngrade(options)));
 
 program.commandsGroup('Back up and copy data:');
@@ -158,8 +143,8 @@ program
   )
   .option('--read-share <share>', 'fraction of requests that are reads, 0 to 1', numberFrom(0, 1), 0)
   .option('--base-port <port>', 'first port of the cluster, used by its gateway (default: 8080)', portNumber)
-  .option('--secret-file <file>', 'cluster secret file (default: read MENDLOG_CLUSTER_SECRET)')
-  .option('--config <file>', 'configuration file (default: mendlog.json, if it exists)')
+  .option(...SECRET_FILE)
+  .option(...CONFIG)
   .option('--json', 'print the result as one JSON object on the last line')
   .action((options) =>
     run(async (signal) => await (await import('./load-test/load-test.js')).runLoadTest(options, signal)),
@@ -189,6 +174,19 @@ function usageSentence(text: string): string {
   return `mendlog: ${sentence}; see mendlog --help\n`;
 }
 
+/** Adds the options shared by a node and a gateway. */
+function withServerOptions(command: Command): Command {
+  return command
+    .option('--peer <id=url>', 'cluster member (repeat for each node)', collectPeer)
+    .option(...SECRET_FILE)
+    .option(
+      '--previous-secret-file <file>',
+      'secret that is being rotated out (default: read MENDLOG_PREVIOUS_SECRET)',
+    )
+    .option(...CONFIG)
+    .option('--stop-with-stdin', 'exit when stdin closes, for example when the parent process dies');
+}
+
 /** Adds the options shared by the commands that start a local cluster. */
 function withLocalCluster(command: Command): Command {
   return command
@@ -197,8 +195,8 @@ function withLocalCluster(command: Command): Command {
       'first of eight ports: gateway, three nodes, gateway (default: 8080)',
       portNumber,
     )
-    .option('--secret-file <file>', 'cluster secret file (default: read MENDLOG_CLUSTER_SECRET)')
-    .option('--config <file>', 'configuration file (default: mendlog.json, if it exists)');
+    .option(...SECRET_FILE)
+    .option(...CONFIG);
 }
 
 /** Collects the `--peer` values as text. They are parsed and validated later, together with the other settings. */

@@ -6,6 +6,15 @@ import { type CommandRun, run } from '../common/run-command.js';
 import { namingTokenSource } from '../connection/token-variable.js';
 import { listed, regularExpression } from './value-parsers.js';
 
+export const SECRET_FILE = [
+  '--secret-file <file>',
+  'cluster secret file (default: read MENDLOG_CLUSTER_SECRET)',
+] as const;
+export const CONFIG = [
+  '--config <file>',
+  'configuration file (default: mendlog.json, if it exists)',
+] as const;
+
 export function clusterCommand(program: Command, name: string, how: { isDefault?: boolean } = {}): Command {
   const command = how.isDefault ? defaultCommand(program, name) : program.command(name);
   return withCluster(command).option('--json', 'print one JSON object per line');
@@ -29,8 +38,8 @@ export function withCluster(command: Command): Command {
       'node or gateway URLs (default: MENDLOG_CLUSTER, then the peers setting, then the local cluster)',
       listed,
     )
-    .option('--secret-file <file>', 'cluster secret file (default: read MENDLOG_CLUSTER_SECRET)')
-    .option('--config <file>', 'configuration file (default: mendlog.json, if it exists)');
+    .option(...SECRET_FILE)
+    .option(...CONFIG);
 }
 
 /** Formats the examples of a help page. A test runs every one of them. */

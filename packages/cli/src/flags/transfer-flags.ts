@@ -3,14 +3,9 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Command, Option } from 'commander';
 import { run } from '../common/run-command.js';
-import { defaultCommand, exec, withCluster } from './shared-flags.js';
+import { CONFIG, defaultCommand, exec, SECRET_FILE, withCluster } from './shared-flags.js';
 import { durationMs, integerFrom, listed } from './value-parsers.js';
 
-const SECRET_FILE = [
-  '--secret-file <file>',
-  'cluster secret file (default: read MENDLOG_CLUSTER_SECRET)',
-] as const;
-const CONFIG = ['--config <file>', 'configuration file (default: mendlog.json, if it exists)'] as const;
 const BACKUP = [
   '--backup <id>',
   'which backup of a cluster to use (default: the latest complete one)',

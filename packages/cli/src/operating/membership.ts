@@ -6,7 +6,7 @@ import { readConfig } from '../common/config.js';
 import { readSecret } from '../common/secret.js';
 import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
 import { proofOf } from '../connection/credentials.js';
-import { answersYes } from '../terminal/confirm-prompt.js';
+import { expectConfirmation } from '../terminal/confirm-prompt.js';
 import { bytesInWords, counted } from '../terminal/format-numbers.js';
 import { Progress } from '../terminal/progress.js';
 import { printRows } from '../terminal/table.js';
@@ -73,7 +73,7 @@ export async function runChange(
     return 0;
   }
   say(planText(plan));
-  if (options.yes !== true) await confirm(signal);
+  if (options.yes !== true) await expectConfirmation('Go ahead? [y/N] ', signal, { allowsPipedStderr: true });
   printStatus(await changeShowingProgress(client, request), options);
   const removed = [...(change.remove ?? []), ...(change.gone ?? [])];
   if (removed.length === 0) return 0;
@@ -145,17 +145,6 @@ function printStatus(status: MembershipStatus, options: ClusterOptions): void {
     say(
       `replication factor ${replicationFactor}${lastChange ? `; the last change was ${lastChange.outcome}` : ''}`,
     );
-}
-
-async function confirm(signal: AbortSignal): Promise<void> {
-  if (!process.stdin.isTTY)
-    throw new MendlogError('BAD_REQUEST', 'nothing was changed: pass --yes to confirm');
-  const agrees = await answersYes('Go ahead? [y/N] ', {
-    input: process.stdin,
-    output: process.stderr,
-    signal,
-  });
-  if (!agrees) throw new MendlogError('BAD_REQUEST', 'nothing was changed');
 }
 
 function say(text: string): void {

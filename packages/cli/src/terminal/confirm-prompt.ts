@@ -41,9 +41,13 @@ export async function answersYes(question: string, dialogue: Dialogue): Promise<
 }
 
 /** Asks for confirmation at the terminal. Rejects with BAD_REQUEST if the user declines, or if there is no terminal. */
-export async function expectConfirmation(question: string, signal: AbortSignal): Promise<void> {
+export async function expectConfirmation(
+  question: string,
+  signal: AbortSignal,
+  { allowsPipedStderr = false } = {},
+): Promise<void> {
   const { stdin: input, stderr: output } = process;
-  if (!input.isTTY || !output.isTTY)
+  if (!input.isTTY || !(output.isTTY || allowsPipedStderr))
     throw new MendlogError('BAD_REQUEST', 'nothing was changed: pass --yes to confirm');
   if (!(await answersYes(question, { input, output, signal })))
     throw new MendlogError('BAD_REQUEST', 'nothing was changed');

@@ -59,10 +59,6 @@ function membersIn(layout: Layout | undefined): Layout['nodes'] {
   return [...(layout?.nodes ?? []), ...(layout?.joining ?? [])];
 }
 
-function addressesIn(layout: Layout | undefined): Set<string> {
-  return new Set(membersIn(layout).map(({ url }) => addressOf(url)));
-}
-
 const REPLICA_SETS_CACHED_MAX = 65_536;
 const RETRY_MS = 50;
 const RETIRED_MS = 10_000;
@@ -185,8 +181,7 @@ export class NodePool {
 
   /** An open connection whose URL is not that of any node, and so must be a gateway's or a proxy's. */
   get openGateway(): NodeConnection | undefined {
-    const nodeAddresses = addressesIn(this.#layout);
-    return [...this.#connections].find(([url, { isOpen }]) => isOpen && !nodeAddresses.has(url))?.[1];
+    return [...this.#connections].find(([url, { isOpen }]) => isOpen && !this.#memberIds.has(url))?.[1];
   }
 
   /** Resolves once the cluster layout is known. Rejects with UNREACHABLE if no node responds in time. */
@@ -360,7 +355,7 @@ export class NodePool {
     else breaker?.failed(error, this.runtime.now());
     // Drop a seed node that was removed from the cluster before this client learned the layout.
     const address = error?.details.isRemoved === true ? addressOf(connection.url) : undefined;
-    if (address !== undefined && !addressesIn(this.#layout).has(address)) this.#retire(address);
+    if (address !== undefined && !this.#memberIds.has(address)) this.#retire(address);
   }
 
   /**
@@ -572,6 +567,7 @@ export class NodePool {
     const layout = this.#layout && replacementOf(this.#layout, layouts.flat());
     if (layout === undefined || !this.#isAheadOfAll) return;
     this.#layout = undefined;
+    this.#memberIds.clear();
     this.#follow(layout);
   }
 
@@ -590,12 +586,11 @@ export class NodePool {
         url: isWorking ? kept : (this.#localUrls.get(node.id) ?? this.#withSeedScheme(node.url)),
       };
     };
-    const before = addressesIn(this.#layout);
+    const before = this.#memberIds;
     this.#layout = { ...layout, nodes: layout.nodes.map(reached), joining: layout.joining?.map(reached) };
     this.#memberIds = new Map(membersIn(this.#layout).map(({ id, url }) => [addressOf(url), id]));
-    const now = addressesIn(this.#layout);
-    for (const address of before) if (!now.has(address)) this.#retire(address);
-    for (const address of now) this.#connect(address);
+    for (const address of before.keys()) if (!this.#memberIds.has(address)) this.#retire(address);
+    for (const address of this.#memberIds.keys()) this.#connect(address);
     this.#replicaSets.clear();
     this.#lastPartition = undefined;
   }
@@ -634,8 +629,7 @@ export class NodePool {
         if (layout.nodes.length === 1 && !layout.epoch) await this.#askOthers(open, waitMs);
         this.#follow(layout);
         // A removed node serves nothing but the layout.
-        if (this.epoch > 0 && !addressesIn(this.#layout).has(open?.url ?? ''))
-          await this.#askOthers(open, waitMs);
+        if (this.epoch > 0 && !this.#memberIds.has(open?.url ?? '')) await this.#askOthers(open, waitMs);
         return;
       }
       await new Promise<void>((resolve) => this.runtime.setTimeout(resolve, Math.min(RETRY_MS, leftMs)));

@@ -4,6 +4,7 @@ import {
   type ApplyResult,
   encodePacked,
   type HintBatch,
+  MendlogError,
   type PackedGroup,
   type Store,
   toMendlogError,
@@ -51,6 +52,8 @@ export interface WriteAdapterOptions {
 /** The time after which a group commit is slow: its counter round asks all replicas, and the next commit may begin. */
 const SLOW_MS = 100;
 
+/** A replica's response to a write: its result, its failure, or undefined if it refused a fast-path write. */
+type StoreOutcome = ApplyResult | MendlogError | undefined;
 type Writes = Coordinator['writes'];
 type PeerCalls = ReturnType<WriteAdapterOptions['peers']['connectionTo']>['call']['peer'];
 
@@ -99,6 +102,13 @@ export function writePorts(
     return input;
   };
   const buffersOf = (groups: readonly PackedGroup[]) => groups.map(({ bytes }) => bytes.buffer);
+  /** Passes a response to the coordinator. Call it outside a `try`, or the coordinator's errors count as the replica's. */
+  const report = (commit: number, node: string, outcome: StoreOutcome) => {
+    if (outcome === undefined) writes().onFastPathRefused(commit, node);
+    else if (outcome instanceof MendlogError) writes().onNotStored(commit, node, outcome);
+    else writes().onStored(commit, node, outcome);
+    afterEvent();
+  };
   /** Stores groups on a peer. `send` resolves to undefined if the peer refuses a fast-path write. */
   const sendTo = async (
     node: string,
@@ -109,22 +119,17 @@ export function writePorts(
       opts: { readonly timeoutMs: number; readonly traceparent: string | undefined },
     ) => Promise<Acknowledgement | undefined>,
   ) => {
-    let report: () => void;
+    let outcome: StoreOutcome;
     try {
       const stored = await traced.run('store', { node, parts: () => buffersOf(groups) }, (traceparent) =>
         send(peers.connectionTo(node).call.peer, { timeoutMs: writeTimeoutMs, traceparent }),
       );
       options.onAcknowledged?.(node, stored?.position);
-      report = () =>
-        stored === undefined
-          ? writes().onFastPathRefused(commit, node)
-          : writes().onStored(commit, node, stored);
+      outcome = stored;
     } catch (thrown) {
-      report = () => writes().onNotStored(commit, node, toMendlogError(thrown));
+      outcome = toMendlogError(thrown);
     }
-    // Outside the try, so that an error in the coordinator is not taken for a failure of the replica.
-    report();
-    afterEvent();
+    report(commit, node, outcome);
   };
   /**
    * Stores records and hints locally. It never throws synchronously, so core never gets a response while it is still
@@ -140,19 +145,17 @@ export function writePorts(
     }
   };
   const storeHere = async (commit: number, groups: readonly PackedGroup[], kept: readonly HintBatch[]) => {
-    let report: () => void;
+    let outcome: StoreOutcome;
     try {
       // Requests to peers are sent at the end of this iteration. Yield first, so they work in parallel.
       await runtime.nextIteration();
       const work = { node: peers.self, parts: () => buffersOf(groups) };
-      const refused = await traced.run('store', work, () => applyWith(groups, kept));
+      outcome = await traced.run('store', work, () => applyWith(groups, kept));
       hints.noteStored(kept);
-      report = () => writes().onStored(commit, peers.self, refused);
     } catch (thrown) {
-      report = () => writes().onNotStored(commit, peers.self, toMendlogError(thrown));
+      outcome = toMendlogError(thrown);
     }
-    report();
-    afterEvent();
+    report(commit, peers.self, outcome);
   };
 
   return {

@@ -130,16 +130,16 @@ export class ConsumerRegistry {
   /** Whether the lease is free or has expired, and no other coordinator is granting it at the same time. */
   async #mayGrant(id: string, found: StoredConsumer | undefined): Promise<boolean> {
     const nowMs = this.#options.runtime.now();
-    if (found?.owner !== undefined && !this.#leases.hasExpired(id, found.version, nowMs, found.leaseMs))
-      return false;
+    const owned = found?.owner === undefined ? undefined : found;
+    const leaseMs = owned && (owned.leaseMs ?? CONSUMER_LEASE_MS);
+    if (owned && !this.#leases.hasExpired(id, owned.version, nowMs, leaseMs)) return false;
     const counter = found === undefined ? 0 : parseRecordId(found.version).counter;
-    const leaseMs = found?.owner === undefined ? undefined : (found.leaseMs ?? CONSUMER_LEASE_MS);
     // @mutation lease-without-vote
     const isWon = await this.election.isWon({ consumer: id, counter, leaseMs });
-    if (!isWon || found?.owner === undefined) return isWon;
+    if (!isWon || !owned) return isWon;
     // The vote may have waited for a slow replica. A commit of the owner during that time must not be overwritten.
     const [current] = await this.stored.read([id]);
-    return current?.version === found.version;
+    return current?.version === owned.version;
   }
 
   /**

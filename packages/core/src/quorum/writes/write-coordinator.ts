@@ -182,7 +182,7 @@ export class WriteCoordinator {
       this.#onOvertaken(commit, node, { code: 'TRIMMED', partition, upTo: trimmedTo });
       this.#ports.takeOverTrim({ partition, trimmedTo });
     }
-    for (const cohort of commit.cohorts) countResponse(cohort, { node, self: this.#ports.self });
+    this.#count(commit, node);
     this.#onResponse(commit, node);
   }
 
@@ -203,7 +203,7 @@ export class WriteCoordinator {
       this.#judge(commit, commit.fastPath);
       return;
     }
-    for (const cohort of commit.cohorts) countResponse(cohort, { node, self: this.#ports.self, failure });
+    this.#count(commit, node, failure);
     // Keep a hint for a peer that failed. If the local write failed, store the commit's hints again by themselves,
     // except those that contain records: their failure has been counted in the write's outcome.
     // @mutation hint-dropped
@@ -439,6 +439,17 @@ export class WriteCoordinator {
       for (const cohort of commit.cohorts) countResponse(cohort, { node, self, failure, isQueried: false });
     }
     this.#checkOver(commit);
+  }
+
+  /** Counts a replica's response toward each of the commit's quorums. */
+  #count(commit: Commit, node: string, failure?: MendlogError): void {
+    try {
+      for (const cohort of commit.cohorts) countResponse(cohort, { node, self: this.#ports.self, failure });
+    } catch (thrown) {
+      // After a failed assertion, the commit must not keep waiting for this replica, or the node could never close.
+      this.#onResponse(commit, node);
+      throw thrown;
+    }
   }
 
   #onResponse(commit: Commit, node: string): void {

@@ -16,7 +16,7 @@ interface ProofTableProps {
 export function ProofTable({ status: { partitions, total }, findings, losses, compare }: ProofTableProps) {
   const rows = partitions.toSorted((a, b) => (a.partitionId < b.partitionId ? -1 : 1));
   return (
-    <Card title="Proof">
+    <Card title="Verification">
       <div class="wide">
         <table>
           <thead>

@@ -1,6 +1,6 @@
 /** `mendlog alert`: checks a rule at intervals, prints and posts its notifications, and saves its progress. */
 import { setTimeout as delay } from 'node:timers/promises';
-import { warn } from '../search/partition-argument.js';
+import { warn } from '../terminal/standard-error.js';
 import { Checker, NO_PROGRESS } from './checker.js';
 import { ClusterCalls } from './cluster-calls.js';
 import { jsonLines, textLines, webhookBody } from './message.js';

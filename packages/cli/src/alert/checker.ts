@@ -9,7 +9,7 @@
  * late.
  */
 import { MendlogError, toMendlogError } from '@mendlog/core';
-import { warn } from '../search/partition-argument.js';
+import { warn } from '../terminal/standard-error.js';
 import { Arrivals, type Heads, type Position } from './arrivals.js';
 import type { ClusterCalls } from './cluster-calls.js';
 import { FIRST_JUDGEMENT, type Judgement, judge } from './judge.js';

@@ -1,7 +1,7 @@
 /** The queries of an alert, which select records by event time. */
 import { MendlogError, type TimeWindow } from '@mendlog/core';
-import { warn } from '../search/partition-argument.js';
 import { kindOf } from '../search/query-warnings.js';
+import { warn } from '../terminal/standard-error.js';
 import type { ClusterCalls } from './cluster-calls.js';
 import { type AlertRule, periodOf, SAMPLES_MAX } from './rule.js';
 

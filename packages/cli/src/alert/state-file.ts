@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { MendlogError, messageOf } from '@mendlog/core';
 import { expandPath } from '../common/expand-path.js';
 import { LockedState, sha256 } from '../common/locked-state.js';
-import { warn } from '../search/partition-argument.js';
+import { warn } from '../terminal/standard-error.js';
 import type { Progress } from './checker.js';
 import type { AlertRule } from './rule.js';
 

@@ -6,7 +6,7 @@ import { exportPartition } from '@mendlog/node/backup';
 import { damagedPlaces, LmdbStore, type SalvageReport, salvageStore } from '@mendlog/storage';
 import { TargetDirectory } from '@mendlog/storage/backup';
 import { counted } from '../terminal/format-numbers.js';
-import { type FolderOptions, storeOptionsOf } from './stopped-node.js';
+import { type FolderOptions, storeOptionsOf, warn } from './stopped-node.js';
 
 /** The prefix of the internal partitions for consumer positions and retention rules, which cannot be imported. */
 const RESERVED_PREFIX = '__mendlog.';
@@ -62,8 +62,4 @@ async function writeExports(
     process.stdout.write(`${path}: ${counted(records, 'record')}\n`);
   }
   return taken.size;
-}
-
-function warn(what: string): void {
-  process.stderr.write(`mendlog: ${what}\n`);
 }

@@ -101,6 +101,6 @@ function withSalvageHint(thrown: unknown, dataDir: string): unknown {
   return new MendlogError('LOG_DAMAGED', `${messageOf(thrown)}; ${hint}`, { cause: thrown });
 }
 
-function warn(what: string): void {
+export function warn(what: string): void {
   process.stderr.write(`mendlog: ${what}\n`);
 }

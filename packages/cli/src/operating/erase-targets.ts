@@ -6,8 +6,9 @@ import { MendlogError } from '@mendlog/core';
 import { covers } from '@mendlog/core/cluster';
 import { parsePipeline, quote } from '@mendlog/query';
 import { reapplyReceipts } from '@mendlog/transfer';
-import { expectPartitions, patternsOf, warn } from '../search/partition-argument.js';
+import { expectPartitions, patternsOf } from '../search/partition-argument.js';
 import { counted } from '../terminal/format-numbers.js';
+import { warn } from '../terminal/standard-error.js';
 
 export type Erased = Pick<ErasedMatches, 'erased' | 'keys' | 'isComplete'>;
 

@@ -12,10 +12,10 @@ import { poolOf } from '@mendlog/client/internal';
 import { MendlogError, textOf, toMendlogError } from '@mendlog/core';
 import { listBackups, saveReceipt } from '@mendlog/transfer';
 import { connectCluster } from '../connection/connect-cluster.js';
-import { warn } from '../search/partition-argument.js';
 import { expectConfirmation } from '../terminal/confirm-prompt.js';
 import { counted } from '../terminal/format-numbers.js';
 import { Progress } from '../terminal/progress.js';
+import { warn } from '../terminal/standard-error.js';
 import { type Erased, type EraseTarget, matchesOf, receiptsIn, versionsOf } from './erase-targets.js';
 import { UNREACHED_COPIES, type WipeCommandOptions, wipeWithProgress } from './wipe.js';
 

@@ -9,6 +9,7 @@ import { proofOf } from '../connection/credentials.js';
 import { expectConfirmation } from '../terminal/confirm-prompt.js';
 import { bytesInWords, counted } from '../terminal/format-numbers.js';
 import { Progress } from '../terminal/progress.js';
+import { say } from '../terminal/standard-error.js';
 import { printRows } from '../terminal/table.js';
 
 export interface ChangeCommandOptions extends ClusterOptions {
@@ -145,8 +146,4 @@ function printStatus(status: MembershipStatus, options: ClusterOptions): void {
     say(
       `replication factor ${replicationFactor}${lastChange ? `; the last change was ${lastChange.outcome}` : ''}`,
     );
-}
-
-function say(text: string): void {
-  process.stderr.write(`${text}\n`);
 }

@@ -7,6 +7,7 @@ import { type ClusterOptions, connectCluster } from '../connection/connect-clust
 import { durationText } from '../flags/value-parsers.js';
 import { expectConfirmation } from '../terminal/confirm-prompt.js';
 import { bytesInWords, counted } from '../terminal/format-numbers.js';
+import { say } from '../terminal/standard-error.js';
 import { type Columns, printRows, sizeCell } from '../terminal/table.js';
 
 export interface RuleCommandOptions extends ClusterOptions {
@@ -125,8 +126,4 @@ async function isConfirmed({ dryRun, yes }: RuleCommandOptions, signal: AbortSig
   }
   if (yes !== true) await expectConfirmation('Go ahead? [y/N] ', signal);
   return true;
-}
-
-function say(sentence: string): void {
-  process.stderr.write(`${sentence}\n`);
 }

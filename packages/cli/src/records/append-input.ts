@@ -6,6 +6,7 @@ import type { WriteLevel } from '@mendlog/core/quorum';
 import { PARTLY_WRITTEN } from '../common/exit-status.js';
 import { counted } from '../terminal/format-numbers.js';
 import { Progress } from '../terminal/progress.js';
+import { say } from '../terminal/standard-error.js';
 import { BadLines } from './bad-lines.js';
 import { decodedInput } from './decoded-input.js';
 import { inputLines } from './input-lines.js';
@@ -30,8 +31,8 @@ export async function appendInput(
 ): Promise<number> {
   const { stdin } = process;
   const { keepGoing, multiline, json = false } = options;
-  if (stdin.isTTY) warn('Each line that you type becomes a record. Press Ctrl-D to finish.');
-  const bad = keepGoing ? new BadLines(warn) : undefined;
+  if (stdin.isTTY) say('Each line that you type becomes a record. Press Ctrl-D to finish.');
+  const bad = keepGoing ? new BadLines(say) : undefined;
   const appender = new LineAppender(partition, {
     ...options,
     // When following a log the next line may take a long time, so stop reading immediately.
@@ -55,7 +56,7 @@ export async function appendInput(
   stdin.destroy();
   const seconds = Math.round(performance.now() - beganMs) / 1000;
   if (joiner?.hasMatched === false && appender.lines > 0)
-    warn(
+    say(
       'no line matched --multiline, so none were joined; the pattern must match the first line of a record',
     );
   // Report what was written before throwing, so that the user sees both.
@@ -73,7 +74,7 @@ async function appendLines(
 ): Promise<void> {
   const stat = fstatSync(0);
   if (stat.isDirectory()) throw new Error('it is a directory');
-  const onZerosSkipped = (count: number) => warn(`skipped ${count} zero bytes at the start of the input`);
+  const onZerosSkipped = (count: number) => say(`skipped ${count} zero bytes at the start of the input`);
   const decoded = format === 'bytes' ? process.stdin : decodedInput(process.stdin, onZerosSkipped);
   const batches = inputLines(decoded, { keepGoing });
   using progress = new Progress('records');
@@ -81,11 +82,11 @@ async function appendLines(
   let seeksTraces = !isJudged;
   try {
     for await (const lines of joiner && !stat.isFile() ? joiner.flushingWhenIdle(batches) : batches) {
-      if (!isJudged && lines[0] !== undefined) warnAboutLines(lines[0], warn);
+      if (!isJudged && lines[0] !== undefined) warnAboutLines(lines[0], say);
       isJudged ||= lines.length > 0;
       if (seeksTraces && lines.some(isStackFrame)) {
         seeksTraces = false;
-        warn(MULTILINE_HINT);
+        say(MULTILINE_HINT);
       }
       for (const line of lines) {
         if (appender.isFull) await appender.waitForCapacity();
@@ -98,10 +99,6 @@ async function appendLines(
   } finally {
     joiner?.flush();
   }
-}
-
-function warn(message: string): void {
-  process.stderr.write(`${message}\n`);
 }
 
 function readFailure({ lines }: LineAppender, cause: unknown): MendlogError {
@@ -128,7 +125,7 @@ function report(name: string, { written, failed, inDoubt }: LineAppender, { seco
     ...(inDoubt > 0 ? [`${inDoubt} more with unknown outcome`] : []),
     ...(bad?.summary() ?? []),
   ];
-  warn(parts.join('; '));
+  say(parts.join('; '));
 }
 
 function failureOf({ written, failed, inDoubt }: LineAppender): MendlogError | undefined {

@@ -13,7 +13,7 @@ import {
   type TimeWindow,
   VERSION_LOWEST,
 } from '@mendlog/core';
-import { warn } from './partition-argument.js';
+import { warn } from '../terminal/standard-error.js';
 import { PartitionTails } from './partition-tails.js';
 
 export interface FollowOptions {

@@ -2,7 +2,7 @@
 
 import { MendlogError } from '@mendlog/core';
 import { listed } from '../flags/value-parsers.js';
-import { safeText } from '../terminal/terminal-text.js';
+import { warn } from '../terminal/standard-error.js';
 
 export function patternsOf(names: string, query: string): readonly string[] {
   const patterns = listed(names);
@@ -22,9 +22,4 @@ export function expectPartitions(patterns: readonly string[], found: readonly st
     throw new MendlogError('NOT_FOUND', `there is no partition ${patterns.join(' or ')}`);
   for (const name of patterns)
     if (!name.endsWith('*') && !found.includes(name)) warn(`there is no partition ${name}`);
-}
-
-/** Prints a warning on stderr. Control characters are escaped, because it may quote the name of a stored field. */
-export function warn(message: string): void {
-  process.stderr.write(`${safeText(message)}\n`);
 }

@@ -3,9 +3,9 @@
 import { coversField, type QueryRow, SPREADSHEET_CSV } from '@mendlog/query';
 import { stringify } from 'csv-stringify/sync';
 import { OutputLines } from '../terminal/output-lines.js';
+import { warn } from '../terminal/standard-error.js';
 import { type Cell, Table, tabSeparated } from '../terminal/table.js';
 import { safeJson, safeText } from '../terminal/terminal-text.js';
-import { warn } from './partition-argument.js';
 
 export interface RowFormat {
   readonly json?: boolean;

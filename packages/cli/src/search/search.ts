@@ -7,9 +7,10 @@ import { loadMatcher } from '@mendlog/merkle';
 import { noMatchHint, parseQuery, queryWarnings } from '@mendlog/query';
 import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
 import { type PrintedRecord, type RecordFormat, RecordPrinter } from '../records/print-records.js';
+import { warn } from '../terminal/standard-error.js';
 import { printCounts } from './count-lines.js';
 import { type FollowOptions, follow } from './follow.js';
-import { expectPartitions, patternsOf, warn } from './partition-argument.js';
+import { expectPartitions, patternsOf } from './partition-argument.js';
 
 export interface SearchCommandOptions extends ClusterOptions, RecordFormat {
   readonly fromTime?: number;

@@ -10,7 +10,7 @@ import { type AppendBudget, decideRetry, FIRST_SEND, type WriteLevel } from '@me
 import { unlessAborted } from '../common/signals.js';
 import { BatchSender, type SendBatch } from '../connection/batch-sender.js';
 import { type ClusterOptions, connectCluster, type RunningCluster } from '../connection/connect-cluster.js';
-import { warn } from './messages.js';
+import { warn } from '../terminal/standard-error.js';
 
 export interface WriterOptions extends ClusterOptions {
   readonly partition: string;

@@ -2,10 +2,10 @@
 import { checkPartitionName, MendlogError } from '@mendlog/core';
 import { PARTLY_WRITTEN } from '../common/exit-status.js';
 import { counted } from '../terminal/format-numbers.js';
+import { warn } from '../terminal/standard-error.js';
 import { BatchWriter, type WriterOptions } from './batch-writer.js';
 import { PLACEHOLDER } from './files/partition-names.js';
 import { type FileOptions, shipFiles } from './files/ship-files.js';
-import { warn } from './messages.js';
 import type { SyslogOptions } from './syslog/listen-options.js';
 import { shipSyslog } from './syslog/ship-syslog.js';
 

@@ -8,9 +8,9 @@ import { importArchive, importIntoCluster } from '@mendlog/transfer';
 import { whyUnreadable } from '../common/file-errors.js';
 import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
 import { type FolderOptions, openInsteadOfCluster } from '../offline/stopped-node.js';
-import { warn } from '../search/partition-argument.js';
 import { counted } from '../terminal/format-numbers.js';
 import { MessagePrinter } from '../terminal/message-printer.js';
+import { warn } from '../terminal/standard-error.js';
 import { ifInterrupted, TRANSFER_CLIENT } from './cluster-backup.js';
 
 export interface ImportCommandOptions extends FolderOptions, Pick<ClusterOptions, 'cluster'> {

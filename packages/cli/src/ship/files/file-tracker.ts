@@ -11,7 +11,8 @@
 import { existsSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
 import { counted } from '../../terminal/format-numbers.js';
-import { warn, warnRarely } from '../messages.js';
+import { warn } from '../../terminal/standard-error.js';
+import { warnRarely } from '../messages.js';
 import { type Candidate, Examiner } from './candidate.js';
 import { byOrigin, Generation } from './generation.js';
 import { isShippedArchive, TIME_SLACK_MS } from './identity-rules.js';

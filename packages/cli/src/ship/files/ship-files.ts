@@ -7,8 +7,9 @@ import { setTimeout as delay, setImmediate as nextIteration } from 'node:timers/
 import { MendlogError } from '@mendlog/core';
 import { expandPath } from '../../common/expand-path.js';
 import { counted } from '../../terminal/format-numbers.js';
+import { warn } from '../../terminal/standard-error.js';
 import type { BatchWriter } from '../batch-writer.js';
-import { warn, warnRarely } from '../messages.js';
+import { warnRarely } from '../messages.js';
 import { type BatchOptions, type BatchPart, BatchReader } from './batch-reader.js';
 import { Checkpoints } from './checkpoints.js';
 import { FileTracker } from './file-tracker.js';

@@ -19,7 +19,7 @@ export interface LoadedCluster {
   readonly busy: BusyPartitions;
 }
 
-export class BusyPartitions {
+class BusyPartitions {
   readonly names: readonly string[];
   failed = 0;
   firstFailure: string | undefined;

@@ -3,9 +3,10 @@
  * own.
  */
 
-export { type PreferenceList, preferenceList, rankedMembers } from './cluster/placement.js';
+export { preferenceList, rankedMembers } from './cluster/placement.js';
 export { type Backoff, backoffMs } from './common/backoff.js';
 export { BoundedQueue, type QueueBounds, tooMany } from './common/bounded-queue.js';
+export { chunksOf, groupBy, groupValues } from './common/collections.js';
 export { compressionOf } from './common/compressed-file.js';
 export { forEachConcurrently } from './common/for-each-concurrently.js';
 export { isForeignFile } from './common/foreign-files.js';
@@ -21,19 +22,16 @@ export { isSameRow, packIndexedRows, tooManyRows, unpackIndexedRows } from './di
 export {
   CELL_BYTES,
   type DigestKernel,
-  INDEXED_ROW_BYTES,
   KEY_BYTES,
   type KernelKind,
   PROGRESS_LENGTH,
   ROW_BYTES,
-  SKETCH_SYMBOLS_MAX,
   symbolsBytesMax,
   TAG_BYTES,
 } from './digest/kernel.js';
 export {
   ALL_COUNTERS,
   allRows,
-  checkDigestLayout,
   childRanges,
   DIGEST_LAYOUT,
   type DigestLayout,
@@ -46,15 +44,12 @@ export {
 export {
   checkMerkleOptions,
   digestSegmentsPerLeaf,
-  leafCounters,
-  leafRanges,
   MERKLE_DEFAULT,
   MERKLE_DEPTH_MAX,
   type MerkleOptions,
 } from './digest/merkle-layout.js';
 export { prefixDigest } from './digest/prefix-digest.js';
 export { rowCount } from './digest/row-count.js';
-export { SketchDecoder, type SketchItem } from './digest/sketch-decoder.js';
 export { ERROR_CODES, type ErrorCode, isErrorCode } from './errors/codes-and-http-statuses.js';
 export {
   drainingError,
@@ -123,30 +118,17 @@ export { WIPE_STEPS, type WipeProgress } from './ports/store-extensions.js';
 export {
   type AppendClaim,
   findAppendClaim,
-  mergeAppendClaims,
   packAppendClaims,
   unpackAppendClaims,
 } from './protocol/append-claims.js';
 export { BufferViews } from './protocol/buffer-views.js';
-export {
-  CLAIM_TAG_AT,
-  CLAIM_VERSION_AT,
-  KEY_ABSENT,
-  KEY_CLAIM_BYTES,
-  KEY_HELD,
-  KEY_UNKNOWN,
-  type KeyHolding,
-  type KeyState,
-  packKeyStates,
-  unpackKeyStates,
-} from './protocol/key-claims.js';
+export { KEY_CLAIM_BYTES, type KeyState, packKeyStates, unpackKeyStates } from './protocol/key-claims.js';
 export {
   compareTags,
   LISTING_ENTRY_BYTES,
   type Listing,
   type ListingEntry,
   listingEntries,
-  packListingEntries,
   rangeBehind,
   rangeOfCounters,
   type VersionRange,
@@ -200,7 +182,6 @@ export {
   ERASER_ATTEMPT,
   encodeDraft,
   encodeFrame,
-  FRAME_BYTES_MAX,
   FRAME_HEADER_BYTES,
   FRAME_TIME_AT,
   FRAME_VERSION_AT,
@@ -219,7 +200,6 @@ export {
   unstampDraft,
   writeDraft,
   writeDraftFloor,
-  writeFrame,
 } from './record/record.js';
 export {
   APPEND_KEY_BYTES,
@@ -233,7 +213,6 @@ export {
   type RecordKey,
 } from './record/record-key.js';
 export {
-  compareVersionAt,
   compareVersions,
   formatVersion,
   laterVersion,

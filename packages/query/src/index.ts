@@ -3,12 +3,11 @@
 export { highlightPattern, highlightTerms } from './filters/highlight.js';
 export { noMatchHint } from './filters/no-match-hint.js';
 export { ALL_RECORDS, parseQuery } from './filters/parse-query.js';
-export { QUERY_LIMITS, type Query, queryError, type TextTerm } from './filters/query.js';
+export { QUERY_LIMITS, type Query, type TextTerm } from './filters/query.js';
 export { fieldEquals, quote, quotedName, unquote } from './filters/query-reader.js';
 export { queryWarnings, searchedFields, undetectedField } from './filters/query-warnings.js';
 export { compileFormat, reportingFormat } from './log-format/compile-format.js';
 export type {
-  BlockSummary,
   ColumnMatches,
   CompiledPlan,
   CompiledQuery,
@@ -25,7 +24,6 @@ export { FUNCTIONS as STATS_FUNCTIONS } from './pipes/parse-stats.js';
 export {
   BUILT_IN_FIELDS,
   type ContextPipe,
-  type GroupKey,
   keepsRecords,
   NO_LIMIT,
   type Pipe,
@@ -58,7 +56,6 @@ export {
   type Hit,
   joinTimes,
   NO_TIME,
-  type SearchGoal,
 } from './search/collector.js';
 export {
   compileSearch,

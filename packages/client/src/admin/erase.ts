@@ -1,5 +1,5 @@
 /** Erases records by version, and by filter: a query finds the versions page by page. */
-import { type ErasedRecord, LIMITS, MendlogError, toMendlogError } from '@mendlog/core';
+import { type ErasedRecord, groupValues, LIMITS, MendlogError, toMendlogError } from '@mendlog/core';
 import type { Erasure } from '@mendlog/node';
 import { parsePipeline } from '@mendlog/query';
 import { untilAborted } from '@mendlog/transport/abort-signals';
@@ -149,7 +149,8 @@ export async function eraseMatches(
     // Search for the next page while this one is erased. If the erasure fails first, the search's error is irrelevant.
     const next = page.next === undefined ? undefined : pageAt(page.next);
     next?.catch(() => {});
-    for (const [partition, versions] of versionsByPartition(page.rows)) {
+    const byPartition = groupValues(page.rows, (row) => [row._partition, row._version]);
+    for (const [partition, versions] of byPartition) {
       const result = await eraseVersions(pool, partition, versions, how);
       erased += result.erased.length;
       isComplete &&= result.isComplete;
@@ -160,14 +161,4 @@ export async function eraseMatches(
       return { erased, keys, isComplete: isComplete && consistency === 'ALL', partitions, warnings };
     page = await next;
   }
-}
-
-function versionsByPartition(rows: readonly Match[]): Map<string, string[]> {
-  const grouped = new Map<string, string[]>();
-  for (const { _partition, _version } of rows) {
-    const versions = grouped.get(_partition) ?? [];
-    grouped.set(_partition, versions);
-    versions.push(_version);
-  }
-  return grouped;
 }

@@ -2,7 +2,7 @@
  * Polls the replicas on behalf of all idle tails of a client, with one request per node per second. A tail runs its own
  * full replica comparison only if its serving replica is silent, cut off or behind, and otherwise in round-robin order.
  */
-import { LIMITS, toMendlogError } from '@mendlog/core';
+import { chunksOf, LIMITS, toMendlogError } from '@mendlog/core';
 import { untilSilent } from '@mendlog/transport/abort-signals';
 import type { TailWatch, WatchedTail } from '@mendlog/transport/tail';
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
@@ -68,8 +68,7 @@ class IdleTails implements TailWatch {
     const route = routeTo(this.#pool, node);
     const heads: Heads = new Map();
     try {
-      for (let at = 0; at < all.length; at += LIMITS.rangesMax) {
-        const partitions = all.slice(at, at + LIMITS.rangesMax);
+      for (const partitions of chunksOf(all, LIMITS.rangesMax)) {
         const found = await untilSilent(this.#pool.runtime, route.isResponsive, (signal) =>
           route.calls().heads.query({ partitions }, { signal }),
         );

@@ -83,7 +83,6 @@ export {
   type Membership,
   MOVE_PHASES,
   type Move,
-  type MovePhase,
   membersOf,
   needsLeavingVoters,
   type Roster,

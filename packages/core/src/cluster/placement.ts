@@ -5,7 +5,7 @@
  * only the partitions that it gains or loses.
  */
 
-export interface PreferenceList {
+interface PreferenceList {
   readonly primaries: readonly string[];
   readonly fallbacks: readonly string[];
 }

@@ -46,7 +46,7 @@ export function digestSegmentsPerLeaf({ depth, segmentSize }: MerkleOptions, cou
 }
 
 /** The counters of a leaf, both ends included. */
-export function leafCounters(leaf: number, segmentsPerLeaf: number): IndexRange {
+function leafCounters(leaf: number, segmentsPerLeaf: number): IndexRange {
   const span = segmentsPerLeaf * DIGEST_LAYOUT.segmentSize;
   return { from: leaf * span, to: Math.min((leaf + 1) * span - 1, Number.MAX_SAFE_INTEGER) };
 }

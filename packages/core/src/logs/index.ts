@@ -26,12 +26,7 @@ export {
 } from './idempotency-keys.js';
 export { INTERNAL_PARTITIONS } from './internal-partitions.js';
 export { countTombstones, lastTombstone } from './retention/count-tombstones.js';
-export {
-  type HeldTotals,
-  type RetainedRecord,
-  type Retention,
-  retentionCut,
-} from './retention/max-age-and-size-limits.js';
+export type { Retention } from './retention/max-age-and-size-limits.js';
 export { RetentionPass, type RetentionStep } from './retention/retention-pass.js';
 export { keylessTo, olderTo } from './retention/rule-expiry.js';
 export { reachedBy, type SlicedPartition, sizeCuts } from './retention/rule-size-limit.js';

@@ -13,13 +13,9 @@ import { readVersion, VERSION_BYTES, writeVersion } from '../record/version.js';
 import { compareTags } from './listing.js';
 
 /** Offsets of the version and the record hash in an encoded key state. */
-export const CLAIM_VERSION_AT = 2;
-export const CLAIM_TAG_AT = CLAIM_VERSION_AT + VERSION_BYTES;
+const CLAIM_VERSION_AT = 2;
+const CLAIM_TAG_AT = CLAIM_VERSION_AT + VERSION_BYTES;
 export const KEY_CLAIM_BYTES = CLAIM_TAG_AT + TAG_BYTES;
-/** Wire values of the states. */
-export const KEY_ABSENT = 0;
-export const KEY_UNKNOWN = 1;
-export const KEY_HELD = 2;
 
 export interface KeyHolding extends KeyClaim {
   readonly tag: Uint8Array;
@@ -27,6 +23,7 @@ export interface KeyHolding extends KeyClaim {
 
 export type KeyState = KeyHolding | 'absent' | 'unknown' | 'no vote';
 
+/** A state's index is its wire value. */
 const STATES = ['absent', 'unknown', 'held', 'no vote'] as const;
 
 export function packKeyStates(states: readonly KeyState[]): Uint8Array {

@@ -16,7 +16,7 @@ export { Coordinator } from './coordinator.js';
 export type { KeyQuery, KeyReadPorts, KeyRequest, KeyResponses } from './key-reads/key-read-ports.js';
 export type { KeyOutcome, KeyReadRequest, ReadRepairMode } from './key-reads/key-read-request.js';
 export { packKeyQueries } from './key-reads/pack-key-queries.js';
-export { mergeListings, type RangeReadResponse } from './range-reads/merge-listings.js';
+export { mergeListings } from './range-reads/merge-listings.js';
 export type {
   FramesResponse,
   RangeDigest,
@@ -24,19 +24,10 @@ export type {
   RangeRequest,
   RangeResponse,
 } from './range-reads/range-messages.js';
-export { RangeReadCoordinator, type RangeReadRequest } from './range-reads/range-read-coordinator.js';
+export { RangeReadCoordinator } from './range-reads/range-read-coordinator.js';
 export type { RangeQuery, RangeReadPorts } from './range-reads/range-read-ports.js';
 export type { RangeReadResult } from './range-reads/range-read-state.js';
-export type { RangeOutcome } from './range-reads/range-task.js';
-export {
-  digestsOf,
-  framesOf,
-  PAGE_BYTES_MAX,
-  pagesOf,
-  type RangeStore,
-  serveRangeRequest,
-} from './range-reads/serve-range-request.js';
-export { doubtfulKeys, withoutSuperseded } from './range-reads/superseded.js';
+export { framesOf, PAGE_BYTES_MAX, pagesOf, serveRangeRequest } from './range-reads/serve-range-request.js';
 export { exclusionFor, type ReplicaPorts } from './replica-selection.js';
 export { jointSet, type ReplicaSet } from './replica-set.js';
 export {
@@ -49,11 +40,10 @@ export {
   mayHaveStored,
   requestedDelayMs,
 } from './writes/append-retry-rule.js';
-export { type HeadsRequest, NO_VOTE } from './writes/counter-round.js';
+export { NO_VOTE } from './writes/counter-round.js';
 export { headInRefusal } from './writes/head-limit.js';
 export type { WritePorts } from './writes/write-ports.js';
-export type { WriteRequest } from './writes/write-queue.js';
-export { type ReplicaResponse, WriteQuorum, type WriteVerdict } from './writes/write-quorum.js';
+export { WriteQuorum } from './writes/write-quorum.js';
 export {
   refusedWrite,
   WRITE_ORDERS,

@@ -1,7 +1,6 @@
 /** `@mendlog/core/repair`: hints, anti-entropy and the recovery of a replica. */
 export {
   Exchange,
-  type ExchangedPartition,
   type ExchangeOutcome,
   type ExchangeStep,
   type MovedPartition,
@@ -24,14 +23,12 @@ export {
   missingByRows,
   type ProgressReport,
 } from './anti-entropy/job-meter.js';
-export { JOB_PRIORITIES, newJob, nextJobs } from './anti-entropy/job-order.js';
+export { newJob, nextJobs } from './anti-entropy/job-order.js';
 export {
   isJobDue,
-  JOB_POLICY,
   JOB_REASONS,
   JOB_STATUSES,
   type Job,
-  type JobFindings,
   type JobProgress,
   type JobReason,
   type JobStatus,
@@ -64,14 +61,7 @@ export {
   replicaSummary,
 } from './anti-entropy/partition-snapshots.js';
 export { type ItemsResponse, missingItems, serveItems, unreadItems } from './anti-entropy/serve-items.js';
-export {
-  type HeldRecords,
-  type HeldRequest,
-  heldRecords,
-  type SymbolsRequest,
-  type SymbolsResponse,
-  serveSymbols,
-} from './anti-entropy/serve-symbols.js';
+export { heldRecords, type SymbolsResponse, serveSymbols } from './anti-entropy/serve-symbols.js';
 export {
   AntiEntropySession,
   type ReplicaSummary,
@@ -85,7 +75,6 @@ export { SettledHeads } from './anti-entropy/settled-heads.js';
 export {
   type PurgeDigest,
   type PurgeOutcome,
-  type PurgeState,
   type PurgeStep,
   TombstonePurge,
 } from './anti-entropy/tombstone-purge.js';
@@ -95,9 +84,7 @@ export {
   VERIFIED_MAX,
 } from './anti-entropy/unverified-partitions.js';
 export {
-  decideHint,
   HINT_POLICY_DEFAULT,
-  type HintDecision,
   type HintPolicy,
   type HintState,
   hintAfterFailure,
@@ -135,7 +122,6 @@ export { rangesOfBlocks, recordsIn, unacknowledged, withCorruption } from './los
 export { judgeMissingWrites, type RecoveredStore, withoutComplete } from './loss/judge-missing-writes.js';
 export { isSharedLoss, withPeerLosses } from './loss/loss-copies.js';
 export {
-  type HeldPartition,
   isOpenLoss,
   LOSS_CAUSES,
   LOSS_ENTRIES_MAX,
@@ -171,13 +157,7 @@ export {
   UNDONE_MAX,
 } from './recovery/cluster-identity.js';
 export type { HandshakeRequest, HandshakeResponse, VoteNote } from './recovery/recovery-marker.js';
-export {
-  type CompareWork,
-  type MarkerReason,
-  type OpenSession,
-  type RecoveryPorts,
-  RecoveryState,
-} from './recovery/recovery-state.js';
+export { type CompareWork, type MarkerReason, RecoveryState } from './recovery/recovery-state.js';
 export {
   hasPassed,
   RUNS_MAX,

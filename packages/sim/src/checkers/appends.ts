@@ -10,7 +10,7 @@
  *
  * versions.ts checks real-time order across clients, including puts.
  */
-import { compareVersions, formatVersion, type Version } from '@mendlog/core';
+import { compareVersions, formatVersion, groupValues, type Version } from '@mendlog/core';
 import type { History } from '../history/history.js';
 import type { FinalRead, Operation, Trim } from '../history/history-line.js';
 import { type CheckReport, describeOperation, describeValue, ReportBuilder } from './check-report.js';
@@ -41,12 +41,7 @@ function checkFinalRead(
   { appends, trims }: { readonly appends: readonly Operation[]; readonly trims: readonly Trim[] },
 ): void {
   const { partition } = final;
-  const versionsOf = new Map<string, Version[]>();
-  for (const { version, value } of final.records) {
-    const versions = versionsOf.get(value);
-    if (versions === undefined) versionsOf.set(value, [version]);
-    else versions.push(version);
-  }
+  const versionsOf = groupValues(final.records, ({ value, version }) => [value, version]);
   for (const append of appends) {
     const versions = versionsOf.get(append.value ?? '') ?? [];
     versionsOf.delete(append.value ?? '');

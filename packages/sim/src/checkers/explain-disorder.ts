@@ -7,6 +7,7 @@
  * (delta debugging, Zeller and Hildebrandt, IEEE TSE 2002), as long as the rest is still not linearizable, so
  * the result is a counterexample by itself.
  */
+import { groupBy } from '@mendlog/core';
 import type { Operation } from '../history/history-line.js';
 import { orderRegister } from './register-order.js';
 import type { Interval } from './register-units.js';
@@ -90,14 +91,7 @@ function mayBeSeen(removal: Interval, among: readonly Interval[]): boolean {
 
 /** Groups operations by value. A group is kept or removed as a whole. */
 function byValue(intervals: readonly Interval[]): Interval[][] {
-  const parts = new Map<string | null, Interval[]>();
-  for (const interval of intervals) {
-    const { value } = interval.operation;
-    const part = parts.get(value);
-    if (part === undefined) parts.set(value, [interval]);
-    else part.push(interval);
-  }
-  return [...parts.values()];
+  return [...groupBy(intervals, ({ operation }) => operation.value).values()];
 }
 
 /** Removes halves, then quarters, down to single parts, as long as `holds` is true of the rest. */

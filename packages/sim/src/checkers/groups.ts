@@ -1,4 +1,5 @@
 /** Groups operations that are checked together: by key, partition or client. */
+import { groupBy } from '@mendlog/core';
 import type { Operation } from '../history/history-line.js';
 
 /** Groups items by `name`, in order of first occurrence. */
@@ -10,13 +11,7 @@ export function namedGroupsOf<Item>(
   items: readonly Item[],
   name: (item: Item) => string,
 ): [string, [Item, ...Item[]]][] {
-  const groups = new Map<string, [Item, ...Item[]]>();
-  for (const item of items) {
-    const group = groups.get(name(item));
-    if (group === undefined) groups.set(name(item), [item]);
-    else group.push(item);
-  }
-  return [...groups];
+  return [...groupBy(items, name)];
 }
 
 /** Returns `partition/key`, which is unambiguous because partition names cannot contain a slash. */

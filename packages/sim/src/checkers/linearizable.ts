@@ -12,7 +12,7 @@ import { groupsOf, keyName } from './groups.js';
 import { orderRegister } from './register-order.js';
 import { intervalsOf } from './register-units.js';
 
-export interface DisorderViolation extends Violation {
+interface DisorderViolation extends Violation {
   /** A linearization of the longest linearizable prefix. */
   readonly prefix: readonly Operation[];
 }

@@ -27,7 +27,7 @@ export interface ScannedRecord {
 }
 
 /** The state when a scan began, against which it is checked. */
-export interface ScanStart {
+interface ScanStart {
   readonly partition: string;
   readonly tick: number;
   /** The start of the range, or undefined for the whole partition. */

@@ -2,6 +2,7 @@
 import { buffer } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
+import { chunksOf, groupBy } from '@mendlog/core';
 import { sha256Of } from '../backup/chunks.js';
 import type { ObjectStore } from '../stores/object-store.js';
 import { ARCHIVE_SUFFIX, archiveLine } from './archive-format.js';
@@ -22,11 +23,7 @@ export class ArchiveSink implements Sink {
   }
 
   async write(partition: string, records: readonly SinkRecord[], signal: AbortSignal): Promise<number> {
-    const byDay = new Map<number, SinkRecord[]>();
-    for (const record of records) {
-      const day = Math.floor(record.timeMs / DAY_MS);
-      if (byDay.get(day)?.push(record) === undefined) byDay.set(day, [record]);
-    }
+    const byDay = groupBy(records, ({ timeMs }) => Math.floor(timeMs / DAY_MS));
     for (const [day, own] of byDay) {
       const encoding = this.#lastEncoding.then(() => encoded(own));
       this.#lastEncoding = encoding.catch(() => undefined);
@@ -48,9 +45,5 @@ function encoded(records: readonly SinkRecord[]): Promise<Buffer> {
 }
 
 function* piecesOf(records: readonly SinkRecord[]): Generator<string> {
-  for (let at = 0; at < records.length; at += PIECE_RECORDS)
-    yield records
-      .slice(at, at + PIECE_RECORDS)
-      .map(archiveLine)
-      .join('');
+  for (const piece of chunksOf(records, PIECE_RECORDS)) yield piece.map(archiveLine).join('');
 }

@@ -4,6 +4,7 @@
  * them, or a prefix.
  */
 import { basename } from 'node:path';
+import { groupBy } from '@mendlog/core';
 import { Holes } from './holes.js';
 import type { ListedFile } from './list-files.js';
 import { type FileContext, LogFile } from './log-file.js';
@@ -160,11 +161,5 @@ export class Generation {
 }
 
 export function byOrigin(generations: readonly Generation[]): Map<string, Generation[]> {
-  const logs = new Map<string, Generation[]>();
-  for (const generation of generations) {
-    const log = logs.get(generation.origin) ?? [];
-    logs.set(generation.origin, log);
-    log.push(generation);
-  }
-  return logs;
+  return groupBy(generations, ({ origin }) => origin);
 }

@@ -31,7 +31,7 @@ export interface Roster {
  * remaining records are copied.
  */
 export const MOVE_PHASES = ['learning', 'settling', 'joint'] as const;
-export type MovePhase = (typeof MOVE_PHASES)[number];
+type MovePhase = (typeof MOVE_PHASES)[number];
 
 export interface Move {
   readonly phase: MovePhase;

@@ -134,7 +134,7 @@ function pagesOneByOne(store: RangeStore, { partition, ranges }: Ranges): Listed
   return pages;
 }
 
-export function digestsOf(
+function digestsOf(
   store: Pick<RangeStore, 'list'>,
   kernel: DigestKernel,
   { partition, ranges }: Ranges,

@@ -22,7 +22,7 @@
 
 import { assert } from '../../errors/assert.js';
 
-export type WriteVerdict = 'waiting' | 'acknowledged' | 'refused' | 'unknown';
+type WriteVerdict = 'waiting' | 'acknowledged' | 'refused' | 'unknown';
 /** A replica's response to a write. `refused` proves that it stored nothing; after `failed` it may have the write. */
 export type ReplicaResponse = 'pending' | 'acknowledged' | 'refused' | 'failed';
 

@@ -53,7 +53,7 @@ export interface MovedPartition {
   readonly isTransferred: boolean;
 }
 
-export interface ExchangedPartition {
+interface ExchangedPartition {
   readonly missingHere: number;
   readonly missingThere: number;
   readonly recordsCompared: number;

@@ -16,7 +16,6 @@
  * PENDING with `left` = [C] and no attempt used. When C is back, the job runs again and becomes COMPLETED.
  */
 import { backoffMs } from '../../common/backoff.js';
-import type { IndexRange } from '../../digest/layout.js';
 
 export const JOB_STATUSES = ['PENDING', 'RUNNING', 'COMPLETED', 'FAILED', 'CANCELLED'] as const;
 export type JobStatus = (typeof JOB_STATUSES)[number];
@@ -73,12 +72,6 @@ export interface JobProgress {
   readonly recordsRepaired: number;
   readonly bytesSent: number;
   readonly bytesReceived: number;
-}
-
-/** The result of a finished job. */
-export interface JobFindings extends JobProgress {
-  readonly equal: boolean;
-  readonly differences: readonly IndexRange[];
 }
 
 export const JOB_POLICY = { attemptsMax: 3, firstMs: 1000, maxMs: 60_000 } as const;

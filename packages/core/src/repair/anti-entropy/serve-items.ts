@@ -4,6 +4,7 @@
  * the index but cannot be read is corrupt.
  */
 
+import { groupValues } from '../../common/collections.js';
 import { MendlogError } from '../../errors/mendlog-error.js';
 import { LISTING_ENTRY_BYTES } from '../../protocol/listing.js';
 import { hasPrefix, type RecordItem } from '../../protocol/record-items.js';
@@ -65,12 +66,7 @@ function versionsOf(
   partition: string,
   items: readonly RecordItem[],
 ): (Version | undefined)[] {
-  const placesOf = new Map<number, number[]>();
-  for (const [place, { counter }] of items.entries()) {
-    const places = placesOf.get(counter);
-    if (places === undefined) placesOf.set(counter, [place]);
-    else places.push(place);
-  }
+  const placesOf = groupValues(items.entries(), ([place, { counter }]) => [counter, place]);
   const found = new Array<Version | undefined>(items.length).fill(undefined);
   for (const entries of entriesNear(store, partition, placesOf.keys())) {
     const view = new DataView(entries.buffer, entries.byteOffset, entries.byteLength);

@@ -29,7 +29,7 @@ import { MendlogError } from '../../errors/mendlog-error.js';
 /**
  * A replica's fence (it rejects writes up to this counter) and purge watermark (it has removed tombstones up to it).
  */
-export interface PurgeState {
+interface PurgeState {
   readonly fencedTo: number;
   readonly purgedTo: number;
 }

@@ -38,7 +38,7 @@ export interface HintState {
   readonly nextAttemptAtMs: number;
 }
 
-export type HintDecision =
+type HintDecision =
   | { readonly do: 'replay' }
   | { readonly do: 'wait'; readonly untilMs: number }
   | { readonly do: 'end'; readonly as: 'expired' | 'failed' };

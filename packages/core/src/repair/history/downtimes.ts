@@ -2,7 +2,8 @@
  * A downtime is a `node-down` entry that a node records about itself when it starts. It matters only where no peer
  * saw the whole outage, above all when every node was down.
  */
-import { endOf, entriesBy, type HistoryEntry, NEAR_MS, ofKind } from './entries.js';
+import { groupBy } from '../../common/collections.js';
+import { endOf, type HistoryEntry, NEAR_MS, ofKind } from './entries.js';
 
 /** The values of a downtime's `reason`. After a crash, the downtime starts at the node's last sign of life. */
 export const DOWNTIME_REASONS = { stopped: 'stopped', crashed: 'crashed' } as const;
@@ -32,7 +33,7 @@ export function withSharedDowntimes(
   members: readonly string[],
 ): HistoryEntry[] {
   const others = entries.filter((entry) => !isDowntime(entry));
-  const sightings = entriesBy(ofKind(others, 'node-down'), ({ node }) => node);
+  const sightings = groupBy(ofKind(others, 'node-down'), ({ node }) => node);
   const seenAt = ({ node }: HistoryEntry, atMs: number): HistoryEntry[] =>
     (sightings.get(node) ?? []).filter((seen) => seen.startMs <= atMs && atMs <= endOf(seen));
   const unseen = entries.filter(

@@ -2,6 +2,7 @@
  * The entries of the healing history, which shows operators what went wrong and how it was repaired. Each entry is one
  * node's observation of a state, such as a peer being down, or of a burst of similar events, such as read repairs.
  */
+import { groupBy } from '../../common/collections.js';
 
 const STATE_KINDS = [
   'node-down',
@@ -106,7 +107,7 @@ export const follows = (comparison: HistoryEntry, trouble: HistoryEntry): boolea
 
 /** Returns, for each observer and node, the latest entry that needs a comparison and has not been followed by one. */
 export function awaitingProof(entries: readonly HistoryEntry[]): HistoryEntry[] {
-  return [...entriesBy(entries, pairOf).values()].flatMap((ofPair) => {
+  return [...groupBy(entries, pairOf).values()].flatMap((ofPair) => {
     const newestFirst = ofPair.sort((a, b) => endOf(b) - endOf(a));
     const comparisons = ofKind(newestFirst, 'replicas-equal');
     return (
@@ -159,17 +160,4 @@ export function periodsOf(entries: readonly HistoryEntry[]): { startMs: number; 
     else last.durationMs = Math.max(last.durationMs, endOf(entry) - last.startMs);
   }
   return periods;
-}
-
-export function entriesBy(
-  entries: readonly HistoryEntry[],
-  keyOf: (entry: HistoryEntry) => string,
-): Map<string, HistoryEntry[]> {
-  const groups = new Map<string, HistoryEntry[]>();
-  for (const entry of entries) {
-    const group = groups.get(keyOf(entry));
-    if (group === undefined) groups.set(keyOf(entry), [entry]);
-    else group.push(entry);
-  }
-  return groups;
 }

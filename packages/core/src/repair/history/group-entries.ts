@@ -3,10 +3,10 @@
  * equal, or nothing more happens. Pauses, erasures, corruption and an outage of all nodes are incidents of their own.
  */
 
+import { groupBy } from '../../common/collections.js';
 import { isSharedDowntime } from './downtimes.js';
 import {
   endOf,
-  entriesBy,
   follows,
   type HistoryEntry,
   isCorruption,
@@ -106,7 +106,7 @@ class Group {
  */
 export function groupEntries(entries: readonly HistoryEntry[]): HistoryEntry[][] {
   const sorted = entries.toSorted(byStart);
-  const comparisons = entriesBy(ofKind(sorted, 'replicas-equal'), pairOf);
+  const comparisons = groupBy(ofKind(sorted, 'replicas-equal'), pairOf);
   const groups: Group[] = [];
   /** For each subjectOf(), the latest incident, followed by earlier ones whose missed records are not all delivered. */
   const open = new Map<string, Group[]>();

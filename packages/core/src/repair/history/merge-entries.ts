@@ -1,16 +1,8 @@
 /** Combines the entries of several nodes, which hold copies of one another's and may contradict one another. */
 
+import { groupBy } from '../../common/collections.js';
 import { isDowntime } from './downtimes.js';
-import {
-  awaitingProof,
-  endOf,
-  entriesBy,
-  type HistoryEntry,
-  NO_COUNTS,
-  NODE_LEFT,
-  ofKind,
-  shifted,
-} from './entries.js';
+import { awaitingProof, endOf, type HistoryEntry, NO_COUNTS, NODE_LEFT, ofKind, shifted } from './entries.js';
 
 /**
  * Merges the nodes' histories, keeping the newest revision of each entry. `responses` has the entries of each node that
@@ -28,7 +20,7 @@ export function mergeEntries(
     newest.set(entry.id, isRunning ? { ...entry, reason: 'unreachable' } : entry);
   }
   const entries = [...newest.values()].map((entry) => shifted(entry, -aheadMs(entry.observer)));
-  const outages = entriesBy(
+  const outages = groupBy(
     ofKind(entries, 'node-down').filter((entry) => !isDowntime(entry)),
     ({ node }) => node,
   );

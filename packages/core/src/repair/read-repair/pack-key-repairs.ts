@@ -1,4 +1,5 @@
 /** Builds read repairs for replicas that lack records, split to fit the message size limit. */
+import { groupValues } from '../../common/collections.js';
 import { type PackedGroup, packItems } from '../../protocol/packed.js';
 import type { KeyQuery } from '../../quorum/key-reads/key-read-ports.js';
 import type { Winner } from '../../quorum/key-reads/key-winner.js';
@@ -42,13 +43,7 @@ export function keyRepairs<Read extends HasQuery>({
 }
 
 function keyRepair<Read extends HasQuery>(node: string, lacked: readonly Lacked<Read>[]): KeyRepair<Read> {
-  const frames = new Map<string, Uint8Array[]>();
-  for (const { read, frame } of lacked) {
-    const { partition } = read.question;
-    const known = frames.get(partition);
-    if (known === undefined) frames.set(partition, [frame]);
-    else known.push(frame);
-  }
+  const frames = groupValues(lacked, ({ read, frame }) => [read.question.partition, frame]);
   const groups = [...frames].map(([partition, items]) => packItems(partition, items));
   return { node, reads: lacked.map(({ read }) => read), groups };
 }

@@ -64,7 +64,7 @@ export interface CompareWork {
 }
 
 /** A partition that needs a session with each of these peers. */
-export interface OpenSession {
+interface OpenSession {
   readonly partition: string;
   readonly nodes: readonly string[];
 }

@@ -6,7 +6,7 @@
  * one that has replaced it. Replicas that stay do so too, since a write may be only on a bare majority that is leaving.
  */
 
-import { type ArrivalCursor, type CompleteStore, decodePacked, MendlogError } from '@mendlog/core';
+import { type ArrivalCursor, type CompleteStore, chunksOf, decodePacked, MendlogError } from '@mendlog/core';
 import { idsOf, type Move } from '@mendlog/core/cluster';
 import { replicaSummary, summariesAreEqual } from '@mendlog/core/repair';
 import type { MembershipView } from '../../peers/membership-view.js';
@@ -125,8 +125,7 @@ export class MoveCopier {
       wanted.push(partition);
       if (!summariesAreEqual(replicaSummary(store, partition), there)) differing.push(partition);
     }
-    for (let at = 0; at < differing.length; at += BATCH_PARTITIONS) {
-      const batch = differing.slice(at, at + BATCH_PARTITIONS);
+    for (const batch of chunksOf(differing, BATCH_PARTITIONS)) {
       const exchanged = await this.#comparisons.exchange(source, batch);
       for (const partition of exchanged?.left ?? batch) await this.#copyPartition(source, partition, isFinal);
     }
@@ -173,8 +172,7 @@ export class MoveCopier {
     const trimmed = partitions
       .map((partition) => ({ partition, counter: store.trimmedTo(partition) }))
       .filter(({ counter }) => counter > 0);
-    for (let at = 0; at < trimmed.length; at += BATCH_PARTITIONS) {
-      const trims = trimmed.slice(at, at + BATCH_PARTITIONS);
+    for (const trims of chunksOf(trimmed, BATCH_PARTITIONS)) {
       const { keys } = await this.#pacer.connectionTo(source).call.peer.trimmedKeys.mutate({ trims });
       await Promise.all(keys.map(({ partition, key }) => store.handover.forgetKeys(partition, key)));
     }

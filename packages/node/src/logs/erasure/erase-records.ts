@@ -10,6 +10,7 @@
 
 import {
   type CompleteStore,
+  chunksOf,
   compareVersions,
   decodePacked,
   draftOf,
@@ -36,7 +37,6 @@ import type { RequestCaller } from '../../protocol/request-caller.js';
 import type { NodeCoordinator } from '../../quorum/node-coordinator.js';
 import type { PartitionSurvey } from '../../quorum/partition-survey.js';
 import type { HealingRecorder } from '../../repair/history/healing-recorder.js';
-import { chunksOf } from '../../repair/proof/replica-readers.js';
 import type { ReplicaRecovery } from '../../repair/recovery/replica-recovery.js';
 
 interface ErasingParts {

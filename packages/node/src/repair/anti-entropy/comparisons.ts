@@ -3,7 +3,7 @@
  * Peers of an earlier release do not support exchanges.
  */
 
-import { type DigestKernel, LIMITS, rowCount, type Store, toMendlogError } from '@mendlog/core';
+import { chunksOf, type DigestKernel, LIMITS, rowCount, type Store, toMendlogError } from '@mendlog/core';
 import {
   EMPTY_REPLICA,
   type ExchangeOutcome,
@@ -188,8 +188,7 @@ export class Comparisons {
     if (!peers.features.has(peerId, 'exchanges')) return differing;
     const { summaries } = bulkCalls(peers.connectionTo(peerId).call.peer);
     const left: string[] = [];
-    for (let at = 0; at < differing.length; at += LIMITS.batchGroupsMax) {
-      const partitions = differing.slice(at, at + LIMITS.batchGroupsMax);
+    for (const partitions of chunksOf(differing, LIMITS.batchGroupsMax)) {
       const brought = new Set((await summaries.query({ partitions, from: peers.self })).brought);
       left.push(...partitions.filter((partition) => !brought.has(partition)));
     }

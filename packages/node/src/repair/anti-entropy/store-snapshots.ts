@@ -1,4 +1,4 @@
-import { frameVersion, itemsOf, type PackedGroup, type Store } from '@mendlog/core';
+import { frameVersion, groupValues, itemsOf, type PackedGroup, type Store } from '@mendlog/core';
 import { missingVersions, type PartitionSnapshot } from '@mendlog/core/repair';
 import type { Intake } from '../transfer/intake.js';
 
@@ -18,13 +18,8 @@ export async function storeSnapshots(
       Array.from(itemsOf(records), (frame) => frameVersion(frame)),
     ),
   }));
-  const byMark = new Map<number, PackedGroup[]>();
-  for (const { records, side } of snapshots) {
-    if (records.ends.length === 0) continue;
-    const alike = byMark.get(side.purgedTo);
-    if (alike === undefined) byMark.set(side.purgedTo, [records]);
-    else alike.push(records);
-  }
+  const withRecords = snapshots.filter(({ records }) => records.ends.length > 0);
+  const byMark = groupValues(withRecords, ({ records, side }) => [side.purgedTo, records]);
   const refused = new Set<string>();
   const take = async (groups: readonly PackedGroup[], purgedTo: number): Promise<void> => {
     try {

@@ -5,7 +5,7 @@
  * The joined hint replaces the first of its parts, and is flushed before the others are deleted. A crash between the
  * two steps leaves some versions in two hints, and the target ignores their second delivery.
  */
-import { LIMITS, type Store, type StoredHintBatch } from '@mendlog/core';
+import { groupValues, LIMITS, type Store, type StoredHintBatch } from '@mendlog/core';
 import { type HintPolicy, hintedRecords, hintedVersions } from '@mendlog/core/repair';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { HintCounts } from './hint-counts.js';
@@ -93,11 +93,7 @@ export class HintJoiner {
 }
 
 function joinedGroups(hints: readonly StoredHintBatch[]): StoredHintBatch['groups'] {
-  const byPartition = new Map<string, Uint8Array[]>();
-  for (const { partition, versions } of hints.flatMap(({ groups }) => groups)) {
-    const lists = byPartition.get(partition) ?? [];
-    byPartition.set(partition, lists);
-    lists.push(versions);
-  }
+  const groups = hints.flatMap((hint) => hint.groups);
+  const byPartition = groupValues(groups, ({ partition, versions }) => [partition, versions]);
   return Array.from(byPartition, ([partition, lists]) => ({ partition, versions: Buffer.concat(lists) }));
 }

@@ -8,7 +8,7 @@
  * gap twice, when its record arrives and when that is replaced, so confirming a difference takes at least three
  * comparisons.
  */
-import { forEachConcurrently, LIMITS, rangeOfCounters, type VersionRange } from '@mendlog/core';
+import { chunksOf, forEachConcurrently, LIMITS, rangeOfCounters, type VersionRange } from '@mendlog/core';
 import {
   type CompleteListing,
   countersOfGaps,
@@ -20,7 +20,7 @@ import {
 } from '@mendlog/core/repair';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { PartitionCheck } from './partition-check.js';
-import { chunksOf, type ReplicaReaders } from './replica-readers.js';
+import type { ReplicaReaders } from './replica-readers.js';
 
 export interface Effort {
   /** The pauses between comparisons. A write that takes longer than their sum counts as missing. */

@@ -2,6 +2,7 @@
 import {
   ALL_COUNTERS,
   childRanges,
+  chunksOf,
   DIGEST_LAYOUT,
   type IndexRange,
   isSameRow,
@@ -13,7 +14,7 @@ import {
   unpackIndexedRows,
 } from '@mendlog/core';
 import { type Gap, type ReplicaSummary, recordsInGaps, summariesAreEqual } from '@mendlog/core/repair';
-import { chunksOf, type ReplicaReaders } from './replica-readers.js';
+import type { ReplicaReaders } from './replica-readers.js';
 
 const EMPTY_ROW = new Uint8Array(ROW_BYTES);
 /**

@@ -3,7 +3,7 @@
  * was last verified and scrubbed (proof-ledger.ts). Earlier releases have no ledger.
  */
 
-import { type CompleteStore, LIMITS, rowCount } from '@mendlog/core';
+import { type CompleteStore, chunksOf, LIMITS, rowCount } from '@mendlog/core';
 import type { Caller } from '@mendlog/core/quorum';
 import type { Clocks } from '../../peers/clocks.js';
 import type { DiskMonitor } from '../../peers/disk-monitor.js';
@@ -14,7 +14,7 @@ import { LOCAL_CALLER } from '../../protocol/request-caller.js';
 import type { DivergenceDetector } from '../anti-entropy/divergence-detector.js';
 import type { LossRecorder } from '../loss/loss-recorder.js';
 import { type ProofLedger, pastOrNever } from './proof-ledger.js';
-import { chunksOf, type ReaderParts, ReplicaReaders } from './replica-readers.js';
+import { type ReaderParts, ReplicaReaders } from './replica-readers.js';
 
 export interface ProofExchangeParts extends ReaderParts {
   readonly clocks: Clocks;

@@ -4,6 +4,7 @@
  */
 
 import {
+  chunksOf,
   decodeItems,
   encodeItems,
   type IndexRange,
@@ -43,10 +44,6 @@ interface ListedRange {
 const BULK = { lane: 'bulk' } as const;
 const FRAMES_BYTES_MAX = 64 * 1024;
 const LISTING_PAGES_MAX = 256;
-
-export function* chunksOf<Item>(items: readonly Item[], size: number): Generator<Item[]> {
-  for (let at = 0; at < items.length; at += size) yield items.slice(at, at + size);
-}
 
 export class ReplicaReaders {
   readonly failed = new Map<string, ReplicaProblem>();

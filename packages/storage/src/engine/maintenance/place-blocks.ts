@@ -1,5 +1,6 @@
 /** Divides the blocks of a checkpoint among files. */
 
+import { groupBy } from '@mendlog/core';
 import type { Block } from '../blocks/block.js';
 import { type EncodedBlock, storedBytesOf } from '../encoding/block-encoding.js';
 import type { Partition } from '../index/partition.js';
@@ -19,12 +20,7 @@ export function placeBlocks(
   blocks: readonly EncodedPending[],
   { checkpointBytes }: EngineSettings,
 ): EncodedPending[][] {
-  const byPartition = new Map<Partition, EncodedPending[]>();
-  for (const one of blocks) {
-    const own = byPartition.get(one.partition) ?? [];
-    byPartition.set(one.partition, own);
-    own.push(one);
-  }
+  const byPartition = groupBy(blocks, ({ partition }) => partition);
   const bytesOf = (own: readonly EncodedPending[]): number =>
     own.reduce((sum, { format }) => sum + storedBytesOf(format), 0);
   const isLarge = (own: readonly EncodedPending[]): boolean =>

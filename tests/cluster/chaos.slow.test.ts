@@ -1,8 +1,7 @@
 // The chaos command as a process: one fault of each kind, a history that anyone can check, and nothing left behind.
 import { readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { type Command, startCommand } from '@mendlog/test-support/command';
-import { eventually } from '@mendlog/test-support/eventually';
+import { type Command, startCommand, untilPrinted } from '@mendlog/test-support/command';
 import { processesWith } from '@mendlog/test-support/processes';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { describe, expect, test } from 'vitest';
@@ -108,11 +107,7 @@ describe('chaos', () => {
     async (signal) => {
       using folder = temporaryFolder();
       await using command = chaos(['--seconds', '60', '--seed', '7'], folder.path);
-      await eventually(
-        'a fault',
-        () => command.stdout,
-        (said) => said.includes(' kill '),
-      );
+      await untilPrinted(command, ' kill ', 'stdout');
       command.killGroup(signal);
       const { status, stderr } = await command.ended;
       expect({ status, stderr }).toEqual({ status: signal === 'SIGINT' ? 130 : 143, stderr: '' });

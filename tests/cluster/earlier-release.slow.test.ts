@@ -5,6 +5,7 @@ import { resolve } from 'node:path';
 import { createClient } from '@mendlog/client';
 import { createGateway, createNode } from '@mendlog/node';
 import { readMeta } from '@mendlog/storage';
+import { allValues } from '@mendlog/test-support/collect';
 import { runMendlog } from '@mendlog/test-support/command';
 import { copyAsCrashed } from '@mendlog/test-support/crash-image';
 import { soon } from '@mendlog/test-support/eventually';
@@ -231,8 +232,7 @@ test('earlier release: opens a downgraded data directory, even one left by a cra
     await using node = await release.createNode({ id: 'n1', dataDir, listen: '127.0.0.1:0' });
     await using client = createClient({ nodes: [node.url] });
     const log = client.partition('log');
-    const values: unknown[] = [];
-    for await (const { value } of log.scan()) values.push(value);
+    const values = await allValues(log.scan());
     for (let i = 0; i < 2; i++) await log.append(values.push(values.length + 1));
     beforeClosing();
     return values;

@@ -2,7 +2,7 @@
 import { createClient, type Partition } from '@mendlog/client';
 import { poolOf } from '@mendlog/client/internal';
 import { LIMITS } from '@mendlog/core';
-import { all } from '@mendlog/test-support/client-api';
+import { all } from '@mendlog/test-support/collect';
 import { eventually } from '@mendlog/test-support/eventually';
 import { FirewalledCluster, NODE_IDS, startForward } from '@mendlog/test-support/firewalled-cluster';
 import { freeBasePort } from '@mendlog/test-support/ports';

@@ -2,6 +2,7 @@
 import { createClient } from '@mendlog/client';
 import { preferenceList } from '@mendlog/core';
 import type { HintStats } from '@mendlog/node';
+import { allValues } from '@mendlog/test-support/collect';
 import { NODE_IDS, Nodes } from '@mendlog/test-support/nodes';
 import { freeBasePort } from '@mendlog/test-support/ports';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
@@ -55,8 +56,7 @@ test(
     await lines.put('key', 'not asked of node3');
     expect(await lines.get('key')).toMatchObject({ value: 'not asked of node3' });
     nodes.signal('node3', 'SIGCONT');
-    const values: unknown[] = [];
-    for await (const { value } of lines.scan()) values.push(value);
+    const values = await allValues(lines.scan());
     expect(values).toEqual(['before', 'not answered by node3', 'not asked of node3']);
   },
   TIMEOUT_MS,

@@ -4,7 +4,7 @@ import { appendFileSync } from 'node:fs';
 import { connect, createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { createNode } from '@mendlog/node';
-import { mendlog } from '@mendlog/test-support/command';
+import { mendlog, untilPrinted } from '@mendlog/test-support/command';
 import { eventually } from '@mendlog/test-support/eventually';
 import { freeBasePort } from '@mendlog/test-support/ports';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
@@ -52,11 +52,7 @@ test('commands: the second address is used when the first fails, although it was
   const nodes = await EveryNode.of(running, signal);
   const passes = async (line: string): Promise<void> => {
     appendFileSync(join(folder.path, 'app.log'), `${line}\n`);
-    await eventually(
-      line,
-      () => tail.stdout + tail.stderr,
-      (text) => text.includes(line),
-    );
+    await untilPrinted(tail, line);
     await eventually(
       'a query',
       () => running.client.query('app', line),

@@ -1,7 +1,7 @@
 // `mendlog alert` as a process, with real nodes and a local webhook.
 import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { mendlog, runMendlog } from '@mendlog/test-support/command';
+import { mendlog, runMendlog, untilPrinted } from '@mendlog/test-support/command';
 import { eventually } from '@mendlog/test-support/eventually';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { startWebhook } from '@mendlog/test-support/webhook';
@@ -22,11 +22,7 @@ test(
     await using alert = mendlog([...args, '--webhook', webhook.url], {
       env: { MENDLOG_CLUSTER: cluster.urls[0] },
     });
-    await eventually(
-      'the first check',
-      () => alert.stdout,
-      (text) => text.includes('ok: 0 matches'),
-    );
+    await untilPrinted(alert, 'ok: 0 matches', 'stdout');
 
     await cluster.kill('node1');
     await api.appendMany(Array.from({ length: 7 }, (_, n) => ({ level: 50, msg: `declined ${n}` })));
@@ -114,11 +110,7 @@ test(
     await log('api', -600_000);
     await webhook.until(2);
     await log('api', -600_000);
-    await eventually(
-      'the rest of the run',
-      () => alert.stderr,
-      (text) => text.includes('3 more'),
-    );
+    await untilPrinted(alert, '3 more', 'stderr');
     alert.kill('SIGTERM');
     await alert.ended;
 
@@ -228,11 +220,7 @@ test(
       ['alert', 'tills', '_level:error', '--over', '1m', '--every', '100ms', '--webhook', webhook.url],
       { env: { MENDLOG_CLUSTER: cluster.urls[0] } },
     );
-    await eventually(
-      'the first check',
-      () => alert.stdout,
-      (text) => text.includes('ok: 0 matches'),
-    );
+    await untilPrinted(alert, 'ok: 0 matches', 'stdout');
 
     const tills = cluster.client.partition('tills');
     await tills.appendMany([`1;${Date.now()};opened`, `9;${Date.now() - 300_000};jammed`]);

@@ -5,7 +5,14 @@ import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { expectOneSentence } from '@mendlog/test-support/account';
-import { type Ending, MAIN, mendlog, runMendlog, startCommand } from '@mendlog/test-support/command';
+import {
+  type Ending,
+  MAIN,
+  mendlog,
+  runMendlog,
+  startCommand,
+  untilPrinted,
+} from '@mendlog/test-support/command';
 import { eventually } from '@mendlog/test-support/eventually';
 import { type TemporaryFolder, temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -98,11 +105,7 @@ describe('backup', () => {
       expect(restored.stdout).toMatch(/^restored is a data folder of node1, from the backup of node1 /);
       const args = ['--data', at('restored'), '--listen', '127.0.0.1:0'];
       await using node = mendlog(['serve', '--id', 'node1', ...args]);
-      await eventually(
-        'the node to listen',
-        () => node.stdout + node.stderr,
-        (said) => said.includes(' listens on '),
-      );
+      await untilPrinted(node, ' listens on ');
       const url = /http:\S+/.exec(node.stdout)?.[0] ?? '';
       const answer = await (await fetch(`${url}/api/read/events/30000`)).text();
       expect(answer).toContain('record 30000 record 30000');
@@ -164,11 +167,7 @@ describe('backup', () => {
 
   test('backup: the data directory of a running node is not touched (backup, export, import)', async () => {
     await using node = mendlog(['serve', '--id', 'node1', '--data', at('data'), '--listen', '127.0.0.1:0']);
-    await eventually(
-      'the node to listen',
-      () => node.stdout + node.stderr,
-      (said) => said.includes(' listens on '),
-    );
+    await untilPrinted(node, ' listens on ');
     const host = hostname();
     const sentence = `the data directory data is in use by process ${node.pid} on ${host} (node node1); stop it first`;
     for (const command of [
@@ -463,11 +462,7 @@ async function makeEmpty(name: string, nodeId: string, env: Record<string, strin
   await using node = mendlog(['serve', '--id', nodeId, '--data', at(name), '--listen', '127.0.0.1:0'], {
     env,
   });
-  await eventually(
-    'the node to listen',
-    () => node.stdout + node.stderr,
-    (said) => said.includes(' listens on '),
-  );
+  await untilPrinted(node, ' listens on ');
   node.kill('SIGTERM');
   await node.ended;
 }

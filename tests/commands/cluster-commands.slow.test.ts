@@ -3,7 +3,8 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Client, createClient } from '@mendlog/client';
 import { expectOneSentence } from '@mendlog/test-support/account';
-import { type Command, type Ending, MAIN, runMendlog, startCommand } from '@mendlog/test-support/command';
+import { allValues } from '@mendlog/test-support/collect';
+import { MAIN, runBash, runMendlog, startBash, startCommand } from '@mendlog/test-support/command';
 import { eventually } from '@mendlog/test-support/eventually';
 import { NODE_IDS, Nodes } from '@mendlog/test-support/nodes';
 import { freeBasePort } from '@mendlog/test-support/ports';
@@ -29,21 +30,11 @@ afterAll(async () => {
   folder[Symbol.dispose]();
 });
 
-/** A script in which `mendlog` is the command; it fails where any part of a pipeline does. */
-function startScript(script: string): Command {
-  const begin = `set -euo pipefail; mendlog() { '${process.execPath}' '${MAIN}' "$@"; }`;
-  return startCommand('bash', ['-c', `${begin}\n${script}`], { env, cwd: folder.path });
-}
-
-async function runScript(script: string): Promise<Ending> {
-  await using command = startScript(script);
-  return await command.ended;
-}
+const startScript = (script: string) => startBash(script, { env, cwd: folder.path });
+const runScript = (script: string) => runBash(script, { env, cwd: folder.path });
 
 async function valuesOf(partition: string): Promise<unknown[]> {
-  const values: unknown[] = [];
-  for await (const { value } of client.partition(partition).scan()) values.push(value);
-  return values;
+  return await allValues(client.partition(partition).scan());
 }
 
 describe('shells', () => {

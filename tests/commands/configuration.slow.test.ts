@@ -2,8 +2,7 @@
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expectNothingRuns, expectOneSentence } from '@mendlog/test-support/account';
-import { type CommandOptions, mendlog, runMendlog } from '@mendlog/test-support/command';
-import { eventually } from '@mendlog/test-support/eventually';
+import { type CommandOptions, mendlog, runMendlog, untilPrinted } from '@mendlog/test-support/command';
 import { awkwardLog } from '@mendlog/test-support/logs';
 import { freeBasePort } from '@mendlog/test-support/ports';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
@@ -23,11 +22,7 @@ async function merkleHealth(url: string): Promise<MerkleHealth['nodes']> {
 /** The Merkle trees' shape in a node that was started like this. */
 async function shapeOf(url: string, args: readonly string[], options: CommandOptions) {
   await using node = mendlog(['serve', ...args], options);
-  await eventually(
-    'the node to listen',
-    () => node.stdout + node.stderr,
-    (said) => said.includes('listens on'),
-  );
+  await untilPrinted(node, 'listens on');
   return (await merkleHealth(url)).map(({ node: id, depth, segmentSize }) => ({ id, depth, segmentSize }))[0];
 }
 
@@ -101,11 +96,7 @@ describe('configuration', () => {
       const content = { ports: { base: basePort }, dataDir: 'kept', merkle: { depth: 6 } };
       writeFileSync(join(cwd, 'mendlog.json'), JSON.stringify(content));
       await using demo = mendlog(['demo', '--input', awkwardLog(cwd, 'made.log')], { cwd });
-      await eventually(
-        'the demo to serve on',
-        () => demo.stdout + demo.stderr,
-        (said) => said.includes('keeps serving until Ctrl-C'),
-      );
+      await untilPrinted(demo, 'keeps serving until Ctrl-C');
       const nodes = await merkleHealth(`http://127.0.0.1:${basePort}`);
       const depths = nodes.map(({ node, depth }) => [node, depth]);
       expect(Object.fromEntries(depths)).toEqual({ node1: 6, node2: 6, node3: 6 });

@@ -1,6 +1,6 @@
 // The console's demo actions, called as its buttons call them. Each sequence must be healed by its own mechanism.
 import type { DemoAction, HealingHistory } from '@mendlog/node';
-import { type Command, mendlog } from '@mendlog/test-support/command';
+import { type Command, mendlog, untilPrinted } from '@mendlog/test-support/command';
 import { eventually } from '@mendlog/test-support/eventually';
 import { awkwardLog } from '@mendlog/test-support/logs';
 import { freeBasePort } from '@mendlog/test-support/ports';
@@ -26,11 +26,7 @@ async function call(port: number, path: string, input?: object) {
 }
 
 async function untilServing(command: Command): Promise<void> {
-  await eventually(
-    'the cluster to serve',
-    () => command.stdout + command.stderr,
-    (said) => said.includes('Ctrl-C'),
-  );
+  await untilPrinted(command, 'Ctrl-C');
 }
 
 async function expectNoActions(port: number): Promise<void> {

@@ -2,7 +2,7 @@
 import { readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expectNothingRuns } from '@mendlog/test-support/account';
-import { type Command, MAIN, mendlog, startCommand } from '@mendlog/test-support/command';
+import { MAIN, mendlog, startCommand, untilPrinted } from '@mendlog/test-support/command';
 import { eventually } from '@mendlog/test-support/eventually';
 import { awkwardLog } from '@mendlog/test-support/logs';
 import { areFree, freeBasePort } from '@mendlog/test-support/ports';
@@ -21,14 +21,6 @@ const MOMENTS = {
   'still serving': 'keeps serving until Ctrl-C',
 };
 
-async function untilSaid(command: Command, text: string): Promise<void> {
-  await eventually(
-    `"${text}"`,
-    () => command.stdout + command.stderr,
-    (said) => said.includes(text),
-  );
-}
-
 describe('shutdown', () => {
   test.each(Object.entries(MOMENTS))(
     'shutdown: Ctrl-C stops all processes and cleans up (moment=%s)',
@@ -38,7 +30,7 @@ describe('shutdown', () => {
       const basePort = await freeBasePort();
       const args = ['demo', '--base-port', String(basePort), '--input', awkwardLog(folder.path, 'made.log')];
       await using command = mendlog(args, { env: { TMPDIR: temporary.path } });
-      await untilSaid(command, said);
+      await untilPrinted(command, said);
       command.killGroup('SIGINT');
       const { status, signal, stderr } = await command.ended;
       expect({ status, signal, stderr }).toEqual({ status: 130, signal: null, stderr: '' });
@@ -56,7 +48,7 @@ describe('shutdown', () => {
       const basePort = await freeBasePort();
       const args = ['demo', '--base-port', String(basePort), '--input', awkwardLog(folder.path, 'made.log')];
       await using command = mendlog(args, { env: { TMPDIR: temporary.path } });
-      await untilSaid(command, MOMENTS.writing);
+      await untilPrinted(command, MOMENTS.writing);
       for (let i = 0; i < 3; i++) command.killGroup('SIGINT');
       const { status, stderr } = await command.ended;
       expect({ status, stderr }).toEqual({ status: 130, stderr: '' });
@@ -81,7 +73,7 @@ describe('shutdown', () => {
         cwd: resolve(import.meta.dirname, '../..'),
         env: { TMPDIR: temporary.path },
       });
-      await untilSaid(command, said);
+      await untilPrinted(command, said);
       command.killGroup('SIGINT');
       const { status, signal, stderr } = await command.ended;
       // npm ends as the script's shell does: with the demo's status, or by SIGINT, which a terminal also shows as 130.
@@ -100,7 +92,7 @@ describe('shutdown', () => {
       const basePort = await freeBasePort();
       const args = ['demo', '--base-port', String(basePort), '--input', awkwardLog(folder.path, 'made.log')];
       await using command = mendlog(args, { env: { TMPDIR: temporary.path } });
-      await untilSaid(command, MOMENTS['node3 dead']);
+      await untilPrinted(command, MOMENTS['node3 dead']);
       command.kill(signal);
       const { status, stderr } = await command.ended;
       expect({ status, stderr }).toEqual({ status: signal === 'SIGTERM' ? 143 : 129, stderr: '' });
@@ -119,7 +111,7 @@ describe('shutdown', () => {
       const input = awkwardLog(folder.path, 'made.log');
       const args = ['demo', '--base-port', String(basePort), '--input', input, '--data', data];
       await using command = mendlog(args);
-      await untilSaid(command, said);
+      await untilPrinted(command, said);
       command.kill('SIGKILL');
       await command.ended;
       await eventually(
@@ -144,7 +136,7 @@ describe('shutdown', () => {
       await using node = mendlog(['serve', '--id', 'node1', '--data', join(folder.path, 'data'), ...listen]);
       await using gateway = mendlog(['gateway', '--listen', `127.0.0.1:${basePort}`, '--peer', peer]);
       for (const command of [node, gateway]) {
-        await untilSaid(command, ' listens on ');
+        await untilPrinted(command, ' listens on ');
         command.killGroup(signal);
         expect(await command.ended).toMatchObject({ status: 0, signal: null });
       }

@@ -1,17 +1,12 @@
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { MAIN, startCommand } from '@mendlog/test-support/command';
+import { MAIN, runBash } from '@mendlog/test-support/command';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { expect, test } from 'vitest';
 
-async function run(cluster: TestCluster, script = '', cwd = cluster.dataDirOf('.')) {
-  const begin = `set -euo pipefail; mendlog() { '${process.execPath}' '${MAIN}' "$@"; }`;
-  await using command = startCommand('bash', ['-c', `${begin}\n${script}`], {
-    cwd,
-    env: { MENDLOG_CLUSTER: cluster.urlOf('n1') },
-  });
-  return await command.ended;
+function run(cluster: TestCluster, script = '', cwd = cluster.dataDirOf('.')) {
+  return runBash(script, { cwd, env: { MENDLOG_CLUSTER: cluster.urlOf('n1') } });
 }
 
 test('erase: the samples of docs/erase.md run', async () => {

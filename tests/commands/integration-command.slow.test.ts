@@ -1,8 +1,7 @@
 // `mendlog integration-test` itself: it passes, it notices what goes wrong, and it leaves nothing behind.
 import { readdirSync } from 'node:fs';
 import { expectNothingRuns } from '@mendlog/test-support/account';
-import { type Command, mendlog } from '@mendlog/test-support/command';
-import { eventually } from '@mendlog/test-support/eventually';
+import { type Command, mendlog, untilPrinted } from '@mendlog/test-support/command';
 import { pidsWith } from '@mendlog/test-support/processes';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { describe, expect, test } from 'vitest';
@@ -12,11 +11,7 @@ const STEPS = 12;
 
 /** Waits for a line of the test, and returns the base port of its cluster. */
 async function untilSaid(command: Command, text: string): Promise<number> {
-  const said = await eventually(
-    `"${text}"`,
-    () => command.stdout + command.stderr,
-    (all) => all.includes(text),
-  );
+  const said = await untilPrinted(command, text);
   return Number(/gateway http:\/\/127\.0\.0\.1:([0-9]+)/.exec(said)?.[1]);
 }
 

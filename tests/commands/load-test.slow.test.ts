@@ -1,7 +1,7 @@
 // The load test against real nodes: what it counts is what they hold, and it ends well however the run ends.
 import { resolve } from 'node:path';
 import { expectOneSentence } from '@mendlog/test-support/account';
-import { type Ending, mendlog, runMendlog, startCommand } from '@mendlog/test-support/command';
+import { type Ending, mendlog, runMendlog, startCommand, untilPrinted } from '@mendlog/test-support/command';
 import { eventually } from '@mendlog/test-support/eventually';
 import { Nodes } from '@mendlog/test-support/nodes';
 import { freeBasePort } from '@mendlog/test-support/ports';
@@ -100,11 +100,7 @@ describe('load test', () => {
       await using nodes = new Nodes(folder.path, basePort);
       await nodes.start();
       await using command = mendlog(['load-test', '--base-port', String(basePort), '--json']);
-      await eventually(
-        'the first live line',
-        () => command.stdout + command.stderr,
-        (said) => said.includes(' writes/s, '),
-      );
+      await untilPrinted(command, ' writes/s, ');
       command.killGroup('SIGINT');
       const ending = await command.ended;
       expect({ status: ending.status, stderr: ending.stderr }).toEqual({ status: 130, stderr: '' });

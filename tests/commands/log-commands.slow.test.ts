@@ -4,10 +4,18 @@ import { join, resolve } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { bytesCodec, type Client, createClient } from '@mendlog/client';
 import { expectOneSentence } from '@mendlog/test-support/account';
-import { type Command, type Ending, MAIN, runMendlog, startCommand } from '@mendlog/test-support/command';
-import { eventually } from '@mendlog/test-support/eventually';
+import {
+  type Command,
+  type Ending,
+  runBash,
+  runMendlog,
+  startBash,
+  startCommand,
+  untilPrinted,
+} from '@mendlog/test-support/command';
 import { NODE_IDS, Nodes } from '@mendlog/test-support/nodes';
 import { freeBasePort } from '@mendlog/test-support/ports';
+import { untilStored } from '@mendlog/test-support/shipper';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 
@@ -29,15 +37,8 @@ afterAll(async () => {
   folder[Symbol.dispose]();
 });
 
-function startScript(script: string): Command {
-  const begin = `set -euo pipefail; mendlog() { '${process.execPath}' '${MAIN}' "$@"; }`;
-  return startCommand('bash', ['-c', `${begin}\n${script}`], { env, cwd: folder.path });
-}
-
-async function runScript(script: string): Promise<Ending> {
-  await using command = startScript(script);
-  return await command.ended;
-}
+const startScript = (script: string) => startBash(script, { env, cwd: folder.path });
+const runScript = (script: string) => runBash(script, { env, cwd: folder.path });
 
 function appendFile(partition: string, bytes: Uint8Array, flags = ''): Promise<Ending> {
   writeFileSync(join(folder.path, partition), bytes);
@@ -50,11 +51,6 @@ async function storedIn(partition: string): Promise<string[]> {
   for await (const { value } of client.partition(partition, { codec: bytesCodec }).scan())
     values.push(Buffer.from(value).toString('latin1'));
   return values;
-}
-
-function untilStored(partition: string, count: number): Promise<unknown> {
-  const details = () => client.partition(partition).details();
-  return eventually(`records in ${partition}`, details, (found) => (found?.records ?? 0) >= count);
 }
 
 /** Starts a program with a `logger`, next to the examples, where `mendlog` and pino are installed. */
@@ -140,7 +136,7 @@ describe('append', () => {
     await using _ = startScript(
       `{ printf '1 ok\\n2 failed\\n\\tat f\\n'; cat; } | mendlog append traces --multiline '^[0-9]'`,
     );
-    await untilStored('traces', 2);
+    await untilStored(client, 'traces', 2);
     expect(await storedIn('traces')).toEqual(['"1 ok"', '"2 failed\\n\\tat f"']);
   });
 
@@ -418,18 +414,13 @@ test('node kill: a pino app stores each line once, and search -f prints each mat
     setInterval(log, 5);
     process.on('SIGTERM', () => { log(); require('node:fs').writeSync(1, String(n)); process.exit(0); });`;
   await using app = startApp(toMendlog({ partition: 'steady' }), program);
-  await untilStored('steady', 500);
+  await untilStored(client, 'steady', 500);
   // The app keeps logging while the command changes from the history to the tails.
   await using follower = startScript("mendlog search 'stead*' '/00[}]/ OR last' -f --raw");
-  const printed = (text: string) =>
-    eventually(
-      text,
-      () => follower.stdout,
-      (stdout) => stdout.includes(text),
-    );
+  const printed = (text: string) => untilPrinted(follower, text, 'stdout');
   await printed('"n":3000}');
   await nodes.kill([coordinator]);
-  await untilStored('steady', 3500);
+  await untilStored(client, 'steady', 3500);
   app.kill('SIGTERM');
   const { status, stdout, stderr } = await app.ended;
   expect(status, stderr).toBe(0);

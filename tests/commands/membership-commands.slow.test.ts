@@ -1,7 +1,7 @@
 // `mendlog serve --join` and `mendlog cluster`, as an operator runs them.
 import { join } from 'node:path';
 import { createClient } from '@mendlog/client';
-import { type Command, mendlog, runMendlog } from '@mendlog/test-support/command';
+import { type Command, mendlog, runMendlog, untilPrinted } from '@mendlog/test-support/command';
 import { eventually } from '@mendlog/test-support/eventually';
 import { freeBasePort } from '@mendlog/test-support/ports';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
@@ -24,12 +24,7 @@ test('cluster: a node is added, and the first node is removed and cannot rejoin'
     ];
     return mendlog(['serve', ...place, '--stop-with-stdin', ...more]);
   };
-  const listening = (node: Command) =>
-    eventually(
-      'the node to listen',
-      () => node.stdout,
-      (said) => said.includes(' listens on '),
-    );
+  const listening = (node: Command) => untilPrinted(node, ' listens on ', 'stdout');
   const cluster = (...args: string[]) => runMendlog(['cluster', ...args, '--cluster', urlOf(1)]);
 
   await using first = serve(1);

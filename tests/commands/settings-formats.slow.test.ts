@@ -2,19 +2,21 @@
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expectOneSentence } from '@mendlog/test-support/account';
-import { type CommandOptions, MAIN, mendlog, runMendlog, startCommand } from '@mendlog/test-support/command';
-import { eventually } from '@mendlog/test-support/eventually';
+import {
+  type CommandOptions,
+  MAIN,
+  mendlog,
+  runMendlog,
+  startCommand,
+  untilPrinted,
+} from '@mendlog/test-support/command';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { describe, expect, test } from 'vitest';
 
 /** Starts a node, which has made its data folder then, and ends it. */
 async function startOnce(args: readonly string[], options: CommandOptions): Promise<void> {
   await using node = mendlog(['serve', '--listen', '127.0.0.1:0', ...args], options);
-  await eventually(
-    'the node to listen',
-    () => node.stdout + node.stderr,
-    (said) => said.includes('listens on'),
-  );
+  await untilPrinted(node, 'listens on');
   node.kill('SIGTERM');
   await node.ended;
 }

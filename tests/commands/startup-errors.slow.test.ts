@@ -4,8 +4,7 @@ import { createServer } from 'node:net';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { expectNothingRuns, expectOneSentence } from '@mendlog/test-support/account';
-import { mendlog, runMendlog } from '@mendlog/test-support/command';
-import { eventually } from '@mendlog/test-support/eventually';
+import { mendlog, runMendlog, untilPrinted } from '@mendlog/test-support/command';
 import { freeBasePort } from '@mendlog/test-support/ports';
 import { type TemporaryFolder, temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -38,11 +37,7 @@ beforeAll(async () => {
   writeFileSync(at('empty-secret'), '\n');
 
   await using node = mendlog(['serve', '--id', 'node1', '--data', at('made'), '--listen', '127.0.0.1:0']);
-  await eventually(
-    'the node to listen',
-    () => node.stdout + node.stderr,
-    (said) => said.includes('listens on'),
-  );
+  await untilPrinted(node, 'listens on');
   meta = JSON.parse(readFileSync(at('made/meta.json'), 'utf8'));
 });
 afterAll(() => folder[Symbol.dispose]());
@@ -188,11 +183,7 @@ describe('data directory', () => {
   test('data directory: rejected if another process is using it', async () => {
     const args = ['--data', at('used'), '--listen', `127.0.0.1:${basePort + 1}`];
     await using first = mendlog(['serve', '--id', 'node1', ...args]);
-    await eventually(
-      'the first node to listen',
-      () => first.stdout,
-      (said) => said.includes('listens on'),
-    );
+    await untilPrinted(first, 'listens on', 'stdout');
     const ending = await run(['serve', '--id', 'node1', ...args]);
     expectOneSentence(
       ending,

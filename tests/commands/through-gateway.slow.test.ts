@@ -2,14 +2,13 @@
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { type Client, createClient } from '@mendlog/client';
 import pinoTransport from '@mendlog/client/pino';
-import { all } from '@mendlog/test-support/client-api';
-import { mendlog } from '@mendlog/test-support/command';
-import { eventually } from '@mendlog/test-support/eventually';
+import { all } from '@mendlog/test-support/collect';
+import { mendlog, untilPrinted } from '@mendlog/test-support/command';
 import { FirewalledCluster } from '@mendlog/test-support/firewalled-cluster';
+import { listenLocally } from '@mendlog/test-support/listen';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { startWebhook } from '@mendlog/test-support/webhook';
 import { mirror } from '@mendlog/transfer';
@@ -45,18 +44,10 @@ const start = (line: string) =>
 
 test('through a gateway: `tail -f` prints what `ship` sends', async () => {
   await using tail = start('tail shipped -f');
-  await eventually(
-    'the tail to begin',
-    () => tail.stderr,
-    (text) => text.includes('waiting for records'),
-  );
+  await untilPrinted(tail, 'waiting for records', 'stderr');
   writeFileSync(join(folder.path, 'app.log'), 'apple\n');
   await using _ship = start('ship shipped app.log --state state');
-  await eventually(
-    'the line',
-    () => tail.stdout,
-    (text) => text.includes('apple'),
-  );
+  await untilPrinted(tail, 'apple', 'stdout');
 });
 
 test('through a gateway: `alert` fires for what pino logs', async () => {
@@ -77,13 +68,13 @@ test('through a gateway: a mirror finds its partitions and uploads them', async 
     if (request.method === 'PUT') uploads += request.url;
     request.resume().on('end', () => response.end());
   });
-  await once(bucket.listen(0, '127.0.0.1'), 'listening');
+  const endpoint = await listenLocally(bucket);
   const stop = new AbortController();
   const written = new Set<string>();
   await mirror(client, 'mirrored*', {
     to: 's3://logs',
     s3: {
-      endpoint: `http://127.0.0.1:${(bucket.address() as AddressInfo).port}`,
+      endpoint,
       region: 'us-east-1',
       credentials: { accessKeyId: 'test-key', secretAccessKey: 'test-secret' },
     },

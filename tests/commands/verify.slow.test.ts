@@ -1,18 +1,12 @@
 import { readFileSync } from 'node:fs';
-import { MAIN, startCommand } from '@mendlog/test-support/command';
+import { runBash } from '@mendlog/test-support/command';
 import { frame, groupOf } from '@mendlog/test-support/records';
 import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { expect, test } from 'vitest';
 
 test('verify: the samples of docs/healing.md run, and a difference or a stopped node fails the command', async () => {
   await using cluster = await TestCluster.start(3, { writeTimeoutMs: 2000 });
-  const run = async (script = '') => {
-    const begin = `set -euo pipefail; mendlog() { '${process.execPath}' '${MAIN}' "$@"; }`;
-    await using command = startCommand('bash', ['-c', `${begin}\n${script}`], {
-      env: { MENDLOG_CLUSTER: cluster.urlOf('n1') },
-    });
-    return await command.ended;
-  };
+  const run = (script = '') => runBash(script, { env: { MENDLOG_CLUSTER: cluster.urlOf('n1') } });
   const page = readFileSync(new URL('../../docs/healing.md', import.meta.url), 'utf8');
   const section = page.slice(page.indexOf('## Verifying the replicas'));
   const [sample, output, times, deep] = [...section.matchAll(/```\w+\n([^`]+)```/g)].map(([, text]) => text);

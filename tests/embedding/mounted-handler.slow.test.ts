@@ -4,6 +4,7 @@ import type { AddressInfo } from 'node:net';
 import { getRequestListener } from '@hono/node-server';
 import { createClient } from '@mendlog/client';
 import { createNode, type MendlogNode, type NodeHandler } from '@mendlog/node';
+import { listenLocally } from '@mendlog/test-support/listen';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import express from 'express';
 import fastify from 'fastify';
@@ -57,8 +58,7 @@ describe.each(SETUPS)('mounted handler (%s)', (name, start, worker) => {
     const handler = node.handler('/logs', { open: true });
     server = await start(handler);
     server.on('upgrade', handler.upgrade);
-    await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-    url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+    url = await listenLocally(server);
   });
 
   afterAll(async () => {
@@ -123,8 +123,7 @@ test('mounted handler: an invalid mount path throws BAD_CONFIG, and a path that 
       response.end();
     }),
   );
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const url = await listenLocally(server);
   for (const path of ['/logsof', '/', '/logs/api/health', '/logs?x']) await fetch(`${url}${path}`);
   expect(passed).toEqual(['/logsof', '/']);
   server.closeAllConnections();

@@ -2,14 +2,16 @@
 import { once } from 'node:events';
 import { existsSync, writeFileSync } from 'node:fs';
 import { createServer, request, type Server } from 'node:http';
-import { type AddressInfo, connect } from 'node:net';
+import { connect } from 'node:net';
 import { join } from 'node:path';
 import type { Worker } from 'node:worker_threads';
 import { createClient } from '@mendlog/client';
 import type { Store } from '@mendlog/core';
 import { createNode, type LoneNodeOptions, type MendlogNode } from '@mendlog/node';
 import { verifyBackup } from '@mendlog/node/backup';
+import { allValues } from '@mendlog/test-support/collect';
 import { startCommand } from '@mendlog/test-support/command';
+import { listenLocally } from '@mendlog/test-support/listen';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { kernel } from '@mendlog/test-support/test-store';
 import { expect, test, vi } from 'vitest';
@@ -27,8 +29,7 @@ async function mounted(node: MendlogNode, onConnection?: Parameters<Server['on']
   const handler = node.handler('/logs', { open: true });
   const server = createServer(handler).on('upgrade', handler.upgrade);
   if (onConnection) server.on('connection', onConnection);
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/logs`;
+  const url = `${await listenLocally(server)}/logs`;
   return { url, [Symbol.dispose]: () => server.close().closeAllConnections() };
 }
 
@@ -41,8 +42,7 @@ test('worker: a client, the service and the log work across threads', async () =
   await using client = createClient({ nodes: [node] });
   const values = ['small', ...Array.from({ length: 8 }, (_, i) => `${i}`.repeat(900_000))];
   await Promise.all(values.map((value) => client.partition('orders').append(value, { pipeline: 'ordered' })));
-  const read: unknown[] = [];
-  for await (const { value } of client.partition('orders').scan()) read.push(value);
+  const read = await allValues(client.partition('orders').scan());
   expect(read).toEqual(values);
 
   expect(await node.service.partition('orders')).toMatchObject({ records: 9 });

@@ -1,5 +1,6 @@
 // Builds the image with Buildah, and runs the demo in it, and a node with real S3 and Kafka servers on loopback. Needs root.
 import { freePort } from '@mendlog/node/free-ports';
+import { untilPrinted } from '@mendlog/test-support/command';
 import { eventually } from '@mendlog/test-support/eventually';
 import { freeBasePort } from '@mendlog/test-support/ports';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
@@ -34,11 +35,7 @@ test('image: builds its sources offline, runs the demo, serves, backs up to S3 a
   };
   const mendlog = (...args: string[]) => outputOf(image.run(args, environment), args);
   await using node = image.run(['serve'], environment);
-  await eventually(
-    'the node to listen',
-    () => node.stdout + node.stderr,
-    (said) => said.includes(' listens on '),
-  );
+  await untilPrinted(node, ' listens on ');
   await mendlog('append', 'orders', 'tea');
 
   await mendlog('backup', '--cluster', address, '--to', `s3://${BUCKET}/image`);

@@ -1,6 +1,7 @@
 // The suite of the whole client API, which runs once for each route to a cluster.
 import type { Client, ClientOptions, Partition } from '@mendlog/client';
 import { expect, test, vi } from 'vitest';
+import { all, allValues } from './collect.js';
 import { eventually } from './eventually.js';
 import { NODE_IDS } from './firewalled-cluster.js';
 
@@ -14,12 +15,6 @@ interface Scene {
 }
 
 const DAY_MS = 86_400_000;
-
-export async function all<Item>(items: AsyncIterable<Item>): Promise<Item[]> {
-  const found: Item[] = [];
-  for await (const item of items) found.push(item);
-  return found;
-}
 
 /** Runs the consumer `worker` until it has caught up. */
 async function consumed(log: Partition<unknown>): Promise<unknown[]> {
@@ -52,7 +47,7 @@ const CASES: Record<string, (scene: Scene) => Promise<void>> = {
     await log.appendAll(['b', 'c'], { pipeline: 'ordered' });
     await log.appendMany(['d']);
     expect(await log.read(version)).toMatchObject({ value: 'a' });
-    expect((await all(log.scan())).map(({ value }) => value)).toEqual(['a', 'b', 'c', 'd']);
+    expect(await allValues(log.scan())).toEqual(['a', 'b', 'c', 'd']);
   },
 
   async 'log.put log.putMany log.get log.delete log.entries'({ log }) {

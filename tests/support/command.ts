@@ -1,6 +1,7 @@
 // The `mendlog` command as a process, with what it prints and how it ends.
 import { spawn } from 'node:child_process';
 import { resolve } from 'node:path';
+import { eventually } from './eventually.js';
 
 const { INSTALLED_PACKAGE = resolve(import.meta.dirname, '../..') } = process.env;
 /** The bundle that users install. It also starts faster than the modules that it is made of. */
@@ -90,4 +91,25 @@ export function startCommand(
 export async function runMendlog(args: readonly string[], options: CommandOptions = {}): Promise<Ending> {
   await using command = mendlog(args, options);
   return await command.ended;
+}
+
+/** Starts a Bash script in which `mendlog` is the command. The script fails if any part of a pipeline does. */
+export function startBash(script: string, options: CommandOptions): Command {
+  const begin = `set -euo pipefail; mendlog() { '${process.execPath}' '${MAIN}' "$@"; }`;
+  return startCommand('bash', ['-c', `${begin}\n${script}`], options);
+}
+
+/** Runs a script to its end, in the shell that `startBash` sets up. */
+export async function runBash(script: string, options: CommandOptions): Promise<Ending> {
+  await using command = startBash(script, options);
+  return await command.ended;
+}
+
+/** Waits until a command has printed `text`, by default on either stream. Resolves to the output so far. */
+export function untilPrinted(command: Command, text: string, stream?: 'stdout' | 'stderr'): Promise<string> {
+  return eventually(
+    `process ${command.pid} to print "${text}"`,
+    () => (stream === undefined ? command.stdout + command.stderr : command[stream]),
+    (output) => output.includes(text),
+  );
 }

@@ -1,14 +1,10 @@
 // What `mendlog dev` prints for people to copy.
 import type { Command } from './command.js';
-import { eventually } from './eventually.js';
+import { untilPrinted } from './command.js';
 
 /** Resolves when the cluster is up. */
 export async function shownBy(dev: Command): Promise<{ token: string; program: string; shell: string }> {
-  await eventually(
-    'the cluster',
-    () => dev.stdout + dev.stderr,
-    (text) => text.includes('Press Ctrl-C to stop the nodes.\n'),
-  );
+  await untilPrinted(dev, 'Press Ctrl-C to stop the nodes.\n');
   const after = (words: string) => dev.stdout.split(`${words}:\n\n`)[1]?.split('\n\n')[0]?.trim() ?? '';
   return { token: after('token'), program: after('notes.mjs'), shell: after('in a shell') };
 }

@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import type { Health, HintStats, Jobs, Summary } from '@mendlog/node';
 import { expect } from 'vitest';
-import { type Command, mendlog } from './command.js';
+import { type Command, mendlog, untilPrinted } from './command.js';
 import { eventually } from './eventually.js';
 
 export const NODE_IDS = ['node1', 'node2', 'node3'] as const;
@@ -41,11 +41,7 @@ export class Nodes implements AsyncDisposable {
   /** Starts one node and waits until it serves, whatever became of the others. */
   async startAlone(nodeId: NodeId): Promise<void> {
     const command = this.#spawn(nodeId);
-    await eventually(
-      `${nodeId} to listen`,
-      () => command.stdout,
-      (said) => said.includes(' listens on '),
-    );
+    await untilPrinted(command, ' listens on ', 'stdout');
   }
 
   /** SIGKILL, to all at once. */

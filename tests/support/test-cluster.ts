@@ -131,6 +131,12 @@ export class TestCluster implements AsyncDisposable {
     return summary?.partitions.reduce((sum, { records }) => sum + records, 0) ?? 0;
   }
 
+  /** The first sample of a node's metric, or NaN if there is none. */
+  async metric(id: string, name: string): Promise<number> {
+    const text = await this.node(id).service.metrics();
+    return Number(new RegExp(`^${name}\\{.*\\} (.+)$`, 'm').exec(text)?.[1]);
+  }
+
   dataDirOf(id: string): string {
     return join(this.#folder.path, id);
   }
@@ -163,6 +169,13 @@ export class TestCluster implements AsyncDisposable {
 
   wipe(id: string): void {
     rmSync(this.dataDirOf(id), { recursive: true, force: true });
+  }
+
+  /** Restarts a node without its data, as after its disk was replaced. */
+  async restartEmpty(id: string): Promise<void> {
+    await this.stop(id);
+    this.wipe(id);
+    await this.start(id);
   }
 
   /** Replaces a directory of the cluster's folder with a copy of another one. */

@@ -1,12 +1,12 @@
 // The browser client in a real Chromium: a page writes, reads and follows, with and without a WebSocket.
-import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
-import type { AddressInfo, Socket } from 'node:net';
+import type { Socket } from 'node:net';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { createClient as createNodeClient } from '@mendlog/client';
 import { createNode, type MendlogNode } from '@mendlog/node';
+import { listenLocally } from '@mendlog/test-support/listen';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { type Browser, chromium } from 'playwright-core';
 import { build } from 'vite';
@@ -48,9 +48,7 @@ beforeAll(async () => {
     if (hasSockets) handler.upgrade(request, socket, head);
     else socket.end('HTTP/1.1 403 Forbidden\r\n\r\n');
   });
-  server.listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  url = await listenLocally(server);
   browser = await chromium.launch({
     executablePath: '/usr/bin/chromium',
     args: ['--headless', '--disable-gpu'],

@@ -1,7 +1,7 @@
 // Cross-site requests from a real Chromium are all rejected, unless their origin is allowed.
 import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { createNode, type MendlogNode } from '@mendlog/node';
+import { listenLocally } from '@mendlog/test-support/listen';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { type Browser, chromium, type Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -16,12 +16,7 @@ let node: MendlogNode;
 let browser: Browser;
 
 async function urlOfSite(): Promise<string> {
-  await new Promise<void>((resolve) => {
-    site.listen(0, '127.0.0.1', resolve);
-  });
-  const address: AddressInfo | string | null = site.address();
-  if (address === null || typeof address === 'string') throw new Error('the site has no port');
-  return `127.0.0.1:${address.port}`;
+  return new URL(await listenLocally(site)).host;
 }
 
 let foreign: string;

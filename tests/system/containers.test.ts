@@ -2,8 +2,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { expectOneSentence } from '@mendlog/test-support/account';
-import { type Command, MAIN, startCommand } from '@mendlog/test-support/command';
-import { eventually } from '@mendlog/test-support/eventually';
+import { type Command, MAIN, startCommand, untilPrinted } from '@mendlog/test-support/command';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, test } from 'vitest';
 
@@ -17,12 +16,7 @@ test('containers: a second container on the same volume is refused until the fir
   using folder = temporaryFolder();
   const data = join(folder.path, 'data');
   const serve = ['serve', '--id', 'n1', '--data', data, '--listen', '127.0.0.1:0'];
-  const untilServes = async (command: Command) =>
-    await eventually(
-      'the node to listen',
-      () => command.stdout + command.stderr,
-      (said) => said.includes(' listens on '),
-    );
+  const untilServes = async (command: Command) => await untilPrinted(command, ' listens on ');
   {
     await using first = contained(serve);
     await untilServes(first);

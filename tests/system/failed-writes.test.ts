@@ -1,8 +1,7 @@
 // After a transient disk failure, a node reports it, recovers, loses nothing and shuts down cleanly.
 import { join } from 'node:path';
 import { createClient, MendlogError } from '@mendlog/client';
-import { mendlog } from '@mendlog/test-support/command';
-import { eventually } from '@mendlog/test-support/eventually';
+import { mendlog, untilPrinted } from '@mendlog/test-support/command';
 import { freeBasePort } from '@mendlog/test-support/ports';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { buildFailingDisk, type DiskRefusal, FailingDisk } from '@mendlog/testing/failing-disk';
@@ -34,11 +33,7 @@ test.each<Pick<DiskRefusal, 'file' | 'error' | 'isKept'> & { outcomes: string[] 
       join(folder.path, 'data'),
     ];
     await using node = mendlog(args, { env: disk.environment });
-    await eventually(
-      'the node to listen',
-      () => node.stdout,
-      (said) => said.includes('listens on'),
-    );
+    await untilPrinted(node, 'listens on', 'stdout');
     await using client = createClient({ nodes: [url] });
     const partition = client.partition('orders');
     const put = async (key: string) =>

@@ -44,9 +44,7 @@ describe('full disk', () => {
       stderr: expect.stringContaining('A disk does not accept writes'),
     });
     await expect(client.cluster.wipe({ waitMs: 0 })).rejects.toThrow('the disk of n3 refuses writes: full');
-    await cluster.stop('n2');
-    cluster.wipe('n2');
-    await cluster.start('n2');
+    await cluster.restartEmpty('n2');
     await cluster.allSeen();
     await cluster.start('n4');
     await client.cluster.change({ add: ['n4'], remove: ['n3'] });

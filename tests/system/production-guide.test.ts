@@ -1,6 +1,7 @@
 // The commands of docs/production.md, with the units in ops/systemd. Needs root and `promtool`.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { untilPrinted } from '@mendlog/test-support/command';
 import { docBlocks } from '@mendlog/test-support/doc-blocks';
 import { eventually } from '@mendlog/test-support/eventually';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
@@ -63,11 +64,7 @@ test('production guide: its commands work on three machines, and on one', async 
   await administer(`${next('prometheus')}
     cp /etc/mendlog/cert.pem /checkout/ops/prometheus/alerts.yml .
     promtool check config prometheus.yml`);
-  await eventually(
-    'the alert',
-    () => webhook.stdout,
-    (posted) => posted.includes('Firing'),
-  );
+  await untilPrinted(webhook, 'Firing', 'stdout');
 
   const get = (path: string, options = '') =>
     first.run(`curl -sSf --cacert cert.pem https://${third.host.address}:8081${path} ${options}`);

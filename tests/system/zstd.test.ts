@@ -1,5 +1,6 @@
 // Bodies that the zstd command has compressed.
 import { execFileSync } from 'node:child_process';
+import { allValues } from '@mendlog/test-support/collect';
 import { startCluster } from '@mendlog/testing';
 import { expect, test } from 'vitest';
 
@@ -23,8 +24,7 @@ test('zstd: all kinds of frames are decoded, and corrupt input is rejected', asy
   }
   const skippable = Buffer.from('532a4d1802000000ffff', 'hex');
   expect(await send('app', ...frames, skippable)).toEqual({ records: sent.length, rejected: 0 });
-  const stored: unknown[] = [];
-  for await (const { value } of cluster.client.partition('app').scan()) stored.push(value);
+  const stored = await allValues(cluster.client.partition('app').scan());
   expect(stored).toEqual(sent);
 
   expect(await send('other', zstd(''))).toEqual({ records: 0, rejected: 0 });

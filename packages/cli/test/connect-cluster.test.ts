@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
+import { listenLocally } from '@mendlog/test-support/listen';
 import { expect, onTestFinished, test } from 'vitest';
 import { connectCluster } from '../src/connection/connect-cluster.js';
 
@@ -11,9 +11,8 @@ async function serveHealth(status: string, turn?: Promise<unknown>) {
     response.end(JSON.stringify({ status, nodes: [{ id: 'node1' }] }));
   });
   onTestFinished(() => void server.close());
-  await once(server.listen(0, '127.0.0.1'), 'listening');
   return {
-    url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
+    url: await listenLocally(server),
     asked: once(server, 'request'),
   };
 }

@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createNode } from '@mendlog/node';
-import { MAIN, startCommand } from '@mendlog/test-support/command';
+import { runBash } from '@mendlog/test-support/command';
 import { Nodes } from '@mendlog/test-support/nodes';
 import { freeBasePort } from '@mendlog/test-support/ports';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
@@ -85,9 +85,7 @@ test(
         .replace(/(?<=losses acknowledge ).*/, lossId)
         .replace('http://127.0.0.1:8080', nodes.urls.node1)
         .replace(/(?<=jobs cancel ).*/, jobId);
-      const script = `set -euo pipefail; mendlog() { '${process.execPath}' '${MAIN}' "$@"; }\n${line}`;
-      await using command = startCommand('bash', ['-c', script], { env, cwd: folder.path });
-      expect(await command.ended, line).toMatchObject({ status: 0 });
+      expect(await runBash(line, { env, cwd: folder.path }), line).toMatchObject({ status: 0 });
     }
   },
   TIMEOUT_MS,

@@ -1,7 +1,6 @@
-import { once } from 'node:events';
 import { createServer, type RequestListener } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
+import { listenLocally } from '@mendlog/test-support/listen';
 import { expect, onTestFinished, test } from 'vitest';
 import { requestText } from '../src/connection/http-text.js';
 
@@ -13,10 +12,9 @@ const REQUEST = {
 };
 
 async function serve(listener: RequestListener) {
-  const server = createServer(listener).listen(0, '127.0.0.1');
+  const server = createServer(listener);
   onTestFinished(() => server.close().closeAllConnections());
-  await once(server, 'listening');
-  return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  return await listenLocally(server);
 }
 
 const echo: RequestListener = async (request, response) =>

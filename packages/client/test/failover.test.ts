@@ -1,3 +1,4 @@
+import { deferred } from '@mendlog/test-support/deferred';
 import { expect, test, vi } from 'vitest';
 import { Failover } from '../src/connections/failover.js';
 import { SlowLinks } from '../src/connections/slow-links.js';
@@ -26,10 +27,7 @@ test.each([
 );
 
 test('failover: a node that a peer reports is soon avoided until it responds, unless that peer is cut off', async () => {
-  let respond = () => {};
-  const response = new Promise<void>((resolve) => {
-    respond = resolve;
-  });
+  const { promise: response, resolve: respond } = deferred();
   const query = vi.fn(() => response);
   const node = { call: { cluster: { layout: { query } } } } as never;
   let nowMs = 0;

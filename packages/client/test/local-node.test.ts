@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { createClient } from '@mendlog/client';
 import { createNode, type MendlogNode } from '@mendlog/node';
+import { allValues } from '@mendlog/test-support/collect';
 import { soon } from '@mendlog/test-support/eventually';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, test } from 'vitest';
@@ -56,8 +57,7 @@ test('local node: once the node is closed, the client falls back to its network 
     () => partition.append('after'),
     () => true,
   );
-  const values: unknown[] = [];
-  for await (const { value } of partition.scan()) values.push(value);
+  const values = await allValues(partition.scan());
   expect(values).toEqual(['before', 'after']);
 });
 

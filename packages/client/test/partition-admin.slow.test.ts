@@ -2,6 +2,7 @@
 import { connect, createServer } from 'node:net';
 import { createGateway } from '@mendlog/node';
 import { soon } from '@mendlog/test-support/eventually';
+import { listenLocally } from '@mendlog/test-support/listen';
 import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { type Client, createClient } from '../src/index.js';
@@ -82,10 +83,7 @@ async function otherAddressOf(url: string): Promise<{ readonly url: string; clos
     for (const end of [socket, node]) end.on('error', () => end.destroy());
     socket.pipe(node).pipe(socket);
   });
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-  const address = server.address();
-  const port = typeof address === 'object' ? address?.port : undefined;
-  return { url: `http://127.0.0.1:${port}`, close: () => void server.close() };
+  return { url: await listenLocally(server), close: () => void server.close() };
 }
 
 test('partitions: a gateway lists them if no node is reachable, as from outside a container network', async () => {

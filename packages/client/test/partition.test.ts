@@ -11,6 +11,7 @@ import {
   writeDraftFloor,
 } from '@mendlog/core';
 import { createNode, type MendlogNode } from '@mendlog/node';
+import { allValues } from '@mendlog/test-support/collect';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { bytesCodec, type Client, createClient, textCodec } from '../src/index.js';
 
@@ -107,8 +108,7 @@ describe('partition', () => {
     const outcomes = await lines.appendMany(values, { pipeline: 'ordered' });
     await Promise.all(beside);
     expect(outcomes.filter(({ ok }) => !ok)).toEqual([]);
-    const found: string[] = [];
-    for await (const { value } of lines.scan()) if (value.startsWith('line')) found.push(value);
+    const found = (await allValues(lines.scan())).filter((value) => value.startsWith('line'));
     expect(found).toEqual(values);
   });
 
@@ -229,8 +229,7 @@ describe('partition', () => {
     ]);
     await settings.delete('colour');
     expect(await settings.get('colour')).toBeUndefined();
-    const left: string[] = [];
-    for await (const { value } of settings.scan()) left.push(value);
+    const left = await allValues(settings.scan());
     expect(left).toEqual(['a line']);
   });
 
@@ -244,8 +243,7 @@ describe('partition', () => {
       return Number(/mendlog_reads_total{outcome="answered",consistency="QUORUM",.*} (\d+)/.exec(text)?.[1]);
     };
     const before = await reads();
-    const found: string[] = [];
-    for await (const { value } of settings.scan({ reverse: true, limit: 3 })) found.push(value);
+    const found = await allValues(settings.scan({ reverse: true, limit: 3 }));
     expect(found).toEqual(['5', '4', '3']);
     expect((await reads()) - before).toBeLessThan(10);
     found.length = 0;

@@ -1,6 +1,7 @@
 // How many retried appends are in flight, against a batcher whose responses the test controls.
 import { setImmediate as nextIteration } from 'node:timers/promises';
 import { draftBytes, LIMITS, MendlogError, newAppendDraft, writeDraft } from '@mendlog/core';
+import { deferred } from '@mendlog/test-support/deferred';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { expect, test, vi } from 'vitest';
 import { newRetryBudget } from '../src/connections/retry-budget.js';
@@ -55,10 +56,7 @@ test('retry window: while retries fail, those that have waited too long fail uns
 });
 
 test('retry window: of 800 lost appends, 256 are resent at first, and all succeed', async () => {
-  let respond = () => {};
-  const response = new Promise<void>((resolve) => {
-    respond = resolve;
-  });
+  const { promise: response, resolve: respond } = deferred();
   const write = vi.fn(() => response.then(() => ({ version: '7-0000000000001', id: 7, acks: 2 })));
   const retrier = appendRetrier({
     runtime: systemRuntime,

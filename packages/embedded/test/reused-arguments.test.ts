@@ -1,15 +1,10 @@
 // A call uses its arguments as they were when it was made, whatever the caller does with them afterwards.
 import { bytesCodec, type Codec, createClient } from '@mendlog/client';
+import { allValues } from '@mendlog/test-support/collect';
 import { draftsOf } from '@mendlog/test-support/records';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { describe, expect, test } from 'vitest';
 import { createNode } from '../src/index.js';
-
-async function valuesOf<T>(records: AsyncIterable<{ readonly value: T }>): Promise<T[]> {
-  const values: T[] = [];
-  for await (const { value } of records) values.push(value);
-  return values;
-}
 
 const FOUR = [1, 2, 3, 4];
 
@@ -42,7 +37,7 @@ describe.each(['network', 'in-process'])('reused arguments (%s)', (path) => {
     await Promise.all(FOUR.map((n) => chunks.put(`key-${n}`, buffer.fill(n))));
     await chunks.appendMany(filled());
     await chunks.putMany(entries());
-    const stored = (await valuesOf(chunks.scan())).map((value) => value.at(-1));
+    const stored = (await allValues(chunks.scan())).map((value) => value.at(-1));
     expect(stored).toEqual(Array(6).fill(FOUR).flat());
   });
 
@@ -54,7 +49,7 @@ describe.each(['network', 'in-process'])('reused arguments (%s)', (path) => {
     await numbers.appendMany(FOUR);
     Reflect.set(codec, 'encode', String);
     await expect(numbers.append(5)).rejects.toMatchObject({ code: 'BAD_REQUEST' });
-    expect(await valuesOf(numbers.scan())).toEqual(FOUR);
+    expect(await allValues(numbers.scan())).toEqual(FOUR);
   });
 
   test('options are copied', async () => {
@@ -77,7 +72,7 @@ describe.each(['network', 'in-process'])('reused arguments (%s)', (path) => {
     const range = { limit: 1 };
     const scanning = numbers.scan(range);
     range.limit = 3;
-    expect(await valuesOf(scanning)).toEqual([1]);
+    expect(await allValues(scanning)).toEqual([1]);
   });
 });
 
@@ -89,7 +84,7 @@ test('reused arguments: a binary secret may be wiped once the node has started',
   secret.fill(0);
   await node.client().partition('orders').append('tea');
   await using client = createClient({ nodes: [node.url], secret: newSecret() });
-  expect(await valuesOf(client.partition('orders').scan())).toEqual(['tea']);
+  expect(await allValues(client.partition('orders').scan())).toEqual(['tea']);
 });
 
 test('reused arguments: node.service.write neither keeps nor changes the bytes', async () => {
@@ -100,5 +95,5 @@ test('reused arguments: node.service.write neither keeps nor changes the bytes',
   group.bytes.fill(0);
   expect(await writing).toMatchObject([{ ok: true }]);
   expect(group.bytes.every((byte) => byte === 0)).toBe(true);
-  expect(await valuesOf(node.client().partition('orders').scan())).toEqual(['tea']);
+  expect(await allValues(node.client().partition('orders').scan())).toEqual(['tea']);
 });

@@ -2,6 +2,7 @@
 import type { DigestKernel } from '@mendlog/core';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { expectAgreement, outcomeOf } from './agreement.js';
 import { hex } from './cases.js';
 import { KERNELS } from './vectors.js';
 
@@ -156,16 +157,4 @@ function tagsOf(kernel: DigestKernel, key: Uint8Array, frames: readonly Uint8Arr
   const out = new Uint8Array(frames.length * 16);
   kernel.tags(key, joined(frames), endsOf(frames), out);
   return hex(out);
-}
-
-function outcomeOf(call: () => unknown): unknown {
-  try {
-    return call();
-  } catch (thrown) {
-    return thrown instanceof Error ? thrown.constructor : thrown;
-  }
-}
-
-function expectAgreement([first, ...others]: readonly unknown[]): void {
-  for (const other of others) expect(other).toEqual(first);
 }

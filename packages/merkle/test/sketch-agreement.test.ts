@@ -3,6 +3,7 @@ import type { DigestKernel } from '@mendlog/core';
 import { symbolsBytesMax } from '@mendlog/core';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { expectAgreement, outcomeOf } from './agreement.js';
 import { hex } from './cases.js';
 import { KERNELS, oracleKernel } from './vectors.js';
 
@@ -43,15 +44,6 @@ function listed(items: Uint8Array, found: number): string[] {
     return `${count} ${counter} ${prefix}`;
   });
   return list.sort();
-}
-
-/** Refusals are compared by their class, buffers by their bytes. */
-function outcomeOf(call: () => unknown): unknown {
-  try {
-    return call();
-  } catch (thrown) {
-    return thrown instanceof Error ? thrown.constructor : thrown;
-  }
 }
 
 test('sketch: kernels agree about cells and messages, and removal undoes addition (random items)', () => {
@@ -135,7 +127,3 @@ test('sketch: kernels agree about symbols that were tampered with (random bytes 
     }),
   );
 });
-
-function expectAgreement([first, ...others]: readonly unknown[]): void {
-  for (const other of others) expect(other).toEqual(first);
-}

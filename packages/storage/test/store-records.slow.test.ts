@@ -3,6 +3,7 @@
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { LIMITS, LISTING_ENTRY_BYTES, MendlogError } from '@mendlog/core';
+import { deferred } from '@mendlog/test-support/deferred';
 import { counters, frame, groupOf } from '@mendlog/test-support/records';
 import { segmentPaths, spoilFrame, spoilIndex } from '@mendlog/test-support/spoil-frame';
 import { EVERYTHING, expectDigestsOf, framesOf, hex, tagOfFrame } from '@mendlog/test-support/store-digests';
@@ -110,15 +111,6 @@ describe('store: a corrupt record', () => {
     expectDigestsOf(opened.store, 'lasting', [lasting]);
   });
 });
-
-/** A promise that the test ends. */
-function deferred<Value>(): { promise: Promise<Value>; resolve: (value: Value) => void } {
-  let resolve: (value: Value) => void = () => undefined;
-  const promise = new Promise<Value>((done) => {
-    resolve = done;
-  });
-  return { promise, resolve };
-}
 
 describe('store: a commit that fails', () => {
   /** The next commits to the log: how each ends, in the order in which they are made. */

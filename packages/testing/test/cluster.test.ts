@@ -1,5 +1,6 @@
 // The test cluster as an application uses it: killing, pausing and isolating nodes, without sleeps.
 import { textCodec } from '@mendlog/client';
+import { allValues } from '@mendlog/test-support/collect';
 import { startCluster, type TestCluster } from '@mendlog/testing';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 
@@ -10,9 +11,7 @@ afterEach(() => {
 const visitsOf = (cluster: TestCluster) => cluster.client.partition('visits', { codec: textCodec });
 
 async function valuesOf(cluster: TestCluster): Promise<unknown[]> {
-  const values: unknown[] = [];
-  for await (const { value } of visitsOf(cluster).scan()) values.push(value);
-  return values;
+  return await allValues(visitsOf(cluster).scan());
 }
 
 /** Returns a partition's replicas. The first one that is up coordinates it. */

@@ -13,6 +13,7 @@ import {
 } from '@mendlog/client';
 import { poolOf } from '@mendlog/client/internal';
 import type { Health } from '@mendlog/node';
+import { allValues } from '@mendlog/test-support/collect';
 import { eventually } from '@mendlog/test-support/eventually';
 import { startCluster } from '@mendlog/testing';
 import { expect, test } from 'vitest';
@@ -413,9 +414,7 @@ test('consume: changes that a failed handler made to a record affect neither ret
     { ...options, deadLetter: 'dead', attemptsMax: 2 },
   );
   expect(seen).toEqual(['ab,cd', 'ab,cd', 'ab', 'cd']);
-  const dead: string[] = [];
-  for await (const { value } of cluster.client.partition('dead', { codec: textCodec }).entries())
-    dead.push(value);
+  const dead = await allValues(cluster.client.partition('dead', { codec: textCodec }).entries());
   expect(dead).toEqual(['ab', 'cd']);
 });
 

@@ -1,6 +1,6 @@
 // Keyed batches and listings, as a service with a partition for each tenant uses them.
 
-import { all } from '@mendlog/test-support/client-api';
+import { all } from '@mendlog/test-support/collect';
 import { startCluster } from '@mendlog/testing';
 import { expect, test } from 'vitest';
 

@@ -1,7 +1,7 @@
 // Consumers in the life of a service: deploys, bad records, drops and many partitions.
 import { setTimeout as delay } from 'node:timers/promises';
 import { createClient, type TailCursor } from '@mendlog/client';
-import { all } from '@mendlog/test-support/client-api';
+import { all } from '@mendlog/test-support/collect';
 import { eventually } from '@mendlog/test-support/eventually';
 import { startCluster } from '@mendlog/testing';
 import { expect, test } from 'vitest';

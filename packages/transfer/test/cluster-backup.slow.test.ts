@@ -3,6 +3,7 @@ import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createClient } from '@mendlog/client';
+import { all } from '@mendlog/test-support/collect';
 import { eventually } from '@mendlog/test-support/eventually';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { startCluster } from '@mendlog/testing';
@@ -16,7 +17,7 @@ import {
   verifyClusterBackup,
 } from '../src/index.js';
 import { optionalPackage } from '../src/optional-package.js';
-import { all, exported, fill } from './records.js';
+import { exported, fill } from './records.js';
 
 test.each(['node1', 'node2', 'node3'])(
   'backup: includes the records that %s missed while isolated',

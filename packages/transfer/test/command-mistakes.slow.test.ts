@@ -1,10 +1,9 @@
 // What the commands for consumers, mirrors and imports say when something is wrong.
 import { spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { type AddressInfo, createServer } from 'node:net';
+import { createServer } from 'node:net';
 import { text } from 'node:stream/consumers';
-import { MAIN, mendlog, runMendlog } from '@mendlog/test-support/command';
-import { eventually } from '@mendlog/test-support/eventually';
+import { MAIN, mendlog, runMendlog, untilPrinted } from '@mendlog/test-support/command';
+import { listenLocally } from '@mendlog/test-support/listen';
 import { startCluster } from '@mendlog/testing';
 import { expect, test } from 'vitest';
 
@@ -36,19 +35,15 @@ test.concurrent('an invalid command fails with a message that names the cause', 
 test.concurrent('a mirror reports a target that accepts connections and does not respond', async () => {
   await using cluster = await startCluster({ nodes: 1 });
   await cluster.client.partition('api').append(1);
-  await using silent = createServer((socket) => socket.on('error', () => {}).resume()).listen(0, '127.0.0.1');
-  await once(silent, 'listening');
+  await using silent = createServer((socket) => socket.on('error', () => {}).resume());
+  const endpoint = await listenLocally(silent);
   await using mirror = mendlog(
     ['mirror', 'api', '--to', 's3://logs/archive', '--cluster', cluster.urls.join()],
     {
-      env: s3At(`http://127.0.0.1:${(silent.address() as AddressInfo).port}`),
+      env: s3At(endpoint),
     },
   );
-  await eventually(
-    'the warning',
-    () => mirror.stderr,
-    (said) => said.includes('s3://logs/archive has been waiting'),
-  );
+  await untilPrinted(mirror, 's3://logs/archive has been waiting', 'stderr');
   expect(await cluster.client.consumers.list()).toMatchObject([{ lag: 1 }]);
 });
 

@@ -2,6 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import { bytesCodec, type Client, type TailGap, textCodec } from '@mendlog/client';
 import { encodeFrame, originFromBits } from '@mendlog/core';
+import { all } from '@mendlog/test-support/collect';
 import { eventually } from '@mendlog/test-support/eventually';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { startCluster } from '@mendlog/testing';
@@ -9,7 +10,7 @@ import { expect, test } from 'vitest';
 import { ClusterCalls } from '../src/cluster/cluster-calls.js';
 import { loadFrames } from '../src/cluster/load-frames.js';
 import { backupCluster, exportFromCluster, importIntoCluster, restoreCluster } from '../src/index.js';
-import { all, exported, fill, onFlush } from './records.js';
+import { exported, fill, onFlush } from './records.js';
 
 /** The counter up to which a partition refuses new records. It asks with a delete, up to which a purge then fences. */
 async function fenceOf(client: Client, partition: string, counter: number): Promise<number> {

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { Client } from '@mendlog/client';
 import { clusterSecret } from '@mendlog/node';
 import { importPartition } from '@mendlog/node/backup';
-import { all } from '@mendlog/test-support/client-api';
+import { all, allValues } from '@mendlog/test-support/collect';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { openStore } from '@mendlog/test-support/test-store';
@@ -13,8 +13,7 @@ import { exportFromCluster, importArchive, importIntoCluster } from '../src/inde
 
 const LEFT_OUT = ['erased records of app that were left out: 2'];
 
-const valuesOf = async (client: Client, name: string) =>
-  (await all(client.partition(name).scan())).map(({ value }) => value);
+const valuesOf = (client: Client, name: string) => allValues(client.partition(name).scan());
 
 /** Writes records with and without append keys, and resolves to their export. */
 async function fill(client: Client): Promise<string[]> {

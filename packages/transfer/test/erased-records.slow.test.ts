@@ -1,7 +1,7 @@
 import { appendFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Client } from '@mendlog/client';
-import { all } from '@mendlog/test-support/client-api';
+import { all, allValues } from '@mendlog/test-support/collect';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { expect, test } from 'vitest';
@@ -15,8 +15,7 @@ import {
   saveReceipt,
 } from '../src/index.js';
 
-const valuesOf = async (client: Client, name = 'app') =>
-  (await all(client.partition(name).scan())).map(({ value }) => value);
+const valuesOf = (client: Client, name = 'app') => allValues(client.partition(name).scan());
 
 test.each(['the erase', 'the next backup'])(
   'receipts: no restore or import revives a record if %s has saved them',

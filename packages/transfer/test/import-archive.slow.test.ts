@@ -4,6 +4,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { bytesCodec, textCodec } from '@mendlog/client';
+import { all } from '@mendlog/test-support/collect';
 import { addForeignFiles } from '@mendlog/test-support/foreign-files';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { startCluster } from '@mendlog/testing';
@@ -11,7 +12,7 @@ import { expect, test } from 'vitest';
 import { importArchive } from '../src/index.js';
 import { archiveLine } from '../src/mirror/archive-format.js';
 import { OBJECT_BYTES_MAX } from '../src/stores/object-store.js';
-import { all, fill } from './records.js';
+import { fill } from './records.js';
 
 const DAY = 'partition=api/date=2026-11-24';
 const line = (id: number) =>

@@ -1,8 +1,7 @@
 // The target is a stand-in that holds its responses, so that the cluster fails between a write and its commit.
-import { once } from 'node:events';
 import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { eventually } from '@mendlog/test-support/eventually';
+import { listenLocally } from '@mendlog/test-support/listen';
 import { startCluster } from '@mendlog/testing';
 import { expect, test } from 'vitest';
 import { mirror } from '../src/index.js';
@@ -18,14 +17,14 @@ test('mirror: survives an outage during which a partition yields its slot withou
     request.resume();
     killing ??= cluster.kill('node1');
     void killing.then(() => response.end());
-  }).listen(0, '127.0.0.1');
-  await once(target, 'listening');
+  });
+  const endpoint = await listenLocally(target);
   const stop = new AbortController();
   const errors: string[] = [];
   const running = mirror(client, 'api*', {
     to: 's3://logs/archive',
     s3: {
-      endpoint: `http://127.0.0.1:${(target.address() as AddressInfo).port}`,
+      endpoint,
       region: 'us-east-1',
       credentials: { accessKeyId: 'test-key', secretAccessKey: 'test-secret' },
     },

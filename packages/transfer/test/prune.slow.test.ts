@@ -11,6 +11,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { bytesCodec, type Client } from '@mendlog/client';
+import { all } from '@mendlog/test-support/collect';
 import { runMendlog } from '@mendlog/test-support/command';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { startCluster } from '@mendlog/testing';
@@ -18,7 +19,7 @@ import { expect, test } from 'vitest';
 import { allChunksOf, readManifest, writeManifest } from '../src/backup/manifest.js';
 import { backupCluster, listBackups, pruneBackups, restoreCluster, restorePartition } from '../src/index.js';
 import { DirectoryStore } from '../src/stores/directory-store.js';
-import { all, exported, fill, onFlush } from './records.js';
+import { exported, fill, onFlush } from './records.js';
 
 /** Each has one chunk of its own. */
 async function makeBackups(client: Client, to: string, count: number): Promise<string[]> {

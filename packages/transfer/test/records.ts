@@ -1,14 +1,9 @@
 import { randomBytes } from 'node:crypto';
 import { open } from 'node:fs/promises';
 import { bytesCodec, type Client } from '@mendlog/client';
+import { all } from '@mendlog/test-support/collect';
 import { expect, vi } from 'vitest';
 import { exportFromCluster } from '../src/index.js';
-
-export async function all<Item>(items: AsyncIterable<Item>): Promise<Item[]> {
-  const found: Item[] = [];
-  for await (const item of items) found.push(item);
-  return found;
-}
 
 export const exported = async (client: Client, name: string) =>
   (await all(exportFromCluster(client, name))).join('');

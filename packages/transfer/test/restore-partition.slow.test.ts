@@ -1,10 +1,11 @@
 // Restores of one partition into a cluster that is in use.
 
+import { all } from '@mendlog/test-support/collect';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { startCluster } from '@mendlog/testing';
 import { expect, test } from 'vitest';
 import { backupCluster, pruneBackups, restorePartition } from '../src/index.js';
-import { all, exported, fill } from './records.js';
+import { exported, fill } from './records.js';
 
 test.each(['drop', 'trim'])(
   'partition restore: it names the backup from before a %s, and needs a new name',

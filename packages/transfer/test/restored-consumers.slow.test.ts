@@ -7,6 +7,7 @@ import { encodeFrame, originFromBits } from '@mendlog/core';
 import { createNode } from '@mendlog/node';
 import { endLine, headerLine, recordLine } from '@mendlog/node/formats';
 import { readMeta } from '@mendlog/storage';
+import { all } from '@mendlog/test-support/collect';
 import { MAIN } from '@mendlog/test-support/command';
 import { eventually } from '@mendlog/test-support/eventually';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
@@ -15,7 +16,7 @@ import { expect, test } from 'vitest';
 import { ClusterCalls } from '../src/cluster/cluster-calls.js';
 import { loadFrames } from '../src/cluster/load-frames.js';
 import { backupCluster, importIntoCluster, restoreCluster } from '../src/index.js';
-import { all, fill, onFlush } from './records.js';
+import { fill, onFlush } from './records.js';
 
 /** Consumes until the condition holds, and resolves to the values. */
 async function consumed(client: Client, isDone: (values: unknown[]) => boolean | Promise<boolean>) {

@@ -1,11 +1,12 @@
 // A request that is retried after a restore leaves one record, whether or not the backup had it.
 import type { Client } from '@mendlog/client';
 import { IDEMPOTENCY_PARTITION } from '@mendlog/core/logs';
+import { all } from '@mendlog/test-support/collect';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { startCluster } from '@mendlog/testing';
 import { expect, onTestFinished, test } from 'vitest';
 import { backupCluster, pruneBackups, restoreCluster, saveReceipt } from '../src/index.js';
-import { all, onFlush } from './records.js';
+import { onFlush } from './records.js';
 
 const append = (client: Client, key: string) =>
   client.partition('audit').append(key, { idempotencyKey: key });

@@ -1,10 +1,9 @@
 // What a real S3 server cannot be made to do on demand, from a server on loopback with scripted responses.
-import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { createServer, type ServerResponse } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { createClient } from '@mendlog/client';
 import { eventually } from '@mendlog/test-support/eventually';
+import { listenLocally } from '@mendlog/test-support/listen';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { startCluster } from '@mendlog/testing';
 import { expect, test, vi } from 'vitest';
@@ -38,8 +37,7 @@ async function startServer(script: Respond[], config = '') {
     const respond = script.shift() ?? (() => response.end(request.method === 'GET' ? 'hello' : ''));
     request.resume().on('end', () => respond(response));
   });
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  const endpoint = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const endpoint = await listenLocally(server);
   const options = { endpoint, credentials: { accessKeyId: 'key', secretAccessKey: 'secret' } };
   const store = await S3Store.open('s3://logs', options);
   return {

@@ -2,6 +2,7 @@
 import { once } from 'node:events';
 import { connect, createServer, type Socket } from 'node:net';
 import { soon } from '@mendlog/test-support/eventually';
+import { listenLocally } from '@mendlog/test-support/listen';
 import { expect, test } from 'vitest';
 import { WebSocket } from 'ws';
 import { CorkedWriter } from '../src/corked-writer.js';
@@ -73,11 +74,7 @@ test('corked writer: requests in one event-loop iteration share a socket write, 
       });
     }
   });
-  relay.listen(0, '127.0.0.1');
-  await once(relay, 'listening');
-  const address = relay.address();
-  if (address === null || typeof address === 'string') throw new Error('the relay has no port');
-  const { call } = await server.connectOpen({ url: `http://127.0.0.1:${address.port}` });
+  const { call } = await server.connectOpen({ url: await listenLocally(relay) });
   const before = { ...seen };
   const sent = Array.from({ length: 200 }, (_, i) => i);
   expect(await Promise.all(sent.map((i) => call.echo.query(i)))).toEqual(sent);

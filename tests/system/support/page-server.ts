@@ -2,9 +2,9 @@
 // `browser` condition of each package's exports says.
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { createServer, type ServerResponse } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { join, normalize } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { listenLocally } from '@mendlog/test-support/listen';
 import ts from 'typescript';
 
 const root = fileURLToPath(new URL('../../../', import.meta.url));
@@ -34,13 +34,8 @@ export async function startPageServer(): Promise<PageServer> {
     if (page !== null) send(response, 'text/html', htmlOf(page));
     else sendFile(response, url.pathname);
   });
-  await new Promise<void>((resolve) => {
-    server.listen(0, '127.0.0.1', resolve);
-  });
-  const address: AddressInfo | string | null = server.address();
-  if (address === null || typeof address === 'string') throw new Error('the server has no port');
   return {
-    url: `http://127.0.0.1:${address.port}/`,
+    url: `${await listenLocally(server)}/`,
     paths,
     async [Symbol.asyncDispose]() {
       server.closeAllConnections();

@@ -3,6 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { bytesCodec } from '@mendlog/client';
 import { MemoryStore, preferenceList } from '@mendlog/core';
 import { createNode } from '@mendlog/node';
+import { deferred } from '@mendlog/test-support/deferred';
 import { eventually, soon } from '@mendlog/test-support/eventually';
 import { recordingLog } from '@mendlog/test-support/recording-log';
 import { TestCluster } from '@mendlog/test-support/test-cluster';
@@ -81,10 +82,8 @@ test.each([1, 3])('hung disk: a wipe names it although nothing else writes (%i n
   );
   const client = cluster.client(`n${count}`);
   await client.cluster.wipe();
-  let resume = () => {};
-  store.hang = new Promise((resolve) => {
-    resume = resolve;
-  });
+  const { promise, resolve: resume } = deferred();
+  store.hang = promise;
   await expect(client.cluster.wipe({ waitMs: 0 }).finally(resume)).rejects.toThrow(/n1.* stalled/);
   expect(await client.cluster.wipe()).toMatchObject({ isComplete: true });
 });
@@ -94,10 +93,8 @@ test('hung disk: the node steps aside, says why, refuses to queue records, and r
   await using cluster = await TestCluster.start(3, { diskStallMs: 120 }, ({ dataDir: _, ...options }) =>
     createNode({ ...options, store: options.id === 'n1' ? store : newStore() }),
   );
-  let resume = () => {};
-  store.hang = new Promise((resolve) => {
-    resume = resolve;
-  });
+  const { promise, resolve: resume } = deferred();
+  store.hang = promise;
   try {
     for (let i = 0; i < 300; i++) expect(await write(cluster, `n${1 + (i % 3)}`)).toBe(201);
     const { status, nodes } = await untilHealth(cluster, 'the stall', ({ flushes }) => flushes === 'stalled');
@@ -123,10 +120,8 @@ test('hung disk: partitions are still created, and retention still trims', async
     ({ dataDir: _, ...options }) =>
       createNode({ ...options, store: options.id === 'n1' ? store : newStore() }),
   );
-  let resume = () => {};
-  store.hang = new Promise((resolve) => {
-    resume = resolve;
-  });
+  const { promise, resolve: resume } = deferred();
+  store.hang = promise;
   try {
     const name =
       [...'abcdefghijklmnopqrstuvwxyz'].find(

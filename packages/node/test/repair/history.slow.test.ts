@@ -176,9 +176,7 @@ test(
       ({ summary }) =>
         summary === 'n3 found corruption on its disk, and replaced 1 record of orders with an intact copy.',
     );
-    await cluster.stop('n2');
-    cluster.wipe('n2');
-    await cluster.start('n2');
+    await cluster.restartEmpty('n2');
     await cluster.allSeen();
     const [recovery] = (await client.cluster.history()).incidents;
     expect(timeless(recovery?.summary)).toBe(
@@ -195,9 +193,7 @@ test(
     const client = cluster.client('n1');
     await client.partition('logs').append('x', { consistency: 'ALL' });
     await client.cluster.pauseRepair();
-    await cluster.stop('n3');
-    cluster.wipe('n3');
-    await cluster.start('n3');
+    await cluster.restartEmpty('n3');
     const { incidents } = await untilIncident(client, ({ kind }) => kind === 'recovery');
     expect(incidents.find(({ kind }) => kind === 'recovery')).toMatchObject({
       status: 'ongoing',
@@ -300,9 +296,7 @@ test(
     await untilIncident(client, ({ entries }) => entries.some(({ observer }) => observer === 'n2'));
     await cluster.start('n3');
     await cluster.allSeen();
-    await cluster.stop('n2');
-    cluster.wipe('n2');
-    await cluster.start('n2');
+    await cluster.restartEmpty('n2');
     await cluster.allSeen();
     await eventually(
       'all incidents to end',

@@ -37,12 +37,6 @@ async function restart(
   await cluster.allSeen();
 }
 
-async function metric(cluster: TestCluster, name: string): Promise<number> {
-  return Number(
-    new RegExp(`^${name}\\{.*} (.*)$`, 'm').exec(await cluster.node('n1').service.metrics())?.[1],
-  );
-}
-
 function zeroFirstSegment(dataDir: string): void {
   const [path = ''] = segmentPaths(dataDir);
   writeFileSync(path, readFileSync(path).fill(0));
@@ -67,9 +61,10 @@ test.each([1, 3])(
     expect((await historyOf(cluster)).filter(({ kind }) => kind === 'corruption')).toMatchObject([
       { status: 'lost', loss },
     ]);
-    expect([await metric(cluster, 'mendlog_losses'), await metric(cluster, 'mendlog_lost_records')]).toEqual([
-      1, 10_000,
-    ]);
+    expect([
+      await cluster.metric('n1', 'mendlog_losses'),
+      await cluster.metric('n1', 'mendlog_lost_records'),
+    ]).toEqual([1, 10_000]);
 
     await using gateway = await createGateway({
       listen: ['127.0.0.1:0'],
@@ -86,7 +81,7 @@ test.each([1, 3])(
       isEqual: true,
       deep: { unreadableRecords: nodes * 10_000 },
     });
-    expect(await metric(cluster, 'mendlog_losses')).toBe(0);
+    expect(await cluster.metric('n1', 'mendlog_losses')).toBe(0);
 
     await restart(cluster, loseSegments);
     await expect.poll(() => healthOf(cluster), PATIENCE).toMatchObject({ losses: [{ records: 11_000 }] });
@@ -114,9 +109,7 @@ test('loss: an emptied disk loses only the partition that had no other replica',
   const [owner = ''] = (await client.cluster.proof({ partition: 'debug' })).partitions[0]?.replicas ?? [];
   for (const id of [...cluster.ids.filter((other) => other !== owner), owner]) {
     expect((await healthOf(cluster)).losses).toBeUndefined();
-    await cluster.stop(id);
-    cluster.wipe(id);
-    await cluster.start(id);
+    await cluster.restartEmpty(id);
     await cluster.allSeen();
   }
   expect((await healthOf(cluster)).losses).toMatchObject([
@@ -296,9 +289,9 @@ test('scrub: continues after a restart, without its pause', async () => {
   await append(cluster, 10_000);
   await cluster.stopAll();
   await cluster.startAll({ scrub: { pauseMs: 0, bytesPerSecondMax: 50_000 } });
-  await expect.poll(() => metric(cluster, 'mendlog_scrub_records_total'), PATIENCE).toBeGreaterThan(0);
-  const before = await metric(cluster, 'mendlog_scrub_records_total');
+  await expect.poll(() => cluster.metric('n1', 'mendlog_scrub_records_total'), PATIENCE).toBeGreaterThan(0);
+  const before = await cluster.metric('n1', 'mendlog_scrub_records_total');
   await restart(cluster);
-  await expect.poll(() => metric(cluster, 'mendlog_scrub_walks_total'), PATIENCE).toBe(1);
-  expect(await metric(cluster, 'mendlog_scrub_records_total')).toBeLessThanOrEqual(10_000 - before);
+  await expect.poll(() => cluster.metric('n1', 'mendlog_scrub_walks_total'), PATIENCE).toBe(1);
+  expect(await cluster.metric('n1', 'mendlog_scrub_records_total')).toBeLessThanOrEqual(10_000 - before);
 });

@@ -26,11 +26,6 @@ async function heldBy(cluster: TestCluster): Promise<number[]> {
   );
 }
 
-async function repairsOf(cluster: TestCluster, id: string): Promise<number> {
-  const text = await cluster.node(id).service.metrics();
-  return Number(/^read_repairs_triggered_total\{.*\} (\d+)$/m.exec(text)?.[1]);
-}
-
 async function readAt(cluster: TestCluster, id: string, level: 'ONE' | 'QUORUM' | 'ALL') {
   const [outcome] = await cluster.node(id).service.read('orders', [{ counter: 1 }], level);
   return {
@@ -45,9 +40,9 @@ describe('read repair', () => {
     await cluster.storeOnlyOn('n2', [groupOf('orders', [frame(1, 'x')])]);
     expect(await readAt(cluster, 'n1', 'ALL')).toEqual({ values: ['x'], repaired: true });
     expect(await heldBy(cluster)).toEqual([1, 1, 1]);
-    expect(await repairsOf(cluster, 'n1')).toBe(1);
+    expect(await cluster.metric('n1', 'read_repairs_triggered_total')).toBe(1);
     expect(await readAt(cluster, 'n1', 'ALL')).toEqual({ values: ['x'], repaired: false });
-    expect(await repairsOf(cluster, 'n1')).toBe(1);
+    expect(await cluster.metric('n1', 'read_repairs_triggered_total')).toBe(1);
   });
 
   test('read repair: queried replicas converge on the same record when two records share a version', async () => {
@@ -71,7 +66,7 @@ describe('read repair', () => {
       () => heldBy(cluster),
       (held) => held.every((records) => records === 1),
     );
-    expect(await repairsOf(cluster, 'n1')).toBe(1);
+    expect(await cluster.metric('n1', 'read_repairs_triggered_total')).toBe(1);
   });
 
   test('read repair: when disabled, a read returns the newest record and repairs nothing', async () => {
@@ -81,7 +76,7 @@ describe('read repair', () => {
       expect(await readAt(cluster, 'n1', 'ALL')).toEqual({ values: ['x'], repaired: false });
     }
     expect(await heldBy(cluster)).toEqual([0, 1, 0]);
-    expect(await repairsOf(cluster, 'n1')).toBe(0);
+    expect(await cluster.metric('n1', 'read_repairs_triggered_total')).toBe(0);
   });
 
   test('read repair: probabilistic repair compares the unqueried replicas in the background (chance=1)', async () => {

@@ -4,6 +4,7 @@ import { type Client, type SearchOptions, textCodec } from '@mendlog/client';
 import { loadKernel } from '@mendlog/merkle';
 import { clusterSecret } from '@mendlog/node';
 import { LmdbStore } from '@mendlog/storage';
+import { allValues } from '@mendlog/test-support/collect';
 import { eventually } from '@mendlog/test-support/eventually';
 import { keyedLineFrame, lineFrame, lineOf, requestOf, START_MS } from '@mendlog/test-support/log-lines';
 import { counters, groupOf, version } from '@mendlog/test-support/records';
@@ -40,9 +41,7 @@ async function found(client: Client, query: string, options: SearchOptions = {})
 
 async function expectAllLines(cluster: TestCluster): Promise<void> {
   await cluster.withClient(async (client) => {
-    const lines: string[] = [];
-    for await (const { value } of client.partition('app', { codec: textCodec }).scan({ consistency: 'ALL' }))
-      lines.push(value);
+    const lines = await allValues(client.partition('app', { codec: textCodec }).scan({ consistency: 'ALL' }));
     expect(lines.join()).toBe(numbers.map(lineOf).join());
   });
 }

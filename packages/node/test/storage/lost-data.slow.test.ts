@@ -118,9 +118,7 @@ describe.each([1, 3])('on %i nodes', (nodes) => {
 test('lost block: a replica that was filled after the loss answers for other times too', async () => {
   await using cluster = await withLostBlock(3);
   await expect(countOf(appOf(cluster.client('n1')).scan({ consistency: 'ALL' }))).rejects.toThrow();
-  await cluster.stop('n3');
-  cluster.wipe('n3');
-  await cluster.start('n3');
+  await cluster.restartEmpty('n3');
   await expect.poll(() => cluster.recordsOn('n3'), PATIENCE).toBe(LOST + KEPT);
   const client = cluster.client('n3');
   const countSince = (days: number, consistency: 'ONE' | 'ALL') =>

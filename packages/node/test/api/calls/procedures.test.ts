@@ -1,6 +1,7 @@
 // What every procedure of a binary connection has in common, whether it is called by a standard tRPC client or directly.
 
 import { MendlogError } from '@mendlog/core';
+import { deferred } from '@mendlog/test-support/deferred';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { router } from '../../../src/api/calls/all-calls.js';
@@ -157,14 +158,8 @@ describe.each(WAYS)('procedures ($how)', (way) => {
   });
 
   test(`procedures: a call and its bytes are counted while in flight, however it ends (${how})`, async () => {
-    let end = () => {};
-    const ended = new Promise<void>((resolve) => {
-      end = resolve;
-    });
-    let begin = () => {};
-    const begun = new Promise<void>((resolve) => {
-      begin = resolve;
-    });
+    const { promise: ended, resolve: end } = deferred();
+    const { promise: begun, resolve: begin } = deferred();
     answer = async () => {
       begin();
       await ended;

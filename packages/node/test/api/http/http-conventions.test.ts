@@ -1,9 +1,9 @@
 // What other HTTP clients, proxies and load balancers expect of a server.
 import { once } from 'node:events';
 import { Agent, createServer, type IncomingMessage, type RequestOptions, request } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import { createNode, type MendlogNode, type NodeOptions } from '@mendlog/node';
+import { listenLocally } from '@mendlog/test-support/listen';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { ownerProof } from '@mendlog/transport/psk';
 import { expect, onTestFinished, test } from 'vitest';
@@ -24,11 +24,10 @@ async function start(options: Omit<NodeOptions, 'id' | 'listen' | 'peers'> = {})
 /** Mounts the node in another server, whose callers seem to be on another machine. */
 async function mount(node: MendlogNode): Promise<string> {
   const handler = node.handler('/logs', { open: true });
-  const server = createServer(handler).on('upgrade', handler.upgrade).listen(0, '127.0.0.1');
+  const server = createServer(handler).on('upgrade', handler.upgrade);
   server.on('connection', (socket) => Object.defineProperty(socket, 'remoteAddress', { value: '192.0.2.1' }));
   onTestFinished(() => server.close().closeAllConnections());
-  await once(server, 'listening');
-  return `http://127.0.0.1:${(server.address() as AddressInfo).port}/logs`;
+  return `${await listenLocally(server)}/logs`;
 }
 
 /** A body is sent only after the server has read the headers. */

@@ -1,8 +1,8 @@
 // Which callers share a limit. They come through a server on loopback, whose sockets report the addresses of each case.
 import { once } from 'node:events';
 import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { createNode } from '@mendlog/node';
+import { listenLocally } from '@mendlog/test-support/listen';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, onTestFinished, test } from 'vitest';
 import { WebSocket } from 'ws';
@@ -25,8 +25,7 @@ test.each([
     .on('upgrade', handler.upgrade)
     .on('connection', (socket) => Object.defineProperty(socket, 'remoteAddress', { get: () => address }));
   onTestFinished(() => server.close().closeAllConnections());
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/logs`;
+  const url = `${await listenLocally(server)}/logs`;
   const call = async () => {
     const socket = new WebSocket(`${url}/trpc`);
     onTestFinished(() => socket.terminate());

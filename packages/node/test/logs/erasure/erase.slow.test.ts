@@ -6,7 +6,7 @@ import { poolOf } from '@mendlog/client/internal';
 import { draftOf, encodeDrafts } from '@mendlog/core';
 import { readMeta } from '@mendlog/storage/data-dir';
 import { findBlocks } from '@mendlog/storage/engine';
-import { all } from '@mendlog/test-support/client-api';
+import { all, allValues } from '@mendlog/test-support/collect';
 import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { CLOSED, gatewayOf, ownerOf } from '@mendlog/test-support/token-requests';
 import { expect, test } from 'vitest';
@@ -112,7 +112,7 @@ test('erase: a write cannot forge an eraser, and a record that looks like one st
   expect(
     await poolOf(client).request('app', ({ call }) => call.batches.write.mutate({ packed })),
   ).toMatchObject({ refused: [[0, { code: 'BAD_REQUEST' }]] });
-  expect((await all(app.scan())).map(({ value }) => value)).toEqual(['kept', `${version} 1`]);
+  expect(await allValues(app.scan())).toEqual(['kept', `${version} 1`]);
 });
 
 test('erase: it refuses a filter for everything, and reports keys and unknown versions', async () => {

@@ -1,5 +1,6 @@
 // The same answers from records in memory and in compressed blocks.
 import type { Client, SearchOptions } from '@mendlog/client';
+import { all } from '@mendlog/test-support/collect';
 import { lineFrame } from '@mendlog/test-support/log-lines';
 import { counters, frame, groupOf } from '@mendlog/test-support/records';
 import { TestCluster } from '@mendlog/test-support/test-cluster';
@@ -11,9 +12,7 @@ const step = (n: number) => JSON.stringify({ time: `2027-01-01T00:00:00.000${n}Z
 const filler = counters(10, 1000).map((n) => lineFrame(n));
 
 async function hitsOf(client: Client, options: SearchOptions<{ step: number }>) {
-  const hits = [];
-  for await (const hit of client.search('*', 'step:*', options)) hits.push(hit);
-  return hits;
+  return await all(client.search('*', 'step:*', options));
 }
 
 async function expectAnswers(client: Client) {

@@ -1,7 +1,8 @@
 // Search and count on three real nodes and a gateway.
-import { bytesCodec, type Client, createClient, type SearchHit } from '@mendlog/client';
+import { bytesCodec, type Client, createClient } from '@mendlog/client';
 import { LIMITS } from '@mendlog/core';
 import { createGateway, type Gateway } from '@mendlog/node';
+import { all, allValues } from '@mendlog/test-support/collect';
 import { soon } from '@mendlog/test-support/eventually';
 import { frame, groupOf } from '@mendlog/test-support/records';
 import { TestCluster } from '@mendlog/test-support/test-cluster';
@@ -39,16 +40,6 @@ afterAll(async () => {
   await cluster[Symbol.asyncDispose]();
 });
 
-async function all<T>(hits: AsyncIterable<SearchHit<T>>): Promise<SearchHit<T>[]> {
-  const found: SearchHit<T>[] = [];
-  for await (const hit of hits) found.push(hit);
-  return found;
-}
-
-async function valuesOf(hits: AsyncIterable<SearchHit>): Promise<unknown[]> {
-  return (await all(hits)).map(({ value }) => value);
-}
-
 async function get(path: string, { url = gateway.urls[0], token = '' } = {}) {
   const response = await fetch(`${url}/api/search${path}`, {
     headers: token === '' ? {} : { authorization: `Bearer ${token}` },
@@ -74,7 +65,7 @@ async function bytesFiltered(run: () => Promise<unknown>, labels = ''): Promise<
 
 test('search: all pages are in order of event time, and together read the records about twice', async () => {
   const bytes = await bytesFiltered(async () => {
-    expect(await valuesOf(client.search('app', ''))).toEqual(events.toSorted((a, b) => b.time - a.time));
+    expect(await allValues(client.search('app', ''))).toEqual(events.toSorted((a, b) => b.time - a.time));
   });
   expect(bytes).toBeLessThan(2.5 * BYTES);
 });

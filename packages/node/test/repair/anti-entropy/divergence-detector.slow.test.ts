@@ -34,22 +34,16 @@ test.concurrent('divergence: extra records, lost records and a missed trim are d
   );
   await soon(
     'everything to be verified',
-    () => unverifiedSeconds(cluster),
+    () => cluster.metric('n1', 'mendlog_unverified_age_seconds'),
     (seconds) => seconds === 0,
   );
   await cluster.stop('n3');
   await soon(
     'the age to grow',
-    () => unverifiedSeconds(cluster),
+    () => cluster.metric('n1', 'mendlog_unverified_age_seconds'),
     (seconds) => seconds > 0.5,
   );
 });
-
-async function unverifiedSeconds(cluster: TestCluster): Promise<number> {
-  return Number(
-    /^mendlog_unverified_age_seconds\S* (.*)$/m.exec(await cluster.node('n1').service.metrics())?.[1],
-  );
-}
 
 test.concurrent('divergence: a loss is found under overwrites and trims, while hints wait for another node', async () => {
   await using cluster = await TestCluster.start(3, HOURLY);

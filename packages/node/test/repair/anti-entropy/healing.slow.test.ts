@@ -1,5 +1,4 @@
 // Hints and anti-entropy jobs when things go wrong: expiry, failed attempts, restarts, schedule, priorities.
-import { rmSync } from 'node:fs';
 import { encodePacked, LIMITS, MemoryStore, preferenceList } from '@mendlog/core';
 import { createNode, type Jobs, type Service } from '@mendlog/node';
 import { eventually, soon } from '@mendlog/test-support/eventually';
@@ -177,10 +176,7 @@ describe('anti-entropy', () => {
     for (const service of cluster.services) await service.setPaused(true);
     for (const id of cluster.ids) await cluster.storeOnlyOn(id, [groupOf(equal, [frame(1)])]);
     await cluster.storeOnlyOn('n3', [groupOf(different, [frame(1, 'only here')])]);
-    const comparisons = async () =>
-      Number(
-        /^merkle_tree_comparisons_total\S* (\d+)/m.exec(await cluster.node('n2').service.metrics())?.[1],
-      );
+    const comparisons = () => cluster.metric('n2', 'merkle_tree_comparisons_total');
     const before = await comparisons();
     for (const service of cluster.services) await service.setPaused(false);
     await cluster.converged();
@@ -318,9 +314,7 @@ describe('anti-entropy', () => {
         for (const groups of [small, ...large.map((group) => [group])])
           await peer.store.mutate({ packed: encodePacked(groups) });
       });
-    await cluster.stop('n3');
-    rmSync(cluster.dataDirOf('n3'), { recursive: true });
-    await cluster.start('n3');
+    await cluster.restartEmpty('n3');
     await cluster.allSeen();
     await cluster.converged();
     const metrics = await cluster.node('n3').service.metrics();

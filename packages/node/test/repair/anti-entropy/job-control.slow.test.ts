@@ -4,6 +4,7 @@ import type { ClusterAdmin } from '@mendlog/client';
 import { encodePacked, MemoryStore } from '@mendlog/core';
 import { createGateway, createNode, type Jobs } from '@mendlog/node';
 import { runMendlog } from '@mendlog/test-support/command';
+import { deferred } from '@mendlog/test-support/deferred';
 import { soon } from '@mendlog/test-support/eventually';
 import { counters, frame, groupOf } from '@mendlog/test-support/records';
 import { loadRelease } from '@mendlog/test-support/releases';
@@ -159,10 +160,8 @@ describe('job control', { timeout: 90_000 }, () => {
     await store(cluster, ['n1']);
     const jobId = await queueOn(cluster, 'n1');
     await jobWhere(admin, isCopying);
-    let release = (): void => {};
-    flushed = new Promise((resolve) => {
-      release = resolve;
-    });
+    const { promise, resolve: release } = deferred();
+    flushed = promise;
     using _hang = { [Symbol.dispose]: release };
     for (const action of ['pause', 'resume', 'cancel'] as const)
       await expect(
@@ -205,9 +204,7 @@ describe('job control', { timeout: 90_000 }, () => {
   test('a recovery whose job is cancelled stays unfinished, and status names what it waits for', async () => {
     await using cluster = await TestCluster.start(3, SLOW);
     await store(cluster, cluster.ids);
-    await cluster.stop('n3');
-    cluster.wipe('n3');
-    await cluster.start('n3');
+    await cluster.restartEmpty('n3');
     const admin = cluster.client('n1').cluster;
     await admin.cancelJob((await jobWhere(admin, isCopying)).id);
     await admin.setHealingLimit(0);

@@ -1,5 +1,4 @@
 // Tombstones go from all nodes once all have them, and not before; what was deleted stays away.
-import { rmSync } from 'node:fs';
 import {
   decodeFrame,
   encodeDraft,
@@ -108,9 +107,7 @@ describe('tombstones', () => {
     await put(cluster, 'stays', 'here');
     const deleted = await put(cluster, 'stays-not', undefined);
     await purgedUpTo(cluster, deleted);
-    await cluster.stop('n2');
-    rmSync(cluster.dataDirOf('n2'), { recursive: true });
-    await cluster.start('n2');
+    await cluster.restartEmpty('n2');
     await cluster.allSeen();
     await purgedUpTo(cluster, deleted);
     await cluster.converged();

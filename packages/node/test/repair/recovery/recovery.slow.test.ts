@@ -8,9 +8,7 @@ import { expect, test } from 'vitest';
 const ALL = { consistency: 'ALL' } as const;
 
 async function refill(cluster: TestCluster, id: string): Promise<void> {
-  await cluster.stop(id);
-  cluster.wipe(id);
-  await cluster.start(id);
+  await cluster.restartEmpty(id);
   await cluster.allSeen();
 }
 

@@ -47,15 +47,10 @@ async function withoutVote(cluster: TestCluster, seenBy: string, id: string) {
   return nodes.find((node) => node.id === id)?.withoutVote;
 }
 
-async function gauge(cluster: TestCluster, id: string, name: string): Promise<number> {
-  const text = await cluster.node(id).service.metrics();
-  return Number(new RegExp(`^${name}\\{.*\\} (\\d+)$`, 'm').exec(text)?.[1]);
-}
-
 async function untilVotes(cluster: TestCluster, id: string): Promise<void> {
   await soon(
     `${id} to vote`,
-    () => gauge(cluster, id, 'mendlog_store_votes'),
+    () => cluster.metric(id, 'mendlog_store_votes'),
     (votes) => votes === 1,
   );
 }
@@ -107,8 +102,8 @@ describe('replica recovery', () => {
         ok: true,
         acks: 2,
       });
-      expect(await gauge(cluster, 'n2', 'mendlog_store_votes')).toBe(0);
-      expect(await gauge(cluster, 'n2', 'mendlog_partitions_without_vote')).toBeGreaterThan(0);
+      expect(await cluster.metric('n2', 'mendlog_store_votes')).toBe(0);
+      expect(await cluster.metric('n2', 'mendlog_partitions_without_vote')).toBeGreaterThan(0);
       expect(await withoutVote(cluster, 'n2', 'n3')).toBeUndefined();
       expect((await cluster.node('n3').service.health()).status).toBe('DOWN');
       await cluster.start('n1');
@@ -152,7 +147,7 @@ describe('replica recovery', () => {
     expect(await put(cluster, 'n1', 'x')).toMatchObject({ ok: true });
     for (const id of ['n1', 'n2']) await cluster.stop(id);
     await cluster.start('n2');
-    expect(await gauge(cluster, 'n2', 'mendlog_store_votes')).toBe(1);
+    expect(await cluster.metric('n2', 'mendlog_store_votes')).toBe(1);
     await cluster.start('n3');
     // It was not there when the cluster began, and cannot know what has been written since.
     await soon(

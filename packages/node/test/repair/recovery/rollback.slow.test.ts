@@ -138,9 +138,7 @@ test.concurrent('rollback: the stale state of a rolled-back node does not force 
   cluster.copy('n2', 'snapshot');
   await cluster.start('n2');
   for (const _ of [1, 2]) {
-    await cluster.stop('n1');
-    cluster.wipe('n1');
-    await cluster.start('n1');
+    await cluster.restartEmpty('n1');
     await cluster.allSeen();
   }
   const storeId = storeIdOf(cluster, 'n1');

@@ -14,7 +14,7 @@ export function spoilFrame(dataDir: string, bytes: Uint8Array, offset: number): 
   spoilFrames(dataDir, [bytes], offset);
 }
 
-/** The same byte of each of these frames. LMDB leaves older copies of a page in its file. */
+/** Corrupts the byte at `offset` in every copy of each frame, since LMDB leaves older copies of a page in its file. */
 export function spoilFrames(dataDir: string, frames: readonly Uint8Array[], offset: number): void {
   const missing = new Set(frames);
   for (const path of [join(dataDir, 'log/data.mdb'), ...segmentPaths(dataDir)]) {

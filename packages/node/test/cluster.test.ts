@@ -312,7 +312,7 @@ test('cluster: a single node rejects only the consistency levels that need more 
   }
 });
 
-/** Its only value is longer than a client would send it. */
+/** Lengthens the only value of a group by one byte, to a size that no client would send. */
 function oneByteMore({ partition, bytes }: PackedGroup): PackedGroup {
   return packItems(partition, [Buffer.concat([bytes, Buffer.of(0)])]);
 }

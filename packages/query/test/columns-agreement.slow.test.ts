@@ -242,7 +242,7 @@ function formatted(matcher: Matcher) {
   });
 }
 
-/** Its long names lie between those of the other records, which spreads their columns over many pages. */
+/** A record whose long field names sort between those of the others, which spreads their columns over many pages. */
 const WIDE = Buffer.from(
   JSON.stringify(
     Object.fromEntries(

@@ -20,7 +20,7 @@ const COLOUR = new RegExp(`${ESCAPE}[[(][0-?]*[a-zA-Z]`, 'g');
 const TOKEN = /[\p{Alphabetic}\p{N}_]/u;
 
 export class OracleRecord {
-  /** Its text, and the readable forms of its parts. */
+  /** The record's text, and the readable forms of its parts. */
   readonly #texts: readonly string[];
   readonly #values: readonly Value[];
 

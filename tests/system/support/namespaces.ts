@@ -75,7 +75,7 @@ export class Network implements Disposable {
     return { namespace, address };
   }
 
-  /** Its address stops responding, and does not even refuse connections. */
+  /** Removes a host, so that its address stops responding and does not even refuse connections. */
   removeHost({ namespace }: Host): void {
     ip('netns', 'delete', namespace);
     this.#namespaces.delete(namespace);

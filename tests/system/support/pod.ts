@@ -18,7 +18,7 @@ type Secrets = ReadonlyMap<string, Readonly<Record<string, string>>>;
 export interface PodOptions {
   readonly name: string;
   readonly template: PodTemplate;
-  /** Those of the template, and those that Kubernetes adds. */
+  /** The labels of the template, and those that Kubernetes adds. */
   readonly labels: Labels;
   readonly host: Host;
   /** Where the probes come from. */

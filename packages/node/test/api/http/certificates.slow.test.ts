@@ -12,7 +12,7 @@ import { expect, test } from 'vitest';
 
 const secret = 'a secret for tests of TLS';
 
-/** They are good for a hundred years; the issuer has signed the client's. */
+/** Reads a test certificate, which is valid for a hundred years. The issuer has signed the client's. */
 const certificateOf = (name: 'first' | 'second' | 'issuer' | 'client') => {
   const file = fileURLToPath(new URL(`../../fixtures/certificates/${name}`, import.meta.url));
   return { certFile: `${file}.pem`, keyFile: `${file}.key` };

@@ -20,7 +20,7 @@ const operations = Object.entries(paths).flatMap(([path, methods]) =>
   Object.entries(methods).map(([method, operation]) => ({ name: `${method} ${path}`, method, operation })),
 );
 
-/** It needs no node that is alive. */
+/** Fetches the OpenAPI document from a gateway, which needs no running node for it. */
 async function servedDocument(): Promise<Document> {
   await using gateway = await createGateway({ listen: ['127.0.0.1:0'], nodes: { n1: 'http://127.0.0.1:1' } });
   return JSON.parse(await (await fetch(`${gateway.urls[0]}/openapi.json`)).text());

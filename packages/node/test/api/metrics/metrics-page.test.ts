@@ -9,7 +9,7 @@ import { expect, test } from 'vitest';
 
 const PAGE = resolve(import.meta.dirname, '../../../../../docs/metrics.md');
 const ROWS = /(?<=\| -+ \| -+ \| -+ \| -+ \|\n)(?:\|.*\|\n)+/;
-/** Those of prom-client itself, which are the same in every Node.js process. */
+/** Matches the metrics of prom-client itself, which are the same in every Node.js process. */
 const OF_PROCESS = /^(?:nodejs|process)_/;
 /** What Prometheus or the node adds to all. */
 const COMMON_LABELS = new Set(['node', 'le']);

@@ -38,7 +38,8 @@ pub fn is_status_name(name: &[u8]) -> bool {
     )
 }
 
-/// `first` is the record's first field.
+/// Appends `status`, `method` and `path` as aliases of a record's equivalent fields, if it has an HTTP
+/// status. Names already in use are skipped. `first` is the index of the record's first field.
 pub fn add(fields: &mut Fields, first: usize) {
     let own = &fields.list[first..];
     let is_status = |field: &&Field| {

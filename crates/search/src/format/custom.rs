@@ -29,12 +29,13 @@ const LINE_FIELDS: [&[u8]; 5] = [b"log", b"message", b"MESSAGE", b"body", b"text
 const MESSAGE_FIELDS: [&[u8]; 3] = [b"_message", b"message", b"msg"];
 
 pub struct CustomFormat {
-    /// Adds the fields `_format` and `_fit`, with a bit each if the pattern, the time and the level were found, and
-    /// one if the zone of an enveloped time is unknown.
+    /// Whether to add the diagnostic fields `_format` and `_fit`. `_fit` is a bit set: 1 if the pattern
+    /// matched, 2 if the time was found, 4 if the level was found, and 8 if the zone of a time inside an
+    /// envelope is unknown.
     reports: bool,
     pattern: LinePattern,
     layout: TimeLayout,
-    /// The first that a line has counts.
+    /// Names of the fields that may hold the time, in order of preference.
     time_fields: Vec<Vec<u8>>,
     level_fields: Vec<Vec<u8>>,
     scale: Vec<Grade>,
@@ -68,7 +69,8 @@ impl CustomFormat {
         !self.pattern.is_empty()
     }
 
-    /// Like [`detect`].
+    /// Appends the line's fields, using this format first and built-in detection for what it does not find.
+    /// Returns the event and the span of the line itself.
     pub fn detect(&self, line: &[u8], fields: &mut Fields) -> (Event, Span) {
         let first = fields.list.len();
         fields.trace.displaced.clear();
@@ -122,7 +124,8 @@ impl CustomFormat {
         Some(event)
     }
 
-    /// Adds nothing unless the line matches.
+    /// Matches `line` against the pattern and appends its fields. Returns `None` and adds nothing if it does
+    /// not match.
     fn read_pattern(&self, line: &[u8], fields: &mut Fields) -> Option<Event> {
         let values = self.pattern.read(
             line,
@@ -184,7 +187,8 @@ impl CustomFormat {
     }
 }
 
-/// Visits the values that the line has without a format of its own, whose words a block's summary lists.
+/// Visits the field values that built-in detection finds in `line`, ignoring any custom format. A block's
+/// summary lists the words of these values.
 pub fn visit_detected(line: &[u8], visit: &mut impl FnMut(Leaf) -> Option<()>) {
     let mut fields = Fields::default();
     detect(line, &mut fields);

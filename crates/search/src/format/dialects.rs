@@ -3,7 +3,7 @@
 use super::level::Level::{self, Debug, Error, Fatal, Info, Trace, Warn};
 use crate::fields::Fields;
 
-/// The fields from an index on.
+/// The fields of one record: a list of fields, and the index at which the record's fields start.
 #[derive(Clone, Copy)]
 pub struct Siblings<'a>(pub &'a Fields, pub usize);
 
@@ -16,7 +16,8 @@ impl Siblings<'_> {
         parts.any(|part| names.iter().any(|name| part.eq_ignore_ascii_case(name.as_bytes())))
     }
 
-    /// Some loggers count up from the mildest level, and others from the worst.
+    /// Converts a single-digit level, using the record's other fields to identify the logger. Some loggers
+    /// count up from the least severe level, and others from the most severe.
     pub fn level_of_digit(self, name: &[u8], digit: u8) -> Option<Level> {
         const SYSLOG: &[&str] = &[
             "short_message",
@@ -52,18 +53,20 @@ impl Siblings<'_> {
         scale.get(usize::from(digit)).copied()
     }
 
-    /// Syslog's `pri`. Jobs and tickets have such numbers too.
+    /// Converts a `pri` number to a level if the record comes from syslog. Jobs and tickets have such numbers
+    /// too.
     pub fn level_of_priority(self, number: i64) -> Option<Level> {
         let is_syslog = (0..192).contains(&number) && self.has(&["ident", "syslog", "appname", "syslogtag"]);
         is_syslog.then(|| Level::of_priority(number))
     }
 
-    /// Datadog's `status`. Elsewhere it is the state of a job or an order.
+    /// Converts a `status` value to a level if the record looks like Datadog's. Elsewhere `status` is the
+    /// state of a job or an order.
     pub fn level_of_status(self, value: &[u8]) -> Option<Level> {
         Level::named(value).filter(|_| self.has(&["message"]) && self.has(&["service", "ddsource", "ddtags"]))
     }
 
-    /// The `type` of a Kubernetes event.
+    /// Converts a `type` value to a level if the record looks like a Kubernetes event.
     pub fn level_of_type(self, value: &[u8]) -> Option<Level> {
         let level = match value {
             b"Normal" => Info,

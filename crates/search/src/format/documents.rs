@@ -10,7 +10,8 @@ use crate::json::{Cursor, visit_below};
 
 const SLOW_QUERY_FIELDS_MAX: usize = 100;
 
-/// The format's name, the field with the batch, the path from it to the events, and a key that they have.
+/// The known batch formats. Each has the format's name, the field that holds the batch, the path from that
+/// field to the events, and a key that must occur in the batch.
 const BATCHES: [(&str, &str, &str, &str); 4] = [
     ("cloudtrail", "Records", "", "\"eventTime\""),
     ("cloudwatch", "logEvents", "", "\"timestamp\""),
@@ -18,7 +19,8 @@ const BATCHES: [(&str, &str, &str, &str); 4] = [
     ("otlp", "resourceLogs", "scopeLogs.logRecords", "\"logRecords\""),
 ];
 
-/// A batch has the fields of all its events, the time of the first, and the level and message of the worst.
+/// Reads a record that is a batch of events, or returns `None` if it is not one. The result has the fields of
+/// all events, the first time among them, and the level and message of the most severe.
 pub fn read_batch(fields: &mut Fields, first: usize, depth: usize) -> Option<Event> {
     let mut arrays = fields.list[first..].iter().filter(|field| field.kind == Kind::Json);
     let (span, &(format, _, path, key)) = arrays.find_map(|field| {
@@ -50,7 +52,7 @@ pub fn read_batch(fields: &mut Fields, first: usize, depth: usize) -> Option<Eve
     batch
 }
 
-/// Each element with text is a field. Entities stay as they are.
+/// Appends a field for each element with text in a Windows XML event. XML entities are not decoded.
 pub fn read_windows_event(line: Source, fields: &mut Fields) {
     for element in line.bytes.split(|&byte| byte == b'<').take(FIELDS_MAX) {
         let Some(end) = memchr::memchr(b'>', element) else { continue };

@@ -1,4 +1,5 @@
-//! A field named `time` may also hold a duration or an appointment. Then it yields to the record's other times.
+//! Decides whether a time in a record is the time of the event. A field named `time` may also hold a duration
+//! or an appointment, in which case the record's other times take precedence.
 
 use std::ops::Range;
 
@@ -6,9 +7,10 @@ use super::stated_time::StatedTime;
 use crate::zone::{DAY_MS, Zone};
 
 const MINUTE_MS: i64 = 60_000;
-/// The years from 2000 to 2099. Any other number is not a time.
+/// The range in which a number is accepted as a time: the years 2000 to 2099, in milliseconds since 1970.
 const POSSIBLE_MS: Range<i64> = 946_684_800_000..4_102_444_800_000;
-/// From 2020 to 2039. As nanoseconds, these seconds are durations from 1.6 to 2.2 s.
+/// The range in which a number is probably a time: the years 2020 to 2039. Read as nanoseconds, the same
+/// counts of seconds would be durations from 1.6 to 2.2 s.
 const LIKELY_MS: Range<i64> = 1_577_836_800_000..2_208_988_800_000;
 
 #[derive(Clone, Copy, Default, PartialEq)]
@@ -18,7 +20,7 @@ pub enum Doubt {
     Appointment,
     /// The time of an object after some words, which may only be quoted. Beside a header's time, it is [`Self::Unrelated`].
     Quoted,
-    /// A duration, or the time of an object that the message quotes.
+    /// The value may be a duration, or the time of an object that the message quotes.
     Unrelated,
 }
 
@@ -27,7 +29,9 @@ pub fn is_likely(time: StatedTime) -> bool {
 }
 
 impl Doubt {
-    /// `message` is the name of the message, if that precedes the field. `None` if the value is certainly no time.
+    /// Classifies the value of an ambiguously named field, such as `time`, that was parsed as `time`.
+    /// `message` is the name of the message field, if one precedes it. Returns `None` if the value is
+    /// certainly not a time.
     pub fn about(value: &[u8], time: StatedTime, message: Option<&[u8]>) -> Option<Self> {
         let (StatedTime::Zoned(time) | StatedTime::Local(time)) = time else { return Some(Self::None) };
         if !value.iter().take(9).all(u8::is_ascii_digit) {
@@ -40,7 +44,8 @@ impl Doubt {
         POSSIBLE_MS.contains(&time.ms).then_some(if is_certain { Self::None } else { Self::Unrelated })
     }
 
-    /// Whether the time of the line's header or envelope shows that the line's own is something else.
+    /// Whether `outer`, the time of the header or envelope, shows that `own`, the time in the line, is not
+    /// the time of the event.
     pub fn is_confirmed(self, own: Option<StatedTime>, outer: Option<StatedTime>) -> bool {
         let has_zone = matches!(own, Some(StatedTime::Zoned(_)));
         let (Some(StatedTime::Zoned(own) | StatedTime::Local(own)), Some(outer)) = (own, outer) else {

@@ -5,7 +5,7 @@ use crate::fields::{Fields, Kind, Source};
 use crate::number::{is_canonical, parse_float};
 use crate::quantity::{Dimension, Quantity};
 
-/// Its value may be computed, and so need not occur in the line.
+/// The name of the duration field. The value may be computed, and so need not occur in the line.
 pub const DURATION: &[u8] = b"duration_ms";
 
 /// The length of what could be a duration, such as `1m2s` or `0.5 ms`.
@@ -27,7 +27,8 @@ pub fn milliseconds(text: &[u8], shape: Shape) -> Option<f64> {
     Some(quantity.millionths as f64 / 1e6)
 }
 
-/// Proxies write -1 where there is none.
+/// Appends the field `duration_ms` with the duration in `text`. Skips invalid values, including negative
+/// ones: proxies write -1 for a missing duration.
 pub fn push(text: Source, shape: Shape, fields: &mut Fields) {
     let Some(ms) = milliseconds(text.bytes, shape).filter(|ms| (0.0..1e15).contains(ms)) else { return };
     let is_as_written = shape == Shape::Milliseconds && is_canonical(text.bytes);

@@ -12,7 +12,8 @@ use crate::record::is_time_name;
 pub const ENVELOPE_OBJECTS: [&[u8]; 7] =
     [b"attributes", b"resource", b"body", b"labels", b"_labels", b"metadata", b"_metadata"];
 
-/// Envelopes that are known by having no other members than these.
+/// The members of an OTLP record. This envelope, like those of Loki and Fluent Bit, is recognized by having
+/// no members outside its list.
 const OTLP: &[&str] = &[
     "time",
     "body",
@@ -29,7 +30,7 @@ const LOKI: &[&str] = &["time", "message", "labels", "metadata"];
 const FLUENT_BIT: &[&str] =
     &["log", "date", "timestamp", "@timestamp", "file", "path", "host", "hostname", "tag"];
 
-/// All that the envelopes with a `message` have by default.
+/// The members that envelopes with a `message` field have in their default configurations.
 const USUAL: &[&str] = &[
     "message",
     "time",
@@ -79,8 +80,9 @@ const USUAL: &[&str] = &[
     "message_key",
 ];
 
-/// What an object is, given its fields, and the name of the one that holds its text. `has_level` if it has a level
-/// under a name that loggers use.
+/// Classifies an object as an application's record or a kind of envelope. `own` is its fields, and `carrier`
+/// is the name of the field that holds its text. `has_level` is true if it has a level under a name that
+/// loggers use.
 pub fn holder_of(fields: &Fields, own: &[Field], carrier: &[u8], has_level: bool) -> Holder {
     let names = || own.iter().map(|field| fields.get(field.name));
     let has = |wanted: &[u8]| names().any(|name| name == wanted);
@@ -170,7 +172,8 @@ pub fn loki_time(fields: &Fields, own: &[Field]) -> Option<Span> {
     last.into_iter().chain(first).filter(is_time).find(is_utc).map(|field| field.value)
 }
 
-/// journalctl writes a message that has control characters as an array of its bytes.
+/// Decodes a JSON array of bytes into text, without colour codes. `journalctl` writes a message in this form
+/// if it has control characters.
 pub fn journal_text(array: &[u8]) -> Option<Vec<u8>> {
     let numbers = array.strip_prefix(b"[")?.strip_suffix(b"]")?.split(|&byte| byte == b',');
     let bytes = numbers.map(|number| u8::try_from(small_integer(number.trim_ascii())?).ok());

@@ -13,7 +13,7 @@ use crate::fields::{Fields, Source};
 use crate::number::small_integer;
 use crate::time::parse_event_time;
 
-/// Room for the fields of an access log.
+/// Initial capacity of the list of values, enough for the fields of an access log.
 const VALUES_USUAL: usize = 12;
 
 type Timestamp<'a> = Option<(Option<StatedTime>, &'a [u8])>;
@@ -33,7 +33,8 @@ pub struct Reader<'a> {
     values: Vec<(&'static str, Shape, &'a [u8])>,
     /// The words that [`Part::LaterLevel`] has passed. No layout fails after it.
     skipped: Option<&'a [u8]>,
-    /// Most layouts start with a time, so the last one is kept, with the length of the text from it on.
+    /// Cache of the last parsed timestamp, keyed by the length of the text from its start to the end of the
+    /// line. Most layouts start with a time, so this avoids parsing it for each one.
     last_timestamp: (usize, Timestamp<'a>),
 }
 
@@ -49,12 +50,13 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// What follows the time with which the line starts. Call before matching.
+    /// Returns the text after the line's leading timestamp, if it has one. Call before matching.
     pub fn after_time(&self) -> Option<&'a [u8]> {
         Some(self.last_timestamp.1?.1)
     }
 
-    /// Consumes all of the steps or none.
+    /// Matches `steps` at the current position and advances past them. On failure, restores the position and
+    /// the values and returns false.
     pub fn matches(&mut self, steps: &'static [Step]) -> bool {
         let (progress, values) = (self.progress, self.values.len());
         let is_match =
@@ -95,7 +97,7 @@ impl<'a> Reader<'a> {
         (Event { time, level, ..Event::default() }, self.line.part(message.unwrap_or(rest)))
     }
 
-    /// Returns what follows the step.
+    /// Matches one step and returns the text after it, or `None` if the step does not match.
     #[inline(always)]
     fn step(&mut self, step: &'static Step) -> Option<&'a [u8]> {
         let text = self.progress.rest;

@@ -7,7 +7,8 @@ pub enum Step {
     Space,
     Optional(Vec<Step>),
     Part(Part),
-    /// `stops` are the bytes that can follow it in the layout.
+    /// A value to extract, or to skip if `name` is empty. `stops` are the bytes that can follow it in the
+    /// layout.
     Field {
         name: String,
         shape: Shape,
@@ -18,7 +19,7 @@ pub enum Step {
 #[derive(Clone, Copy)]
 pub enum Part {
     Time,
-    /// Without a year, or ISO 8601 with a numeric offset.
+    /// A syslog timestamp: one that starts with a month or weekday name, or ISO 8601 with a numeric offset.
     SyslogTime,
     KlogTime,
     /// Seconds since 1970.
@@ -31,7 +32,7 @@ pub enum Part {
     Letter,
     /// The mark by which Redis shows a level.
     RedisLevel,
-    /// The message starts here, although the layout goes on.
+    /// Marks the start of the message. Matching continues with the remaining steps.
     Message,
     /// The scheme and host of a URL, if it has them.
     Origin,
@@ -46,12 +47,12 @@ pub enum Part {
 #[derive(Clone, Copy, PartialEq)]
 pub enum Shape {
     Word,
-    /// May be empty, and may contain spaces.
+    /// Text that may be empty and may contain spaces.
     Text,
     Int,
-    /// A hyphen means 0.
+    /// A size in bytes: an integer, or a hyphen for 0.
     Size,
-    /// Syslog's number, which includes the level.
+    /// Syslog's priority number, which encodes the facility and the level.
     Priority,
     Capitals,
     Host,
@@ -73,13 +74,14 @@ pub enum Shape {
     Status,
     /// A word that is not an integer.
     Label,
-    /// With its unit. Like the next two, it is converted as in durations.rs.
+    /// A duration with its unit. `Duration`, `Seconds` and `Milliseconds` values are all stored in the field
+    /// `duration_ms`.
     Duration,
     Seconds,
     Milliseconds,
 }
 
-/// Panics if the notation is wrong. Layouts are constants.
+/// Compiles a layout's notation into steps. Panics on invalid notation, since all layouts are constants.
 pub fn compile(mut notation: &str) -> Vec<Step> {
     let mut steps = sequence(&mut notation);
     set_stops(&mut steps, Vec::new());
@@ -159,7 +161,8 @@ fn field(notation: &str) -> Step {
     Step::Field { name: name.to_owned(), shape, stops: Vec::new() }
 }
 
-/// Takes the bytes that can follow the steps, and returns those with which they can start.
+/// Sets the `stops` of each field in `steps`. `next` is the bytes that can follow the steps. Returns the
+/// bytes with which the steps can start.
 fn set_stops(steps: &mut [Step], mut next: Vec<u8>) -> Vec<u8> {
     for step in steps.iter_mut().rev() {
         match step {

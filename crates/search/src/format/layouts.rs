@@ -12,7 +12,7 @@ pub enum Body {
     Message,
     /// Another program's line.
     Line,
-    /// Either of those.
+    /// Either a message or another program's line. Read as a line if the header's time has a zone.
     Unknown,
     /// More fields. The whole line is the message.
     Extras,
@@ -22,20 +22,21 @@ pub enum Body {
     Context,
     /// A message in a CSV cell, and more cells.
     Cell,
-    /// More of MySQL's comments, and a statement.
+    /// The remaining comment lines of a MySQL slow log entry, followed by the statement.
     SlowQuery,
 }
 
 const ACCESS: &str = r#"[{time}] "({method:capitals} {path}(?({query}))( {protocol:protocol})){:text}" {status:int} {bytes:size}( "{referer:text}" "{user_agent:text}")( {:int} {duration_ms:seconds} [)( {:int} "{:text}" {} {duration_ms:duration})( (- ){duration_ms:duration} )"#;
-/// A path or a whole URL.
+/// Layout fragment for the target of an HTTP request: a path or a whole URL.
 pub const TARGET: &str = "{origin}{path:path}(?({query}))";
-/// A proxy also logs requests that it could not parse, and may cut off long ones.
+/// Layout fragment for a quoted HTTP request line. Most of it is optional, because a proxy also logs requests
+/// that it could not parse, and may truncate long ones.
 const REQUEST: &str = r#""({method:capitals} {origin}{path}(?({query}))( {protocol:protocol})){:text}(")"#;
 const ELB: &str = "{elb} {client:endpoint} {upstream} {:seconds} {duration_ms:seconds} {:seconds} {status} {upstream_status} {:int} {bytes:int} ";
 const AGENT: &str = r#"( "{user_agent:text}")"#;
 const HAPROXY: &str = "{client:endpoint} [{time}] {frontend} {backend}/{server} {}/{}/";
 const FLOW: &str = " {srcaddr} {dstaddr} {srcport} {dstport} {protocol} {packets} {bytes} {epoch} {:int} {action} {log_status:capitals} ";
-/// What often stands between a level and the message.
+/// Layout fragment for the optional thread and logger names between a level and the message.
 const ORIGIN: &str = "{gap}([{thread:thread}]{gap})({logger:source}{gap})";
 
 const TABLE: &[(&str, &[&str], Body)] = &[
@@ -215,7 +216,7 @@ pub static LAYOUTS: LazyLock<Vec<Layout>> = LazyLock::new(|| {
     compiled.map(|(name, steps, body)| Layout { name, needs: needed_by(&steps), steps, body }).collect()
 });
 
-/// For each byte, a bit for each layout.
+/// A table from a byte value to the set of candidate layouts, with one bit for each entry of `LAYOUTS`.
 type Index = LazyLock<[u128; 256]>;
 const _: () = assert!(TABLE.len() <= u128::BITS as usize);
 
@@ -228,7 +229,8 @@ fn index_by(admits: fn(&[Step], u8) -> bool) -> [u128; 256] {
     })
 }
 
-/// Reads the header of a line, for which `reader` is new.
+/// Returns the first layout that matches the start of `line`. `reader` must be newly created for that line,
+/// and afterwards holds the values of the header.
 pub fn find(line: &[u8], reader: &mut Reader) -> Option<&'static Layout> {
     let first_of = |text: &[u8]| usize::from(text.trim_ascii_start().first().copied().unwrap_or_default());
     let (layouts, after_time) = (&LAYOUTS[..], reader.after_time());

@@ -31,7 +31,8 @@ impl Level {
         ["trace", "debug", "info", "warn", "error", "fatal"][self as usize]
     }
 
-    /// Accepts any case, and a step within the level, as in `DEBUG2` and `ERROR+4`.
+    /// Parses a level name, in any case except that `LOG`, `CONFIG` and `SUCCESS` must be in capitals. A step
+    /// within the level may follow, as in `DEBUG2` and `ERROR+4`.
     pub fn named(text: &[u8]) -> Option<Self> {
         let ([name @ .., b'+' | b'-', b'1'..=b'9'] | [name @ .., b'1'..=b'9'] | name) = text;
         let mut buffer = [0; NAME_LENGTH_MAX];
@@ -64,7 +65,7 @@ impl Level {
         [Fatal, Fatal, Fatal, Error, Warn, Info, Info, Debug][priority as usize % 8]
     }
 
-    /// Only the keywords of syslog.conf, which have no `critical`.
+    /// Parses a severity keyword of `syslog.conf`. Other level names, such as `critical`, are rejected.
     pub fn of_syslog_keyword(text: &[u8]) -> Option<Self> {
         const KEYWORDS: [&str; 11] =
             ["emerg", "panic", "alert", "crit", "err", "error", "warning", "warn", "notice", "info", "debug"];

@@ -15,7 +15,7 @@ use crate::time::EventTime;
 
 enum Role {
     Time,
-    /// A name that applications also use for other times and for durations.
+    /// A time under a name that applications also use for other times and for durations.
     VagueTime,
     Level(Scale),
     /// The severity that a syslog daemon gives to a line. Jobs and tickets have priorities too, in other words.
@@ -29,11 +29,12 @@ enum Role {
     Message,
     /// A message that may be another logger's whole line.
     Line,
-    /// Log4j 2 splits its time in two.
+    /// The nanoseconds of a time whose seconds are in another field, as Log4j 2 writes it.
     Nanos,
 }
 
-/// Among the fields of a role, the first with the lowest rank and a valid value counts.
+/// Returns the role and rank of a field name. Among the fields of one role, the first with the lowest rank
+/// and a valid value is used.
 fn role_of(name: &[u8]) -> Option<(Role, u8)> {
     Some(match name {
         b"time" => (Role::VagueTime, 0),
@@ -101,7 +102,7 @@ pub fn scale_of(name: &[u8]) -> Scale {
     if let Some((Role::Level(scale), _)) = role_of(name) { scale } else { Scale::Common }
 }
 
-/// Added to the rank of a field in an envelope's object.
+/// Penalty added to the rank of a field nested in one of an envelope's objects, such as `attributes`.
 const DEMOTION: u8 = 4;
 
 struct Best<Value> {
@@ -119,7 +120,8 @@ impl<Value> Best<Value> {
     }
 }
 
-/// Reads the fields from `first` on. Also returns what holds the message, if that may be a line to read in turn.
+/// Derives the time, level and message from the fields at index `first` and later. Also returns the kind of
+/// holder, if the message may be another line that should be parsed in turn.
 pub fn interpret(fields: &mut Fields, first: usize, line: Span) -> (Event, Option<Holder>) {
     let has_prefixes = has_prefixes(fields, &fields.list[first..]);
     let stamp = has_prefixes.then(|| loki_time(fields, &fields.list[first..])).flatten();
@@ -219,7 +221,8 @@ pub fn interpret(fields: &mut Fields, first: usize, line: Span) -> (Event, Optio
     (event, holder)
 }
 
-/// Makes text of the field that may carry a line, and returns what holds it.
+/// Classifies the object whose field at `index` may carry a line. If that field is a journald array of bytes,
+/// first decodes it into text.
 fn open_carrier(fields: &mut Fields, first: usize, index: usize, has_level: bool) -> Holder {
     let field = fields.list[index];
     if field.kind == Kind::Json
@@ -232,10 +235,11 @@ fn open_carrier(fields: &mut Fields, first: usize, index: usize, has_level: bool
     holder_of(fields, &fields.list[first..], fields.short_name(&field), has_level)
 }
 
-/// Divides the rank of a time's name.
+/// The number of steps into which `time_rank` subdivides each rank of a field name.
 const TIME_STEPS: u8 = 4;
 
-/// A weak name with a zone, such as `start_time`, does not beat a usual one without. Any of them beats a duration.
+/// Ranks a candidate time by its name's rank, its zone and its doubt; the lowest wins. A weak name with a
+/// zone, such as `start_time`, does not beat a usual one without. Either beats a probable duration.
 fn time_rank(rank: u8, time: StatedTime, doubt: Doubt) -> u8 {
     let penalty = match doubt {
         Doubt::None => 0,

@@ -7,10 +7,12 @@ use super::envelopes::ENVELOPE_OBJECTS;
 use crate::fields::{Field, Fields, Kind, Source, Span};
 use crate::json::{Cursor, Leaf, bare_leaf};
 
-/// An object with a longer name stays whole, because each of its fields would repeat the name. It also bounds the depth.
+/// Maximum length of the dotted name of a nested object that is flattened. An object with a longer name stays
+/// one field, because each member would repeat the name. This also bounds the nesting depth.
 const NAME_LENGTH_MAX: u32 = 200;
 
-/// `None` unless the whole object is valid.
+/// Appends the members of a JSON object to `fields`. Returns `None` if the object is invalid or exceeds
+/// `FIELDS_MAX`; the fields that could be read are kept.
 pub fn read(source: Source, fields: &mut Fields) -> Option<()> {
     let (first, cursor) = (fields.list.len(), Cursor::new(source.bytes));
     let (unescaped, empty_objects) = (fields.trace.unescaped.len(), fields.trace.empty_objects.len());
@@ -84,7 +86,8 @@ impl Flattener<'_> {
         Some((self.span_of(leaf), if leaf.is_string { Kind::Text } else { Kind::Literal }))
     }
 
-    /// Reads up to the next member, unless the value is valid.
+    /// Reads an unquoted value that is not valid JSON, up to the next member or the end of the object.
+    /// Returns `None` and consumes nothing if the value is valid JSON or has no recognizable end.
     #[cold]
     fn unquoted(&mut self) -> Option<Span> {
         let rest = self.cursor.rest();
@@ -109,7 +112,8 @@ impl Flattener<'_> {
     }
 }
 
-/// See [`crate::texts::append`].
+/// Appends a copy of `part`, a span of `text`, to `text`. A short part is copied as a fixed-size chunk and
+/// then truncated, as in `texts::append`.
 #[inline(always)]
 fn repeat(text: &mut Vec<u8>, part: Span) {
     let (part, start) = (part.range(), text.len());

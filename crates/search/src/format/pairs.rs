@@ -12,11 +12,11 @@ use crate::json::Cursor;
 /// What punctuation means in a value without double quotes.
 #[derive(Clone, Copy, PartialEq)]
 pub enum Syntax {
-    /// It is part of the value, which ends only at white space.
+    /// Punctuation is part of the value, which ends only at white space.
     Logfmt,
-    /// It may belong to the sentence around the pair.
+    /// Punctuation may belong to the sentence around the pair, and then ends the value.
     Prose,
-    /// The text is logfmt if its first two words are pairs.
+    /// Treated as `Logfmt` if the first two words of the text are pairs, and as `Prose` otherwise.
     Unknown,
 }
 
@@ -43,7 +43,8 @@ fn is_key_byte(byte: u8) -> bool {
     matches!(byte, b'0'..=b'9' | b'@'..=b'Z' | b'a'..=b'z' | b'_' | b'.' | b'-' | b'#' | 0x80..)
 }
 
-/// Skips other words. A pair inside a word, as in `Order(id=7,user=ann)`, does not replace one that starts a word.
+/// Appends the `key=value` pairs in `source` to `fields`, skipping other words. A pair inside a word, as in
+/// `Order(id=7,user=ann)`, does not replace one that starts a word.
 pub fn read(source: Source, fields: &mut Fields, syntax: Syntax) {
     let (text, first) = (source.bytes, fields.list.len());
     let is_prose = LazyCell::new(|| syntax == Syntax::Prose || syntax == Syntax::Unknown && !is_logfmt(text));
@@ -96,7 +97,7 @@ pub fn read_context(source: Source, fields: &mut Fields) {
     }
 }
 
-/// Returns what follows the value with which `text` starts.
+/// Appends a field named `key` with the value at the start of `text`. Returns the text after the value.
 fn push_pair<'a>(
     source: Source,
     fields: &mut Fields,
@@ -124,13 +125,14 @@ fn push_pair<'a>(
     &text[value.len()..]
 }
 
-/// The address in `10.0.0.1(5432)`.
+/// Returns the address part of a value such as `10.0.0.1(5432)`, or `None` for any other value.
 fn without_port(value: &[u8]) -> Option<&[u8]> {
     (value.ends_with(b")") && parse_address(value).is_some())
         .then(|| split_before(value, |byte| byte == b'(').0)
 }
 
-/// Loggers do not escape single quotes, so two values with one each must not swallow the pairs between them.
+/// Splits a leading single-quoted value from the rest of `text`. The value may not contain `=` or a line
+/// feed: loggers do not escape single quotes, so two stray ones must not enclose the pairs between them.
 fn single_quoted(text: &[u8]) -> Option<(&[u8], &[u8])> {
     let (value, rest) = split_before(text.strip_prefix(b"'")?, |byte| matches!(byte, b'\'' | b'\n' | b'='));
     Some((
@@ -139,7 +141,8 @@ fn single_quoted(text: &[u8]) -> Option<(&[u8], &[u8])> {
     ))
 }
 
-/// A value ends at white space, at a bracket that it has not opened, before the next pair, or at the end of a clause.
+/// Returns the length of the unquoted value at the start of `text`. The value ends at white space, at a
+/// closing bracket that it did not open, before the next pair, or at the end of a clause.
 fn length_in_prose(text: &[u8]) -> usize {
     // A URL or a name such as `cn=ann,ou=shop` has pairs of its own.
     let (mut depth, mut has_pairs) = (0_usize, text.starts_with(b"/"));

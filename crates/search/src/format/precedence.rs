@@ -1,4 +1,4 @@
-//! Which counts when a record and the text inside it both state a field, a time or a level.
+//! Decides which value wins when a record and the text inside it both state a field, a time or a level.
 //!
 //! ```text
 //! holder of the text   fields     level      time       zone of a time that states none
@@ -17,7 +17,7 @@ use crate::fields::{Field, Fields, Span};
 use crate::time::EventTime;
 use crate::zone::{QUARTER_HOUR_MS, Zone};
 
-/// What holds a text. envelopes.rs recognizes the last two.
+/// The kind of record or envelope that contains a text. `envelopes.rs` recognizes `Runtime` and `Collector`.
 #[derive(Clone, Copy, PartialEq)]
 pub enum Holder {
     /// An application's record, whose text a user may have typed.
@@ -31,7 +31,7 @@ pub enum Holder {
 /// How much later than its line an envelope may be stamped, and still reveal the line's zone.
 const RUNTIME_DELAY_MS: RangeInclusive<i64> = -120_000..=120_000;
 const COLLECTOR_DELAY_MS: RangeInclusive<i64> = -2_000..=15_000;
-/// In quarters of an hour. All other zones are whole hours from UTC.
+/// The UTC offsets of zones that are not a whole number of hours from UTC, in quarter-hours.
 const ODD_OFFSETS: [i64; 13] = [-38, -14, -10, 14, 18, 22, 23, 26, 35, 38, 42, 51, 55];
 const NAME_DEPTH_MAX: usize = 64;
 
@@ -110,12 +110,12 @@ impl Holder {
     }
 }
 
-/// For `a.b.c`: `a`, `a.b` and `a.b.c`.
+/// Yields each dotted prefix of `name`, then `name` itself: `a`, `a.b` and `a.b.c` for `a.b.c`.
 fn paths_to(name: &[u8]) -> impl Iterator<Item = &[u8]> {
     (0..name.len()).filter(|&at| name[at] == b'.').take(NAME_DEPTH_MAX).map(|at| &name[..at]).chain([name])
 }
 
-/// Whether one of the sorted names is this one, above it or below it.
+/// Whether `sorted` contains `name`, or an ancestor or descendant of it in the hierarchy of dotted names.
 fn overlaps(sorted: &[&[u8]], name: &[u8]) -> bool {
     let below = |other: &&[u8]| other.iter().take(name.len() + 1).cmp(name.iter().chain(b"."));
     paths_to(name).any(|path| sorted.binary_search(&path).is_ok()) || sorted.binary_search_by(below).is_ok()

@@ -12,7 +12,7 @@ use crate::fields::{Fields, Source, Span, is_within};
 use crate::needle::{LANES, load};
 use Anchor::{BeforeMethod, Method, Outcome, Start};
 
-/// A request starts this early in its message.
+/// Approximate number of bytes at the start of a message that are searched for an HTTP method.
 const START_MAX: usize = 160;
 
 /// Where a layout starts.
@@ -109,7 +109,8 @@ pub static REQUESTS: LazyLock<Vec<(&str, Anchor, Vec<Step>)>> = LazyLock::new(||
     TABLE.iter().map(|&(name, anchor, parts)| (name, anchor, compile(&parts.concat()))).collect()
 });
 
-/// Adds the fields that the record, whose own start at `first`, does not have yet. Returns the format's name.
+/// Parses an HTTP request in `message` and appends those of its fields that the record does not have yet.
+/// `first` is the index of the record's first field. Returns the name of the matching format.
 pub fn read(message: Span, fields: &mut Fields, first: usize) -> Option<&'static str> {
     let text = fields.get(message);
     let (method, outcome) = (find_method(&fields.text, message), find_outcome(text));
@@ -147,7 +148,8 @@ fn read_at(
     Some(name)
 }
 
-/// Looks only at runs of three capitals. Reading past the message's end in `buffer` is faster than stopping there.
+/// Returns the offset of the first HTTP method near the start of `message`. Only runs of three or more
+/// capitals are examined. Loads may pass the message's end in `buffer`, which is faster than stopping there.
 fn find_method(buffer: &[u8], message: Span) -> Option<usize> {
     let text = &buffer[message.range()];
     let (mut at, end) = (0, text.len().min(START_MAX));

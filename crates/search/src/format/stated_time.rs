@@ -10,14 +10,15 @@ const YEARS_BACK_MAX: i64 = 8;
 #[derive(Clone, Copy, PartialEq)]
 pub enum StatedTime {
     Zoned(EventTime),
-    /// Read as if it were UTC.
+    /// A date and time without a zone, stored as if it were UTC.
     Local(EventTime),
-    /// A local time whose envelope suggests an offset, in quarters of an hour. `time` holds unless the partition has a zone.
+    /// A local time whose UTC offset, `quarters` quarter-hours, is inferred from its envelope. `time` has
+    /// that offset applied, and is used unless the partition has a zone.
     Presumed {
         time: EventTime,
         quarters: i8,
     },
-    /// `clock` counts from midnight, in UTC if the line has a zone.
+    /// A date and time without a year. `clock` counts from midnight, in UTC if the line has a zone.
     Yearless {
         month: i64,
         day: i64,
@@ -92,7 +93,8 @@ impl StatedTime {
         }
     }
 
-    /// The earliest and latest local time that it can mean in any zone. `None` if the zone does not matter.
+    /// Returns the earliest and latest local time that this timestamp can mean in any zone, or `None` if the
+    /// zone does not matter.
     pub fn local_bounds(self, written_ms: i64) -> Option<[EventTime; 2]> {
         match self {
             Self::Zoned(_) | Self::Yearless { has_zone: true, .. } => None,

@@ -44,7 +44,8 @@ pub fn read(source: Source, fields: &mut Fields) {
     }
 }
 
-/// A backslash before any other character is an ordinary one.
+/// Appends `raw` to `out`, removing the backslash before a quote, a backslash or a closing bracket. Any other
+/// backslash is kept.
 fn unescape(mut raw: &[u8], out: &mut Vec<u8>) {
     while let [b'\\', byte @ (b'"' | b'\\' | b']'), rest @ ..] | [byte, rest @ ..] = raw {
         out.push(*byte);

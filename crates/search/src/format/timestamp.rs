@@ -4,9 +4,10 @@ use super::stated_time::{StatedTime, TimeFields};
 use super::zones::{abbreviation, leading_region};
 use crate::time::parse_event_time;
 
-/// Y is a year, m a month, d a day, b a month's name and a a weekday. x and y are a day and a month in either order,
-/// and n is two digits of unknown meaning. C is a time of day, c one without colons, and z an optional zone.
-/// A hyphen stands for any of `-/.`, and `_` for what separates a date from a time. j is a year without its century.
+/// The built-in timestamp formats, tried in order. `Y` is a year, `j` a year without its century, `m` a
+/// month, `d` a day, `b` a month's name and `a` a weekday. `x` and `y` are a day and a month in either order,
+/// and `n` is two digits of unknown meaning. `C` is a time of day, `c` one without colons, and `z` an
+/// optional zone. A hyphen stands for any of `-/.`, and `_` for the separator between a date and a time.
 pub const USUAL: &[&str] = &[
     "Y-m-d_Cz",
     "d-b-Y_Cz",
@@ -57,7 +58,7 @@ pub fn parse_start<'a>(text: &'a [u8], formats: &[&str]) -> Option<(Option<State
     })
 }
 
-/// The value of a field, which may also be a number since 1970.
+/// Parses a field's value as a timestamp, either written out or as a number counted from 1970.
 pub fn parse_value(text: &[u8]) -> Option<StatedTime> {
     if text.get(..9)?.iter().all(u8::is_ascii_digit) || text[1] == b'.' {
         // 20261228140102 is a date, and not milliseconds in the 27th century.
@@ -135,7 +136,7 @@ impl Parts<'_> {
         Some(())
     }
 
-    /// After a colon, it is a number of milliseconds.
+    /// Reads the fraction of a second after `.` or `,`, or a number of milliseconds after `:`.
     fn fraction(&mut self) -> Option<()> {
         let is_count = self.take(b".,:")? == b':';
         let before = self.rest.len();
@@ -193,7 +194,7 @@ impl Parts<'_> {
         (self.is_at_boundary() && !self.rest.starts_with(b"-")).then_some(())
     }
 
-    /// The rest without a leading space. A look at it spares most attempts.
+    /// Returns the unread text without one leading space. Checking it first avoids most calls to `attempt`.
     #[inline(always)]
     fn ahead(&self) -> &[u8] {
         let ([b' ', rest @ ..] | rest) = self.rest;

@@ -8,14 +8,16 @@ use super::level::Level;
 use super::words::leading_level;
 use crate::needle::{LANES, load};
 
-/// Each of the low bytes has a bit for each character of one of the [`GROUPS`].
+/// A bit set of the features that a line has or a layout requires. Each of the six low bytes has a bit for
+/// each character of one of the `GROUPS`. The higher bits describe how the line starts.
 pub type Traits = u64;
 
 const STARTS_WITH_TIME: Traits = 1 << 48;
 const STARTS_WITH_LEVEL: Traits = 1 << 49;
 const STARTS_WITHOUT_TIME: Traits = 1 << 50;
 
-/// The first of eight consecutive characters. Together they have the punctuation of layouts.
+/// Groups of eight consecutive ASCII characters, each given by its first. Together they cover the punctuation
+/// used in layouts.
 const GROUPS: [u8; 6] = *b" (8@Xx";
 
 fn marks_of(text: &[u8]) -> Traits {
@@ -48,7 +50,8 @@ pub fn of_line(line: &[u8], starts_with_time: bool) -> Traits {
     start | marks_of(line)
 }
 
-/// For a line that starts with a time. `byte` is the next one that is not white space.
+/// Whether the layout `steps` could match a line that starts with a time, given `byte`, the first byte after
+/// the time that is not white space.
 pub fn may_continue_with(steps: &[Step], byte: u8) -> bool {
     match steps {
         [Step::Optional(inner), rest @ ..] if matches!(inner[0], Step::Byte(b'<' | b'[')) => {

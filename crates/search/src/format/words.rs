@@ -6,9 +6,9 @@ use super::level::Level;
 use crate::number::small_integer;
 use crate::time::parse_iso;
 
-/// Words between a time and its level, between a status and its duration, or in a prefix.
+/// Maximum number of words between a time and its level, between a status and its duration, or in a prefix.
 const SKIPPED_MAX: usize = 5;
-/// Longer than the name of any level.
+/// A word length that exceeds the name of any level, and so bounds the scan for one.
 const LONG_WORD: usize = 16;
 
 pub fn value_length(text: &[u8], shape: Shape, stops: &[u8]) -> usize {
@@ -90,7 +90,7 @@ pub fn is_method(word: &[u8]) -> bool {
     )
 }
 
-/// The 500 in "500 ms" or "500 rows" is not one.
+/// Whether `value`, followed by `rest`, is an HTTP status. A count, as in "500 ms" or "500 rows", is not.
 fn is_status(value: &[u8], rest: &[u8]) -> bool {
     let next = rest.trim_ascii_start();
     let (word, after) = next.split_at(next.iter().take_while(|byte| byte.is_ascii_alphabetic()).count());
@@ -106,7 +106,7 @@ fn is_status(value: &[u8], rest: &[u8]) -> bool {
         && !matches!(rest, [b'%' | b'/', ..] | [b'.' | b',', b'0'..=b'9', ..])
 }
 
-/// The 5s in "retrying in 5s" is not one.
+/// Finds a duration among the next few words of `text`. A waiting time, as in "retrying in 5s", is ignored.
 pub fn later_duration(text: &[u8]) -> Option<&[u8]> {
     const WAITS: [&[u8]; 7] = [b"retr", b"slee", b"wait", b"agai", b"next", b"expi", b"ttl "];
     let is_wait = |at: usize| {
@@ -158,7 +158,8 @@ pub fn leading_level(text: &[u8]) -> Option<(Level, &[u8])> {
     Some((Level::named(word).filter(|_| !continues)?, rest))
 }
 
-/// The other names are also common as the first word of a sentence, as in "Alert sent".
+/// Whether `text` starts with the canonical name of `level`, in any case (`trace` only in lower case). Other
+/// level names are also common as the first word of a sentence, as in "Alert sent".
 fn is_plain_name(level: Level, text: &[u8]) -> bool {
     let name = level.name().as_bytes();
     text.starts_with(name)
@@ -166,8 +167,9 @@ fn is_plain_name(level: Level, text: &[u8]) -> bool {
             && text.get(..name.len()).is_some_and(|start| start.eq_ignore_ascii_case(name))
 }
 
-/// Skips what looks like a header: ids, dotted names, brackets, and one plain word. After those, a level has to be in
-/// capitals or brackets, so that "connection error" has none. Directly after a bracket, a colon is enough.
+/// Finds a level near the start of `text`, and returns it with the remaining text. Skips what looks like a
+/// header: ids, dotted names, brackets, and one plain word. After those, a level has to be in capitals or
+/// brackets, so that "connection error" has none. Directly after a bracket, a colon is enough.
 pub fn later_level(mut text: &[u8]) -> Option<(Level, &[u8])> {
     let (mut has_plain_word, mut follows_bracket) = (false, false);
     for skipped in 0..=SKIPPED_MAX {

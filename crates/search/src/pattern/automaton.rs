@@ -13,10 +13,11 @@ use regex_syntax::hir::{Dot, Hir, Repetition};
 use crate::unicode::first_character;
 
 const NFA_BYTES_MAX: usize = 16 << 20;
-/// The states of the DFA are discarded when they take this much.
+/// Cache capacity for DFA states, above the library's minimum. The cache is cleared when it is full.
 const STATES_BYTES_MAX: usize = 2 << 20;
-/// A new transition costs the size of its state. Each byte searched pays for this much, and this much is paid in
-/// advance. An expression that needs a new large state for most bytes, such as `\d.{200}x`, exceeds that.
+/// Work credit earned for each byte searched. A new transition costs the size of its state, and the search
+/// starts with `CREDIT_MAX`. An expression that needs a new large state for most bytes, such as `\d.{200}x`,
+/// runs out of credit.
 pub const WORK_PER_BYTE: usize = 64;
 pub const CREDIT_MAX: usize = 8 << 20;
 /// What the cache takes for a state besides its transitions and its NFA states: two pointers, an id and a header.
@@ -25,14 +26,14 @@ const STATE_OVERHEAD_BYTES: usize = 2 * size_of::<&[u8]>() + 13;
 pub struct Automaton {
     dfa: DFA,
     cache: Cache,
-    /// About a byte for each NFA state that a DFA state stands for.
+    /// The estimated size of each cached DFA state: about one byte for each NFA state that it represents.
     sizes: HashMap<LazyStateID, usize>,
     largest_size: usize,
     credit: usize,
 }
 
 impl Automaton {
-    /// `None` if the expression is too large.
+    /// Compiles the expression. Returns `None` if it is too large.
     pub fn new(expression: Hir) -> Option<Self> {
         // An unanchored search would skip bytes, and find `\B` inside a character.
         let skipped = Repetition { min: 0, max: None, greedy: false, sub: Box::new(Hir::dot(Dot::AnyChar)) };
@@ -60,7 +61,7 @@ impl Automaton {
         self.dfa.get_nfa().memory_usage() + self.dfa.get_config().get_cache_capacity()
     }
 
-    /// `None` if the budget is exhausted.
+    /// Returns whether the expression matches anywhere in `text`, or `None` if the budget is exhausted.
     pub fn is_match(&mut self, text: &[u8]) -> Option<bool> {
         let start = start::Config::new().anchored(Anchored::Yes);
         let mut state = self.dfa.start_state(&mut self.cache, &start).ok()?;
@@ -87,7 +88,8 @@ impl Automaton {
         Some(state.is_match())
     }
 
-    /// About how many steps an NFA takes on a text that has been searched. It is 0 while all states are small.
+    /// Estimates the steps that an NFA takes on a text that the DFA has already searched. Returns 0 as long
+    /// as all DFA states built so far are small.
     pub fn nfa_work(&mut self, text: &[u8]) -> Option<usize> {
         if self.largest_size <= WORK_PER_BYTE {
             return Some(0);
@@ -107,7 +109,8 @@ impl Automaton {
         Some(self.dfa.next_state_untagged(&self.cache, state, byte)).filter(|next| !next.is_tagged())
     }
 
-    /// Follows a character, builds the states that are missing, and pays for that.
+    /// Returns the state after one character, building missing states and charging them to the credit.
+    /// Returns `None` if the credit is exhausted.
     fn compute(&mut self, mut state: LazyStateID, character: &[u8]) -> Option<LazyStateID> {
         let mut work = 0;
         for &byte in character {
@@ -122,7 +125,8 @@ impl Automaton {
         left.map(|_| state)
     }
 
-    /// Raises `work` to the size of either state. The size of a new one shows in the growth of the cache.
+    /// Returns the state after `byte`, building it if needed, and raises `work` to at least the sizes of the
+    /// old and the new state. The size of a new state is measured by the growth of the cache.
     fn build(&mut self, state: LazyStateID, byte: u8, work: &mut usize) -> Option<LazyStateID> {
         let size = self.sizes.get(&state).copied().unwrap_or(0);
         let row_bytes = size_of::<LazyStateID>() << self.dfa.byte_classes().stride2();

@@ -14,7 +14,7 @@ use crate::Error;
 use crate::work::Work;
 
 const STATES_MAX: usize = 2000;
-/// The length of one text times the states.
+/// Limit on the length of one text multiplied by the number of NFA states.
 const WORK_MAX: usize = 1 << 27;
 /// The units of [`Work`] for one state at one byte.
 const STEP_COST: usize = 16;
@@ -25,7 +25,7 @@ pub struct CapturingPattern {
     for_short: (BoundedBacktracker, backtrack::Cache),
     for_long: (PikeVM, pikevm::Cache),
     captures: Captures,
-    /// Bounds the work on many texts, as in the DFA.
+    /// Remaining work credit, carried from one text to the next to bound the total work, as in `Automaton`.
     credit: usize,
 }
 
@@ -57,7 +57,8 @@ impl CapturingPattern {
         })
     }
 
-    /// Where each group is in the first match. A group that took no part in it is empty.
+    /// Calls `found` with the byte range of each named group in the first match, if there is a match. A group
+    /// that did not participate has an empty range.
     pub fn find(
         &mut self,
         text: &str,

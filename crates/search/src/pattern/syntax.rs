@@ -40,10 +40,11 @@ pub struct Syntax {
     pub ignores_case: bool,
 }
 
-/// The offset in UTF-16 code units, and the problem.
+/// A parse result. An error holds its offset in UTF-16 code units and a description of the problem.
 type Parsed<T> = Result<T, (usize, &'static str)>;
 
-/// With `captures`, groups may have names, and a dot matches a line feed as it does in LogsQL.
+/// Parses `source` into a syntax tree. With `captures`, groups may have names, and a dot matches a line feed
+/// as it does in LogsQL.
 pub fn parse(source: &str, ignores_case: bool, captures: bool) -> Parsed<Syntax> {
     let mut parser = Parser { source, rest: source, sets: Vec::new(), ignores_case, captures, groups: 0 };
     parser.ignores_case |= parser.take("(?i)");
@@ -64,7 +65,7 @@ struct Parser<'a> {
 }
 
 impl Parser<'_> {
-    /// `rest` is the source from the place of the error.
+    /// Returns a parse error located at the start of `rest`, which is a suffix of the source.
     fn fail<T>(&self, rest: &str, problem: &'static str) -> Parsed<T> {
         Err((self.source.encode_utf16().count() - rest.encode_utf16().count(), problem))
     }
@@ -78,7 +79,7 @@ impl Parser<'_> {
         characters.next().inspect(|_| self.rest = characters.as_str())
     }
 
-    /// Up to `width` digits.
+    /// Reads a number of up to `width` digits. Returns `None` if there is no digit.
     fn number(&mut self, radix: u32, width: usize) -> Option<u32> {
         let digits = self.rest.chars().take(width).map_while(|digit| digit.to_digit(radix));
         digits.fold(None, |number, digit| {
@@ -111,7 +112,8 @@ impl Parser<'_> {
         Ok(Node::Repeat { node: Box::new(node), min, max, is_lazy: self.take("?") })
     }
 
-    /// Consumes nothing unless it is one: any other brace is literal.
+    /// Reads a quantifier such as `*` or `{2,5}` and returns its minimum and maximum count. Consumes nothing
+    /// if there is no valid quantifier, so any other brace is a literal.
     fn repetition(&mut self) -> Option<(u32, Option<u32>)> {
         let start = self.rest;
         let counts = match self.next()? {
@@ -213,7 +215,7 @@ impl Parser<'_> {
         Ok(set)
     }
 
-    /// One character, or an escape that stands for several.
+    /// Reads one character, or an escape such as `\d`, and returns the code points that it matches.
     fn member(&mut self) -> Parsed<Ranges> {
         const LAST: u32 = char::MAX as u32;
         let start = self.rest;

@@ -7,10 +7,10 @@ use regex_syntax::hir::{Capture, Class, ClassUnicode, ClassUnicodeRange, Hir, Re
 use super::syntax::{Node, Set, Syntax};
 use crate::unicode::fold;
 
-/// Nodes of the expression after counted repetitions are written out.
+/// Maximum number of nodes in an expression after its counted repetitions are expanded.
 const NODES_MAX: usize = 8192;
 
-/// `None` if the expression is too large.
+/// Converts the syntax tree to the `Hir` of `regex-syntax`. Returns `None` if the expression is too large.
 pub fn to_hir(syntax: &Syntax) -> Option<Hir> {
     (nodes_in(&syntax.root) <= NODES_MAX).then(|| translate(&syntax.root, syntax))
 }
@@ -56,7 +56,8 @@ fn class_of(set: &Set, ignores_case: bool) -> ClassUnicode {
     others
 }
 
-/// `\uHHHH` can name a surrogate, which no text contains.
+/// Converts a range of code points to a range of characters, or `None` if it has only surrogates. `\uHHHH`
+/// can name a surrogate, which no text contains.
 fn without_surrogates(&(low, high): &(u32, u32)) -> Option<ClassUnicodeRange> {
     let low = char::from_u32(low).unwrap_or('\u{e000}');
     let high = char::from_u32(high).unwrap_or('\u{d7ff}');

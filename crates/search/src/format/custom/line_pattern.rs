@@ -34,7 +34,8 @@ impl LinePattern {
         self.placeholders.iter().any(|(own, _)| own == name)
     }
 
-    /// The names and values, if the line starts with the pattern.
+    /// Returns each placeholder's name and value, or `None` if the start of the line does not match the
+    /// pattern.
     pub fn read<'a>(
         &'a self,
         line: &'a [u8],
@@ -74,7 +75,9 @@ fn split_quoted<'a>(text: &'a [u8], literal: &[u8]) -> Option<Pair<'a>> {
     (!literal.is_empty() || rest.is_empty()).then_some((value, after(rest, literal)?))
 }
 
-/// Only a value at the end of the pattern continues beyond its line.
+/// Splits `text` at the first match of `literal` into the value before it and the text after it. The search
+/// stops at a line feed. An empty literal, as at the end of a pattern, takes all remaining lines as the
+/// value.
 fn split<'a>(text: &'a [u8], literal: &[u8], work: &Work) -> Option<Pair<'a>> {
     let Some(&first) = literal.first() else { return Some(text.split_at(text.len())) };
     let mut at = 0;
@@ -102,7 +105,8 @@ fn after<'a>(text: &'a [u8], literal: &[u8]) -> Option<&'a [u8]> {
     compare(text, literal).ok()
 }
 
-/// What follows the literal, or else how many bytes matched. A space stands for any white space, or for the end of the text.
+/// Matches `literal` at the start of `text`. Returns the text after it or, as the error, the number of bytes
+/// that matched. A space matches any run of white space, or the end of the text.
 #[inline(always)]
 fn compare<'a>(text: &'a [u8], literal: &[u8]) -> Result<&'a [u8], usize> {
     literal.iter().try_fold(text, |rest, &byte| {

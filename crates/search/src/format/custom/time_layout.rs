@@ -9,7 +9,7 @@ use crate::time::parse_event_time;
 const SOUGHT_BYTES: usize = 256;
 const MONTHS: &str = "january february march april may june july august september october november december";
 
-/// Empty for the usual spellings.
+/// A time layout in `strptime` notation. An empty layout selects the built-in timestamp formats.
 pub struct TimeLayout(pub Vec<u8>);
 
 impl TimeLayout {
@@ -32,7 +32,9 @@ impl TimeLayout {
         Some(text.len() - rest.len())
     }
 
-    /// The first time in a line. A date in the message must not replace a detected time, nor any number become one.
+    /// Returns the first time in `line` that fits the layout. If a time was already detected (`has_time`) or
+    /// the layout is `%s`, the match must start no later than the first digit, so that a date or number in
+    /// the message is not taken for the line's time.
     pub fn find(&self, line: &[u8], has_time: bool) -> Option<StatedTime> {
         let last =
             if has_time || self.0 == b"%s" { line.iter().position(u8::is_ascii_digit)? } else { line.len() };
@@ -70,7 +72,7 @@ struct Parts<'a> {
 }
 
 impl<'a> Parts<'a> {
-    /// `later` is the rest of the layout.
+    /// Reads the value for one directive, given the `code` after its `%`. `later` is the rest of the layout.
     fn read(&mut self, code: u8, later: &[u8]) -> Option<()> {
         match code {
             b'Y' => self.fields.year = Some(self.number(4, 1970, 9998)?),
@@ -112,7 +114,8 @@ impl<'a> Parts<'a> {
         Some(MONTHS.split(' ').position(is_named)? as i64 + 1)
     }
 
-    /// A name, an offset, or both as in `GMT+2`. An unknown or ambiguous name leaves the partition's zone.
+    /// Reads a time zone: a name, an offset, or both as in `GMT+2`. An unknown or ambiguous name sets no
+    /// offset, so the partition's zone applies.
     fn zone(&mut self) -> Option<()> {
         if let Some(region) = leading_region(self.rest).filter(|region| region.contains('/')) {
             (self.fields.region, self.rest) = (Some(region), &self.rest[region.len()..]);
@@ -144,7 +147,8 @@ impl<'a> Parts<'a> {
         self.rest.split_off(..length).filter(|_| length > 0)
     }
 
-    /// It may be padded with a space, with zeros, or not at all.
+    /// Reads a number from `min` to `max` of at most `width_max` characters, padded with a space, with zeros,
+    /// or not at all.
     fn number(&mut self, width_max: usize, min: i64, max: i64) -> Option<i64> {
         let width_max = width_max - usize::from(self.take(b' ').is_some());
         let width = self.rest.iter().take(width_max).take_while(|byte| byte.is_ascii_digit()).count();

@@ -3,8 +3,8 @@
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 use std::ops::RangeInclusive;
 
-/// A value that is one address, with or without a port or a zone. `::ffff:10.0.0.1`, which is how a dual-stack
-/// socket reports its peer, is IPv4.
+/// Parses a value that is a single IP address, with or without a port or a zone. `::ffff:10.0.0.1`, which is
+/// how a dual-stack socket reports its peer, is returned as IPv4.
 pub fn parse_address(text: &[u8]) -> Option<IpAddr> {
     let text = str::from_utf8(text).ok()?;
     let host = |text: &str| {
@@ -17,7 +17,8 @@ pub fn parse_address(text: &[u8]) -> Option<IpAddr> {
     Some(host(text).or_else(before_port)?.to_canonical())
 }
 
-/// From the first address of one block to the last of another. An address is a block of one.
+/// Returns the range from the first address of the CIDR block `low` to the last address of the block `high`.
+/// A plain address counts as a block of one.
 pub fn parse_range(low: &str, high: &str) -> Option<RangeInclusive<IpAddr>> {
     let (low, high) = (ends_of(low)?[0], ends_of(high)?[1]);
     let are_mapped = low.to_canonical().is_ipv4() && high.to_canonical().is_ipv4();

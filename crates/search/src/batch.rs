@@ -66,11 +66,12 @@ impl Matches {
     }
 }
 
-/// The values of the requested fields. A repeated value usually shares one text, which the caller decodes once.
+/// The values of the requested fields. A repeated value usually shares one text, which the caller decodes
+/// once.
 pub struct Values {
     pub spans: Vec<u8>,
     pub texts: Vec<u8>,
-    /// The last span of each hash.
+    /// The span in `texts` of the most recent value with each 8-bit hash, used to detect repeated values.
     recent: [(u32, u32); 256],
 }
 

@@ -18,11 +18,11 @@ const QUOTED: u32 = 8;
 
 pub struct Bound {
     pub value: Value,
-    /// The orderings that pass, as bits.
+    /// The comparison results that satisfy the bound, as a bit mask of `LESS`, `EQUAL` and `GREATER`.
     pub accepts: u32,
 }
 
-/// The form of the bound decides how values are compared with it.
+/// The parsed value of a bound. The variant decides how field values are compared with the bound.
 pub enum Value {
     Number(Number<Vec<u8>>),
     /// A number in quotes. It equals numbers of any spelling, but only this string.
@@ -31,11 +31,11 @@ pub enum Value {
     Text(Vec<u8>),
     Instant(EventTime),
     Level(Level, Scale),
-    /// With the unit of plain numbers in the field.
+    /// A duration or a size, and the unit of plain numbers in the field, if known.
     Quantity(Quantity, Option<f64>),
-    /// With its text, by which versions such as 1.2.3 are compared with 1.2.3.4.
+    /// An IP address and its original text. The text is used to compare versions such as 1.2.3 with 1.2.3.4.
     Address(IpAddr, Vec<u8>),
-    /// Equals each of them.
+    /// A range of IP addresses. Every address in the range compares as equal.
     Addresses(RangeInclusive<IpAddr>),
 }
 
@@ -51,7 +51,8 @@ impl Bound {
         Self { value, accepts }
     }
 
-    /// Also understands levels, durations, sizes, addresses and nanoseconds.
+    /// Parses a bound like `Bound::new`, but also recognizes levels, durations, sizes, IP addresses and times
+    /// with nanoseconds.
     pub fn by_meaning(field: &[u8], text: &[u8], flags: u32) -> Self {
         let Self { value, accepts } = Self::new(text, flags);
         let is_range = accepts != EQUAL;
@@ -88,7 +89,7 @@ impl Bound {
         Self { value, accepts }
     }
 
-    /// `None` if the text is not of the bound's kind.
+    /// Compares the value `text` with the bound. Returns `None` if the text is not of the bound's kind.
     #[inline(always)]
     pub fn compare(&self, text: &[u8]) -> Option<Ordering> {
         match &self.value {
@@ -121,7 +122,8 @@ impl Bound {
         self.accepts & bit != 0
     }
 
-    /// nginx lists a number for each upstream that it has tried, as in `502, 504 : -`. A range treats that as an array.
+    /// Whether any number in a list of upstream attempts satisfies a range bound. nginx logs one number for
+    /// each upstream that it has tried, as in `502, 504 : -`.
     fn admits_attempt(&self, text: &[u8]) -> bool {
         let words = text.split(|&byte| byte == b' ');
         self.accepts != EQUAL

@@ -1,8 +1,8 @@
-//! Runs a query on column blocks. It decides by class where it can, and else by row. The rows that their columns do
-//! not decide, and those that the query returns, are rebuilt for the caller to match as frames.
+//! Runs a query on column blocks. It decides by class where it can, and else by row. The rows that their
+//! columns do not decide, and those that the query returns, are rebuilt for the caller to match as frames.
 //!
-//! The caller supplies only the heads at first, and learns which streams each block needs. Numbers are little-endian
-//! `u32`, a list starts with its count, and bytes start with their length.
+//! The caller supplies only the heads at first, and learns which streams each block needs. Numbers are
+//! little-endian `u32`, a list starts with its count, and bytes start with their length.
 //!
 //! ```text
 //! input   = for each block: head, list of (first place, end) of its wanted rows, list of (offset, bytes of its body)
@@ -39,7 +39,8 @@ use extents::wanted_extents;
 use select::{Selection, Verdict};
 use view::View;
 
-/// Decoded bytes after which a call ends. They take a few milliseconds.
+/// The number of decoded bytes after which a call starts no further block. Decoding this much takes a few
+/// milliseconds.
 const SLICE_BYTES: usize = 4 << 20;
 /// The work on one cell of a table, as decoded bytes.
 const CELL_COST: usize = 32;
@@ -52,12 +53,13 @@ pub struct ColumnScan<'a> {
     pub window: RangeInclusive<f64>,
     /// The size of a page of the newest records, or 0 for a count or an aggregate.
     pub limit: usize,
-    /// The time buckets of a count, or 0.
+    /// The width of the time buckets of a count, in milliseconds, or 0 for no buckets.
     pub every_ms: i64,
 }
 
 impl<'a> ColumnScan<'a> {
-    /// `numbers` has the start and end of the window, `limit`, `every_ms`, and then the zone.
+    /// Builds a request from `numbers`, which holds the start and end of the window, `limit`, `every_ms`, and
+    /// then the time zone.
     pub fn new(partition: &'a str, blocks: &'a [u8], numbers: &'a [f64]) -> Self {
         let (&[from_ms, to_ms, limit, every_ms], zone) =
             numbers.split_first_chunk().unwrap_or((&[0.0; 4], &[]));
@@ -73,7 +75,7 @@ impl<'a> ColumnScan<'a> {
 }
 
 enum Goal<'a> {
-    /// `has_filters` if pipes may still reject a selected row.
+    /// Return a page of matching records. `has_filters` is set if pipes may still reject a selected row.
     Hits {
         has_filters: bool,
     },
@@ -134,7 +136,8 @@ pub fn scan(
 }
 
 impl Goal<'_> {
-    /// Adds nothing if a stream is missing.
+    /// Runs the query on one block and adds the selected rows to the result, or to `frames` if they must be
+    /// rebuilt. Adds nothing if a stream is missing.
     fn add(&mut self, view: &View, query: &mut Query, frames: &mut Texts) -> Result<()> {
         let mut selection = view.select(query)?;
         match self {
@@ -163,7 +166,8 @@ fn rebuild_undecided(view: &View, selection: &Selection, frames: &mut Texts) -> 
     rebuild(view.block, &rows.items(Verdict::Maybe), frames)
 }
 
-/// Drops the rows that are older than a page of matches. Those at the end of the window may be on the previous page.
+/// Deselects the matching rows that are older than the newest `limit` matches. Matches at the very end of the
+/// window do not count towards the limit, because they may be on the previous page.
 fn keep_newest(view: &View, selection: &mut Selection) -> Result<()> {
     selection.refine(view.block, Grain::Row)?;
     let (times, ColumnScan { limit, window, .. }) = (view.times.of_rows()?, view.request);

@@ -1,10 +1,11 @@
 //! The format of column blocks. A change to these types, or to their parts, needs a new encoding version.
 //!
-//! A record is cut at the values of its detected fields. The values go to columns, and the bytes between them to a
-//! template that similar records share. Joining the pieces gives the record back, whatever it contains.
+//! A record is cut at the values of its detected fields. The values go to columns, and the bytes between them
+//! to a template that similar records share. Joining the pieces gives the record back, whatever it contains.
 //!
-//! Rows with the same template, and the same value in each of the columns that have few values, form a class. The
-//! head of a block has the size, times and level of each class, and a directory by which a query finds its columns.
+//! Rows with the same template, and the same value in each of the columns that have few values, form a class.
+//! The head of a block has the size, times and level of each class, and a directory by which a query finds
+//! its columns.
 //!
 //! ```text
 //! block = u32 size of the head as stored, u32 its plain size | head | streams
@@ -40,7 +41,7 @@ use times::{Clock, StoredTimes};
 
 const ROWS_MAX: usize = 1 << 16;
 const FRAME_BYTES_MAX: usize = 8 << 20;
-/// A record that would exceed one of these stays whole.
+/// Limits on the templates and columns of a block. A record that would exceed either is stored unsplit.
 const TEMPLATES_MAX: usize = 4096;
 const COLUMNS_MAX: usize = 8192;
 
@@ -59,7 +60,7 @@ impl From<crate::Error> for Fault {
     }
 }
 
-/// A bit for each ASCII letter in the text, in either case.
+/// Returns a bit mask with one bit for each ASCII letter that occurs in the text, ignoring case.
 pub fn letters_of(text: &[u8]) -> u32 {
     text.iter().fold(0, |letters, byte| letters | u32::from(byte.is_ascii_alphabetic()) << (byte % 32))
 }
@@ -71,7 +72,8 @@ pub fn ensure(condition: bool) -> Result<()> {
 #[derive(Serialize, Deserialize)]
 #[serde(bound(deserialize = "'de: 'a"))]
 pub struct Head<'a> {
-    /// Always 0. A head without a directory starts with its rows instead: see legacy.rs.
+    /// Format marker, always 0. A legacy head, which has no directory, starts with its row count instead: see
+    /// legacy.rs.
     marker: u8,
     pub rows: usize,
     frame_bytes: usize,
@@ -79,28 +81,30 @@ pub struct Head<'a> {
     traits: Ints<'a>,
     class_templates: Ints<'a>,
     class_sizes: Ints<'a>,
-    /// [`Ints`]: the class of each row.
+    /// The class of each row, encoded as `Ints`.
     pub classes: Stream<'a>,
     /// The event times of `query`, and those of `search` if they differ.
     detected: StoredTimes<'a>,
     searched: Option<StoredTimes<'a>>,
     pub directory: Directory<'a>,
-    /// [`layouts::StoredLayouts`].
+    /// The layouts of the templates, encoded as `layouts::StoredLayouts`.
     layouts: Stream<'a>,
-    /// [`Ints`] for each of the words in frame.rs.
+    /// The frame headers, encoded as one `Ints` for each header word (see `HEADER_WORDS` in frame.rs).
     headers: Stream<'a>,
 }
 
 #[derive(Clone, Copy, Default, Serialize, Deserialize)]
 pub struct Traits {
-    /// The record is one piece, of which nothing is known.
+    /// The record is stored unsplit, so nothing is known about its fields.
     pub is_opaque: bool,
-    /// It may have words that its pieces do not show, because of escapes or colours.
+    /// The record may contain words that its stored pieces do not show, because of escapes or terminal
+    /// colours.
     pub hides_words: bool,
-    /// `search` may see other fields than its members, as in broken JSON.
+    /// The fields that `search` sees may differ from the record's stored JSON members, as in malformed JSON.
     pub hides_members: bool,
     pub clock: Clock,
-    /// Only blocks of the current SUMMARY_RULES are sure to have it.
+    /// Where the record's event time comes from. Reliable only in blocks written under the current
+    /// `SUMMARY_RULES`.
     #[serde(skip)]
     pub time_source: TimeSource,
 }
@@ -139,7 +143,8 @@ impl Traits {
 pub struct Entry<'a> {
     pub templates: TemplateSet<'a>,
     pub form: Form,
-    /// See [`letters_of`]. A search for a word skips the columns that lack one of its letters.
+    /// Bit mask of the letters in the column's values (see `letters_of`). A search for a word skips the
+    /// columns that lack one of its letters.
     pub letters: u32,
     pub storage: Storage<'a>,
 }
@@ -148,13 +153,13 @@ pub struct Entry<'a> {
 pub struct Form {
     pub role: Role,
     pub kind: Kind,
-    /// See [`crate::fields::Field`].
+    /// The length of the envelope prefix in the field's name, such as `attributes.`, which a query may omit.
     pub prefix_length: u8,
     /// The values are pieces of their records, and not copies.
     pub is_piece: bool,
-    /// How often the escapes of a piece are decoded to give the field's value.
+    /// How many times the escapes of a piece must be decoded to give the field's value.
     pub escapes: u8,
-    /// The first of those times is for a line that is stored as a JSON string.
+    /// The line is stored as a JSON string, which accounts for the first of the decoding passes in `escapes`.
     pub is_wrapped: bool,
 }
 
@@ -165,9 +170,9 @@ pub enum Role {
     Gap,
     /// A field of a line that is a JSON object.
     Member,
-    /// Such an object's `{}`, which only `search` can group by.
+    /// An empty object, `{}`, in a line that is a JSON object. Only `search` can group by such a value.
     EmptyObject,
-    /// Any other field, which only `query` sees.
+    /// A detected field that is not a member of the line's JSON object. Only `query` sees such fields.
     Field,
     /// `_message` or `_level`.
     BuiltIn,
@@ -176,10 +181,11 @@ pub enum Role {
 #[derive(Serialize, Deserialize)]
 #[serde(bound(deserialize = "'de: 'a"))]
 pub enum Storage<'a> {
-    /// Its rows have to be rebuilt to read it, as for a field inside a message.
+    /// The values are not stored as a column, so reading them requires rebuilding the rows. An example is a
+    /// field inside a message.
     Hidden,
     SameAs(usize),
     PerClass(Stream<'a>),
-    /// With the minimum and maximum, if all values are numbers.
+    /// One value per row, with the minimum and maximum if all values are numbers.
     PerRow(Stream<'a>, Option<[f64; 2]>),
 }

@@ -1,4 +1,5 @@
-//! Sums that do not depend on the order of their terms: exact for numbers of up to 27 digits on each side of the point.
+//! Sums that do not depend on the order of their terms: exact for numbers of up to 27 digits on each side of
+//! the point.
 
 use std::fmt;
 
@@ -7,21 +8,23 @@ use serde::{Deserialize, Serialize};
 use crate::number::{Number, POWERS_OF_TEN, parse_float, short_decimal};
 use crate::quantity::Quantity;
 
-/// Leaves an `i128` room for 10¹¹ terms.
+/// The number of digits kept exactly on each side of the decimal point. With 27, an `i128` can hold the sum
+/// of 10¹¹ terms.
 const DIGITS: u32 = 27;
 const ONE: i128 = 10_i128.pow(DIGITS);
 
 #[derive(Clone, Copy, Default, Serialize, Deserialize)]
 pub struct Decimal {
     whole: i128,
-    /// In parts of [`ONE`]. It may exceed that, and have the other sign.
+    /// The fractional part, in units of 1 / `ONE`. Sums are not normalized, so the value may exceed `ONE` or
+    /// differ in sign from `whole`.
     fraction: i128,
-    /// The terms with more digits.
+    /// The floating-point sum of the terms that have too many digits to be kept exactly.
     rounded: f64,
 }
 
 impl Decimal {
-    /// A number, a duration in milliseconds, or a size in bytes.
+    /// Parses a number, a duration (converted to milliseconds) or a size (converted to bytes).
     pub fn parse(text: &[u8]) -> Option<Self> {
         if let Some((digits, decimals)) = short_decimal(text) {
             let (whole, rest) = (digits / POWERS_OF_TEN[decimals], digits % POWERS_OF_TEN[decimals]);

@@ -1,4 +1,5 @@
-//! Finds two rare ways in which stored bytes hide words. Every search has to rule them out, so it takes one pass.
+//! Finds two rare ways in which stored bytes hide words. Every search has to rule them out, so it takes one
+//! pass.
 
 use wide::bytemuck::cast;
 use wide::{u8x16, u16x8};
@@ -9,9 +10,10 @@ const CHUNK_BYTES: usize = 64;
 
 #[derive(Default)]
 pub struct Disguises {
-    /// The control sequences of a terminal.
+    /// The text contains terminal control sequences, such as colour codes.
     pub has_colours: bool,
-    /// A `MESSAGE` that is an array, which is how journalctl writes one with control characters.
+    /// The text contains a `MESSAGE` field that is an array, which is how journalctl writes a message with
+    /// control characters.
     pub has_byte_message: bool,
 }
 
@@ -48,7 +50,8 @@ impl Disguises {
     }
 }
 
-/// Marks each escape character, and the second S of each `MESSAGE`: either its `SS` or its `SA` is at an even offset.
+/// Marks each escape character, and the second S of each `MESSAGE`: either its `SS` or its `SA` is at an even
+/// offset.
 #[inline(always)]
 fn candidates(bytes: u8x16) -> u8x16 {
     let is_pair = |pair: &[u8; 2]| cast::<_, u16x8>(bytes).simd_eq(u16x8::splat(u16::from_ne_bytes(*pair)));

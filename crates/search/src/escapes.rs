@@ -5,7 +5,7 @@ use wide::u8x16;
 
 use crate::needle::{LANES, load};
 
-/// A bit for each quote and backslash among the 16 bytes from `at`.
+/// Returns a bit mask of the quotes and backslashes among the 16 bytes that start at `at`.
 #[inline(always)]
 pub fn specials(bytes: &[u8], at: usize) -> u32 {
     let chunk = load(bytes, at);
@@ -24,7 +24,8 @@ impl Decoded {
         &self.buffer[..self.length]
     }
 
-    /// Replaces the contents. Returns whether `source` has a quote that is not escaped.
+    /// Decodes the escapes of `source` into the buffer, replacing its contents. Returns whether `source` has
+    /// an unescaped quote.
     pub fn decode(&mut self, source: &[u8]) -> bool {
         // Decoding never lengthens the text. Copies are whole chunks, and later ones overwrite the excess.
         if self.buffer.len() < source.len() + LANES {
@@ -63,7 +64,8 @@ impl Decoded {
     }
 }
 
-/// For each set of 8 bytes to drop, the indexes of the others.
+/// Shuffle table for removing bytes from a group of 8. Maps a bit mask of the bytes to drop to the indexes of
+/// the remaining bytes.
 static KEPT: [[u8; 8]; 256] = {
     let mut table = [[0; 8]; 256];
     let mut entry = 0;
@@ -103,7 +105,7 @@ fn drop_quote_escapes(source: &[u8], mut at: usize, out: &mut [u8], mut length: 
     (at - padding - carry as usize, length - padding)
 }
 
-/// Returns the bytes read and written.
+/// Decodes the escape at the start of `source` into `out`. Returns the number of bytes read and written.
 fn decode_escape(source: &[u8], out: &mut [u8]) -> (usize, usize) {
     let (character, read) = match source.get(1) {
         Some(&byte @ (b'"' | b'\\' | b'/')) => (char::from(byte), 2),
@@ -137,7 +139,7 @@ pub fn has_backslash(bytes: &[u8]) -> bool {
     memchr::memchr(b'\\', bytes).is_some()
 }
 
-/// Decodes a text several times over.
+/// Decodes the escapes of `text` repeatedly, `times` times in all, using the two buffers as scratch space.
 #[inline(always)]
 pub fn unescaped<'a>(text: &'a [u8], times: u8, [result, spare]: &'a mut [Decoded; 2]) -> &'a [u8] {
     if times == 0 || !has_backslash(text) {
@@ -151,7 +153,7 @@ pub fn unescaped<'a>(text: &'a [u8], times: u8, [result, spare]: &'a mut [Decode
     result.bytes()
 }
 
-/// Tells where an offset in a decoded text lies in its source.
+/// Maps an offset in a decoded text to the corresponding offset in the escaped source.
 #[derive(Default)]
 pub struct EscapeMap {
     /// For each escape: its end once decoded, and by how much the text has shrunk up to there.

@@ -30,7 +30,8 @@ impl Span {
     }
 }
 
-/// A group that has the same text in several kinds is shown in the highest.
+/// The type of a field's value. If a group key occurs with the same text in several kinds, the result uses
+/// the greatest kind in this order.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Kind {
     #[default]
@@ -72,13 +73,13 @@ pub struct Fields {
     pub text: Vec<u8>,
     pub list: Vec<Field>,
     pub trace: Trace,
-    /// The text of a message adds no fields, time or level.
+    /// If set, no fields, time or level are detected in the text of a message.
     pub ignores_text: bool,
     pub work: Work,
     decoded: Decoded,
 }
 
-/// How the fields of a line were found, by which it is cut into columns.
+/// A record of how the fields of a line were detected, used to split the line into columns.
 #[derive(Default)]
 pub struct Trace {
     /// Each text whose escapes were decoded, and its source.
@@ -86,11 +87,12 @@ pub struct Trace {
     pub has_colours: bool,
     /// How many fields the line's own JSON object has, if it was read to its end.
     pub members: Option<usize>,
-    /// A field may be the status of a request.
+    /// Set if one of the fields may hold the status of a request.
     pub may_have_status: bool,
     /// How many of the last fields were inferred from the others, or from the message.
     pub inferred: usize,
-    /// The fields of a line whose names its envelope has. A partition's format may take the time or the level from them.
+    /// The fields of an inner line that were displaced by envelope fields of the same name. A partition's
+    /// custom format may still take the time or the level from them.
     pub displaced: Vec<Field>,
     /// The names whose value is `{}`.
     pub empty_objects: Vec<Span>,
@@ -108,7 +110,7 @@ impl Fields {
         &self.text[span.range()]
     }
 
-    /// Without the prefix of an envelope.
+    /// Returns the field's name without its envelope prefix.
     #[inline(always)]
     pub fn short_name(&self, field: &Field) -> &[u8] {
         &self.get(field.name)[usize::from(field.prefix_length)..]
@@ -126,7 +128,8 @@ impl Fields {
         Span { start, end: self.text.len() as u32 }
     }
 
-    /// The contents of a quoted string, which is part of `source`, without escapes and colours.
+    /// Returns the span of `raw` with its escapes decoded, storing a copy if `raw` has any. Terminal colours
+    /// are removed from the copy. `raw` is the contents of a quoted string, and must be a slice of `source`.
     pub fn unescape(&mut self, source: Source, raw: &[u8]) -> Span {
         if !has_backslash(raw) {
             return source.span_of(raw);
@@ -157,7 +160,8 @@ impl Fields {
         self.list.extract_if(first.., |field| is_removed(name_of(field))).for_each(drop);
     }
 
-    /// A value from plain text is a number only if that keeps its spelling, unlike for `007` and `1.10`.
+    /// Adds a field from plain text, inferring its kind. The value is a number only if it is in canonical
+    /// form, so `007` and `1.10` stay text.
     pub fn push_inferred(&mut self, name: Span, value: Span) {
         self.push(name, value, if is_canonical(self.get(value)) { Kind::Literal } else { Kind::Text });
     }
@@ -171,7 +175,7 @@ pub struct Source<'a> {
 }
 
 impl<'a> Source<'a> {
-    /// `part` must be a slice of the text.
+    /// Returns the span of `part` in the shared buffer. `part` must be a slice of `self.bytes`.
     #[inline(always)]
     pub fn span_of(self, part: &[u8]) -> Span {
         let start = self.start + (part.as_ptr().addr() - self.bytes.as_ptr().addr()) as u32;

@@ -1,8 +1,9 @@
 //! Detects the format of a log line, and with it the line's fields, time, level and message.
 //!
-//! A line is a JSON object, `key=value` pairs, or text that may start with a header from layouts.rs. The message of
-//! an envelope, such as Docker's or syslog's, is a line in turn, and precedence.rs combines the two. Stored block
-//! summaries depend on the result: raise SUMMARY_RULES and SEARCH_RULES with any change to it.
+//! A line is a JSON object, `key=value` pairs, or text that may start with a header from layouts.rs. The
+//! message of an envelope, such as Docker's or syslog's, is a line in turn, and precedence.rs combines the
+//! two. Stored block summaries depend on the result: raise SUMMARY_RULES and SEARCH_RULES with any change to
+//! it.
 
 mod aliases;
 pub mod custom;
@@ -39,12 +40,12 @@ use precedence::Holder;
 use stated_time::StatedTime;
 pub use timestamp::is_date_word;
 
-/// Envelopes around one line.
+/// Maximum number of nested envelopes around one line.
 const DEPTH_MAX: usize = 4;
-/// Fields of one object, or of one list of pairs. Later ones are not detected.
+/// Maximum number of fields in one object or one list of pairs. Later fields are not detected.
 const FIELDS_MAX: usize = 10_000;
 
-/// What a line says about itself.
+/// The format, time, level and message detected in a line.
 #[derive(Default)]
 pub struct Event {
     /// The name of the innermost format that was recognized. Empty for plain text.
@@ -67,7 +68,8 @@ pub fn is_layout_field(name: &[u8]) -> bool {
         .any(|steps| layout::has_field(steps, name))
 }
 
-/// Appends the line's fields. Returns the line's own span too.
+/// Detects the format of a line and appends its fields to `fields`. Returns the detected event, and the span
+/// of the raw line in `fields`.
 pub fn detect(line: &[u8], fields: &mut Fields) -> (Event, Span) {
     let raw = fields.store(line);
     if memchr::memchr(ESCAPE, line).is_none() {
@@ -83,7 +85,8 @@ fn read_record(line: Source, fields: &mut Fields) -> Event {
     with_inferred(fields, |fields| read_line(line, fields, 0))
 }
 
-/// Adds the fields that follow from those that are read, or from the message.
+/// Calls `read`, then adds the inferred fields: aliases of the fields that were read, and the fields of a
+/// request that the message describes.
 #[inline(always)]
 fn with_inferred(fields: &mut Fields, read: impl FnOnce(&mut Fields) -> Event) -> Event {
     let first = fields.list.len();
@@ -113,7 +116,9 @@ fn read_line(line: Source, fields: &mut Fields, depth: usize) -> Event {
     read_structured(line, fields, depth, Holder::Record).unwrap_or_else(|| read_text(line, fields, depth))
 }
 
-/// Reads an object or pairs. `presumed` is what they are unless they are recognized as an envelope.
+/// Reads a line that is a JSON object, `key=value` pairs or a Windows XML event. Returns `None` if it is none
+/// of these or has no fields. `presumed` is the `Holder` to assume unless the line is recognized as an
+/// envelope.
 fn read_structured(line: Source, fields: &mut Fields, depth: usize, presumed: Holder) -> Option<Event> {
     let first = fields.list.len();
     let format = if line.bytes.starts_with(b"{") {
@@ -229,8 +234,9 @@ fn read_body(
     Event { message, ..event }
 }
 
-/// The object at the end of a line, whose fields start at `first`, may be a logger's whole record behind a prefix.
-/// Otherwise it is data, of which only winston's `timestamp` says something about the line.
+/// Combines `event` with the JSON object at the end of its line, whose fields start at index `first`. The
+/// object may be a logger's entire record behind a prefix. Otherwise it is data, and only winston's
+/// `timestamp` field is used for the event.
 fn with_object(event: Event, is_prefix: bool, fields: &mut Fields, first: usize) -> Event {
     if is_prefix {
         let (inner, _) = names::interpret(fields, first, event.message);
@@ -257,7 +263,9 @@ fn read_message(message: Source, fields: &mut Fields) -> Span {
     read_words_and_object(message, fields).0
 }
 
-/// If there is an object, also returns the words before it and the index of its first field.
+/// Reads the fields in a message, from `key=value` pairs and a trailing JSON object, and returns the span of
+/// the message text. If there is an object, also returns the words before it and the index of its first
+/// field.
 fn read_words_and_object<'a>(message: Source<'a>, fields: &mut Fields) -> (Span, Option<(&'a [u8], usize)>) {
     let text = message.bytes;
     if let Some((raw, rest)) = quoted(text)

@@ -14,15 +14,16 @@ const APPEND_KEY: u8 = 4;
 const ERASER: u8 = APPEND_KEY | 8;
 const APPEND_KEY_BYTES: usize = 17;
 
-/// A header as numbers: its format, flags and attempt; its counter, origin and time; and the halves of an append key.
+/// The number of `u64` words that represent a frame header. In order: the format, flags and attempt (in one
+/// word), the counter, the origin, the time, and the two halves of an append key.
 pub const HEADER_WORDS: usize = 6;
 pub const TIME_WORD: usize = 3;
 
 pub struct Frame<'a> {
-    /// Its index in the batch.
+    /// The frame's index in the batch.
     pub position: usize,
     pub written_ms: i64,
-    /// Where its value is in the batch.
+    /// The byte range of the record's value in the batch.
     pub value: Range<usize>,
     header: &'a [u8; HEADER_BYTES],
     key_bytes: usize,
@@ -50,17 +51,18 @@ impl<'a> Frame<'a> {
         Some(Self { position, written_ms: word_at(header, TIME_AT) as i64, value, header, key_bytes })
     }
 
-    /// Whether it is a tombstone or an eraser, which no query returns.
+    /// Whether the frame is a tombstone or an eraser, which no query returns.
     pub fn is_hidden(&self) -> bool {
         matches!(self.header[1], TOMBSTONE | ERASER)
     }
 
-    /// Whether it is an append, with or without a key. Other frames are not split into columns.
+    /// Whether the frame is an append, with or without a key. Other frames are not split into columns.
     pub fn is_append(&self) -> bool {
         matches!(self.header[1], 0 | APPEND_KEY)
     }
 
-    /// The words of its header, and where the rest is in the batch: its value, after the key of a put or eraser.
+    /// Returns the header as words (see `HEADER_WORDS`), and the byte range of the rest of the frame in the
+    /// batch. The rest is the value, preceded by the key for a put, tombstone or eraser.
     pub fn split_header(&self, batch: &[u8]) -> ([u64; HEADER_WORDS], Range<usize>) {
         let (header, key_at) = (self.header, self.value.start - self.key_bytes);
         let (key, start) = if header[1] == APPEND_KEY {
@@ -77,7 +79,8 @@ impl<'a> Frame<'a> {
         word_at(self.header, COUNTER_AT)
     }
 
-    /// As `formatVersion` in packages/core/src/record/version.ts does.
+    /// Appends the record's version as text, in the format of `formatVersion` in
+    /// packages/core/src/record/version.ts.
     pub fn write_version(&self, out: &mut Vec<u8>) {
         let origin = word_at(self.header, ORIGIN_AT);
         out.extend(self.counter().to_string().bytes().chain([b'-']));

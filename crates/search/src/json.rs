@@ -1,18 +1,19 @@
 //! Reads the fields of a JSON object in place, from left to right.
 //!
-//! Reading stops at the first syntax error, and what precedes it counts, so a truncated record keeps its first
-//! fields. Strings may hold any bytes, and any bare word is a value, such as the NaN that Python writes.
+//! Reading stops at the first syntax error, and what precedes it counts, so a truncated record keeps its
+//! first fields. Strings may hold any bytes, and any bare word is a value, such as the NaN that Python
+//! writes.
 
 use crate::escapes::{Decoded, specials};
 use crate::needle::LANES;
 
-/// Levels that a path descends. Deeper values are skipped.
+/// Maximum nesting depth that a path lookup descends to. Deeper values are skipped.
 pub const DEPTH_MAX: usize = 64;
 
 /// A value that is neither an object nor an array.
 #[derive(Clone, Copy)]
 pub struct Leaf<'a> {
-    /// Without the quotes of a string.
+    /// The value's source text, without the quotes if it is a string. Escapes are not decoded.
     pub raw: &'a [u8],
     pub is_string: bool,
     pub has_escapes: bool,
@@ -32,7 +33,8 @@ impl<'a> Leaf<'a> {
     }
 }
 
-/// Every method returns `None` to end the reading: at a syntax error, or because a visitor did so.
+/// A read position in JSON text. Methods return `None` to stop reading, either at a syntax error or because a
+/// visitor returned `None`.
 pub struct Cursor<'a> {
     bytes: &'a [u8],
     at: usize,
@@ -43,12 +45,12 @@ impl<'a> Cursor<'a> {
         Self { bytes, at: 0 }
     }
 
-    /// What has not been read yet.
+    /// Returns the bytes that have not been read yet.
     pub fn rest(&self) -> &'a [u8] {
         &self.bytes[self.at..]
     }
 
-    /// Skips white space.
+    /// Skips white space, and returns the next byte without consuming it.
     #[inline(always)]
     pub fn peek(&mut self) -> Option<u8> {
         loop {
@@ -65,7 +67,7 @@ impl<'a> Cursor<'a> {
         (self.peek()? == byte).then(|| self.at += 1)
     }
 
-    /// A member's name and its colon.
+    /// Reads a member's name and the colon after it, and returns the name.
     #[inline(always)]
     pub fn key(&mut self) -> Option<Leaf<'a>> {
         self.take(b'"')?;
@@ -151,7 +153,8 @@ impl<'a> Cursor<'a> {
         }
     }
 
-    /// Reads one value, in which `path` is what remains to be matched.
+    /// Reads one value, and visits the values at `path` within it. `path` is the part of the dotted path that
+    /// remains to be matched.
     fn descend(&mut self, path: &[u8], depth: usize, visit: &mut Visit<'a, '_>) -> Option<()> {
         let closer = match self.peek()? {
             b'{' if depth < DEPTH_MAX => b'}',
@@ -183,7 +186,8 @@ impl<'a> Cursor<'a> {
     }
 }
 
-/// Must read the value at the cursor. The flag is false for a key that continues the path, as `a.b` does `a`.
+/// Callback for a value found at a path, which must consume the value at the cursor. The flag is true for an
+/// exact match, and false for a key that extends the path, as `a.b` extends `a`.
 type Visit<'a, 'b> = dyn FnMut(&mut Cursor<'a>, bool) -> Option<()> + 'b;
 
 /// Visits each value at a dotted path. A dot may stand for a level or be part of a key, and a path passes
@@ -195,7 +199,8 @@ pub fn visit_field<'a>(line: &'a [u8], path: &[u8], visit: &mut Visit<'a, '_>) {
     }
 }
 
-/// Like [`visit_field`], within any value. `None` if the visitor ended the reading.
+/// Visits each value at a dotted path within any JSON value, whereas `visit_field` requires an object.
+/// Returns `None` at a syntax error or if the visitor stopped the reading.
 pub fn visit_below<'a>(value: &'a [u8], path: &[u8], visit: &mut Visit<'a, '_>) -> Option<()> {
     Cursor::new(value).descend(path, 0, visit)
 }

@@ -57,13 +57,14 @@ use query::require_words;
 pub use texts::seed_hashes;
 use tokens::Required;
 
-/// Compiled programs kept per thread, so that callers hold no handle that they would have to free.
+/// Maximum number of compiled programs cached per thread. The cache spares callers a handle that they would
+/// have to free.
 const PROGRAMS_MAX: usize = 8;
-/// What the regular expressions of all but the latest may take.
+/// Memory limit for the regular expressions of all cached programs except the most recently used.
 const PATTERN_BYTES_MAX: usize = 64 << 20;
 
 thread_local! {
-    /// The most recently used is last.
+    /// Cache of compiled programs, keyed by their encoded bytes. The most recently used is last.
     static PROGRAMS: RefCell<Vec<(Vec<u8>, Program)>> = const { RefCell::new(Vec::new()) };
 }
 
@@ -83,12 +84,12 @@ enum Error {
 /// Consecutive frames of a partition.
 pub struct Batch<'a> {
     pub partition: &'a str,
-    /// The zone of the times that state none (see zone.rs).
+    /// The time zone assumed for timestamps that specify none (see zone.rs).
     pub zone: &'a [f64],
     pub frames: &'a [u8],
     /// The offset at which each frame ends.
     pub ends: &'a [u32],
-    /// Only records with an event time in it match.
+    /// The range of event times to search, in milliseconds since 1970. Records outside it do not match.
     pub window: RangeInclusive<f64>,
     /// Requests the earliest and latest event time of all records.
     pub wants_span: bool,
@@ -97,8 +98,8 @@ pub struct Batch<'a> {
 /// Runs `program` (see program.rs) over a batch.
 ///
 /// The result starts with a little-endian `u32`: 0 before the matches (see batch.rs), 1 before the `u32`
-/// offset and the text of an error in the query, 2 for malformed input, 3 before the text of an exceeded limit, or 4
-/// for a corrupt block.
+/// offset and the text of an error in the query, 2 for malformed input, 3 before the text of an exceeded
+/// limit, or 4 for a corrupt block.
 pub fn search(program: &[u8], batch: &Batch) -> Vec<u8> {
     encode(with_program(program, |program| match &mut program.pipeline {
         Some(pipeline) => scan::scan(&mut program.query, pipeline, program.format.as_ref(), batch),
@@ -131,7 +132,8 @@ pub fn summarize(frames: &[u8], ends: &[u32], wants_columns: bool) -> Vec<u8> {
     encode(summary::summarize(frames, ends, wants_columns))
 }
 
-/// Two sections: the frames that a column block has at these places, and their ends.
+/// Rebuilds the frames of the rows `places` of a column block. The result has two sections (see `sections`):
+/// the frames, and the offset at which each ends.
 pub fn decode_columns(block: &[u8], places: Range<u32>) -> Vec<u8> {
     let frames = columns::rebuild::decode(block, places).map_err(Error::from);
     encode(frames.map(|frames| sections(&[&frames.bytes, &le_bytes(&frames.ends)])))
@@ -142,7 +144,8 @@ pub fn scan_columns(program: &[u8], request: &ColumnScan) -> Vec<u8> {
     encode(with_program(program, |program| Ok(column_scan::scan(program, request)?)))
 }
 
-/// Each part starts at a multiple of 8 bytes, after the status 0 and its length as `u32`.
+/// Encodes a successful result that has several parts. Each part is preceded by the status 0 and its length,
+/// both as `u32`, and starts at a multiple of 8 bytes.
 fn sections(parts: &[&[u8]]) -> Vec<u8> {
     let mut out = Vec::with_capacity(parts.iter().map(|part| part.len() + 16).sum());
     for part in parts {

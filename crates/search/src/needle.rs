@@ -46,11 +46,12 @@ impl Probe<'_> {
 }
 
 pub struct Needle {
-    /// In lower case, and not empty.
+    /// The text to search for, in lower case. Never empty.
     bytes: Vec<u8>,
-    /// For each length of a partial match, the longest shorter one that ends at the same place.
+    /// The Knuth-Morris-Pratt failure table: for each length of a partial match, the length of the longest
+    /// shorter match that ends at the same position.
     shorter: Vec<usize>,
-    /// The bytes that it has compared one by one, since this was last reset.
+    /// The number of bytes compared one at a time since this counter was last reset.
     pub steps: Cell<usize>,
 }
 
@@ -63,7 +64,8 @@ impl Needle {
         needle
     }
 
-    /// The longest part of `text` that JSON writes as it is, unless it uses a `\u00XX` escape.
+    /// Returns a needle for the longest part of `text` that JSON writes unchanged, unless the writer uses
+    /// `\u00XX` escapes. Returns `None` if there is no such part.
     pub fn unescaped_in(text: &[u8]) -> Option<Self> {
         let longest = text.split(|&byte| !is_literal(byte)).max_by_key(|run| run.len())?;
         (!longest.is_empty()).then(|| Self::new(longest))

@@ -2,19 +2,19 @@
 
 use std::cmp::Ordering;
 
-/// Longer exponents are not numbers.
+/// Maximum number of digits in an exponent. Text with a longer exponent is not treated as a number.
 const EXPONENT_DIGITS_MAX: usize = 9;
 
-/// `sign` × 0.`digits` × 10^`magnitude`
+/// A decimal number whose value is `sign` × 0.`digits` × 10^`magnitude`.
 pub struct Number<Digits> {
     pub sign: i8,
     pub magnitude: i64,
-    /// From the first to the last digit that is not 0. May include the decimal point.
+    /// The ASCII digits from the first to the last that is not 0. May include the decimal point.
     digits: Digits,
 }
 
 impl<'a> Number<&'a [u8]> {
-    /// Accepts the syntax of JSON, and leading zeros.
+    /// Parses a number in JSON syntax. Leading zeros are also accepted.
     pub fn parse(text: &'a [u8]) -> Option<Self> {
         let unsigned = text.strip_prefix(b"-").unwrap_or(text);
         let whole = digit_count(unsigned)?;
@@ -46,7 +46,8 @@ impl<'a> Number<&'a [u8]> {
         Number { sign: self.sign, magnitude: self.magnitude, digits: self.digits.to_vec() }
     }
 
-    /// The integer of the first `count` significant digits, at most 18.
+    /// Returns the first `count` significant digits as an integer, padded with trailing zeros. `count` must
+    /// be at most 18.
     pub fn leading(&self, count: i64) -> i64 {
         let mut digits = significant(self.digits);
         (0..count).fold(0, |value, _| value * 10 + i64::from(digits.next().unwrap_or(0)))
@@ -66,7 +67,7 @@ impl<'a> Number<&'a [u8]> {
 }
 
 impl Number<Vec<u8>> {
-    /// Approximate.
+    /// Returns the approximate value as a float.
     pub fn to_float(&self) -> f64 {
         let leading =
             Number { sign: self.sign, magnitude: self.magnitude, digits: &self.digits[..] }.leading(18);
@@ -97,7 +98,8 @@ pub const POWERS_OF_TEN: [i64; 16] = {
     powers
 };
 
-/// The usual number, of at most 15 characters without a sign or an exponent: its digits, and how many follow the point.
+/// Parses the common form of a number: at most 15 characters, without a sign or an exponent. Returns its
+/// digits as an integer, and how many of them follow the decimal point.
 #[inline]
 pub fn short_decimal(text: &[u8]) -> Option<(i64, usize)> {
     let (mut digits, mut decimals) = (0, 0);
@@ -111,7 +113,7 @@ pub fn short_decimal(text: &[u8]) -> Option<(i64, usize)> {
     Some((digits, decimals))
 }
 
-/// `None` unless it is a finite number.
+/// Parses a number as a float. Returns `None` if the text is not a number or the float is not finite.
 pub fn parse_float(text: &[u8]) -> Option<f64> {
     if let Some((digits, decimals)) = short_decimal(text) {
         // Both are exact as floats, so the quotient is correctly rounded.

@@ -1,5 +1,5 @@
-//! Tells which records of a batch contain a needle. One search runs on through all records that lack it, rather
-//! than starting again in each.
+//! Tells which records of a batch contain a needle. One search runs on through all records that lack it,
+//! rather than starting again in each.
 
 use std::ops::Range;
 
@@ -20,7 +20,7 @@ impl Occurrences {
         self.next = 0..0;
     }
 
-    /// The ranges of successive calls must ascend.
+    /// Whether the needle occurs within `range` of the batch. Successive calls must pass ascending ranges.
     #[inline(always)]
     pub fn any_within(&mut self, batch: &[u8], range: &Range<usize>) -> bool {
         if self.next.start < range.start {

@@ -14,19 +14,19 @@ use crate::needle::is_literal;
 use automaton::Automaton;
 use syntax::{Node, Set, Syntax};
 
-/// Seeking more literals than this takes longer than running the DFA.
+/// Maximum number of required literals. Searching for more takes longer than running the DFA.
 const LITERALS_MAX: usize = 8;
 const TOO_EXPENSIVE: &str = "the regular expression is too expensive; avoid long repetitions such as .{200}";
 
 pub struct Pattern {
-    /// Unless this is empty, every match contains one of these, in some case.
+    /// Literals of which every match contains at least one, ignoring case. Empty if none are known.
     pub literals: Vec<Vec<u8>>,
     automaton: Automaton,
     offset: u32,
 }
 
 impl Pattern {
-    /// `offset` is that of the source in the query.
+    /// Compiles a regular expression. `offset` is the position of `source` in the query, for error messages.
     pub fn new(source: &str, ignores_case: bool, offset: u32) -> Result<Self, Error> {
         Self::of_syntax(&syntax::parse(source, ignores_case, false).map_err(error_at(offset))?, offset)
     }
@@ -38,12 +38,13 @@ impl Pattern {
         Ok(Self { literals: required_literals(&syntax.root, &syntax.sets), automaton, offset })
     }
 
-    /// Bytes that are not UTF-8 count as the U+FFFD that a decoder shows for them.
+    /// Whether the pattern matches anywhere in `text`. Invalid UTF-8 is treated as U+FFFD, as a decoder would
+    /// show it.
     pub fn occurs_in(&mut self, text: &[u8]) -> Result<bool, Error> {
         self.automaton.is_match(text).ok_or(Error::Query { offset: self.offset, problem: TOO_EXPENSIVE })
     }
 
-    /// The most memory that it can take.
+    /// The maximum memory that the compiled pattern can use, in bytes.
     pub fn bytes_max(&self) -> usize {
         self.automaton.bytes_max()
     }

@@ -5,11 +5,12 @@ use crate::number::Number;
 use crate::unicode::{ends_token, fold_into, starts_token};
 
 pub struct Phrase {
-    /// Case-folded.
+    /// The text of the phrase, case-folded except for ASCII letters, whose case the needle ignores.
     pub text: Vec<u8>,
-    /// Set if the phrase is a number without wildcards.
+    /// The numeric value of the phrase, if it is a number without wildcards.
     pub number: Option<Number<Vec<u8>>>,
-    /// A match may not continue a token at this edge.
+    /// If set, a match may not start in the middle of a token. `guards_end` is the same rule for the end of a
+    /// match.
     pub guards_start: bool,
     pub guards_end: bool,
     pub needle: Needle,

@@ -38,7 +38,8 @@ use sort::{Sort, SortedRow};
 use tally::Tally;
 use unpack::Unpack;
 
-/// Groups or sorted rows that a query keeps, and their size, both as a partial result and as JSON.
+/// Maximum number of groups or sorted rows that a query keeps. `BYTES_MAX` limits their size, both as a
+/// partial result and as JSON.
 const ROWS_MAX: usize = 100_000;
 const BYTES_MAX: usize = 6 << 20;
 /// The work of grouping or sorting, for each value of the result.
@@ -47,7 +48,7 @@ const RESULT_CELL_COST: usize = 200;
 pub struct Pipeline {
     /// Requests the rows of a query without an aggregate. Otherwise only their positions are returned.
     pub wants_rows: bool,
-    /// See [`crate::table::load::Loader`].
+    /// Selects the built-in fields that are added to each row (see `table::load::Loader`).
     pub built_in: u32,
     pipes: Vec<Pipe>,
 }
@@ -55,7 +56,7 @@ pub struct Pipeline {
 enum Pipe {
     Filter(Query),
     Extract(Extract),
-    /// Names, and prefixes that end in `*`.
+    /// Keeps only the listed fields. Each entry is a name, or a prefix that ends in `*`.
     Fields(Vec<Vec<u8>>),
     Delete(Vec<Vec<u8>>),
     Rename(Vec<[Vec<u8>; 2]>),
@@ -70,7 +71,8 @@ pub enum Aggregate {
     Sort(Sort),
 }
 
-/// An aggregate uses either the groups or the rows.
+/// The partial result of an aggregate, which can be merged with others. A grouping uses `groups`, and a sort
+/// uses `rows`.
 #[derive(Default, Serialize, Deserialize)]
 pub struct Partial<Keys = Dictionary> {
     groups: Groups<Keys>,
@@ -94,7 +96,7 @@ impl Pipeline {
         self.pipes.iter().map(of_pipe).sum()
     }
 
-    /// Runs the pipes before the first aggregate, and returns that.
+    /// Runs the pipes that precede the first aggregate. Returns that aggregate, or `None` if there is none.
     pub fn run_row_pipes(&mut self, table: &mut Table) -> Result<Option<&mut Aggregate>, Error> {
         for pipe in &mut self.pipes {
             match pipe {
@@ -113,7 +115,8 @@ impl Pipeline {
         }
     }
 
-    /// Merges consecutive partial results into one. With `finishes`, returns lines of tallies, rows and warnings.
+    /// Merges consecutive partial results into one. With `finishes`, returns lines of tallies, rows and
+    /// warnings.
     pub fn merge(&mut self, mut partials: &[u8], finishes: bool) -> Result<Vec<u8>, Error> {
         let first = self.pipes.iter().take_while(|pipe| !matches!(pipe, Pipe::Aggregate(_))).count();
         let (earlier, [Pipe::Aggregate(aggregate), later @ ..]) = self.pipes.split_at_mut(first) else {

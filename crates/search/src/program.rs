@@ -1,5 +1,5 @@
-//! A query as packages/query/src/matcher/query-program.ts encodes it. Numbers are little-endian `u32`, and a string is
-//! its length and its UTF-8.
+//! A query as packages/query/src/matcher/query-program.ts encodes it. Numbers are little-endian `u32`, and a
+//! string is its length and its UTF-8.
 //!
 //! ```text
 //! program = 0, count, fields, query | 1, query, pipeline (see pipe/decode.rs), optional format (see format/custom.rs)
@@ -22,7 +22,7 @@ pub struct Program {
     /// The fields whose values each match reports.
     pub fields: Vec<Vec<u8>>,
     pub query: Query,
-    /// Set if fields and times are detected.
+    /// The pipes of the query. Present, even without any pipes, if the program detects fields and times.
     pub pipeline: Option<Pipeline>,
     pub format: Option<CustomFormat>,
 }

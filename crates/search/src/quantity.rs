@@ -9,7 +9,8 @@ pub enum Dimension {
 #[derive(Clone, Copy)]
 pub struct Quantity {
     pub dimension: Dimension,
-    /// In millionths of a millisecond or of a byte, so that 1.1s equals 1100ms.
+    /// The amount, in millionths of a millisecond or of a byte. An integer, so that 1.1s equals 1100ms
+    /// exactly.
     pub millionths: i128,
 }
 
@@ -52,7 +53,8 @@ impl Quantity {
 }
 
 impl Dimension {
-    /// What a plain number in this field counts, in milliseconds or bytes, if that is known.
+    /// Returns the unit of a plain number in `field`, in milliseconds or bytes, inferred from the field's
+    /// name. Sizes default to bytes; an unknown unit of duration gives `None`.
     pub fn unit_in(self, field: &[u8]) -> Option<f64> {
         if self == Self::Size {
             let ending = field.rsplit(|&byte| byte == b'_').next().filter(|ending| ending.len() > 1);

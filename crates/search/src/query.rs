@@ -11,7 +11,8 @@ use crate::table::{Selection, Table, without};
 use crate::term::{Term, Test};
 use crate::tokens::Required;
 
-/// Bounds the recursion. Each of the parser's 32 levels can add an OR and an AND.
+/// Maximum nesting depth of a query, which bounds the recursion. Each of the parser's 32 levels can add an OR
+/// and an AND.
 const DEPTH_MAX: usize = 128;
 
 pub enum Query {
@@ -30,7 +31,8 @@ impl Query {
         }
     }
 
-    /// See [`Term::skipped_in`].
+    /// Returns a warning for the first term that compares amounts and cannot compare some of the table's
+    /// values.
     pub fn skipped_in(&mut self, table: &Table) -> Option<String> {
         match self {
             Self::Term(term) => term.skipped_in(table),
@@ -50,7 +52,7 @@ impl Query {
         }
     }
 
-    /// The most memory that its regular expressions can take.
+    /// The maximum memory that the query's regular expressions can use, in bytes.
     pub fn pattern_bytes_max(&self) -> usize {
         match self {
             Self::Term(term) => term.pattern_bytes_max(),
@@ -75,7 +77,8 @@ impl Query {
         operands.iter().for_each(|operand| operand.require(required, detects));
     }
 
-    /// False if the stored bytes show that the record's row would not be selected.
+    /// Prefilter for `select`: returns false if the stored bytes show that the record's row would not be
+    /// selected.
     pub fn may_match(&mut self, record: &mut Record) -> bool {
         match self {
             Self::Term(term) => term.may_select(record),
@@ -85,7 +88,7 @@ impl Query {
         }
     }
 
-    /// Narrows a selection, one term at a time.
+    /// Returns the subset of `rows` that matches the query, evaluating one term at a time.
     pub fn select(&mut self, table: &Table, rows: Selection) -> Result<Selection, Error> {
         let reject = |rows: Selection, operand: &mut Self| {
             Ok::<_, Error>(without(rows.clone(), &operand.select(table, rows)?))
@@ -117,8 +120,9 @@ impl Query {
     }
 }
 
-/// Like [`Query::require`], for a custom format with a pattern, whose fields may be parts of tokens and are not
-/// named in the line.
+/// Appends the tokens that every match must contain, using only the terms that name no field. Replaces
+/// `Query::require` for a custom format with a pattern, whose fields may be parts of tokens and are not named
+/// in the line.
 pub fn require_words(query: &Query, required: &mut Required) {
     match query {
         Query::Term(term) if term.field.is_empty() => term.require(required, true),

@@ -1,5 +1,5 @@
-//! The readable form of a text: without terminal colours, and with the escapes of JSON and of `key="value"` inside it
-//! decoded. A container runtime puts an application's JSON line into a string, or behind a prefix.
+//! The readable form of a text: without terminal colours, and with the escapes of JSON and of `key="value"`
+//! inside it decoded. A container runtime puts an application's JSON line into a string, or behind a prefix.
 //! Terms match either form.
 
 use memchr::{memchr, memchr_iter, memchr2};
@@ -8,14 +8,14 @@ use crate::escapes::{Decoded, has_backslash};
 use crate::json::Cursor;
 
 pub const ESCAPE: u8 = 0x1b;
-/// Levels of JSON within JSON.
+/// Maximum number of levels of JSON within JSON that are decoded.
 const LEVELS_MAX: usize = 3;
 
 pub fn may_differ(text: &[u8]) -> bool {
     memchr2(ESCAPE, b'\\', text).is_some()
 }
 
-/// `None` if the text is readable as it is.
+/// Returns the text with its escapes decoded and terminal colours removed, or `None` if that changes nothing.
 pub fn readable(text: &[u8]) -> Option<Vec<u8>> {
     if !may_differ(text) {
         return None;
@@ -24,7 +24,9 @@ pub fn readable(text: &[u8]) -> Option<Vec<u8>> {
     (result.len() < text.len()).then_some(result)
 }
 
-/// Decodes from the first object on, and again from the first object that was itself escaped.
+/// Decodes up to `levels` levels of escapes. The text is decoded once from its first JSON object on, and
+/// again from the first object that was itself escaped. Before the first object, only quoted values are
+/// decoded.
 fn unescaped(text: &[u8], levels: usize) -> Vec<u8> {
     if levels == 0 || !has_backslash(text) {
         return text.to_vec();
@@ -39,7 +41,7 @@ fn unescaped(text: &[u8], levels: usize) -> Vec<u8> {
     [&unescaped_pairs(prefix, levels), outer.bytes(), &unescaped(inner.bytes(), levels - 1)].concat()
 }
 
-/// Decodes each quoted value. The last may be cut off.
+/// Decodes the value of each `key="value"` pair. The last value may be truncated.
 fn unescaped_pairs(mut text: &[u8], levels: usize) -> Vec<u8> {
     let (mut out, mut decoded) = (Vec::with_capacity(text.len()), Decoded::default());
     while let Some(at) = memchr_iter(b'=', text).find(|at| text.get(at + 1) == Some(&b'"')) {
@@ -57,7 +59,8 @@ fn find_object(text: &[u8], quote: &[u8]) -> Option<usize> {
     memchr_iter(b'{', text).find(|at| text[at + 1..].trim_ascii_start().starts_with(quote))
 }
 
-/// Removes the control sequences of ECMA-48 (`ESC [`, parameters, and a letter), and the `ESC ( B` of `tput sgr0`.
+/// Removes the control sequences of ECMA-48 (`ESC [`, parameters, and a letter), and the `ESC ( B` of
+/// `tput sgr0`.
 pub fn without_colours(mut text: &[u8]) -> Vec<u8> {
     let mut out = Vec::with_capacity(text.len());
     while let Some(at) = memchr(ESCAPE, text) {

@@ -30,7 +30,7 @@ pub struct Record<'a> {
     line: Decoded,
     text: Decoded,
     ascii_escapes: Occurrences,
-    /// Those of the whole batch.
+    /// Whether terminal colours or byte-array messages occur anywhere in the batch.
     disguises: Disguises,
 }
 
@@ -62,7 +62,7 @@ impl<'a> Record<'a> {
         occurrences.any_within(self.batch, &self.range)
     }
 
-    /// Whether it may be an entry of the journal whose message is an array of bytes.
+    /// Whether the record may be a systemd journal entry whose message is an array of bytes.
     #[inline(always)]
     pub fn has_byte_message(&self) -> bool {
         self.disguises.has_byte_message && Disguises::of(self.value).has_byte_message
@@ -79,7 +79,8 @@ impl<'a> Record<'a> {
             && *self.hides_ascii.get_or_insert_with(|| self.ascii_escapes.needle.any(self.value, &mut hides))
     }
 
-    /// The text of a record that is a JSON string, else the stored bytes. Without a byte order mark.
+    /// Returns the record's line: the decoded contents if the record is a JSON string, otherwise the stored
+    /// bytes. A byte order mark is removed.
     #[inline(always)]
     pub fn line(&mut self) -> &[u8] {
         if self.is_wrapped.is_none() {
@@ -88,7 +89,8 @@ impl<'a> Record<'a> {
         line_of(self.value, &self.line, self.is_wrapped)
     }
 
-    /// Where the contents of a record that is a JSON string are, and the length of the line's byte order mark.
+    /// Locates the line in the stored bytes. Returns the span between the quotes if the record is a JSON
+    /// string, and the length of the line's byte order mark (0 if it has none).
     pub fn line_source(&mut self) -> (Option<Span>, u32) {
         let length = self.line().len();
         if self.is_wrapped != Some(true) {
@@ -120,7 +122,8 @@ impl<'a> Record<'a> {
         if is_escaped { self.text.bytes() } else { line }
     }
 
-    /// The readable forms of the strings of a JSON line, or of any other line, where they differ.
+    /// Returns the readable forms (see readable.rs) of each string in a JSON line, or of the whole line if it
+    /// is not valid JSON. Forms that equal the original are omitted.
     pub fn readable_texts(&mut self) -> Vec<Vec<u8>> {
         let mut texts = Vec::new();
         if !may_differ(self.text()) {

@@ -1,5 +1,5 @@
-//! Runs a query with detected fields over a batch of frames. The result is that of batch.rs, followed by the rows or
-//! by a partial result. An aggregate reports no matches.
+//! Runs a query with detected fields over a batch of frames. The result is that of batch.rs, followed by the
+//! rows or by a partial result. An aggregate reports no matches.
 
 use crate::batch::Matches;
 use crate::format::custom::CustomFormat;
@@ -15,7 +15,8 @@ use crate::{Batch, Error};
 /// A table is processed once it holds this much text or this many rows.
 const TABLE_BYTES: usize = 512 << 10;
 const TABLE_ROWS: usize = 4096;
-/// Enough for the largest record, whose text appears several times and may be all escapes.
+/// Size limit for the rows returned as JSON. Allows for the largest record, whose text appears several times
+/// and may consist entirely of escapes.
 const ROW_BYTES_MAX: usize = 48 << 20;
 
 pub fn scan(

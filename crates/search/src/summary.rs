@@ -1,10 +1,12 @@
-//! Summarizes a block of records, so that a search can skip it, and encodes it as columns. Numbers are little-endian.
+//! Summarizes a block of records, so that a search can skip it, and encodes it as columns. Numbers are
+//! little-endian.
 //!
 //! ```text
 //! u32 0 | u32 tokens | 3 × (f64 earliest, f64 latest) | u32 hash of each token | the column block, if there is one
 //! ```
 //!
-//! The times are those of `search`, then the detected ones that are absolute, and those that depend on a zone.
+//! The times are those of `search`, then the detected ones that are absolute, and those that depend on a
+//! zone.
 
 use hashbrown::HashSet;
 
@@ -77,12 +79,14 @@ pub fn summarize(frames: &[u8], ends: &[u32], wants_columns: bool) -> Result<Vec
     .concat())
 }
 
-/// Spares `search` a second pass over an object that has been read to its end.
+/// Whether the record may have a time field that `search` recognizes. False if its JSON object was read to
+/// the end without finding one, which saves a second pass.
 fn may_state_time(fields: &Fields) -> bool {
     fields.trace.members.is_none() || fields.list.iter().any(|field| is_time_name(fields.get(field.name)))
 }
 
-/// The names and values as filters see them. Without their escapes and colours, they may have other tokens than the line.
+/// Returns the field names, values and message as filters see them, separated by spaces. With escapes decoded
+/// and colours removed, they may contain tokens that the line does not.
 fn decoded_fields(fields: &Fields, message: Span) -> Vec<u8> {
     let (mut out, mut decoded) = (Vec::new(), Decoded::default());
     let spans = fields.list.iter().flat_map(|field| [(field.name, Kind::Text), (field.value, field.kind)]);

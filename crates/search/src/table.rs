@@ -17,7 +17,8 @@ use crate::work::FIELD_COST;
 use cell::{Cell, Value};
 use units::Units;
 
-/// Pipes can multiply the text and the fields of a table, as a long prefix does.
+/// Memory limit for the text and fields of a table. Pipes can multiply both, for example by adding a long
+/// prefix to every name.
 const BYTES_MAX: usize = 256 << 20;
 
 /// Ascending indexes of rows.
@@ -31,9 +32,9 @@ pub struct Row {
     pub time: EventTime,
     pub counter: u64,
     pub time_source: TimeSource,
-    /// Where the record's value is in the frames, as long as the row has all its fields.
+    /// The byte range of the record's value in the frames. Set only while the row still has all its fields.
     pub stored: Option<Range<usize>>,
-    /// How many more records it stands for.
+    /// The number of additional records that the row represents: 0 for a single record.
     pub repeats: u32,
 }
 
@@ -54,7 +55,7 @@ pub struct Table<'a> {
 }
 
 impl Table<'_> {
-    /// Makes room for more rows. The work so far still counts.
+    /// Removes all rows, fields and units, so that the table can be reused. The work counter is not reset.
     pub fn clear(&mut self) {
         self.rows.clear();
         self.fields.clear();
@@ -78,7 +79,8 @@ impl Table<'_> {
         self.rows.push(Row { fields: first..self.fields.list.len(), ..Row::default() });
     }
 
-    /// Moves a row's fields to the end of the list, where pipes can add and remove some. Returns where they start.
+    /// Moves a row's fields to the end of the list, where pipes can add and remove some. Returns where they
+    /// start.
     pub fn open_row(&mut self, row: usize) -> usize {
         let first = self.fields.list.len();
         self.fields.list.extend_from_within(self.rows[row].fields.clone());
@@ -98,7 +100,7 @@ impl Table<'_> {
         if bytes > BYTES_MAX { Err(Error::TooLarge(problem)) } else { self.fields.work.check() }
     }
 
-    /// Counts the work of one pass over them.
+    /// Returns the fields of a row, and charges the work budget for one pass over them.
     pub fn fields_of(&self, row: usize) -> &[Field] {
         self.fields.work.add(FIELD_COST * self.rows[row].fields.len());
         &self.fields.list[self.rows[row].fields.clone()]
@@ -116,7 +118,8 @@ impl Table<'_> {
         (field.prefix_length > 0).then(|| &self.fields.get(field.name)[usize::from(field.prefix_length)..])
     }
 
-    /// The last field of that name, as in JSON.
+    /// Returns the row's last field called `name`, since the last duplicate wins in JSON. Falls back to the
+    /// first field that has this name after its envelope prefix.
     #[inline]
     pub fn find(&self, row: usize, name: &[u8]) -> Option<&Field> {
         let fields = self.fields_of(row);
@@ -125,7 +128,7 @@ impl Table<'_> {
         found.inspect(|field| self.fields.work.add(field.value.range().len()))
     }
 
-    /// A value for each row. It is empty where the field is missing or null.
+    /// Returns the value of the field `name` for each row. A missing or null field gives an empty value.
     pub fn column(&self, name: &[u8]) -> Vec<Value<'_>> {
         let value_in = |row| self.find(row, name).map(|field| self.value_of(field)).filter(Value::is_present);
         (0..self.rows.len()).map(|row| value_in(row).unwrap_or_default()).collect()
@@ -150,7 +153,8 @@ impl Table<'_> {
         Some(())
     }
 
-    /// Returns whether the field is on the path.
+    /// Visits the leaves of `field` that are at or below `path`. Returns whether the field is on the path, or
+    /// `None` if visiting was stopped.
     #[inline(always)]
     fn visit_field(
         &self,
@@ -172,7 +176,8 @@ impl Table<'_> {
     }
 }
 
-/// Like [`is_within`], for a name or a prefix that ends in `*`.
+/// Whether `pattern` selects the field `name`. A pattern that ends in `*` matches by prefix; any other
+/// matches that field and the fields below it.
 pub fn covers(pattern: &[u8], name: &[u8]) -> bool {
     pattern.strip_suffix(b"*").map_or(is_within(name, pattern), |prefix| name.starts_with(prefix))
 }

@@ -18,7 +18,8 @@ use crate::table::{Selection, Table};
 use crate::time_source::{FALLBACK_FIELD, FALLBACK_TOKEN};
 use crate::tokens::Required;
 
-/// The work of testing a value apart from its bytes, and that of a byte in a record with escapes.
+/// The fixed work of testing one value, in addition to its bytes. `DECODING_COST` is the work per byte of a
+/// record with escapes.
 const LEAF_COST: usize = 20;
 const DECODING_COST: usize = 8;
 /// The work for each byte at which a phrase almost matches.
@@ -32,12 +33,14 @@ pub enum Test {
 }
 
 pub struct Term {
-    /// Empty for the whole record.
+    /// The name of the field to test, or empty to test the whole record.
     pub field: Vec<u8>,
     pub test: Test,
-    /// If there are any, the stored bytes of every match contain one, unless they hide ASCII in escapes.
+    /// Substrings for the prefilter. Unless the list is empty, the stored bytes of every match contain at
+    /// least one, except in records that hide ASCII text (see `Record::hides_ascii`).
     value_needles: Vec<Occurrences>,
-    /// The end of the field's name, under the same condition.
+    /// The last part of the field's name, for the prefilter. The stored bytes of every match contain it,
+    /// except in records that hide ASCII text (see `Record::hides_ascii`).
     key_needle: Option<Occurrences>,
 }
 
@@ -184,7 +187,8 @@ impl Term {
         self.value_needles.is_empty() || self.value_needles.iter_mut().any(|needle| record.contains(needle))
     }
 
-    /// The prefilter, on the stored bytes.
+    /// The prefilter of `matches`: returns false if the stored bytes rule out a match. The result is valid
+    /// only for records that hide no ASCII text.
     fn may_match(&mut self, record: &Record) -> bool {
         if !self.may_have_value(record) {
             return false;

@@ -11,7 +11,8 @@ use serde::{Deserialize, Serialize};
 
 static SEED: OnceLock<(u64, SharedSeed)> = OnceLock::new();
 
-/// Keeps writers from choosing values whose hashes collide. Only the first call counts. No result depends on it.
+/// Seeds the hash tables, so that writers cannot choose values whose hashes collide. Only the first call has
+/// an effect. No query result depends on the seed.
 pub fn seed_hashes(seed: u64) {
     SEED.get_or_init(|| (seed, SharedSeed::from_u64(seed)));
 }
@@ -21,7 +22,8 @@ pub fn hasher() -> SeedableRandomState {
     SeedableRandomState::with_seed(*own, shared)
 }
 
-/// Appends a part of `source`. In WebAssembly, a short copy is several times faster if its length is constant.
+/// Appends a part of `source`. In WebAssembly, a short copy is several times faster if its length is
+/// constant.
 #[inline(always)]
 pub fn append(out: &mut Vec<u8>, source: &[u8], part: Range<usize>) {
     match source[part.start..].first_chunk::<48>() {
@@ -34,7 +36,8 @@ pub fn append(out: &mut Vec<u8>, source: &[u8], part: Range<usize>) {
     }
 }
 
-/// Like [`append`], for a text that nothing is known to follow.
+/// Appends `text` to `out`, with a fast path for up to 8 bytes. Unlike `append`, this needs no readable bytes
+/// after the text.
 #[inline(always)]
 pub fn append_short(out: &mut Vec<u8>, text: &[u8]) {
     let end = out.len() + text.len();
@@ -49,7 +52,7 @@ pub fn append_short(out: &mut Vec<u8>, text: &[u8]) {
     }
 }
 
-/// In WebAssembly, `==` compares one byte at a time.
+/// Whether two byte strings are equal. Faster than `==`, which compares one byte at a time in WebAssembly.
 #[inline(always)]
 pub fn is_same(a: &[u8], b: &[u8]) -> bool {
     let (Some(a_end), Some(b_end)) = (a.last_chunk(), b.last_chunk()) else {
@@ -73,7 +76,7 @@ impl Texts {
         self.ends.len()
     }
 
-    /// Must hold before a deserialized list is read.
+    /// Whether the end offsets are sorted and within `bytes`. Check this before reading a deserialized list.
     pub fn is_valid(&self) -> bool {
         self.ends.is_sorted() && self.ends.last().is_none_or(|&end| end as usize <= self.bytes.len())
     }
@@ -102,13 +105,13 @@ impl Texts {
         self.end_text();
     }
 
-    /// Makes a text of what was appended to `bytes`.
+    /// Ends the current entry, which consists of everything appended to `bytes` since the previous entry.
     pub fn end_text(&mut self) {
         self.ends.push(self.bytes.len() as u32);
     }
 }
 
-/// Numbers distinct texts in the order of their first use.
+/// A set of distinct texts, each with an index assigned in order of first use.
 #[derive(Default, Serialize)]
 pub struct Dictionary {
     pub texts: Texts,
@@ -122,12 +125,12 @@ impl Dictionary {
         self.find_hashed(text, hash_of(text))
     }
 
-    /// Makes room for this many texts in all.
+    /// Reserves hash table capacity for a total of `count` texts.
     pub fn reserve(&mut self, count: usize) {
         self.table.reserve(count.saturating_sub(self.texts.len()), |&(hash, _)| widened(hash));
     }
 
-    /// Adds the text if it is new.
+    /// Returns the index of the text, adding the text if it is new.
     pub fn index_of(&mut self, text: &[u8]) -> usize {
         let hash = hash_of(text);
         self.find_hashed(text, hash).unwrap_or_else(|| {
@@ -156,7 +159,8 @@ fn hash_of(text: &[u8]) -> u32 {
     (hasher.finish().wrapping_mul(0x9e37_79b9_7f4a_7c15) >> 32) as u32
 }
 
-/// The table uses the highest bits as well as the lowest.
+/// Repeats a 32-bit hash in both halves of a `u64`, because the hash table uses the highest bits as well as
+/// the lowest.
 fn widened(hash: u32) -> u64 {
     u64::from(hash) << 32 | u64::from(hash)
 }

@@ -6,7 +6,7 @@ use crate::zone::DAY_MS;
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct EventTime {
     pub ms: i64,
-    /// Within the millisecond.
+    /// Nanoseconds within the millisecond.
     pub nanos: u32,
 }
 
@@ -19,7 +19,7 @@ impl EventTime {
         Self { ms: ms + nanos / 1_000_000, nanos: (nanos % 1_000_000) as u32 }
     }
 
-    /// In UTC, with three, six or nine decimal places.
+    /// Appends the time in ISO 8601 format, in UTC, with three, six or nine decimal places.
     pub fn write_iso(self, out: &mut Vec<u8>) {
         let (year, month, day) = civil_date(self.ms.div_euclid(DAY_MS));
         let ms = self.ms.rem_euclid(DAY_MS) as u32;
@@ -44,7 +44,7 @@ impl EventTime {
         out.extend_from_slice(&text[..=end]);
     }
 
-    /// Rounded up, for the end of a range that includes it.
+    /// Returns the time rounded up to whole milliseconds, for use as the end of a range that must include it.
     pub fn ceiling_ms(self) -> i64 {
         self.ms + i64::from(self.nanos > 0)
     }
@@ -69,7 +69,7 @@ impl TimeSpan {
     }
 }
 
-/// Like [`parse_time`], with the digits below the millisecond.
+/// Parses a time in the formats of `parse_time`, and keeps the digits below the millisecond.
 pub fn parse_event_time(text: &[u8]) -> Option<EventTime> {
     let ms = parse_time(text)?;
     let nanos = if text.len() <= 13 {
@@ -87,8 +87,9 @@ fn nanos_of(digits: impl Iterator<Item = u8>) -> u32 {
     digits.chain(std::iter::repeat(0)).take(6).fold(0, |nanos, digit| nanos * 10 + u32::from(digit))
 }
 
-/// An ISO time, or a number of seconds, milliseconds, microseconds or nanoseconds. The unit is the one that puts
-/// the time between 1973 and the year 5138, so a small number, which is usually a duration, is not a time.
+/// Parses an ISO time or a Unix time into milliseconds since 1970. A Unix time may be in seconds,
+/// milliseconds, microseconds or nanoseconds: the unit is the one that puts the time between 1973 and the
+/// year 5138. A small number, which is usually a duration, is therefore not a time.
 pub fn parse_time(text: &[u8]) -> Option<i64> {
     // The usual form, whole milliseconds, is read in one pass.
     if let [b'1'..=b'9', ..] = text
@@ -104,7 +105,8 @@ pub fn parse_time(text: &[u8]) -> Option<i64> {
         .then(|| number.leading(12 + number.magnitude % 3))
 }
 
-/// `YYYY-MM-DD[Thh:mm[:ss[.fraction]][ ][Z|±hh[[:]mm]]]` from 1970 on. The T may be a space, and no zone is UTC.
+/// Parses `YYYY-MM-DD[Thh:mm[:ss[.fraction]][ ][Z|±hh[[:]mm]]]` into milliseconds since 1970, and rejects
+/// earlier times. The T may be a space, and the zone defaults to UTC.
 pub fn parse_iso(text: &[u8]) -> Option<i64> {
     let mut rest = Parts(text);
     let year = rest.number(b"", 4, 9999)?;
@@ -129,7 +131,8 @@ impl Parts<'_> {
         is_taken
     }
 
-    /// A number of fixed width, after one of the separators if there are any.
+    /// Reads a number of `width` digits that is at most `max`. Unless `separators` is empty, one of them must
+    /// precede the number.
     fn number(&mut self, separators: &[u8], width: usize, max: i64) -> Option<i64> {
         if !separators.is_empty() && !self.take(separators) {
             return None;
@@ -168,7 +171,8 @@ impl Parts<'_> {
     }
 }
 
-/// The year, month and day, by Howard Hinnant's `civil_from_days`, which counts 400-year eras from March.
+/// Converts days since 1970 to the year, month and day. Uses Howard Hinnant's `civil_from_days`, which counts
+/// 400-year eras from March.
 pub fn civil_date(days: i64) -> (i64, i64, i64) {
     let (era, day) = ((days + 719_468).div_euclid(146_097), (days + 719_468).rem_euclid(146_097));
     let year = (day - day / 1460 + day / 36_524 - day / 146_096) / 365;

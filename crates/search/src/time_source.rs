@@ -2,11 +2,13 @@
 
 use serde::{Deserialize, Serialize};
 
-/// The built-in field of a row that has its write time.
+/// The name of the built-in field that marks a row whose `_time` is the write time, because no time was
+/// detected in its line.
 pub const FALLBACK_FIELD: &[u8] = b"_time_fallback";
-/// Each block with such a row has this token, so that a filter on the field skips the others.
+/// The token added to every block that has a row without a detected time, so that a filter on
+/// `FALLBACK_FIELD` skips the other blocks.
 pub const FALLBACK_TOKEN: &[u8] = b"untimed";
-/// A time is sought in this much of a line.
+/// The number of bytes at the start of a line that are examined for text that resembles a time.
 const EXAMINED_BYTES: usize = 512;
 
 #[derive(Clone, Copy, Default, PartialEq, Serialize, Deserialize)]
@@ -68,7 +70,8 @@ fn is_clock(before: &[u8], run: &[u8]) -> bool {
     small >= if follows_date { 2 } else { 3 } && parts().count() <= 4
 }
 
-/// The start of the line, or the value of a field that is named like a time.
+/// Whether a timestamp is likely to follow `before`: at the start of the line, or as the value of a field
+/// that is named like a time.
 fn is_place_of_time(before: &[u8]) -> bool {
     let is_mark = |byte: &&u8| matches!(byte, b' ' | b'"' | b':' | b'=' | b'[');
     let name = &before[..before.len() - before.iter().rev().take_while(is_mark).count()];

@@ -10,7 +10,7 @@ use crate::needle::{LANES, load};
 /// Positions examined at once. The last two of a window's 64 bits only look ahead.
 const STEP: usize = 62;
 
-/// Passes the start, the end and the hash of each token.
+/// Calls `visit` with the start, the end and the hash of each token in `text`.
 #[inline(always)]
 pub fn for_each_token(text: &[u8], mut visit: impl FnMut(usize, usize, u32)) {
     let mut before = 0;
@@ -30,7 +30,8 @@ pub fn for_each_token(text: &[u8], mut visit: impl FnMut(usize, usize, u32)) {
     }
 }
 
-/// Short numbers, the middle parts of UUIDs, and times in milliseconds would be most of a filter, and skip little.
+/// Whether a token is omitted from the filter. Short numbers, the middle parts of UUIDs and times in
+/// milliseconds would take up most of a filter, and rarely let a search skip a block.
 #[inline(always)]
 fn is_left_out(token: &[u8]) -> bool {
     match token.len() {
@@ -40,7 +41,7 @@ fn is_left_out(token: &[u8]) -> bool {
     }
 }
 
-/// A bit for each letter and digit.
+/// Returns a bit mask of the ASCII letters and digits in the chunk.
 #[inline(always)]
 fn alphanumerics(chunk: u8x16) -> u32 {
     let within = |bytes: u8x16, first: u8, last: u8| {
@@ -85,7 +86,8 @@ impl Required {
         self.0.extend([1, conditions as u32]);
     }
 
-    /// The tokens of `text`, except one at an edge where the record's token may continue.
+    /// Requires the tokens of `text`. A token at the start or end of the text is omitted unless that edge is
+    /// marked as whole, because the token may continue in the record.
     pub fn text(&mut self, text: &[u8], is_whole_start: bool, is_whole_end: bool) {
         let mut hashes = Vec::new();
         for_each_token(text, |start, end, hash| {

@@ -25,7 +25,7 @@ pub fn ends_token(text: &[u8]) -> bool {
         .is_some_and(|last| last.len_utf8() == back + 1 && is_token(last))
 }
 
-/// `None` unless the text starts with valid UTF-8.
+/// Decodes the first character of the text. Returns `None` unless the text starts with valid UTF-8.
 #[inline]
 pub fn first_character(text: &[u8]) -> Option<char> {
     let lead = *text.first()?;
@@ -42,7 +42,8 @@ pub fn first_character(text: &[u8]) -> Option<char> {
 
 /// Folds the case of everything but ASCII, whose case the needle ignores.
 pub fn fold_into(mut text: &[u8], out: &mut Vec<u8>) {
-    /// Latin, Greek and Cyrillic, for which a lookup is several times faster than the standard library's search.
+    /// Precomputed folding of Latin, Greek and Cyrillic. A lookup is several times faster than the standard
+    /// library's search.
     static COMMON: LazyLock<Vec<char>> = LazyLock::new(|| ('\0'..'\u{530}').map(fold).collect());
     let common = &**COMMON;
     out.clear();
@@ -58,7 +59,8 @@ pub fn fold_into(mut text: &[u8], out: &mut Vec<u8>) {
     }
 }
 
-/// No other character folds to ASCII, not even the Kelvin sign, so an ASCII word can be sought in unfolded text.
+/// Folds a non-ASCII character to lower case, and leaves ASCII unchanged. No non-ASCII character folds to
+/// ASCII, not even the Kelvin sign, so an ASCII word can be searched for in unfolded text.
 pub fn fold(character: char) -> char {
     match character {
         'ς' => 'σ',

@@ -1,12 +1,14 @@
-//! The budget of one call for filters, pipes and formats. A call cannot yield, so one that exceeds it is refused.
+//! The budget of one call for filters, pipes and formats. A call cannot yield, so one that exceeds it is
+//! refused.
 
 use std::cell::Cell;
 
 use crate::Error;
 
-/// A unit is about a nanosecond, or the reading of one byte. Peers take a node for down after 1.5 seconds.
+/// The work budget of one call. A unit is about a nanosecond, or the reading of one byte. Other nodes
+/// consider a node down after 1.5 seconds.
 const UNITS_MAX: usize = 1 << 29;
-/// Passing over a field in a row.
+/// The work of passing over one field of a row.
 pub const FIELD_COST: usize = 3;
 
 #[derive(Clone, Default)]
@@ -23,7 +25,8 @@ impl Work {
         (self.0.get() <= UNITS_MAX).then_some(()).ok_or(Error::TooLarge(problem))
     }
 
-    /// Sorts names, and counts that and as many binary searches, unless the budget does not allow it.
+    /// Sorts `names`, and charges the budget for the sort and for one binary search per name. Fails without
+    /// sorting if that exceeds the budget.
     pub fn sort(&self, names: &mut [&[u8]]) -> Result<(), Error> {
         let bytes: usize = names.iter().map(|name| FIELD_COST + name.len()).sum();
         self.add(bytes.saturating_mul(2 * names.len().max(2).ilog2() as usize));

@@ -3,7 +3,8 @@
 
 use wasm_bindgen::prelude::wasm_bindgen;
 
-/// `times` has the start and end of the window, and then the zone.
+/// Runs `program` over a batch of frames (see `mendlog_search::search`). `times` holds the start and end of
+/// the time window, followed by the time zone.
 #[wasm_bindgen]
 pub fn search(
     program: &[u8],

@@ -1,6 +1,8 @@
-//! Any lines come back from their column block, and a term counts the same there as in their frames. A block with
-//! changed bytes makes nothing panic. The streams of so small a block are in its head, where no checksum guards them.
-//! Input: the changes, the field, the text and then the records, separated by line feeds.
+//! Fuzzes column blocks. Checks that arbitrary lines round-trip through a block, that a term has the same
+//! match count in the block as in the frames, and that a corrupt block causes no panic. A block this small
+//! stores its streams in its head, where no checksum protects them.
+//! Input: the term kind and flags (1 byte each) with the byte changes to apply, then the field, the text and
+//! the records, separated by line feeds.
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;
@@ -27,7 +29,8 @@ fn section(result: &[u8], index: usize) -> &[u8] {
     }
 }
 
-/// The head with its sizes, inflated so that changes reach its parser, and the body.
+/// Splits a block into its head (prefixed with its sizes) and its body. The head is decompressed so that
+/// mutations reach its parser.
 fn split(block: &[u8]) -> (Vec<u8>, &[u8]) {
     let [size, plain_size] = [0, 1].map(|index| numbers_in(&block[..8])[index] as usize);
     let (stored, body) = block[8..].split_at(size);

@@ -1,4 +1,5 @@
-//! Any time layout, separators and line, with a zero byte between them: the line has a row, which is valid JSON.
+//! Fuzzes custom log formats. Checks that every line produces a row that is valid JSON.
+//! Input: a time layout, a prefix, two separators and the line, separated by zero bytes.
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;

@@ -1,5 +1,6 @@
-//! A message of symbols: what is taken has one form, so it is encoded to the same bytes.
-//! Input: the first symbol (3 bytes), the room in symbols (1 byte), the message.
+//! Fuzzes `decode_symbols`. The encoding is canonical, so every accepted message must re-encode to the same
+//! bytes.
+//! Input: the first symbol's index (3 bytes), the output capacity in symbols (1 byte), then the message.
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;

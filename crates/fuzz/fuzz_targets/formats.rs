@@ -1,4 +1,5 @@
-//! Any line: its row is valid JSON, no aggregate panics, and the block's summary admits the row's time and values.
+//! Fuzzes log line parsing. Checks that the row of any line is valid JSON, that no aggregate panics, and that
+//! the block summary covers the row's time and values.
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;
@@ -15,14 +16,15 @@ fn string(text: &str) -> Vec<u8> {
     [&numbers(&[text.len() as u32]), text.as_bytes()].concat()
 }
 
-/// Groups by the field's pattern, and applies every function to it.
+/// Builds a program that groups by the pattern of `field` and applies every aggregate function to the field.
 fn stats(field: &str) -> Vec<u8> {
     let function = |kind| [string("f"), numbers(&[1]), string(field), numbers(&[0, 0, kind])].concat();
     let head = [numbers(&[1, 0, 0, 0, 63, 1, 4, 0, 1]), string("k"), string(field), numbers(&[1, 8])];
     [head.concat(), (0..8).flat_map(function).collect(), string("0.5")].concat()
 }
 
-/// The row of an aggregate is followed by lines with tallies and warnings.
+/// Parses the first line of a result as a JSON row. Checks that any further lines (the tallies and warnings
+/// of an aggregate) are JSON values other than objects.
 fn row_in(bytes: &[u8]) -> Map<String, Value> {
     let text = String::from_utf8_lossy(bytes);
     let mut lines = text.lines();

@@ -1,6 +1,8 @@
-//! Peeling: whatever the cells hold, it ends, and what it takes out adds up with what is left.
-//! Input: how many symbols arrive at once (1 byte), then instructions that make a difference of two
-//! sketches: 0 and 1 add an item to a side (9 bytes), all others lay raw bytes over a cell (25 bytes).
+//! Fuzzes `peel_sketch`. Checks that it terminates on any cells, and that the decoded items plus the
+//! remaining cells equal the input.
+//! Input: the number of symbols per call (1 byte), then instructions that build the difference of two
+//! sketches. Opcodes 0 and 1 add an item to the left or right side (9 more bytes). Any other opcode
+//! overwrites a cell with raw bytes (24 more bytes).
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;
@@ -41,7 +43,7 @@ fuzz_target!(|input: &[u8]| {
         assert!(progress[1] <= progress[0]);
     }
 
-    // What was taken out, put back: the cells that came in, but for the byte that no cell has.
+    // Adding the decoded items back to the remaining cells must reproduce the input cells exactly.
     let mut sum = left.clone();
     for item in items.chunks_exact(CELL_BYTES).take(progress[1] as usize) {
         put_back(&mut sum, item);
@@ -50,7 +52,7 @@ fuzz_target!(|input: &[u8]| {
     assert!(sum.iter().all(|&byte| byte == 0));
 });
 
-/// The item of a cell that holds it alone, added on its side.
+/// Adds a decoded `item`, given as a single-item cell, back to `cells` with its original sign.
 fn put_back(cells: &mut [u8], item: &[u8]) {
     let word = |at: usize| u64::from_le_bytes(item[at..at + 8].try_into().unwrap());
     let here = word(16) as u32 == 1;

@@ -1,4 +1,5 @@
-//! Any pipe that changes rows, and any address range, on any record: nothing panics, and the row is valid JSON.
+//! Fuzzes the pipes that transform rows, and address range filters, on arbitrary records. Checks that nothing
+//! panics and that the resulting row is valid JSON.
 //! Input: the kind of the pipe, its flags, then two texts and the record, separated by line feeds.
 #![no_main]
 
@@ -13,7 +14,7 @@ fn string(text: &[u8]) -> Vec<u8> {
     [&number(text.len())[..], text].concat()
 }
 
-/// A list with an item for each word.
+/// Encodes space-separated `words` as a count-prefixed list, using `item` to encode each word.
 fn list(words: &[u8], item: fn(&[u8]) -> Vec<u8>) -> Vec<u8> {
     let items: Vec<_> = words.split(|&byte| byte == b' ').map(item).collect();
     [number(items.len()), items.concat()].concat()
@@ -40,7 +41,7 @@ fuzz_target!(|input: &[u8]| {
         4 => vec![number(9), number(1), string(a), list(b, math_step)],
         5 => vec![number(0), number(7), string(b"_raw"), string(a), string(b)],
         6 => vec![number(0), number(6), string(b"_raw"), string(a), number(flags % 8)],
-        // The decoder itself.
+        // Pass raw bytes to fuzz the program decoder.
         _ => vec![number(5 + flags % 5), a.to_vec()],
     };
     let program = [[1, 0, 0, 1, 63, 1].map(number).concat(), pipe.concat()].concat();

@@ -1,5 +1,6 @@
-//! Lists of rows: refused or compared, and equal ones never differ.
-//! Input: the span and the capacity (1 byte each), where the left list ends (2 bytes), both lists.
+//! Fuzzes `diff_rows` and `fold_rows`. Checks that a diff is sorted, symmetric, and empty for equal lists,
+//! and that folding preserves the sum of the rows.
+//! Input: the span and the capacity (1 byte each), the length of the left list (2 bytes), then both lists.
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;

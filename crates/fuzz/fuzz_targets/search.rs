@@ -1,5 +1,6 @@
-//! Any record and any term: nothing panics, and a line matches in the same way when it is stored as a JSON string.
-//! A match contains the tokens that the term requires, so a filter never skips it.
+//! Fuzzes search terms on arbitrary records. Checks that nothing panics, that a line matches in the same way
+//! when it is stored as a JSON string, and that a matching record contains the tokens that the term requires,
+//! so that a filter never skips it.
 //! Input: the kind of the term, its flags, then the field, the text and the record, separated by line feeds.
 #![no_main]
 

@@ -1,4 +1,5 @@
-//! Trees and paths of a peer: compared and verified without a panic, and no forged path is believed.
+//! Fuzzes Merkle tree comparison and path verification. Checks that untrusted input causes no panic and that
+//! a forged path is rejected.
 //! Input: depth, leaf and capacity (1 byte each), then bytes for rows, nodes and paths.
 #![no_main]
 

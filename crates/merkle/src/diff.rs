@@ -7,8 +7,8 @@
 //! right      4  7  9'      ->  3 (left only), 7 (right only), 9 (rows differ)
 //! ```
 //!
-//! An absent row counts as an empty one. A list may come from a peer, so it is
-//! checked whole before anything is written.
+//! A missing row is treated as an empty row. A list may come from a peer, so both lists are validated in full
+//! before any output is written.
 
 use crate::error::KernelError;
 use crate::rows::{ROW_BYTES, read_u64};
@@ -16,14 +16,14 @@ use crate::rows::{ROW_BYTES, read_u64};
 /// Bytes of an indexed row: its index as u64, little-endian, then the row.
 pub const INDEXED_ROW_BYTES: usize = 8 + ROW_BYTES;
 
-/// The largest index: the largest integer that a JavaScript number holds exactly.
+/// The largest valid row index, which is JavaScript's `Number.MAX_SAFE_INTEGER`.
 pub const INDEX_MAX: u64 = (1 << 53) - 1;
 
 const EMPTY_ROW: [u8; ROW_BYTES] = [0; ROW_BYTES];
 
-/// Writes the indexes whose rows differ to `indexes_out`, ascending, and returns
-/// how many it wrote. A full buffer ends the search, so that a result equal to
-/// its length means "at least so many".
+/// Writes the indexes whose rows differ to `indexes_out` in ascending order, and returns how many it wrote.
+/// The search stops when the buffer is full, so a result equal to the buffer's length means that there may be
+/// more differences.
 pub fn diff_rows(left: &[u8], right: &[u8], indexes_out: &mut [f64]) -> Result<usize, KernelError> {
     check_list("left", left)?;
     check_list("right", right)?;
@@ -39,7 +39,7 @@ pub fn diff_rows(left: &[u8], right: &[u8], indexes_out: &mut [f64]) -> Result<u
         let left_row = lefts.next_if(|row| row.0 == index).map_or(&EMPTY_ROW[..], |row| row.1);
         let right_row = rights.next_if(|row| row.0 == index).map_or(&EMPTY_ROW[..], |row| row.1);
         if left_row != right_row {
-            // Exact: check_list refused what an f64 cannot hold.
+            // The cast is exact: `check_list` rejected every index above `INDEX_MAX`.
             indexes_out[found] = index as f64;
             found += 1;
         }

@@ -1,22 +1,22 @@
-//! What can be wrong with a call, as one type.
+//! The error type of this crate.
 //!
-//! The input of a kernel comes from peers and from disks, so no function here
-//! panics on it: each checks all lengths and indexes before it writes.
+//! Input comes from peers and from disk, so no function in this crate panics on invalid input. Each one
+//! checks all lengths and indexes before it writes.
 
 use std::fmt;
 
-/// Why a call was refused. Nothing has been written when one is returned.
+/// The reason a call was rejected. A call that returns an error leaves its buffers unchanged.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum KernelError {
-    /// A buffer has another length than the call needs.
+    /// A buffer does not have the length that the call requires.
     Length { buffer: &'static str, expected: usize, actual: usize },
     /// A packed buffer is not a whole number of units.
     Partial { buffer: &'static str, unit: usize, actual: usize },
-    /// The end at this position of a list of ends lies before the one before it.
+    /// In a list of end offsets, the offset at `position` is less than the previous one.
     EndDescends { list: &'static str, position: usize },
-    /// The last of a list of ends is not the size of what they divide.
+    /// The last offset in a list of end offsets differs from the total size of the data it divides.
     NotCovered { list: &'static str, covered: usize, whole: &'static str, expected: usize },
-    /// A tag names a row that is not there.
+    /// A tag is assigned to a row that does not exist.
     RowOutOfRange { tag: usize, row: usize, rows: usize },
     /// A sign that is neither 1 nor -1.
     UnknownSign { sign: i32 },
@@ -30,31 +30,31 @@ pub enum KernelError {
     DepthTooLarge { depth: u32, depth_max: u32 },
     /// A leaf beyond the last one of the tree.
     LeafOutOfRange { leaf: u32, depth: u32 },
-    /// Rows are folded by a span of 0.
+    /// The `span` argument of `fold_rows` is 0.
     SpanZero,
-    /// A row that is folded into one that is not there.
+    /// The input row at `position` would be folded into an output row that does not exist.
     FoldOutOfRange { position: usize, rows: usize },
-    /// A counter that is no integer from 0 to 2^53 - 1.
+    /// A record counter is not an integer from 0 to 2^53 - 1.
     NotACounter { item: usize },
     /// A sketch of more than [`crate::SKETCH_SYMBOLS_MAX`] symbols.
     TooManySymbols { first: usize, symbols: usize },
-    /// The progress of a decoding counts more than there are symbols.
+    /// The `progress` argument of `peel_sketch` reports more symbols or items than the sketch has symbols.
     ProgressBeyondSymbols { peeled: usize, found: usize, symbols: usize },
-    /// Among the items found before is one that peeling did not write.
+    /// An entry in the `items` argument of `peel_sketch` is not a valid item from an earlier call.
     NotAnItem { item: usize },
-    /// Symbols contradict each other: an item came out of a symbol that it does not belong to.
+    /// The sketch is inconsistent: an item was decoded from a symbol that it is not mapped to.
     ItemNotMapped { symbol: usize },
-    /// Symbols contradict each other: an item came out a second time.
+    /// The sketch is inconsistent: the same item was decoded twice.
     ItemTwice { counter: u64 },
-    /// Symbols contradict each other: each can give one item, and there was one more.
+    /// The sketch is inconsistent: it yields more items than it has symbols.
     MoreItemsThanSymbols { symbols: usize },
-    /// A message of symbols that does not have the format.
+    /// An encoded message of sketch symbols is malformed.
     MalformedSymbols { reason: &'static str, at: usize },
 }
 
 impl KernelError {
-    /// Whether the caller broke the contract of the call (a `TypeError` in JavaScript).
-    /// Otherwise the call was well formed, and what is stored or came from a peer is wrong (a `RangeError`).
+    /// Returns true if the caller violated the function's contract (a `TypeError` in JavaScript). Returns
+    /// false if the call was well formed but stored or received data is invalid (a `RangeError`).
     pub fn is_misuse(&self) -> bool {
         !matches!(
             self,

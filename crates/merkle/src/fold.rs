@@ -1,12 +1,12 @@
-//! Folding: rows into the rows above them, which is how a level is made from the one
-//! below, and the leaves of a Merkle tree from segments.
+//! Folding: sums groups of consecutive digest rows into coarser rows. Folding builds each digest level from
+//! the level below it, and the leaves of a Merkle tree from segment rows.
 
 use crate::diff::{INDEXED_ROW_BYTES, check_list};
 use crate::error::KernelError;
 use crate::rows::{COUNT, LANE_0, LANE_1, ROW_BYTES, add_u64, check_packed, read_u64};
 
-/// Adds each indexed row to a row of the packed `rows`: index i to row i / `span`, from a
-/// level to one above it, or to the leaves of a Merkle tree. Sums and counts wrap.
+/// Adds the input row with index i to row i / `span` of the packed `rows`, for every row in `indexed_rows`.
+/// Sums and counts wrap on overflow.
 pub fn fold_rows(indexed_rows: &[u8], span: u64, rows: &mut [u8]) -> Result<(), KernelError> {
     check_list("indexedRows", indexed_rows)?;
     check_packed("rows", rows.len())?;

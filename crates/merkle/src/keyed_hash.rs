@@ -1,9 +1,8 @@
 //! Keyed BLAKE3 of many short inputs, each with its own key.
 //!
-//! BLAKE3 hashes the chunks of one long input side by side, but an input of a
-//! chunk or less block after block, and records are that short. So several
-//! inputs are hashed side by side, one in each lane: eight with AVX2, four in
-//! WebAssembly with SIMD.
+//! BLAKE3 hashes the chunks of one long input in parallel, but processes an input of at most one chunk (1,024
+//! bytes) sequentially, and records are typically that short. This module therefore hashes several inputs in
+//! parallel, one per SIMD lane: eight with AVX2, four in WebAssembly.
 
 #[cfg(target_arch = "x86_64")]
 #[expect(unsafe_code, reason = "code for AVX2 may be called only where the processor has it")]
@@ -18,14 +17,14 @@ use std::ops::Range;
 /// Bytes of a key and of a Merkle tree node.
 pub const KEY_BYTES: usize = 32;
 
-/// Bytes of a tag.
+/// Size in bytes of a tag, the truncated keyed hash of a record.
 pub const TAG_BYTES: usize = 16;
 
-/// What is hashed: the key, and where the input lies.
+/// One input to hash: its key and its byte range in the shared buffer.
 pub(crate) type Input<'a> = (&'a [u8; KEY_BYTES], Range<usize>);
 
-/// Writes the first 16 bytes of each input's hash, in the order of the inputs: as many as there are tags, all
-/// of which lie in `bytes`.
+/// Writes the first 16 bytes of each input's keyed hash to `tags_out`, in input order. There must be one
+/// input per element of `tags_out`, and every input range must be within `bytes`.
 pub(crate) fn write_tags<'a>(
     bytes: &[u8],
     inputs: impl Iterator<Item = Input<'a>> + Clone,
@@ -64,7 +63,7 @@ mod tests {
     type WriteTags<'a> =
         fn(&[u8], std::iter::Cloned<std::slice::Iter<'a, Input<'a>>>, &mut [[u8; TAG_BYTES]]);
 
-    /// Each way that this machine has.
+    /// Returns the name and function of each implementation that this machine supports.
     fn ways<'a>() -> Vec<(&'static str, WriteTags<'a>)> {
         let mut ways: Vec<(_, WriteTags)> = vec![("chosen", write_tags), ("one by one", write_one_by_one)];
         #[cfg(target_arch = "x86_64")]
@@ -106,7 +105,7 @@ mod tests {
 
     #[test]
     fn inputs_of_any_length_have_the_hash_of_the_crate() {
-        // Miri takes seconds for what takes microseconds.
+        // Miri is very slow, so it tests only the boundary lengths.
         let lengths: Vec<usize> =
             if cfg!(miri) { vec![0, 63, 64, 65, 1024, 1025] } else { (0..=1100).collect() };
         for length in lengths {
@@ -140,7 +139,7 @@ mod tests {
     }
 
     proptest! {
-        // Miri lets nobody ask for the folder in which a failure would be kept.
+        // Failures are not persisted, because Miri forbids looking up the directory to store them in.
         #![proptest_config(ProptestConfig {
             cases: if cfg!(miri) { 4 } else { 256 },
             failure_persistence: None,

@@ -10,10 +10,10 @@
 //!                                        '-- encode_symbols, decode_symbols -- message
 //! ```
 //!
-//! The contract is the `DigestKernel` of `packages/core`; its oracle in
-//! TypeScript and this crate pass the same vectors (`vectors/*.json`).
+//! The contract is the `DigestKernel` interface of `packages/core`. The TypeScript reference implementation
+//! and this crate pass the same test vectors (`vectors/*.json`).
 
-// Allowed in keyed_hash/avx2.rs alone, which says why it may.
+// Unsafe code is allowed only in keyed_hash/avx2.rs, which explains why it is needed.
 #![deny(unsafe_code)]
 
 mod diff;

@@ -1,12 +1,11 @@
-//! Which symbols of a sketch an item takes part in: an endless, ascending list
-//! of indexes that both sides derive from the item alone.
+//! Maps an item to the sketch symbols that include it. The mapping is an infinite ascending sequence of
+//! symbol indexes, which both replicas derive from the item alone.
 //!
-//! Index 0 is always among them, and index i with probability 1 / (1 + i / 2),
-//! as in Yang et al., "Practical Rateless Set Reconciliation" (SIGCOMM 2024).
-//! There a gap is (i + 1.5) * (1 / sqrt(u) - 1) for a uniform u, in floating
-//! point. Here the factor is one of 4,096 from a table, in integers, so that it is
-//! the same on every machine and cheaper to compute. Decoding needs no more
-//! symbols than with the formula:
+//! The sequence always includes index 0, and includes index i with probability 1 / (1 + i / 2), as in Yang et
+//! al., "Practical Rateless Set Reconciliation" (SIGCOMM 2024). The paper computes the gap to the next index
+//! in floating point, as (i + 1.5) * (1 / sqrt(u) - 1) for a uniform u. This module takes the second factor
+//! from a table of 4,096 integers, which is cheaper and gives the same result on every machine. Decoding
+//! needs no more symbols than with the paper's formula:
 //!
 //! ```text
 //! state = state * MULTIPLIER                       (64 bits, wrapping)
@@ -25,7 +24,8 @@ const MULTIPLIER: u64 = 0xda94_2042_e4dd_58b5;
 const MIX: u64 = 0xd6e8_feb8_6659_fd93;
 const COUNTER_MIX: u64 = 0x9e37_79b9_7f4a_7c15;
 
-/// T[k] = floor(2^24 * (1 / sqrt((k + 1/2) / 4096) - 1)): from 89.5 down.
+/// Fixed-point gap factors, descending from about 89.5 to almost 0. Entry k is `floor(2^24 * (1 / sqrt((k +
+/// 1/2) / 4096) - 1))`.
 static FACTORS: [u32; TABLE_SIZE] = factors();
 
 const fn factors() -> [u32; TABLE_SIZE] {
@@ -39,9 +39,9 @@ const fn factors() -> [u32; TABLE_SIZE] {
     table
 }
 
-/// The hash of an item: its check is the high half, and all of it seeds the mapping.
-/// A tag is the output of a keyed hash already, so this only has to bind the counter
-/// to it and to be far from linear.
+/// Returns the hash of an item. The high 32 bits are the item's checksum, and the whole hash seeds its
+/// `Mapping`. The tag is already the output of a keyed hash, so this function only needs to mix in the
+/// counter and be strongly nonlinear.
 pub(crate) fn item_hash(counter: u64, tag_prefix: u64) -> u64 {
     let mut hash = tag_prefix ^ counter.wrapping_mul(COUNTER_MIX);
     hash ^= hash >> 32;
@@ -51,7 +51,7 @@ pub(crate) fn item_hash(counter: u64, tag_prefix: u64) -> u64 {
     hash ^ (hash >> 32)
 }
 
-/// Walks the indexes of one item.
+/// A cursor over the ascending symbol indexes that one item is mapped to.
 #[derive(Clone, Copy)]
 pub(crate) struct Mapping {
     state: u64,
@@ -60,7 +60,7 @@ pub(crate) struct Mapping {
 
 impl Mapping {
     pub fn new(hash: u64) -> Self {
-        // An even state would lose its low bits, one a step.
+        // The state must be odd: multiplication keeps trailing zero bits at zero, which shortens the period.
         Self { state: hash | 1, index: 0 }
     }
 
@@ -69,14 +69,15 @@ impl Mapping {
         self.index as usize
     }
 
-    /// Goes to the first index that is not less.
+    /// Advances to the first mapped index that is greater than or equal to `index`.
     pub fn advance_to(&mut self, index: usize) {
         while self.index() < index {
             self.advance();
         }
     }
 
-    /// Goes to the next index. Below [`crate::SKETCH_SYMBOLS_MAX`] nothing overflows.
+    /// Advances to the next mapped index. Cannot overflow while the current index is below
+    /// `SKETCH_SYMBOLS_MAX`.
     #[inline(always)]
     pub fn advance(&mut self) {
         self.state = self.state.wrapping_mul(MULTIPLIER);

@@ -1,4 +1,4 @@
-//! Inclusion paths: that a leaf row belongs to a root, shown with one node a level.
+//! Merkle inclusion paths, which prove that a leaf row belongs to a root with one sibling node per level.
 //!
 //! ```text
 //!        root              path of leaf 2, from the leaf up: [ 3, A ]
@@ -8,7 +8,7 @@
 //!    0   1  2   3
 //! ```
 //!
-//! Bit i of the leaf's number says on which side its ancestor at height i stands.
+//! Bit i of the leaf's number is 1 if its ancestor at height i is a right child, and 0 if a left child.
 
 use crate::error::{KernelError, check_length};
 use crate::rows::ROW_BYTES;
@@ -32,7 +32,8 @@ pub fn merkle_path(nodes: &[u8], depth: u32, leaf: u32, path_out: &mut [u8]) -> 
     Ok(())
 }
 
-/// Whether the path leads from the row of this leaf to the root. Its length gives the depth.
+/// Returns whether `path` proves that `leaf_row` is leaf number `leaf` of the tree with the given `root`. The
+/// depth of the tree is inferred from the length of `path`.
 pub fn verify_path(
     key: &[u8],
     leaf_row: &[u8],

@@ -1,17 +1,17 @@
-//! Peeling: takes the items out of the difference of two sketches.
+//! Peeling: decodes the items in the difference of two sketches.
 //!
-//! A cell that holds one item alone shows it. Taken out of all its symbols, it
-//! may leave other cells with one item, and so on until every cell is empty:
+//! A cell that holds exactly one item reveals that item. Removing the item from all its symbols may leave
+//! other cells with exactly one item, and so on until every cell is empty:
 //!
 //! ```text
 //! symbol   0      1      2                    0     1     2              0  1  2
 //!        a+b-c   a+b    b        -- b -->    a-c    a     .   -- a -->  -c  .  .  -- -c --> done
 //! ```
 //!
-//! The symbols come from a peer that may be wrong or hostile. Everything that
-//! comes out is checked: the check matches, the counter is one, the item is mapped
-//! to the cell that showed it, and it came out for the first time. Each item also
-//! uses up one symbol, so that the loop ends whatever the cells hold.
+//! The symbols come from a peer that may be faulty or hostile, so every decoded item is validated: its
+//! checksum matches, its counter is in range, it is mapped to the cell that revealed it, and it has not been
+//! decoded before. The number of items is limited to the number of symbols, so the loop terminates whatever
+//! the cells hold.
 
 use std::collections::BTreeSet;
 
@@ -19,7 +19,8 @@ use crate::error::{KernelError, check_length};
 use crate::mapping::{Mapping, item_hash};
 use crate::sketch::{CELL_BYTES, COUNTER_MAX, Cell, check_symbols};
 
-/// Numbers in the progress of a decoding: symbols peeled, items found, cells not empty.
+/// Length of the `progress` array of `peel_sketch`, whose elements count the symbols processed, the items
+/// found and the cells that are not yet empty.
 pub const PROGRESS_LENGTH: usize = 3;
 
 /// Peels as far as the cells allow, and updates all three buffers:
@@ -50,7 +51,7 @@ pub fn peel_sketch(cells: &mut [u8], items: &mut [u8], progress: &mut [u32]) -> 
     for (cell, out) in peeling.cells.iter().zip(cells) {
         *out = cell.bytes();
     }
-    // By counter, so that the holder reads its records in order.
+    // Sort by counter, so that the replica that has the records reads them in order.
     peeling.found.sort_unstable_by_key(identity);
     for (item, out) in peeling.found.iter().zip(&mut items[found..]) {
         *out = item.bytes();
@@ -61,12 +62,14 @@ pub fn peel_sketch(cells: &mut [u8], items: &mut [u8], progress: &mut [u32]) -> 
     Ok(())
 }
 
-/// The work on a copy, so that a refusal leaves the buffers of the caller as they were.
+/// The state of one `peel_sketch` call. Works on a copy of the cells, so that an error leaves the caller's
+/// buffers unchanged.
 struct Peeling {
     cells: Vec<Cell>,
-    /// Symbols that may show an item.
+    /// Stack of indexes of the symbols that may hold exactly one item.
     waiting: Vec<usize>,
-    /// A set that no choice of items makes slow.
+    /// The counter and tag prefix of every item found, including in earlier calls. A B-tree is used so that
+    /// crafted items cannot slow down lookups.
     seen: BTreeSet<(u64, u64)>,
     /// The items found in this call.
     found: Vec<Cell>,
@@ -79,7 +82,7 @@ impl Peeling {
         Self { cells, waiting: Vec::new(), seen: BTreeSet::new(), found: Vec::with_capacity(room) }
     }
 
-    /// Takes an item of an earlier call out of the symbols that came after it.
+    /// Removes an item found by an earlier call from the new symbols, which start at index `peeled`.
     fn take_known(&mut self, item: Cell, position: usize, peeled: usize) -> Result<(), KernelError> {
         let hash = sole_item(&item).ok_or(KernelError::NotAnItem { item: position })?;
         self.note_seen(&item)?;
@@ -118,7 +121,7 @@ impl Peeling {
             }
             mapping.advance();
         }
-        // Where the item is mapped to the symbol that showed it, it was the only one there.
+        // If the item is mapped to the symbol that revealed it, that symbol is now empty.
         if self.cells[shown_by].is_empty() {
             Ok(())
         } else {
@@ -136,7 +139,7 @@ impl Peeling {
     }
 }
 
-/// The hash of the item that the cell holds alone, if it does.
+/// Returns the hash of the cell's item if the cell holds exactly one valid item, and `None` otherwise.
 fn sole_item(cell: &Cell) -> Option<u64> {
     if cell.count().unsigned_abs() != 1 {
         return None;
@@ -148,7 +151,7 @@ fn sole_item(cell: &Cell) -> Option<u64> {
     (counter <= COUNTER_MAX && matches).then_some(hash)
 }
 
-/// Counter and tag prefix of a cell of count 1 or -1.
+/// Returns the counter and tag prefix of the item in a cell whose count is 1 or -1.
 fn identity(cell: &Cell) -> (u64, u64) {
     let positive = if cell.count() == 1 { *cell } else { cell.negated() };
     (positive.counters(), positive.tags)
@@ -160,7 +163,7 @@ mod tests {
     use crate::rows::Sign;
     use crate::sketch::add_to_sketch;
 
-    /// Spreads numbers, as the tags of records are spread.
+    /// Returns a pseudorandom tag for an item number, to imitate the tags of real records.
     fn tag(item: u64) -> [u8; 16] {
         let mut bytes = [0; 16];
         bytes[..8].copy_from_slice(&item_hash(item, item).to_le_bytes());
@@ -173,7 +176,7 @@ mod tests {
         add_to_sketch(cells, first, &counters, &tags, sign).unwrap();
     }
 
-    /// The counters found, negative on the right side, ascending.
+    /// Returns the counters of the items found, in ascending order. Right-side counters are negated.
     fn counters(items: &[u8], progress: &[u32]) -> Vec<i64> {
         let found = items.as_chunks().0.iter().take(progress[1] as usize).map(Cell::read);
         let mut counters: Vec<i64> =

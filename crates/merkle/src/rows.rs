@@ -18,7 +18,7 @@ pub(crate) const LANE_0: usize = 0;
 pub(crate) const LANE_1: usize = 8;
 pub(crate) const COUNT: usize = 16;
 
-/// Whether tags enter rows or leave them.
+/// Whether an operation adds its tags or items to a digest or sketch, or removes them.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Sign {
     Add,
@@ -89,8 +89,8 @@ pub fn sum_rows(rows: &[u8], row_out: &mut [u8]) -> Result<(), KernelError> {
     Ok(())
 }
 
-/// A row may lose several tags in one call, so only the running counts tell
-/// whether one falls below zero. Where one does, those before it are restored.
+/// Decrements the count of each row listed in `row_of`. A row may be listed several times, so underflow is
+/// checked at each step. On underflow, undoes the earlier decrements and returns an error.
 fn decrement_counts(rows: &mut [u8], row_of: &[u32]) -> Result<(), KernelError> {
     for (tag, &row) in row_of.iter().enumerate() {
         let at = row as usize * ROW_BYTES + COUNT;

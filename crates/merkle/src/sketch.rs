@@ -1,4 +1,4 @@
-//! The sketch: a rateless invertible Bloom lookup table, of which items can be added and removed.
+//! The sketch: a rateless invertible Bloom lookup table that supports adding and removing items.
 //!
 //! A sketch is a prefix of an endless list of symbols. A symbol sums up the items
 //! that are mapped to it (see `mapping`); an item is a record's counter and the
@@ -9,11 +9,11 @@
 //! an item's:                      [ counter << 8 | tag prefix       | check << 32, 1 ]
 //! ```
 //!
-//! So the low half of the seals is the signed count of the items, the sum of counters
-//! wraps at 56 bits (7 bytes of a message), and three additions maintain a cell. All
-//! sums wrap. So items come and go in any order, and the difference of two sketches is
-//! the sketch of the items that only one of them holds: `peel` takes those out again.
-//! Sums in place of the usual XOR, because an item that is inserted twice must show.
+//! The low half of `seals` is the signed item count, and the high half is the sum of the items' checksums.
+//! The sum of counters wraps at 56 bits (7 bytes in a message). Updating a cell takes three wrapping
+//! additions, so items can be added and removed in any order. The difference of two sketches is the sketch of
+//! the items that only one of them holds, and `peel` decodes those items. Cells use sums instead of the usual
+//! XOR so that an item inserted twice does not cancel out.
 
 use std::array;
 
@@ -22,18 +22,18 @@ use crate::keyed_hash::TAG_BYTES;
 use crate::mapping::{Mapping, item_hash};
 use crate::rows::{Sign, read_u64};
 
-/// Bytes of a cell, and of an item that was found.
+/// Size in bytes of a sketch cell. A decoded item is stored as a cell and has the same size.
 pub const CELL_BYTES: usize = 24;
 
-/// No sketch is longer than 2^20 symbols (24 MiB).
+/// The maximum number of symbols in a sketch: 2^20, which take 24 MiB.
 pub const SKETCH_SYMBOLS_MAX: usize = 1 << 20;
 
-/// The largest counter: the largest integer that a JavaScript number holds exactly.
+/// The largest valid record counter, which is JavaScript's `Number.MAX_SAFE_INTEGER`.
 pub const COUNTER_MAX: u64 = (1 << 53) - 1;
 
 const COUNTER_SHIFT: u32 = 8;
 
-/// A symbol in memory.
+/// The in-memory form of a sketch symbol: wrapping sums over the items that are mapped to it.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub(crate) struct Cell {
     pub counters: u64,
@@ -42,17 +42,18 @@ pub(crate) struct Cell {
 }
 
 impl Cell {
-    /// The cell of one item.
+    /// Returns a cell that holds exactly one item. `hash` is the item's `item_hash`.
     pub fn of(counter: u64, tag_prefix: u64, hash: u64) -> Self {
         Self { counters: counter << COUNTER_SHIFT, tags: tag_prefix, seals: (hash >> 32 << 32) | 1 }
     }
 
-    /// The sum of the counters of its items, modulo 2^56.
+    /// Returns the sum of the counters of the cell's items, modulo 2^56.
     pub fn counters(&self) -> u64 {
         self.counters >> COUNTER_SHIFT
     }
 
-    /// How many items it holds; those of the right side of a difference count negative.
+    /// Returns the signed number of items in the cell. In the difference of two sketches, each item from the
+    /// right (subtracted) side counts as -1.
     pub fn count(&self) -> i32 {
         self.seals as u32 as i32
     }
@@ -120,10 +121,11 @@ pub fn add_to_sketch(
     Ok(())
 }
 
-/// The steps of one item wait for each other, those of several do not.
+/// The number of items whose updates are interleaved. Each mapping step of an item depends on its previous
+/// step, but the processor can overlap the steps of different items.
 const SIDE_BY_SIDE: usize = 4;
 
-/// An item on its way through its symbols.
+/// An item being added or removed: the change to apply to each of its cells, and its current symbol index.
 #[derive(Clone, Copy)]
 struct Walk {
     change: Cell,
@@ -152,7 +154,7 @@ fn add_walks<const WALKS: usize>(cells: &mut [[u8; CELL_BYTES]], first: usize, m
     });
 }
 
-/// Lets every walk take the steps for which `visit` is true, one of each in turn.
+/// Advances the walks in round-robin order, each for as long as `visit` returns true for it.
 #[inline(always)]
 fn step_all<const WALKS: usize>(walks: &mut [Walk; WALKS], mut visit: impl FnMut(&Walk) -> bool) {
     let mut moved = true;
@@ -167,7 +169,7 @@ fn step_all<const WALKS: usize>(walks: &mut [Walk; WALKS], mut visit: impl FnMut
     }
 }
 
-/// Subtracts the symbols of `other` from `cells` in place. Both have one length.
+/// Subtracts the symbols of `other` from `cells` in place. The buffers must have the same length.
 pub fn subtract_sketch(cells: &mut [u8], other: &[u8]) -> Result<(), KernelError> {
     check_symbols("cells", 0, cells.len())?;
     check_length("other", other.len(), cells.len())?;
@@ -179,7 +181,8 @@ pub fn subtract_sketch(cells: &mut [u8], other: &[u8]) -> Result<(), KernelError
     Ok(())
 }
 
-/// The index after the last symbol, where the packed cells begin with symbol `first`.
+/// Checks that `length` bytes are a whole number of cells that fit in a sketch when they start at symbol
+/// `first`. Returns the index after the last symbol.
 pub(crate) fn check_symbols(buffer: &'static str, first: usize, length: usize) -> Result<usize, KernelError> {
     if !length.is_multiple_of(CELL_BYTES) {
         return Err(KernelError::Partial { buffer, unit: CELL_BYTES, actual: length });

@@ -1,14 +1,13 @@
-//! Symbols of a sketch as a message.
+//! The wire format of sketch symbols.
 //!
 //! ```text
 //! version u8 = 1 | first varint | symbols varint | symbol ...
 //! symbol: counters (7 bytes) | tag prefixes (8) | high half of the seals (4) | count (zigzag varint)
 //! ```
 //!
-//! Numbers are little-endian, varints LEB128 in the shortest form. What is written
-//! of a count is its distance from what the count before it lets expect: symbol i
-//! holds about (i + 1) / (i + 2) of the items of the one before. So a symbol of a
-//! large set takes about 21 bytes too.
+//! Numbers are little-endian, and varints are LEB128 in the shortest form. A count is stored as its
+//! difference from a prediction: symbol i holds about (i + 1) / (i + 2) times as many items as the previous
+//! symbol. A symbol therefore takes about 21 bytes even for a large set.
 //!
 //! A message comes from a peer: it is read in full before anything is written, and
 //! its lengths must fit the buffer of the caller.
@@ -24,13 +23,13 @@ const FIXED_BYTES: usize = COUNTERS_BYTES + 8 + 4;
 const COUNT_BYTES_MAX: usize = 5;
 const HEADER_BYTES_MAX: usize = 1 + 3 + 3;
 
-/// The longest message of so many symbols.
+/// Returns the maximum size in bytes of a message that holds the given number of symbols.
 pub const fn symbols_bytes_max(symbols: usize) -> usize {
     HEADER_BYTES_MAX + symbols * (FIXED_BYTES + COUNT_BYTES_MAX)
 }
 
-/// Writes a message of the packed cells, of which the first is symbol `first`, and
-/// returns its length. `message_out` has [`symbols_bytes_max`] of them.
+/// Encodes the packed `cells`, which start at symbol `first`, into `message_out` and returns the message
+/// length. The length of `message_out` must equal `symbols_bytes_max` for that number of symbols.
 pub fn encode_symbols(cells: &[u8], first: usize, message_out: &mut [u8]) -> Result<usize, KernelError> {
     check_symbols("cells", first, cells.len())?;
     let symbols = cells.len() / CELL_BYTES;
@@ -50,12 +49,12 @@ pub fn encode_symbols(cells: &[u8], first: usize, message_out: &mut [u8]) -> Res
     Ok(out.end)
 }
 
-/// Reads a message whose first symbol must be `first` into `cells_out`, and returns
-/// how many symbols it held: at most as many as there is room for.
+/// Decodes `message` into `cells_out` and returns the number of symbols. Fails if the message is malformed,
+/// does not start at symbol `first`, or holds more symbols than fit in `cells_out`.
 pub fn decode_symbols(message: &[u8], first: usize, cells_out: &mut [u8]) -> Result<usize, KernelError> {
     let end = check_symbols("cellsOut", first, cells_out.len())?;
     let (mut reader, symbols) = read_header(message, first, end - first)?;
-    // Once without writing, so that a refusal leaves the buffer as it was.
+    // Validate in a first pass without writing, so that an error leaves the buffer unchanged.
     let body = reader.at;
     read_cells(&mut reader, first, symbols, |_, _| ())?;
     if reader.at != message.len() {
@@ -104,7 +103,7 @@ fn read_cells(
     Ok(())
 }
 
-/// The count that symbol `index` is expected to have after one of count `before`.
+/// Returns the predicted item count of symbol `index`, given the count `before` of the previous symbol.
 fn expected_count(before: i32, index: usize) -> i32 {
     let index = index as i64;
     (i64::from(before) * (index + 1) / (index + 2)) as i32

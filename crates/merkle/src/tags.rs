@@ -1,4 +1,4 @@
-//! Tags: what stands for a record in every digest.
+//! Tags: the record hashes from which every digest is built.
 //!
 //! A tag is the first 16 bytes of the keyed BLAKE3 hash of a record's frame.
 //! The key is secret, since the digests add tags up, and with an unkeyed hash
@@ -13,10 +13,10 @@ pub fn derive_key(context: &str, material: &[u8]) -> [u8; KEY_BYTES] {
     blake3::derive_key(context, material)
 }
 
-/// Writes the tags of `frames`, which lie back to back, to `tags_out`.
+/// Writes the tag of each frame (an encoded record) in the concatenated `frames` to `tags_out`.
 ///
-/// `ends[i]` is the offset where frame i ends: the ends ascend, two are equal
-/// around an empty frame, and the last is the length of `frames`.
+/// `ends[i]` is the offset where frame i ends. The offsets must not decrease, an empty frame repeats the
+/// previous offset, and the last offset must equal the length of `frames`.
 pub fn tags(key: &[u8], frames: &[u8], ends: &[u32], tags_out: &mut [u8]) -> Result<(), KernelError> {
     let key = check_key(key)?;
     check_frames(frames, ends, tags_out)?;
@@ -24,11 +24,12 @@ pub fn tags(key: &[u8], frames: &[u8], ends: &[u32], tags_out: &mut [u8]) -> Res
     Ok(())
 }
 
-/// Writes the tags of frames that have keys of their own, as a batch of many partitions does.
+/// Writes the tags of several groups of frames to `tags_out`, hashing each group with its own key. Used for
+/// batches that span several partitions.
 ///
-/// `keys` are packed, one a group. `group_ends[g]` is the number of the first
-/// frame after group g: the ends ascend, two are equal around an empty group,
-/// and the last is the number of frames. The rest is as in [`tags`].
+/// `keys` holds one key per group, concatenated. `group_ends[g]` is the index of the first frame after group
+/// g. These indexes must not decrease, an empty group repeats the previous index, and the last must equal the
+/// number of frames. The other arguments are the same as for `tags`.
 pub fn group_tags(
     keys: &[u8],
     group_ends: &[u32],
@@ -49,7 +50,8 @@ pub fn group_tags(
     Ok(())
 }
 
-/// `keys` are those of the frames. All lengths have been checked.
+/// Writes the tag of each frame to `tags_out`. `keys` yields one key per frame. The caller must have
+/// validated all lengths.
 fn write<'a>(
     keys: impl Iterator<Item = &'a [u8; KEY_BYTES]> + Clone,
     frames: &[u8],
@@ -74,7 +76,8 @@ fn check_frames(frames: &[u8], ends: &[u32], tags_out: &[u8]) -> Result<(), Kern
     check_length("tagsOut", tags_out.len(), ends.len().saturating_mul(TAG_BYTES))
 }
 
-/// Fails unless `ends` ascend to `expected`, which is the size of `whole`.
+/// Checks that `ends` never decreases and finishes at `expected`. `list` and `whole` name the list and the
+/// expected total in the error message.
 fn check_ends(
     list: &'static str,
     ends: &[u32],

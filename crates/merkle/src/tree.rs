@@ -17,7 +17,7 @@ use crate::tags::check_key;
 /// Bytes of a Merkle tree node.
 pub const NODE_BYTES: usize = 32;
 
-/// The deepest tree: 2^20 leaves, whose nodes take 64 MiB.
+/// The maximum depth of a Merkle tree. A tree of this depth has 2^20 leaves, and its nodes take 64 MiB.
 pub const MERKLE_DEPTH_MAX: u32 = 20;
 
 const LEAF_DOMAIN: u8 = 0x00;
@@ -57,7 +57,7 @@ pub(crate) fn check_depth(depth: u32) -> Result<(), KernelError> {
     }
 }
 
-/// Nodes of a tree whose depth was checked.
+/// Returns the number of nodes in a tree of the given depth, which must have passed `check_depth`.
 pub(crate) fn node_count(depth: u32) -> usize {
     (2usize << depth) - 1
 }

@@ -1,14 +1,15 @@
 //! The diff of two Merkle trees of one shape: the leaves that differ.
 //!
-//! The search goes down from the root and leaves out what is equal. A tree may
-//! come from a peer and contradict itself, so only leaves decide: a subtree whose
-//! nodes differ and whose leaves do not adds nothing.
+//! The search descends from the root and skips equal subtrees. A tree may come from a peer and be
+//! inconsistent, so only leaves are reported: a subtree whose inner nodes differ but whose leaves are equal
+//! contributes nothing.
 
 use crate::error::{KernelError, check_length};
 use crate::tree::{NODE_BYTES, check_depth, node_count};
 
-/// Writes the numbers of the leaves that differ to `leaves_out`, ascending, and returns
-/// how many it wrote. A full buffer ends the search, as in [`crate::diff_rows`].
+/// Writes the numbers of the leaves that differ to `leaves_out` in ascending order, and returns how many it
+/// wrote. The search stops when the buffer is full, so a result equal to the buffer's length means that there
+/// may be more differences.
 pub fn diff_trees(
     left: &[u8],
     right: &[u8],
@@ -20,7 +21,7 @@ pub fn diff_trees(
     check_length("right", right.len(), node_count(depth) * NODE_BYTES)?;
     let first_leaf = (1usize << depth) - 1;
     let mut found = 0;
-    // The left child is looked at first; at most one node a level waits.
+    // Depth-first search, left child first. The stack holds at most one pending right sibling per level.
     let mut waiting = vec![0usize];
     while let Some(node) = waiting.pop() {
         if found == leaves_out.len() {
@@ -46,7 +47,7 @@ mod tests {
 
     const DEPTH: u32 = 3;
 
-    /// Nodes that differ from zeros at the leaves given and above them.
+    /// Returns a tree whose nodes are all zero except for the given leaves and their ancestors.
     fn tree(leaves: &[usize]) -> Vec<u8> {
         let mut nodes = vec![0; node_count(DEPTH) * NODE_BYTES];
         for leaf in leaves {

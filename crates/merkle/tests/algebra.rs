@@ -12,7 +12,7 @@ use mendlog_merkle::{
 use proptest::collection::{btree_set, vec};
 use proptest::prelude::*;
 
-/// Counter and tag prefix.
+/// A sketch item: a record's counter and its tag prefix.
 type Item = (u64, u64);
 
 fn item() -> impl Strategy<Value = Item> {
@@ -32,7 +32,7 @@ fn sketch<'a>(symbols: usize, items: impl IntoIterator<Item = &'a Item>) -> Vec<
     cells
 }
 
-/// The items found on each side.
+/// Splits the first `found` decoded items into those only on the left side and those only on the right.
 fn sides(items: &[u8], found: u32) -> (BTreeSet<Item>, BTreeSet<Item>) {
     let (mut left, mut right) = (BTreeSet::new(), BTreeSet::new());
     for cell in items.chunks_exact(CELL_BYTES).take(found as usize) {
@@ -81,7 +81,7 @@ proptest! {
         membership in vec(0u8..8, 120),
         piece in 1usize..80,
     ) {
-        // Of eight items about one is on the left alone, one on the right alone.
+        // About one item in eight is only on the left, and one in eight only on the right.
         let in_left: BTreeSet<Item> =
             all.iter().zip(&membership).filter(|pair| *pair.1 != 0).map(|pair| *pair.0).collect();
         let in_right: BTreeSet<Item> =

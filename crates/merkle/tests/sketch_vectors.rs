@@ -1,4 +1,4 @@
-//! The vectors of the sketch, as `vectors.rs` has those of tags, rows and trees.
+//! Runs the test vectors for sketches.
 
 mod support;
 

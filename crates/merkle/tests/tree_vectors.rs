@@ -1,4 +1,4 @@
-//! The vectors of the Merkle tree view.
+//! Runs the test vectors for Merkle trees.
 
 mod support;
 
@@ -17,7 +17,7 @@ struct MerkleTree {
     nodes_out_length: usize,
     root: Option<String>,
     nodes: Option<String>,
-    /// The tag of all nodes, in place of the nodes of a large tree.
+    /// The expected tag (hash) of the concatenated nodes, given instead of the nodes for a large tree.
     nodes_tag: Option<String>,
     error: Option<String>,
 }

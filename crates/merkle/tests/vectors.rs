@@ -1,6 +1,6 @@
-//! The vectors that every kernel must pass, made from the oracle in TypeScript
-//! by vectors/make-vectors.mjs. A vector that names an error must be refused
-//! and leave the output as it was.
+//! Runs the test vectors that every kernel must pass. `vectors/make-vectors.mjs` generates them from the
+//! TypeScript reference implementation. A vector that names an error must be rejected and leave the output
+//! unchanged.
 
 mod support;
 

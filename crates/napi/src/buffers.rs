@@ -1,17 +1,16 @@
-//! Buffers of the caller as slices: the only unsafe code of the addon.
+//! Converts JavaScript typed arrays to mutable slices, which is the addon's only unsafe operation.
 //!
-//! Rust may assume that what it writes to is reached by one slice alone. JavaScript
-//! can pass one buffer twice, so the outputs of each call are compared with all its
-//! other buffers before a mutable slice is made.
+//! Rust assumes that a mutable slice has no aliases, but JavaScript can pass the same buffer twice. Each call
+//! therefore checks its outputs for overlap with all its other buffers before creating a mutable slice.
 //!
-//! That no other thread writes to a `SharedArrayBuffer` during a call is the duty of
-//! the caller, as with every addon.
+//! The caller must ensure that no other thread writes to a `SharedArrayBuffer` during a call, as with any
+//! addon.
 
 use std::ops::Range;
 
 use napi::bindgen_prelude::{Float64ArraySlice, Uint8ArraySlice, Uint32ArraySlice};
 
-/// The addresses of a buffer.
+/// The range of memory addresses that a buffer occupies.
 pub type Span = Range<usize>;
 
 /// A typed array that a call writes to.
@@ -46,7 +45,7 @@ macro_rules! output {
             }
 
             unsafe fn slice_mut(&mut self) -> &mut [$element] {
-                // SAFETY: the caller's duty is passed on.
+                // SAFETY: the caller of `slice_mut` guarantees that no other slice of this memory is in use.
                 unsafe { self.as_mut() }
             }
         }

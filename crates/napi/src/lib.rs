@@ -13,7 +13,7 @@ use napi_derive::napi;
 
 use buffers::{Output, Span, overlap, span_of};
 
-/// Throws the error of a call that was refused.
+/// Throws a `KernelError` in JavaScript: as a `TypeError` for misuse, and as a `RangeError` otherwise.
 fn refuse<T>(env: Env, error: KernelError) -> Result<T> {
     let message = error.to_string();
     if error.is_misuse() {
@@ -24,7 +24,7 @@ fn refuse<T>(env: Env, error: KernelError) -> Result<T> {
     Err(Error::from_status(Status::PendingException))
 }
 
-/// Throws where an output overlaps another buffer of the call.
+/// Throws a `TypeError` if an output buffer overlaps an input or another output.
 fn check_apart(env: Env, outputs: &[Span], inputs: &[Span]) -> Result<()> {
     for (i, output) in outputs.iter().enumerate() {
         if outputs[..i].iter().chain(inputs).any(|other| overlap(output, other)) {
@@ -49,7 +49,7 @@ pub fn tags(
     mut tags_out: Uint8ArraySlice,
 ) -> Result<()> {
     check_apart(env, &[tags_out.span()], &[span_of(&key), span_of(&frames), span_of(&ends)])?;
-    // SAFETY: check_apart has seen that nothing else reaches what is written to.
+    // SAFETY: `check_apart` verified that no output overlaps another buffer of this call.
     let tags_out = unsafe { tags_out.slice_mut() };
     mendlog_merkle::tags(&key, &frames, &ends, tags_out).or_else(|error| refuse(env, error))
 }
@@ -65,7 +65,7 @@ pub fn group_tags(
 ) -> Result<()> {
     let inputs = [span_of(&keys), span_of(&group_ends), span_of(&frames), span_of(&ends)];
     check_apart(env, &[tags_out.span()], &inputs)?;
-    // SAFETY: check_apart has seen that nothing else reaches what is written to.
+    // SAFETY: `check_apart` verified that no output overlaps another buffer of this call.
     let tags_out = unsafe { tags_out.slice_mut() };
     mendlog_merkle::group_tags(&keys, &group_ends, &frames, &ends, tags_out)
         .or_else(|error| refuse(env, error))
@@ -80,7 +80,7 @@ pub fn add_tags(
     sign: i32,
 ) -> Result<()> {
     check_apart(env, &[rows.span()], &[span_of(&row_of), span_of(&tags)])?;
-    // SAFETY: check_apart has seen that nothing else reaches what is written to.
+    // SAFETY: `check_apart` verified that no output overlaps another buffer of this call.
     let rows = unsafe { rows.slice_mut() };
     Sign::try_from(sign)
         .and_then(|sign| mendlog_merkle::add_tags(rows, &row_of, &tags, sign))
@@ -90,7 +90,7 @@ pub fn add_tags(
 #[napi]
 pub fn sum_rows(env: Env, rows: Uint8ArraySlice, mut row_out: Uint8ArraySlice) -> Result<()> {
     check_apart(env, &[row_out.span()], &[span_of(&rows)])?;
-    // SAFETY: check_apart has seen that nothing else reaches what is written to.
+    // SAFETY: `check_apart` verified that no output overlaps another buffer of this call.
     let row_out = unsafe { row_out.slice_mut() };
     mendlog_merkle::sum_rows(&rows, row_out).or_else(|error| refuse(env, error))
 }
@@ -103,9 +103,9 @@ pub fn fold_rows(
     mut rows: Uint8ArraySlice,
 ) -> Result<()> {
     check_apart(env, &[rows.span()], &[span_of(&indexed_rows)])?;
-    // SAFETY: check_apart has seen that nothing else reaches what is written to.
+    // SAFETY: `check_apart` verified that no output overlaps another buffer of this call.
     let rows = unsafe { rows.slice_mut() };
-    // Exact: the TypeScript around it lets only safe integers pass.
+    // The cast is exact: the TypeScript wrapper passes only safe integers.
     mendlog_merkle::fold_rows(&indexed_rows, span as u64, rows).or_else(|error| refuse(env, error))
 }
 
@@ -117,7 +117,7 @@ pub fn diff_rows(
     mut indexes_out: Float64ArraySlice,
 ) -> Result<u32> {
     check_apart(env, &[indexes_out.span()], &[span_of(&left), span_of(&right)])?;
-    // SAFETY: check_apart has seen that nothing else reaches what is written to.
+    // SAFETY: `check_apart` verified that no output overlaps another buffer of this call.
     let indexes_out = unsafe { indexes_out.slice_mut() };
     mendlog_merkle::diff_rows(&left, &right, indexes_out)
         .map(|count| count as u32)
@@ -133,7 +133,7 @@ pub fn merkle_tree(
     mut nodes_out: Uint8ArraySlice,
 ) -> Result<()> {
     check_apart(env, &[nodes_out.span()], &[span_of(&key), span_of(&leaf_rows)])?;
-    // SAFETY: check_apart has seen that nothing else reaches what is written to.
+    // SAFETY: `check_apart` verified that no output overlaps another buffer of this call.
     let nodes_out = unsafe { nodes_out.slice_mut() };
     mendlog_merkle::merkle_tree(&key, &leaf_rows, depth, nodes_out).or_else(|error| refuse(env, error))
 }
@@ -147,7 +147,7 @@ pub fn diff_trees(
     mut leaves_out: Uint32ArraySlice,
 ) -> Result<u32> {
     check_apart(env, &[leaves_out.span()], &[span_of(&left), span_of(&right)])?;
-    // SAFETY: check_apart has seen that nothing else reaches what is written to.
+    // SAFETY: `check_apart` verified that no output overlaps another buffer of this call.
     let leaves_out = unsafe { leaves_out.slice_mut() };
     mendlog_merkle::diff_trees(&left, &right, depth, leaves_out)
         .map(|count| count as u32)
@@ -163,7 +163,7 @@ pub fn merkle_path(
     mut path_out: Uint8ArraySlice,
 ) -> Result<()> {
     check_apart(env, &[path_out.span()], &[span_of(&nodes)])?;
-    // SAFETY: check_apart has seen that nothing else reaches what is written to.
+    // SAFETY: `check_apart` verified that no output overlaps another buffer of this call.
     let path_out = unsafe { path_out.slice_mut() };
     mendlog_merkle::merkle_path(&nodes, depth, leaf, path_out).or_else(|error| refuse(env, error))
 }
@@ -190,7 +190,7 @@ pub fn add_to_sketch(
     sign: i32,
 ) -> Result<()> {
     check_apart(env, &[cells.span()], &[span_of(&counters), span_of(&tags)])?;
-    // SAFETY: check_apart has seen that nothing else reaches what is written to.
+    // SAFETY: `check_apart` verified that no output overlaps another buffer of this call.
     let cells = unsafe { cells.slice_mut() };
     Sign::try_from(sign)
         .and_then(|sign| mendlog_merkle::add_to_sketch(cells, first as usize, &counters, &tags, sign))
@@ -200,7 +200,7 @@ pub fn add_to_sketch(
 #[napi]
 pub fn subtract_sketch(env: Env, mut cells: Uint8ArraySlice, other: Uint8ArraySlice) -> Result<()> {
     check_apart(env, &[cells.span()], &[span_of(&other)])?;
-    // SAFETY: check_apart has seen that nothing else reaches what is written to.
+    // SAFETY: `check_apart` verified that no output overlaps another buffer of this call.
     let cells = unsafe { cells.slice_mut() };
     mendlog_merkle::subtract_sketch(cells, &other).or_else(|error| refuse(env, error))
 }
@@ -213,7 +213,7 @@ pub fn peel_sketch(
     mut progress: Uint32ArraySlice,
 ) -> Result<()> {
     check_apart(env, &[cells.span(), items.span(), progress.span()], &[])?;
-    // SAFETY: check_apart has seen that nothing else reaches what is written to.
+    // SAFETY: `check_apart` verified that no output overlaps another buffer of this call.
     let (cells, items, progress) = unsafe { (cells.slice_mut(), items.slice_mut(), progress.slice_mut()) };
     mendlog_merkle::peel_sketch(cells, items, progress).or_else(|error| refuse(env, error))
 }
@@ -226,7 +226,7 @@ pub fn encode_symbols(
     mut message_out: Uint8ArraySlice,
 ) -> Result<u32> {
     check_apart(env, &[message_out.span()], &[span_of(&cells)])?;
-    // SAFETY: check_apart has seen that nothing else reaches what is written to.
+    // SAFETY: `check_apart` verified that no output overlaps another buffer of this call.
     let message_out = unsafe { message_out.slice_mut() };
     mendlog_merkle::encode_symbols(&cells, first as usize, message_out)
         .map(|count| count as u32)
@@ -241,14 +241,15 @@ pub fn decode_symbols(
     mut cells_out: Uint8ArraySlice,
 ) -> Result<u32> {
     check_apart(env, &[cells_out.span()], &[span_of(&message)])?;
-    // SAFETY: check_apart has seen that nothing else reaches what is written to.
+    // SAFETY: `check_apart` verified that no output overlaps another buffer of this call.
     let cells_out = unsafe { cells_out.slice_mut() };
     mendlog_merkle::decode_symbols(&message, first as usize, cells_out)
         .map(|count| count as u32)
         .or_else(|error| refuse(env, error))
 }
 
-/// `times` has the start and end of the window, and then the zone.
+/// Runs a compiled search `program` over a batch of frames and returns the encoded result. `times` holds the
+/// start and end of the time window in milliseconds, followed by the time zone data.
 #[napi]
 pub fn search(
     program: Uint8ArraySlice,
@@ -275,7 +276,7 @@ pub fn merge_partials(program: Uint8ArraySlice, partials: Uint8ArraySlice, finis
     Uint8Array::new(mendlog_search::merge_partials(&program, &partials, finishes))
 }
 
-/// Returns what `zlib.crc32()` does, with the processor's instructions for it.
+/// Computes the same CRC-32 as `zlib.crc32()`, using hardware instructions where available.
 #[napi]
 pub fn crc32(bytes: Uint8ArraySlice, seed: u32) -> u32 {
     let mut hasher = crc32fast::Hasher::new_with_initial(seed);

@@ -1,5 +1,5 @@
-//! Vectors of eight lanes, for x86-64. Unsafe are the call of code for AVX2, and the two places where 32 bytes are
-//! taken for a vector or back.
+//! Eight-lane vector operations for x86-64 with AVX2. Unsafe code is limited to the call into AVX2 code and
+//! two transmutes between bytes and vectors.
 
 use super::{Input, TAG_BYTES, lanes};
 use std::arch::x86_64::{
@@ -14,32 +14,34 @@ use std::mem::transmute;
 
 pub(super) const LANES: usize = 8;
 
-/// One word of each lane.
+/// A vector that holds one 32-bit word from each lane.
 pub(super) type Vector = __m256i;
-/// Eight words of one lane.
+/// Eight consecutive 32-bit words that belong to a single lane.
 pub(super) type Words = __m256i;
 
-/// As `super::write_tags`, where the processor has AVX2.
+/// Writes the tag of each input to `tags_out`, hashing eight inputs at a time. Panics if the processor does
+/// not support AVX2.
 pub(super) fn write_tags<'a>(
     bytes: &[u8],
     inputs: impl Iterator<Item = Input<'a>>,
     tags_out: &mut [[u8; TAG_BYTES]],
 ) {
     assert!(is_x86_feature_detected!("avx2"));
-    // SAFETY: the processor has AVX2, as was seen just now.
+    // SAFETY: the assertion above checked that the processor supports AVX2.
     unsafe { lanes::write_tags(bytes, inputs, tags_out) }
 }
 
-/// Of each lane, from the words of their hashes.
+/// Returns the tag (the first 16 hash bytes) of each lane. Vector w of `hashes` holds word w of every lane's
+/// hash.
 #[target_feature(enable = "avx2")]
 #[inline]
 pub(super) fn tags(hashes: [Vector; 8]) -> [[u8; TAG_BYTES]; LANES] {
-    // SAFETY: both are eight times 32 bytes, of which any are valid.
+    // SAFETY: both types are 8 * 32 bytes long, and every bit pattern is valid for both.
     let halves: [[[u8; TAG_BYTES]; 2]; LANES] = unsafe { transmute(transposed(hashes)) };
     halves.map(|[tag, _]| tag)
 }
 
-/// `then` in the lanes that have the flag.
+/// Selects `then` in the lanes where `flags` has `flag` set, and `otherwise` in the other lanes.
 #[target_feature(enable = "avx2")]
 #[inline]
 pub(super) fn where_flag(flags: Vector, flag: i32, then: Vector, otherwise: Vector) -> Vector {
@@ -49,18 +51,19 @@ pub(super) fn where_flag(flags: Vector, flag: i32, then: Vector, otherwise: Vect
 #[target_feature(enable = "avx2")]
 #[inline]
 pub(super) fn words(bytes: &[u8; 32]) -> Words {
-    // SAFETY: both are 32 bytes, of which any are valid.
+    // SAFETY: both types are 32 bytes long, and every bit pattern is valid for both.
     unsafe { transmute(*bytes) }
 }
 
-/// Not by way of memory, where eight narrow stores before a wide load would be waited for.
+/// Builds a vector from one value per lane. Avoids going through memory, where a wide load would stall on the
+/// eight narrow stores before it.
 #[target_feature(enable = "avx2")]
 #[inline]
 pub(super) fn lane_values(of: [i32; LANES]) -> __m256i {
     _mm256_set_epi32(of[7], of[6], of[5], of[4], of[3], of[2], of[1], of[0])
 }
 
-/// Word i of vector j becomes word j of vector i.
+/// Transposes an 8 by 8 matrix of words: word i of vector j becomes word j of vector i.
 #[target_feature(enable = "avx2")]
 #[inline]
 pub(super) fn transposed(of: [__m256i; 8]) -> [__m256i; 8] {

@@ -1,6 +1,6 @@
-//! Several inputs side by side: word w of the block and of the chaining value of input i lie in lane i of
-//! vector w. The algorithm and its names are those of the BLAKE3 paper, section 2 (O'Connor, Aumasson, Neves,
-//! Wilcox-O'Hearn).
+//! Keyed BLAKE3 of several inputs in parallel, one per SIMD lane. Lane i of vector w holds word w of the
+//! block, or of the chaining value, of input i. The algorithm and its names follow section 2 of the BLAKE3
+//! paper (O'Connor, Aumasson, Neves, Wilcox-O'Hearn).
 
 #[cfg(target_arch = "x86_64")]
 use super::avx2 as vectors;
@@ -12,10 +12,10 @@ use vectors::{
     tags, transposed, where_flag, words, xor,
 };
 
-/// A step of all lanes takes as long as so many blocks one after the other.
+/// The cost of compressing one block in all lanes at once, measured in blocks compressed sequentially.
 const STEP_BLOCKS: usize = 3;
 const BLOCK_BYTES: usize = 64;
-/// Of a chunk: more is hashed as a tree.
+/// Size in bytes of a BLAKE3 chunk. Longer inputs are hashed as a tree of chunks, outside the lanes.
 const CHUNK_BYTES: usize = 1024;
 
 const CHUNK_START: i32 = 1 << 0;
@@ -25,7 +25,7 @@ const KEYED_HASH: i32 = 1 << 4;
 
 const IV: [u32; 4] = [0x6A09_E667, 0xBB67_AE85, 0x3C6E_F372, 0xA54F_F53A];
 
-/// Which word of the block goes where, in each round.
+/// The message schedule: the order in which each of the seven rounds uses the words of a block.
 const SCHEDULE: [[usize; 16]; 7] = {
     const PERMUTATION: [usize; 16] = [2, 6, 3, 10, 7, 0, 4, 13, 1, 11, 12, 5, 9, 14, 15, 8];
     let mut schedule = [[0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15]; 7];
@@ -41,7 +41,8 @@ const SCHEDULE: [[usize; 16]; 7] = {
     schedule
 };
 
-/// From place 64 - n on: n bytes that stay, then those that do not.
+/// Mask table for zero-padding a partial block. The 64 bytes starting at offset 64 - n form a mask that keeps
+/// the first n bytes of a block and clears the rest.
 const KEPT: [u8; 2 * BLOCK_BYTES] = {
     let mut kept = [0; 2 * BLOCK_BYTES];
     let mut at = 0;
@@ -52,17 +53,18 @@ const KEPT: [u8; 2 * BLOCK_BYTES] = {
     kept
 };
 
-/// A lane, and what it is to hash yet; with nothing to hash it is idle.
+/// The state of one SIMD lane: the byte range that remains to be hashed, valid while `is_busy` is set.
 #[derive(Clone, Copy, Default)]
 struct Lane {
     at: usize,
     end: usize,
-    /// Its place among the inputs.
+    /// Index of the input that this lane is hashing.
     input: usize,
     is_busy: bool,
 }
 
-/// Whether inputs of these lengths fill enough lanes: a long one among few short ones has its lane alone.
+/// Returns whether inputs of these lengths keep enough lanes busy for SIMD to be worthwhile. One long input
+/// among a few short ones would leave most lanes idle. Inputs longer than a chunk are ignored.
 pub(super) fn pays(lengths: impl Iterator<Item = usize>) -> bool {
     let (mut blocks, mut longest) = (0, 0);
     for length in lengths.filter(|&length| length <= CHUNK_BYTES) {
@@ -73,7 +75,7 @@ pub(super) fn pays(lengths: impl Iterator<Item = usize>) -> bool {
     blocks >= STEP_BLOCKS * longest
 }
 
-/// As `super::write_tags`.
+/// Writes the tag of each input to `tags_out`, hashing up to `LANES` inputs at a time.
 #[cfg_attr(target_arch = "x86_64", target_feature(enable = "avx2"))]
 pub(super) fn write_tags<'a>(
     bytes: &[u8],
@@ -129,7 +131,8 @@ pub(super) fn write_tags<'a>(
     }
 }
 
-/// The next input of a chunk at most; those before it are hashed as trees.
+/// Returns the next input that fits in one chunk, with its index. Longer inputs encountered before it are
+/// hashed individually, and their tags are written to `tags_out`.
 #[inline]
 fn next_short<'a>(
     inputs: &mut impl Iterator<Item = (usize, Input<'a>)>,
@@ -146,14 +149,14 @@ fn next_short<'a>(
     }
 }
 
-/// The two halves of a block, which ends with zeros where it is not whole.
+/// Loads `length` bytes at offset `at` as the two halves of a block, zero-padded to 64 bytes.
 #[cfg_attr(target_arch = "x86_64", target_feature(enable = "avx2"))]
 #[inline]
 fn block(bytes: &[u8], at: usize, length: usize) -> (Words, Words) {
     let mut padded = [0; BLOCK_BYTES];
     let whole = match bytes[at..].first_chunk::<BLOCK_BYTES>() {
         Some(whole) => whole,
-        // The last bytes of all.
+        // Less than a full block remains in the buffer.
         None => {
             padded[..length].copy_from_slice(&bytes[at..at + length]);
             &padded
@@ -175,7 +178,7 @@ fn halves(block: &[u8; BLOCK_BYTES]) -> (Words, Words) {
     (words(&halves[0]), words(&halves[1]))
 }
 
-/// The quarter round.
+/// The BLAKE3 quarter-round function G.
 macro_rules! g {
     ($state:ident, $a:literal, $b:literal, $c:literal, $d:literal, $first:expr, $second:expr) => {
         $state[$a] = add(add($state[$a], $state[$b]), $first);
@@ -189,7 +192,8 @@ macro_rules! g {
     };
 }
 
-/// A macro, since a function that is not inlined keeps the state in memory.
+/// One BLAKE3 round. Written as a macro because a function that is not inlined would keep the state in memory
+/// instead of registers.
 macro_rules! round {
     ($state:ident, $block:ident, $round:literal) => {{
         const WORDS: [usize; 16] = SCHEDULE[$round];
@@ -204,7 +208,8 @@ macro_rules! round {
     }};
 }
 
-/// One block of each lane. The counter of a block is that of its chunk, 0.
+/// Compresses one block in each lane and updates `chaining`. The chunk counter is always 0, because every
+/// input is a single chunk.
 #[cfg_attr(target_arch = "x86_64", target_feature(enable = "avx2"))]
 #[inline]
 fn compress(chaining: &mut [Vector; 8], low: [Vector; 8], high: [Vector; 8], lengths: Vector, flags: Vector) {

@@ -1,4 +1,4 @@
-//! Vectors of four lanes, for WebAssembly: the counterpart of avx2.rs.
+//! Four-lane vector operations for WebAssembly SIMD, with the same interface as `avx2.rs`.
 
 use super::TAG_BYTES;
 use std::arch::wasm32::{
@@ -9,9 +9,9 @@ pub(super) use std::arch::wasm32::{i32x4_add as add, i32x4_splat as splat, v128_
 
 pub(super) const LANES: usize = 4;
 
-/// One word of each lane.
+/// A vector that holds one 32-bit word from each lane.
 pub(super) type Vector = v128;
-/// Eight words of one lane.
+/// Eight consecutive 32-bit words that belong to a single lane.
 pub(super) type Words = [v128; 2];
 
 #[inline]
@@ -25,7 +25,7 @@ pub(super) fn masked(of: Words, mask: Words) -> Words {
     [v128_and(of[0], mask[0]), v128_and(of[1], mask[1])]
 }
 
-/// Of each lane, from the words of their hashes.
+/// Returns the tag (the first 16 hash bytes) of each lane. Input vector w holds word w of every lane's hash.
 #[inline]
 pub(super) fn tags([a, b, c, d, ..]: [Vector; 8]) -> [[u8; TAG_BYTES]; LANES] {
     transposed_square([a, b, c, d]).map(|tag| {
@@ -34,7 +34,7 @@ pub(super) fn tags([a, b, c, d, ..]: [Vector; 8]) -> [[u8; TAG_BYTES]; LANES] {
     })
 }
 
-/// `then` in the lanes that have the flag.
+/// Selects `then` in the lanes where `flags` has `flag` set, and `otherwise` in the other lanes.
 #[inline]
 pub(super) fn where_flag(flags: Vector, flag: i32, then: Vector, otherwise: Vector) -> Vector {
     v128_bitselect(then, otherwise, i32x4_eq(v128_and(flags, splat(flag)), splat(flag)))
@@ -45,7 +45,7 @@ pub(super) fn lane_values([a, b, c, d]: [i32; LANES]) -> Vector {
     i32x4(a, b, c, d)
 }
 
-/// Word i of lane j becomes word j of vector i.
+/// Transposes per-lane words into vectors: word i of lane j becomes word j of vector i.
 #[inline]
 pub(super) fn transposed(of: [Words; LANES]) -> [Vector; 8] {
     let [a, b, c, d] = transposed_square(of.map(|[low, _]| low));

@@ -1,4 +1,4 @@
-//! Reading the vectors of crates/merkle/vectors, and the checks that all calls share.
+//! Helpers that load the test vectors in `crates/merkle/vectors` and check the results of calls.
 
 use std::fmt::Debug;
 use std::path::Path;
@@ -7,14 +7,14 @@ use mendlog_merkle::KernelError;
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 
-/// What fills an output before a call.
+/// The byte that output buffers are filled with before a call, to detect unexpected writes.
 pub const UNTOUCHED: u8 = 0xa5;
 
 #[derive(Deserialize)]
 #[serde(untagged)]
 pub enum Bytes {
     Hex(String),
-    /// So many bytes, byte i being i mod 251.
+    /// A generated sequence of `pattern` bytes, in which byte i is i mod 251.
     Pattern {
         pattern: usize,
     },
@@ -45,7 +45,8 @@ pub fn read<T: DeserializeOwned>(call: &str) -> Vec<T> {
     vectors
 }
 
-/// Whether the vector was to succeed, having checked that the call did what it says.
+/// Asserts that `result` matches the vector's expected `error`, or is `Ok` if none is expected. Returns
+/// whether the call succeeded.
 pub fn succeeded<T: Debug>(name: &str, result: &Result<T, KernelError>, error: Option<&str>) -> bool {
     match (result, error) {
         (Ok(_), None) => true,

@@ -68,7 +68,7 @@ pub fn merkle_tree(key: &[u8], leaf_rows: &[u8], depth: u32, nodes_out: &mut [u8
 
 #[wasm_bindgen(js_name = foldRows)]
 pub fn fold_rows(indexed_rows: &[u8], span: f64, rows: &mut [u8]) -> Result<(), JsValue> {
-    // Exact: the kernel's TypeScript lets only safe integers pass.
+    // The cast is exact: the TypeScript wrapper passes only safe integers.
     mendlog_merkle::fold_rows(indexed_rows, span as u64, rows).map_err(to_js)
 }
 
@@ -125,7 +125,8 @@ pub fn decode_symbols(message: &[u8], first: usize, cells_out: &mut [u8]) -> Res
     mendlog_merkle::decode_symbols(message, first, cells_out).map_err(to_js)
 }
 
-/// Bytes of linear memory, which can grow and never shrinks: for tests and metrics.
+/// Returns the size in bytes of the module's linear memory, which can grow but never shrinks. Used by tests
+/// and metrics.
 #[cfg(target_arch = "wasm32")]
 #[wasm_bindgen(js_name = memoryBytes)]
 pub fn memory_bytes() -> usize {

@@ -1,5 +1,5 @@
-//! Feeds the pipes of `query`. Their table has only the fields that they read, and one weighted row for all the
-//! records that agree in those.
+//! Feeds the pipes of `query` from column blocks. The input table has only the fields that the pipes read,
+//! and one weighted row for all records that are equal in those fields.
 
 use super::probe::FieldProbe;
 use super::select::{Selection, Verdict, combine};
@@ -19,9 +19,10 @@ use crate::texts::Texts;
 use crate::time::EventTime;
 use crate::time_source::{FALLBACK_FIELD, TimeSource};
 
-/// Blocks share a table until it has this many rows.
+/// The row count at which the table is run through the pipes. Until then, successive blocks append to it.
 const TABLE_ROWS: usize = 1024;
-/// Each column costs memory for every row, so the rows of a wider projection are rebuilt.
+/// Maximum number of columns in a projection, each of which costs memory for every row. If more are needed,
+/// the records are rebuilt instead.
 const PROJECTED_COLUMNS_MAX: usize = 256;
 
 pub struct Aggregator<'a> {
@@ -32,13 +33,13 @@ pub struct Aggregator<'a> {
     partial: Option<Partial>,
 }
 
-/// What the pipes read of the selected classes or rows.
+/// The values that the pipes read, for the selected classes or rows (the items).
 struct Projection<'a> {
     items: Vec<u32>,
-    /// The time of each item, if that is read.
+    /// The time of each item, in milliseconds. Empty if the pipes do not read `_time`.
     ms: Vec<i64>,
     nanos: Vec<u32>,
-    /// See [`View::time_sources`].
+    /// The source of each item's time. Empty if all rows of the block have the same source.
     time_sources: Vec<TimeSource>,
     cells: Vec<(Column<'a>, Cells<'a>)>,
     rows: Combinations,
@@ -86,7 +87,8 @@ impl<'a> Aggregator<'a> {
         Ok(())
     }
 
-    /// Once a sort has enough rows, most others are ruled out by the size of a number, without its text.
+    /// Deselects the rows that cannot enter the result of a leading sort that already has enough rows. Most
+    /// are ruled out by the numeric value of the first key, without decoding its text.
     fn drop_outranked(&self, view: &View, selection: &mut Selection) -> Result<()> {
         let sort = self.pipeline.leading_sort().zip(self.partial.as_ref());
         let Some((field, bound)) = sort.and_then(|(sort, partial)| sort.outranked(&partial.rows)) else {
@@ -108,7 +110,8 @@ impl<'a> Aggregator<'a> {
         Ok(())
     }
 
-    /// A sort returns whole rows, so those that it may keep are rebuilt. The partial result only holds their keys.
+    /// Rebuilds the records that a sort may keep, because a sort returns whole rows. The partial result holds
+    /// only their keys.
     fn rebuild_first(
         &mut self,
         view: &View,
@@ -185,7 +188,8 @@ impl<'a> Aggregator<'a> {
     }
 }
 
-/// The columns of these fields, in the order of the directory. Doubts the rows for which they are not enough.
+/// Returns the columns of the fields at `paths`, in directory order. Marks as `Maybe` the selected rows whose
+/// fields cannot be read from the columns alone, so that they are rebuilt.
 fn columns_of<'a>(view: &View<'a>, paths: &[Vec<u8>], selection: &mut Selection) -> Result<Vec<Column<'a>>> {
     let mut columns = Vec::new();
     for path in paths {
@@ -215,7 +219,7 @@ fn columns_of<'a>(view: &View<'a>, paths: &[Vec<u8>], selection: &mut Selection)
 }
 
 impl Projection<'_> {
-    /// Appends a row for each combination, with that as its position.
+    /// Appends a table row for each combination of values, with the combination's index as its position.
     fn load(
         &self,
         View { block, request, .. }: &View,

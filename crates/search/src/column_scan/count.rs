@@ -94,7 +94,8 @@ impl<'a> Counter<'a> {
     }
 }
 
-/// The columns whose pieces are the JSON text at the path. Doubts the rows that have an object there, or several values.
+/// Returns the columns whose pieces are the JSON text at `path`. Marks as `Maybe` the selected rows that have
+/// an object or several values there, so that they are rebuilt.
 fn plain_columns<'a>(view: &View<'a>, path: &[u8], selection: &mut Selection) -> Result<Vec<Column<'a>>> {
     let mut found = Vec::from_iter(view.columns_at(path)?.into_iter().map(|(column, _)| column));
     let is_plain = |column: &Column| column.name == path && column.has_pieces();

@@ -1,13 +1,14 @@
-//! Decides what the caller reads of a block for the next attempt.
+//! Chooses the byte ranges of a block that the caller must read before retrying a scan that lacked a stream.
 
 use std::ops::Range;
 
 use super::view::View;
 
-/// Streams this close are read together.
+/// Maximum gap between two streams that are fetched in one read.
 const READ_GAP_BYTES: u32 = 8 << 10;
 
-/// The pages and streams of the query's fields, or the whole body if the missing stream is not among them.
+/// Returns the byte ranges of the pages and streams that the query's fields need, or the whole body if the
+/// stream at offset `missing` is not among them.
 pub fn wanted_extents(view: &View, names: &[Vec<u8>], missing: u32) -> Vec<Range<u32>> {
     let (head, times) = (&view.block.head, view.times.stored);
     let page_extent = |page: usize| head.directory.pages[page].extent();

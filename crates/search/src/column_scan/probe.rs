@@ -15,19 +15,20 @@ use crate::term::Test;
 pub trait Probe {
     fn holds(&mut self, piece: &[u8], form: Form) -> Result<bool>;
 
-    /// The verdict on all values of a mask, which have no escapes.
+    /// Returns the verdict for all values that share `mask`. Masked values contain no escapes.
     fn on_mask(&mut self, mask: &[u8], is_hex: bool, form: Form) -> Result<Verdict>;
 
-    /// Set if values that are numbers are decided by their size.
+    /// Returns a `Pivot` if numeric values can be tested by magnitude, without their text.
     fn pivot(&self, form: Form, are_integers: bool) -> Option<Pivot>;
 }
 
-/// Numbers from `low` to `high` are too close for a float to decide.
+/// A test that compares numbers with a threshold. Numbers from `low` to `high` are too close to the threshold
+/// for a float comparison to decide.
 #[derive(Clone, Copy)]
 pub struct Pivot {
     low: f64,
     high: f64,
-    /// For lower, close and higher numbers.
+    /// The verdicts for numbers below `low`, from `low` to `high`, and above `high`.
     verdicts: [Verdict; 3],
 }
 
@@ -48,7 +49,8 @@ impl Pivot {
     }
 }
 
-/// The verdict on each code: No for an absent value, and then one for each entry.
+/// Tests a column's entries and returns a verdict per code: `No` for code 0 (an absent value), followed by
+/// one verdict for each entry.
 pub fn test_entries(values: &Values, form: Form, probe: &mut dyn Probe) -> Result<Vec<Verdict>> {
     let mut verdicts = vec![No];
     let Some(numbers) = &values.numbers else {
@@ -86,14 +88,16 @@ pub fn test_entries(values: &Values, form: Form, probe: &mut dyn Probe) -> Resul
     Ok(verdicts)
 }
 
-/// What the digits are multiplied by, if the mask is that of a number without an exponent.
+/// Returns the factor that turns an entry's digits into its numeric value, if the mask is that of a number
+/// without an exponent.
 fn factor_of(mask: &[u8]) -> Option<f64> {
     Number::parse(mask).filter(|_| !mask.iter().any(u8::is_ascii_alphabetic))?;
     let decimals = mask.iter().rev().position(|&byte| byte == b'.').unwrap_or(0);
     Some(if mask[0] == b'-' { -1.0 } else { 1.0 } / 10_f64.powi(decimals as i32))
 }
 
-/// Whether some value of the mask could contain the text, in any case. `guards` are the edges that must end a token.
+/// Whether some value of the mask could contain the text, ignoring case. `guards` says whether the start and
+/// the end of the text must be token boundaries.
 pub fn fits_mask(text: &[u8], guards: [bool; 2], mask: &[u8], is_hex: bool) -> bool {
     let fits = |(own, &place): (&u8, &u8)| {
         own.eq_ignore_ascii_case(&place)
@@ -109,7 +113,7 @@ pub fn fits_mask(text: &[u8], guards: [bool; 2], mask: &[u8], is_hex: bool) -> b
     !mask.is_ascii() || (0..(mask.len() + 1).saturating_sub(text.len())).any(fits_at)
 }
 
-/// See [`Probe::on_mask`].
+/// Returns the verdict on whether `phrase` occurs in the values that share `mask`.
 pub fn phrase_on_mask(phrase: &mut Phrase, mask: &[u8], is_hex: bool) -> Verdict {
     let has_digits = phrase.text.iter().any(if is_hex { u8::is_ascii_hexdigit } else { u8::is_ascii_digit });
     if has_digits {
@@ -119,7 +123,7 @@ pub fn phrase_on_mask(phrase: &mut Phrase, mask: &[u8], is_hex: bool) -> Verdict
     }
 }
 
-/// The test of a term with a field.
+/// A probe that applies the test of a term with a field name to that field's values.
 pub struct FieldProbe<'a> {
     test: &'a mut Test,
     value: [Decoded; 2],
@@ -131,7 +135,7 @@ impl<'a> FieldProbe<'a> {
         Self { test, value: Default::default(), leaf: Decoded::default() }
     }
 
-    /// In milliseconds, if the term compares with a time.
+    /// Returns a pivot in milliseconds, if the term compares the field with a time.
     pub fn time_pivot(&self) -> Option<Pivot> {
         let Test::Compare(Bound { value: BoundValue::Instant(time), accepts }) = &self.test else {
             return None;

@@ -13,7 +13,8 @@ use crate::time::EventTime;
 use crate::time_source::FALLBACK_FIELD;
 use Verdict::{Maybe, No, Yes};
 
-/// AND is the minimum of two, and OR the maximum.
+/// Whether a class or row matches, in three-valued logic. AND is the minimum of two verdicts, and OR the
+/// maximum.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Verdict {
     No,
@@ -59,7 +60,7 @@ impl Selection {
         items
     }
 
-    /// Makes it at least as fine as `grain`.
+    /// Expands a selection by class to one by row, if `grain` is finer than the selection's own.
     pub fn refine(&mut self, block: &Block, grain: Grain) -> Result<()> {
         if self.grain < grain {
             *self = Self { grain, verdicts: block.spread(std::mem::take(&mut self.verdicts), grain)? };
@@ -67,7 +68,8 @@ impl Selection {
         Ok(())
     }
 
-    /// Leaves the matches of some templates to be rebuilt.
+    /// Lowers `Yes` to `Maybe` for the templates that `is_doubted` accepts, so that their matching records
+    /// are rebuilt and tested individually.
     pub fn doubt(&mut self, block: &Block, is_doubted: impl Fn(usize) -> bool) -> Result<()> {
         if (0..block.traits.len()).any(&is_doubted) {
             let limits = block.by_class(|template| if is_doubted(template) { Maybe } else { Yes });
@@ -81,7 +83,7 @@ impl Selection {
     }
 }
 
-/// Without an early exit, the loop is vectorized.
+/// Whether all verdicts equal `wanted`. The loop has no early exit, so that it can be vectorized.
 pub fn are_all(verdicts: &[Verdict], wanted: Verdict) -> bool {
     verdicts.iter().fold(0, |differences, &verdict| differences | (verdict as u8 ^ wanted as u8)) == 0
 }
@@ -135,7 +137,7 @@ impl View<'_> {
         vec![verdict; if grain == Grain::Class { self.block.class_sizes.len() } else { self.block.head.rows }]
     }
 
-    /// Reads the classes of the rows only if the verdicts differ.
+    /// Expands one verdict per class to `grain`. Reads the classes of the rows only if the verdicts differ.
     pub fn spread(&self, by_class: Vec<Verdict>, grain: Grain) -> Result<Vec<Verdict>> {
         match by_class.first() {
             Some(&first) if are_all(&by_class, first) => Ok(self.uniform(first, grain)),
@@ -172,7 +174,8 @@ impl View<'_> {
         Ok(verdicts)
     }
 
-    /// `test` takes the earliest and the latest time.
+    /// Returns a verdict on the times of each class or row. `test` takes the earliest and the latest time of
+    /// one.
     fn test_times(&self, grain: Grain, test: impl Fn(i64, i64) -> Verdict) -> Result<Vec<Verdict>> {
         let at = |grain| {
             self.time_bounds(grain).map(|[earliest, latest]| {
@@ -221,7 +224,7 @@ impl View<'_> {
         self.test_columns(by_class, &tested, &mut probe, grain)
     }
 
-    /// Whether `search` could find something else at the path than a template's members.
+    /// Returns a test for templates whose member columns may miss a value that `search` would find at `path`.
     pub fn misses_members(&self, path: &[u8]) -> impl Fn(usize) -> bool {
         let is_deep = path.split(|&byte| byte == b'.').count() >= crate::json::DEPTH_MAX;
         move |template| !self.detects && (is_deep || self.block.traits[template].hides_members)
@@ -251,7 +254,8 @@ impl View<'_> {
         self.times.of_rows()?.iter().zip(self.times.nanos()?).map(test).collect()
     }
 
-    /// Raises the verdicts of the classes where the probe holds for a value in one of the columns.
+    /// Tests `columns` with the probe and returns verdicts at `grain`. Each starts from `by_class`, and is
+    /// raised where the probe holds, or may hold, for a value in one of the columns.
     pub fn test_columns<'b>(
         &self,
         mut by_class: Vec<Verdict>,

@@ -1,4 +1,5 @@
-//! A block as one query sees it: `search` has the members of JSON objects, and `query` has all detected fields.
+//! A block as one query sees it: `search` sees the members of JSON objects, and `query` sees all detected
+//! fields.
 
 use std::ops::Range;
 
@@ -27,12 +28,13 @@ pub struct View<'a> {
 /// The values of a column for some classes or rows.
 pub struct Cells<'a> {
     pub values: &'a Values,
-    /// 0 where the column is absent, else the entry plus one.
+    /// A code for each class or row: 0 where the column is absent, otherwise the entry index plus one.
     pub codes: Vec<u32>,
 }
 
 impl<'a> View<'a> {
-    /// `query` has a zone, and `search` has none.
+    /// Creates a view of a block. `zone` is set for `query` and `None` for `search`, and so determines which
+    /// fields are visible.
     pub fn new(
         block: &'a Block<'a>,
         request: &'a ColumnScan,
@@ -52,8 +54,8 @@ impl<'a> View<'a> {
         })
     }
 
-    /// The columns at a dotted path, below it, or with arrays that may contain it. Each comes with the length of the
-    /// prefix that its name has to omit for that.
+    /// Returns the columns at a dotted path, below it, or with arrays that may contain it. Each comes with
+    /// the length of the prefix that must be omitted from its name to match the path.
     pub fn columns_at(&self, path: &[u8]) -> Result<Vec<(Column<'a>, usize)>> {
         let (block, mut found) = (self.block, Vec::new());
         let directory = &block.head.directory;
@@ -70,7 +72,7 @@ impl<'a> View<'a> {
         Ok(found)
     }
 
-    /// The columns that records are made of.
+    /// Returns the columns that store pieces of the records' bytes.
     pub fn pieces(&self) -> Result<&Vec<Column<'a>>> {
         let columns = (0..self.block.head.directory.column_count()).map(|index| self.block.column(index));
         self.pieces
@@ -96,7 +98,8 @@ impl<'a> View<'a> {
         }
     }
 
-    /// `grain` is that of the items, and at least as fine as the column's. `None` if the column is hidden.
+    /// Returns a column's values for `items`, or `None` if the column is hidden. `grain` says whether the
+    /// items are classes or rows, and must be at least as fine as the column's grain.
     pub fn cells(&self, column: &Column, grain: Grain, items: &[u32]) -> Result<Option<Cells<'a>>> {
         let (block, Some(stored)) = (self.block, &column.stored) else { return Ok(None) };
         let mut codes = block.codes(stored)?;

@@ -1,5 +1,5 @@
-//! Terms without a field, which apply to a record's whole text. A phrase or a regular expression may span several
-//! pieces of a row, but none of its words does.
+//! Evaluates terms without a field, which apply to a record's whole text. A phrase or a regular expression
+//! may span several pieces of a row, but none of its words does.
 
 use super::probe::{Pivot, Probe, phrase_on_mask};
 use super::select::Verdict::{self, Maybe, No};
@@ -12,13 +12,14 @@ use crate::phrase::Phrase;
 use crate::term::Test;
 use crate::unicode::{is_separator, starts_token};
 
-/// The longest words of a phrase that are looked for.
+/// Maximum number of words of a phrase that are searched for. The longest words are chosen.
 const WORDS_MAX: usize = 3;
 
 /// Looks for a phrase within one piece.
 struct PieceProbe<'a> {
     phrase: &'a mut Phrase,
-    /// The phrase with open edges, if a piece with escapes counts when it may contain it. Otherwise it never counts.
+    /// The phrase without word boundaries at its edges, used to accept a piece with escapes that may contain
+    /// the phrase. If `None`, a piece with escapes never matches.
     in_escaped: Option<Phrase>,
 }
 
@@ -69,7 +70,8 @@ impl View<'_> {
         Ok(verdicts)
     }
 
-    /// No where a word of the text is absent, and else Maybe. `guards` are the edges that must end a token.
+    /// Tests the longest words of `text` separately. Returns `No` where one is absent, and otherwise `Maybe`.
+    /// `guards` says whether the start and the end of `text` must be token boundaries.
     fn test_each_word(&self, text: &[u8], guards: [bool; 2], grain: Grain) -> Result<Vec<Verdict>> {
         let mut words = Vec::from_iter(text.split(|&byte| is_separator(byte)).enumerate());
         let last = words.len() - 1;

@@ -31,7 +31,7 @@ impl<Value> Lazy<Value> {
     }
 }
 
-/// Whether a list has an item for each class, or for each row.
+/// The granularity of a list: one item for each class of rows, or one for each row.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Grain {
     Class,
@@ -41,7 +41,7 @@ pub enum Grain {
 pub struct Block<'a> {
     pub head: Head<'a>,
     pub body: Body<'a>,
-    /// Of each template.
+    /// The traits of each template.
     pub traits: Vec<Traits>,
     pub class_templates: Vec<u32>,
     pub class_sizes: Vec<u32>,
@@ -60,7 +60,8 @@ pub struct Column<'a> {
     pub form: Form,
     pub letters: u32,
     pub templates: TemplateSet<'a>,
-    /// Its values, which may be another column's. `None` if it is hidden.
+    /// The column's stored values, which may belong to another column. `None` if the column is hidden, that
+    /// is, its values are not stored.
     pub stored: Option<Stored<'a>>,
 }
 
@@ -74,7 +75,7 @@ pub struct Stored<'a> {
 }
 
 impl Column<'_> {
-    /// Its values are its own, and are pieces of their records.
+    /// Whether the column stores its own values, and those values are pieces cut from the records' bytes.
     pub fn has_pieces(&self) -> bool {
         self.form.is_piece && self.stored.as_ref().is_some_and(|stored| stored.index == self.index)
     }
@@ -137,12 +138,12 @@ impl<'a> Block<'a> {
         })
     }
 
-    /// A property of templates, for each class.
+    /// Returns, for each class, the value of `property` for the class's template.
     pub fn by_class<Item: Copy>(&self, mut property: impl FnMut(usize) -> Item) -> Vec<Item> {
         self.class_templates.iter().map(|&template| property(template as usize)).collect()
     }
 
-    /// Turns a list by class into one of this grain.
+    /// Expands a list with one item per class to `grain`. At row grain, each row gets the item of its class.
     pub fn spread<Item: Copy>(&self, by_class: Vec<Item>, grain: Grain) -> Result<Vec<Item>> {
         Ok(if grain == Grain::Class { by_class } else { gather(&by_class, self.classes()?) })
     }
@@ -153,7 +154,7 @@ impl<'a> Block<'a> {
         Ok((self.pages[index].get(|| link.open(&self.body))?, link.columns.start))
     }
 
-    /// With its name.
+    /// Returns the name and the directory entry of a column.
     pub fn entry(&self, column: usize) -> Result<(&[u8], Entry<'_>)> {
         let (page, first) = self.page(self.head.directory.page_of(column))?;
         Ok((page.names.get(column - first), parse(page.entries.get(column - first))?))
@@ -170,7 +171,7 @@ impl<'a> Block<'a> {
         Ok(Column { index, name, form, letters, templates, stored })
     }
 
-    /// Whether each class is of one of these templates.
+    /// Returns, for each class, whether its template is in `templates`.
     pub fn has(&self, templates: &TemplateSet) -> Vec<bool> {
         self.by_class(|template| templates.contains(template))
     }
@@ -190,7 +191,8 @@ impl<'a> Block<'a> {
         Ok(self.values[column.index].get(|| decode().map(Box::new))?)
     }
 
-    /// For each class or row, at the column's own grain: 0 if it lacks the column, else its entry plus one.
+    /// Returns a code for each class or row, at the column's own grain: 0 if it lacks the column, otherwise
+    /// the index of its value's entry plus one.
     pub fn codes(&self, column: &Stored) -> Result<Vec<u32>> {
         let (values, has, mut count) = (self.values(column)?, self.has(&column.templates), 0);
         let mut next = |has: bool| {
@@ -215,7 +217,7 @@ impl<'a> Block<'a> {
         })
     }
 
-    /// Each word of the frames' headers, for each row.
+    /// Returns the frame headers as one list per header word, each with a value for every row.
     pub fn headers(&self) -> Result<&Vec<Vec<u64>>> {
         let Self { head, body, .. } = self;
         self.headers.get(|| {

@@ -4,13 +4,15 @@ use super::TEMPLATES_MAX;
 use super::combinations::Combinations;
 use super::templates::{Collected, Templates};
 
-/// A column divides the classes only while they keep this many rows on average.
+/// Minimum average number of rows per class. A column other than `_level` is not used to divide the classes
+/// if they would become smaller.
 const CLASS_ROWS_MIN: usize = 32;
 const CLASSES_MAX: usize = 256;
-/// A column with more values is stored by row.
+/// Maximum number of distinct values in a column stored by class. A column with more is stored by row.
 const CLASS_VALUES_MAX: usize = u64::BITS as usize;
 
-/// Also returns whether each column has one value in each class.
+/// Divides the rows into classes. Returns the classes and, for each column, whether it is stored by class,
+/// which requires a single value within each class.
 pub fn classify(Templates { columns, of_row, list, .. }: &Templates) -> (Combinations, Vec<bool>) {
     let mut classes = Combinations::of(of_row, list.len());
     let classes_max = (of_row.len() / CLASS_ROWS_MIN).min(CLASSES_MAX);
@@ -34,7 +36,7 @@ pub fn classify(Templates { columns, of_row, list, .. }: &Templates) -> (Combina
     (classes, is_by_class)
 }
 
-/// `None` if there is no room for them.
+/// Returns how many classes would be added by dividing them by `column`, or `None` if that exceeds `room`.
 fn classes_added_by(column: &Collected, classes: &Combinations, room: usize) -> Option<usize> {
     let mut entries = vec![0_u64; classes.len()];
     column.cells().try_fold(0, |added, (row, entry)| {

@@ -8,13 +8,13 @@ use crate::texts::hasher;
 const SLOTS_PER_ITEM: usize = 16;
 
 pub struct Combinations {
-    /// The combination of each item. They are numbered in the order of their first items.
+    /// The combination of each item. Combinations are numbered in the order of their first items.
     pub of_item: Vec<u32>,
     pub first_items: Vec<u32>,
 }
 
 impl Combinations {
-    /// `codes` has a number below `limit` for each item.
+    /// Groups the items that have equal codes. `codes` has a number below `limit` for each item.
     pub fn of(codes: &[u32], limit: usize) -> Self {
         Self::together(codes.len()).refined(codes, limit)
     }
@@ -27,7 +27,7 @@ impl Combinations {
         Self { of_item: (0..items as u32).collect(), first_items: (0..items as u32).collect() }
     }
 
-    /// Fastest if equal keys follow each other.
+    /// Groups the items that have equal keys. Fastest if equal keys are consecutive.
     pub fn of_keys<Key: Copy + Eq + std::hash::Hash>(keys: impl Iterator<Item = Key>) -> Self {
         let (mut known, mut first_items, mut last) = (HashMap::with_hasher(hasher()), Vec::new(), (None, 0));
         let number = |(item, key): (usize, Key)| {

@@ -1,5 +1,6 @@
-//! Finds a block's columns by name. They are sorted and divided into pages, and a query opens only the pages that can
-//! have its fields. A page follows the streams of its columns, so that one read fetches both.
+//! The directory, which finds a block's columns by name. The columns are sorted and divided into pages, and a
+//! query opens only the pages that can contain its fields. A page is stored after the streams of its columns,
+//! so that one read fetches both.
 
 use std::ops::Range;
 
@@ -10,9 +11,10 @@ use super::{Entry, Result, ensure};
 use crate::fields::Kind;
 use crate::texts::Texts;
 
-/// A page ends at this size, or when the streams of its columns take twice as much.
+/// Target size of a directory page. A page also ends when the streams of its columns reach twice this size.
 const PAGE_BYTES: usize = 4 << 10;
-/// The names from `_level` to `_time` have a page of their own, which is part of the head if it is small.
+/// Page boundaries that give the names from `_level` to `_time` a page of their own. That page is stored in
+/// the head if it is small.
 const BUILT_IN_BOUNDS: [&[u8]; 2] = [b"_l", b"_u"];
 
 #[derive(Default, Serialize, Deserialize)]
@@ -26,22 +28,23 @@ pub struct Directory<'a> {
 #[derive(Serialize, Deserialize)]
 #[serde(bound(deserialize = "'de: 'a"))]
 pub struct PageLink<'a> {
-    /// The names of this page are not below it, and those of earlier pages are.
+    /// The lower bound of this page's names, inclusive. All names on earlier pages sort below it.
     #[serde(with = "serde_bytes")]
     bound: Bytes<'a>,
     pub columns: Range<usize>,
-    /// A [`depth_bit`] for each column of arrays, in which a longer path may continue.
+    /// A bit set with the `depth_bit` of each column of arrays on this page. A path longer than such a
+    /// column's name may continue inside its arrays.
     array_depths: u32,
-    /// Where the streams of its columns start.
+    /// The offset in the block's body at which the streams of this page's columns start.
     offset: u32,
-    /// Two [`StoredTexts`]: the names and the entries.
+    /// The page's contents, as two `StoredTexts`: the column names and their directory entries.
     stream: Stream<'a>,
 }
 
 #[derive(Default)]
 pub struct Page {
     pub names: Texts,
-    /// Each is parsed only if its name is wanted.
+    /// The serialized directory entry of each column. An entry is parsed only when its column is needed.
     pub entries: Texts,
 }
 
@@ -58,7 +61,8 @@ impl PageLink<'_> {
         Ok(page)
     }
 
-    /// With the streams of its columns. `None` if the page is part of the head.
+    /// Returns the byte range of the page and the streams of its columns, or `None` if the page is stored in
+    /// the head.
     pub fn extent(&self) -> Option<Range<u32>> {
         Some(self.offset..self.stream.extent()?.end)
     }
@@ -76,7 +80,8 @@ impl Directory<'_> {
         self.pages.iter().try_fold(0, end_of).is_some()
     }
 
-    /// The name without each prefix that it starts with.
+    /// Returns the short forms of `name`: one for each omittable prefix that it starts with, with that prefix
+    /// removed.
     pub fn short_names<'b>(&self, name: &'b [u8]) -> impl Iterator<Item = &'b [u8]> {
         self.prefixes.iter().filter_map(|prefix| name.strip_prefix(&prefix[..]))
     }
@@ -110,7 +115,8 @@ impl Directory<'_> {
 
 #[derive(Default)]
 pub struct DirectoryWriter {
-    /// All columns are in one page, which is part of the head. Their names need not be sorted then.
+    /// Whether all columns go in a single page that is stored in the head. If so, their names need not be
+    /// sorted.
     is_inline: bool,
     directory: Directory<'static>,
     page: Page,
@@ -124,7 +130,8 @@ impl DirectoryWriter {
         Self { is_inline, offset: writer.offset(), ..Self::default() }
     }
 
-    /// `write` writes the column's stream. One with many `value_bytes` starts a page, so that it is not read with the previous.
+    /// Adds a column to the directory. `write` writes the column's stream and returns its entry. A column
+    /// with a large `value_bytes` starts a new page, so that it is not read along with the preceding columns.
     pub fn add<'a>(
         &mut self,
         name: &[u8],

@@ -21,7 +21,8 @@ use crate::texts::{Texts, is_same};
 use crate::time::EventTime;
 use crate::time_source::TimeSource;
 
-/// The directory of a block with few columns, or of a small one, is part of its head.
+/// The directory is stored in the head if the block has at most this many columns, or at most
+/// `INLINE_FRAME_BYTES_MAX` bytes of frames.
 const INLINE_COLUMNS_MAX: usize = 48;
 const INLINE_FRAME_BYTES_MAX: usize = 16 << 10;
 
@@ -36,7 +37,7 @@ pub struct Encoder {
 }
 
 impl Encoder {
-    /// `searched` is the record's time for `search`.
+    /// Adds a record as the next row of the block. `searched` is the time that `search` uses for the record.
     pub fn add(
         &mut self,
         frame: &Frame,
@@ -78,7 +79,7 @@ impl Encoder {
         values.chain([&steps.layouts.literals]).flat_map(Texts::iter)
     }
 
-    /// `None` unless the block decodes to exactly these frames.
+    /// Returns the encoded block, or `None` if it does not decode to exactly the given frames.
     pub fn finish(self, frames: &[u8], ends: &[u32]) -> Option<Vec<u8>> {
         let block = self.write(frames.len());
         decode(&block, 0..u32::MAX)
@@ -112,10 +113,11 @@ impl Encoder {
     }
 }
 
-/// The columns in the order of the directory. Those of one name stay in the order of their fields, of which the last counts.
+/// The columns in directory order. Columns with the same name keep the order of their fields in the record,
+/// because the last such field takes precedence.
 struct Sorted<'a> {
     columns: Vec<(usize, &'a Collected)>,
-    /// The new index of each.
+    /// The position in the directory of each column, indexed by its original position.
     places: Vec<usize>,
 }
 
@@ -127,7 +129,8 @@ impl<'a> Sorted<'a> {
         Self { columns, places }
     }
 
-    /// `classes_of` returns the classes if a column is stored by class.
+    /// Writes the columns' streams and returns their directory. `classes_of` returns the classes for a column
+    /// that is stored by class, and `None` for one stored by row.
     fn write(
         &self,
         mut directory: DirectoryWriter,

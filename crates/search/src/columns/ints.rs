@@ -1,13 +1,14 @@
-//! Integers, packed at one width. The few that are wider have their high bits listed apart.
+//! Lists of integers, bit-packed at one width. The few wider values are exceptions, whose high bits are
+//! stored separately.
 
 use serde::{Deserialize, Serialize};
 
 use super::stream::{Body, Bytes};
 use super::{Fault, ROWS_MAX, Result, ensure};
 
-/// Up to this width, and at 64, a value lies within eight bytes.
+/// The largest bit width, other than 64, at which every packed value can be read with one eight-byte load.
 const UNALIGNED_WIDTH_MAX: usize = 57;
-/// Times often count in a smaller unit than their clock has.
+/// Common divisors to try before packing. Timestamps often use a finer unit than their clock's resolution.
 const UNITS: [u64; 2] = [1_000_000, 1000];
 
 #[derive(Serialize, Deserialize)]
@@ -19,7 +20,8 @@ pub struct Ints<'a> {
     width: usize,
     #[serde(borrow, with = "serde_bytes")]
     low_bits: Bytes<'a>,
-    /// Pairs of varints: the distance from the previous exception, and the high bits.
+    /// The values wider than `width`, as pairs of varints: the distance from the previous exception, and the
+    /// high bits.
     #[serde(borrow, with = "serde_bytes")]
     exceptions: Bytes<'a>,
 }
@@ -111,7 +113,7 @@ impl Ints<'_> {
         Self::pack(&Vec::from_iter(indexes.iter().map(|&index| index.into())), 1, others)
     }
 
-    /// Stores offsets, unless one of the other transforms is smaller.
+    /// Packs the values as offsets from their minimum, unless a transform in `others` gives a smaller result.
     fn pack(values: &[u64], unit: u64, others: &[Transform]) -> Self {
         let attempt = |transform: Transform| {
             let (base, stored) = transform.apply(values);
@@ -167,7 +169,7 @@ impl Ints<'_> {
         Ok(values)
     }
 
-    /// Each is below `limit`.
+    /// Decodes `count` values as indexes. Fails unless each is below `limit`.
     pub fn indexes(&self, count: usize, limit: usize, body: &Body) -> Result<Vec<u32>> {
         let indexes = if let (Transform::Offset, 1, []) = (self.transform, self.unit, &self.exceptions[..]) {
             let base = self.base as u32;
@@ -221,9 +223,9 @@ fn mask_of(width: usize) -> u64 {
     u64::MAX.unbounded_shr(64 - width as u32)
 }
 
-/// The fewest bits in all, and the width that gives them.
+/// Returns the smallest estimated size of the packed values, in bits, and the width that achieves it.
 fn best_width(values: &[u64]) -> (usize, usize) {
-    /// An exception takes two bytes beside its high bits, and is slow to decode.
+    /// The cost of an exception in addition to its high bits: two bytes, plus a penalty for slow decoding.
     const EXCEPTION_BITS: usize = 24;
     let mut counts = [0; 65];
     values.iter().for_each(|value| counts[64 - value.leading_zeros() as usize] += 1);

@@ -1,5 +1,6 @@
-//! How the pieces of each template's records are joined. A record is a sequence of steps, each a literal and then the
-//! value of a column. The last has no column. Similar templates share most of their steps.
+//! Layouts, which describe how the pieces of each template's records are joined. A record is a sequence of
+//! steps, each a literal followed by the value of a column. The last step has no column. Similar templates
+//! share most of their steps.
 
 use serde::{Deserialize, Serialize};
 
@@ -10,10 +11,11 @@ use crate::texts::{Dictionary, Texts};
 
 #[derive(Default)]
 pub struct Layouts {
-    /// For each distinct step: its literal, and its column plus one, or 0.
+    /// The literal of each distinct step. At the same index, `columns` has the step's column plus one, or 0
+    /// if it has none.
     pub literals: Texts,
     columns: Vec<u32>,
-    /// The steps of all templates, and where those of each end.
+    /// The steps of all templates, concatenated. `ends` has the end position of each template's steps.
     steps: Vec<u32>,
     ends: Vec<usize>,
 }
@@ -23,7 +25,8 @@ pub struct Layouts {
 pub struct StoredLayouts<'a> {
     literals: StoredTexts<'a>,
     columns: Ints<'a>,
-    /// Varints: 0 for the step that followed the previous one the last time, and else the step plus one.
+    /// The steps of all templates, as varints: 0 for the step that `Guess` predicts, otherwise the step plus
+    /// one.
     #[serde(with = "serde_bytes")]
     steps: Bytes<'a>,
 }
@@ -43,7 +46,7 @@ impl Layouts {
         self.steps_of(template).iter().filter_map(|&step| self.column_of(step))
     }
 
-    /// `place_of` gives the index of a column in the directory.
+    /// Returns the layouts in their stored form. `place_of` gives the index of a column in the directory.
     pub fn stored(&self, place_of: impl Fn(usize) -> usize) -> StoredLayouts<'_> {
         let (mut guess, mut steps) = (Guess::new(self.columns.len()), Vec::new());
         for &step in &self.steps {
@@ -80,7 +83,8 @@ impl StoredLayouts<'_> {
     }
 }
 
-/// Predicts each step from the one before. At first, that is the next new one.
+/// Predicts that a step is followed by the same step as last time. The initial prediction is the step with
+/// the next index.
 struct Guess {
     successors: Vec<u32>,
     last: usize,
@@ -108,7 +112,7 @@ pub struct LayoutCollector {
 }
 
 impl LayoutCollector {
-    /// A step without a column ends its template.
+    /// Appends a step to the current template. A step without a column ends the template.
     pub fn push(&mut self, literal: &[u8], column: Option<usize>) {
         let Layouts { literals, columns, steps, ends } = &mut self.layouts;
         let code = column.map_or(0, |column| column as u32 + 1);

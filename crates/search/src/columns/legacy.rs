@@ -11,7 +11,7 @@ use super::times::StoredTimes;
 use super::{COLUMNS_MAX, Entry, Fault, Form, Head, Result, Storage, TEMPLATES_MAX, Traits, ensure};
 use crate::texts::Texts;
 
-/// A layout in memory is at most this many times as large as in its stream.
+/// Upper bound on the ratio of a layout's size in memory to its size in the stream.
 const LAYOUT_GROWTH: usize = 24;
 
 #[derive(Deserialize)]
@@ -19,9 +19,9 @@ const LAYOUT_GROWTH: usize = 24;
 struct FlatHead<'a> {
     rows: usize,
     frame_bytes: usize,
-    /// Each with its columns.
+    /// The traits and the column indexes of each template.
     templates: Vec<(Traits, Vec<usize>)>,
-    /// The name, form, letters and storage of each.
+    /// The name, form, letters and storage of each column.
     columns: Vec<(&'a [u8], Form, u32, Storage<'a>)>,
     class_templates: Ints<'a>,
     class_sizes: Ints<'a>,
@@ -33,7 +33,7 @@ struct FlatHead<'a> {
     headers: Stream<'a>,
 }
 
-/// The head that the block would have now. Its streams are the same.
+/// Converts a head of encoding 3 to the current form. The result refers to the existing streams in the body.
 pub fn upgrade<'a>(head: &'a [u8], body: &Body) -> Result<Head<'a>> {
     let (old, mut writer) = (parse::<FlatHead>(head)?, Writer::default());
     ensure(old.templates.len() <= TEMPLATES_MAX && old.columns.len() <= COLUMNS_MAX)?;

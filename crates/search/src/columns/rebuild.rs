@@ -1,4 +1,4 @@
-//! Joins the pieces of rows, which gives their frames byte for byte.
+//! Rebuilds the original frames of rows, byte for byte, by joining their pieces.
 
 use super::block::{Block, Grain};
 use super::layouts::Layouts;
@@ -9,7 +9,7 @@ use super::{Fault, Result, ensure};
 use crate::frame::write_header;
 use crate::texts::Texts;
 
-/// The frames that a block has at these places.
+/// Decodes the frames of an encoded block whose row numbers are in `places`.
 pub fn decode(encoded: &[u8], places: std::ops::Range<u32>) -> Result<Texts> {
     let (head, body) = split_head(encoded)?;
     let body = Body::new(vec![(0, body)]);
@@ -28,14 +28,15 @@ struct Source<'a> {
 
 enum Entries {
     One,
-    /// See [`Block::codes`].
+    /// The code of each class, as `Block::codes` returns it: 0 if absent, otherwise the entry plus one.
     ByClass(Vec<u32>),
     ByRow {
         count: usize,
     },
 }
 
-/// Appends the frames of ascending rows, unless a stream is missing. It decodes only the columns that they have.
+/// Rebuilds the frames of `rows`, which must be ascending, and appends them to `frames`. Decodes only the
+/// columns that those rows have. Appends nothing if a required stream is missing.
 pub fn rebuild(block: &Block, rows: &[u32], frames: &mut Texts) -> Result<()> {
     let Some(&last) = rows.last() else { return Ok(()) };
     ensure((last as usize) < block.head.rows)?;
@@ -77,7 +78,8 @@ pub fn rebuild(block: &Block, rows: &[u32], frames: &mut Texts) -> Result<()> {
     Ok(())
 }
 
-/// Passes over rows of these templates. `counts` has a zero for each template, before and after.
+/// Skips rows, given by their templates, and adds the number of values skipped in each column to `taken`.
+/// `counts` is scratch space that has a zero for each template, both before and after the call.
 fn skip(
     layouts: &Layouts,
     templates: impl Iterator<Item = usize>,
@@ -94,7 +96,7 @@ fn skip(
     }
 }
 
-/// The pieces of these templates, by column.
+/// Returns a list indexed by column, with a `Source` for each column that holds pieces of `templates`.
 fn sources_of<'a>(
     block: &'a Block,
     templates: impl Iterator<Item = usize>,

@@ -10,14 +10,15 @@ use crate::json::Cursor;
 use crate::record::Record;
 use crate::unicode::is_separator;
 
-/// A record with more stays whole.
+/// Maximum number of fields in a record that is cut into pieces. A record with more is stored whole.
 pub const FIELDS_MAX: usize = 2048;
-/// A value that is no piece is stored once more if it is this short, as every level is.
+/// Maximum length of a value that is stored as an extra copy when it is not a piece. Every level name fits.
 const COPY_BYTES_MAX: usize = 5;
-/// Longer text between fields, like text with a digit, probably varies.
+/// Maximum length of the text between fields that is kept as a literal of the template. Longer text, like
+/// text with a digit, probably varies between records and gets a column.
 const LITERAL_BYTES_MAX: usize = 64;
 
-/// What a row has in one column. The name and the value are in the text of its [`Fields`].
+/// One row's name and value for one column. Both are spans in the text of the record's `Fields`.
 #[derive(Clone, Copy, Default)]
 pub struct Entry {
     pub name: Span,
@@ -34,7 +35,7 @@ pub enum Keeping {
     Hidden,
     Piece,
     Copy,
-    /// As the piece of another entry.
+    /// The value is stored as the piece of the entry with this index.
     SameAs(u16),
 }
 
@@ -44,7 +45,8 @@ pub struct Split {
     pub entries: Vec<Entry>,
     /// The entries that are pieces, in the order of the stored bytes.
     pub pieces: Vec<usize>,
-    /// The record is a JSON object whose values are all pieces, so its literals determine the names of its members.
+    /// Whether the record is a JSON object whose values are all pieces, so that its literals determine the
+    /// names of its members.
     pub is_regular: bool,
     located: Vec<usize>,
     map: EscapeMap,
@@ -59,7 +61,7 @@ impl Split {
         self.push_gap(Span::default(), Span { start: 0, end: length as u32 });
     }
 
-    /// `fields` must hold only this record.
+    /// Cuts a record into pieces at its detected fields. `fields` must hold only this record.
     pub fn cut(&mut self, record: &mut Record, fields: &mut Fields, event: &Event) {
         let is_object = Cursor::new(record.line()).peek() == Some(b'{');
         let members = fields.trace.members.filter(|_| is_object && !fields.trace.has_colours);
@@ -99,7 +101,8 @@ impl Split {
         }
     }
 
-    /// Returns the index of the message, which follows the fields.
+    /// Fills `entries` with the record's fields, message, level and empty objects. Returns the index of the
+    /// message, which follows the fields.
     fn list(&mut self, fields: &mut Fields, event: &Event, members: Option<usize>) -> usize {
         let entry = |name, value, form| Entry { name, value, form, ..Entry::default() };
         let form = |role| Form { role, kind: Kind::Text, ..Form::default() };
@@ -138,7 +141,8 @@ impl Split {
         message
     }
 
-    /// Follows the first `count` values back through each decoding, and lists those that can be cut out.
+    /// Finds the first `count` values in the stored bytes by mapping their positions back through each
+    /// unescaping step. Lists those that can be cut out in `located`.
     fn locate(&mut self, record: &mut Record, fields: &Fields, count: usize) {
         let entries = &mut self.entries[..count];
         entries.iter_mut().for_each(|entry| entry.place = entry.value);
@@ -174,7 +178,8 @@ impl Split {
         }
     }
 
-    /// Where values overlap, the innermost become pieces.
+    /// Chooses which located values become pieces. Where values overlap, the innermost wins, except that the
+    /// message is never cut.
     fn choose_pieces(&mut self, message: usize) {
         let entries = &mut self.entries;
         if self.located.last() == Some(&message) {
@@ -196,7 +201,8 @@ impl Split {
         }
     }
 
-    /// A gap is named after the field that follows it.
+    /// Turns the gaps between pieces into pieces of their own if they are likely to vary. A gap is named
+    /// after the field that follows it.
     fn cut_gaps(&mut self, stored: &[u8]) {
         std::mem::swap(&mut self.located, &mut self.pieces);
         self.pieces.clear();
@@ -224,7 +230,7 @@ impl Split {
     }
 }
 
-/// Whether a separator lies on each side, both as stored and with the escapes decoded.
+/// Whether `place` has a word boundary on each side, both as stored and with the escapes decoded.
 #[inline(always)]
 fn is_between_words(stored: &[u8], place: Span) -> bool {
     let is_open =

@@ -14,12 +14,13 @@ use crate::texts::Texts;
 
 pub type Bytes<'a> = Cow<'a, [u8]>;
 
-/// A shorter stream is part of the head or page that refers to it.
+/// Maximum size of a stream that is stored inline, in the head or page that refers to it.
 const INLINE_BYTES_MAX: usize = 512;
-/// Every query reads the head, so it is not deflated if it is under this share of the records.
+/// The head is left uncompressed if the frames are more than this many times its size, because every query
+/// reads it.
 const PLAIN_HEAD_SHARE: usize = 128;
 const HEAD_BYTES_MAX: usize = 1 << 20;
-/// What decoding one block may allocate, whatever it claims.
+/// Maximum number of bytes that decoding one block may allocate, whatever sizes the block declares.
 const DECODED_BYTES_MAX: usize = 64 << 20;
 const LEVEL: i32 = 3;
 const WINDOW_BITS: u8 = 15;
@@ -32,7 +33,8 @@ thread_local! {
 #[derive(Clone, Serialize, Deserialize)]
 pub enum Stream<'a> {
     Inline(#[serde(borrow, with = "serde_bytes")] Bytes<'a>),
-    /// The offset counts from the end of the head. It is deflated if the two sizes differ.
+    /// A stream stored in the block's body. `offset` counts from the end of the head. The bytes are deflated
+    /// if `size` differs from `plain_size`.
     Stored {
         offset: u32,
         size: u32,
@@ -85,7 +87,8 @@ impl Writer {
         self.write_or_inline(value, INLINE_BYTES_MAX)
     }
 
-    /// For what many queries need beside the head.
+    /// Writes a stream with a higher limit for storing it inline. Used for data that many queries need along
+    /// with the head.
     pub fn write_near(&mut self, value: &impl Serialize) -> Stream<'static> {
         self.write_or_inline(value, 3 * INLINE_BYTES_MAX)
     }
@@ -130,9 +133,9 @@ pub fn split_head(block: &[u8]) -> Result<(Bytes<'_>, &[u8])> {
     Ok((inflated(stored, plain_size)?, body))
 }
 
-/// What the caller has supplied of a block's streams.
+/// The parts of a block's body (its streams) that the caller has read and supplied.
 pub struct Body<'a> {
-    /// Each with its offset.
+    /// The supplied byte ranges, each with its offset in the body.
     extents: Vec<(u32, &'a [u8])>,
     pub decoded_bytes: Cell<usize>,
 }
@@ -142,7 +145,8 @@ impl<'a> Body<'a> {
         Self { extents, decoded_bytes: Cell::new(0) }
     }
 
-    /// Call before allocating.
+    /// Counts `bytes` against the block's decoding budget, and fails if that is exceeded. Call before
+    /// allocating.
     pub fn charge(&self, bytes: usize) -> Result<()> {
         self.decoded_bytes.update(|sum| sum.saturating_add(bytes));
         ensure(self.decoded_bytes.get() <= DECODED_BYTES_MAX)
@@ -172,7 +176,8 @@ fn checksum_of(bytes: &[u8]) -> [u8; 4] {
     (xxh3_64(bytes) as u32).to_le_bytes()
 }
 
-/// The bytes stay as they are unless a fifth is saved, because inflating takes longer than all other decoding.
+/// Deflates the bytes, or returns them unchanged unless that saves more than a fifth, because inflating takes
+/// longer than all other decoding.
 fn deflated(plain: &[u8]) -> Bytes<'_> {
     if looks_random(plain) {
         return plain.into();
@@ -186,7 +191,7 @@ fn deflated(plain: &[u8]) -> Bytes<'_> {
     })
 }
 
-/// 512 random bytes have about 221 distinct values.
+/// Whether a sample of up to 512 bytes looks incompressible. 512 random bytes have about 221 distinct values.
 fn looks_random(bytes: &[u8]) -> bool {
     let mut is_seen = [false; 256];
     bytes

@@ -12,7 +12,7 @@ pub struct TemplateSet<'a> {
 }
 
 impl TemplateSet<'_> {
-    /// Templates must be added in ascending order.
+    /// Adds a template to the set. Templates must be added in ascending order.
     pub fn add(&mut self, template: usize) {
         if self.bits.is_empty() {
             self.skipped_bytes = (template / 8) as u16;

@@ -7,24 +7,25 @@ use super::{COLUMNS_MAX, Form, ROWS_MAX, Role, TEMPLATES_MAX, Traits};
 use crate::fields::Fields;
 use crate::texts::{Dictionary, append, is_same};
 
-/// Bounds the directory.
+/// Maximum total length of a block's column names, which bounds the size of the directory.
 const NAME_BYTES_MAX: usize = 512 << 10;
-/// Bounds the memory of the encoder.
+/// Maximum total length of the template signatures, which bounds the memory of the encoder.
 const SIGNATURE_BYTES_MAX: usize = 4 << 20;
 
 #[derive(Default)]
 pub struct Collected {
     pub name: Vec<u8>,
-    /// A name that a record repeats has a column for each time. They are counted from 0.
+    /// Which occurrence of the name this column holds, counted from 0. A name that a record repeats has one
+    /// column per occurrence.
     pub occurrence: u16,
     pub form: Form,
-    /// `SameAs` names a column.
+    /// How the column's values are stored. Here `SameAs` holds the index of a column, not of an entry.
     pub keeping: Keeping,
-    /// The message is the same as this column.
+    /// Whether the `_message` column shares this column's values.
     pub is_shared: bool,
     pub templates: TemplateSet<'static>,
     pub entries: Dictionary,
-    /// The entry and the row of each value.
+    /// For each value, its index in `entries`. At the same position, `rows` has the value's row.
     pub references: Vec<u32>,
     rows: Vec<u32>,
 }
@@ -56,7 +57,8 @@ pub struct Templates {
     pub columns: Vec<Collected>,
     /// The template of each row.
     pub of_row: Vec<u32>,
-    /// All that the rows of a template have in common, and the same for columns.
+    /// The signature of each template: a serialization of everything that its rows have in common.
+    /// `column_signatures` identifies columns in the same way.
     signatures: Dictionary,
     column_signatures: Dictionary,
     signature: Vec<u8>,
@@ -66,7 +68,8 @@ pub struct Templates {
 }
 
 impl Templates {
-    /// `stored` starts with the record's `length` bytes.
+    /// Adds a record as the next row, creating its template if needed. If a new template would exceed the
+    /// limits, the record is stored whole. `stored` starts with the record's `length` bytes.
     pub fn add(&mut self, split: &mut Split, fields: &Fields, stored: &[u8], length: usize) {
         self.write_signature(split, fields, stored, length);
         let template = match self.signatures.find(&self.signature) {
@@ -95,7 +98,8 @@ impl Templates {
         }
     }
 
-    /// Leaves room for the template of opaque rows.
+    /// Whether a new template for `split` fits the block's limits, with capacity reserved for the template of
+    /// opaque rows.
     fn has_room_for(&self, split: &Split) -> bool {
         self.list.len() + 1 < TEMPLATES_MAX
             && self.columns.len() + split.entries.len() < COLUMNS_MAX

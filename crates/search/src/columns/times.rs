@@ -1,4 +1,5 @@
-//! The event times of a block's rows. They are stored as in UTC, so that they hold whatever the partition's zone becomes.
+//! The event times of a block's rows. Local times are stored as if they were UTC, so that they remain valid
+//! when the partition's time zone changes.
 
 use serde::{Deserialize, Serialize};
 
@@ -12,11 +13,14 @@ use crate::frame::TIME_WORD;
 use crate::time::{EventTime, civil_date};
 use crate::zone::{DAY_MS, Zone};
 
-/// About the year 6400. Rows with a later time, or one before 1970, are opaque.
+/// The latest storable time, in about the year 6400. Rows with a later time, or one before 1970, are opaque
+/// (stored whole).
 const MS_MAX: i64 = (1 << MS_BITS) - 1;
-/// Above these bits, a row's stored time has a byte with its presumed offset (see [`StatedTime::Presumed`]).
+/// The number of low bits of a row's stored time that hold milliseconds. The byte above them holds the
+/// presumed UTC offset (see `StatedTime::Presumed`).
 const MS_BITS: u32 = 47;
-/// A zone can move a time without a year into the year before.
+/// The earliest time, in about 1979, that is stored with a zone-dependent clock. The margin is needed because
+/// a zone can move a time without a year into an earlier year.
 const LOCAL_MS_MIN: i64 = 9 * 366 * DAY_MS;
 
 /// How a detected time depends on the zone.
@@ -29,7 +33,8 @@ pub enum Clock {
 }
 
 impl Clock {
-    /// With the time in UTC. `None` if the stated time cannot be told from the two.
+    /// Returns the clock of a stated time, and that time resolved in UTC. `None` if the time is out of range,
+    /// or the stated time cannot be reconstructed from these two values.
     pub fn of(stated: Option<StatedTime>, written_ms: i64) -> Option<(Self, EventTime)> {
         let stated = stated.unwrap_or(StatedTime::Zoned(EventTime::from_ms(written_ms)));
         let time = stated.resolve(Zone(&[]), written_ms);
@@ -74,7 +79,8 @@ pub struct StoredTimes<'a> {
 }
 
 impl StoredTimes<'_> {
-    /// `offsets` are the presumed ones of all rows, or empty.
+    /// Encodes the time of each row, and the time bounds of each class. `offsets` has each row's presumed UTC
+    /// offset in quarter hours, or is empty.
     pub fn of(times: &[EventTime], offsets: &[i8], classes: &Combinations, writer: &mut Writer) -> Self {
         let ms = Vec::from_iter(times.iter().map(|time| time.ms));
         let offset_of =
@@ -97,18 +103,18 @@ fn bounds_of(ms: &[i64], classes: &[u32], count: usize) -> [Vec<i64>; 2] {
     [earliest, latest]
 }
 
-/// The times that one query goes by.
+/// The event times of a block's rows as one query sees them, decoded on first use.
 pub struct Times<'a> {
     pub stored: &'a StoredTimes<'a>,
     block: &'a Block<'a>,
-    /// Set if it changes any of them.
+    /// The query's time zone. `None` if it cannot affect any time in this block.
     zone: Option<Zone<'a>>,
     bounds: Lazy<[Vec<i64>; 2]>,
     ms: Lazy<Vec<i64>>,
 }
 
 impl<'a> Times<'a> {
-    /// Those of `query` with a zone, and else those of `search`.
+    /// Selects the times that `query` uses if `zone` is given, and otherwise those that `search` uses.
     pub fn new(block: &'a Block<'a>, zone: Option<Zone<'a>>) -> Self {
         let head = &block.head;
         let stored = head.searched.as_ref().filter(|_| zone.is_none()).unwrap_or(&head.detected);

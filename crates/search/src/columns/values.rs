@@ -19,7 +19,7 @@ const WORDS_MAX: usize = 4;
 #[serde(bound(deserialize = "'de: 'a"))]
 pub struct StoredValues<'a> {
     references: Option<Ints<'a>>,
-    /// Of the entries, or of their masks.
+    /// The length of each entry or, if the entries are masked, of each mask.
     lengths: Ints<'a>,
     numbers: Option<Numbers<Ints<'a>, Ints<'a>>>,
     #[serde(with = "serde_bytes")]
@@ -31,22 +31,24 @@ pub struct Numbers<Indexes, Words> {
     pub is_hex: bool,
     /// The mask of each entry.
     pub masks: Indexes,
-    /// The last digits of each entry are in the first of these, and those that do not fit a `u64` in the others.
+    /// The digits of each entry, as numbers. The first list holds the last digits, and the other lists hold
+    /// the preceding digits that do not fit one `u64`.
     pub words: [Option<Words>; WORDS_MAX],
 }
 
 pub type DecodedNumbers = Numbers<Vec<u32>, Vec<u64>>;
 
 pub struct Values {
-    /// The entry of each value. Without it, each value has its own.
+    /// The entry index of each value. `None` if every value has an entry of its own, in order.
     pub references: Option<Vec<u32>>,
-    /// The entries, or their masks.
+    /// The text of each entry or, if `numbers` is set, the distinct masks.
     pub texts: Texts,
     pub numbers: Option<DecodedNumbers>,
 }
 
 impl<'a> StoredValues<'a> {
-    /// Free text is never masked.
+    /// Encodes a column from its distinct `entries` and the entry index of each value. Free text is never
+    /// masked.
     pub fn of(entries: &'a Texts, references: &[u32], is_free_text: bool) -> Self {
         let may_mask = !is_free_text
             && entries.len() >= MASKED_ENTRIES_MIN
@@ -146,7 +148,8 @@ const fn digits_per_word(radix: u64) -> usize {
     if radix == 16 { 16 } else { 19 }
 }
 
-/// `None` unless many entries share each mask.
+/// Splits the entries into masks and numbers in base `RADIX`. `None` if too few entries share each mask, or
+/// an entry is too long or has too many digits.
 fn masked<const RADIX: u64>(entries: &Texts) -> Option<(Texts, DecodedNumbers)> {
     static VALUES: [u8; 256] = {
         let (mut table, mut digit) = ([u8::MAX; 256], 0);

@@ -10,7 +10,7 @@ use crate::query::Query;
 use crate::table::Table;
 use crate::work::FIELD_COST;
 
-/// What the pipes that make fields from the text of another have in common.
+/// The options common to the pipes that create fields from the text of another field.
 pub struct Extraction {
     pub condition: Query,
     pub from: Vec<u8>,
@@ -19,7 +19,7 @@ pub struct Extraction {
 
 pub struct Extract {
     pub extraction: Extraction,
-    /// One for each part. It is empty if the part is skipped.
+    /// The field name for each extracted part. A name is empty if its part is skipped.
     pub names: Vec<Vec<u8>>,
     pub parts: Parts,
 }
@@ -36,11 +36,11 @@ pub struct Template {
 
 pub struct Placeholder {
     pub unquotes: bool,
-    /// Empty for the rest of the text.
+    /// The text that ends the placeholder's value. If empty, the value extends to the end of the input.
     pub suffix: Vec<u8>,
 }
 
-/// What happens to a field that the row already has.
+/// The rule for keeping a row's existing field when an extracted field has the same name.
 #[derive(Clone, Copy)]
 pub enum Keeps {
     Nothing,
@@ -59,7 +59,8 @@ impl Keeps {
 }
 
 impl Extraction {
-    /// Copies the text to read, because the table's buffer grows meanwhile.
+    /// Returns the text of a row's source field. The text is copied to `copy`, because the table's buffer
+    /// grows during extraction.
     pub fn source<'a>(&self, table: &Table, row: usize, copy: &'a mut Vec<u8>) -> Source<'a> {
         let span = table.find(row, &self.from).map(|field| field.value).unwrap_or_default();
         table.fields.get(span).clone_into(copy);
@@ -119,7 +120,8 @@ impl Parts {
 }
 
 impl Template {
-    /// Stops at the first part that is missing.
+    /// Matches the template against `source` and appends each placeholder's value to `values`. Stops at the
+    /// first part that is missing.
     fn read(&self, source: Source, fields: &mut Fields, values: &mut Vec<Span>) -> Option<()> {
         let mut rest = &source.bytes[find(source.bytes, &self.prefix)? + self.prefix.len()..];
         for Placeholder { unquotes, suffix } in &self.placeholders {

@@ -45,7 +45,8 @@ pub enum State {
 }
 
 impl State {
-    /// Returns how many distinct values it holds.
+    /// Compacts a distinct count or a distribution. Returns the number of distinct values still counted
+    /// exactly, which is 0 for other states.
     #[inline]
     pub fn compact(&mut self, estimates: bool) -> Result<usize, Error> {
         match self {
@@ -71,7 +72,7 @@ impl Function {
         }
     }
 
-    /// The name that tells the unit of the result, or an empty one.
+    /// Returns a field name that implies the unit of the result, or an empty name if there is none.
     pub fn unit_name(&self, seen: &Skipped) -> &[u8] {
         match (self.operation, &self.fields[..]) {
             (Operation::Count | Operation::CountUniq | Operation::Example, _) => b"",
@@ -83,7 +84,8 @@ impl Function {
         }
     }
 
-    /// `group_of` has each row's index in `states`.
+    /// Adds the table's rows that satisfy the condition to their groups' states. `group_of` has each row's
+    /// index in `states`.
     pub fn add(
         &mut self,
         table: &Table,
@@ -132,7 +134,8 @@ impl Function {
         Ok(())
     }
 
-    /// Returns the class of the value, if it is compared by its meaning.
+    /// Replaces `best` with `value` if that is a better minimum, maximum or example. Returns the class of the
+    /// value, or `None` for an example, which is compared as bytes.
     fn offer(&self, best: &mut Cell, mut value: Value) -> Option<Class> {
         let mut class = None;
         let order = if self.operation == Operation::Example {
@@ -173,7 +176,8 @@ impl Function {
         Ok(())
     }
 
-    /// Null if it had no value to work on, or has overflowed.
+    /// Returns the function's result for one group. The result is null if there were no input values, or on
+    /// overflow.
     pub fn result(&self, state: &State) -> Result<Cell, Error> {
         let cell = match (state, self.operation) {
             (State::Count(count), _) => Some(Cell::literal(count)),

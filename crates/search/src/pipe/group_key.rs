@@ -6,7 +6,7 @@ use crate::table::cell::{Cell, Value};
 use crate::time::{EventTime, parse_time};
 use crate::zone::{DAY_MS, HOUR_MS, Zone};
 
-/// 1970 began on a Thursday, and weeks begin on Monday.
+/// The shift that aligns weekly buckets to Monday, since 1970 began on a Thursday.
 const WEEK_SHIFT_MS: i64 = 3 * DAY_MS;
 
 pub struct GroupKey {
@@ -19,7 +19,7 @@ pub struct GroupKey {
 pub enum Transform {
     None,
     Pattern,
-    /// A row counts once for each of its fields.
+    /// Groups by field name: a row counts once for each of its fields that has a value.
     FieldName,
     Number {
         step: f64,
@@ -36,7 +36,8 @@ pub struct TimeBuckets {
 }
 
 impl TimeBuckets {
-    /// Like [`Self::start_of`], and faster for consecutive times in one bucket.
+    /// Returns a function that maps a time to the start of its bucket. Equivalent to `start_of`, but faster
+    /// for consecutive times in one bucket.
     pub fn starts(&self) -> impl FnMut(i64) -> i64 {
         let (mut start, mut known) = (0, 0..0);
         move |time_ms| {

@@ -8,28 +8,30 @@ use crate::fields::Kind;
 use crate::table::cell::Value;
 use crate::texts::{Dictionary, Texts};
 
-/// Groups that were received have [`Texts`] as their keys, since they are only merged into others.
+/// The keys, sizes and function states of a set of groups. Groups received in a partial result use `Texts`
+/// for `Keys`, since they are only merged into others and need no lookup.
 #[derive(Default, Serialize, Deserialize)]
 pub struct Groups<Keys = Dictionary> {
-    /// Each has its values as [`push_key`] writes them.
+    /// The key of each group: its values, concatenated as `push_key` writes them.
     keys: Keys,
-    /// For each group, that of each value.
+    /// The kind of each value in each key, group by group.
     kinds: Vec<Kind>,
     pub sizes: Vec<Size>,
-    /// For each function, that of each group.
+    /// The state of each function in each group, indexed by function and then by group.
     pub states: Vec<Vec<State>>,
-    /// No group has lost more rows than this by being dropped.
+    /// Upper bound on the number of rows that any group has lost by being dropped.
     pub undercount_max: u64,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Size {
-    /// Its rows, less what the sketch has subtracted from all groups.
+    /// The group's row count, less what the frequent-items sketch has subtracted from all groups.
     pub weight: u64,
     pub rows: u64,
 }
 
-/// Appends a value after its length, which takes three bytes. No group can be longer.
+/// Appends a value to a group key, preceded by its length in three bytes. That suffices for any group within
+/// the size limit.
 #[inline(always)]
 pub fn push_key(key: &mut Vec<u8>, write: impl FnOnce(&mut Vec<u8>) -> Kind) -> Kind {
     let start = key.len();
@@ -56,7 +58,8 @@ impl Groups {
         self.keys.texts.bytes.len()
     }
 
-    /// Counts take at most ten bytes each, so most groups need not be measured.
+    /// Whether the serialized groups fit the size limit. Counts take at most ten bytes each, so groups with
+    /// only counts usually need not be measured.
     pub fn is_small_enough(&self) -> bool {
         let are_counts = self.states.iter().all(|states| matches!(states.first(), Some(State::Count(_))));
         are_counts
@@ -75,7 +78,8 @@ impl Groups {
         })
     }
 
-    /// Returns the key's group. New groups have no states until [`Self::add_states`].
+    /// Adds `size` to the key's group, creating it if needed, and returns the group's index. New groups have
+    /// no states until `add_states` is called.
     #[inline(always)]
     pub fn count(&mut self, key: &[u8], kinds: &[Kind], size: Size) -> usize {
         let group = self.keys.index_of(key);
@@ -99,7 +103,7 @@ impl Groups {
         }
     }
 
-    /// `width` is the number of values in a key.
+    /// Merges the groups of `other` into these. `width` is the number of values in a key.
     pub fn merge(&mut self, other: Groups<Texts>, width: usize, functions: &[Function]) -> Result<(), Error> {
         if !other.keys.is_valid()
             || other.keys.len() != other.len()

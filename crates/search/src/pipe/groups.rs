@@ -14,16 +14,17 @@ use crate::fields::Kind;
 use crate::table::cell::Value;
 use crate::table::{Row, Table};
 
-/// Groups times their keys and functions.
+/// Maximum number of cells: the number of groups times the number of keys and functions.
 const CELLS_MAX: usize = 600_000;
-/// Distinct values that all groups together count exactly.
+/// Maximum number of distinct values that are counted exactly, over all groups together.
 const EXACT_VALUES_MAX: usize = 250_000;
 const TOO_LARGE: Error = Error::TooLarge(
     "stats has too many groups (at most 100000, in 6 MiB); use top for the most frequent values, a longer interval, or a narrower filter",
 );
 
 pub struct Grouping {
-    /// Returns this many of the largest groups. Small ones are then dropped to make room.
+    /// The number of largest groups to return, if the pipe ranks groups. Small groups may then be dropped to
+    /// stay within the limits.
     pub ranked: Option<usize>,
     pub keys: Vec<GroupKey>,
     pub functions: Vec<Function>,
@@ -87,7 +88,8 @@ impl Grouping {
             || groups.key_bytes() > BYTES_MAX
     }
 
-    /// Enforces the limits.
+    /// Compacts the states and enforces the size limits. If the groups are too large, a ranking drops the
+    /// small ones, and any other grouping fails.
     pub fn compact(&self, groups: &mut Groups) -> Result<(), Error> {
         let mut compact_states = |estimates: bool| -> Result<usize, Error> {
             groups.states.iter_mut().flatten().map(|state| state.compact(estimates)).sum()

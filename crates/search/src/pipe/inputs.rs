@@ -5,11 +5,11 @@ use super::{Aggregate, Extract, Formula, Pipe, Pipeline, Unpack};
 
 #[derive(Default)]
 pub struct Inputs {
-    /// Dotted paths. An empty one stands for the whole record.
+    /// The dotted paths of the fields that are read. An empty path stands for the whole record.
     pub fields: Vec<Vec<u8>>,
-    /// Set if only the bucket of `_time` matters.
+    /// The time buckets, if the pipes need only the bucket of `_time` and not its exact value.
     pub time_buckets: Option<TimeBuckets>,
-    /// The aggregate is a sort, which also reads all fields of the rows that it keeps.
+    /// Whether the aggregate is a sort, which also reads all fields of the rows that it keeps.
     pub is_sorted: bool,
 }
 

@@ -1,4 +1,5 @@
-//! `math`, in floats. A value that is not a number counts as NaN, and a result that is not finite becomes null.
+//! The `math` pipe, which computes in floating point. A value that is not a number counts as NaN, and a
+//! result that is not finite becomes null.
 
 use super::group_key::rounded;
 use crate::Error;
@@ -9,7 +10,7 @@ use crate::time::parse_event_time;
 
 pub struct Formula {
     pub name: Vec<u8>,
-    /// In postfix order.
+    /// The operands and operations of the formula, in postfix order.
     pub steps: Vec<Step>,
 }
 
@@ -50,7 +51,7 @@ impl Formula {
             .filter_map(|step| if let Step::Field(name) = step { Some(name.clone()) } else { None })
     }
 
-    /// `None` if a step lacks an operand.
+    /// Evaluates the formula for one row. Returns `None` if a step lacks an operand.
     fn evaluate(&self, table: &Table, row: usize, stack: &mut Vec<f64>) -> Option<f64> {
         stack.clear();
         for step in &self.steps {
@@ -72,7 +73,7 @@ impl Formula {
     }
 }
 
-/// Times count in milliseconds, like durations.
+/// Converts a value to a number. Times, like durations, are converted to milliseconds.
 fn number_of(value: Value) -> Option<f64> {
     value
         .to_float()

@@ -2,11 +2,11 @@
 
 use crate::format::is_date_word;
 
-/// Bytes of a pattern, and of its example.
+/// Maximum length in bytes of a pattern, and of its example.
 pub const LENGTH_MAX: usize = 1000;
 const MASK: &[u8] = b"<*>";
 
-/// What joins the parts of one value, as in `10.0.0.1:80` or a UUID.
+/// Whether the byte can join the parts of one value, as in `10.0.0.1:80` or a UUID.
 fn is_joiner(byte: &u8) -> bool {
     matches!(byte, b'-' | b'.' | b':' | b'_' | b'+' | b',')
 }
@@ -28,7 +28,7 @@ pub fn write_pattern(message: &[u8], out: &mut Vec<u8>) {
     out.truncate(start + shortened(&out[start..]).len());
 }
 
-/// Cuts between characters.
+/// Truncates the text to at most `LENGTH_MAX` bytes, at a UTF-8 character boundary.
 pub fn shortened(text: &[u8]) -> &[u8] {
     let is_boundary = |&at: &usize| text.get(at).is_none_or(|byte| byte & 0xc0 != 0x80);
     &text[..(0..=text.len().min(LENGTH_MAX)).rfind(is_boundary).unwrap_or(0)]

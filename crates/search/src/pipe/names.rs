@@ -1,4 +1,5 @@
-//! `fields`, `delete` and `rename`. A name includes the fields below it, and one that ends in `*` is a prefix.
+//! The `fields`, `delete` and `rename` pipes. A name includes the fields nested below it, and a name that
+//! ends in `*` is a prefix.
 
 use crate::Error;
 use crate::fields::{Field, Fields, is_within};
@@ -49,7 +50,8 @@ pub fn delete_fields(table: &mut Table, names: &[Vec<u8>]) -> Result<(), Error> 
     Ok(())
 }
 
-/// A field keeps its place. One that had the new name is removed, even if none takes its place.
+/// Renames the fields that `from` covers, keeping their positions in the row. An existing field with the new
+/// name is removed, even if no renamed field replaces it.
 pub fn rename_fields(table: &mut Table, from: &[u8], to: &[u8]) -> Result<(), Error> {
     let [old_stem, new_stem] = [from, to].map(|name| name.strip_suffix(b"*").unwrap_or(name));
     let (mut kept, mut own) = (Vec::new(), Vec::new());
@@ -86,7 +88,7 @@ pub fn rename_fields(table: &mut Table, from: &[u8], to: &[u8]) -> Result<(), Er
     Ok(())
 }
 
-/// Replaces the first bytes of a field's name.
+/// Returns the field with the first `replaced` bytes of its name replaced by `start`.
 pub fn renamed(fields: &mut Fields, field: Field, start: &[u8], replaced: usize) -> Field {
     let name = fields.write(|text| {
         text.extend_from_slice(start);

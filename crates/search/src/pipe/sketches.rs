@@ -8,23 +8,23 @@ use serde_bytes::ByteBuf;
 use super::group_key::rounded;
 use crate::Error;
 
-/// A sketch of this many values would save little.
+/// The number of values up to which results are always exact, because a sketch would save little.
 const ALWAYS_EXACT_MAX: usize = 128;
-/// A standard error of 0.8%.
+/// Base-2 logarithm of the number of HyperLogLog registers, which gives a standard error of 0.8%.
 const REGISTER_BITS: u8 = 14;
-/// Leaves room for rounding the result, within the promised 1%.
+/// Relative accuracy of the quantile sketch. The margin keeps the rounded result within the promised 1%.
 const RELATIVE_ACCURACY: f64 = 0.008;
 
-/// Once compacted, it has either values or one sketch.
+/// A collection of exact values and serialized sketches. Once compacted, it has either values or one sketch.
 #[derive(Default, Serialize, Deserialize)]
 pub struct Sketched<Item> {
     pub values: Vec<Item>,
     pub sketches: Vec<ByteBuf>,
 }
 
-/// Holds the hashes of the values.
+/// The state of a distinct count, which holds the hashes of the values.
 pub type Distinct = Sketched<u64>;
-/// Holds values, and how often each occurs.
+/// The state of a quantile, which holds values and how often each occurs.
 pub type Distribution = Sketched<(f64, u64)>;
 
 impl From<datasketches::error::Error> for Error {
@@ -45,7 +45,8 @@ impl<Item> Sketched<Item> {
 }
 
 impl Distinct {
-    /// Returns how many values it still holds.
+    /// Removes duplicates, and folds the values into one sketch if a sketch already exists, or if `estimates`
+    /// is set and there are many values. Returns how many exact values remain.
     pub fn compact(&mut self, estimates: bool) -> Result<usize, Error> {
         self.values.sort();
         self.values.dedup();
@@ -83,7 +84,7 @@ impl Distribution {
         Ok(())
     }
 
-    /// The value that has this share of the values before it, as in LogsQL.
+    /// Returns the quantile: the value that has `share` of all values before it, as in LogsQL.
     pub fn quantile(&self, share: f64) -> Result<Option<f64>, Error> {
         let Some(bytes) = self.sketches.first() else {
             let values =

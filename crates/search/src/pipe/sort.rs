@@ -14,7 +14,8 @@ use crate::table::{Selection, Table};
 use crate::time_source::TimeSource;
 
 pub struct Sort {
-    /// Fields, each with whether it descends. Without any, records come newest first and other rows keep their order.
+    /// The sort fields, each with whether it is descending. Without any, records come newest first and other
+    /// rows keep their order.
     pub keys: Vec<(Vec<u8>, bool)>,
     pub offset: usize,
     pub limit: usize,
@@ -48,7 +49,8 @@ impl Sort {
         order.into_iter().map(copy).collect()
     }
 
-    /// The rows that the first key alone does not rule out, beside the compacted rows of earlier tables.
+    /// Returns the rows of `table` that may still be in the result, judging by the first key alone. `earlier`
+    /// has the compacted rows of earlier tables.
     pub fn contenders(&self, table: &Table, earlier: &[SortedRow]) -> Selection {
         let Some((field, is_descending)) = self.keys.first() else { return table.all() };
         let Some(last) = self.offset.saturating_add(self.limit).checked_sub(1) else { return Vec::new() };
@@ -64,7 +66,8 @@ impl Sort {
         rows.into_iter().map(|(row, _)| row).collect()
     }
 
-    /// The first key, and its numbers that come after all of these compacted rows, if those fill the result.
+    /// Returns the first key's field, and a bound that matches the numbers that sort after all of the
+    /// compacted `rows`. `None` unless those rows fill the result and the last has a numeric key.
     pub fn outranked(&self, rows: &[SortedRow]) -> Option<(&[u8], Bound)> {
         let (field, is_descending) = self.keys.first()?;
         let last =

@@ -1,4 +1,5 @@
-//! What an aggregate notes beside its result: where the times of its records come from, and the values that it skips.
+//! Statistics that an aggregate collects along with its result: the time sources of its records, and the
+//! values that it skips.
 
 use serde::{Deserialize, Serialize};
 
@@ -9,14 +10,14 @@ use crate::time_source::TimeSource;
 
 const EXAMPLE_BYTES_MAX: usize = 40;
 
-/// Records by [`TimeSource`].
+/// The number of records for each `TimeSource`.
 type Counts = [u64; TimeSource::COUNT];
 
 #[derive(Default, Serialize, Deserialize)]
 pub struct Tally {
-    /// Sorted by name.
+    /// The name and record counts of each partition, sorted by name.
     partitions: Vec<(Vec<u8>, Counts)>,
-    /// For each function.
+    /// The skipped values of each `stats` function.
     pub skipped: Vec<Skipped>,
 }
 
@@ -24,10 +25,10 @@ pub struct Tally {
 #[derive(Default, Serialize, Deserialize)]
 pub struct Skipped {
     has_numbers: bool,
-    /// A value had a unit of time, so sums and quantiles are in milliseconds.
+    /// Whether any value had a unit of time, in which case sums and quantiles are in milliseconds.
     pub has_durations: bool,
     count: u64,
-    /// The first in byte order, so that all replicas choose the same.
+    /// An example of a skipped value: the first in byte order, so that all replicas choose the same one.
     example: Vec<u8>,
 }
 
@@ -52,7 +53,7 @@ impl Tally {
         }
     }
 
-    /// A line of JSON for each partition: an array of its name and its counts.
+    /// Writes a line of JSON for each partition: an array of its name and its counts.
     pub fn write(&self, out: &mut Vec<u8>) {
         for (partition, [stated, missing, unreadable]) in &self.partitions {
             out.push(b'[');
@@ -63,7 +64,8 @@ impl Tally {
 }
 
 impl Skipped {
-    /// A dash is how request logs write that there is no value.
+    /// Records an input value, and counts it as skipped if it is not a number. An empty value or a dash,
+    /// which request logs write for a missing value, is not counted.
     #[inline]
     pub fn note(&mut self, text: &[u8], is_number: bool, weight: u64) {
         self.has_numbers |= is_number;

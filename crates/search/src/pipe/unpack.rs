@@ -13,7 +13,7 @@ const PARSING_COST: usize = 8;
 pub struct Unpack {
     pub extraction: Extraction,
     pub is_json: bool,
-    /// Names, and prefixes that end in `*`.
+    /// The fields to unpack: exact names, and prefixes that end in `*`.
     pub wanted: Vec<Vec<u8>>,
     pub prefix: Vec<u8>,
 }

@@ -16,7 +16,7 @@ pub struct Value<'a> {
     pub kind: Kind,
 }
 
-/// A value that outlives its table.
+/// An owned copy of a `Value`, which can outlive its table.
 #[derive(Clone, Default, Serialize, Deserialize)]
 pub struct Cell {
     #[serde(with = "serde_bytes")]
@@ -32,7 +32,8 @@ pub enum Class {
     Text,
 }
 
-/// Orders values by meaning. The second number decides between long integers that round to the same float.
+/// A sort key that orders values by meaning: by class, then as numbers, times or text. The `i128` orders long
+/// integers that round to the same float, and holds the nanoseconds of a time.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Rank<'a>(pub Class, i64, i128, &'a [u8]);
 
@@ -49,7 +50,7 @@ impl<'a> Value<'a> {
         self.kind.visit_leaves(self.text, visit)
     }
 
-    /// A number, a duration in milliseconds, or a size in bytes.
+    /// Parses the value as a number, a duration in milliseconds, or a size in bytes.
     pub fn to_float(self) -> Option<f64> {
         parse_float(self.text).or_else(|| Some(Quantity::parse(self.text)?.millionths as f64 / 1e6))
     }
@@ -90,7 +91,8 @@ impl Cell {
         Self { text: value.to_string().into_bytes(), kind: Kind::Literal }
     }
 
-    /// The exponent keeps a large one from passing for an exact integer. `None` unless it is finite.
+    /// Formats a float as a cell, or returns `None` if it is not finite. A large number is written with an
+    /// exponent, so that it is not mistaken for an exact integer.
     pub fn float(number: f64) -> Option<Self> {
         number.is_finite().then(|| {
             if number.abs() < 1e15 {

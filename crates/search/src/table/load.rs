@@ -1,4 +1,4 @@
-//! Makes a row of a record: its detected fields, and the built-in ones.
+//! Converts a record to a table row, with its detected fields and the built-in ones.
 
 use super::{Row, Table};
 use crate::fields::Kind;

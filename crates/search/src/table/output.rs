@@ -9,7 +9,8 @@ use crate::json::Cursor;
 use crate::number::parse_float;
 
 const SAFE_INTEGER_MAX: f64 = 9_007_199_254_740_991.0;
-/// A deeper value becomes a string, because the callers' serializers are recursive.
+/// Maximum nesting depth of a JSON value in the output. A deeper value becomes a string, because the callers'
+/// serializers are recursive.
 const DEPTH_MAX: usize = 32;
 
 pub fn write_rows(table: &Table, bytes_max: usize, out: &mut Vec<u8>) -> Result<(), Error> {
@@ -57,7 +58,8 @@ fn write_literal(text: &[u8], out: &mut Vec<u8>) -> Option<()> {
     Some(())
 }
 
-/// The structure is known to be valid, but its strings and words may not be.
+/// Writes a JSON array or object, or returns `None` if it is nested too deeply or cannot be read. The
+/// structure is known to be valid, but its strings and literals may not be, so each is rewritten.
 fn write_container(text: &[u8], out: &mut Vec<u8>) -> Option<()> {
     let (mut cursor, mut decoded, mut depth) = (Cursor::new(text), Decoded::default(), 0_usize);
     while let Some(byte) = cursor.peek() {
@@ -78,7 +80,8 @@ fn write_container(text: &[u8], out: &mut Vec<u8>) -> Option<()> {
     Some(())
 }
 
-/// Bytes that are not UTF-8 are left to the caller's decoder.
+/// Writes the text as a JSON string. Bytes that are not valid UTF-8 are passed through to the caller's
+/// decoder.
 pub fn write_string(text: &[u8], out: &mut Vec<u8>) {
     out.push(b'"');
     for &byte in text {

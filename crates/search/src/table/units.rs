@@ -1,4 +1,5 @@
-//! The units of plain numbers. A field's name tells its unit, so a pipe that gives values a new name notes the old one.
+//! Tracks the units of plain numbers. A field's name implies its unit, so a pipe that renames values records
+//! the old name.
 
 use super::covers;
 use crate::quantity::Dimension;
@@ -6,17 +7,19 @@ use crate::quantity::Dimension;
 /// A name that says that its numbers are milliseconds.
 pub const MILLISECONDS: &[u8] = b"_ms";
 
-/// For each step so far, the old and the new names. Both may be prefixes that end in `*`.
+/// The history of field renames: for each step so far, the pairs of old and new names. Both may be prefixes
+/// that end in `*`.
 #[derive(Default)]
 pub struct Units(Vec<Vec<[Vec<u8>; 2]>>);
 
 impl Units {
-    /// Notes names that change at once. An empty old name stands for a new value.
+    /// Records one step of simultaneous renames. An empty old name stands for a newly computed value.
     pub fn rename<'a>(&mut self, pairs: impl IntoIterator<Item = [&'a [u8]; 2]>) {
         self.0.push(pairs.into_iter().map(|names| names.map(<[u8]>::to_vec)).collect());
     }
 
-    /// Like [`Dimension::unit_in`], by the earliest name of the field that tells a unit.
+    /// Returns the unit of a field's plain numbers. Works like `Dimension::unit_in`, but follows renames back
+    /// to the field's earliest name that implies a unit.
     pub fn of(&self, field: &[u8], dimension: Dimension) -> Option<f64> {
         let (mut name, mut unit) = (field.to_vec(), dimension.unit_in(field));
         for step in self.0.iter().rev() {

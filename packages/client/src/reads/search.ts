@@ -210,6 +210,9 @@ export class Searches {
       }, CHECK_MS);
       try {
         return await send(connection.call.search, { signal: call.signal, timeoutMs: SEARCH_TIMEOUT_MS });
+      } catch (cause) {
+        if (!call.signal.aborted || signal?.aborted) throw cause;
+        throw new MendlogError('CONNECTION_LOST', `${connection.url} stopped responding during a search`);
       } finally {
         pool.runtime.clearInterval(timer);
       }

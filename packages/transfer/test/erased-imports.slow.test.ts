@@ -1,5 +1,5 @@
 // No way of importing an older copy of a partition revives a record that was erased from it.
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Client } from '@mendlog/client';
 import { clusterSecret } from '@mendlog/node';
@@ -22,8 +22,18 @@ async function fill(client: Client): Promise<string[]> {
   return await all(exportFromCluster(client, 'app'));
 }
 
+/** Writes the partition to a folder as a mirror does, without append keys, and resolves to the folder. */
+async function archive(client: Client, folder: string): Promise<string> {
+  const lines = (await all(client.partition('app').scan())).map(({ version, timeMs, value }) =>
+    JSON.stringify({ version, timeMs, message: JSON.stringify(value) }),
+  );
+  mkdirSync(folder, { recursive: true });
+  writeFileSync(join(folder, '1.ndjson'), lines.join('\n'));
+  return folder;
+}
+
 test.each([
-  ['an export', 'app', undefined],
+  ['an export', 'app', LEFT_OUT],
   ['an export', 'copy', LEFT_OUT],
   ['an archive', 'app', LEFT_OUT],
   ['an archive', 'copy', LEFT_OUT],
@@ -32,18 +42,59 @@ test.each([
   await using cluster = await TestCluster.start(3);
   const client = cluster.client('n1');
   const exported = await fill(client);
-  const from = join(folder.path, 'partition=app', 'date=2027-01-01');
-  const lines = (await all(client.partition('app').scan())).map(({ version, timeMs, value }) =>
-    JSON.stringify({ version, timeMs, message: JSON.stringify(value) }),
-  );
-  mkdirSync(from, { recursive: true });
-  writeFileSync(join(from, '1.ndjson'), lines.join('\n'));
+  const from = await archive(client, join(folder.path, 'partition=app', 'date=2027-01-01'));
   await client.erase('app', 'secret');
   await cluster.stop('n3');
   const result = await (kind === 'an export'
     ? importIntoCluster(client, exported, { into })
     : importArchive(client, { from, into }));
   expect([await valuesOf(client, into), result.warnings]).toEqual([['kept', 'kept'], warnings]);
+});
+
+test('import: a copied archive lacks the erased records if its partition is named, and warns if not', async () => {
+  using folder = temporaryFolder();
+  await using cluster = await TestCluster.start(1);
+  const client = cluster.client('n1');
+  await fill(client);
+  const from = await archive(client, join(folder.path, 'day'));
+  await client.erase('app', 'secret');
+  const { warnings } = await importArchive(client, { from, into: 'named', partition: 'app' });
+  expect([await valuesOf(client, 'named'), warnings]).toEqual([['kept', 'kept'], LEFT_OUT]);
+  expect((await importArchive(client, { from, into: 'unnamed' })).warnings).toEqual([
+    expect.stringContaining('does not show which partition'),
+  ]);
+});
+
+test.each(['app', 'copy'])(
+  'import: an export into %s lacks the records that were erased after a load from the archive',
+  async (into) => {
+    using folder = temporaryFolder();
+    await using lost = await TestCluster.start(1);
+    const exported = await fill(lost.client('n1'));
+    const from = await archive(lost.client('n1'), join(folder.path, 'partition=app', 'date=2027-01-01'));
+    await using cluster = await TestCluster.start(1);
+    const client = cluster.client('n1');
+    await importArchive(client, { from });
+    await client.erase('app', 'secret');
+    await importIntoCluster(client, exported, { into });
+    expect(await valuesOf(client, into)).toEqual(['kept', 'kept']);
+  },
+);
+
+test('import: an old export puts no wiped bytes back on disk', async () => {
+  await using cluster = await TestCluster.start(1);
+  const client = cluster.client('n1');
+  await client.partition('app').appendAll(['kept', 'hunter2']);
+  const exported = await all(exportFromCluster(client, 'app'));
+  const filesWithSecret = () =>
+    readdirSync(cluster.dataDirOf('n1'), { recursive: true, withFileTypes: true })
+      .filter((file) => file.isFile() && readFileSync(join(file.parentPath, file.name)).includes('hunter2'))
+      .map(({ name }) => name);
+  expect(filesWithSecret()).not.toEqual([]);
+  await client.erase('app', 'hunter2');
+  await client.cluster.wipe();
+  await importIntoCluster(client, exported);
+  expect(filesWithSecret()).toEqual([]);
 });
 
 test('import: a copy in a stopped node lacks the erased records', async () => {

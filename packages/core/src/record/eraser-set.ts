@@ -18,14 +18,13 @@ export class EraserSet {
   }
 
   /**
-   * Whether the set has the eraser of a record. A record without an append key must have the victim's write time too,
-   * since a version alone can recur in other partitions and clusters.
+   * Whether the set has the eraser of a record, by its append key or by its version and write time. A version alone can
+   * recur in other partitions and clusters. A key alone would miss a victim that had lost its key in a mirror's archive.
    */
   erases(frame: Uint8Array): boolean {
     const eraser = this.isEmpty ? undefined : eraserOf(frame);
     if (eraser === undefined) return false;
-    return this.#names.has(
-      frameHasKey(frame) ? victimOf(eraser).appendKey : String.fromCharCode(...eraser.value),
-    );
+    if (frameHasKey(frame) && this.#names.has(victimOf(eraser).appendKey)) return true;
+    return this.#names.has(String.fromCharCode(...eraser.value));
   }
 }

@@ -47,8 +47,7 @@ export interface ImportTarget extends SourceReader {
 class ImportBatch {
   readonly partition: string;
   readonly target: ImportTarget;
-  /** Undefined under the exported name, where the partition itself refuses erased records. */
-  readonly erasures: SourceErasures | undefined;
+  readonly erasures: SourceErasures;
   #frames: Uint8Array[] = [];
   #bytes = 0;
   /** Records added so far, including the current batch. */
@@ -59,7 +58,7 @@ class ImportBatch {
   constructor(partition: string, target: ImportTarget, source: string) {
     this.partition = partition;
     this.target = target;
-    this.erasures = source === partition ? undefined : new SourceErasures(target, source);
+    this.erasures = new SourceErasures(target, source);
   }
 
   /** Adds a record, and returns true if the batch is now full. */
@@ -71,7 +70,7 @@ class ImportBatch {
   }
 
   async apply(): Promise<void> {
-    await this.target.store((await this.erasures?.filter(this.#frames)) ?? this.#frames);
+    await this.target.store(await this.erasures.filter(this.#frames));
     this.applied = this.records;
     this.#frames = [];
     this.#bytes = 0;
@@ -132,7 +131,7 @@ export async function importLines(
     partition: batch.partition,
     records: batch.records,
     ...batch.target.outcome(),
-    ...batch.erasures?.outcome(),
+    ...batch.erasures.outcome(),
   };
 }
 

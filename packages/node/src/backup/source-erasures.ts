@@ -1,7 +1,8 @@
 /**
- * Keeps erased records out of an import that its target would accept. A partition refuses an erased record by its
- * append key, which does not help in an import under another name, or from a mirror's archive, which has no such keys.
- * So the import reads the erasers of the source: the partition that the records came from.
+ * Keeps erased records out of an import, by reading the erasers of the source: the partition that the records came from.
+ *
+ * It is not enough that a partition refuses an erased record by its append key. A partition of another name lacks the
+ * erasers, a mirror's archive lacks the keys, and even a refused record would put wiped bytes back into the journal.
  *
  * That takes one scan of the source. It is spared as long as the import has only counters that the source has trimmed
  * or never reached, as is usual for an archive or another cluster's export.

@@ -425,7 +425,8 @@ describe('import', () => {
     const waiting: (() => void)[] = [];
     let applied = 0;
     await using opened = newStore('memory');
-    const slow: Pick<Store, 'apply' | 'head'> = {
+    const slow: Pick<Store, 'apply' | 'head' | 'summary'> = {
+      summary: (partition) => opened.store.summary(partition),
       head: (partition) => opened.store.head(partition),
       apply: async (groups, hints) => {
         applied++;

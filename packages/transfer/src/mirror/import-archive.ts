@@ -1,5 +1,6 @@
 /** Loads the files that a mirror has written to S3 back into a cluster. */
 
+import { resolve } from 'node:path';
 import type { Client } from '@mendlog/client';
 import { checkPartitionName, isForeignFile, MendlogError, messageOf, readFrame } from '@mendlog/core';
 import { exportedText, type ImportOptions, type ImportResult, SourceErasures } from '@mendlog/node/formats';
@@ -36,7 +37,9 @@ export async function importArchive(client: Client, options: ArchiveImportOption
       'NOT_FOUND',
       `${from} has no files that a mirror wrote: name the folder of a partition or a day (a backup is loaded with restore)`,
     );
-  const [source, ...others] = new Set(names.map((name) => partitionOfPath(`${from}/${name}`) ?? into));
+  const folder = from.startsWith('s3://') ? from : resolve(from);
+  const origins = names.map((name) => partitionOfPath(`${folder}/${name}`) ?? options.partition);
+  const [source, ...others] = new Set(origins.map((origin) => origin ?? into));
   if (source === undefined || others.includes(undefined))
     throw new MendlogError(
       'BAD_REQUEST',
@@ -63,7 +66,17 @@ export async function importArchive(client: Client, options: ArchiveImportOption
     records += frames.length;
     onProgress?.(records);
   }
-  return { partition: into ?? source, records, ...target.outcome(), ...erasures.outcome() };
+  const warnings = [...(erasures.outcome().warnings ?? [])];
+  if (origins.includes(undefined))
+    warnings.push(
+      `${from} does not show which partition its files came from: if you have erased records from that, erase them from the import too (with --partition NAME, an import leaves them out)`,
+    );
+  return {
+    partition: into ?? source,
+    records,
+    ...target.outcome(),
+    ...(warnings.length > 0 && { warnings }),
+  };
 }
 
 async function framesIn(

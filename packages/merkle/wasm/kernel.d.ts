@@ -20,7 +20,8 @@ export function foldRows(indexed_rows: Uint8Array | number[], span: number, rows
 export function groupTags(keys: Uint8Array | number[], group_ends: Uint32Array | number[], frames: Uint8Array | number[], ends: Uint32Array | number[], tags_out: Uint8Array): void;
 
 /**
- * Bytes of linear memory, which can grow and never shrinks: for tests and metrics.
+ * Returns the size in bytes of the module's linear memory, which can grow but never shrinks. Used by tests
+ * and metrics.
  */
 export function memoryBytes(): number;
 

@@ -250,7 +250,8 @@ export function groupTags(keys, group_ends, frames, ends, tags_out) {
 }
 
 /**
- * Bytes of linear memory, which can grow and never shrinks: for tests and metrics.
+ * Returns the size in bytes of the module's linear memory, which can grow but never shrinks. Used by tests
+ * and metrics.
  * @returns {number}
  */
 export function memoryBytes() {

@@ -10,7 +10,8 @@ export function requiredTokens(program: Uint8Array | number[]): Uint8Array;
 export function scanColumns(program: Uint8Array | number[], partition: string, blocks: Uint8Array | number[], numbers: Float64Array | number[]): Uint8Array;
 
 /**
- * `times` has the start and end of the window, and then the zone.
+ * Runs `program` over a batch of frames (see `mendlog_search::search`). `times` holds the start and end of
+ * the time window, followed by the time zone.
  */
 export function search(program: Uint8Array | number[], partition: string, frames: Uint8Array | number[], ends: Uint32Array | number[], times: Float64Array | number[], wants_span: boolean): Uint8Array;
 

@@ -87,7 +87,8 @@ export function scanColumns(program, partition, blocks, numbers) {
 }
 
 /**
- * `times` has the start and end of the window, and then the zone.
+ * Runs `program` over a batch of frames (see `mendlog_search::search`). `times` holds the start and end of
+ * the time window, followed by the time zone.
  * @param {Uint8Array | number[]} program
  * @param {string} partition
  * @param {Uint8Array | number[]} frames

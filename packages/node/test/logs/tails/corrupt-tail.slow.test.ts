@@ -4,6 +4,7 @@ import { type Client, type ConsumeOptions, textCodec } from '@mendlog/client';
 import { loadKernel } from '@mendlog/merkle';
 import { clusterSecret } from '@mendlog/node';
 import { LmdbStore } from '@mendlog/storage';
+import { recordingLog } from '@mendlog/test-support/recording-log';
 import { counters, frame, groupOf } from '@mendlog/test-support/records';
 import { loseSegments, spoilFrame } from '@mendlog/test-support/spoil-frame';
 import { TestCluster } from '@mendlog/test-support/test-cluster';
@@ -79,7 +80,9 @@ test('corrupt tail: reports that it is waiting for a replica that may have a cop
   const [first, second, third] = cluster.ranked;
   for (const id of [first, second]) spoilFrame(cluster.dataDirOf(id), lineAt(7), lineAt(7).length - 1);
   for (const id of cluster.ids) spoilFrame(cluster.dataDirOf(id), lineAt(9), lineAt(9).length - 1);
-  await cluster.startAll({}, [first, second]);
+  // Nodes without a logger would add process warnings of their own, whenever they have judged the loss.
+  const { log } = recordingLog();
+  await cluster.startAll({ log }, [first, second]);
   using warned = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
   const errors: unknown[] = [];
   const consuming = backlog(cluster.client(first), {
@@ -89,7 +92,7 @@ test('corrupt tail: reports that it is waiting for a replica that may have a cop
   await expect
     .poll(() => errors.join(), { timeout: 20_000 })
     .toMatch(`copying them from ${third} has failed`);
-  await cluster.start(third);
+  await cluster.start(third, { log });
   expect((await consuming).handled).toBe(19);
   expect(warned.mock.calls).toEqual([[expect.stringMatching(/^record 9-/), { code: 'MENDLOG_RECORD_LOST' }]]);
 });

@@ -50,7 +50,12 @@ beforeAll(async () => {
   // These tests are about memory. The default timeouts would make them depend on the machine's speed.
   const timeouts = { writeTimeoutMs: 30_000, readTimeoutMs: 30_000 };
   urls.node = await start('createNode', { dataDir: folder.path, ...timeouts });
-  urls.gateway = await start('createGateway', { listen: ['127.0.0.1:0'], nodes: { node1: urls.node } });
+  urls.gateway = await start('createGateway', {
+    listen: ['127.0.0.1:0'],
+    nodes: { node1: urls.node },
+    suspectAfterMs: 10_000,
+    deadAfterMs: 30_000,
+  });
   await using client = createClient({ nodes: [urls.node] });
   await client.partition('wide').append(WIDE);
   await client.partition('wide').put('k', WIDE);

@@ -64,6 +64,13 @@ export class LinkedAbort extends AbortController implements Disposable {
   }
 }
 
+/** The reason of an abort because a node no longer answers pings. The call's error then names this cause. */
+export class NodeSilence extends DOMException {
+  constructor(node = 'the node') {
+    super(`${node} stopped responding`, 'AbortError');
+  }
+}
+
 const SILENCE_CHECK_MS = 250;
 
 /**
@@ -77,7 +84,7 @@ export async function untilSilent<Result>(
 ): Promise<Result> {
   const silent = new AbortController();
   const check = tasksOf(runtime)
-    .every('call-silence-check', SILENCE_CHECK_MS, () => isResponsive() || silent.abort())
+    .every('call-silence-check', SILENCE_CHECK_MS, () => isResponsive() || silent.abort(new NodeSilence()))
     .withoutBackoff();
   try {
     return await call(silent.signal);

@@ -1,5 +1,6 @@
 /** The interface between an outgoing call and the connection that sends it. */
 import { MendlogError } from '@mendlog/core';
+import { NodeSilence } from './abort-signals.js';
 import type { CallMessage, SubscribeMessage } from './messages.js';
 import type { PendingCall } from './pending-calls.js';
 import type { Lane } from './socket.js';
@@ -48,7 +49,9 @@ export function sendUntilAborted(
   };
   const abort = () => {
     cancel();
-    reject(new MendlogError('CONNECTION_LOST', `the caller aborted ${path}`));
+    const { reason } = signal;
+    const why = reason instanceof NodeSilence ? `${reason.message} during` : 'the caller aborted';
+    reject(new MendlogError('CONNECTION_LOST', `${why} ${path}`));
   };
   signal.addEventListener('abort', abort);
   return { cancel, grant: (bytes) => sent.grant(bytes) };

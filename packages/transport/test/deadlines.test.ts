@@ -5,6 +5,7 @@ import { LIMITS } from '@mendlog/core';
 import { soon } from '@mendlog/test-support/eventually';
 import { fakeTimersOf } from '@mendlog/test-support/fake-timers';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
+import { untilSilent } from '../src/abort-signals.js';
 import { Deadlines, type Due } from '../src/deadlines.js';
 import { decodeResponse, encodeRequest } from '../src/messages.js';
 import { systemRuntime } from '../src/system-runtime.js';
@@ -125,6 +126,19 @@ describe('deadlines: at the server', () => {
     expect(server.aborts).toEqual(['the caller cancelled the call']);
     for (const answer of server.waiting) answer('done');
     expect(await other).toBe('done');
+  });
+
+  test('deadlines: a call that is aborted because its node is silent does not blame the caller', async () => {
+    await using server = await TestServer.start();
+    const { call } = await server.connectOpen({ timeoutMs: 60_000 });
+    const waiting = untilSilent(
+      systemRuntime,
+      () => false,
+      (signal) => call.wait.query(undefined, { signal }),
+    );
+    await expect(waiting).rejects.toMatchObject(
+      failsWith({ code: 'CONNECTION_LOST', message: 'the node stopped responding during wait' }),
+    );
   });
 
   test('deadlines: an already aborted call is not sent', async () => {

@@ -11,7 +11,7 @@ import {
   SEARCH_TIMEOUT_MS,
   syntaxOf,
 } from '@mendlog/query';
-import { LinkedAbort, untilAborted } from '@mendlog/transport/abort-signals';
+import { LinkedAbort, NodeSilence, untilAborted } from '@mendlog/transport/abort-signals';
 import type { CallOptions as RpcOptions } from '@mendlog/transport/calls';
 import { type CallOptions, checkScan, LAST_DATE_MS } from '../call-options.js';
 import type { Codec } from '../codec.js';
@@ -206,13 +206,10 @@ export class Searches {
       signal?.throwIfAborted();
       using call = new LinkedAbort(signal);
       const timer = pool.runtime.setInterval(() => {
-        if (!connection.isResponsive) call.abort();
+        if (!connection.isResponsive) call.abort(new NodeSilence(connection.url));
       }, CHECK_MS);
       try {
         return await send(connection.call.search, { signal: call.signal, timeoutMs: SEARCH_TIMEOUT_MS });
-      } catch (cause) {
-        if (!call.signal.aborted || signal?.aborted) throw cause;
-        throw new MendlogError('CONNECTION_LOST', `${connection.url} stopped responding during a search`);
       } finally {
         pool.runtime.clearInterval(timer);
       }

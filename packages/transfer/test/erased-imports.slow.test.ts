@@ -65,6 +65,19 @@ test('import: a copied archive lacks the erased records if its partition is name
   ]);
 });
 
+test('import: an archive named by a relative path lacks the erased records', async () => {
+  using folder = temporaryFolder();
+  await using cluster = await TestCluster.start(1);
+  const client = cluster.client('n1');
+  await fill(client);
+  const cwd = process.cwd();
+  process.chdir(await archive(client, join(folder.path, 'partition=app', 'date=2027-01-01')));
+  using _back = { [Symbol.dispose]: () => process.chdir(cwd) };
+  await client.erase('app', 'secret');
+  const { warnings } = await importArchive(client, { from: '.', into: 'copy' });
+  expect([await valuesOf(client, 'copy'), warnings]).toEqual([['kept', 'kept'], LEFT_OUT]);
+});
+
 test.each(['app', 'copy'])(
   'import: an export into %s lacks the records that were erased after a load from the archive',
   async (into) => {

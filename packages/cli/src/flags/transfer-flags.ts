@@ -150,7 +150,10 @@ export function addTransferCommands(program: Command): void {
     )
     .option('--data <dir>', 'data directory of the node')
     .addOption(clusterOption('data'))
-    .option('--partition <name>', 'fail unless the export is of this partition')
+    .option(
+      '--partition <name>',
+      'fail unless the export is of this partition; names the source of a copied archive',
+    )
     .option('--into <name>', 'import under another partition name')
     .option('--overwrite', 'overwrite existing keys with the exported values')
     .option(...SECRET_FILE)

@@ -26,6 +26,7 @@ export class SourceErasures {
   #leftOut = 0;
   /** Why the source could not be read. The import continues, since it may be replacing that very partition. */
   #failure: string | undefined;
+  #unnamedFolder: string | undefined;
 
   constructor(reader: SourceReader, source: string) {
     this.#reader = reader;
@@ -44,6 +45,11 @@ export class SourceErasures {
     return kept;
   }
 
+  /** Adds a warning that the files in `from` may come from another partition than the source, whose erasers were used. */
+  warnOfUnknownSource(from: string): void {
+    this.#unnamedFolder = from;
+  }
+
   outcome(): { readonly warnings?: readonly string[] } {
     const warnings: string[] = [];
     if (this.#leftOut > 0)
@@ -51,6 +57,10 @@ export class SourceErasures {
     if (this.#failure !== undefined)
       warnings.push(
         `${this.#source} could not be read (${this.#failure}): if you have erased records from it, erase them from the import too`,
+      );
+    if (this.#unnamedFolder !== undefined)
+      warnings.push(
+        `${this.#unnamedFolder} does not show which partition its files came from: if you have erased records from that, erase them from the import too (with --partition NAME, an import leaves them out)`,
       );
     return warnings.length === 0 ? {} : { warnings };
   }

@@ -5,6 +5,7 @@ import type { Client } from '@mendlog/client';
 import { checkPartitionName, isForeignFile, MendlogError, messageOf, readFrame } from '@mendlog/core';
 import { exportedText, type ImportOptions, type ImportResult, SourceErasures } from '@mendlog/node/formats';
 import { ClusterTarget } from '../cluster/cluster-target.js';
+import { DirectoryStore } from '../stores/directory-store.js';
 import { OBJECT_BYTES_MAX, type ObjectStore } from '../stores/object-store.js';
 import { openStore } from '../stores/open-store.js';
 import type { S3Options } from '../stores/s3-store.js';
@@ -29,15 +30,16 @@ export async function importArchive(client: Client, options: ArchiveImportOption
   const { from, into, s3, signal, onProgress } = options;
   if (into !== undefined) checkPartitionName(into);
   using store = await openStore(from, s3);
+  // A relative path such as `.` does not show the partition's folder.
+  const folder = store instanceof DirectoryStore ? resolve(from) : from;
   const names = [...(await store.list('', signal)).keys()]
-    .filter((name) => !isForeignFile(name) && isArchiveFile(`${from}/${name}`))
+    .filter((name) => !isForeignFile(name) && isArchiveFile(`${folder}/${name}`))
     .sort();
   if (names.length === 0)
     throw new MendlogError(
       'NOT_FOUND',
       `${from} has no files that a mirror wrote: name the folder of a partition or a day (a backup is loaded with restore)`,
     );
-  const folder = from.startsWith('s3://') ? from : resolve(from);
   const origins = names.map((name) => partitionOfPath(`${folder}/${name}`) ?? options.partition);
   const [source, ...others] = new Set(origins.map((origin) => origin ?? into));
   if (source === undefined || others.includes(undefined))
@@ -52,6 +54,7 @@ export async function importArchive(client: Client, options: ArchiveImportOption
     );
   const target = new ClusterTarget(client, into ?? source, options);
   const erasures = new SourceErasures(target, source);
+  if (origins.includes(undefined)) erasures.warnOfUnknownSource(from);
   async function* allRecords() {
     for (const name of names) yield (await framesIn(store, name, signal)).map(readFrame);
   }
@@ -66,17 +69,7 @@ export async function importArchive(client: Client, options: ArchiveImportOption
     records += frames.length;
     onProgress?.(records);
   }
-  const warnings = [...(erasures.outcome().warnings ?? [])];
-  if (origins.includes(undefined))
-    warnings.push(
-      `${from} does not show which partition its files came from: if you have erased records from that, erase them from the import too (with --partition NAME, an import leaves them out)`,
-    );
-  return {
-    partition: into ?? source,
-    records,
-    ...target.outcome(),
-    ...(warnings.length > 0 && { warnings }),
-  };
+  return { partition: into ?? source, records, ...target.outcome(), ...erasures.outcome() };
 }
 
 async function framesIn(

@@ -19,6 +19,9 @@ const QUIET = { log: silentLog };
 const healthOf = (cluster: TestCluster) => cluster.node('n1').service.health();
 const historyOf = async (cluster: TestCluster) =>
   (await cluster.withClient((client) => client.cluster.history())).incidents;
+/** Verifies through a client, which follows the cursor. A single call may return only the progress of the scans. */
+const verifyDeeply = (cluster: TestCluster) =>
+  cluster.withClient((client) => client.cluster.verify({ deep: true }));
 
 function append(cluster: TestCluster, records: number, name = 'app') {
   return cluster.withClient((client) =>
@@ -77,7 +80,7 @@ test.each([1, 3])(
     expect(await response.json()).toMatchObject({ loss: { status: 'acknowledged' } });
     await append(cluster, 1000);
     await restart(cluster);
-    expect(await cluster.node('n1').service.verify({ deep: true })).toMatchObject({
+    expect(await verifyDeeply(cluster)).toMatchObject({
       isEqual: true,
       deep: { unreadableRecords: nodes * 10_000 },
     });
@@ -228,7 +231,7 @@ test('damage: one finding has the whole file repaired without a scrub, and the h
   const replaced = async () =>
     (await historyOf(cluster)).reduce((sum, { repairedBy }) => sum + repairedBy.replacement, 0);
   await expect.poll(replaced, PATIENCE).toBe(20_000);
-  expect(await cluster.node('n1').service.verify({ deep: true })).toMatchObject({
+  expect(await verifyDeeply(cluster)).toMatchObject({
     isEqual: true,
     deep: { corruptRecords: 0 },
   });

@@ -111,9 +111,14 @@ const operand = () =>
   ]);
 const formula = () => `${operand()} ${random.of([...'+-*'])} ${operand()} / ${random.of([2, 8])}`;
 
-/** LogsQL has longer forms of these filters. */
+/**
+ * Rewrites a query for VictoriaLogs. LogsQL has longer forms of some filters. Also, VictoriaLogs 1.52 does not read a
+ * stored field that `unpack_json ... fields` may overwrite, so the records that `if` skips lose it. An always true
+ * condition on the field makes it read it.
+ */
 const inLogsql = (query: string) =>
   query
+    .replace(/unpack_\w+ if \(/, '$&NOT status:=none ')
     .replace(/:(\d)xx/g, (_, digit) => `:range[${digit}00, ${digit}99]`)
     .replace(/ip:([\d./]+)/g, 'ip:ipv4_range("$1")')
     .replace(/ip:\[(\S+) TO (\S+?)\]/g, 'ip:ipv4_range("$1", "$2")');

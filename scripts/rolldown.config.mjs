@@ -22,9 +22,13 @@ const EXPORTS = {
 
 /**
  * An entry's code gets a chunk of its own. `index` must only re-export, so that an app's bundler can leave the node
- * out, and wasm-file.ts recognizes an app's bundle by the name of its file.
+ * out. bundle-check.ts must run before the rest, and wasm-file.ts recognizes an app's bundle by the name of its file.
  */
-const SEPARATE = { 'embedded/index': 'embedded/dist/index', 'merkle/locate': 'merkle/dist/wasm-file' };
+const SEPARATE = {
+  'embedded/index': 'embedded/dist/index',
+  'embedded/check': 'embedded/dist/bundle-check',
+  'merkle/locate': 'merkle/dist/wasm-file',
+};
 
 // The code finds programs and assets by relative URL, so each is placed where that URL leads from its chunk.
 // scripts/packed-app/files.js uses them in an installed package.

@@ -6,6 +6,7 @@ import {
   type LoneNodeOptions,
   type NodeOptions,
 } from '@mendlog/node';
+import { keepBundleCheck } from './bundle-check.js';
 
 /** A running node, returned by `createNode()`. */
 export interface MendlogNode extends BareNode {
@@ -23,6 +24,7 @@ export interface MendlogNode extends BareNode {
 export function createNode(options: LoneNodeOptions): Promise<MendlogNode>;
 export function createNode(options: NodeOptions): Promise<MendlogNode>;
 export async function createNode(options: NodeOptions | LoneNodeOptions): Promise<MendlogNode> {
+  keepBundleCheck();
   // Copy the secret, because the caller may wipe its buffer once the node has started.
   const ownSecret = ArrayBuffer.isView(options?.secret) ? new Uint8Array(options.secret) : options?.secret;
   // The branches select different overloads: neither accepts the union.

@@ -1,7 +1,7 @@
 /** The main entry of the `mendlog` package: all that client and node export, with a node that has `client()`. */
 
-// Imported first, so that an application which has bundled the node fails with the explanatory error of wasm-file.ts.
-import '@mendlog/merkle';
+// This must be the first import.
+import './bundle-check.js';
 
 export * from '@mendlog/client';
 export * from '@mendlog/node';

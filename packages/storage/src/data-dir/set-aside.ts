@@ -8,7 +8,7 @@
 
 import { copyFileSync, existsSync, linkSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { isForeignFile, MendlogError } from '@mendlog/core';
+import { MendlogError } from '@mendlog/core';
 import { flushFile, flushNames, renamePatiently } from './durable-file.js';
 import { peekMeta } from './meta-file.js';
 
@@ -117,10 +117,13 @@ function nextPlace(kind: 'store' | 'files', before: readonly string[]): string {
   return `${FOLDER}/${kind}-${number}`;
 }
 
-/** Throws LOG_DAMAGED if any files are set aside, since they may hold removed values. */
+/**
+ * Throws LOG_DAMAGED if any files are set aside, since they may hold removed values. Hidden files count too, because an
+ * operator may have renamed a store.
+ */
 export function expectNothingAside(dataDir: string): void {
   const folder = join(dataDir, FOLDER);
-  if (existsSync(folder) && readdirSync(folder).some((name) => !isForeignFile(name)))
+  if (existsSync(folder) && readdirSync(folder).length > 0)
     throw new MendlogError(
       'LOG_DAMAGED',
       `${folder} may hold removed values: salvage what you need, and delete it`,

@@ -183,12 +183,13 @@ test.each(['delete', 'overwrite', 'trim', 'drop'] as const)(
     }[removal]();
     const aside = join(cluster.dataDirOf('n2'), 'set-aside');
     mkdirSync(aside);
-    writeFileSync(join(aside, 'journal-0'), SECRET);
+    const name = { delete: 'journal-0', overwrite: '_old', trim: '.old', drop: 'store-1' }[removal];
+    writeFileSync(join(aside, name), SECRET);
     await Promise.all([
       expect(client.cluster.wipe()).rejects.toThrow(`n2: ${aside} may hold removed values`),
       cluster.start('n3'),
     ]);
-    expect(filesWithSecret(cluster)).toEqual([join(aside, 'journal-0')]);
+    expect(filesWithSecret(cluster)).toEqual([join(aside, name)]);
     rmSync(aside, { recursive: true });
     expect(await client.cluster.wipe()).toMatchObject({
       isComplete: true,

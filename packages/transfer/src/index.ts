@@ -2,7 +2,7 @@ export { backupCluster, type ClusterBackup, type ClusterBackupOptions } from './
 export { type BackupListOptions, type ListedBackup, listBackups } from './backup/list-backups.js';
 export type { BackupSummary, ClusterBackupLocation, TransferProgress } from './backup/manifest.js';
 export { type PruneOptions, type PruneSummary, pruneBackups } from './backup/prune-backups.js';
-export { type ReceiptLocation, reapplyReceipts, saveReceipt } from './backup/receipts.js';
+export { type ReceiptLocation, reapplyReceipts, savedReceipts, saveReceipt } from './backup/receipts.js';
 export { type ClusterRestoreOptions, restoreCluster } from './backup/restore-cluster.js';
 export { type PartitionRestoreOptions, restorePartition } from './backup/restore-partition.js';
 export { verifyClusterBackup } from './backup/verify-cluster-backup.js';

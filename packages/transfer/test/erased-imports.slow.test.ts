@@ -9,7 +9,15 @@ import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { openStore } from '@mendlog/test-support/test-store';
 import { expect, test } from 'vitest';
-import { exportFromCluster, importArchive, importIntoCluster } from '../src/index.js';
+import {
+  backupCluster,
+  exportFromCluster,
+  importArchive,
+  importIntoCluster,
+  restoreCluster,
+  savedReceipts,
+  saveReceipt,
+} from '../src/index.js';
 
 const LEFT_OUT = ['erased records of app that were left out: 2'];
 
@@ -93,6 +101,72 @@ test.each(['app', 'copy'])(
     expect(await valuesOf(client, into)).toEqual(['kept', 'kept']);
   },
 );
+
+test.each([
+  ['an export', 'an export'],
+  ['an export', 'an archive'],
+  ['an archive', 'an export'],
+  ['an archive', 'an archive'],
+] as const)(
+  'import: what was erased only from a copy of %s stays out when %s is added',
+  async (first, second) => {
+    using folder = temporaryFolder();
+    await using cluster = await TestCluster.start(1);
+    const client = cluster.client('n1');
+    const exported = await fill(client);
+    const from = await archive(client, join(folder.path, 'partition=app', 'date=2027-01-01'));
+    const load = {
+      'an export': () => importIntoCluster(client, exported, { into: 'copy' }),
+      'an archive': () => importArchive(client, { from, into: 'copy' }),
+    };
+    await load[first]();
+    await client.erase('copy', 'secret');
+    const { warnings } = await load[second]();
+    expect(await valuesOf(client, 'copy')).toEqual(['kept', 'kept']);
+    expect(warnings).toEqual(['erased records of copy that were left out: 2']);
+  },
+);
+
+test.each(['a trim', 'a drop', 'a restore of fewer records', 'a restore of other partitions'])(
+  'import: after %s, a warning asks for the receipts, and they keep the erased records out',
+  async (event) => {
+    using folder = temporaryFolder();
+    await using cluster = await TestCluster.start(1);
+    await using other = await TestCluster.start(1);
+    const backups = join(folder.path, 'backups');
+    let client = cluster.client('n1');
+    await client.createPartition(event === 'a restore of other partitions' ? 'other' : 'app');
+    await backupCluster(client, { to: backups });
+    const exported = await fill(client);
+    const from = await archive(client, join(folder.path, 'partition=app', 'date=2027-01-01'));
+    await client.erase('app', 'secret', { onReceipt: (receipt) => saveReceipt(receipt, { backups }) });
+    if (event === 'a trim')
+      await client.partition('app').trim((await client.partition('app').append('last')).id);
+    else if (event === 'a drop') await client.partition('app').drop();
+    else client = other.client('n1');
+    const { warnings } = await (event.startsWith('a restore')
+      ? restoreCluster(client, { from: backups })
+      : importArchive(client, { from, into: 'unchecked' }));
+    expect(warnings).toEqual([expect.stringContaining('--backups')]);
+
+    const receipts = savedReceipts({ backups });
+    for (const { partition, warnings } of [
+      await importArchive(client, { from, into: 'archived', receipts }),
+      await importIntoCluster(client, exported, { into: 'exported', receipts }),
+    ])
+      expect([await valuesOf(client, partition), warnings]).toEqual([['kept', 'kept'], LEFT_OUT]);
+  },
+);
+
+test('import: a mistyped location of the receipts imports nothing', async () => {
+  using folder = temporaryFolder();
+  await using cluster = await TestCluster.start(1);
+  const client = cluster.client('n1');
+  const receipts = savedReceipts({ backups: join(folder.path, 'typo') });
+  await expect(importIntoCluster(client, await fill(client), { into: 'copy', receipts })).rejects.toThrow(
+    /no receipts; nothing was imported/,
+  );
+});
 
 test('import: an old export puts no wiped bytes back on disk', async () => {
   await using cluster = await TestCluster.start(1);

@@ -1,4 +1,4 @@
-import { appendFileSync, readdirSync } from 'node:fs';
+import { appendFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Client } from '@mendlog/client';
 import { all, allValues } from '@mendlog/test-support/collect';
@@ -13,6 +13,7 @@ import {
   restoreCluster,
   restorePartition,
   saveReceipt,
+  verifyClusterBackup,
 } from '../src/index.js';
 
 const valuesOf = (client: Client, name = 'app') => allValues(client.partition(name).scan());
@@ -59,9 +60,24 @@ test.each(['the erase', 'the next backup'])(
     await expect(
       restorePartition(restored, { from: backups, partition: 'app', into: 'third' }),
     ).rejects.toMatchObject({ code: 'BACKUP_INVALID' });
+    await expect(verifyClusterBackup({ from: backups })).rejects.toThrow(/the receipt .* is corrupt/);
   },
   60_000,
 );
+
+test('receipts: a corrupt one does not keep the others from being reapplied', async () => {
+  using folder = temporaryFolder();
+  await using cluster = await TestCluster.start(1);
+  const [client, backups] = [cluster.client('n1'), folder.path];
+  await client.partition('app').append('kept');
+  const { version } = await client.partition('app').append('secret');
+  const { erased } = await client.partition('app').erase([version], { dryRun: true });
+  await saveReceipt({ partition: 'app', records: erased }, { backups });
+  const [ofApp = ''] = readdirSync(join(backups, 'erased'));
+  writeFileSync(join(backups, 'erased', ofApp, '0'.repeat(64)), 'corrupt');
+  await expect(reapplyReceipts(client, { backups })).rejects.toMatchObject({ code: 'BACKUP_INVALID' });
+  expect(await valuesOf(client)).toEqual(['kept']);
+});
 
 test.each(['before', 'after'])(
   'receipts: after a restore, an idempotency key repeats its first result (backup %s the erase)',

@@ -156,6 +156,10 @@ export function addTransferCommands(program: Command): void {
     )
     .option('--into <name>', 'import under another partition name')
     .option('--overwrite', 'overwrite existing keys with the exported values')
+    .option(
+      '--backups <location>',
+      "leave out the erased records that have receipts with the cluster's backups",
+    )
     .option(...SECRET_FILE)
     .option(...CONFIG)
     .addHelpText(

@@ -34,7 +34,7 @@ export async function runSalvage(
         `${join(to, 'unassigned')} has ${counted(report.unassigned.size, 'block')} of unknown partitions: their records are not verified, and may have been trimmed, replaced or erased; repeat your erasures by filter after importing them`,
       );
     warn(
-      'import each file with mendlog import FILE --into NAME; if its partition was written to since, choose a new name, because IDs may have been used again',
+      'import each file with mendlog import FILE --into NAME, with --cluster URL if the node has peers; if its partition was written to since, choose a new name, because IDs may have been used again',
     );
     return 0;
   } finally {

@@ -4,7 +4,7 @@ import { createReadStream, statSync } from 'node:fs';
 import { addAbortSignal, type Readable } from 'node:stream';
 import { MendlogError } from '@mendlog/core';
 import { type ImportResult, importPartition } from '@mendlog/node/backup';
-import { importArchive, importIntoCluster } from '@mendlog/transfer';
+import { importArchive, importIntoCluster, savedReceipts } from '@mendlog/transfer';
 import { whyUnreadable } from '../common/file-errors.js';
 import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
 import { type FolderOptions, openInsteadOfCluster } from '../offline/stopped-node.js';
@@ -17,6 +17,7 @@ export interface ImportCommandOptions extends FolderOptions, Pick<ClusterOptions
   readonly partition?: string;
   readonly into?: string;
   readonly overwrite?: boolean;
+  readonly backups?: string;
 }
 
 export async function runImport(
@@ -25,11 +26,12 @@ export async function runImport(
   signal: AbortSignal,
 ): Promise<number> {
   const printer = new MessagePrinter(process.stderr);
-  const { partition, into, overwrite } = options;
+  const { partition, into, overwrite, backups } = options;
   const how = {
     partition,
     into,
     overwrite,
+    receipts: backups === undefined ? undefined : savedReceipts({ backups, signal }),
     onProgress: (count: number) => printer.progress(`${counted(count, 'record')} read`),
   };
   const input = async () =>

@@ -1,9 +1,9 @@
 /** A set of erasers (records that erase another record), which recognizes their victims outside their partition. */
-import { eraserOf, victimOf } from './eraser.js';
+import { type ErasedRecord, eraserOf, victimOf } from './eraser.js';
 import { decodeFrame, frameHasKey, frameIsEraser } from './record.js';
 
 export class EraserSet {
-  /** Two names for each victim: its append key, and its version with its write time. */
+  /** Two names for each victim: its append key, and its version, with its write time if that is known. */
   readonly #names = new Set<string>();
 
   get isEmpty(): boolean {
@@ -17,6 +17,11 @@ export class EraserSet {
     this.#names.add(victimOf(eraser).appendKey).add(String.fromCharCode(...eraser.value));
   }
 
+  /** Adds a victim from a receipt. A receipt has no write times, so it must be for the partition of the tested frames. */
+  addVictim({ version, appendKey }: ErasedRecord): void {
+    this.#names.add(appendKey).add(version);
+  }
+
   /**
    * Whether the set has the eraser of a record, by its append key or by its version and write time. A version alone can
    * recur in other partitions and clusters. A key alone would miss a victim that had lost its key in a mirror's archive.
@@ -24,7 +29,8 @@ export class EraserSet {
   erases(frame: Uint8Array): boolean {
     const eraser = this.isEmpty ? undefined : eraserOf(frame);
     if (eraser === undefined) return false;
-    if (frameHasKey(frame) && this.#names.has(victimOf(eraser).appendKey)) return true;
-    return this.#names.has(String.fromCharCode(...eraser.value));
+    const { appendKey, version } = victimOf(eraser);
+    if (frameHasKey(frame) && this.#names.has(appendKey)) return true;
+    return this.#names.has(version) || this.#names.has(String.fromCharCode(...eraser.value));
   }
 }

@@ -1,5 +1,5 @@
 /** Reads an exported partition, and hands its records to a target in batches. */
-import { checkPartitionName, LIMITS, MendlogError } from '@mendlog/core';
+import { checkPartitionName, type ErasedRecord, LIMITS, MendlogError } from '@mendlog/core';
 import { type Chunks, exportedText } from './decode-export.js';
 import { readHeader, readLine } from './export-format.js';
 import { malformed, type NumberedLine, numberedLines } from './line-splitter.js';
@@ -12,6 +12,11 @@ export interface ImportOptions {
   readonly into?: string | undefined;
   /** Overwrites keys with their exported values. By default, values unknown to the export are kept. */
   readonly overwrite?: boolean | undefined;
+  /**
+   * Yields further erased records of the exported partition, which are left out. Pass the result of `savedReceipts()`
+   * from `mendlog/transfer`.
+   */
+  readonly receipts?: ((partition: string) => AsyncIterable<ErasedRecord>) | undefined;
   /** Called repeatedly with the number of records so far. */
   readonly onProgress?: ((records: number) => void) | undefined;
 }
@@ -55,10 +60,10 @@ class ImportBatch {
   /** Records in flushed batches. */
   applied = 0;
 
-  constructor(partition: string, target: ImportTarget, source: string) {
+  constructor(partition: string, target: ImportTarget, erasures: SourceErasures) {
     this.partition = partition;
     this.target = target;
-    this.erasures = new SourceErasures(target, source);
+    this.erasures = erasures;
   }
 
   /** Adds a record, and returns true if the batch is now full. */
@@ -84,7 +89,7 @@ class ImportBatch {
 export async function importLines(
   chunks: Chunks,
   open: (partition: string, head: number) => ImportTarget,
-  { partition: expected, into, onProgress }: ImportOptions,
+  { partition: expected, into, receipts, onProgress }: ImportOptions,
 ): Promise<ImportResult> {
   if (into !== undefined) checkPartitionName(into);
   let batch: ImportBatch | undefined;
@@ -100,7 +105,9 @@ export async function importLines(
         const { partition: exported, head } = read(line, readHeader);
         checkPartition(exported, expected);
         const partition = into ?? exported;
-        batch = new ImportBatch(partition, open(partition, head), exported);
+        const target = open(partition, head);
+        const erasures = new SourceErasures(target, { source: exported, target: partition, receipts });
+        batch = new ImportBatch(partition, target, erasures);
         continue;
       }
       const content = read(line, readLine);

@@ -37,6 +37,7 @@ export function importPartition(
     const totals = { added: 0, trimmedTo: 0, fencedTo: 0 };
     store.lineage?.noteImport(partition);
     return {
+      isOneOfSeveralNodes: nodes.length > 1,
       async store(given) {
         const frames = values.framesToStore(given);
         if (frames.length === 0) return;

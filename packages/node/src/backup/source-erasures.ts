@@ -1,47 +1,83 @@
 /**
- * Keeps erased records out of an import, by reading the erasers of the source: the partition that the records came from.
+ * Keeps erased records out of an import. It reads the erasers of the source (the partition that the records came from)
+ * and of the target, and any receipts that the caller has.
  *
  * It is not enough that a partition refuses an erased record by its append key. A partition of another name lacks the
  * erasers, a mirror's archive lacks the keys, and even a refused record would put wiped bytes back into the journal.
  *
- * That takes one scan of the source. It is spared as long as the import has only counters that the source has trimmed
- * or never reached, as is usual for an archive or another cluster's export.
+ * That takes one scan of each partition. It is spared as long as the import has only counters that the partition has
+ * trimmed or never reached, as is usual for an archive, another cluster's export, or a new target.
  */
-import { EraserSet, frameCounter, type IndexRange, MendlogError } from '@mendlog/core';
+import { type ErasedRecord, EraserSet, frameCounter, type IndexRange, MendlogError } from '@mendlog/core';
 
 /** Reads the partitions of the store or cluster that is imported into. */
 export interface SourceReader {
+  /** Set if this reads a stopped node of a larger cluster, whose other nodes may know of more erasures. */
+  readonly isOneOfSeveralNodes?: boolean;
   /** The counters from a partition's trim watermark, exclusive, to its head. */
   countersOf(partition: string): Promise<IndexRange>;
   /** Yields at least the intact frames with these counters, including erasers. */
   pagesOf(partition: string, counters: IndexRange): AsyncIterable<readonly Uint8Array[]>;
 }
 
+interface ErasureSources {
+  readonly source: string;
+  readonly target: string;
+  readonly receipts?: ((partition: string) => AsyncIterable<ErasedRecord>) | undefined;
+}
+
+/** What is known about the erasures of one partition. */
+interface PartitionErasures {
+  readonly name: string;
+  readonly erasers: EraserSet;
+  /** The partition's counters before the import stored anything. */
+  counters?: IndexRange;
+  isScanned?: boolean;
+  /** Why the partition could not be read. The import continues, since it may be replacing that very partition. */
+  failure?: string;
+  leftOut: number;
+}
+
+const USE_RECEIPTS =
+  'if you have erased records from it, erase them from the import too (with --backups LOCATION, an import leaves out those that have receipts)';
+
 export class SourceErasures {
   readonly #reader: SourceReader;
-  readonly #source: string;
-  readonly #erasers = new EraserSet();
-  #counters: IndexRange | undefined;
-  #isScanned = false;
-  #leftOut = 0;
-  /** Why the source could not be read. The import continues, since it may be replacing that very partition. */
-  #failure: string | undefined;
+  readonly #source: PartitionErasures;
+  /** The source, and the target if that is another partition. */
+  readonly #partitions: readonly PartitionErasures[];
+  readonly #receipts: ErasureSources['receipts'];
+  #areReceiptsRead = false;
+  /** Whether the import has records that the source has trimmed, perhaps with their erasers. */
+  #hasTrimmedRecords = false;
   #unnamedFolder: string | undefined;
 
-  constructor(reader: SourceReader, source: string) {
+  constructor(reader: SourceReader, { source, target, receipts }: ErasureSources) {
+    const unread = (name: string): PartitionErasures => ({ name, erasers: new EraserSet(), leftOut: 0 });
     this.#reader = reader;
-    this.#source = source;
+    this.#source = unread(source);
+    this.#partitions = target === source ? [this.#source] : [this.#source, unread(target)];
+    this.#receipts = receipts;
   }
 
-  /** Returns the frames without those that were erased from the source. */
+  /** Returns the frames without those that were erased. Rejects if the receipts cannot be read. */
   async filter(frames: readonly Uint8Array[]): Promise<readonly Uint8Array[]> {
-    if (!this.#isScanned && this.#failure === undefined)
-      await this.#scanIfNeededFor(frames).catch((thrown: unknown) => {
+    if (!this.#areReceiptsRead)
+      for await (const record of this.#receipts?.(this.#source.name) ?? [])
+        this.#source.erasers.addVictim(record);
+    this.#areReceiptsRead = true;
+    let kept = frames;
+    for (const partition of this.#partitions) {
+      await this.#scanIfNeeded(partition, kept).catch((thrown: unknown) => {
         if (!(thrown instanceof MendlogError)) throw thrown;
-        this.#failure = thrown.message;
+        partition.failure = thrown.message;
       });
-    const kept = frames.filter((frame) => !this.#erasers.erases(frame));
-    this.#leftOut += frames.length - kept.length;
+      const given = kept.length;
+      kept = kept.filter((frame) => !partition.erasers.erases(frame));
+      partition.leftOut += given - kept.length;
+    }
+    const first = this.#source.counters?.from ?? 0;
+    this.#hasTrimmedRecords ||= kept.some((frame) => frameCounter(frame) < first);
     return kept;
   }
 
@@ -51,26 +87,35 @@ export class SourceErasures {
   }
 
   outcome(): { readonly warnings?: readonly string[] } {
-    const warnings: string[] = [];
-    if (this.#leftOut > 0)
-      warnings.push(`erased records of ${this.#source} that were left out: ${this.#leftOut}`);
-    if (this.#failure !== undefined)
-      warnings.push(
-        `${this.#source} could not be read (${this.#failure}): if you have erased records from it, erase them from the import too`,
-      );
-    if (this.#unnamedFolder !== undefined)
-      warnings.push(
-        `${this.#unnamedFolder} does not show which partition its files came from: if you have erased records from that, erase them from the import too (with --partition NAME, an import leaves them out)`,
-      );
+    const warnings = [...this.#warnings()];
     return warnings.length === 0 ? {} : { warnings };
   }
 
-  async #scanIfNeededFor(frames: readonly Uint8Array[]): Promise<void> {
-    this.#counters ??= await this.#reader.countersOf(this.#source);
-    const { from, to } = this.#counters;
+  *#warnings(): Generator<string> {
+    for (const { name, leftOut, failure } of this.#partitions) {
+      if (leftOut > 0) yield `erased records of ${name} that were left out: ${leftOut}`;
+      if (failure !== undefined)
+        yield `${name} could not be read (${failure}): if you have erased records from it, erase them from the import too`;
+    }
+    if (this.#unnamedFolder !== undefined)
+      yield `${this.#unnamedFolder} does not show which partition its files came from: if you have erased records from that, erase them from the import too (with --partition NAME, an import leaves them out)`;
+    // Under its own name, a partition refuses trimmed records, and gets the erasers of the other nodes by repair.
+    const isRenamed = this.#partitions.length > 1;
+    if (!isRenamed || this.#receipts !== undefined) return;
+    const { name } = this.#source;
+    if (this.#hasTrimmedRecords)
+      yield `${name} was trimmed or dropped, and no longer shows what was erased: ${USE_RECEIPTS}`;
+    else if (this.#reader.isOneOfSeveralNodes)
+      yield `a stopped node may have missed erasures in ${name}: ${USE_RECEIPTS}`;
+  }
+
+  async #scanIfNeeded(partition: PartitionErasures, frames: readonly Uint8Array[]): Promise<void> {
+    if (partition.isScanned || partition.failure !== undefined) return;
+    partition.counters ??= await this.#reader.countersOf(partition.name);
+    const { from, to } = partition.counters;
     if (!frames.some((frame) => frameCounter(frame) >= from && frameCounter(frame) <= to)) return;
-    for await (const page of this.#reader.pagesOf(this.#source, this.#counters))
-      for (const frame of page) this.#erasers.add(frame);
-    this.#isScanned = true;
+    for await (const page of this.#reader.pagesOf(partition.name, partition.counters))
+      for (const frame of page) partition.erasers.add(frame);
+    partition.isScanned = true;
   }
 }

@@ -6,6 +6,7 @@
 import type { Client, EraseReceipt } from '@mendlog/client';
 import {
   decodeFrame,
+  type ErasedRecord,
   type Eraser,
   encodeFrame,
   eraserOf,
@@ -22,6 +23,7 @@ import type { ObjectStore } from '../stores/object-store.js';
 import { openStore } from '../stores/open-store.js';
 import type { S3Options } from '../stores/s3-store.js';
 import { sha256Of } from './chunks.js';
+import { backupIds } from './manifest.js';
 
 /** Where receipts are kept. */
 export interface ReceiptLocation {
@@ -35,6 +37,7 @@ export interface ReceiptLocation {
 
 const RECEIPTS = 'erased/';
 const FORMAT = 1;
+const IMPORT_WITH_RECEIPTS = 'import exports and archives with --backups, or those records return';
 const RECEIPT_NAME = /\/([0-9a-f]{64})$/;
 
 /**
@@ -50,8 +53,26 @@ export async function saveReceipt(
 }
 
 /**
+ * Returns a reader of the saved receipts, for the `receipts` option of an import. The import then rejects with NOT_FOUND
+ * if the location has neither backups nor receipts, and with BACKUP_INVALID if a receipt is corrupt.
+ */
+export function savedReceipts({
+  backups,
+  s3,
+  signal,
+}: ReceiptLocation): (partition: string) => AsyncIterable<ErasedRecord> {
+  return async function* (partition) {
+    using store = await openStore(backups, s3);
+    if ((await backupIds(store, signal)).length === 0 && (await store.list(RECEIPTS, signal)).size === 0)
+      throw new MendlogError('NOT_FOUND', `${store.location} has no backups of a cluster, and no receipts`);
+    for await (const { records } of receiptsIn(store, folderOf(partition), signal)) yield* records;
+  };
+}
+
+/**
  * Erases the records of all saved receipts again, as is needed after all nodes were restored from node backups or
- * snapshots. Rejects with NOT_FOUND if there is no receipt, and with BACKUP_INVALID if one is corrupt.
+ * snapshots. Rejects with NOT_FOUND if there is no receipt, and with BACKUP_INVALID if one is corrupt, after it has
+ * applied the others.
  */
 export async function reapplyReceipts(
   client: Client,
@@ -86,6 +107,19 @@ export async function saveReceiptsOf(
   const records = frames.filter((frame) => frameIsEraser(frame)).map((frame) => victimOf(decodeFrame(frame)));
   while (records.length > 0)
     await putReceipt(store, { partition, records: records.splice(0, LIMITS.erasedVersionsMax) }, signal);
+}
+
+/** Returns a warning if there are receipts for other partitions than these, which a restore does not apply. */
+export async function warningsOfOtherReceipts(
+  store: ObjectStore,
+  partitions: readonly string[],
+  signal: AbortSignal | undefined,
+): Promise<string[]> {
+  const folders = new Set(partitions.map(folderOf));
+  const names = [...(await store.list(RECEIPTS, signal)).keys()];
+  return names.some((name) => RECEIPT_NAME.test(name) && !folders.has(name.replace(RECEIPT_NAME, '/')))
+    ? [`records were erased from partitions that the backup lacks: ${IMPORT_WITH_RECEIPTS}`]
+    : [];
 }
 
 /** The erased records of one partition, during its restore. */
@@ -139,9 +173,12 @@ export class ErasedRecords {
   }
 
   warningsFor(partition: string): string[] {
-    return this.count === 0
-      ? []
-      : [`erased records of ${partition} that are counted, but were not restored: ${this.count}`];
+    const warnings: string[] = [];
+    if (this.count > 0)
+      warnings.push(`erased records of ${partition} that are counted, but were not restored: ${this.count}`);
+    if (this.#versions.size > this.count)
+      warnings.push(`${partition} has erasures that are not in the backup: ${IMPORT_WITH_RECEIPTS}`);
+    return warnings;
   }
 }
 
@@ -168,22 +205,25 @@ async function putReceipt(
   await store.put(folderOf(partition) + sha256Of(content), content, signal);
 }
 
+/** Yields the intact receipts in a folder. Then throws BACKUP_INVALID if there was any other. */
 async function* receiptsIn(
   store: ObjectStore,
   folder: string,
   signal: AbortSignal | undefined,
 ): AsyncGenerator<EraseReceipt> {
+  let corrupt: string | undefined;
   for (const name of (await store.list(folder, signal)).keys()) {
     const checksum = RECEIPT_NAME.exec(name)?.[1];
     if (checksum === undefined) continue;
     const content = await store.get(name, signal);
     const receipt =
       content && sha256Of(content) === checksum ? JSON.parse(Buffer.from(content).toString()) : undefined;
-    if (receipt?.format !== FORMAT)
-      throw new MendlogError(
-        'BACKUP_INVALID',
-        `the receipt ${name} in ${store.location} is corrupt or from a later release: without it, erased records would be restored`,
-      );
-    yield receipt;
+    if (receipt?.format === FORMAT) yield receipt;
+    else corrupt ??= name;
   }
+  if (corrupt !== undefined)
+    throw new MendlogError(
+      'BACKUP_INVALID',
+      `the receipt ${corrupt} in ${store.location} is corrupt or from a later release: without it, erased records would be restored; replace it with an intact copy, or delete it and repeat your erasures after a restore`,
+    );
 }

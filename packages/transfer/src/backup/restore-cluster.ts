@@ -30,7 +30,7 @@ import {
   summaryOf,
 } from './manifest.js';
 import { fittedOptions, PartitionLoader } from './partition-loader.js';
-import { ErasedRecords } from './receipts.js';
+import { ErasedRecords, warningsOfOtherReceipts } from './receipts.js';
 import { restoreConsumers } from './restore-consumers.js';
 import { RestoreMarkers } from './restore-markers.js';
 import { RestoredRules } from './retention-rules.js';
@@ -111,6 +111,8 @@ class Restore {
         this.#options.onProgress?.({ records, recordsInAll: summary.records });
       }),
     );
+    const names = manifest.partitions.map(({ name }) => name);
+    this.#warnings.push(...(await warningsOfOtherReceipts(this.#store, names, calls.signal)));
     const parts = { client: this.#client, calls, store: this.#store };
     await restoreIdempotencyKeys(manifest, parts);
     this.#warnings.push(...(await restoreConsumers(manifest, parts)));

@@ -11,13 +11,18 @@ import {
   readManifest,
   summaryOf,
 } from './manifest.js';
+import { ErasedRecords } from './receipts.js';
 
 const PARALLEL_CHUNKS = 3;
 
-/** Checks the backup of a cluster by reading and decoding all its data. Rejects with BACKUP_INVALID. */
+/** Checks the backup of a cluster by reading and decoding all its data and receipts. Rejects with BACKUP_INVALID. */
 export async function verifyClusterBackup(options: ClusterBackupLocation): Promise<BackupSummary> {
   using store = await openStore(options.from, options.s3);
-  return await verifyChunks(store, await readManifest(store, options), options);
+  const manifest = await readManifest(store, options);
+  await forEachConcurrently(manifest.partitions, PARALLEL_CHUNKS, async ({ name }) => {
+    await ErasedRecords.read(store, name, options.signal);
+  });
+  return await verifyChunks(store, manifest, options);
 }
 
 export async function verifyChunks(

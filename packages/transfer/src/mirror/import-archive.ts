@@ -27,7 +27,7 @@ export interface ArchiveImportOptions extends ImportOptions {
  * BAD_REQUEST if the files belong to several partitions.
  */
 export async function importArchive(client: Client, options: ArchiveImportOptions): Promise<ImportResult> {
-  const { from, into, s3, signal, onProgress } = options;
+  const { from, into, s3, signal, receipts, onProgress } = options;
   if (into !== undefined) checkPartitionName(into);
   using store = await openStore(from, s3);
   // A relative path such as `.` does not show the partition's folder.
@@ -53,7 +53,7 @@ export async function importArchive(client: Client, options: ArchiveImportOption
       `name the folder of one partition or day, which ends in partition=${options.partition ?? source} or date=YYYY-MM-DD: ${from} has files of ${[source, ...others].slice(0, 3).join(', ')}`,
     );
   const target = new ClusterTarget(client, into ?? source, options);
-  const erasures = new SourceErasures(target, source);
+  const erasures = new SourceErasures(target, { source, target: into ?? source, receipts });
   if (origins.includes(undefined)) erasures.warnOfUnknownSource(from);
   async function* allRecords() {
     for (const name of names) yield (await framesIn(store, name, signal)).map(readFrame);

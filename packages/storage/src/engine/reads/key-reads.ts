@@ -46,9 +46,9 @@ function readAppend(partition: Partition, name: string): KeyRead {
 
 export function listPutKeys({ puts }: Partition, { prefix, after, limit }: KeyRange): RecordKey[] {
   const start = textOfKey(prefix, 1, prefix.length);
+  const from = after === undefined ? start : higherKey(start, `${textOfKey(after, 1, after.length)}\0`);
   return puts
-    .keys(after === undefined ? start : higherKey(start, `${textOfKey(after, 1, after.length)}\0`), limit)
-    .filter((name) => name.startsWith(start))
+    .keys(from, limit, 1, (name) => name.startsWith(start))
     .map((name) => recordKeyOf(PUT_NAMESPACE, name));
 }
 

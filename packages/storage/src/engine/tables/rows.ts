@@ -73,17 +73,20 @@ export class Rows<Key extends RowKey, Value> {
     return this.#changed?.values.has(key) === true;
   }
 
-  /** The first `limit` keys from `from`, inclusive. */
-  keys(from: Key, limit: number, direction: 1 | -1 = 1): Key[] {
+  /** The first `limit` keys from `from`, inclusive. If `isInRange` is given, the keys end where that range does. */
+  keys(from: Key, limit: number, direction: 1 | -1 = 1, isInRange?: (key: Key) => boolean): Key[] {
     const found = new Set<Key>();
     for (const keys of [
       this.#changed?.keys(from, direction) ?? [],
       this.#frozen?.keys(from, direction) ?? [],
       this.#storedKeys(from, direction),
     ]) {
-      let left = limit;
+      let [left, outside] = [limit, 0];
       for (const key of keys) {
-        if (this.#pending(key) === null) continue;
+        outside = isInRange?.(key) === false ? outside + 1 : 0;
+        // A single key outside the range may be a corrupt one, which must not hide those after it.
+        if (outside > 1) break;
+        if (outside > 0 || this.#pending(key) === null) continue;
         found.add(key);
         if (--left <= 0) break;
       }

@@ -235,6 +235,9 @@ describe('simulator', { timeout: 1_200_000 }, () => {
     ['a client keeps using a reported node that responds to it', 32_005_604],
     ['a client does not return to a node when an earlier request to it times out', 32_004_400],
     ['a read is repeated if its node is cut off meanwhile', 31_000_552],
+    ['a collapsed link is detected in time if a check falls between two commits', 877_485_139],
+    ['a collapsed link is detected in time if nothing arrives on it at first', 877_486_483],
+    ['appends leave a collapsed link within a second', 877_490_585],
   ])('simulator: %s', async (_, seed) => {
     expect((await runSeed(seed, { simulation: 'degraded' })).violations).toEqual([]);
   });

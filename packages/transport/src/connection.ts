@@ -203,6 +203,11 @@ export class Connection<Calls extends object> {
     return this.#link?.backlogMs ?? 0;
   }
 
+  /** Returns the highest `backlogMs` since the last call. */
+  takePeakBacklogMs(): number {
+    return this.#link?.takePeakBacklogMs() ?? 0;
+  }
+
   /** The node's rejection of the last connection attempt: UNAUTHORIZED or UNREACHABLE. */
   get refusal(): MendlogError | undefined {
     return this.#refusal;

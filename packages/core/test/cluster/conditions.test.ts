@@ -153,6 +153,42 @@ test('blame: the far end of one link is reported from its second silence', () =>
   expect([0, 5000].map(afterSilence)).toEqual([undefined, 'reported']);
 });
 
+test.each([
+  ['one long wait', [[900, 900]], 'up'],
+  [
+    'a pause that spans a check',
+    [
+      [240, 0],
+      [0, 400],
+      [0, 0],
+      [100, 100],
+    ],
+    'up',
+  ],
+  [
+    'repeated pauses',
+    [
+      [0, 900],
+      [0, 900],
+      [0, 900],
+      [100, 100],
+    ],
+    'up',
+  ],
+  [
+    'a wait that ends just before a check, and another',
+    [
+      [0, 500],
+      [230, 230],
+    ],
+    'slow',
+  ],
+])('backlog: the state of a link after %s', (_, checks, state) => {
+  const judge = new LinkJudge('b');
+  for (const [waitedMs = 0, peakMs = 0] of checks) judge.backlog({ waitedMs, peakMs }, 0, 0);
+  expect(judge.judge({ isAlive: true, isSuspected: false, stableMs: 0 }, 0).state).toBe(state);
+});
+
 test('latency: follows a lasting change, but neither jitter nor busy event loops', () => {
   const judge = new LinkJudge('b');
   let nowMs = 0;

@@ -51,7 +51,7 @@ export interface WatchedPeer {
   readonly alive: boolean;
   readonly connection: Pick<
     Connection<object>,
-    'isSuspected' | 'aside' | 'backlogMs' | 'pendingBytes' | 'abandon'
+    'isSuspected' | 'aside' | 'backlogMs' | 'takePeakBacklogMs' | 'pendingBytes' | 'abandon'
   >;
   /** Traffic has arrived in the last heartbeat interval. */
   readonly hasTraffic: boolean;
@@ -249,7 +249,8 @@ export class Conditions implements ClusterConditions {
     if (this.#startingTicks > 0 && !this.isBehind(this.#options.self)) this.#startingTicks--;
     for (const peer of this.#options.peers.values()) {
       const state = this.#stateOf(peer);
-      if (peer.hasTraffic) state.judge.backlog(peer.connection.backlogMs, this.#lagWith(state), nowMs);
+      const waits = { waitedMs: peer.connection.backlogMs, peakMs: peer.connection.takePeakBacklogMs() };
+      if (peer.hasTraffic) state.judge.backlog(waits, this.#lagWith(state), nowMs);
     }
     this.#options.diskMonitor?.probe();
     this.update();

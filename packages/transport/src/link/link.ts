@@ -56,6 +56,7 @@ export class Link implements MessageSocket {
   #lastLane: StreamLane = 'bulk';
   /** When a call was last found queued for over WAIT_MS or, if none was, when the first queued call was sent. */
   #waitedMs: number | undefined;
+  #peakBacklogMs = 0;
   #progressMs = Number.NEGATIVE_INFINITY;
 
   constructor(socket: MessageSocket, clock: Clock, onMessage: (bytes: Uint8Array, lane: Lane) => void) {
@@ -78,6 +79,13 @@ export class Link implements MessageSocket {
     const parts = [this.#window, ...Object.values(this.#writers), ...Object.values(this.#readers)];
     const oldestMs = Math.min(...parts.map(({ sinceMs }) => sinceMs ?? nowMs));
     return Math.max(0, nowMs - oldestMs - 3 * this.#window.baseMs);
+  }
+
+  /** Returns the highest `backlogMs` that a receipt has found since the last call. */
+  takePeakBacklogMs(): number {
+    const peakMs = this.#peakBacklogMs;
+    this.#peakBacklogMs = 0;
+    return peakMs;
   }
 
   /** When the bulk lane last moved a chunk and had more to move, in either direction. */
@@ -123,6 +131,7 @@ export class Link implements MessageSocket {
         this.#socket.send(RECEIPT_FRAME);
         break;
       case 'receipt':
+        this.#peakBacklogMs = Math.max(this.#peakBacklogMs, this.backlogMs);
         this.#window.receiptArrived(this.#clock.now());
         this.#markIfDue(this.#clock.now());
         this.#pump();

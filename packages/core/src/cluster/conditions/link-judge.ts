@@ -15,6 +15,11 @@ const BACKLOG_MS = 450;
  * fall between two commits.
  */
 const WAIT_MS_MIN = 60;
+/**
+ * The most that a wait counts if it has ended before the check. Such a wait may have been a pause of the other node, so
+ * the next check has to confirm it.
+ */
+const ENDED_WAIT_MS_MAX = 250;
 /** How long a slow link is reported, to cover the gaps between transfers. */
 const SLOW_REPORT_MS = 3000;
 /**
@@ -78,13 +83,19 @@ export class LinkJudge {
   }
 
   /**
-   * Records how long outgoing messages have waited for the network. Call it after each heartbeat interval in which
-   * traffic has arrived.
+   * Records how long outgoing messages have waited for the network: now, and at most since the last call. Call it after
+   * each heartbeat interval in which traffic has arrived.
    */
-  backlog(waitedMs: number, lagMs: number, nowMs: number): void {
+  backlog(
+    { waitedMs, peakMs }: Readonly<Record<'waitedMs' | 'peakMs', number>>,
+    lagMs: number,
+    nowMs: number,
+  ): void {
     const networkMs = Math.min(BACKLOG_MS - 1, waitedMs - 6 * lagMs);
     if (networkMs <= WAIT_MS_MIN) {
       if (++this.#shortWaits > 1) this.#backlogMs = 0;
+      const endedMs = Math.min(ENDED_WAIT_MS_MAX, peakMs - 6 * lagMs);
+      if (endedMs > WAIT_MS_MIN) this.#backlogMs += endedMs;
       return;
     }
     this.#shortWaits = 0;

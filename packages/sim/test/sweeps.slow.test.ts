@@ -238,6 +238,8 @@ describe('simulator', { timeout: 1_200_000 }, () => {
     ['a collapsed link is detected in time if a check falls between two commits', 877_485_139],
     ['a collapsed link is detected in time if nothing arrives on it at first', 877_486_483],
     ['appends leave a collapsed link within a second', 877_490_585],
+    ['a new coordinator does not wait for the refusal of a peer behind a collapsed link', 877_491_075],
+    ['writes are not forwarded to a node that has just announced its lack of a quorum', 877_493_889],
   ])('simulator: %s', async (_, seed) => {
     expect((await runSeed(seed, { simulation: 'degraded' })).violations).toEqual([]);
   });

@@ -29,6 +29,8 @@ export interface ReplicaPorts {
   isAlive(node: string): boolean;
   /** Whether a live node has briefly stopped responding, or has a stalled disk. Defaults to false. */
   isImpaired?(node: string): boolean;
+  /** Whether calls move away from a live node, because it is impaired or on a slow link. Defaults to false. */
+  isBypassed?(node: string): boolean;
   /** The expected response time of a node in milliseconds, plus a penalty if it is unhealthy. Defaults to 0. */
   distanceTo?(node: string): number;
   /** This process's event-loop lag. */

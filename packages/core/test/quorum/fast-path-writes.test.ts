@@ -64,6 +64,13 @@ describe('fast-path writes', () => {
     }
   });
 
+  test('fast-path write: not used when a peer is bypassed', () => {
+    const { write, sent, asked, ports } = setUpAlone();
+    ports.isBypassed = (node) => node === 'c';
+    write([groupOf('p', 'x')]);
+    expect([sent(), asked()]).toEqual([[], ['b']]);
+  });
+
   test.each([
     ['the level requires all replicas', { level: 'ALL' }, {}],
     ['the partition has two replicas', {}, { p: ['a', 'b'] }],

@@ -67,6 +67,8 @@ interface ConditionsOptions extends BypassOptions {
 }
 
 interface PeerState {
+  /** Whether the peer had announced that it lacks a quorum when its last report arrived. */
+  hadLostQuorum?: boolean;
   readonly judge: LinkJudge;
   report?: NodeCondition | undefined;
   isRecovering?: boolean;
@@ -196,6 +198,12 @@ export class Conditions implements ClusterConditions {
     return this.#options.peers.get(nodeId)?.connection.aside === 'no quorum';
   }
 
+  /** Whether a peer's notice that it lacks a quorum is newer than its last report. Others coordinate meanwhile. */
+  isReportAwaited(nodeId: string): boolean {
+    const peer = this.#options.peers.get(nodeId);
+    return peer !== undefined && this.hasLostQuorum(nodeId) && !this.#stateOf(peer).hadLostQuorum;
+  }
+
   latencyTo(nodeId: string): number {
     return linkTo(this.#own, nodeId)?.latencyMs ?? 0;
   }
@@ -229,8 +237,9 @@ export class Conditions implements ClusterConditions {
   /** Records the health report and the round-trip time of a peer's heartbeat response. */
   reported(peer: WatchedPeer, { condition: report, votes }: Heartbeat, sentMs: number): void {
     const [state, nowMs] = [this.#stateOf(peer), this.#options.runtime.now()];
-    const isNews = essenceOf(state.report) !== essenceOf(report);
+    const isNews = this.isReportAwaited(peer.id) || essenceOf(state.report) !== essenceOf(report);
     state.report = report;
+    state.hadLostQuorum = this.hasLostQuorum(peer.id);
     state.isRecovering = votes === false;
     state.judge.roundTrip(nowMs - sentMs, this.#lagWith(state), nowMs);
     if (peer.alive) this.#watchForLoss(peer, nowMs - sentMs);
@@ -287,6 +296,7 @@ export class Conditions implements ClusterConditions {
     const down = [...peers.keys()].filter((nodeId) => !this.isAlive(nodeId));
     this.#isAllWell =
       !this.#cutLinks.areReopening &&
+      ![...reports.keys()].some((nodeId) => this.isReportAwaited(nodeId)) &&
       [...reports.values()].every(
         (report) =>
           report.disk === undefined &&

@@ -359,6 +359,7 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
           expectedNode: () => id,
           onSuspicion: () => this.conditions.update(),
           onCondition: () => {
+            this.conditions.update();
             peer.isDue = peer.beating;
             this.#startBeat(peer);
           },

@@ -7,6 +7,7 @@ export function replicaPorts(peers: Pick<Peers, 'self' | 'isAlive' | 'conditions
     self: peers.self,
     isAlive: (node) => peers.isAlive(node),
     isImpaired: (node) => peers.conditions.isImpaired(node),
+    isBypassed: (node) => peers.conditions.isBypassed(node),
     distanceTo: (node) => peers.conditions.distanceTo(node),
     lagMs: () => peers.conditions.own.lagMs,
   };

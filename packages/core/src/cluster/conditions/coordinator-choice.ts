@@ -24,6 +24,8 @@ export interface ClusterConditions {
   isCut(from: string, to: string): boolean;
   /** Whether any node reports that the given node lacks records; see LinkCondition.isBehind. */
   isBehind?(nodeId: string): boolean;
+  /** Whether a node has announced that it lacks a quorum, and its report with the details has yet to arrive. */
+  isReportAwaited?(nodeId: string): boolean;
 }
 
 /** The problems by which replicas are ranked as coordinators, from best to worst. */
@@ -87,7 +89,7 @@ function eligibleAmong(replicas: ReplicaSet, cluster: ClusterConditions): string
 function handicapOf(nodeId: string, replicas: ReplicaSet, cluster: ClusterConditions): Handicap {
   if (cluster.isSuspected(nodeId)) return 'suspected';
   const condition = cluster.conditionOf(nodeId);
-  if (!hasMajority(condition, replicas, isBroken)) return 'no quorum';
+  if (cluster.isReportAwaited?.(nodeId) || !hasMajority(condition, replicas, isBroken)) return 'no quorum';
   if (condition?.disk === 'stalled') return 'stalled';
   const blame = cluster.blameOf(nodeId);
   const countsAgainstIt = (link: LinkCondition | undefined): boolean =>

@@ -18,11 +18,12 @@
  * the coordinator uses it only while commits arrive one at a time.
  *
  * An unknown outcome is reported as WRITE_TIMEOUT. The coordinator has no copy to keep a hint for, so anti-entropy
- * reconciles the replicas. The same happens, after the timeout, if one peer refuses and the other is silent, although a
- * counter round would have succeeded. Later writes wait up to 100 ms for the verdict. A write that is refuted after
- * they have been given versions fails with UNAVAILABLE.
+ * reconciles the replicas. The same happens, after the timeout, if one peer refuses and the other has just gone
+ * silent, although a counter round would have succeeded. Later writes wait up to 100 ms for the verdict. A write that
+ * is refuted after they have been given versions fails with UNAVAILABLE.
  */
 import type { MendlogError } from '../../errors/mendlog-error.js';
+import type { ReplicaPorts } from '../replica-selection.js';
 import type { Cohort } from './group-commit.js';
 
 /** The fast path is used once this many commits in a row, including the new one, have not overlapped another. */
@@ -85,10 +86,13 @@ export class FastPathWrite {
   }
 }
 
-/** Whether the coordinator plus one peer are enough for both the counter round and the write quorum. */
+/**
+ * Whether the coordinator plus one peer are enough for both the counter round and the write quorum, and both peers can
+ * be expected to respond promptly, which a refutation needs.
+ */
 export function canUseFastPath(
   { replicas, quorum, inRealTime, isApart }: Cohort,
-  ports: { readonly self: string; isAlive(node: string): boolean },
+  ports: ReplicaPorts,
 ): boolean {
   return (
     inRealTime &&
@@ -96,6 +100,6 @@ export function canUseFastPath(
     replicas.length === 3 &&
     quorum.needed === 2 &&
     replicas.includes(ports.self) &&
-    replicas.every((node) => ports.isAlive(node))
+    replicas.every((node) => ports.isAlive(node) && !ports.isBypassed?.(node))
   );
 }

@@ -51,6 +51,8 @@ export class Link implements MessageSocket {
   readonly #window = new SendWindow();
   readonly #writers = { call: new LaneWriter(), bulk: new LaneWriter() };
   readonly #readers = { call: new LaneReader(), bulk: new LaneReader() };
+  /** Everything in which a message can wait. */
+  readonly #queues = [this.#window, ...Object.values(this.#writers), ...Object.values(this.#readers)];
   /** The compression ratio of each lane's last chunk. */
   readonly #ratios = { call: 1, bulk: 1 };
   #lastLane: StreamLane = 'bulk';
@@ -76,8 +78,8 @@ export class Link implements MessageSocket {
   /** How long the oldest undelivered message has been on its way, in either direction, beyond a few round trips. */
   get backlogMs(): number {
     const nowMs = this.#clock.now();
-    const parts = [this.#window, ...Object.values(this.#writers), ...Object.values(this.#readers)];
-    const oldestMs = Math.min(...parts.map(({ sinceMs }) => sinceMs ?? nowMs));
+    let oldestMs = nowMs;
+    for (const { sinceMs = nowMs } of this.#queues) oldestMs = Math.min(oldestMs, sinceMs);
     return Math.max(0, nowMs - oldestMs - 3 * this.#window.baseMs);
   }
 

@@ -91,10 +91,11 @@ export class LinkJudge {
     lagMs: number,
     nowMs: number,
   ): void {
-    const networkMs = Math.min(BACKLOG_MS - 1, waitedMs - 6 * lagMs);
+    const processingMs = 6 * lagMs;
+    const networkMs = Math.min(BACKLOG_MS - 1, waitedMs - processingMs);
     if (networkMs <= WAIT_MS_MIN) {
       if (++this.#shortWaits > 1) this.#backlogMs = 0;
-      const endedMs = Math.min(ENDED_WAIT_MS_MAX, peakMs - 6 * lagMs);
+      const endedMs = Math.min(ENDED_WAIT_MS_MAX, peakMs - processingMs);
       if (endedMs > WAIT_MS_MIN) this.#backlogMs += endedMs;
       return;
     }

@@ -77,7 +77,9 @@ test('erase: an import into a node that missed the erasure warns, and applies th
   expect(await run(cluster, `${load} --into copy --backups backups`)).toMatchObject({
     status: 0,
     stdout: '2 records of copy read, 1 of them new\n',
-    stderr: 'erased records of app that were left out: 1\n',
+    stderr: expect.stringMatching(
+      /^erased records of app that were left out: 1\n.*without saving receipts.*\n$/,
+    ),
   });
 }, 120_000);
 

@@ -150,11 +150,15 @@ test.each(['a trim', 'a drop', 'a restore of fewer records', 'a restore of other
     expect(warnings).toEqual([expect.stringContaining('--backups')]);
 
     const receipts = savedReceipts({ backups });
+    const caveats = event.startsWith('a restore') ? [] : [expect.stringContaining('without saving receipts')];
     for (const { partition, warnings } of [
       await importArchive(client, { from, into: 'archived', receipts }),
       await importIntoCluster(client, exported, { into: 'exported', receipts }),
     ])
-      expect([await valuesOf(client, partition), warnings]).toEqual([['kept', 'kept'], LEFT_OUT]);
+      expect([await valuesOf(client, partition), warnings]).toEqual([
+        ['kept', 'kept'],
+        [...LEFT_OUT, ...caveats],
+      ]);
   },
 );
 

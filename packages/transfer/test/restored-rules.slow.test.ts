@@ -6,7 +6,7 @@ import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { startCluster } from '@mendlog/testing';
 import { expect, test, vi } from 'vitest';
-import { backupCluster, restoreCluster, restorePartition } from '../src/index.js';
+import { backupCluster, restoreCluster, restorePartition, saveReceipt } from '../src/index.js';
 import { fill } from './records.js';
 
 const earlier = await loadRelease('4378b67');
@@ -51,6 +51,25 @@ test('restore: it sets the rules last, most specific first, and resumes after th
   ]);
   expect(await client.retention.list()).toEqual(rules);
   expect(await client.partition('app').details()).toMatchObject({ records: 3 });
+});
+
+test('restore: when it resumes after retention was turned on, it still counts the erased records', async () => {
+  using folder = temporaryFolder();
+  const backups = folder.path;
+  await using source = await eager();
+  await source.client.createPartition('app', { retention: { maxAgeMs: 86_400_000 } });
+  await source.client.partition('app').append('secret');
+  await source.client.retention.set('other*', { maxAgeMs: 86_400_000 });
+  await backupCluster(source.client, { to: backups });
+  await source.client.erase('app', 'secret', { onReceipt: (receipt) => saveReceipt(receipt, { backups }) });
+
+  await using target = await eager();
+  const { client } = target;
+  using _ = vi.spyOn(client.retention, 'set').mockRejectedValueOnce(new Error('interrupted'));
+  await expect(restoreCluster(client, { from: backups })).rejects.toThrow('interrupted');
+  expect((await restoreCluster(client, { from: backups })).warnings).toEqual([
+    'erased records of app that are counted, but were not restored: 1',
+  ]);
 });
 
 test('restore: it refuses a cluster with a matching rule, and sets none without retention', async () => {

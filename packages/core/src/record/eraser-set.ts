@@ -25,6 +25,7 @@ export class EraserSet {
   /**
    * Whether the set has the eraser of a record, by its append key or by its version and write time. A version alone can
    * recur in other partitions and clusters. A key alone would miss a victim that had lost its key in a mirror's archive.
+   * A victim from a receipt matches by its key or by its version alone.
    */
   erases(frame: Uint8Array): boolean {
     const eraser = this.isEmpty ? undefined : eraserOf(frame);

@@ -38,8 +38,7 @@ interface PartitionErasures {
   leftOut: number;
 }
 
-const USE_RECEIPTS =
-  'if you have erased records from it, erase them from the import too (with --backups LOCATION, an import leaves out those that have receipts)';
+const REPEAT = 'erase them from the import too';
 
 export class SourceErasures {
   readonly #reader: SourceReader;
@@ -95,18 +94,22 @@ export class SourceErasures {
     for (const { name, leftOut, failure } of this.#partitions) {
       if (leftOut > 0) yield `erased records of ${name} that were left out: ${leftOut}`;
       if (failure !== undefined)
-        yield `${name} could not be read (${failure}): if you have erased records from it, erase them from the import too`;
+        yield `${name} could not be read (${failure}): if you have erased records from it, ${REPEAT}`;
     }
     if (this.#unnamedFolder !== undefined)
-      yield `${this.#unnamedFolder} does not show which partition its files came from: if you have erased records from that, erase them from the import too (with --partition NAME, an import leaves them out)`;
+      yield `${this.#unnamedFolder} does not show which partition its files came from: if you have erased records from that, ${REPEAT} (with --partition NAME, an import leaves them out)`;
     // Under its own name, a partition refuses trimmed records, and gets the erasers of the other nodes by repair.
     const isRenamed = this.#partitions.length > 1;
-    if (!isRenamed || this.#receipts !== undefined) return;
+    if (!isRenamed) return;
     const { name } = this.#source;
+    const remedy =
+      this.#receipts === undefined
+        ? `if you have erased records from it, ${REPEAT} (with --backups LOCATION, an import leaves out those that have receipts)`
+        : `if you have erased records from it without saving receipts, ${REPEAT}`;
     if (this.#hasTrimmedRecords)
-      yield `${name} was trimmed or dropped, and no longer shows what was erased: ${USE_RECEIPTS}`;
+      yield `${name} was trimmed or dropped, and no longer shows what was erased: ${remedy}`;
     else if (this.#reader.isOneOfSeveralNodes)
-      yield `a stopped node may have missed erasures in ${name}: ${USE_RECEIPTS}`;
+      yield `a stopped node may have missed erasures in ${name}: ${remedy}`;
   }
 
   async #scanIfNeeded(partition: PartitionErasures, frames: readonly Uint8Array[]): Promise<void> {

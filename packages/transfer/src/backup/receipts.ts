@@ -141,6 +141,10 @@ export class ErasedRecords {
     return erased;
   }
 
+  get isEmpty(): boolean {
+    return this.#versions.size === 0;
+  }
+
   /** Whether a receipt names this append key. */
   has(appendKey: Buffer): boolean {
     return this.#versions.has(appendKey.toString('hex'));
@@ -164,7 +168,7 @@ export class ErasedRecords {
    */
   replaceIn(frames: readonly Uint8Array[]): Uint8Array[] {
     const replaced = frames.map((frame) => {
-      const eraser = this.#versions.size === 0 ? undefined : eraserOf(frame);
+      const eraser = this.isEmpty ? undefined : eraserOf(frame);
       if (eraser === undefined || !this.#versions.has(victimOf(eraser).appendKey)) return frame;
       return eraserFrameOf(frame, readFrame(frame).version);
     });

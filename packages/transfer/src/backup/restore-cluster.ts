@@ -177,6 +177,9 @@ class Restore {
         }
         if (!this.#isLoaded && (await this.#loader.load(backedUp, chunk, frames)).trimmedTo > trimmedTo)
           throw usedBefore(partition);
+      } else if (!erased.isEmpty) {
+        // The chunk is not loaded again, but the warnings depend on its erased records.
+        erased.replaceIn(await readChunk(this.#store, chunk, this.#options.signal));
       }
       onLoaded(chunk.records);
     }

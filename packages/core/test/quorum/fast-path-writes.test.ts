@@ -66,7 +66,7 @@ describe('fast-path writes', () => {
 
   test('fast-path write: not used when a peer is bypassed', () => {
     const { write, sent, asked, ports } = setUpAlone();
-    ports.isBypassed = (node) => node === 'c';
+    Object.assign(ports, { isBypassed: (node: string) => node === 'c' });
     write([groupOf('p', 'x')]);
     expect([sent(), asked()]).toEqual([[], ['b']]);
   });

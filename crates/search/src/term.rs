@@ -122,7 +122,7 @@ impl Term {
                 record.reset(value.clone());
                 work.add(value.len() * if may_differ(record.value) { DECODING_COST } else { 1 });
                 let is_match = self.test.holds_for_record(record)?;
-                // A word may also be hidden by the escapes in a field, as in logfmt.
+                // The result is final, unless a phrase was missed that escapes may hide, as in logfmt.
                 if is_match
                     || !matches!(self.test, Test::Phrase(Phrase { number: None, .. }))
                     || !(may_differ(record.line()) || record.has_byte_message())
@@ -174,7 +174,7 @@ impl Term {
         Some(format!("a comparison skipped values of {field}, such as \"{example}\"; {remedy}"))
     }
 
-    /// The prefilter of [`Self::select`]. A detected field's name need not be in the stored bytes.
+    /// The prefilter of [`Self::select`]. It ignores the field's name, which the stored bytes may lack.
     pub fn may_select(&mut self, record: &mut Record) -> bool {
         is_derived(&self.field)
             || self.may_have_value(record)
@@ -238,7 +238,7 @@ impl Test {
             Self::Compare(Bound { value: Value::Quoted(number, _), .. }) if !leaf.is_string => {
                 Ok(Number::parse(text).is_some_and(|own| own.compare(number).is_eq()))
             }
-            // A value has one place in an order.
+            // A range comparison tests only the readable spelling, so that a value cannot be on both sides.
             Self::Compare(bound) if bound.accepts != EQUAL => {
                 Ok(bound.admits(readable(text).as_deref().unwrap_or(text)))
             }

@@ -25,7 +25,7 @@ pub struct View<'a> {
     pieces: Lazy<Vec<Column<'a>>>,
 }
 
-/// The values of a column for some classes or rows.
+/// The values of a column for some rows, or for some classes (groups of rows with equal values).
 pub struct Cells<'a> {
     pub values: &'a Values,
     /// A code for each class or row: 0 where the column is absent, otherwise the entry index plus one.
@@ -55,7 +55,7 @@ impl<'a> View<'a> {
     }
 
     /// Returns the columns at a dotted path, below it, or with arrays that may contain it. Each comes with
-    /// the length of the prefix that must be omitted from its name to match the path.
+    /// the length of the envelope prefix in its name, such as `attributes.`, if the path omits that prefix.
     pub fn columns_at(&self, path: &[u8]) -> Result<Vec<(Column<'a>, usize)>> {
         let (block, mut found) = (self.block, Vec::new());
         let directory = &block.head.directory;

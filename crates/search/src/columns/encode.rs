@@ -129,8 +129,8 @@ impl<'a> Sorted<'a> {
         Self { columns, places }
     }
 
-    /// Writes the columns' streams and returns their directory. `classes_of` returns the classes for a column
-    /// that is stored by class, and `None` for one stored by row.
+    /// Writes the columns' streams and returns their directory. A column has a value for each row, or for each
+    /// class (a group of rows with equal values). `classes_of` returns a column's classes, if it has any.
     fn write(
         &self,
         mut directory: DirectoryWriter,

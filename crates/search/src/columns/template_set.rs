@@ -1,4 +1,4 @@
-//! The templates that have a column, as a bitmap without its leading and trailing zero bytes.
+//! The templates that have a column, as a bitmap that may omit its leading and trailing zero bytes.
 
 use serde::{Deserialize, Serialize};
 

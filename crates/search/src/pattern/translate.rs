@@ -66,7 +66,7 @@ fn without_surrogates(&(low, high): &(u32, u32)) -> Option<ClassUnicodeRange> {
 
 /// The ASCII letters whose other case is in the class, and the other characters that fold into it.
 fn other_cases(class: &ClassUnicode) -> ClassUnicode {
-    /// Each character that folding changes, with the result. Only the first two planes have cases.
+    /// Each non-ASCII character that folding changes, with the result. Only two planes have cases.
     static FOLDED: LazyLock<Vec<(char, char)>> = LazyLock::new(|| {
         ('\u{80}'..='\u{1ffff}').map(|from| (from, fold(from))).filter(|(from, to)| from != to).collect()
     });

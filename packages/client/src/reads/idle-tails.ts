@@ -1,5 +1,5 @@
 /**
- * Polls the replicas on behalf of all idle tails of a client, with one request per node per second. A tail runs its own
+ * Polls the replicas on behalf of all idle tails of a client, in batched requests once a second. A tail runs its own
  * full replica comparison only if its serving replica is silent, cut off or behind, and otherwise in round-robin order.
  */
 import { chunksOf, LIMITS, toMendlogError } from '@mendlog/core';

@@ -42,7 +42,7 @@ export interface Listing {
   readonly truncated: boolean;
   /** The trim watermark: records at or below this counter are neither held nor accepted. */
   readonly trimmedTo: number;
-  /** The highest counter stored or trimmed to. If it is above every watermark, records exist. */
+  /** The highest counter stored or trimmed to. If it is above the trim watermarks of all replicas, records exist. */
   readonly head: number;
 }
 

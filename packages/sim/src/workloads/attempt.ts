@@ -2,8 +2,8 @@ import { toMendlogError } from '@mendlog/core';
 import type { World } from '../world/world.js';
 
 /**
- * Awaits a call and counts its success. Resolves to undefined if it fails. INTERNAL and BAD_REQUEST violate I8, because
- * no injected fault explains them.
+ * Awaits a call and counts its success. Resolves to undefined if it fails. INTERNAL and BAD_REQUEST are reported as
+ * violations, because no injected fault explains them.
  */
 export async function attempt<Result>(
   world: World,

@@ -44,8 +44,8 @@ export class LiveRecords {
   }
 
   /**
-   * Yields the records to copy from one pack (256 arrival numbers), one arrival at a time. Arrivals that the index does
-   * not cover may include superseded records.
+   * Yields the records to copy from one pack (256 arrival numbers), one arrival at a time. An arrival is the records
+   * that were stored under one such number. Arrivals that are not indexed yet may include superseded records.
    */
   *ofPack(number: number): Generator<[arrival: number, records: CopiedRecord[]]> {
     for (const [arrival, packed] of recordsOfPack(number, this.#store.log.pack(number)?.blocks ?? [])) {

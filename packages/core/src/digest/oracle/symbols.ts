@@ -1,5 +1,6 @@
 /**
- * Encodes and decodes sketch symbols for the wire, in the oracle. crates/merkle/src/symbols.rs gives the format.
+ * Encodes and decodes sketch symbols for the wire, in the oracle (the reference kernel). A symbol is a cell of
+ * cells.ts, which explains its fields. crates/merkle/src/symbols.rs gives the format.
  *
  *   version u8 = 1 | first varint | symbols varint | symbol ...
  *   symbol: counters (7 bytes) | tag prefixes (8) | high half of the seals (4) | count (zigzag varint)

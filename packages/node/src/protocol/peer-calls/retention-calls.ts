@@ -29,13 +29,16 @@ export const retentionCalls = {
   clearance: mutation(ClearanceRequest).returns<Clearance>(),
   deletions: query(z.object({ expiries: z.array(Expiry).max(SURVEYED_MAX) })).returns<Deletion[]>(),
   /**
-   * Returns the counter, within `from` to `to`, up to which a consumer at the tail position `place` has handled every
-   * record. Throws NO_VOTE while recovering.
+   * Returns the counter, within `from` to `to`, up to which a consumer has handled every record. `place` is how far
+   * the consumer has read, in the order in which records arrived at this store. Throws NO_VOTE while recovering.
    */
   handled: query(
     PartitionOnly.extend({ place: ArrivalShape, from: Counter, to: Counter }),
   ).returns<Handled>(),
-  /** Returns this replica's vote on whether the coordinator may give a consumer a new owner. Needs `hasLeaseVotes`. */
+  /**
+   * Returns this replica's vote on whether the coordinator may give a consumer a new owner. Only peers with the feature
+   * `hasLeaseVotes` (features.ts) have this call.
+   */
   leaseVote: mutation(
     z.object({
       consumer: z.string().max(1000),

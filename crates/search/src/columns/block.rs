@@ -217,6 +217,15 @@ impl<'a> Block<'a> {
         })
     }
 
+    /// Returns the frame header of one row, and decodes no other.
+    pub fn header_of(&self, row: usize) -> Result<[u64; HEADER_WORDS]> {
+        let (stream, mut header) = (self.body.read(&self.head.headers)?, [0; HEADER_WORDS]);
+        for (word, words) in header.iter_mut().zip(parse::<[Ints; HEADER_WORDS]>(&stream)?) {
+            *word = words.get(row, &self.body)?;
+        }
+        Ok(header)
+    }
+
     /// Returns the frame headers as one list per header word, each with a value for every row.
     pub fn headers(&self) -> Result<&Vec<Vec<u64>>> {
         let Self { head, body, .. } = self;

@@ -1,6 +1,8 @@
 //! Lists of integers, bit-packed at one width. The few wider values are exceptions, whose high bits are
 //! stored separately.
 
+use std::ops::Range;
+
 use serde::{Deserialize, Serialize};
 
 use super::stream::{Body, Bytes};
@@ -76,7 +78,7 @@ impl Transform {
                 *value = last;
             }),
             Self::Difference => values.for_each(|value| {
-                last = last.wrapping_add(*value >> 1 ^ (*value & 1).wrapping_neg());
+                last = last.wrapping_add(signed(*value));
                 *value = last;
             }),
             Self::Reference => values.for_each(|value| {
@@ -153,20 +155,84 @@ impl Ints<'_> {
     }
 
     pub fn decode(&self, count: usize, body: &Body) -> Result<Vec<u64>> {
-        let Self { width, unit, .. } = *self;
+        let unit = self.unit;
         let mut values = self.unpack(count, body, |bits| bits)?;
-        let (mut rest, mut index) = (&self.exceptions[..], 0_usize);
-        while !rest.is_empty() {
-            let (distance, high): (usize, u64);
-            ((distance, high), rest) = postcard::take_from_bytes(rest).map_err(|_| Fault::Corrupt)?;
-            index = index.saturating_add(distance);
-            *values.get_mut(index).ok_or(Fault::Corrupt)? |= high.unbounded_shl(width as u32);
-        }
+        self.for_each_exception(count, |index, high| values[index] |= high)?;
         self.transform.undo(self.base, &mut values);
         if unit != 1 {
             values.iter_mut().for_each(|value| *value = value.wrapping_mul(unit));
         }
         Ok(values)
+    }
+
+    /// Decodes the value at `index` without unpacking the list.
+    pub fn get(&self, index: usize, body: &Body) -> Result<u64> {
+        self.check_size(self.count)?;
+        ensure(index < self.count)?;
+        body.charge(index)?;
+        let (all, own) = (0..index + 1, index..index + 1);
+        let value = match self.transform {
+            Transform::Offset => self.base.wrapping_add(self.sum(own, |stored| stored)?),
+            Transform::Rise => self.base.wrapping_add(self.sum(all, |stored| stored)?),
+            Transform::Difference => self.base.wrapping_add(self.sum(all, signed)?),
+            Transform::Reference => match self.sum(own, |stored| stored)? {
+                0 => self.base.wrapping_add(self.sum(all, |stored| u64::from(stored == 0))?),
+                stored => stored,
+            }
+            .wrapping_sub(1),
+        };
+        Ok(value.wrapping_mul(self.unit))
+    }
+
+    /// Returns the wrapping sum of `term` over what is stored for the values at `indexes`.
+    fn sum(&self, indexes: Range<usize>, term: impl Fn(u64) -> u64) -> Result<u64> {
+        let mut sum = if self.width == 0 {
+            term(0).wrapping_mul(indexes.len() as u64)
+        } else {
+            indexes.clone().fold(0_u64, |sum, index| sum.wrapping_add(term(self.low_bits_of(index))))
+        };
+        self.for_each_exception(self.count, |index, high| {
+            if indexes.contains(&index) {
+                let low = self.low_bits_of(index);
+                sum = sum.wrapping_sub(term(low)).wrapping_add(term(low | high));
+            }
+        })?;
+        Ok(sum)
+    }
+
+    /// Calls `visit` with the index and the shifted high bits of each exception. Fails unless each index is
+    /// below `count`.
+    fn for_each_exception(&self, count: usize, mut visit: impl FnMut(usize, u64)) -> Result<()> {
+        let (mut rest, mut index) = (&self.exceptions[..], 0_usize);
+        while !rest.is_empty() {
+            let (distance, high): (usize, u64);
+            ((distance, high), rest) = postcard::take_from_bytes(rest).map_err(|_| Fault::Corrupt)?;
+            index = index.saturating_add(distance);
+            ensure(index < count)?;
+            visit(index, high.unbounded_shl(self.width as u32));
+        }
+        Ok(())
+    }
+
+    #[inline(always)]
+    fn low_bits_of(&self, index: usize) -> u64 {
+        let bit = index * self.width;
+        word_at(&self.low_bits, bit / 8) >> (bit % 8) & mask_of(self.width)
+    }
+
+    fn check_size(&self, count: usize) -> Result<()> {
+        ensure(
+            count == self.count
+                && count <= ROWS_MAX
+                && self.width <= 64
+                && self.low_bits.len() == (count * self.width).div_ceil(8),
+        )
+    }
+
+    /// Returns the sum of the values before `index`.
+    pub fn sum_before(&self, index: usize, body: &Body) -> Result<u64> {
+        let values = self.decode(self.count, body)?;
+        Ok(values.iter().take(index).fold(0, |sum, &value| sum.saturating_add(value)))
     }
 
     /// Decodes `count` values as indexes. Fails unless each is below `limit`.
@@ -188,21 +254,12 @@ impl Ints<'_> {
         value_of: impl Fn(u64) -> Value,
     ) -> Result<Vec<Value>> {
         let (width, bits) = (self.width, &self.low_bits[..]);
-        ensure(
-            count == self.count
-                && count <= ROWS_MAX
-                && width <= 64
-                && bits.len() == (count * width).div_ceil(8),
-        )?;
+        self.check_size(count)?;
         body.charge(count * size_of::<Value>())?;
         let mask = mask_of(width);
-        let word_at = |byte: usize| match bits[byte..].first_chunk() {
-            Some(word) => u64::from_le_bytes(*word),
-            None => bits[byte..].iter().rfold(0, |word, &byte| word << 8 | u64::from(byte)),
-        };
         if width > 8 {
             return Ok((0..count)
-                .map(|index| value_of(word_at(index * width / 8) >> (index * width % 8) & mask))
+                .map(|index| value_of(word_at(bits, index * width / 8) >> (index * width % 8) & mask))
                 .collect());
         }
         let eight_of = |mut word: u64| {
@@ -212,11 +269,26 @@ impl Ints<'_> {
                 value
             })
         };
-        let mut values = Vec::from_iter((0..count.div_ceil(8)).map(|group| eight_of(word_at(group * width))))
-            .into_flattened();
+        let mut values =
+            Vec::from_iter((0..count.div_ceil(8)).map(|group| eight_of(word_at(bits, group * width))))
+                .into_flattened();
         values.truncate(count);
         Ok(values)
     }
+}
+
+/// Reads the eight bytes at an offset as a little-endian word. Bytes beyond the end count as zero.
+#[inline(always)]
+fn word_at(bytes: &[u8], offset: usize) -> u64 {
+    match bytes[offset..].first_chunk() {
+        Some(word) => u64::from_le_bytes(*word),
+        None => bytes[offset..].iter().rfold(0, |word, &byte| word << 8 | u64::from(byte)),
+    }
+}
+
+/// Converts a stored difference, which has its sign in the lowest bit, to two's complement.
+fn signed(stored: u64) -> u64 {
+    stored >> 1 ^ (stored & 1).wrapping_neg()
 }
 
 fn mask_of(width: usize) -> u64 {

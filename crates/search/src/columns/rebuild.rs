@@ -4,7 +4,7 @@ use super::block::{Block, Grain};
 use super::layouts::Layouts;
 use super::legacy::upgrade;
 use super::stream::{Body, parse, split_head};
-use super::values::Values;
+use super::values::{StoredValues, Values};
 use super::{Fault, Result, ensure};
 use crate::frame::write_header;
 use crate::texts::Texts;
@@ -16,8 +16,40 @@ pub fn decode(encoded: &[u8], places: std::ops::Range<u32>) -> Result<Texts> {
     let block =
         Block::open(if head.starts_with(&[0]) { parse(&head)? } else { upgrade(&head, &body)? }, body)?;
     let mut frames = Texts::default();
-    rebuild(&block, &Vec::from_iter(places.start..places.end.min(block.head.rows as u32)), &mut frames)?;
+    match Vec::from_iter(places.start..places.end.min(block.head.rows as u32))[..] {
+        [row] => rebuild_one(&block, row as usize, &mut frames)?,
+        ref rows => rebuild(&block, rows, &mut frames)?,
+    }
     Ok(frames)
+}
+
+/// Like `rebuild`, for a single row. It takes one value from each column, where `rebuild` unpacks them all.
+fn rebuild_one(block: &Block, row: usize, frames: &mut Texts) -> Result<()> {
+    let (layouts, classes, out) = (block.layouts()?, block.classes()?, &mut frames.bytes);
+    // The values of each column before the row.
+    let mut taken = vec![0; block.head.directory.column_count()];
+    let earlier = classes[..row].iter().map(|&class| block.template_of(class));
+    skip(layouts, earlier, &mut vec![0; block.traits.len()], &mut taken);
+    write_header(block.header_of(row)?, out);
+    for &step in layouts.steps_of(block.template_of(classes[row])) {
+        layouts.literals.write(step as usize, out);
+        if let Some(column) = layouts.column_of(step) {
+            let stored = block.column(column)?.stored.ok_or(Fault::Corrupt)?;
+            let index = match stored.grain {
+                Grain::Class => {
+                    let earlier = &block.class_templates[..classes[row] as usize];
+                    block.body.charge(earlier.len())?;
+                    earlier.iter().filter(|&&template| stored.templates.contains(template as usize)).count()
+                }
+                Grain::Row => taken[column],
+            };
+            taken[column] += 1;
+            parse::<StoredValues>(&block.body.read(&stored.stream)?)?.write(index, &block.body, out)?;
+        }
+        ensure(out.len() <= block.head.frame_bytes)?;
+    }
+    frames.end_text();
+    Ok(())
 }
 
 /// A column whose values are taken in the order of the rows.

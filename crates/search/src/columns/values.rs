@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use super::ints::Ints;
 use super::stream::{Body, Bytes, StoredTexts};
-use super::{Result, ensure};
+use super::{Fault, Result, ensure};
 use crate::texts::{Dictionary, Texts, is_same};
 
 const DIGITS: &[u8; 16] = b"0123456789abcdef";
@@ -98,6 +98,29 @@ impl<'a> StoredValues<'a> {
         }
         Ok(values)
     }
+
+    /// Appends the value at `index` to `out`, and decodes no other.
+    pub fn write(&self, index: usize, body: &Body, out: &mut Vec<u8>) -> Result<()> {
+        let index_at = |list: &Ints, at: usize| Ok::<_, Fault>(list.get(at, body)? as u32 as usize);
+        let entries = self.numbers.as_ref().map_or(&self.lengths, |numbers| &numbers.masks).len();
+        let entry = match &self.references {
+            _ if entries == 1 => 0,
+            Some(references) => index_at(references, index)?,
+            None => index,
+        };
+        let text = self.numbers.as_ref().map_or(Ok(entry), |numbers| index_at(&numbers.masks, entry))?;
+        let (offset, length) = (self.lengths.sum_before(text, body)?, index_at(&self.lengths, text)?);
+        let rest = usize::try_from(offset).ok().and_then(|offset| self.texts.get(offset..));
+        let start = out.len();
+        out.extend_from_slice(rest.and_then(|rest| rest.get(..length)).ok_or(Fault::Corrupt)?);
+        if let Some(Numbers { is_hex, words, .. }) = &self.numbers {
+            let [a, b, c, d] =
+                words.each_ref().map(|words| words.as_ref().map_or(Ok(0), |words| words.get(entry, body)));
+            let words = [a?, b?, c?, d?];
+            fill(*is_hex, |index| words.get(index).copied().unwrap_or(0), &mut out[start..]);
+        }
+        Ok(())
+    }
 }
 
 impl Values {
@@ -115,32 +138,29 @@ impl Values {
         let Some(numbers) = &self.numbers else { return self.texts.write(entry, out) };
         let start = out.len();
         self.texts.write(numbers.masks[entry] as usize, out);
-        if numbers.is_hex {
-            numbers.fill::<16>(entry, &mut out[start..])
-        } else {
-            numbers.fill::<10>(entry, &mut out[start..])
-        }
+        let word_at =
+            |index: usize| numbers.words.get(index).and_then(Option::as_ref).map_or(0, |words| words[entry]);
+        fill(numbers.is_hex, word_at, &mut out[start..]);
     }
 }
 
-impl DecodedNumbers {
-    fn fill<const RADIX: u64>(&self, entry: usize, mask: &mut [u8]) {
-        let word_at =
-            |index: usize| self.words.get(index).and_then(Option::as_ref).map_or(0, |words| words[entry]);
-        let (mut word, mut index, mut left) = (word_at(0), 0, digits_per_word(RADIX));
-        for place in mask.iter_mut().rev().filter(|byte| **byte == b'0') {
-            if left == 0 {
-                (word, index, left) = (word_at(index + 1), index + 1, digits_per_word(RADIX));
-            }
-            // WebAssembly engines turn only a 32-bit division into a multiplication.
-            let rest = if RADIX == 16 || word >> 32 > 0 {
-                word / RADIX
-            } else {
-                (word as u32 / RADIX as u32).into()
-            };
-            *place = DIGITS[(word - rest * RADIX) as usize % 16];
-            (word, left) = (rest, left - 1);
+/// Replaces the zeros of a mask with the digits of an entry's numbers, which `word_at` returns by index.
+#[inline(always)]
+fn fill(is_hex: bool, word_at: impl Fn(usize) -> u64, mask: &mut [u8]) {
+    if is_hex { fill_digits::<16>(word_at, mask) } else { fill_digits::<10>(word_at, mask) }
+}
+
+fn fill_digits<const RADIX: u64>(word_at: impl Fn(usize) -> u64, mask: &mut [u8]) {
+    let (mut word, mut index, mut left) = (word_at(0), 0, digits_per_word(RADIX));
+    for place in mask.iter_mut().rev().filter(|byte| **byte == b'0') {
+        if left == 0 {
+            (word, index, left) = (word_at(index + 1), index + 1, digits_per_word(RADIX));
         }
+        // WebAssembly engines turn only a 32-bit division into a multiplication.
+        let rest =
+            if RADIX == 16 || word >> 32 > 0 { word / RADIX } else { (word as u32 / RADIX as u32).into() };
+        *place = DIGITS[(word - rest * RADIX) as usize % 16];
+        (word, left) = (rest, left - 1);
     }
 }
 

@@ -33,6 +33,11 @@ export class LruCache<Key, Value> {
     }
   }
 
+  /** Returns the first value that a new one of this size would evict, or undefined if there is room for it. */
+  evictedBy(size: number): Value | undefined {
+    return this.#size + size <= this.#sizeMax ? undefined : this.#entries.values().next().value?.value;
+  }
+
   clear(): void {
     this.#entries.clear();
     this.#size = 0;

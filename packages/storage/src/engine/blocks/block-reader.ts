@@ -32,18 +32,30 @@ const ENCODINGS = new Map(
 );
 /** The memory overhead of a cache entry, in addition to the cached bytes. */
 const ENTRY_BYTES = 800;
-/**
- * The number of single-record reads at which the whole block is decoded instead. This many cost about twice as much as
- * reading the whole block.
- */
+/** The number of single-record reads of a block that cost about as much as decoding all of it. */
 export const POINT_READS_MAX = 16;
+/** The share of a cache's size for the records that were decoded singly. */
+const SINGLE_RECORDS_SHARE = 1 / 16;
 const NO_BYTES = new Uint8Array(0);
+
+interface DecodedBlock {
+  readonly contents: BlockContents;
+  /** The reader's count of lookups when the block was last used. */
+  usedAt: number;
+}
 
 export class BlockReader {
   readonly #files: Files;
   readonly #unwritten: (id: number) => EncodedBlock | undefined;
-  readonly #decoded: LruCache<number, BlockContents>;
+  readonly #decoded: LruCache<number, DecodedBlock>;
   readonly #opened: LruCache<number, BlockContents>;
+  /**
+   * The latest records that were decoded singly from columnar blocks, because a read by ID needs its record twice: for
+   * the hash and for the response. Each opened block has a range of keys that is never reused.
+   */
+  readonly #records: LruCache<number, Uint8Array>;
+  #nextRecordKey = 0;
+  #lookups = 0;
   readonly #heads: LruCache<number, Uint8Array>;
   readonly #filters: LruCache<number, Uint8Array>;
   /** The most recently used block, so that consecutive reads of one block skip the cache lookup. */
@@ -55,6 +67,7 @@ export class BlockReader {
     this.#files = files;
     this.#decoded = new LruCache(cacheBytes);
     this.#opened = new LruCache(cacheBytes);
+    this.#records = new LruCache(SINGLE_RECORDS_SHARE * cacheBytes);
     this.#heads = new LruCache(cacheBytes);
     this.#filters = new LruCache(2 * cacheBytes);
   }
@@ -63,7 +76,7 @@ export class BlockReader {
     const { id } = block;
     if (this.#last?.id !== id || this.#last.access !== access) {
       const contents =
-        this.#decoded.get(id) ??
+        this.#cached(id) ??
         (access === 'point' ? this.#open(owner, block) : undefined) ??
         this.#decode(owner, block);
       this.#last = { id, access, contents };
@@ -128,31 +141,57 @@ export class BlockReader {
     this.#last = undefined;
   }
 
+  #cached(id: number): BlockContents | undefined {
+    const decoded = this.#decoded.get(id);
+    this.#lookups++;
+    if (decoded !== undefined) decoded.usedAt = this.#lookups;
+    return decoded?.contents;
+  }
+
   #open(owner: BlockOwner, block: Readonly<Block>): BlockContents | undefined {
     const cached = this.#opened.get(block.id);
     if (cached !== undefined) return cached;
     const opened = encodingOf(block).open?.(this.#sourceOf(owner, block));
     if (opened === undefined) return undefined;
-    let reads = 0;
-    const counted: BlockContents = {
+    const { summary, bytes } = storedOf(block);
+    const firstKey = this.#nextRecordKey;
+    this.#nextRecordKey += block.records;
+    const isHot = this.#heatOf(block);
+    const contents: BlockContents = {
       directory: opened.directory,
       frame: (place) => {
-        const isHot = ++reads >= POINT_READS_MAX && block.records > POINT_READS_MAX;
-        return (isHot ? this.contents(owner, block, 'scan') : opened).frame(place);
+        const kept = summary && this.#records.get(firstKey + place);
+        if (kept !== undefined) return kept;
+        if (isHot()) return this.contents(owner, block, 'scan').frame(place);
+        const frame = opened.frame(place);
+        if (summary && frame) this.#records.set(firstKey + place, frame, frame.length + ENTRY_BYTES / 2);
+        return frame;
       },
     };
-    this.#opened.set(
-      block.id,
-      counted,
-      (storedOf(block).summary ? storedOf(block).bytes : RAW_RECORD_BYTES * block.records) + ENTRY_BYTES,
-    );
-    return counted;
+    this.#opened.set(block.id, contents, (summary ? bytes : RAW_RECORD_BYTES * block.records) + ENTRY_BYTES);
+    return contents;
+  }
+
+  /**
+   * Returns a function that counts a single-record read of a block, and says whether to decode the whole block now.
+   * That is so after POINT_READS_MAX reads, unless the block that it would evict was used meanwhile. Random reads of
+   * more blocks than the cache holds would otherwise keep replacing them.
+   */
+  #heatOf(block: Readonly<Block>): () => boolean {
+    let [reads, countedFrom] = [0, this.#lookups];
+    return () => {
+      if (++reads < POINT_READS_MAX || block.records <= POINT_READS_MAX) return false;
+      const evicted = this.#decoded.evictedBy(decodedBytesOf(block));
+      if (evicted === undefined || evicted.usedAt < countedFrom) return true;
+      [reads, countedFrom] = [0, this.#lookups];
+      return false;
+    };
   }
 
   #decode(owner: BlockOwner, block: Readonly<Block>): BlockContents {
     const contents = decodeBlock(block, this.#sourceOf(owner, block));
     this.#opened.delete(block.id);
-    this.#decoded.set(block.id, contents, block.frameBytes + RAW_RECORD_BYTES * block.records + ENTRY_BYTES);
+    this.#decoded.set(block.id, { contents, usedAt: this.#lookups }, decodedBytesOf(block));
     return contents;
   }
 
@@ -171,6 +210,10 @@ export class BlockReader {
       ? (contents.get(block.id)?.slice(start, start + length) ?? NO_BYTES)
       : plainView(this.#files.read(segmentName(file), offset + start, length));
   }
+}
+
+function decodedBytesOf({ frameBytes, records }: Readonly<Block>): number {
+  return frameBytes + RAW_RECORD_BYTES * records + ENTRY_BYTES;
 }
 
 export function sourceOf(

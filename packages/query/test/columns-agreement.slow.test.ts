@@ -106,9 +106,9 @@ function expectAgreement(matcher: Matcher, values: readonly Buffer[], requests: 
   expect(Buffer.from(all.bytes).equals(matcher.decodeColumns(columns.bytes)?.bytes ?? Buffer.of())).toBe(
     true,
   );
-  expect([...(matcher.decodeColumns(columns.bytes, frames.length - 1)?.bytes ?? [])]).toEqual([
-    ...(frames.at(-1) ?? []),
-  ]);
+  const isDecodedAlone = (frame: Uint8Array, row: number) =>
+    Buffer.from(frame).equals(matcher.decodeColumns(columns.bytes, row, row + 1)?.bytes ?? Buffer.of());
+  expect(frames.flatMap((frame, row) => (isDecodedAlone(frame, row) ? [] : row))).toEqual([]);
   expect([...matcher.summarize(all).tokens].filter((token) => !tokens.has(token))).toEqual([]);
   const records = values.map((value) => new OracleRecord(value));
   let decided = 0;

@@ -40,6 +40,8 @@ export const LIMITS = {
   unansweredReadRoundsMax: 256,
   /** Outstanding range reads in a node. */
   rangeReadsMax: 4096,
+  /** IDs in a call that reads several partitions. Each may be a record of the largest size. */
+  sharedReadsMax: 16,
   /** Each time this passes without enough responses, a range read is also sent to one more replica. */
   rangeReadCheckMs: 50,
   /** Binary client connections per node. */

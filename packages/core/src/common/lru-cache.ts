@@ -13,6 +13,11 @@ export class LruCache<Key, Value> {
     this.#sizeMax = sizeMax;
   }
 
+  /** Whether the cache holds the key. This does not count as a use. */
+  has(key: Key): boolean {
+    return this.#entries.has(key);
+  }
+
   get(key: Key): Value | undefined {
     const entry = this.#entries.get(key);
     if (entry === undefined || key === this.#newest) return entry?.value;

@@ -8,6 +8,7 @@ import {
   type BlockFormat,
   type BlockSource,
   type EncodedBlock,
+  type KnownRecord,
   storedBytesOf,
   UNREADABLE,
 } from '../encoding/block-encoding.js';
@@ -17,7 +18,7 @@ import { COLUMN_ENCODING, FLAT_COLUMN_ENCODING } from '../encoding/column-encodi
 import { plainView } from '../encoding/frames.js';
 import { RAW_ENCODING, RAW_RECORD_BYTES } from '../encoding/raw-encoding.js';
 import type { Files } from '../ports/files.js';
-import { type Block, IN_DATABASE, type StoredBlock } from './block.js';
+import { type Block, IN_DATABASE, type Located, type StoredBlock } from './block.js';
 import type { BlockOwner } from './block-owner.js';
 import { segmentName } from './segment-files.js';
 
@@ -56,6 +57,7 @@ export class BlockReader {
   readonly #records: LruCache<number, Uint8Array>;
   #nextRecordKey = 0;
   #lookups = 0;
+  #misses = 0;
   readonly #heads: LruCache<number, Uint8Array>;
   readonly #filters: LruCache<number, Uint8Array>;
   /** The most recently used block, so that consecutive reads of one block skip the cache lookup. */
@@ -82,6 +84,19 @@ export class BlockReader {
       this.#last = { id, access, contents };
     }
     return this.#last.contents;
+  }
+
+  /**
+   * Reads a record of known hash straight from its file, if opening its block would evict another from the cache.
+   * Returns undefined if the caller should use `contents`, as it also does for a share of the misses, so that busy
+   * blocks still get into the cache.
+   */
+  uncached(owner: BlockOwner, { block, place }: Located, known: KnownRecord): Uint8Array | undefined {
+    const { id, stored } = block;
+    if (stored === undefined || this.#decoded.has(id) || this.#opened.has(id)) return undefined;
+    if (this.#opened.evictedBy(openedBytesOf(block)) === undefined) return undefined;
+    if (++this.#misses % POINT_READS_MAX === 0) return undefined;
+    return encodingOf(block).readKnown?.(this.#sourceOf(owner, block), place, known);
   }
 
   /** Returns a block's encoding, size and checksum, or undefined if the block has not been encoded yet. */
@@ -153,7 +168,7 @@ export class BlockReader {
     if (cached !== undefined) return cached;
     const opened = encodingOf(block).open?.(this.#sourceOf(owner, block));
     if (opened === undefined) return undefined;
-    const { summary, bytes } = storedOf(block);
+    const { summary } = storedOf(block);
     const firstKey = this.#nextRecordKey;
     this.#nextRecordKey += block.records;
     const isHot = this.#heatOf(block);
@@ -168,7 +183,7 @@ export class BlockReader {
         return frame;
       },
     };
-    this.#opened.set(block.id, contents, (summary ? bytes : RAW_RECORD_BYTES * block.records) + ENTRY_BYTES);
+    this.#opened.set(block.id, contents, openedBytesOf(block));
     return contents;
   }
 
@@ -210,6 +225,11 @@ export class BlockReader {
       ? (contents.get(block.id)?.slice(start, start + length) ?? NO_BYTES)
       : plainView(this.#files.read(segmentName(file), offset + start, length));
   }
+}
+
+function openedBytesOf(block: Readonly<Block>): number {
+  const { summary, bytes } = storedOf(block);
+  return (summary ? bytes : RAW_RECORD_BYTES * block.records) + ENTRY_BYTES;
 }
 
 function decodedBytesOf({ frameBytes, records }: Readonly<Block>): number {

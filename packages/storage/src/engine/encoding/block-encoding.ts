@@ -27,6 +27,12 @@ export interface BlockSource extends BlockSize {
   hash(frames: Frames): Uint8Array;
 }
 
+/** The hash and size of a record, from an index that has its own checksum. */
+export interface KnownRecord {
+  readonly tag: Uint8Array;
+  readonly bytes: number;
+}
+
 export interface BlockEncoding {
   /** The encoding's ID, which is stored with each block. A changed layout needs a new version. */
   readonly version: number;
@@ -39,6 +45,11 @@ export interface BlockEncoding {
    * reads what is left of a corrupt block.
    */
   open?(source: BlockSource): BlockContents;
+  /**
+   * Reads one record whose hash the caller knows, without opening the block, if the encoding supports that. Returns
+   * undefined unless the bytes have that hash.
+   */
+  readKnown?(source: BlockSource, place: number, known: KnownRecord): Uint8Array | undefined;
 }
 
 /**

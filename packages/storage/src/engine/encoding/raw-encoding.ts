@@ -47,6 +47,16 @@ export const RAW_ENCODING: BlockEncoding = {
       },
     };
   },
+
+  readKnown({ records, frameBytes, read, hash }, place, known) {
+    const previousEnd = place === 0 ? new Uint8Array(4) : read(4 * (place - 1), 4);
+    const offset = previousEnd.length === 4 ? viewOf(previousEnd).getUint32(0, true) : frameBytes;
+    if (offset + known.bytes > frameBytes) return undefined;
+    const bytes = read(directoryBytes(records) + offset, known.bytes);
+    return compareTags(hash({ bytes, ends: Uint32Array.of(bytes.length) }), known.tag) === 0
+      ? bytes
+      : undefined;
+  },
 };
 
 /** Encodes frames as an uncompressed block. `slices` are the slices that the frames were joined from. */

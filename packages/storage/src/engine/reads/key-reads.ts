@@ -27,9 +27,13 @@ function readPut(partition: Partition, name: string, wantsFrame: boolean): KeyRe
   if (put === undefined || put.counter <= partition.row.trimmedTo) return ABSENT_KEY;
   const state = { attempt: 0, version: versionOf(put), tag: put.tag };
   // Answer from the index if the record is not known to be corrupt. A size of 0 marks a placeholder for a lost record.
-  if (!wantsFrame && put.bytes > 0 && !isMarkedCorrupt(partition, put)) return { state };
+  const isIntact = put.bytes > 0 && !isMarkedCorrupt(partition, put);
+  if (isIntact && !wantsFrame) return { state };
   const record = findRecord(partition, put);
-  const frame = record && frameOf(partition, record, 'point');
+  if (record === undefined) return UNKNOWN;
+  const frame =
+    (isIntact ? partition.storage.reader.uncached(partition, record, put) : undefined) ??
+    frameOf(partition, record, 'point');
   return frame === undefined ? UNKNOWN : { state, frame };
 }
 

@@ -82,7 +82,9 @@ export function peerToken(kernel: DigestKernel, secret: Uint8Array): string {
 
 /** Whether an Authorization header carries the token. Compares in constant time. */
 export function carriesToken(authorization: string | undefined, token: string): boolean {
+  // The length of a token is no secret.
+  if (authorization?.length !== 'Bearer '.length + token.length) return false;
   const expected = Buffer.from(`Bearer ${token}`);
-  const presented = Buffer.from(authorization ?? '');
+  const presented = Buffer.from(authorization);
   return presented.length === expected.length && timingSafeEqual(presented, expected);
 }

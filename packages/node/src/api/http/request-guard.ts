@@ -248,8 +248,9 @@ export class RequestGuard {
  * whatever the user name. So does an Elasticsearch API key, which is the token itself or is encoded like a password.
  */
 function withCanonicalScheme(authorization: string | undefined): string | undefined {
-  const [, basic] = /^(?:basic +|apikey +(?! |mendlog_))(.*)$/i.exec(authorization ?? '') ?? [];
-  if (basic === undefined) return authorization?.replace(/^(?:bearer|apikey) +/i, 'Bearer ');
+  if (authorization === undefined || authorization.startsWith('Bearer mendlog_')) return authorization;
+  const [, basic] = /^(?:basic +|apikey +(?! |mendlog_))(.*)$/i.exec(authorization) ?? [];
+  if (basic === undefined) return authorization.replace(/^(?:bearer|apikey) +/i, 'Bearer ');
   const [, token] = /^[^:]*:(mendlog_.*)$/s.exec(Buffer.from(basic, 'base64').toString()) ?? [];
   return token === undefined ? authorization : `Bearer ${token.trimEnd()}`;
 }

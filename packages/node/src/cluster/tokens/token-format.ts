@@ -3,7 +3,7 @@
  * enough to verify it, and the secret is too long to find by brute force.
  */
 
-import { createHash, timingSafeEqual } from 'node:crypto';
+import { hash, timingSafeEqual } from 'node:crypto';
 import type { Runtime } from '@mendlog/transport/runtime';
 
 const ID_BYTES = 6;
@@ -40,5 +40,5 @@ export function isSameHash(a: string, b: string): boolean {
 }
 
 function hashOf(secret: string): string {
-  return createHash('sha256').update(secret).digest('hex');
+  return hash('sha256', secret, 'hex');
 }

@@ -1,5 +1,5 @@
 /** `mendlog gateway`: runs a gateway until it is stopped. */
-import { createGateway } from '@mendlog/node';
+import { createGateway, letHeapGrow } from '@mendlog/node';
 import { gatewayOptionsOf, peersFromText } from '@mendlog/node/config';
 import { readConfig } from '../common/config.js';
 import { readPreviousSecret, readSecret } from '../common/secret.js';
@@ -25,6 +25,7 @@ export async function runGateway(options: GatewayCommandOptions, signal: AbortSi
     options.config,
   );
   const gatewayOptions = gatewayOptionsOf(config);
+  letHeapGrow();
   await using gateway = await createGateway({
     ...gatewayOptions,
     secret: readSecret(config.secretFile),

@@ -30,3 +30,18 @@ export function duplicateKeyOf(text: string): string | undefined {
   }
   return undefined;
 }
+
+/**
+ * A quick check that rules out duplicate keys in a flat object. `parsed` is the value of `text`. The colon after a key
+ * follows white space or a closing quote, so a text with no more such colons than `parsed` has keys repeats none.
+ */
+export function mayRepeatKey(text: string, parsed: unknown): boolean {
+  const isObject = typeof parsed === 'object' && parsed !== null && !Array.isArray(parsed);
+  let left = isObject ? Object.keys(parsed).length : 0;
+  for (let at = text.indexOf(':'); at >= 0 && left >= 0; at = text.indexOf(':', at + 1)) {
+    const before = text.charAt(at - 1);
+    const isEscaped = text.charAt(at - 2) === '\\' && text.charAt(at - 3) !== '\\';
+    if (before <= ' ' || (before === '"' && !isEscaped)) left--;
+  }
+  return left < 0;
+}

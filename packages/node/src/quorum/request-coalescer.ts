@@ -16,7 +16,7 @@ export interface CoalescingKey<Level extends WriteLevel> {
 interface Pending<Item, Result> {
   readonly item: Item;
   readonly caller: RequestCaller;
-  readonly resolve: (result: Result) => void;
+  readonly resolve: (result: Result | Promise<Result>) => void;
   readonly reject: (error: MendlogError) => void;
 }
 
@@ -32,7 +32,7 @@ export interface CoalescerOptions<Level extends WriteLevel, Item, Result> {
     of: CoalescingKey<Level>,
     items: Item[],
     caller: RequestCaller,
-  ) => Promise<readonly Result[]>;
+  ) => Promise<readonly (Result | Promise<Result>)[]>;
   readonly bytesOf: (item: Item) => number;
 }
 
@@ -47,7 +47,7 @@ export class RequestCoalescer<Level extends WriteLevel, Item, Result> {
   submit(of: CoalescingKey<Level>, item: Item, caller: RequestCaller): Promise<Result> {
     return new Promise((resolve, reject) => {
       if (this.#lanes.size === 0) this.#options.runtime.setImmediate(() => this.#flush());
-      const name = `${of.level && levelText(of.level)} ${of.partition}`;
+      const name = of.level === undefined ? of.partition : `${levelText(of.level)} ${of.partition}`;
       let lane = this.#lanes.get(name);
       if (lane === undefined) {
         lane = { of, pending: [] };
@@ -116,7 +116,7 @@ export class RequestCoalescer<Level extends WriteLevel, Item, Result> {
 }
 
 /** Whether a request's caller is still waiting. If not, rejects the request. */
-function isStillAwaited({ caller, reject }: Pending<unknown, never>): boolean {
+function isStillAwaited({ caller, reject }: Omit<Pending<unknown, never>, 'resolve'>): boolean {
   if (caller.isCancelled) reject(requestAbandoned());
   return !caller.isCancelled;
 }

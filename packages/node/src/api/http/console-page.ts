@@ -36,9 +36,10 @@ const cache = new Map<string, Asset>();
 /** Returns true if the request was for a console file and has been served. */
 export function serveConsole(request: IncomingMessage, response: ServerResponse): boolean {
   const { method, headers } = request;
+  if ((method !== 'GET' && method !== 'HEAD') || request.url?.startsWith('/api/')) return false;
   const path = (request.url ?? '/').replace(/[?#].*$/s, '');
   const file = Object.hasOwn(CONSOLE_FILES, path) ? CONSOLE_FILES[path] : undefined;
-  if (file === undefined || (method !== 'GET' && method !== 'HEAD')) return false;
+  if (file === undefined) return false;
   // Clients that do not accept HTML still get NOT_FOUND for /.
   if (path === '/' && !(headers.accept ?? '').includes('text/html')) return false;
   const asset = loadAsset(path, file);

@@ -13,7 +13,9 @@ export class HttpResponseAccounts {
   }
 
   accountOf({ req: { socket } }: ServerResponse): ResponseAccount {
-    const account = this.#accounts.get(socket) ?? this.#open(socket);
+    const known = this.#accounts.get(socket);
+    if (known !== undefined) return known;
+    const account = this.#open(socket);
     this.#accounts.set(socket, account);
     return account;
   }

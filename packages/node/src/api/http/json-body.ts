@@ -7,9 +7,16 @@
  */
 import type { IncomingMessage } from 'node:http';
 import { MendlogError, textOf } from '@mendlog/core';
-import { duplicateKeyOf } from '../../common/json-duplicate-key.js';
+import { duplicateKeyOf, mayRepeatKey } from '../../common/json-duplicate-key.js';
 import { jsonSyntaxError, TYPED_CHARACTERS_MAX } from '../../common/json-syntax-error.js';
-import { type BodyLimits, mediaTypeOf, readBody, unsupported, withJsonAccount } from './request-body.js';
+import {
+  arrivedBody,
+  type BodyLimits,
+  mediaTypeOf,
+  readBody,
+  unsupported,
+  withJsonAccount,
+} from './request-body.js';
 
 const JSON_TYPE = /^application\/(?:[\w.+-]+\+)?json$/;
 const TREATED_AS_JSON = ['', 'text/plain', 'application/x-www-form-urlencoded'];
@@ -29,14 +36,16 @@ export async function readJsonBody(
 ): Promise<Record<string, unknown> | undefined> {
   if (!hasBody(request)) return undefined;
   checkType(request);
-  const bytes = await withJsonAccount(limits, (bytesMax, account) => readBody(request, bytesMax, account));
+  const bytes =
+    arrivedBody(request) ??
+    (await withJsonAccount(limits, (bytesMax, account) => readBody(request, bytesMax, account)));
   if (bytes.length === 0) return undefined;
   const body = parse(bytes);
   if (!isObject(body)) throw new MendlogError('BAD_REQUEST', 'the body is not a JSON object');
   return body;
 }
 
-function isObject(json: unknown): json is Record<string, unknown> {
+export function isObject(json: unknown): json is Record<string, unknown> {
   return typeof json === 'object' && json !== null && !Array.isArray(json);
 }
 
@@ -76,7 +85,8 @@ function textOfBody(bytes: Buffer): string {
 function parse(bytes: Buffer): unknown {
   const text = textOfBody(bytes);
   const body = parsed(text);
-  const repeated = text.length > TYPED_CHARACTERS_MAX ? undefined : duplicateKeyOf(text);
+  const repeated =
+    text.length <= TYPED_CHARACTERS_MAX && mayRepeatKey(text, body) ? duplicateKeyOf(text) : undefined;
   if (repeated !== undefined)
     throw new MendlogError('BAD_REQUEST', `duplicate key ${repeated.slice(0, 100)} in the body`);
   return body;

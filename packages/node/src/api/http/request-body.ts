@@ -20,6 +20,20 @@ export function mediaTypeOf({ headers }: IncomingMessage): string {
   return ((headers['content-type'] ?? '').toLowerCase().split(';')[0] ?? '').trim();
 }
 
+/**
+ * Returns a small body that has arrived in full, as most have by the time their call is admitted. It needs neither
+ * stream listeners nor an account. Returns undefined for any other body.
+ */
+export function arrivedBody(request: IncomingMessage): Buffer | undefined {
+  const length = request.readableLength;
+  if (length === 0 || length > UNCHARGED_JSON_BYTES || request.readableEncoding !== null) return undefined;
+  if (length !== Number(request.headers['content-length']) || request.destroyed) return undefined;
+  const bytes: Buffer = request.read();
+  // Lets the request end and close.
+  request.resume();
+  return bytes;
+}
+
 /** Reads a whole request body, and charges it to the account. Throws BAD_REQUEST, TOO_LARGE and OVERLOADED. */
 export async function readBody(
   request: IncomingMessage,

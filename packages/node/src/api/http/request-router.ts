@@ -28,7 +28,6 @@ import { abandonmentOf, type CallerAbandonment } from '../../protocol/request-ca
 import type { Login } from '../access/login.js';
 import { router } from '../calls/all-calls.js';
 import type { CallContext } from '../calls/call-pipeline.js';
-import { errorShapeOf } from '../calls/error-shape.js';
 import type { GatewayHandlers, NodeHandlers } from '../calls/handler-table.js';
 import { trpcErrorOf } from '../calls/json-call.js';
 import { decodeScheduler } from '../ingest/decode-scheduler.js';
@@ -49,12 +48,12 @@ import type { Intake } from './log-body.js';
 import { endWith, refuseSocket } from './malformed-request.js';
 import { OpenResponses } from './open-responses.js';
 import type { OriginGuard } from './origin-guard.js';
-import { retryAfterOf } from './problem-details.js';
 import { type BodyLimits, collect, withJsonAccount } from './request-body.js';
 import { RequestGuard, type RequestGuardOptions } from './request-guard.js';
 import { eventStreamSink, socketSink } from './response-sinks.js';
 import { serveRest } from './rest.js';
 import { refuse } from './rest-responses.js';
+import { parseTrpcRequest, retryHeaderOf, serveTrpc, TRPC_PATH } from './trpc-request.js';
 
 export interface RouterOptions extends RequestGuardOptions {
   readonly runtime: Runtime;
@@ -84,6 +83,8 @@ export interface RequestRouter extends Drainable {
 
 /** How often connections are checked for an expired or revoked token. */
 const TOKEN_CHECK_MS = 500;
+/** A tRPC response is in memory twice: as the results of its batch, and as their JSON text. */
+const TRPC_RESPONSE_COPIES = 2;
 
 export function createRequestRouter({
   runtime,
@@ -157,24 +158,20 @@ export function createRequestRouter({
   };
   const trpcHttp = createHTTPHandler({
     router,
-    basePath: '/trpc/',
+    basePath: TRPC_PATH,
     maxBodySize: LIMITS.jsonBodyBytesMax,
     async createContext({ req, res, info }) {
       const abandonment = abandonmentOf(info.signal);
       if (info.type === 'subscription') responses.markEndless(res);
-      // Charge a response twice, because tRPC keeps both the results of a batch and their JSON text in memory.
       const output =
-        info.type === 'subscription' ? eventStreamOutput(res) : { responses: accounts.sinkOf(res, 2) };
+        info.type === 'subscription'
+          ? eventStreamOutput(res)
+          : { responses: accounts.sinkOf(res, TRPC_RESPONSE_COPIES) };
       const context = httpContextOf(req, abandonment, output);
       await untilChunksArrived(req, context, intake);
       return withIdempotencyHeader(context, req, info.calls.length);
     },
-    responseMeta({ errors }) {
-      const [retryAfter] = errors.flatMap((error) => retryAfterOf(errorShapeOf(error)) ?? []);
-      return {
-        headers: { vary: 'origin', ...(retryAfter === undefined ? {} : { 'retry-after': retryAfter }) },
-      };
-    },
+    responseMeta: ({ errors }) => ({ headers: { vary: 'origin', ...retryHeaderOf(errors) } }),
   });
   const faults = new ConnectionFaults({ warn: (message, fields) => log.warn(message, fields) });
   const binary = createBinaryAdapter({
@@ -235,19 +232,14 @@ export function createRequestRouter({
       if (serveConsole(request, response)) return;
       guard.afterLookup(request, () => {
         if (request.socket.destroyed) return;
-        if (request.url?.startsWith('/trpc/')) trpcHttp(request, response);
-        else
-          tasksOf(runtime).watch(
-            'rest-requests',
-            serveRest({
-              request,
-              response,
-              intake,
-              context: httpContextOf(request, disconnection(response), {
-                responses: accounts.sinkOf(response, 1),
-              }),
-            }),
-          );
+        const isTrpc = request.url?.startsWith(TRPC_PATH) === true;
+        const calls = isTrpc ? parseTrpcRequest(request) : undefined;
+        if (isTrpc && calls === undefined) return trpcHttp(request, response);
+        const output = { responses: accounts.sinkOf(response, isTrpc ? TRPC_RESPONSE_COPIES : 1) };
+        const context = httpContextOf(request, disconnection(response), output);
+        const exchange = { request, response, intake, context };
+        if (calls === undefined) tasksOf(runtime).watch('rest-requests', serveRest(exchange));
+        else tasksOf(runtime).watch('trpc-requests', serveTrpc(exchange, calls));
       });
     },
     upgrade(request, socket, head, login) {

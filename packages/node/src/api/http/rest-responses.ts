@@ -35,20 +35,17 @@ export function refuse(
 
 function sendProblem(response: ServerResponse, error: ErrorShape): void {
   const problem = problemOf(error);
-  sendJson(response, problem.status, problem, PROBLEM_TYPE);
+  sendJson(response, problem.status, problem, `${PROBLEM_TYPE}; charset=utf-8`);
 }
 
 export function sendJson(
   response: ServerResponse,
   status: number,
   body: unknown,
-  type = 'application/json',
+  type = 'application/json; charset=utf-8',
 ): void {
   const text = offHeap(`${JSON.stringify(body)}\n`);
-  response.writeHead(status, {
-    'content-type': `${type}; charset=utf-8`,
-    'content-length': Buffer.byteLength(text),
-  });
+  response.writeHead(status, { 'content-type': type, 'content-length': String(Buffer.byteLength(text)) });
   // A string body is sent in the same write as the headers.
   response.end(text);
 }

@@ -4,6 +4,7 @@ import { MendlogError } from '@mendlog/core';
 import { admitRequest, handleAdmitted } from '../calls/call-pipeline.js';
 import { withIdempotencyHeader } from './call-context.js';
 import { ELASTICSEARCH_PATH, serveElasticsearch } from './elasticsearch.js';
+import { decodeSegment, findRoute, methodNotAllowed } from './find-route.js';
 import { serveIngest } from './ingest-request.js';
 import { hasBody, readJsonBody } from './json-body.js';
 import { readLines } from './lines-body.js';
@@ -11,7 +12,7 @@ import { type Exchange, withBodyAccount } from './log-body.js';
 import { openApiDocument } from './openapi.js';
 import { QUERY_CALL, serveQuery } from './query-request.js';
 import { refuse, sendJson, sendText } from './rest-responses.js';
-import { ROUTES, type Route } from './routes.js';
+import type { Route } from './routes.js';
 
 const DOCUMENT_PATH = '/openapi.json';
 
@@ -102,43 +103,6 @@ function checkNotContradicted(inPath: Record<string, string>, given: Record<stri
     throw new MendlogError('BAD_REQUEST', `${name} in the path conflicts with ${name} in the query or body`);
 }
 
-/** Routes with pre-split paths, indexed by segment count. */
-const ROUTES_BY_LENGTH = new Map<number, { route: Route; segments: readonly string[] }[]>();
-for (const route of ROUTES) {
-  const segments = route.path.split('/');
-  const alike = ROUTES_BY_LENGTH.get(segments.length) ?? [];
-  ROUTES_BY_LENGTH.set(segments.length, [...alike, { route, segments }]);
-}
-
-function findRoute(method: string, path: string): { route: Route; parameters: Record<string, string> } {
-  const given = path.split('/');
-  const matching = (ROUTES_BY_LENGTH.get(given.length) ?? []).filter(({ segments }) =>
-    segments.every((segment, i) => segment === given[i] || segment[0] === ':'),
-  );
-  if (matching.length === 0) {
-    const remedy = path.endsWith('/_bulk') ? 'the bulk API is under /elasticsearch' : 'see /openapi.json';
-    throw new MendlogError('NOT_FOUND', `unknown path ${path}: ${remedy}`);
-  }
-  const found = matching.find(({ route }) => route.method === method);
-  if (found !== undefined) return { route: found.route, parameters: parametersIn(found.segments, given) };
-  throw methodNotAllowed(
-    path,
-    matching.map(({ route }) => route.method),
-  );
-}
-
-function parametersIn(segments: readonly string[], given: readonly string[]): Record<string, string> {
-  const parameters: Record<string, string> = {};
-  for (const [i, segment] of segments.entries())
-    if (segment.startsWith(':')) parameters[segment.slice(1)] = decodeSegment(given[i] ?? '');
-  return parameters;
-}
-
-function methodNotAllowed(path: string, methods: readonly string[]): MendlogError {
-  const allow = methods.flatMap((method) => (method === 'GET' ? ['GET', 'HEAD'] : [method])).join(', ');
-  return new MendlogError('METHOD_NOT_ALLOWED', `${path} takes ${allow}`, { details: { allow } });
-}
-
 function targetOf(target: string): { path: string; query: Record<string, string> } {
   // Fast path for the common case: no query and no escapes.
   if (/^\/[\w./~-]*$/.test(target)) return { path: target, query: {} };
@@ -160,12 +124,4 @@ function queryIn(target: string): Record<string, string> {
 /** Returns the raw path. URL would remove the segments `.` and `..`, which are valid keys. */
 function pathIn(target: string): string {
   return target.replace(/^https?:\/\/[^/?#]*/i, '').replace(/[?#].*$/s, '') || '/';
-}
-
-function decodeSegment(segment: string): string {
-  try {
-    return decodeURIComponent(segment);
-  } catch (cause) {
-    throw new MendlogError('BAD_REQUEST', 'the path contains an invalid percent escape', { cause });
-  }
 }

@@ -40,26 +40,35 @@ interface WriteInput {
   readonly idempotencyKey?: string | undefined;
 }
 
+type Written = ReturnType<typeof writtenJson>;
+
 export function recordHandlers(runtime: Runtime, service: RecordService): RecordHandlers {
   const writer = new GroupWriter(runtime, service);
-  const writes = new RequestCoalescer({
+  const writes = new RequestCoalescer<WriteLevel, Draft, Written>({
     runtime,
     // Only appends are retried, so they do not share a group with puts and deletes.
-    execute: async ({ partition, level }: CoalescingKey<WriteLevel>, drafts: Draft[], caller) =>
-      runsOfOneKind(drafts).flatMap((run) => {
-        const group = { partition, level, caller };
-        const writing = run.every(isAppend)
+    async execute({ partition, level }: CoalescingKey<WriteLevel>, drafts: Draft[], caller) {
+      const group = { partition, level, caller };
+      const runs = runsOfOneKind(drafts);
+      const writings = runs.map((run) =>
+        run.every(isAppend)
           ? writer.append(
               run.map(({ value }) => value),
               group,
             )
-          : writer.write(run, group);
-        return run.map(async (_, i) => writtenJson(partition, await writing, i));
-      }),
+          : writer.write(run, group),
+      );
+      // The usual batch has one kind, and needs no promise for each record.
+      const only = writings.length === 1 ? await writings[0] : undefined;
+      if (only !== undefined) return drafts.map((_, i) => writtenJson(partition, only, i));
+      return writings.flatMap((writing, at) =>
+        (runs[at] ?? []).map(async (_, i) => writtenJson(partition, await writing, i)),
+      );
+    },
     bytesOf: draftBytes,
   });
-  const write = async ({ partitionId, consistency }: WriteInput, draft: Draft, caller: RequestCaller) =>
-    await writes.submit({ partition: partitionId, level: consistency }, draft, caller);
+  const write = ({ partitionId, consistency }: WriteInput, draft: Draft, caller: RequestCaller) =>
+    writes.submit({ partition: partitionId, level: consistency }, draft, caller);
 
   const appendOnce = (input: WriteInput, values: Uint8Array[], caller: RequestCaller) => {
     const { partitionId: partition, idempotencyKey: key, consistency } = input;

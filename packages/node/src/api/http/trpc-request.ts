@@ -1,0 +1,140 @@
+/**
+ * Serves the queries and mutations of tRPC's `httpLink` and `httpBatchLink` directly on node:http, with the router's own
+ * procedures and error shapes. tRPC's adapter converts each request to a Fetch API request, which costs three times as
+ * much as the rest of the call. The adapter serves everything else: subscriptions, streamed batches, and unusual or
+ * malformed requests. trpc-request.test.ts checks that the two give the same responses.
+ */
+import type { IncomingMessage } from 'node:http';
+import { LIMITS, toMendlogError } from '@mendlog/core';
+import { getTRPCErrorShape, TRPCError } from '@trpc/server';
+import { getHTTPStatusCode } from '@trpc/server/http';
+import { jsonCalls, router } from '../calls/all-calls.js';
+import type { Declaration } from '../calls/call-pipeline.js';
+import { errorShapeOf } from '../calls/error-shape.js';
+import { type TrpcCall, trpcErrorOf, trpcHandler } from '../calls/json-call.js';
+import { withIdempotencyHeader } from './call-context.js';
+import { isObject } from './json-body.js';
+import type { Exchange } from './log-body.js';
+import { offHeap } from './off-heap.js';
+import { retryAfterOf } from './problem-details.js';
+import { arrivedBody, mediaTypeOf, readBody } from './request-body.js';
+
+export const TRPC_PATH = '/trpc/';
+
+interface Procedure {
+  readonly path: string;
+  readonly type: Declaration['type'];
+  readonly execute: (call: TrpcCall) => Promise<unknown>;
+}
+
+export interface TrpcRequest {
+  readonly procedures: readonly Procedure[];
+  readonly isBatch: boolean;
+  /** The `input` parameter of a query. Undefined for a mutation, whose input is the body. */
+  readonly input: string | undefined;
+}
+
+/** The inputs of a request's calls, by their index in the batch. */
+type Inputs = Readonly<Record<number, unknown>>;
+
+const PROCEDURES: ReadonlyMap<string, Procedure> = new Map(
+  Object.entries(jsonCalls).flatMap(([subject, calls]) =>
+    Object.entries<{ readonly declared: Declaration }>(calls).map(([name, { declared }]) => {
+      const path = `${subject}.${name}`;
+      return [path, { path, type: declared.type, execute: trpcHandler(declared) }] as const;
+    }),
+  ),
+);
+
+/** Matches the procedure paths, and a query string of printable ASCII without a fragment. */
+const TARGET = /^\/trpc\/([\w.,]+)(\?[!"$-~]*)?$/;
+const NO_PARAMETERS = new URLSearchParams();
+/** Admission control has already charged the declared length of the body. */
+const NO_ACCOUNT = { take: () => undefined };
+const utf8 = new TextDecoder();
+
+/** Returns the calls of an ordinary request, or undefined if the request is for tRPC's adapter. */
+export function parseTrpcRequest(request: IncomingMessage): TrpcRequest | undefined {
+  const [, paths, query] = TARGET.exec(request.url ?? '') ?? [];
+  const type = callTypeOf(request);
+  if (paths === undefined || type === undefined || !isUnstreamed(request)) return undefined;
+  const parameters = query === undefined ? NO_PARAMETERS : new URLSearchParams(query);
+  if (parameters.has('connectionParams')) return undefined;
+  const isBatch = parameters.get('batch') === '1';
+  const procedures = (isBatch ? paths.split(',') : [paths]).map((path) => PROCEDURES.get(path));
+  if (!procedures.every((one): one is Procedure => one?.type === type)) return undefined;
+  return { procedures, isBatch, input: type === 'query' ? (parameters.get('input') ?? '') : undefined };
+}
+
+/** Returns the type of procedure that the method and media type can call, if they are the usual ones. */
+function callTypeOf(request: IncomingMessage): 'query' | 'mutation' | undefined {
+  const mediaType = mediaTypeOf(request);
+  if (request.method === 'GET' && (mediaType === '' || mediaType === 'application/json')) return 'query';
+  return request.method === 'POST' && mediaType === 'application/json' ? 'mutation' : undefined;
+}
+
+/** Whether the response is not streamed, and the body is unread and has a declared length within the limit. */
+function isUnstreamed(request: IncomingMessage): boolean {
+  const { headers } = request;
+  if (headers['trpc-accept'] !== undefined || headers.accept?.includes('application/jsonl')) return false;
+  if ('body' in request || request.readableEnded || headers['transfer-encoding'] !== undefined) return false;
+  return Number(headers['content-length'] ?? 0) <= LIMITS.jsonBodyBytesMax;
+}
+
+/** Executes the calls, and responds in tRPC's format. */
+export async function serveTrpc({ request, response, context }: Exchange, calls: TrpcRequest): Promise<void> {
+  const ctx = withIdempotencyHeader(context, request, calls.procedures.length);
+  const errors: TRPCError[] = [];
+  let inputs: Promise<Inputs> | undefined;
+  const results = await Promise.all(
+    calls.procedures.map(async ({ path, type, execute }, i) => {
+      // The body is read only once a call has been admitted.
+      const getRawInput = async (): Promise<unknown> => {
+        inputs ??= readInputs(request, calls);
+        return (await inputs)[i];
+      };
+      try {
+        return { result: { data: await execute({ ctx, path, getRawInput }) } };
+      } catch (thrown) {
+        const error = trpcErrorOf(thrown);
+        errors[i] = error;
+        const config = router._def._config;
+        return { error: getTRPCErrorShape({ config, error, type, path, input: undefined, ctx }) };
+      }
+    }),
+  );
+  const text = offHeap(JSON.stringify(calls.isBatch ? results : results[0]));
+  response.writeHead(errors.length === 0 ? 200 : getHTTPStatusCode(results), {
+    'content-type': 'application/json',
+    'content-length': Buffer.byteLength(text),
+    ...retryHeaderOf(errors),
+  });
+  response.end(text);
+}
+
+/** Returns the `Retry-After` header of the first error that has a delay, if any. */
+export function retryHeaderOf(errors: readonly TRPCError[]): { readonly 'retry-after'?: string } {
+  const [seconds] = errors.flatMap((error) => retryAfterOf(errorShapeOf(error)) ?? []);
+  return seconds === undefined ? {} : { 'retry-after': seconds };
+}
+
+/** Throws BAD_REQUEST, with the messages of tRPC's adapter. */
+async function readInputs(request: IncomingMessage, { input, isBatch }: TrpcRequest): Promise<Inputs> {
+  let inputs: unknown;
+  try {
+    const text =
+      input ??
+      utf8.decode(arrivedBody(request) ?? (await readBody(request, LIMITS.jsonBodyBytesMax, NO_ACCOUNT)));
+    if (text === '') return [];
+    inputs = JSON.parse(text);
+  } catch (cause) {
+    const { message } = cause instanceof Error ? cause : toMendlogError(cause);
+    throw new TRPCError({ code: 'BAD_REQUEST', message, cause });
+  }
+  if (!isBatch) return [inputs];
+  if (isObject(inputs)) return inputs;
+  throw new TRPCError({
+    code: 'BAD_REQUEST',
+    message: '"input" needs to be an object when doing a batch call',
+  });
+}

@@ -3,13 +3,14 @@
  * type parameter of the connection. Responses are not validated against that type.
  */
 import { toMendlogError } from '@mendlog/core';
+import type { Cancellation } from './abandonment.js';
 import { CreditWindow } from './flow-control.js';
 import { type SendCall, type SentCall, sendUntilAborted } from './outgoing-call.js';
 import type { Lane } from './socket.js';
 
 export interface CallOptions {
   /** Aborting rejects the call with CONNECTION_LOST and sends a cancellation to the node. */
-  readonly signal?: AbortSignal | undefined;
+  readonly signal?: Cancellation | undefined;
   /** Defaults to the connection's timeout. */
   readonly timeoutMs?: number | undefined;
   /** The parent span of the call. */

@@ -1,5 +1,6 @@
 /** The interface between an outgoing call and the connection that sends it. */
 import { MendlogError } from '@mendlog/core';
+import type { Cancellation } from './abandonment.js';
 import { NodeSilence } from './abort-signals.js';
 import type { CallMessage, SubscribeMessage } from './messages.js';
 import type { PendingCall } from './pending-calls.js';
@@ -24,7 +25,7 @@ export function sendUntilAborted(
   send: SendCall,
   call: OutgoingCall,
   outcome: Outcome,
-  signal: AbortSignal | undefined,
+  signal: Cancellation | undefined,
 ): SentCall {
   // Fast path: most calls have no signal.
   if (signal === undefined) return send(call, outcome);

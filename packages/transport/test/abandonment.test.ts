@@ -5,10 +5,10 @@ import { Abandonment } from '../src/abandonment.js';
 test('abandonment: the signal aborts with the reason (accessed before)', () => {
   const abandonment = new Abandonment();
   const { signal } = abandonment;
-  expect([abandonment.isAbandoned, signal.aborted]).toEqual([false, false]);
+  expect([abandonment.aborted, signal.aborted]).toEqual([false, false]);
   abandonment.abandon(new Error('gone'));
   abandonment.abandon(new Error('gone again'));
-  expect(abandonment.isAbandoned).toBe(true);
+  expect(abandonment.aborted).toBe(true);
   expect(abandonment.signal).toBe(signal);
   expect(signal.reason).toEqual(new Error('gone'));
 });
@@ -16,7 +16,19 @@ test('abandonment: the signal aborts with the reason (accessed before)', () => {
 test('abandonment: the signal aborts with the reason (accessed afterwards)', () => {
   const abandonment = new Abandonment();
   abandonment.abandon(new Error('gone'));
-  expect(abandonment.isAbandoned).toBe(true);
+  expect(abandonment.aborted).toBe(true);
   expect(abandonment.signal.aborted).toBe(true);
   expect(abandonment.signal.reason).toEqual(new Error('gone'));
+});
+
+test('abandonment: listeners are called once, unless they were removed', () => {
+  const abandonment = new Abandonment();
+  const called: string[] = [];
+  const removed = () => called.push('removed');
+  abandonment.addEventListener('abort', removed);
+  abandonment.addEventListener('abort', () => called.push(`kept: ${abandonment.reason?.message}`));
+  abandonment.removeEventListener('abort', removed);
+  abandonment.abandon(new Error('gone'));
+  abandonment.abandon(new Error('gone again'));
+  expect(called).toEqual(['kept: gone']);
 });

@@ -23,6 +23,7 @@ const FLAGS = [
   'hasPrefixLookups', // `hasPrefixes`
   'hasWipes', // `wipeState` and `wipe`
   'hasErasers', // `erase` and `victims`; only if its storage engine stores erasers
+  'hasReadBatches', // `digestsOfEach`, and the public `batches.readEach`
 ] as const;
 
 export type FeatureFlags = { readonly [Flag in (typeof FLAGS)[number]]?: true | undefined };

@@ -2,13 +2,14 @@
 
 import { setMaxListeners } from 'node:events';
 import { type Caller, requestAbandoned } from '@mendlog/core/quorum';
+import { Abandonment, type Cancellation } from '@mendlog/transport/abandonment';
 import type { Clock } from '@mendlog/transport/runtime';
 import type { TailItem, TailQuery } from '@mendlog/transport/tail';
 import { type Identity, OWNER } from './identity.js';
 
 /** How a transport reports that the caller has stopped waiting. */
 export interface CallerAbandonment {
-  readonly isAbandoned: boolean;
+  readonly aborted: boolean;
   /** Aborts when the caller stops waiting, if the transport can detect that. May be created lazily. */
   readonly signal: AbortSignal | undefined;
 }
@@ -67,8 +68,18 @@ export class RequestCaller implements Caller {
     return this.abandonment?.signal;
   }
 
+  /** Like `signal`, but without the cost of creating one. It is enough to cancel an RPC. */
+  get cancellation(): Cancellation | undefined {
+    return this.abandonment instanceof Abandonment ? this.abandonment : this.signal;
+  }
+
+  /** Whether the request can share a call with those of other callers: it has neither a deadline nor a trace. */
+  get mayShareCall(): boolean {
+    return this.deadlineMs === Number.POSITIVE_INFINITY && this.traceparent === undefined;
+  }
+
   get isCancelled(): boolean {
-    return this.abandonment?.isAbandoned === true || this.clock.now() >= this.deadlineMs;
+    return this.abandonment?.aborted === true || this.clock.now() >= this.deadlineMs;
   }
 }
 
@@ -77,7 +88,7 @@ export function combinedCaller(clock: Clock, callers: readonly RequestCaller[]):
   const [first, second] = callers;
   if (first !== undefined && second === undefined) return first;
   const all = {
-    get isAbandoned() {
+    get aborted() {
       return callers.every(({ isCancelled }) => isCancelled);
     },
     signal: undefined,
@@ -91,7 +102,7 @@ export function abandonmentOf(signal: AbortSignal): CallerAbandonment {
   setMaxListeners(0, signal);
   return {
     signal,
-    get isAbandoned() {
+    get aborted() {
       return signal.aborted;
     },
   };
@@ -110,7 +121,7 @@ export function timeLeftMs(clock: Clock, deadlineMs: number, mostMs: number): nu
 }
 
 interface ForwardOptions {
-  readonly signal?: AbortSignal;
+  readonly signal?: Cancellation;
   /** The time left until the caller's deadline. If omitted, the connection's own timeout applies. */
   readonly timeoutMs?: number;
   readonly traceparent?: string | undefined;
@@ -119,9 +130,9 @@ interface ForwardOptions {
 /** Propagates a caller's deadline, signal and trace to an RPC. Throws REQUEST_TIMEOUT if it has cancelled. */
 export function forwardedFor(caller: RequestCaller): ForwardOptions {
   if (caller.isCancelled) throw requestAbandoned();
-  const { signal, deadlineMs, traceparent } = caller;
+  const { cancellation: signal, deadlineMs, traceparent } = caller;
   // Each forwarded call adds a listener. Their number is bounded, but Node.js would warn of a leak.
-  if (signal !== undefined) setMaxListeners(0, signal);
+  if (signal instanceof AbortSignal) setMaxListeners(0, signal);
   return {
     traceparent,
     ...(signal === undefined ? {} : { signal }),

@@ -8,6 +8,7 @@ import {
   type RangeReadResult,
   type ReadRepairMode,
 } from '@mendlog/core/quorum';
+import type { Cancellation } from '@mendlog/transport/abandonment';
 import type { ReplicationMetrics } from '../ports/metrics.js';
 import type { ReadOutcome, RequestedLevel } from '../protocol/record-service.js';
 import { LOCAL_CALLER, type RequestCaller } from '../protocol/request-caller.js';
@@ -72,7 +73,7 @@ export class RangeCoordinator {
     caller: RequestCaller,
   ): Promise<RangeReadResult> {
     return new Promise((resolve) => {
-      let signal: AbortSignal | undefined;
+      let signal: Cancellation | undefined;
       const cancel = () => this.#core.cancel(read);
       const read = this.#core.submit({ caller, ...request }, (result) => {
         signal?.removeEventListener('abort', cancel);
@@ -80,7 +81,7 @@ export class RangeCoordinator {
       });
       // A read that has already finished needs no abort listener.
       if (!this.#core.isInFlight(read)) return;
-      signal = caller.signal;
+      signal = caller.cancellation;
       signal?.addEventListener('abort', cancel);
     });
   }

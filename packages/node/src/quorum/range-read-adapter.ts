@@ -7,7 +7,9 @@ import {
   type RangeReadCoordinator,
   type RangeReadPorts,
   type RangeResponse,
+  requestAbandoned,
 } from '@mendlog/core/quorum';
+import { Abandonment, type Cancellation } from '@mendlog/transport/abandonment';
 import type { Runtime, Timer } from '@mendlog/transport/runtime';
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
 import type { Log } from '../common/log.js';
@@ -21,12 +23,13 @@ import { sendReadRepair } from '../repair/read-repair.js';
 import type { ReplicaRecovery } from '../repair/recovery/replica-recovery.js';
 import type { RequestSettings } from '../settings/node-settings.js';
 import { replicaPorts } from './replica-ports.js';
+import { sharingDigestCalls } from './shared-digests.js';
 
 export interface RangeReadAdapterOptions extends Pick<RequestSettings, 'readTimeoutMs' | 'readRepairChance'> {
   readonly runtime: Runtime;
   readonly store: Store;
   readonly kernel: DigestKernel;
-  readonly peers: Pick<Peers, 'self' | 'isAlive' | 'conditions' | 'connectionTo' | 'view'>;
+  readonly peers: Pick<Peers, 'self' | 'isAlive' | 'conditions' | 'connectionTo' | 'view' | 'features'>;
   readonly placement: Pick<Placement, 'replicaSet' | 'counted'>;
   readonly recovery: Pick<ReplicaRecovery, 'isInSyncOn' | 'expectInSync'>;
   readonly metrics: Pick<ReplicationMetrics, 'readRepair'>;
@@ -45,30 +48,33 @@ export function rangeReadPorts(
   const { runtime, peers, placement, recovery, metrics, log, readTimeoutMs, readRepairChance, isBusy } =
     options;
   const running = new Map<number, { readonly slow: Task; readonly end: Timer }>();
-  const calls = new Map<number, AbortController>();
+  const calls = new Map<number, Abandonment>();
+  const fetchDigests = sharingDigestCalls(peers);
 
   const fetchRanges = async (
     node: string,
-    { question, deadlineMs, ...request }: RangeQuery,
-    signal: AbortSignal,
+    { question, deadlineMs, replicas: assumed }: RangeQuery,
+    signal: Cancellation,
   ): Promise<RangeResponse> => {
     const { ask, partition } = question;
-    const replicas = placement.counted(request.replicas);
+    const replicas = placement.counted(assumed);
     if (node === peers.self)
       return serveRanges(
         options,
         question,
         () => ask !== 'frames' && recovery.expectInSync(partition, replicas),
       );
-    const { pages, digests, list, frames } = peers.connectionTo(node).call.peer;
+    const { pages, list, frames } = peers.connectionTo(node).call.peer;
     const opts = { signal, timeoutMs: timeLeftMs(runtime, deadlineMs, readTimeoutMs) };
     switch (ask) {
       case 'pages': {
         const input = { partition, replicas, ranges: [...question.ranges] };
         return { ask, pages: unpackPages(await pages.query(input, opts)) };
       }
-      case 'digests':
-        return { ask, ...(await digests.query({ partition, replicas, ranges: [...question.ranges] }, opts)) };
+      case 'digests': {
+        const input = { partition, replicas, ranges: [...question.ranges] };
+        return { ask, digests: await fetchDigests(node, input, opts) };
+      }
       case 'listings': {
         const ranges = question.ranges.map((range) => ({ partition, range }));
         const input = { ranges, asVote: true, replicas, ...(question.withFrames && { withFrames: true }) };
@@ -86,13 +92,13 @@ export function rangeReadPorts(
   const call = <Value>(
     ask: number,
     node: string,
-    { start, done }: { start: (signal: AbortSignal) => Promise<Value>; done: (value: Value) => void },
+    { start, done }: { start: (signal: Cancellation) => Promise<Value>; done: (value: Value) => void },
   ): void => {
-    const controller = new AbortController();
-    calls.set(ask, controller);
+    const abandonment = new Abandonment();
+    calls.set(ask, abandonment);
     tasksOf(runtime).watch(
       'range-reads',
-      start(controller.signal)
+      start(abandonment)
         .finally(() => calls.delete(ask))
         .then(done, (error: unknown) => {
           log.debug('a replica failed during a range read', { node, error });
@@ -129,7 +135,7 @@ export function rangeReadPorts(
         start: (signal) => sendReadRepair(options, { node, groups }, { signal, timeoutMs: readTimeoutMs }),
         done: () => reads().onRepairStored(ask),
       }),
-    drop: (ask) => calls.get(ask)?.abort(),
+    drop: (ask) => calls.get(ask)?.abandon(requestAbandoned()),
     repairs: () => metrics.readRepair(),
     comparesAll: () => runtime.random() < readRepairChance && !isBusy(),
   };

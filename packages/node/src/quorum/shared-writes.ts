@@ -1,11 +1,8 @@
-/**
- * Batches the small writes that are submitted to one coordinator in the same tick, before the batch is sent from a
- * microtask. HTTP requests for many partitions then cost one call per node. Batches for different nodes do not wait for
- * each other.
- */
+/** Lets small writes to different partitions share one call to their coordinator (shared-calls.ts). */
 import { LIMITS, type PackedGroup } from '@mendlog/core';
 import { levelText, type WriteOptions, type WriteOutcome } from '@mendlog/core/quorum';
 import { combinedCaller, type RequestCaller } from '../protocol/request-caller.js';
+import { SharedCalls } from './shared-calls.js';
 
 export type SendWrite = (
   nodeId: string,
@@ -14,45 +11,25 @@ export type SendWrite = (
   caller: RequestCaller,
 ) => Promise<WriteOutcome[]>;
 
-interface SharedCall {
-  readonly groups: PackedGroup[];
-  readonly callers: RequestCaller[];
-  readonly outcomes: Promise<WriteOutcome[]>;
-  bytes: number;
-  records: number;
+interface SharedWrite {
+  readonly group: PackedGroup;
+  readonly caller: RequestCaller;
 }
 
 export function sharingCalls(send: SendWrite): SendWrite {
-  const open = new Map<string, SharedCall>();
+  const calls = new SharedCalls<SharedWrite, WriteOutcome>(({ group: { bytes, ends } }) =>
+    Math.max(bytes.length / LIMITS.batchBytesTarget, ends.length / LIMITS.rangesMax),
+  );
   return (nodeId, groups, how, caller) => {
     const [group] = groups;
-    const isOwn = !how.mayShareCall || caller.deadlineMs !== Infinity || caller.traceparent !== undefined;
+    const isOwn = !how.mayShareCall || !caller.mayShareCall;
     if (isOwn || group === undefined || groups.length > 1) return send(nodeId, groups, how, caller);
     const key = `${how.level && levelText(how.level)} ${how.order} ${how.byToken} ${nodeId}`;
-    let call = open.get(key);
-    if (call === undefined || !hasRoom(call, group)) {
-      call = newCall(({ groups: all, callers }) => {
-        open.delete(key);
-        return send(nodeId, all, how, combinedCaller(caller.clock, callers));
-      });
-      open.set(key, call);
-    }
-    const end = call.groups.push(group);
-    call.callers.push(caller);
-    call.bytes += group.bytes.length;
-    call.records += group.ends.length;
-    return call.outcomes.then((outcomes) => outcomes.slice(end - 1, end));
+    const sendAll = (writes: readonly SharedWrite[]): Promise<WriteOutcome[]> => {
+      const callers = writes.map((write) => write.caller);
+      const all = writes.map((write) => write.group);
+      return send(nodeId, all, how, combinedCaller(caller.clock, callers));
+    };
+    return calls.submit(key, { group, caller }, sendAll).then((outcome) => (outcome ? [outcome] : []));
   };
-}
-
-function newCall(send: (call: SharedCall) => Promise<WriteOutcome[]>): SharedCall {
-  const outcomes = Promise.resolve().then(() => send(call));
-  const call: SharedCall = { groups: [], callers: [], outcomes, bytes: 0, records: 0 };
-  return call;
-}
-
-function hasRoom(call: SharedCall, { bytes, ends }: PackedGroup): boolean {
-  return (
-    call.bytes + bytes.length <= LIMITS.batchBytesTarget && call.records + ends.length <= LIMITS.rangesMax
-  );
 }

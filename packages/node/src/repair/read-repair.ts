@@ -1,6 +1,7 @@
 /** Read repair for keys and ranges: stores missing records on a replica, which may be this node. */
 
 import { encodePacked, type PackedGroup, type Store } from '@mendlog/core';
+import type { Cancellation } from '@mendlog/transport/abandonment';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { Peers } from '../peers/peers.js';
 
@@ -13,7 +14,7 @@ interface ReadRepairParts {
 export async function sendReadRepair(
   { store, peers }: ReadRepairParts,
   { node, groups }: { readonly node: string; readonly groups: readonly PackedGroup[] },
-  opts: { readonly signal?: AbortSignal; readonly timeoutMs: number },
+  opts: { readonly signal?: Cancellation; readonly timeoutMs: number },
 ): Promise<void> {
   if (node === peers.self) {
     await peers.view.within(peers.view.epoch, () => store.apply(groups, [], 'repair'));

@@ -58,5 +58,6 @@ export function observedHandlers(
     keys: observed(handlers.keys),
     pages: observed(handlers.pages),
     digests: observed(handlers.digests),
+    digestsOfEach: observed(handlers.digestsOfEach),
   };
 }

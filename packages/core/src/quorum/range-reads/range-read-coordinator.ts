@@ -97,7 +97,9 @@ export class RangeReadCoordinator {
   #place(read: Omit<AdmittedRead, 'replicas' | 'needed'>): void {
     try {
       const replicas = this.#ports.replicaSet(read.partition);
-      this.#begin({ ...read, replicas, needed: responsesNeeded(read.level, replicas) });
+      const { id, partition, ranges, level, repair, caller, end } = read;
+      const needed = responsesNeeded(level, replicas);
+      this.#begin({ id, partition, ranges, level, repair, caller, end, replicas, needed });
     } catch (thrown) {
       read.end({ ok: false, error: toMendlogError(thrown).toShape() });
     }

@@ -128,11 +128,9 @@ export class RangeRead extends ReplicaSelection<RangeQuery, RangeResponse> {
   compareDigests(): void {
     const { node = '', pages = [] } = this.#page ?? {};
     const { open } = this;
-    const others = [...this.responses.values()].flatMap((one) =>
-      one.ask === 'digests' ? [one.digests] : [],
-    );
+    const others = [...this.responses.values()].filter((one) => one.ask === 'digests');
     for (const [i, page] of pages.entries()) {
-      const digests = others.map((all) => all[i]).filter((digest) => digest !== undefined);
+      const digests = others.map((one) => one.digests[i]).filter((digest) => digest !== undefined);
       open[i]?.settle(page, digests);
     }
     this.#chosen = [node, ...this.responses.keys()];

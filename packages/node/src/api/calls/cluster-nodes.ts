@@ -44,19 +44,19 @@ export class Nodes {
    */
   forwardRead<Result>(
     partition: string,
-    send: (call: NodeCalls) => Promise<Result>,
+    send: (call: NodeCalls, nodeId: string) => Promise<Result>,
     errorsIn: (result: Result) => readonly ErrorShape[] = () => [],
   ): Promise<Result> {
     const { peers } = this;
     let nodeId = '';
     const forward = () => {
       nodeId = this.coordinatorOf(partition);
-      return send(this.callTo(nodeId));
+      return send(this.callTo(nodeId), nodeId);
     };
     const repeatAfter = (errors: readonly ErrorShape[]): Promise<Result> | undefined => {
       if (!errors.some((error) => this.#wasCutOff(nodeId, error))) return undefined;
       const other = peers.firstAlive(this.#placement.replicaSet(partition).filter((id) => id !== nodeId));
-      return other === undefined ? undefined : send(this.callTo(other));
+      return other === undefined ? undefined : send(this.callTo(other), other);
     };
     return reroutedRead(forward, () => !peers.isAlive(nodeId) || peers.conditions.isBypassed(nodeId)).then(
       (result) => repeatAfter(errorsIn(result)) ?? result,

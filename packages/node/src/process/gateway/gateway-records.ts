@@ -1,19 +1,19 @@
 /** A gateway's record service, which forwards each call to a replica of the partition. */
 
-import { decodeItems, encodePacked, formatVersion } from '@mendlog/core';
+import { decodeItems } from '@mendlog/core';
 import { unlessKeysUnknown } from '@mendlog/core/logs';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { Nodes } from '../../api/calls/cluster-nodes.js';
 import { tailNodesOf } from '../../logs/tails/tail-nodes.js';
 import { notReplica } from '../../logs/tails/tails.js';
 import type { Placement } from '../../peers/placement.js';
-import { unpackKeyOutcomes, unpackOutcomes } from '../../protocol/packed-outcomes.js';
+import { unpackOutcomes } from '../../protocol/packed-outcomes.js';
 import { packWrite } from '../../protocol/packed-writes.js';
 import type { RecordService } from '../../protocol/record-service.js';
 import { forwardedFor, LOCAL_CALLER } from '../../protocol/request-caller.js';
-import { readKeysByNode } from '../../quorum/route-key-reads.js';
 import { routeWrites } from '../../quorum/route-writes.js';
 import { sharingCalls } from '../../quorum/shared-writes.js';
+import { idReads, keyReads } from './gateway-reads.js';
 
 export function gatewayRecords(runtime: Runtime, nodes: Nodes, placement: Placement): RecordService {
   const coordinatorOf = (partition: string): string => nodes.coordinatorOf(partition);
@@ -37,31 +37,8 @@ export function gatewayRecords(runtime: Runtime, nodes: Nodes, placement: Placem
         batches.appendOnce.mutate(append, forwardedFor(caller)).catch(unlessKeysUnknown),
       ),
 
-    readKeys: (requests, consistency, caller = LOCAL_CALLER) =>
-      readKeysByNode(requests, {
-        nodeOf: coordinatorOf,
-        async ask(_nodeId, groups) {
-          const input = { packed: encodePacked(groups), consistency };
-          // The groups share a coordinator, and any other node can take its place.
-          const outcomes = await nodes.forwardRead(
-            groups[0]?.partition ?? '',
-            ({ batches }) => batches.get.query(input, forwardedFor(caller)),
-            ({ failed }) => failed.map(([, error]) => error),
-          );
-          return unpackKeyOutcomes(outcomes);
-        },
-      }),
-
-    async read(partition, ids, consistency, caller = LOCAL_CALLER) {
-      const texts = ids.map(({ counter, origin }) =>
-        origin === undefined ? String(counter) : formatVersion({ counter, origin }),
-      );
-      const input = { partition, ids: texts, consistency };
-      const { records } = await nodes.forwardRead(partition, ({ batches }) =>
-        batches.read.query(input, forwardedFor(caller)),
-      );
-      return records.map(({ frames, repaired }) => ({ frames, repaired, isKnown: true }));
-    },
+    readKeys: keyReads(runtime, nodes),
+    read: idReads(runtime, nodes),
 
     async scan(partition, { time, withErasers, ...range }, consistency, caller = LOCAL_CALLER) {
       const input = { partition, range, time, withErasers, consistency };

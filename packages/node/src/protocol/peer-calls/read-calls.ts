@@ -3,7 +3,7 @@
  * writes, so it rejects the calls that count toward a quorum with NO_VOTE.
  */
 
-import { LIMITS, type Listing, type RecordKey, type TimeRanges } from '@mendlog/core';
+import { type ErrorShape, LIMITS, type Listing, type RecordKey, type TimeRanges } from '@mendlog/core';
 import type { FramesResponse, RangeDigest } from '@mendlog/core/quorum';
 import { z } from 'zod';
 import type { PackedKeyResponses } from '../key-lookup.js';
@@ -17,6 +17,9 @@ const Ranges = z.object({
   replicas: ReplicaCount.optional(),
   ranges: z.array(RangeShape).max(LIMITS.rangesMax),
 });
+
+export type DigestsRequest = z.input<typeof Ranges>;
+export type DigestsOutcome = { readonly digests: readonly RangeDigest[] } | { readonly error: ErrorShape };
 
 export const readCalls = {
   /** Looks up the current version of each key and, if requested, its record. */
@@ -55,6 +58,15 @@ export const readCalls = {
    */
   pages: query(Ranges).returns<PackedPages>(),
   digests: query(Ranges).returns<{ readonly digests: readonly RangeDigest[] }>(),
+  /** Serves several `digests` requests, each with its own outcome. */
+  digestsOfEach: query(
+    z.object({
+      requests: z
+        .array(Ranges)
+        .max(LIMITS.rangesMax)
+        .refine((all) => all.reduce((sum, { ranges }) => sum + ranges.length, 0) <= LIMITS.rangesMax),
+    }),
+  ).returns<DigestsOutcome[]>(),
   frames: query(Versions.extend({ bytesMax: PageBytes })).returns<Packed<FramesResponse>>(),
   /** The counter ranges that hold records of a time window, and whether the partition has any records. */
   timeRanges: query(

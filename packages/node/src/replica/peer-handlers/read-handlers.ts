@@ -1,17 +1,21 @@
 /** Serves the peer calls for quorum reads of keys and ranges. */
 
-import { decodePacked, encodeItems, type Listing, type VersionRange } from '@mendlog/core';
+import { decodePacked, encodeItems, type Listing, toMendlogError, type VersionRange } from '@mendlog/core';
 import { framesOf } from '@mendlog/core/quorum';
 import type { Handlers } from '../../protocol/handler-types.js';
 import { hasPrefixes, lookUpKeys } from '../../protocol/key-lookup.js';
 import { packPages } from '../../protocol/packed-pages.js';
-import type { readCalls } from '../../protocol/peer-calls/read-calls.js';
+import type { DigestsRequest, readCalls } from '../../protocol/peer-calls/read-calls.js';
 import { serveRanges } from '../../protocol/range-server.js';
 import { timeRangesOf } from '../../quorum/time-ranges.js';
 import type { Replica } from '../replica-lifecycle.js';
 
 export function readHandlers(replica: Replica): Handlers<typeof readCalls> {
   const { store, recovery } = replica;
+  const digests = async ({ partition, ranges, replicas }: DigestsRequest) => {
+    const check = () => recovery.expectInSync(partition, replicas);
+    return { digests: (await serveRanges(replica, { ask: 'digests', partition, ranges }, check)).digests };
+  };
   return {
     keys({ packed, withRecords, replicas }) {
       const isInSyncOn = (partition: string, group: number) =>
@@ -47,11 +51,13 @@ export function readHandlers(replica: Replica): Handlers<typeof readCalls> {
       const { pages } = await serveRanges(replica, { ask: 'pages', partition, ranges }, check);
       return packPages(partition, pages);
     },
-    async digests({ partition, ranges, replicas }) {
-      const check = () => recovery.expectInSync(partition, replicas);
-      const { digests } = await serveRanges(replica, { ask: 'digests', partition, ranges }, check);
-      return { digests };
-    },
+    digests,
+    digestsOfEach: ({ requests }) =>
+      Promise.all(
+        requests.map((request) =>
+          digests(request).catch((thrown: unknown) => ({ error: toMendlogError(thrown).toShape() })),
+        ),
+      ),
     async frames({ partition, versions, bytesMax }) {
       const { frames, unread, reached } =
         bytesMax === undefined

@@ -47,6 +47,7 @@ const ALLOWED: Readonly<Record<string, readonly (Operation | 'any' | 'nobody')[]
   'batches.probe': ['any'],
   'batches.get': ['read'],
   'batches.read': ['read'],
+  'batches.readEach': ['read'],
   'batches.scan': ['read'],
   'batches.entries': ['read'],
   'batches.tail': ['read'],
@@ -151,6 +152,7 @@ const inputOf = (partitionId: string): Readonly<Record<string, object>> => ({
   'erasure.erase': { partitionId, versions: [] },
   'erasure.wipe': {},
   'batches.read': { partition: partitionId, ids: ['1'] },
+  'batches.readEach': { reads: [{ partition: partitionId, ids: ['1'] }] },
   'batches.scan': { partition: partitionId, range },
   'batches.tailEnd': { partition: partitionId },
   'relay.tailEnd': { partition: partitionId, node: 'n1' },
@@ -284,11 +286,11 @@ describe('access', () => {
             const [subject = '', name = ''] = call.split('.');
             const asked = Reflect.get(Reflect.get(connection.call, subject), name);
             const isQuery =
-              /\.(get|read|scan|tailEnd|heads|records|count|rows|entries|describe|segments|lost|founders|tokens|preview)$/.test(
+              /\.(get|read|readEach|scan|tailEnd|heads|records|count|rows|entries|describe|segments|lost|founders|tokens|preview)$/.test(
                 call,
               );
             const outcome = await codeOf(() =>
-              isQuery ? asked.query(input) : asked.mutate(input).then(unlessRefused),
+              (isQuery ? asked.query(input) : asked.mutate(input)).then(unlessRefused),
             );
             const isAllowed = partition === 'mine' && ALLOWED[call]?.includes(operation);
             const got = outcome === 'FORBIDDEN' ? 'refused' : 'taken';
@@ -484,5 +486,6 @@ test('access: a standard tRPC connection is closed when its token is no longer v
 
 /** A batch of keyed appends has an outcome for each. */
 function unlessRefused(outcomes: unknown): void {
-  if (Array.isArray(outcomes) && outcomes[0]?.ok === false) throw MendlogError.fromShape(outcomes[0].error);
+  if (Array.isArray(outcomes) && outcomes[0]?.error !== undefined)
+    throw MendlogError.fromShape(outcomes[0].error);
 }

@@ -1,13 +1,15 @@
 /** Handlers for packed record batches, on nodes and gateways. */
 
 import { decodePacked, encodeItems, itemsOf, LIMITS, MendlogError, parseRecordId } from '@mendlog/core';
+import { PAGE_BYTES_MAX } from '@mendlog/core/quorum';
 import { tailItems } from '../../../logs/tails/tail-nodes.js';
 import type { Handlers } from '../../../protocol/handler-types.js';
 import { packKeyOutcomes, packOutcomes } from '../../../protocol/packed-outcomes.js';
 import { groupsOfWrite } from '../../../protocol/packed-writes.js';
 import type { ReadOutcome, RecordService } from '../../../protocol/record-service.js';
+import type { RequestCaller } from '../../../protocol/request-caller.js';
 import { errorShapeOf } from '../error-shape.js';
-import type { batches } from './procedures.js';
+import type { batches, IdReads, ReadRecords } from './procedures.js';
 
 export function batchHandlers(service: RecordService): Handlers<typeof batches> {
   return {
@@ -41,23 +43,19 @@ export function batchHandlers(service: RecordService): Handlers<typeof batches> 
       return packKeyOutcomes(await service.readKeys(requests, consistency, caller));
     },
 
-    async read({ partition, ids, consistency }, caller) {
-      // Sort by counter, so that records in the same log entry or compressed block are read together.
-      const sorted = ids
-        .map((text, place) => ({ id: parseRecordId(text), place }))
-        .sort((a, b) => a.id.counter - b.id.counter);
-      const found = await service.read(
-        partition,
-        sorted.map(({ id }) => id),
-        consistency,
-        caller,
+    read: (reads, caller) => readIds(service, reads, caller),
+
+    async readEach({ reads }, caller) {
+      let bytes = 0;
+      const read = async (one: IdReads): Promise<ReadRecords> => {
+        const found = await readIds(service, one, caller);
+        for (const { frames } of found.records) for (const { length } of frames) bytes += length;
+        if (bytes <= PAGE_BYTES_MAX) return found;
+        throw new MendlogError('TOO_LARGE', 'the records exceed the size limit of a shared call');
+      };
+      return await Promise.all(
+        reads.map((one) => read(one).catch((thrown: unknown) => ({ error: errorShapeOf(thrown) }))),
       );
-      const records = new Array<Pick<ReadOutcome, 'frames' | 'repaired'>>(found.length);
-      for (const [i, { place }] of sorted.entries()) {
-        const { frames, repaired } = found[i] as ReadOutcome;
-        records[place] = { frames, repaired };
-      }
-      return { records };
     },
 
     async scan({ partition, range, time, withErasers, consistency }, caller) {
@@ -79,4 +77,27 @@ export function batchHandlers(service: RecordService): Handlers<typeof batches> 
       paced((from, closed) => tailItems(service, from, closed), query, signal),
     tailEnd: (query) => service.tailEnd(query),
   };
+}
+
+async function readIds(
+  service: RecordService,
+  { partition, ids, consistency }: IdReads,
+  caller: RequestCaller,
+): Promise<ReadRecords> {
+  // Sort by counter, so that records in the same log entry or compressed block are read together.
+  const sorted = ids
+    .map((text, place) => ({ id: parseRecordId(text), place }))
+    .sort((a, b) => a.id.counter - b.id.counter);
+  const found = await service.read(
+    partition,
+    sorted.map(({ id }) => id),
+    consistency,
+    caller,
+  );
+  const records = new Array<Pick<ReadOutcome, 'frames' | 'repaired'>>(found.length);
+  for (const [i, { place }] of sorted.entries()) {
+    const { frames, repaired } = found[i] as ReadOutcome;
+    records[place] = { frames, repaired };
+  }
+  return { records };
 }

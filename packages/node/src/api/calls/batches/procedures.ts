@@ -26,6 +26,18 @@ const after = ArrivalShape.optional();
 const READ = { needs: 'read', route: 'local', scope: 'custom' } as const;
 const SMALL_READ = { ...READ, takesSlot: false };
 
+const IdReads = z.object({
+  partition: PartitionId,
+  ids: z.array(RecordIdText).min(1).max(LIMITS.rangesMax),
+  consistency: AnyLevel.optional(),
+});
+export type IdReads = z.output<typeof IdReads>;
+
+/** The records of each requested ID, in order. */
+export interface ReadRecords {
+  readonly records: { readonly frames: readonly Uint8Array[]; readonly repaired: boolean }[];
+}
+
 export const batches = {
   /** Writes a batch of records. Permissions are checked per record, since a batch can mix appends, puts and deletes. */
   write: mutation(BatchWriteInput, {
@@ -65,14 +77,21 @@ export const batches = {
     SMALL_READ,
   ).returns<PackedKeyOutcomes>(),
 
-  read: query(
+  read: query(IdReads, READ).returns<ReadRecords>(),
+
+  /**
+   * Performs the small reads of several partitions, each with its own outcome. Those that do not fit in the response
+   * fail with TOO_LARGE.
+   */
+  readEach: query(
     z.object({
-      partition: PartitionId,
-      ids: z.array(RecordIdText).min(1).max(LIMITS.rangesMax),
-      consistency: AnyLevel.optional(),
+      reads: z
+        .array(IdReads)
+        .min(1)
+        .refine((all) => all.reduce((sum, { ids }) => sum + ids.length, 0) <= LIMITS.sharedReadsMax),
     }),
     READ,
-  ).returns<{ readonly records: { readonly frames: readonly Uint8Array[]; readonly repaired: boolean }[] }>(),
+  ).returns<(ReadRecords | { readonly error: ErrorShape })[]>(),
 
   scan: query(
     z.object({

@@ -45,7 +45,7 @@ async function warmUp(parts: SearchSources, isUnwanted: () => boolean): Promise<
   const [partition, endMs] = [largestPartitions(parts), clock.now() + TOTAL_MS_MAX];
   const abandonment = {
     signal: undefined,
-    get isAbandoned() {
+    get aborted() {
       return isUnwanted();
     },
   };

@@ -1,0 +1,93 @@
+/** A gateway's reads of single records, by ID or by key. */
+
+import {
+  type ErrorShape,
+  encodePacked,
+  formatVersion,
+  LIMITS,
+  MendlogError,
+  type PackedGroup,
+} from '@mendlog/core';
+import { type KeyOutcome, levelText } from '@mendlog/core/quorum';
+import type { Runtime } from '@mendlog/transport/runtime';
+import type { NodeCalls } from '../../api/calls/all-calls.js';
+import type { IdReads, ReadRecords } from '../../api/calls/batches/procedures.js';
+import type { Nodes } from '../../api/calls/cluster-nodes.js';
+import { unpackKeyOutcomes } from '../../protocol/packed-outcomes.js';
+import type { RecordService, RequestedLevel } from '../../protocol/record-service.js';
+import { forwardedFor, LOCAL_CALLER, type RequestCaller } from '../../protocol/request-caller.js';
+import { readKeysByNode } from '../../quorum/route-key-reads.js';
+import { type ReadCalls, SharedReads } from './shared-reads.js';
+
+type IdsOutcome = ReadRecords | { readonly error: ErrorShape };
+type Keys = readonly PackedGroup[];
+
+export function idReads(runtime: Runtime, nodes: Nodes): RecordService['read'] {
+  const shared = new SharedReads<IdReads, IdsOutcome>(
+    runtime,
+    ({ ids }) => ids.length / LIMITS.sharedReadsMax,
+  );
+  return async (partition, ids, consistency, caller = LOCAL_CALLER) => {
+    const texts = ids.map(({ counter, origin }) =>
+      origin === undefined ? String(counter) : formatVersion({ counter, origin }),
+    );
+    const read = { partition, ids: texts, consistency };
+    const { records } = await nodes.forwardRead(partition, async (call, nodeId) => {
+      const outcome = await (nodes.peers.features.has(nodeId, 'hasReadBatches')
+        ? shared.read(nodeId, { read, caller }, idCalls(call))
+        : idCalls(call).alone(read, caller));
+      if ('error' in outcome) throw MendlogError.fromShape(outcome.error);
+      return outcome;
+    });
+    return records.map(({ frames, repaired }) => ({ frames, repaired, isKnown: true }));
+  };
+}
+
+function idCalls({ batches }: NodeCalls): ReadCalls<IdReads, IdsOutcome> {
+  return {
+    alone: (read, caller) => batches.read.query(read, forwardedFor(caller)),
+    async together(reads, caller) {
+      const outcomes = await batches.readEach.query({ reads: [...reads] }, forwardedFor(caller));
+      return outcomes.map((outcome) => (isTooLarge(outcome) ? undefined : outcome));
+    },
+  };
+}
+
+export function keyReads(runtime: Runtime, nodes: Nodes): RecordService['readKeys'] {
+  const shared = new SharedReads<Keys, KeyOutcome[]>(runtime, (keys) => countOf(keys) / LIMITS.rangesMax);
+  return (requests, level, caller = LOCAL_CALLER) =>
+    readKeysByNode(requests, {
+      nodeOf: (partition) => nodes.coordinatorOf(partition),
+      ask: (nodeId, read) =>
+        shared.read(`${level && levelText(level)} ${nodeId}`, { read, caller }, keyCalls(nodes, level)),
+    });
+}
+
+function keyCalls(nodes: Nodes, consistency: RequestedLevel): ReadCalls<Keys, KeyOutcome[]> {
+  const alone = async (keys: Keys, caller: RequestCaller): Promise<KeyOutcome[]> => {
+    const input = { packed: encodePacked(keys), consistency };
+    // The groups share a coordinator, and any other node can take its place.
+    const outcomes = await nodes.forwardRead(
+      keys[0]?.partition ?? '',
+      ({ batches }) => batches.get.query(input, forwardedFor(caller)),
+      ({ failed }) => failed.map(([, error]) => error),
+    );
+    return unpackKeyOutcomes(outcomes);
+  };
+  return {
+    alone,
+    async together(reads, caller) {
+      const outcomes = await alone(reads.flat(), caller);
+      const parts = reads.map((keys) => outcomes.splice(0, countOf(keys)));
+      return parts.map((part) => (part.some(isTooLarge) ? undefined : part));
+    },
+  };
+}
+
+function countOf(keys: Keys): number {
+  return keys.reduce((sum, { ends }) => sum + ends.length, 0);
+}
+
+function isTooLarge(outcome: IdsOutcome | KeyOutcome): boolean {
+  return 'error' in outcome && outcome.error.code === 'TOO_LARGE';
+}

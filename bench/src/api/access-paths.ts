@@ -1,12 +1,12 @@
 /** The access paths of a cluster, and the load for measuring each. Reads pick records at random. */
 import { once } from 'node:events';
-import { createServer } from 'node:http';
+import { Worker } from 'node:worker_threads';
 import type { Partition } from '@mendlog/client';
 import { overHttp, overWebSocket, type TrpcConnection } from '@mendlog/examples/trpc-clients';
-import { freePorts } from '@mendlog/node/free-ports';
 import { ClosedLoop } from '../load/closed-loop.js';
-import { numberedScript, postScript, type Throughput, wrk } from '../load/wrk.js';
-import { type Site, VALUE } from './site.js';
+import { requestEvent } from '../load/events.js';
+import { type HttpRequest, httpLoad, type Throughput } from '../load/http-load.js';
+import { type Site, TENANT_RECORDS, TENANTS, VALUE } from './site.js';
 
 interface Load {
   readonly outstanding: number;
@@ -23,7 +23,10 @@ export interface AccessPath {
 
 const LARGE_VALUE = 'v'.repeat(100_000);
 const WRITE = { partitionId: 'written', message: VALUE };
-const anyId = ({ records }: Site): string => String(1 + Math.floor(Math.random() * records));
+const upTo = (max: number): string => String(1 + Math.floor(Math.random() * max));
+const anyId = ({ records }: Site): string => upTo(records);
+const eventWrite = (): object => ({ partitionId: 'written', message: JSON.stringify(requestEvent()) });
+const restWrite = (): HttpRequest => ({ path: '/api/write', body: eventWrite() });
 
 export const ACCESS_PATHS: readonly AccessPath[] = [
   ...atLevels(
@@ -46,6 +49,10 @@ export const ACCESS_PATHS: readonly AccessPath[] = [
     [64, 1024],
     byClient('log', (log, site) => log.read(anyId(site)).then(expectFound)),
   ),
+  ...atLevels('client read by id, large JSON log', [64], async (site, load) => {
+    const records = await site.fillLargeLog();
+    return await byClient('events', (log) => log.read(upTo(records)).then(expectFound))(site, load);
+  }),
   ...atLevels(
     'client scan',
     [1],
@@ -58,14 +65,37 @@ export const ACCESS_PATHS: readonly AccessPath[] = [
   ),
   ...atLevels('REST of an empty server', [256], emptyServer),
   ...(['node', 'gateway'] as const).flatMap((at) => [
+    ...atLevels(`REST write, ${at}`, [256], byHttp(at, 'written', restWrite)),
     ...atLevels(
-      `REST write, ${at}`,
+      `REST get, ${at}`,
       [256],
-      byRest(at, 'written', { path: 'write', script: postScript(WRITE) }),
+      byHttp(at, 'keys', (site) => ({ path: `/api/keys/keys/${anyId(site)}` })),
     ),
-    ...atLevels(`REST get, ${at}`, [256], byRest(at, 'keys', { path: 'keys/keys/' })),
-    ...atLevels(`REST read by id, ${at}`, [256], byRest(at, 'log', { path: 'read/log/' })),
+    ...atLevels(
+      `REST read by id, ${at}`,
+      [256],
+      byHttp(at, 'log', (site) => ({ path: `/api/read/log/${anyId(site)}` })),
+    ),
   ]),
+  ...atLevels(
+    `REST read by id, gateway, ${TENANTS} partitions`,
+    [256],
+    byHttp('gateway', '', () => ({ path: `/api/read/tenant-${upTo(TENANTS)}/${upTo(TENANT_RECORDS)}` })),
+  ),
+  // The requests of tRPC's httpLink. The rows below use tRPC's own client, which is then the limit.
+  ...atLevels(
+    'tRPC mutation, gateway',
+    [256],
+    byHttp('gateway', '', () => ({ path: '/trpc/records.append', body: eventWrite() })),
+  ),
+  ...atLevels(
+    'tRPC query, gateway',
+    [256],
+    byHttp('gateway', '', (site) => {
+      const input = JSON.stringify({ partitionId: 'log', id: anyId(site) });
+      return { path: `/trpc/records.read?input=${encodeURIComponent(input)}` };
+    }),
+  ),
   ...(['HTTP', 'WebSocket'] as const).flatMap((transport) => [
     ...atLevels(
       `tRPC write, ${transport}`,
@@ -118,27 +148,24 @@ function passes(begin: (log: Partition<unknown>) => AsyncIterable<unknown>): Mea
   };
 }
 
-function byRest(
-  at: 'node' | 'gateway',
-  partition: string,
-  { path, script }: { path: string; script?: string },
-): Measure {
+function byHttp(at: 'node' | 'gateway', partition: string, request: (site: Site) => HttpRequest): Measure {
   return (site, { outstanding: connections, seconds }) =>
-    wrk(`${at === 'node' ? site.nodeUrl(partition) : site.gatewayUrl}/api/${path}`, {
-      script: script ?? numberedScript(site.records),
+    httpLoad(at === 'node' ? site.nodeUrl(partition) : site.gatewayUrl, {
+      request: () => request(site),
       connections,
       seconds,
     });
 }
 
-/** Baseline: a node:http server that stores nothing. No REST row can be faster. */
+/** Baseline: a node:http server in a thread of its own that stores nothing. No REST row can be faster. */
 async function emptyServer(_: Site, { outstanding: connections, seconds }: Load): Promise<Throughput> {
-  await using server = createServer((request, response) =>
-    request.resume().on('end', () => response.end('{}')),
-  );
-  const [port] = await freePorts(1);
-  await once(server.listen(port, '127.0.0.1'), 'listening');
-  return await wrk(`http://127.0.0.1:${port}`, { script: postScript(WRITE), connections, seconds });
+  const worker = new Worker(new URL('./empty-server.js', import.meta.url));
+  try {
+    const [port] = await once(worker, 'message');
+    return await httpLoad(`http://127.0.0.1:${port}`, { request: restWrite, connections, seconds });
+  } finally {
+    await worker.terminate();
+  }
 }
 
 function byTrpc(

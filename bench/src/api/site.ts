@@ -4,14 +4,22 @@ import type { Client } from '@mendlog/client';
 import { importClient } from '../cluster/checkout.js';
 import type { Run } from '../harness/run.js';
 import { writeInBatches } from '../load/bulk-writes.js';
+import { requestEvent } from '../load/events.js';
 
 export const VALUE = 'v'.repeat(256);
+/** The number of small partitions, named `tenant-1` and so on, and the records in each. */
+export const TENANTS = 100;
+export const TENANT_RECORDS = 100;
+/** The events in the large log, which make it more than twice the size of a node's block cache. */
+export const LARGE_LOG_RECORDS = 400_000;
 
 export interface Site extends AsyncDisposable {
   readonly client: Client;
   readonly gatewayUrl: string;
   /** The number of records in `log`, with IDs from 1, and in `keys`, with the same numbers as keys. */
   readonly records: number;
+  /** Fills the partition `events` with JSON events, once. Resolves to their number. */
+  fillLargeLog(): Promise<number>;
   /** The URL of the partition's coordinator. */
   nodeUrl(partition: string): string;
 }
@@ -26,7 +34,18 @@ export async function startSite(run: Run, checkout: string, profiles?: string): 
   await writeInBatches(records, (numbers) =>
     client.partition('keys').putMany(numbers.map((n) => [String(n + 1), VALUE])),
   );
+  for (let tenant = 1; tenant <= TENANTS; tenant++)
+    await client.partition(`tenant-${tenant}`).appendAll(Array.from({ length: TENANT_RECORDS }, () => VALUE));
+  const events = run.isSmoke ? records : LARGE_LOG_RECORDS;
+  let filling: Promise<void> | undefined;
   return {
+    async fillLargeLog() {
+      filling ??= writeInBatches(events, (numbers) =>
+        client.partition('events').appendMany(numbers.map(requestEvent)),
+      );
+      await filling;
+      return events;
+    },
     client,
     gatewayUrl,
     records,

@@ -1,4 +1,4 @@
-/** Measures the throughput of every API on three nodes and a gateway, with values of 256 bytes at QUORUM. */
+/** Measures the throughput of every API on three nodes and a gateway, with values of 200 to 256 bytes at QUORUM. */
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { ACCESS_PATHS, type AccessPath } from '../api/access-paths.js';
@@ -6,11 +6,11 @@ import { type Site, startSite } from '../api/site.js';
 import { THIS_CHECKOUT } from '../cluster/checkout.js';
 import { ClientProfile } from '../cluster/client-profile.js';
 import { CHECKOUT, COUNT, flag, integer, optional, PATH, PATTERN, SECONDS } from '../harness/flags.js';
-import { hasProgram } from '../harness/requirements.js';
+import type { Run } from '../harness/run.js';
 import { ratioOf, type Spread, spreadOf, sum } from '../harness/statistics.js';
 import { defineSuite, type OptionsOf } from '../harness/suite.js';
 import { fixed, printTable, type Row } from '../harness/table.js';
-import type { Throughput } from '../load/wrk.js';
+import type { Throughput } from '../load/http-load.js';
 
 const FLAGS = {
   only: flag(PATTERN, "rows whose names match, such as 'REST|scan'", { default: '' }),
@@ -41,16 +41,29 @@ export default defineSuite(FLAGS, async (run, options) => {
   printTable('Median and range of the rounds:', rows);
 });
 
+/** Returns the median rate of each named row, at its highest load. Throws if a call fails. */
+export async function ratesOfPaths(
+  run: Run,
+  names: readonly string[],
+  rounds: Pick<Options, 'seconds' | 'rounds' | 'warmUp'>,
+): Promise<number[]> {
+  await using site = await startSite(run, THIS_CHECKOUT);
+  const rates: number[] = [];
+  for (const name of names) {
+    run.progress(`${name} ...`);
+    const path = ACCESS_PATHS.findLast((one) => one.name === name) as AccessPath;
+    const [results = []] = await interleave(path, [site], rounds);
+    if (results.some(({ failed }) => failed > 0)) throw new Error(`some calls failed in "${name}"`);
+    rates.push(rateOf(results).median);
+  }
+  return rates;
+}
+
 function chosenPaths({ only, connections }: Options): AccessPath[] {
-  let paths = ACCESS_PATHS.filter(({ name }) => only.test(name));
+  const paths = ACCESS_PATHS.filter(({ name }) => only.test(name));
   if (paths.length === 0) {
     const names = [...new Set(ACCESS_PATHS.map(({ name }) => name))];
     throw new Error(`no row matches ${only.source}: there are ${names.join('; ')}`);
-  }
-  const isRest = ({ name }: AccessPath): boolean => name.startsWith('REST');
-  if (paths.some(isRest) && !hasProgram('wrk')) {
-    console.log('Skipping REST: it needs wrk on the PATH.');
-    paths = paths.filter((path) => !isRest(path));
   }
   if (connections === undefined) return paths;
   return [...new Map(paths.map((path) => [path.name, { ...path, outstanding: connections }])).values()];
@@ -60,7 +73,7 @@ function chosenPaths({ only, connections }: Options): AccessPath[] {
 async function interleave(
   { measure, outstanding }: AccessPath,
   sites: readonly Site[],
-  { seconds, rounds, warmUp }: Options,
+  { seconds, rounds, warmUp }: Pick<Options, 'seconds' | 'rounds' | 'warmUp'>,
 ): Promise<Throughput[][]> {
   const results = new Map(sites.map((site): [Site, Throughput[]] => [site, []]));
   for (let round = 0; round < warmUp + rounds; round++)

@@ -2,12 +2,11 @@
 import { THIS_CHECKOUT } from '../cluster/checkout.js';
 import { type Contender, type SingleCall, startCluster, startFloor } from '../floor/contenders.js';
 import { CHECKOUT, COUNT, flag, listOf, oneOf, optional, PATH, SECONDS } from '../harness/flags.js';
-import { hasProgram } from '../harness/requirements.js';
 import { Series } from '../harness/series.js';
 import { quantile, timed } from '../harness/statistics.js';
 import { defineSuite } from '../harness/suite.js';
 import { printTable } from '../harness/table.js';
-import { wrk } from '../load/wrk.js';
+import { type HttpRequest, httpLoad } from '../load/http-load.js';
 
 type Turn = (contender: Contender, seconds: number) => Promise<[measurement: string, figure: number][]>;
 
@@ -43,10 +42,6 @@ export default defineSuite(FLAGS, async (run, { only, seconds, rounds, warmUp, b
   if (beside !== undefined) contenders.set('the other', await startCluster(run, beside));
   const [series, order] = [new Series([...contenders.keys()]), [...contenders]];
   for (const call of only) {
-    if (call === 'post' && !hasProgram('wrk')) {
-      console.log('Skipping POST: it needs wrk on the PATH.');
-      continue;
-    }
     run.progress(`Timing ${call} ...`);
     for (const [name, contender] of order)
       await TURNS[call](contender, name === FLOOR ? warmUp / 10 : warmUp);
@@ -87,23 +82,18 @@ function singly(...calls: SingleCall[]): Turn {
 async function post({ urls }: Contender, seconds: number): ReturnType<Turn> {
   const figures: [string, number][] = [];
   for (const { to, connections, partitions } of POSTS) {
-    const options = { script: scriptFor(partitions), connections, seconds: seconds / POSTS.length };
-    const { perSecond, failed } = await wrk(`${urls[to]}/api/write`, options);
+    const request = (): HttpRequest => ({
+      path: '/api/write',
+      body: { partitionId: `posts-${1 + Math.floor(Math.random() * partitions)}`, message: 'Test log entry' },
+    });
+    const { perSecond, failed } = await httpLoad(urls[to], {
+      request,
+      connections,
+      seconds: seconds / POSTS.length,
+    });
     if (failed > 0) throw new Error(`${failed} writes to the ${to} failed`);
     const spread = partitions > 1 ? ` over ${partitions} partitions` : '';
     figures.push([`POST/s to a ${to}, ${connections} connections${spread}`, perSecond]);
   }
   return figures;
-}
-
-function scriptFor(partitions: number): string {
-  return `local all = {}
-init = function()
-  for n = 1, ${partitions} do
-    local body = '{"partitionId":"posts-' .. n .. '","message":"Test log entry"}'
-    all[n] = wrk.format("POST", nil, { ["content-type"] = "application/json" }, body)
-  end
-end
-request = function() return all[math.random(#all)] end
-`;
 }

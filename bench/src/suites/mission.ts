@@ -1,11 +1,12 @@
 /** Measures each of Mendlog's performance targets, and prints the results beside them. */
 import type { Run } from '../harness/run.js';
 import { defineSuite } from '../harness/suite.js';
-import { type Cell, printTable, type Row } from '../harness/table.js';
+import { type Cell, formatCell, printTable, type Row } from '../harness/table.js';
 import { type Timing, timingRow } from '../harness/time-calls.js';
 import { loaded } from '../repair/busy-partitions.js';
 import { countOverheads } from '../repair/overheads.js';
 import { measureLosses } from '../repair/silent-losses.js';
+import { ratesOfPaths } from './api.js';
 import { timeMerkle } from './merkle.js';
 import { timeQuorum } from './quorum.js';
 import { timeRepair } from './repair.js';
@@ -14,6 +15,13 @@ import { timeRepair } from './repair.js';
 const FULL = { seconds: 4, records: 4_000_000, hints: 100_000, partitions: 200, perSecond: 5000 };
 const SMOKE = { seconds: 0.1, records: 3000, hints: 1000, partitions: 4, perSecond: 100 };
 
+interface Target {
+  readonly text: string;
+  readonly isMet: (measured: number) => boolean;
+}
+
+const WRITES = atLeast(10_000);
+
 export default defineSuite({}, async (run) => {
   const { seconds, records, hints, partitions, perSecond } = run.isSmoke ? SMOKE : FULL;
   const timings = [
@@ -21,15 +29,27 @@ export default defineSuite({}, async (run) => {
     ...(await timeRepair(run, { seconds: 2 * seconds, hints, rounds: 1 })),
     ...(await timeMerkle(run, { seconds: seconds / 2, records }, ['1 difference', '1,000 scattered'])),
   ];
+  const [restWrites, mutations, largeLogReads] = await ratesOfPaths(
+    run,
+    ['REST write, gateway', 'tRPC mutation, gateway', 'client read by id, large JSON log'],
+    run.isSmoke ? { seconds, rounds: 1, warmUp: 0 } : { seconds: 1, rounds: 5, warmUp: 4 },
+  );
   run.progress('Losing records ...');
   const { detected } = await detectLosses(run, partitions);
   run.progress('Counting overheads ...');
   const { disk, cpu, network } = await countOverheads(run, { partitions, perSecond, seconds: 2.5 * seconds });
   const figureOf = (name: string, column: string): Cell =>
     timingRow(timings.find((timing) => timing.name === name) as Timing).figures[column];
-  printTable('Values of 256 bytes; three local nodes at QUORUM:', [
-    row('writes a second', 'at least 10,000', figureOf('quorum write, 1,024 in flight', 'records/s')),
-    row('get with read repair, p99 in ms', 'under 5', figureOf('get with read repair', 'p99 ms')),
+  printTable('Values of 200 to 256 bytes; three local nodes at QUORUM:', [
+    row('writes a second, client', WRITES, figureOf('quorum write, 1,024 in flight', 'records/s')),
+    row('writes a second, single REST requests to a gateway', WRITES, restWrites),
+    row('writes a second, single tRPC mutations to a gateway', WRITES, mutations),
+    row('reads by ID a second, in a large JSON log', undefined, largeLogReads),
+    row(
+      'get with read repair, p99 in ms',
+      { text: 'under 5', isMet: (ms) => ms < 5 },
+      figureOf('get with read repair', 'p99 ms'),
+    ),
     row('get without it, p99 in ms', undefined, figureOf('get, replicas in sync', 'p99 ms')),
     row(
       'comparing 1 GB, 1 difference, ms',
@@ -41,11 +61,11 @@ export default defineSuite({}, async (run) => {
       undefined,
       figureOf('Merkle comparison, 1,000 scattered', 'median ms'),
     ),
-    row('hints replayed a second', 'at least 10,000', figureOf('hint replay beside 100 gets/s', 'records/s')),
-    row('detection of a loss, seconds', 'within 5', detected),
-    row('disk overhead, %', 'at most 15', 100 * disk),
-    row('CPU overhead, %', 'at most 10', 100 * cpu),
-    row('network overhead, %', 'at most 5', network === undefined ? 'needs ss' : 100 * network),
+    row('hints replayed a second', atLeast(10_000), figureOf('hint replay beside 100 gets/s', 'records/s')),
+    row('detection of a loss, seconds', atMost(5), detected),
+    row('disk overhead, %', atMost(15), 100 * disk),
+    row('CPU overhead, %', atMost(10), 100 * cpu),
+    row('network overhead, %', atMost(5), network === undefined ? 'needs ss' : 100 * network),
   ]);
 });
 
@@ -54,6 +74,18 @@ async function detectLosses(run: Run, partitions: number): Promise<Row['figures'
   return (await measureLosses(run, cluster, 0)).figures;
 }
 
-function row(figure: string, target: string | undefined, measured: Cell): Row {
-  return { labels: { figure, target }, samples: 1, figures: { measured } };
+function atLeast(min: number): Target {
+  return { text: `at least ${formatCell(min)}`, isMet: (measured) => measured >= min };
+}
+
+function atMost(max: number): Target {
+  return { text: `at most ${max}`, isMet: (measured) => measured <= max };
+}
+
+/** A figure with a spread is a time, and is judged by its maximum. */
+function row(figure: string, target: Target | undefined, measured: Cell): Row {
+  const value = typeof measured === 'object' ? measured.highest : measured;
+  const isJudged = target !== undefined && typeof value === 'number' && Number.isFinite(value);
+  const met = isJudged ? (target.isMet(value) ? 'yes' : 'no') : undefined;
+  return { labels: { figure, target: target?.text }, samples: 1, figures: { measured, met } };
 }

@@ -24,6 +24,7 @@ const previous = await loadRelease('84d24d0');
 const latest = await loadRelease('4378b67');
 const format11 = await loadRelease('bd029b3');
 const format12 = await loadRelease('86f51dd');
+const format13 = await loadRelease('c4149db');
 const today: Release = { createClient, createNode };
 
 async function everyCall(release: Release, url: string, name: string): Promise<void> {
@@ -135,6 +136,7 @@ test.each([
   ['4378b67', latest],
   ['bd029b3', format11],
   ['86f51dd', format12],
+  ['c4149db', format13],
 ])('release %s: a rolling upgrade and downgrade under writes lose nothing', async (_, old) => {
   let release: Release = old;
   await using cluster = await TestCluster.start(3, { reconciliation: { intervalMs: 60_000 } }, (options) =>
@@ -161,8 +163,8 @@ test.each([
       release = next;
       for (const id of cluster.ids) {
         await cluster.stop(id);
-        // 86f51dd has today's store format, and must open the directory as it is.
-        if (next === old && old !== format12) downgrade(cluster.dataDirOf(id));
+        // Releases from 86f51dd on have today's store format, and must open the directory as it is.
+        if (next === old && old !== format12 && old !== format13) downgrade(cluster.dataDirOf(id));
         await cluster.start(id);
         await cluster.allSeen();
         const before = acknowledged.length;
@@ -186,6 +188,29 @@ test.each([
   const identity = metas()[0]?.cluster;
   expect(identity?.founders).toHaveLength(3);
   expect(metas()).toMatchObject(storeIds.map((storeId) => ({ format: 12, storeId, cluster: identity })));
+});
+
+test('release c4149db: a record erased through either release stays erased, and both open format 13', async () => {
+  const old = new Set(['n1']);
+  const start: Create = (options) => (old.has(options.id) ? format13 : today).createNode(options);
+  await using cluster = await TestCluster.start(2, {}, start);
+  for (const [id, release] of [
+    ['n1', format13],
+    ['n2', today],
+  ] as const) {
+    await everyCall(today, cluster.urlOf(id), `today-by-${id}`);
+    await everyCall(format13, cluster.urlOf(id), `earlier-by-${id}`);
+    await using client = release.createClient({ nodes: [cluster.urlOf(id)] });
+    await client.partition('log').append(`kept by ${id}`);
+    await client.partition('log').erase([(await client.partition('log').append('erased')).version]);
+  }
+  await cluster.stopAll();
+  expect(cluster.ids.map((id) => readMeta(cluster.dataDirOf(id)).format)).toEqual([13, 13]);
+  old.delete('n1');
+  old.add('n2');
+  await cluster.startAll();
+  await cluster.allSeen();
+  expect(await cluster.contents('log', 'ALL')).toEqual(['kept by n1', 'kept by n2']);
 });
 
 test.each(['complete', 'half-filled'])(

@@ -63,6 +63,38 @@ test('dev: the printed sample program runs, and data and token persist across re
   await again.stop();
 });
 
+test('dev: --open-if-new is open until a start requires tokens, and never after that', async () => {
+  using folder = temporaryFolder();
+  const inData = (name: string) => join(folder.path, 'mendlog-data', name);
+  for (const [options, status] of [
+    [[], 200],
+    [[], 200],
+    [['--tokens'], 401],
+    [['--open'], 200],
+    [[], 401],
+  ] as const) {
+    const dev = await startDev(folder.path, '--open-if-new', ...options);
+    expect(await dev.statuses()).toEqual(Array(4).fill(status));
+    expect(dev.stdout.includes('the cluster is open')).toBe(status === 200);
+    const authorization = `Bearer ${readFileSync(inData('token'), 'utf8').trim()}`;
+    expect(await dev.statuses({ authorization })).toEqual([200, 200, 200, 200]);
+    await dev.stop();
+  }
+  expect(readdirSync(inData(''))).toContain('secret');
+});
+
+test.each([
+  ['an earlier start without it', undefined],
+  ['the setting', 'tokens'],
+])('dev: --open-if-new yields to %s', async (_, access) => {
+  using folder = temporaryFolder();
+  if (access === undefined) await (await startDev(folder.path)).stop();
+  else writeFileSync(join(folder.path, 'mendlog.json'), JSON.stringify({ access }));
+  const dev = await startDev(folder.path, '--open-if-new');
+  expect(await dev.statuses()).toEqual([401, 401, 401, 401]);
+  await dev.stop();
+});
+
 test('dev: a supplied secret is used, and is required on later starts', async () => {
   using folder = temporaryFolder();
   writeFileSync(join(folder.path, 'mine'), 'a secret that the user has chosen');

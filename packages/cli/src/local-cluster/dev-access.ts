@@ -1,6 +1,6 @@
-/** The secret and token of `mendlog dev`, created on first start and stored in the data directory. */
+/** The secret, the token and the access mode of `mendlog dev`, which are stored in the data directory. */
 import { randomBytes } from 'node:crypto';
-import { appendFileSync, existsSync, readdirSync, readFileSync } from 'node:fs';
+import { appendFileSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createClient } from '@mendlog/client';
 import { isForeignFile, MendlogError } from '@mendlog/core';
@@ -14,6 +14,30 @@ import type { ClusterProcesses } from './cluster-processes.js';
 const SECRET_BYTES = 32;
 const ALL = ['*'];
 const EVERYTHING = { read: ALL, append: ALL, put: ALL, delete: ALL, administer: ALL, operate: true };
+/** An empty file that marks a directory which `--open-if-new` has created, and which has never required tokens. */
+const OPEN_MARKER = 'needs-no-token';
+
+export interface AccessFlags {
+  readonly open?: boolean;
+  readonly openIfNew?: boolean;
+  readonly tokens?: boolean;
+}
+
+/**
+ * Returns whether this start allows access without a token, and records that for `--open-if-new`. A directory without
+ * the marker, such as one of an earlier release, requires tokens.
+ */
+export function settleAccess(
+  dataDir: string,
+  { isNew, open = false, openIfNew = false, tokens = false }: AccessFlags & { isNew: boolean },
+): boolean {
+  const marker = join(dataDir, OPEN_MARKER);
+  const mayOpen = openIfNew && (open || !tokens);
+  if (mayOpen && isNew && !existsSync(join(dataDir, 'token'))) writeFileSync(marker, '');
+  const isOpen = open || (mayOpen && existsSync(marker));
+  if (!isOpen) rmSync(marker, { force: true });
+  return isOpen;
+}
 
 /**
  * Makes Git ignore the secret and the token, because the data directory is usually inside a project. If the directory

@@ -8,37 +8,36 @@ import { unlessAborted, untilStopped } from '../common/signals.js';
 import { runDemo } from '../demo/demo.js';
 import { MessagePrinter } from '../terminal/message-printer.js';
 import { type ClusterProcesses, NODE_IDS } from './cluster-processes.js';
-import { devSecretFile, devToken, keepOutOfGit } from './dev-access.js';
+import { type AccessFlags, devSecretFile, devToken, keepOutOfGit, settleAccess } from './dev-access.js';
 import { type LocalClusterOptions, localCluster } from './local-cluster-settings.js';
 
-export interface DevOptions extends LocalClusterOptions {
+export interface DevOptions extends LocalClusterOptions, AccessFlags {
   readonly exit?: boolean;
-  readonly open?: boolean;
 }
 
 const DATA_DEFAULT = 'mendlog-data';
 
-export async function runDev(
-  { exit, open = false, ...options }: DevOptions,
-  signal: AbortSignal,
-): Promise<number> {
+export async function runDev({ exit, ...options }: DevOptions, signal: AbortSignal): Promise<number> {
   if (exit) return await runTemporaryDemo(options, signal);
   const local = await localCluster(options, signal);
   const dataDir = resolve(local.dataDir ?? DATA_DEFAULT);
   const isNew = !NODE_IDS.some((id) => existsSync(join(dataDir, id)));
   makeDataDir(dataDir);
   keepOutOfGit(dataDir);
+  const tokens = options.tokens === true || local.access === 'tokens';
+  const open = settleAccess(dataDir, { ...options, isNew, tokens });
   const hasSecret = readSecret(local.secretFile) !== undefined;
   const secretFile = hasSecret ? local.secretFile : devSecretFile(dataDir, { isNew, open });
   const env = { ...process.env, MENDLOG_ACCESS: open ? 'open' : 'tokens' };
   const cluster = local.clusterIn(dataDir, { secretFile, env });
   try {
     await unlessAborted(signal, cluster.start());
-    const token = open
-      ? undefined
-      : await unlessAborted(signal, devToken(cluster, { dataDir, secretFile }, signal));
+    const keepsToken = !open || (options.openIfNew === true && (hasSecret || secretFile !== undefined));
+    const token = keepsToken
+      ? await unlessAborted(signal, devToken(cluster, { dataDir, secretFile }, signal))
+      : undefined;
     cluster.isControlled = true;
-    printInstructions(cluster, { dataDir, isNew, token });
+    printInstructions(cluster, { dataDir, isNew, token: open ? undefined : token });
     await untilStopped(signal, { withStdin: false });
     throw signal.reason;
   } finally {
@@ -69,7 +68,7 @@ function printInstructions(
   const access =
     token === undefined
       ? {
-          line: 'No token is needed: anyone on this machine has full access.',
+          line: 'No token is needed: the cluster is open, and anyone on this machine has full access.\nTo close it, restart with --tokens.',
           option: '',
           variable: '',
           header: '',

@@ -16,6 +16,7 @@ export interface LocalCluster {
   /** The configured data directory, if any. */
   readonly dataDir: string | undefined;
   readonly secretFile: string | undefined;
+  readonly access: Config['access'];
   /** Creates the cluster without starting it. */
   clusterIn(dataDir: string, options?: Pick<ClusterOptions, 'secretFile' | 'env'>): ClusterProcesses;
 }
@@ -35,6 +36,7 @@ export async function localCluster(
   return {
     dataDir: config.dataDir,
     secretFile: config.secretFile,
+    access: config.access,
     clusterIn: (dataDir, options) => new ClusterProcesses({ ...shared, ...options, dataDir }),
   };
 }

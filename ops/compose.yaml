@@ -22,7 +22,7 @@ x-environment: &environment
   MENDLOG_PEERS: node1=http://node1:8080,node2=http://node2:8080,node3=http://node3:8080
   MENDLOG_SECRET_FILE: /secret/cluster
   MENDLOG_ACCESS: ${MENDLOG_ACCESS:-tokens}
-  # Prometheus and the published port send tokens without TLS. That traffic stays on this machine.
+  # Prometheus and the published ports send tokens without TLS. That traffic stays on this machine.
   MENDLOG_TRANSPORT_PLAINTEXT: anywhere
 
 services:
@@ -54,11 +54,17 @@ services:
 
   gateway:
     <<: *mendlog
-    command: [gateway]
+    command:
+      [gateway, --listen, "0.0.0.0:8080", "0.0.0.0:8084", "0.0.0.0:8085", "0.0.0.0:8086", "0.0.0.0:8087"]
     # CLI commands in this container call the gateway and authenticate with the secret.
     environment: { <<: *environment, MENDLOG_CLUSTER: "http://127.0.0.1:8080" }
     volumes: ["secret:/secret:ro"]
-    ports: ["127.0.0.1:8080:8080"]
+    ports:
+      - "127.0.0.1:8080:8080"
+      - "127.0.0.1:8084:8084"
+      - "127.0.0.1:8085:8085"
+      - "127.0.0.1:8086:8086"
+      - "127.0.0.1:8087:8087"
     # Healthy only if it reaches a majority of nodes, not merely if the gateway responds.
     healthcheck:
       test:

@@ -93,6 +93,13 @@ test('compose: the services connect, serve requests, pass their health checks an
     'orders',
     '"milk"',
   );
+  const published = readServices().gateway?.ports ?? [];
+  expect(published).toEqual([8080, 8084, 8085, 8086, 8087].map((port) => `127.0.0.1:${port}:${port}`));
+  for (const port of published.map((mapping) => mapping.split(':')[2])) {
+    const forwarded = ['--connect-to', `localhost:${port}:${containers.addressOf('gateway')}:${port}`];
+    const url = `http://localhost:${port}/api/scan/orders`;
+    expect(await containers.ask('outside', ...CURL, ...bearer(token), ...forwarded, url)).toContain('tea');
+  }
   // From another container.
   for (const name of ['gateway', ...NODES]) {
     const scan = (...options: string[]) =>

@@ -20,6 +20,8 @@ export interface Service {
   readonly environment?: Readonly<Record<string, string>>;
   /** Each as `source:target`, or `source:target:ro`. */
   readonly volumes?: readonly string[];
+  /** Each as `address:host port:container port`. */
+  readonly ports?: readonly string[];
   readonly restart?: string;
   readonly network_mode?: string;
   readonly healthcheck?: { readonly test?: readonly string[] };

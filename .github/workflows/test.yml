@@ -15,7 +15,7 @@ jobs:
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v6
-        with: { node-version: 20 }
+        with: { node-version: 24 }
       - run: .ci/run
 
   test:
@@ -25,8 +25,8 @@ jobs:
         runner: [ubuntu-24.04, macos-15, windows-2025]
         node: ["24"]
         include:
-          - { runner: ubuntu-24.04, node: "20.19" }
           - { runner: ubuntu-24.04, node: "22" }
+          - { runner: ubuntu-24.04, node: "26" }
     runs-on: ${{ matrix.runner }}
     timeout-minutes: 30
     steps:
@@ -54,5 +54,6 @@ jobs:
           call() { curl --silent --show-error --fail --retry 5 --oauth2-bearer "$token" "$@"; }
           call localhost:8080/api/write --data '{"partitionId": "orders", "message": "tea"}'
           call localhost:8080/api/scan/orders | grep tea
+          call localhost:8087/api/hints/stats
       - if: failure()
         run: docker compose logs

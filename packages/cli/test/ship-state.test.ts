@@ -4,12 +4,13 @@ import {
   appendFileSync,
   mkdirSync,
   readFileSync,
+  realpathSync,
   rmSync,
   statSync,
   truncateSync,
   writeFileSync,
 } from 'node:fs';
-import { join } from 'node:path';
+import { join, sep } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { type TemporaryFolder, temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { afterEach, beforeEach, expect, test } from 'vitest';
@@ -35,7 +36,9 @@ function restoreReleased(hasSameInodes: boolean): void {
   const { logs, positions }: { logs: Record<string, string>; positions: object } = JSON.parse(
     readFileSync(join(import.meta.dirname, 'fixtures/ship-bd029b3.json'), 'utf8'),
   );
-  let json = JSON.stringify(positions).replaceAll('<directory>', folder.path);
+  // The shipper saves resolved paths.
+  const directory = JSON.stringify(join(realpathSync.native(folder.path), sep)).slice(1, -1);
+  let json = JSON.stringify(positions).replaceAll('<directory>/', () => directory);
   for (const [name, base64] of Object.entries(logs)) {
     writeFileSync(at(name), base64, 'base64');
     const { dev, ino } = statSync(at(name));

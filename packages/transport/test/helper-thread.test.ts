@@ -9,15 +9,17 @@ import { expect, test, vi } from 'vitest';
 test('helper thread: one that could not load is started again after 10 s, although jobs keep coming', async () => {
   using folder = temporaryFolder();
   using now = vi.spyOn(systemRuntime, 'now').mockReturnValue(0);
-  const main = pathToFileURL(join(folder.path, 'main.mjs'));
+  // CommonJS, because Node.js refuses an ES module whose path has a backslash.
+  const main = pathToFileURL(join(folder.path, 'main.cjs'));
   const thread = new HelperThread<{ double(value: number): number }>(main, 'test');
   const double = () => thread.send((calls) => calls.call('double', 2));
   await expect(double()).rejects.toMatchObject({ code: 'CLOSED' });
   writeFileSync(
     main,
-    `import { parentPort } from 'node:worker_threads';
-    import { ThreadCalls } from '${new URL('../dist/threads/index.js', import.meta.url)}';
-    new ThreadCalls(parentPort, { double: (value) => 2 * value });`,
+    `const { parentPort } = require('node:worker_threads');
+    import('${new URL('../dist/threads/index.js', import.meta.url)}').then(
+      ({ ThreadCalls }) => new ThreadCalls(parentPort, { double: (value) => 2 * value }),
+    );`,
   );
   now.mockReturnValue(9999);
   await expect(double()).rejects.toMatchObject({ code: 'CLOSED' });

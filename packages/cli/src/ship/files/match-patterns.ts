@@ -2,9 +2,10 @@
  * Expands the shipper's file patterns. A glob library alone would silently skip unreadable directories, and logs of
  * which only rotated files are left.
  */
-import { accessSync, constants, type Dirent, existsSync, readdirSync, realpathSync } from 'node:fs';
-import { basename, dirname, join, parse, posix, resolve, sep } from 'node:path';
-import { globSync, isDynamicPattern } from 'tinyglobby';
+import { accessSync, constants, existsSync, readdirSync, realpathSync } from 'node:fs';
+import { basename, dirname, join, posix, resolve, sep } from 'node:path';
+import { isDynamicPattern } from 'tinyglobby';
+import { type Entry, glob } from './glob.js';
 import { formerNames } from './rotated-names.js';
 import type { Unreadable } from './unreadable.js';
 
@@ -22,11 +23,8 @@ export interface Matches {
   readonly vacant: Map<string, string>;
 }
 
-type Entry = Pick<Dirent, 'name' | 'isFile' | 'isDirectory' | 'isSymbolicLink'>;
-
 const STATE_FILE = /^ship\.(lock|positions(\.new)?)$/;
 const DATED = /20\d\d-?[01]\d-?[0-3]\d/;
-const GLOB = { absolute: true, expandDirectories: false } as const;
 
 export function matchPatterns(patterns: readonly string[], unreadable: Unreadable): Matches {
   const matches: Matches = { names: new Map(), vacant: new Map() };
@@ -56,8 +54,8 @@ function linkedLog(link: string, target: string): string | undefined {
 
 function expand(pattern: string, unreadable: Unreadable): string[] {
   let hasFailed = false;
-  const list = new Proxy(readdirSync, {
-    apply(_target, _this, [directory]: [string]): Entry[] {
+  const paths = glob(pattern, {
+    list(directory) {
       try {
         return entriesOf(directory);
       } catch {
@@ -66,8 +64,6 @@ function expand(pattern: string, unreadable: Unreadable): string[] {
       }
     },
   });
-  // Search from the root: from the working directory, the glob would have to list the pattern's ancestors too.
-  const paths = globSync(pattern, { ...GLOB, cwd: parse(pattern).root, fs: { readdirSync: list } });
   // Report only unreadable directories that the pattern leads through. The glob library also enters directories in
   // which nothing can match.
   if (hasFailed)
@@ -95,8 +91,5 @@ function entriesOf(directory: string): Entry[] {
 function directoriesOf(pattern: string): string[] {
   const parent = posix.dirname(pattern);
   if (!isDynamicPattern(parent)) return [parent];
-  return [
-    ...directoriesOf(parent),
-    ...globSync(parent, { ...GLOB, cwd: parse(parent).root, onlyDirectories: true }),
-  ];
+  return [...directoriesOf(parent), ...glob(parent, { onlyDirectories: true })];
 }

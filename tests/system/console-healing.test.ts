@@ -71,6 +71,7 @@ describe('healing page', { timeout: 120_000 }, () => {
     await write(cluster, 3200);
     await heading(page, 'Not all replicas can be compared');
     await page.getByText('→ node3: 3,200 hints waiting').first().waitFor();
+    await page.getByText(/node3 is down\. It has been down since .+ Writes still work/).waitFor();
     await expectAccessible(page);
 
     await cluster.restart('node3');
@@ -150,6 +151,13 @@ describe('healing page', { timeout: 120_000 }, () => {
       await outage.getByRole('button', { name: 'steps' }).click();
       await outage.getByRole('link', { name: 'demo-traffic' }).waitFor();
       await expectAccessibleOnPhoneToo(page);
+
+      const corruption = page.locator('.timeline > li', { hasText: 'found corruption on its disk' }).first();
+      const [, damaged] = /(node\d) found corruption/.exec((await corruption.textContent()) ?? '') ?? [];
+      await page.getByRole('link', { name: 'Cluster' }).click();
+      await page.getByText('All nodes are up').waitFor();
+      await page.getByText(`Check the disk of ${damaged}.`).waitFor();
+      expect(await page.getByText('Check the disk of').count()).toBe(1);
     } finally {
       demo.kill('SIGINT');
       await demo.ended;

@@ -6,6 +6,7 @@ import { createClient } from '@mendlog/client';
 import { createNode } from '@mendlog/node';
 import { type Command, mendlog } from '@mendlog/test-support/command';
 import { shownBy } from '@mendlog/test-support/dev';
+import { Nodes } from '@mendlog/test-support/nodes';
 import { freeBasePort } from '@mendlog/test-support/ports';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
@@ -50,7 +51,7 @@ test(
     await events.append('before');
     await page.getByText('All nodes are up').waitFor();
     await page.getByRole('button', { name: 'Kill node3' }).click();
-    await page.getByText('node3 is down.').waitFor();
+    await page.getByText(/node3 is down\. It has been down since \d.+\d\. Writes still work/).waitFor();
     await events.appendMany(Array.from({ length: 500 }, (_, i) => `meanwhile ${i}`));
     await page.goto(`${url}/#/search?partition=events&q=meanwhile`);
     await page.getByRole('heading', { name: '500 records, 1 partition searched' }).waitFor();
@@ -241,6 +242,29 @@ test(
     expect(await change).toMatchObject({ code: 'UNAVAILABLE' });
   },
   TIMEOUT_MS,
+);
+
+test.each(['SIGKILL', 'SIGSTOP'] as const)(
+  'console: when its own node is gone, it links to the others (%s)',
+  async (signal) => {
+    using data = temporaryFolder();
+    const basePort = await freeBasePort();
+    await using nodes = new Nodes(data.path, basePort);
+    await nodes.start();
+    // The browser logs the failed requests as errors, which openPage() does not allow.
+    await using page = await browser.newPage();
+    await page.goto(`http://localhost:${basePort + 1}/#/cluster`);
+    await page.getByText('All nodes are up').waitFor();
+    nodes.signal('node1', signal);
+    const note = page.getByText('Try the console of another node');
+    await note.waitFor();
+    expect(await note.getByRole('link').allTextContents()).toEqual(['node2', 'node3']);
+    expect(await page.getByText('All nodes are up').count()).toBe(0);
+    await expectAccessible(page);
+    await note.getByRole('link', { name: 'node3' }).click();
+    await page.getByText(/node1 is down\. It has been down since/).waitFor();
+    expect(page.url()).toBe(`http://127.0.0.1:${basePort + 3}/#/cluster`);
+  },
 );
 
 test('console: creating a token warns only on an open cluster', async () => {

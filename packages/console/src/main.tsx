@@ -7,7 +7,7 @@ import './style.css';
 import './search/search.css';
 import './healing/healing.css';
 import { api, token } from './api.ts';
-import { useLive } from './live.ts';
+import { pause, useLive } from './live.ts';
 import { lossesOf, lossIn } from './losses.ts';
 import { AccessPage } from './pages/access.tsx';
 import { ClusterPage } from './pages/cluster.tsx';
@@ -16,6 +16,7 @@ import { PartitionPage } from './pages/partition.tsx';
 import { PartitionsPage } from './pages/partitions.tsx';
 import { SearchPage } from './pages/search.tsx';
 import { FailureNote } from './parts/basics.tsx';
+import { OtherConsoles } from './parts/other-consoles.tsx';
 import { fetchGrants, PermissionsProvider, permissionsOf } from './permissions.ts';
 import { badgeOf } from './problems.ts';
 
@@ -29,6 +30,16 @@ function useRoute(): { readonly path: readonly string[]; readonly parameters: st
   }, []);
   const [path = '', ...parameters] = hash.replace(/^#\/?/, '').split('?');
   return { path: path.split('/').map(decodeURIComponent), parameters: parameters.join('?') };
+}
+
+const HEALTH_TIMEOUT_MS = 10_000;
+
+/** Fetches the health with a timeout, because a request to a frozen server or a lost machine would never fail. */
+function fetchHealth() {
+  const signal = AbortSignal.timeout(HEALTH_TIMEOUT_MS);
+  // The signal ends a batch of calls only if all of them have one.
+  const late = pause(HEALTH_TIMEOUT_MS).then(() => Promise.reject(signal.reason));
+  return Promise.race([api().cluster.health.query(undefined, { signal }), late]);
 }
 
 function App() {
@@ -101,7 +112,7 @@ function SignIn({ why, signIn }: { why: string; signIn: (token: string) => void 
 function Signed({ signOut, isObserver }: { signOut: (() => void) | undefined; isObserver: boolean }) {
   const { path, parameters } = useRoute();
   const [page = '', name] = path;
-  const health = useLive(() => api().cluster.health.query(), 2000);
+  const health = useLive(fetchHealth, 2000);
   const { value, failure } = health;
   const pages = [...(isObserver ? ['cluster'] : []), 'healing', 'partitions', 'search', 'access'];
   const current = pages.includes(page) ? page : isObserver ? 'cluster' : 'partitions';
@@ -134,8 +145,9 @@ function Signed({ signOut, isObserver }: { signOut: (() => void) | undefined; is
       <main class={current}>
         <h1 class="unseen">{name ?? titleOf(current)}</h1>
         <FailureNote failure={failure} />
+        <OtherConsoles health={value} failure={failure} />
         {['cluster', 'partitions'].includes(current) && name === undefined && <FirstLog />}
-        {current === 'cluster' && value && <ClusterPage health={value} />}
+        {current === 'cluster' && value && <ClusterPage health={value} isStale={failure !== undefined} />}
         {current === 'healing' && value && (
           <HealingPage health={value} refreshHealth={health.refresh} parameters={parameters} />
         )}

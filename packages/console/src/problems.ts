@@ -1,6 +1,7 @@
 /** Turns cluster health into a list of problems, each with a remedy. */
 import type { Responses } from './api.ts';
-import { counted, few, listed } from './format-numbers-and-times.ts';
+import { counted, few, listed, time } from './format-numbers-and-times.ts';
+import type { Incident } from './healing/history/incidents.ts';
 import { lossesOf } from './losses.ts';
 
 type Health = Responses['cluster']['health'];
@@ -13,7 +14,15 @@ export interface Problem {
   readonly delaysRepair?: boolean;
   readonly isOutage?: boolean;
   readonly isLoss?: boolean;
+  /** The fault is repaired, but its cause may remain. */
+  readonly isRepaired?: boolean;
 }
+
+/** An entry of the healing history. */
+export type Observation = Pick<
+  Incident['entries'][number],
+  'kind' | 'node' | 'observer' | 'startMs' | 'isOngoing' | 'isPartial'
+>;
 
 const DISK_WORDS: Readonly<Record<string, string>> = {
   full: 'The disk of {} is full.',
@@ -38,7 +47,11 @@ export function badgeOf(health: Health | undefined): { kind: string; text: strin
   return { kind: status.toLowerCase(), text: STATUS_WORDS[status] + paused };
 }
 
-export function problemsOf(health: Health, replicas: Replicas | undefined): Problem[] {
+export function problemsOf(
+  health: Health,
+  replicas: Replicas | undefined,
+  history: readonly Observation[] = [],
+): Problem[] {
   const { status, nodes, isRepairPaused } = health;
   const problems: Problem[] = [
     ...lossesOf(health).map(({ summary, advice }) => ({
@@ -57,10 +70,9 @@ export function problemsOf(health: Health, replicas: Replicas | undefined): Prob
       isSevere: true,
     });
   if (down.length > 0) {
-    const [are, it] = down.length === 1 ? ['is', 'it'] : ['are', 'them'];
     problems.push({
-      what: `${listed(down)} ${are} down.`,
-      todo: `Restart ${it}. ${isRepairPaused ? 'Hints are still delivered, but other repairs may wait.' : 'Missed writes are repaired automatically.'}`,
+      what: `${listed(down)} ${down.length === 1 ? 'is' : 'are'} down.`,
+      todo: `${sinceWhen(down, history)}${stateOfWrites(health, down)} Restart ${listed(down)}. ${isRepairPaused ? 'Hints are still delivered, but other repairs may wait.' : 'Missed writes are repaired automatically.'}`,
       isOutage: true,
     });
   }
@@ -125,7 +137,50 @@ export function problemsOf(health: Health, replicas: Replicas | undefined): Prob
         todo: 'Give your services tokens, and set access to tokens.',
       });
   }
-  return problems;
+  return [...problems, ...suspectDisksOf(health, history)];
+}
+
+/** Says since when the nodes are down, as far as the nodes that are up have seen it. */
+function sinceWhen(down: readonly string[], history: readonly Observation[]): string {
+  const sentences = down.map((id) => {
+    const [first] = history
+      .filter(
+        ({ kind, node, observer, isOngoing }) =>
+          kind === 'node-down' && node === id && isOngoing && !down.includes(observer),
+      )
+      .sort((a, b) => a.startMs - b.startMs);
+    if (first === undefined) return '';
+    return `${down.length === 1 ? 'It' : id} has been down since ${time(first.startMs)}${first.isPartial ? ' or earlier' : ''}. `;
+  });
+  return sentences.join('');
+}
+
+/** Says whether writes work while these nodes are down. The health's status assumes the default replication factor. */
+function stateOfWrites({ status, nodes }: Health, down: readonly string[]): string {
+  if (status === 'DOWN') return 'Writes fail in the partitions that have no quorum.';
+  const impaired = nodes.filter(
+    ({ disk, isSilent, links = [] }) =>
+      disk !== undefined ||
+      isSilent ||
+      links.some(({ to, state }) => !down.includes(to) && state !== 'up' && state !== 'slow'),
+  );
+  if (impaired.length > 0)
+    return `Writes may fail, because there is also a problem with ${listed(impaired.map(({ id }) => id))}.`;
+  return `Writes still work, but may fail at ALL or in a partition with fewer than ${2 * down.length + 1} replicas.`;
+}
+
+/** Names the disks on which corruption was repaired, except those that have a problem for their current corruption. */
+function suspectDisksOf({ nodes }: Health, history: readonly Observation[]): Problem[] {
+  return nodes.flatMap(({ id, corruptRecords, isIndexCorrupt }) => {
+    const repairs = history.filter(({ kind, node }) => kind === 'corruption-repaired' && node === id);
+    if (repairs.length === 0 || corruptRecords !== undefined || isIndexCorrupt) return [];
+    const lastMs = repairs.reduce((latest, { startMs }) => Math.max(latest, startMs), 0);
+    return {
+      what: `Check the disk of ${id}.`,
+      todo: `Corruption in its data directory was last repaired on ${time(lastMs)}. Look for errors in the system's log, and replace the disk if this recurs.`,
+      isRepaired: true,
+    };
+  });
 }
 
 function pausesOf({ nodes, isRepairPaused }: Health): Problem[] {

@@ -1,5 +1,6 @@
 // What the Healing page says, without a browser. tests/system/console-healing.test.ts drives the page.
 import { expect, test } from 'vitest';
+import { time } from '../src/format-numbers-and-times.ts';
 import { type Incident, minorOf, outcomeOf, placed } from '../src/healing/history/incidents.ts';
 import { conditionOf, linksOf, type NodeHealth, type Sample } from '../src/healing/network/links.ts';
 import { ringOf } from '../src/healing/network/ring.ts';
@@ -12,7 +13,7 @@ import {
 } from '../src/healing/proof/verdict.ts';
 import { describeCost, toneOf, worstOf } from '../src/healing/trees/comparison.ts';
 import { type Loss, lossesOf, lossIn } from '../src/losses.ts';
-import { badgeOf, problemsOf } from '../src/problems.ts';
+import { badgeOf, type Observation, problemsOf } from '../src/problems.ts';
 
 const AT = '2026-01-05T12:00:00.000Z';
 const row = {
@@ -114,6 +115,56 @@ test('health: while repair is paused, nothing is promised, and a recovery names 
   expect(said).not.toContain('automatically');
   expect(badgeOf({ status: 'UP', nodes: [], isRepairPaused: true }).text).toBe('Repair paused');
   expect(badgeOf(undefined).text).toBe('Unknown');
+});
+
+const observed = (kind: Observation['kind'], rest: Partial<Observation>): Observation => ({
+  kind,
+  node: 'c',
+  observer: 'a',
+  startMs: 0,
+  isOngoing: false,
+  isPartial: false,
+  ...rest,
+});
+
+test('problems: an outage says since when, and promises writes only if the other nodes take them', () => {
+  type Health = Parameters<typeof problemsOf>[0];
+  const said = (
+    status: Health['status'],
+    b: Partial<Health['nodes'][number]>,
+    history: Observation[] = [],
+  ) => {
+    const nodes: Health['nodes'] = [
+      { id: 'a', url: '', status: 'UP' },
+      { id: 'b', url: '', status: 'UP', ...b },
+      { id: 'c', url: '', status: 'DOWN' },
+    ];
+    return problemsOf({ status, nodes }, undefined, history).find(({ isOutage }) => isOutage)?.todo;
+  };
+  const earlier = observed('node-down', { startMs: 1000 });
+  const seen = observed('node-down', { startMs: 60_000, isOngoing: true, observer: 'b' });
+  const afterRestart = observed('node-down', { startMs: 90_000, isOngoing: true, isPartial: true });
+  const history = [earlier, afterRestart, seen];
+  expect(said('DEGRADED', {}, history)).toContain(`down since ${time(60_000)}. Writes still work`);
+  expect(said('DOWN', { status: 'DOWN' }, history)).toContain(
+    `c has been down since ${time(90_000)} or earlier. Writes fail`,
+  );
+  expect(said('DEGRADED', {}, [earlier])).toMatch(/^Writes still work/);
+  for (const fault of [{ disk: 'full' }, { isSilent: true }] as const)
+    expect(said('DEGRADED', fault)).toMatch(/^Writes may fail, .* with b\./);
+});
+
+test('problems: repaired corruption names each disk once, and only those of members', () => {
+  const nodes = ['a', 'b', 'c'].map((id) => ({ id, url: '', status: 'UP' as const }));
+  const history = [
+    observed('corruption-repaired', { startMs: 5000 }),
+    observed('corruption-repaired', { startMs: 9000 }),
+    observed('corruption-repaired', { node: 'removed' }),
+    observed('merkle-repair', { node: 'b' }),
+  ];
+  expect(problemsOf({ status: 'UP', nodes }, undefined, history)).toEqual([
+    { what: 'Check the disk of c.', todo: expect.stringContaining(time(9000)), isRepaired: true },
+  ]);
 });
 
 test('diagram: a broken direction, traffic, a restarted counter, a stopped node and a hung disk', () => {

@@ -2,6 +2,7 @@
 import { api, type Responses } from '../api.ts';
 import { bytes, duration, number } from '../format-numbers-and-times.ts';
 import { useLive } from '../live.ts';
+import { useObservations } from '../observations.ts';
 import { Card, FailureNote, Time } from '../parts/basics.tsx';
 import { Move } from '../parts/move.tsx';
 import { Legend, Plot } from '../parts/plot.tsx';
@@ -24,16 +25,18 @@ const PLOTS: readonly { title: string; unit: string; measure: (point: Point, sec
     { title: 'Read repairs', unit: 'per second', measure: (point, seconds) => point.readRepairs / seconds },
   ];
 
-export function ClusterPage({ health }: { health: Health }) {
+/** `isStale` means that the health could not be fetched again, and is the last one known. */
+export function ClusterPage({ health, isStale }: { health: Health; isStale: boolean }) {
   const history = useLive(() => api().cluster.history.query(), 5000);
   const processes = useLive(() => api().processes.list.query(), 1000);
   const replicas = useLive(() => api().cluster.replicas.query(), 2000);
+  const observations = useObservations();
   const running = new Map((processes.value?.processes ?? []).map(({ node, isRunning }) => [node, isRunning]));
   return (
     <>
-      <ProblemNotes problems={problemsOf(health, replicas.value)} />
+      {!isStale && <ProblemNotes problems={problemsOf(health, replicas.value, observations)} />}
       <Move />
-      <Card title="Nodes">
+      <Card title={isStale ? 'Nodes, as last seen' : 'Nodes'}>
         <Nodes health={health} history={history.value} running={running} changed={processes.refresh} />
         {running.size > 0 && (
           <p class="hint">

@@ -13,6 +13,7 @@ import { lossVerdictOf, type Verdict, verdictOf } from '../healing/proof/verdict
 import type { Subject } from '../healing/trees/comparison.ts';
 import { Trees } from '../healing/trees/trees.tsx';
 import { lossesOf } from '../losses.ts';
+import { useObservations } from '../observations.ts';
 import { ProblemNotes } from '../parts/problem-notes.tsx';
 import { usePermissions } from '../permissions.ts';
 import { problemsOf } from '../problems.ts';
@@ -43,10 +44,9 @@ export function HealingPage({ health, refreshHealth, parameters }: HealingProps)
     : { tone: 'neutral', title: 'Comparing the replicas…', detail: '' };
   const verdict = status && !failure ? verdictOf({ status, verification, down, isPaused }) : unknown;
   const pause = may.cluster('operate') && <PauseRepair isPaused={isPaused} changed={refreshHealth} />;
-  const obstacles = problemsOf(health, undefined).filter(
-    // The banner normally names the nodes that are down. While it shows a data loss instead, list them here.
-    ({ isLoss, isSevere, delaysRepair, isOutage }) =>
-      !isLoss && (isSevere || delaysRepair || (isOutage && losses.length > 0)),
+  const observations = useObservations(down.length > 0);
+  const obstacles = problemsOf(health, undefined, observations).filter(
+    ({ isLoss, isSevere, delaysRepair, isOutage }) => !isLoss && (isSevere || delaysRepair || isOutage),
   );
   return (
     <>

@@ -4,7 +4,7 @@ import type { Problem } from '../problems.ts';
 export function ProblemNotes({ problems }: { problems: readonly Problem[] }) {
   return (
     <div role="status">
-      {problems.length === 0 && (
+      {problems.every(({ isRepaired }) => isRepaired) && (
         <p class="note good">All nodes are up, and every partition has its replicas.</p>
       )}
       {problems.map(({ what, todo, isSevere, isLoss }) => (

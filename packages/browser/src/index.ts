@@ -1,5 +1,5 @@
 /** A small browser client with a subset of the Node.js client's methods. Values are stored as JSON. */
-import { MendlogError, RecentVersions } from '@mendlog/core';
+import { errorOfCall, MendlogError, RecentVersions } from '@mendlog/core';
 import type { AppRouter, TailEvent } from '@mendlog/node';
 import { type BrowserRecord, recordOf } from './record.js';
 import { type BrowserSearch, searchOver } from './search.js';
@@ -170,12 +170,16 @@ export class BrowserPartition {
   }
 
   async #write(name: 'append' | 'put' | 'delete', input: object): Promise<WriteResult> {
-    const response = await this.#caller.call('mutation', `records.${name}`, {
-      partitionId: this.name,
-      ...input,
-    });
-    const { version, id, acks } = response as Output<typeof name>;
-    return { version, id, acks };
+    try {
+      const response = await this.#caller.call('mutation', `records.${name}`, {
+        partitionId: this.name,
+        ...input,
+      });
+      const { version, id, acks } = response as Output<typeof name>;
+      return { version, id, acks };
+    } catch (thrown) {
+      throw errorOfCall(thrown, name, this.name);
+    }
   }
 
   async #find(name: 'get' | 'read', input: object): Promise<BrowserRecord | undefined> {
@@ -188,7 +192,7 @@ export class BrowserPartition {
       return record.deleted === true ? undefined : recordOf(record);
     } catch (thrown) {
       if (isNotFound(thrown)) return undefined;
-      throw thrown;
+      throw errorOfCall(thrown, name, this.name);
     }
   }
 

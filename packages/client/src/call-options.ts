@@ -172,12 +172,13 @@ export const LAST_DATE_MS = Date.parse('9999-12-31T23:59:59.999Z');
 
 /**
  * Converts a Date to milliseconds since 1970, raising earlier times to 0. Throws BAD_REQUEST unless it is a valid Date
- * before the year 10000.
+ * before the year 10000. `words` are the option's other allowed values, which the error lists.
  */
-export function timeOf(name: string, date: Date): number {
+export function timeOf(name: string, date: Date, words: readonly string[] = []): number {
   if (types.isDate(date) && date.getTime() <= LAST_DATE_MS) return Math.max(0, date.getTime());
+  const others = words.map((word) => `'${word}' or `).join('');
   throw new MendlogError(
     'BAD_REQUEST',
-    `${name} is ${String(date)}: expected a valid Date before the year 10000`,
+    `${name} is ${String(date)}: expected ${others}a valid Date before the year 10000`,
   );
 }

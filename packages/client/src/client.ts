@@ -32,7 +32,7 @@ import {
   type Token,
   TokenAdmin,
 } from './admin/token-admin.js';
-import { type Codec, jsonCodec, type Schema, type SchemaWithInput } from './codec.js';
+import { type Codec, codecOf, type Schema, type SchemaWithInput } from './codec.js';
 import type { CircuitEvent } from './connections/circuit-breaker.js';
 import { type LocalNode, NodePool } from './connections/node-pool.js';
 import { newRetryBudget } from './connections/retry-budget.js';
@@ -59,6 +59,7 @@ import { PendingWrites } from './writes/pending-writes.js';
 import { type AppendRetries, appendRetrier, DEFAULT_RETRIES } from './writes/resend-append.js';
 import { SeenCounters } from './writes/seen-counters.js';
 import { WriteBatcher } from './writes/write-batcher.js';
+import { withNamedErrors } from './writes/write-errors.js';
 
 /** The options of `createClient()`. */
 export interface ClientOptions {
@@ -245,20 +246,22 @@ export function createClientOn(
   const ordered = new OrderedAppends(network.runtime, batcher, { ready: () => pool.ready(), retries });
   const changes = new PartitionAdmin(pool);
   const pending = new PendingWrites(network.runtime, batcher);
-  const retrier = appendRetrier({
-    runtime: network.runtime,
-    batcher,
-    budget: newRetryBudget(),
-    timeoutMs,
-    pending,
-    retries,
-  });
+  const retrier = withNamedErrors(
+    appendRetrier({
+      runtime: network.runtime,
+      batcher,
+      budget: newRetryBudget(),
+      timeoutMs,
+      pending,
+      retries,
+    }),
+  );
   const keyed = new KeyedAppends(pool, seen, retries);
   const shared = { consistency, pool, batcher, ordered, keyed, pending, gets, reads, seen, retrier, changes };
 
   function partition<T>(name: string, values?: ValueOptions<T>): Partition<T> {
     checkNames('partition', values ?? {}, VALUE_OPTION_NAMES);
-    return new Partition<T>(name, { codec: values?.codec ?? jsonCodec(values?.schema), ...shared });
+    return new Partition<T>(name, { codec: codecOf<T>(values ?? {}), ...shared });
   }
 
   function partitions(options: ListPartitionsOptions = {}): AsyncGenerator<PartitionTotals, void, undefined> {
@@ -279,7 +282,7 @@ export function createClientOn(
     if (typeof handler !== 'function')
       throw new MendlogError('BAD_REQUEST', 'the third argument of consume() must be a function');
     const settings = groupSettings(patterns, name, options);
-    const codec = options.codec ?? jsonCodec(options.schema);
+    const codec = codecOf(options);
     await new ConsumerGroup(pool, settings, (one) =>
       Partition.deliveryOf(partition(one, { codec }), handler, settings),
     ).run();

@@ -1,5 +1,6 @@
 /** Converts values to and from bytes. The default is JSON; see also `textCodec` and `bytesCodec`. */
 import { isDeepStrictEqual, types } from 'node:util';
+import { MendlogError } from '@mendlog/core';
 import { schemaIssues } from './schema-issues.js';
 
 /** Converts a partition's values to and from the bytes that are stored. */
@@ -51,6 +52,11 @@ export function encodeBorrowed<T>(codec: Codec<unknown, T>, value: T): Uint8Arra
  * not read back as it was stored, such as a Date under `z.date()`, or a number that the schema multiplies.
  */
 export function jsonCodec<T>(schema?: Schema<T>): Codec<T> {
+  if (schema !== undefined && typeof schema?.parse !== 'function')
+    throw new MendlogError(
+      'BAD_REQUEST',
+      'schema has no parse() method: pass a zod schema, or { parse } with a function that returns the value or throws',
+    );
   return {
     encode: asUtf8((value) => {
       const parsed = schema === undefined ? value : schema.parse(value);
@@ -64,6 +70,23 @@ export function jsonCodec<T>(schema?: Schema<T>): Codec<T> {
       return schema === undefined ? value : schema.parse(value);
     },
   };
+}
+
+/** Returns the codec that a partition's options ask for. Throws BAD_REQUEST if the codec or the schema is unusable. */
+export function codecOf<T>({
+  codec,
+  schema,
+}: {
+  readonly codec?: Codec<T> | undefined;
+  readonly schema?: Schema<T> | undefined;
+}): Codec<T> {
+  const chosen = codec ?? jsonCodec(schema);
+  // A program that only writes, or only reads, may omit the other method.
+  if (typeof chosen.encode === 'function' || typeof chosen.decode === 'function') return chosen;
+  throw new MendlogError(
+    'BAD_REQUEST',
+    'codec has no encode() and decode() methods: pass textCodec, bytesCodec, jsonCodec() or an object with both',
+  );
 }
 
 function checkReadsBack<T>(schema: Schema<T>, stored: T, text: string): void {

@@ -2,7 +2,7 @@
  * Detects unknown option names. They cause a process warning rather than an error, because earlier releases
  * ignored them and existing programs must keep running.
  */
-import { nearestName } from '@mendlog/core';
+import { adviceForName } from '@mendlog/core';
 
 const warned = new Set<string>();
 const WARNED_MAX = 100;
@@ -21,7 +21,7 @@ export function checkNames(call: string, options: object, names: ReadonlySet<str
     const what = `${call} has no option ${name}`;
     if (warned.has(what) || warned.size >= WARNED_MAX) continue;
     warned.add(what);
-    process.emitWarning(`${what}: did you mean ${nearestName(name, [...names])}?`, {
+    process.emitWarning(`${what}: ${adviceForName(name, [...names])}`, {
       code: 'MENDLOG_OPTION',
     });
   }

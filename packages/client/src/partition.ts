@@ -6,6 +6,7 @@ import {
   decodeFrame,
   decodeItems,
   draftOf,
+  errorOfCall,
   formatVersion,
   frameIsTombstone,
   frameVersion,
@@ -68,6 +69,7 @@ import type { PendingWrites } from './writes/pending-writes.js';
 import type { SeenCounters } from './writes/seen-counters.js';
 import { allStored, settled, type WriteSettled } from './writes/settled-writes.js';
 import type { WriteBatcher } from './writes/write-batcher.js';
+import { callOf, failAs, NO_RETRIES } from './writes/write-errors.js';
 import type { Retrier, WriteHow, WriteResult } from './writes/write-run.js';
 
 /** A live key with its record. */
@@ -130,7 +132,7 @@ export class Partition<T, Input = never> {
       level: options.consistency,
       order: undefined,
       signal: undefined,
-      retrier: undefined,
+      retrier: NO_RETRIES,
     };
     this.#retriedHow = { ...this.#defaultHow, retrier: options.retrier };
     this.#reader = new RecordDecoder({ partition: name, codec: options.codec, seen: options.seen });
@@ -147,13 +149,13 @@ export class Partition<T, Input = never> {
    * unless both calls have the same `idempotencyKey`.
    */
   append(value: T | Input, options: AppendOptions = {}): Promise<WriteResult> {
-    return promised(options, () => {
+    return this.#promised('append', options, () => {
       checkNames('append', options, OPTION_NAMES.append);
       const { batcher, codec, ordered, pending, pool } = this.#options;
       try {
         if (pool.isReady) batcher.checkCapacity(this.name);
       } catch (thrown) {
-        return pool.rejectLater(thrown);
+        return pool.rejectLater(thrown).catch(failAs('append', this.name));
       }
       const bytes = encoded(codec, value);
       checkAppend(options);
@@ -162,18 +164,23 @@ export class Partition<T, Input = never> {
         pending.expectOpen();
         const { value } = draftOf({ value: Buffer.from(bytes) });
         return pending.track(
-          this.#options.keyed.append({ ...this.#how(options), partition: this.name, key, value }),
+          this.#options.keyed
+            .append({ ...this.#how(options), partition: this.name, key, value })
+            .catch(failAs('append', this.name)),
         );
       }
       if (options.idempotent === false) return this.#write(draftOf({ value: bytes }), this.#how(options));
       if (options.pipeline === 'ordered') {
         pending.expectOpen();
+        const how = { ...this.#how(options), retrier: undefined };
         return pending.track(
-          ordered.append(this.name, Buffer.from(bytes), this.#how(options)).catch(pool.rejectLater),
+          ordered
+            .append(this.name, Buffer.from(bytes), how)
+            .catch((thrown) => pool.rejectLater(thrown).catch(failAs('append', this.name))),
         );
       }
       const how = this.#how(options, this.#retriedHow);
-      return this.#whenReady(bytes, (value) =>
+      return this.#whenReady('append', bytes, (value) =>
         batcher.write(this.name, newAppendDraft(pool.runtime, this.name, value), how),
       );
     });
@@ -215,7 +222,8 @@ export class Partition<T, Input = never> {
         return toMendlogError(thrown);
       }
     });
-    return keyed.appendAll(appends).map((appending) => pending.track(appending));
+    const fail = failAs('append', this.name, options.signal);
+    return keyed.appendAll(appends).map((appending) => pending.track(appending.catch(fail)));
   }
 
   /** Like `appendAll()`, but resolves even if records fail. Check the result of each. */
@@ -242,7 +250,7 @@ export class Partition<T, Input = never> {
    * after an unknown outcome, because the retry would be a second write.
    */
   put(key: string, value: T | Input, options: WriteOptions = {}): Promise<WriteResult> {
-    return promised(options, () => {
+    return this.#promised('put', options, () => {
       checkNames('put', options, OPTION_NAMES.write);
       checkKey(key);
       return this.#write(draftOf({ key, value: encoded(this.#options.codec, value) }), this.#how(options));
@@ -251,7 +259,7 @@ export class Partition<T, Input = never> {
 
   /** Deletes a key. Succeeds even if the key does not exist. Rejects like `put()`. */
   delete(key: string, options: WriteOptions = {}): Promise<WriteResult> {
-    return promised(options, () => {
+    return this.#promised('delete', options, () => {
       checkNames('delete', options, OPTION_NAMES.write);
       checkKey(key);
       return this.#write(draftOf({ key, tombstone: true, value: NO_VALUE }), this.#how(options));
@@ -263,22 +271,26 @@ export class Partition<T, Input = never> {
    * OVERLOADED, or with MALFORMED if the codec cannot decode the value.
    */
   async get(key: string, options: CallOptions = {}): Promise<ReadRecord<T> | undefined> {
-    checkNames('get', options, OPTION_NAMES.read);
-    checkKey(key);
-    const recordKey = putKey(key);
-    const { gets, pool } = this.#options;
-    const { consistency = this.#options.consistency, signal } = options;
-    const level = copyOptions(consistency);
-    const send = () => gets.get(this.name, recordKey, level);
-    const frame = await (signal === undefined && pool.isReady
-      ? send()
-      : untilAborted(signal, () => pool.ready().then(send)));
-    if (frame === undefined) return undefined;
-    if (frameIsTombstone(frame)) {
-      this.#options.seen.note(this.name, frameVersion(frame).counter);
-      return undefined;
+    try {
+      checkNames('get', options, OPTION_NAMES.read);
+      checkKey(key);
+      const recordKey = putKey(key);
+      const { gets, pool } = this.#options;
+      const { consistency = this.#options.consistency, signal } = options;
+      const level = copyOptions(consistency);
+      const send = () => gets.get(this.name, recordKey, level);
+      const frame = await (signal === undefined && pool.isReady
+        ? send()
+        : untilAborted(signal, () => pool.ready().then(send)));
+      if (frame === undefined) return undefined;
+      if (frameIsTombstone(frame)) {
+        this.#options.seen.note(this.name, frameVersion(frame).counter);
+        return undefined;
+      }
+      return this.#reader.read(frame);
+    } catch (thrown) {
+      return failAs('get', this.name, options.signal)(thrown);
     }
-    return this.#reader.read(frame);
   }
 
   /**
@@ -286,21 +298,25 @@ export class Partition<T, Input = never> {
    * READ_TIMEOUT, or with MALFORMED if the codec cannot decode the value (`cause` is the codec's error).
    */
   async read(id: string | number, options: CallOptions = {}): Promise<ReadRecord<T> | undefined> {
-    checkNames('read', options, OPTION_NAMES.read);
-    const text = recordIdText(id);
-    const { consistency = this.#options.consistency, signal } = options;
-    const frames = await untilAborted(signal, () =>
-      this.#options.reads.read(this.name, text, copyOptions(consistency)),
-    );
-    const found = frames.map((frame) => this.#reader.read(frame));
-    if (found.length <= 1) return found[0];
-    throw new MendlogError(
-      'AMBIGUOUS_ID',
-      `${found.length} records have the counter ${text}: specify the full version`,
-      {
-        details: { versions: found.map(({ version }) => version) },
-      },
-    );
+    try {
+      checkNames('read', options, OPTION_NAMES.read);
+      const text = recordIdText(id);
+      const { consistency = this.#options.consistency, signal } = options;
+      const frames = await untilAborted(signal, () =>
+        this.#options.reads.read(this.name, text, copyOptions(consistency)),
+      );
+      const found = frames.map((frame) => this.#reader.read(frame));
+      if (found.length <= 1) return found[0];
+      throw new MendlogError(
+        'AMBIGUOUS_ID',
+        `${found.length} records have the counter ${text}: specify the full version`,
+        {
+          details: { versions: found.map(({ version }) => version) },
+        },
+      );
+    } catch (thrown) {
+      return failAs('read', this.name, options.signal)(thrown);
+    }
   }
 
   /** Iterates over a range of records in order of version, or in reverse. Fetches one page at a time. */
@@ -468,40 +484,48 @@ export class Partition<T, Input = never> {
     return await this.#options.changes.drop(this.name, options);
   }
 
-  #write({ flags, keyPart, value }: Draft, how: WriteHow): Promise<WriteResult> {
+  /**
+   * Turns a synchronous throw into a rejection without the overhead of an async function. Each async function
+   * on this path would add a promise, a generator and a microtask, which at full load measured a quarter of the
+   * client's cost per record.
+   */
+  #promised(call: string, { signal }: WriteOptions, write: () => Promise<WriteResult>): Promise<WriteResult> {
+    try {
+      if (signal === undefined) return write();
+      return untilAborted(signal, () => this.#promised(call, {}, write));
+    } catch (thrown) {
+      return Promise.reject(errorOfCall(thrown, call, this.name));
+    }
+  }
+
+  #write(draft: Draft, how: WriteHow): Promise<WriteResult> {
     const { batcher } = this.#options;
-    return this.#whenReady(value, (bytes) => batcher.write(this.name, { flags, keyPart, value: bytes }, how));
+    const { flags, keyPart, value } = draft;
+    return this.#whenReady(callOf(draft), value, (bytes) =>
+      batcher.write(this.name, { flags, keyPart, value: bytes }, how),
+    );
   }
 
   /**
    * Runs a write once the cluster layout is known. A write that has to wait gets a copy of the value, which the
    * application may change meanwhile.
    */
-  #whenReady(value: Uint8Array, write: (value: Uint8Array) => Promise<WriteResult>): Promise<WriteResult> {
+  #whenReady(
+    call: string,
+    value: Uint8Array,
+    write: (value: Uint8Array) => Promise<WriteResult>,
+  ): Promise<WriteResult> {
     const { pool, pending } = this.#options;
     pending.expectOpen();
     if (pool.isReady) return write(value);
     const copy = Buffer.from(value);
-    return pending.track(pool.ready().then(() => write(copy)));
+    return pending.track(pool.ready().then(() => write(copy), failAs(call, this.name)));
   }
 
   #how({ consistency, order, signal }: WriteOptions, defaults = this.#defaultHow): WriteHow {
     // Calls without options share one object, so the batcher can compare them by identity.
     if (consistency === undefined && order === undefined && signal === undefined) return defaults;
     return { level: copyOptions(consistency) ?? defaults.level, order, signal, retrier: defaults.retrier };
-  }
-}
-
-/**
- * Turns a synchronous throw into a rejection without the overhead of an async function. Each async function
- * on this path would add a promise, a generator and a microtask, which at full load measured a quarter of the
- * client's cost per record.
- */
-function promised({ signal }: WriteOptions, write: () => Promise<WriteResult>): Promise<WriteResult> {
-  try {
-    return untilAborted(signal, write);
-  } catch (thrown) {
-    return Promise.reject(thrown);
   }
 }
 

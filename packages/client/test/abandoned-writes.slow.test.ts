@@ -18,6 +18,7 @@ afterAll(async () => {
 });
 const ROUTES = { ...cluster.urls, gateway: gateway.urls[0] ?? '' };
 const LOST = new MendlogError('CONNECTION_LOST', 'given up');
+const GIVEN_UP = { code: LOST.code, message: expect.stringContaining(LOST.message) };
 
 /** A client whose writes all go to one address, through `mutate`. */
 async function clientVia(url: string, options: Partial<ClientOptions> = {}) {
@@ -56,7 +57,7 @@ test.each(Object.entries(ROUTES))(
           const options = { consistency, signal: caller.signal };
           await expect(
             kind === 'put' ? partition.put('k', 'old', options) : partition.delete('k', options),
-          ).rejects.toBe(LOST);
+          ).rejects.toMatchObject(GIVEN_UP);
           const { version } = await partition.put('k', 'new', { consistency });
           await deliver();
           await client.flush();
@@ -69,7 +70,7 @@ test('abandoned writes: only a write of the same key skips IDs', async () => {
   await using client = await clientVia(cluster.urlOf('n1'));
   const partition = client.partition('dense');
   client.mutate.mockRejectedValueOnce(LOST);
-  await expect(partition.put('k', 1)).rejects.toBe(LOST);
+  await expect(partition.put('k', 1)).rejects.toMatchObject(GIVEN_UP);
   expect(await partition.append(1)).toMatchObject({ id: 1 });
   expect(await partition.put('other', 1)).toMatchObject({ id: 2 });
   expect(await partition.put('k', 2)).toMatchObject({ id: LIMITS.headMargin + 2 });
@@ -87,7 +88,7 @@ test('abandoned writes: a token gets above more lost puts than it may skip at on
   const lost = LIMITS.tokenFloorJumpMax / LIMITS.headMargin + 1;
   for (let i = 0; i < lost; i++) {
     client.mutate.mockRejectedValueOnce(LOST);
-    await expect(partition.put('k', i)).rejects.toBe(LOST);
+    await expect(partition.put('k', i)).rejects.toMatchObject(GIVEN_UP);
   }
   const { id } = await vi.waitFor(() => partition.put('k', 'last'), { timeout: 20_000 });
   expect(id).toBeGreaterThan(lost * LIMITS.headMargin);

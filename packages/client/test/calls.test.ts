@@ -3,7 +3,14 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { createNode, type MendlogNode } from '@mendlog/node';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { bytesCodec, type Client, createClient, type MendlogError, textCodec } from '../src/index.js';
+import {
+  bytesCodec,
+  type Client,
+  createClient,
+  jsonCodec,
+  type MendlogError,
+  textCodec,
+} from '../src/index.js';
 
 const folder = temporaryFolder();
 let node: MendlogNode;
@@ -141,7 +148,7 @@ test('options: a controller passed instead of its signal is rejected', async () 
   expect(() => Reflect.apply(lines.tail, lines, [mistaken])).toThrow('pass controller.signal');
 });
 
-test('options: an unknown option is ignored, with one warning that suggests the nearest name', async () => {
+test('options: an unknown option is ignored, with one warning that suggests only a similar name', async () => {
   const warnings: Error[] = [];
   const note = (warning: Error) => warnings.push(warning);
   process.on('warning', note);
@@ -149,9 +156,35 @@ test('options: an unknown option is ignored, with one warning that suggests the 
   const mistyped = { consistancy: 'ALL', order: 'causal' } as const;
   await lines.append('x', mistyped);
   await lines.append('y', mistyped);
+  const unknown = { ttlMs: 1000, order: 'causal' } as const;
+  await lines.put('key', 'z', unknown);
   await pause(0);
   process.off('warning', note);
   expect(warnings.map(({ message }) => message)).toEqual([
     'append has no option consistancy: did you mean consistency?',
+    'put has no option ttlMs: expected one of consistency, signal, order',
   ]);
+});
+
+test.each([
+  [{ schema: { '~standard': { validate: (value: unknown) => ({ value }) } } }, /^schema has no parse/],
+  [{ schema: (value: unknown) => value }, /^schema has no parse/],
+  [{ schema: null }, /^schema has no parse/],
+  [{ codec: 'text' }, /^codec has no encode/],
+  [{ codec: jsonCodec }, /^codec has no encode/],
+])(
+  'options: an unusable schema or codec is refused, and no value is blamed (%#)',
+  async (options, message) => {
+    expect(() => Reflect.apply(client.partition, client, ['lines', options])).toThrow(message);
+    await expect(Reflect.apply(client.consume, client, ['l*', 'c', () => {}, options])).rejects.toThrow(
+      message,
+    );
+  },
+);
+
+test('options: a wrong start of a consumer lists the allowed values', async () => {
+  const lines = client.partition('lines');
+  await expect(Reflect.apply(lines.consume, lines, ['c', () => {}, { from: 'now' }])).rejects.toThrow(
+    "from is now: expected 'start' or a valid Date",
+  );
 });

@@ -135,11 +135,11 @@ describe('partition', () => {
       .append('value')
       .catch((thrown: unknown) => thrown);
     const message =
-      'no node answered: http://127.0.0.1:1 cannot be reached (ECONNREFUSED), http://127.0.0.1:2 cannot be reached (ECONNREFUSED)';
+      'append on partition p: no node answered: http://127.0.0.1:1 cannot be reached (ECONNREFUSED), http://127.0.0.1:2 cannot be reached (ECONNREFUSED)';
     expect(error).toMatchObject({ code: 'UNREACHABLE', message });
     expect(JSON.parse(JSON.stringify(error))).toEqual({
       ...{ name: 'MendlogError', code: 'UNREACHABLE' },
-      ...{ message, details: {} },
+      ...{ message, details: { call: 'append', partition: 'p' } },
     });
   });
 

@@ -13,7 +13,7 @@ export { isForeignFile } from './common/foreign-files.js';
 export { LatencyHistogram, type LatencySummary } from './common/latency-histogram.js';
 export { LIMITS } from './common/limits.js';
 export { LruCache } from './common/lru-cache.js';
-export { nearestName, similarName } from './common/nearest-name.js';
+export { adviceForName, nearestName, similarName } from './common/nearest-name.js';
 export { isUtf16Log, textOf } from './common/read-text.js';
 export { RELEASE_VERSION } from './common/release-version.js';
 export { RetryBudget } from './common/retry-budget.js';
@@ -55,6 +55,7 @@ export {
   drainingError,
   type ErrorDetails,
   type ErrorShape,
+  errorOfCall,
   isDraining,
   MendlogError,
   reasonOf,
@@ -178,6 +179,7 @@ export {
   decodeFrame,
   draftBytes,
   draftHasPutKey,
+  draftIsTombstone,
   draftOf,
   ERASER_ATTEMPT,
   encodeDraft,

@@ -5,7 +5,7 @@
  */
 
 import { readFileSync } from 'node:fs';
-import { type DigestKernel, MendlogError } from '@mendlog/core';
+import { codeOf, type DigestKernel, MendlogError, messageOf } from '@mendlog/core';
 import { loadWasmSearch, type Search } from '@mendlog/query/matcher';
 import * as glue from '../wasm/kernel.js';
 import { kernelOf } from './kernel-module.js';
@@ -37,11 +37,20 @@ function instantiate<Module>(name: string, load: () => Module): Module {
   try {
     return load();
   } catch (cause) {
-    throw new MendlogError(
-      'KERNEL_UNAVAILABLE',
-      `the WASM ${name} failed to load: it needs WebAssembly with SIMD and its wasm folder ` +
-        `beside its code. If you use a bundler, ${BUNDLE_REMEDY}`,
-      { cause },
-    );
+    const message = `the WASM ${name} failed to load (${messageOf(cause)})${remedyFor(cause)}`;
+    throw new MendlogError('KERNEL_UNAVAILABLE', message, { cause });
   }
+}
+
+function remedyFor(cause: unknown): string {
+  if (typeof WebAssembly === 'undefined' || cause instanceof WebAssembly.CompileError)
+    return ': it needs an intact installation, and a runtime that has WebAssembly with SIMD';
+  if (/out of memory|could not allocate|cannot allocate/i.test(messageOf(cause)))
+    return (
+      ': each WebAssembly module reserves about 10 GB of address space, which uses no memory. Remove the limit ' +
+      '(ulimit -v, or LimitAS in a systemd unit), or set NODE_OPTIONS=--disable-wasm-trap-handler'
+    );
+  if (codeOf(cause) === 'ENOENT')
+    return `: it needs its wasm folder beside its code. If you use a bundler, ${BUNDLE_REMEDY}`;
+  return '';
 }

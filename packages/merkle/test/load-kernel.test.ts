@@ -1,3 +1,4 @@
+import { spawnSync } from 'node:child_process';
 import { nativeBuild } from '@mendlog/test-support/native-build';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { loadKernel } from '../src/index.js';
@@ -39,3 +40,23 @@ test('loader: an unknown kernel is BAD_CONFIG (MENDLOG_KERNEL=fast)', () => {
   process.env.MENDLOG_KERNEL = 'fast';
   expect(() => loadKernel()).toThrow(expect.objectContaining({ code: 'BAD_CONFIG' }));
 });
+
+test.runIf(process.platform === 'linux')(
+  'loader: a limit on address space is named, with a remedy that works',
+  () => {
+    const program = `import { loadKernel } from '${new URL('../dist/index.js', import.meta.url)}';
+    try { console.log(loadKernel({ kind: 'wasm' }).kind); } catch (error) { console.log(error.message); }`;
+    const load = (NODE_OPTIONS = '') =>
+      spawnSync('sh', ['-c', 'ulimit -v 4000000 && exec "$0" --input-type=module', process.execPath], {
+        input: program,
+        encoding: 'utf8',
+        env: { ...process.env, NODE_OPTIONS },
+      }).stdout;
+    const message = load();
+    // A runtime may adapt to the limit by itself.
+    if (message === 'wasm\n') return;
+    expect(message).toMatch(/Out of memory.+address space.+ulimit -v/);
+    expect(message).not.toContain('bundler');
+    expect(load(/NODE_OPTIONS=(\S+)/.exec(message)?.[1])).toBe('wasm\n');
+  },
+);

@@ -128,7 +128,7 @@ export function consumeSettings(
     ...options,
     partition,
     consumer,
-    sinceMs: from === 'start' ? undefined : timeOf('from', from),
+    sinceMs: from === 'start' ? undefined : timeOf('from', from, ['start']),
     batchRecordsMax,
     batchBytesMax,
     batchWaitMs,

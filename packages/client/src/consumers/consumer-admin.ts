@@ -66,7 +66,7 @@ export class ConsumerAdmin {
     name: string,
     { to, signal }: { readonly to: 'start' | 'end' | Date } & ChangeOptions,
   ): Promise<Consumer> {
-    const place = typeof to === 'string' ? to : new Date(timeOf('to', to)).toISOString();
+    const place = typeof to === 'string' ? to : new Date(timeOf('to', to, ['start', 'end'])).toISOString();
     const input = { partitionId: partition, name, to: place };
     return await untilAborted(signal, async () =>
       consumerOf(

@@ -32,6 +32,7 @@ import { HeadLimits, type SentGroup } from './head-limits.js';
 import { RejectedWrites } from './rejected-writes.js';
 import { RunQueue } from './run-queue.js';
 import type { SeenCounters } from './seen-counters.js';
+import { callOf, failAs } from './write-errors.js';
 import { type WriteHow, type WriteResult, WriteRun } from './write-run.js';
 
 interface Lane {
@@ -121,7 +122,9 @@ export class WriteBatcher {
       this.#schedule();
       return result;
     } catch (thrown) {
-      return this.#pool.rejectLater(thrown);
+      const rejection = this.#pool.rejectLater(thrown);
+      // A write without a retrier is one attempt of a call, and its error does not reach the application directly.
+      return how.retrier === undefined ? rejection : rejection.catch(failAs(callOf(draft), partition));
     }
   }
 

@@ -23,6 +23,12 @@ export function similarName(name: string, known: readonly string[]): string | un
   return similar.length === 0 ? undefined : nearestName(name, similar);
 }
 
+/** Returns the advice for an unknown name: a similar known name after `prefix`, or else all of them. */
+export function adviceForName(name: string, known: readonly string[], prefix = ''): string {
+  const similar = similarName(name, known);
+  return similar === undefined ? `expected one of ${known.join(', ')}` : `did you mean ${prefix}${similar}?`;
+}
+
 function areSimilar(a: string, b: string): boolean {
   const [short, long] = a.length < b.length ? [a, b] : [b, a];
   if (short.length >= 4 && long.includes(short)) return true;

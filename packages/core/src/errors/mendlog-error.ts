@@ -63,6 +63,24 @@ export function toMendlogError(thrown: unknown): MendlogError {
 }
 
 /**
+ * Returns a copy of a MendlogError that names a client's call and its partition, with the stack of the code that asks
+ * for the copy. The original is not changed, because the calls of a batch share it. Returns anything else as it is.
+ */
+export function errorOfCall(thrown: unknown, call: string, partition: string): unknown {
+  if (!(thrown instanceof MendlogError)) return thrown;
+  const { code, message, details, cause } = thrown;
+  const stackTraceLimit: unknown = Reflect.get(Error, 'stackTraceLimit');
+  // An overloaded client rejects calls at a high rate, and capturing a stack costs more than the rest of a rejection.
+  if (code === 'OVERLOADED') Reflect.set(Error, 'stackTraceLimit', 0);
+  const named = new MendlogError(code, `${call} on partition ${partition}: ${message}`, {
+    details: { call, partition, ...details },
+    cause,
+  });
+  if (code === 'OVERLOADED') Reflect.set(Error, 'stackTraceLimit', stackTraceLimit);
+  return named;
+}
+
+/**
  * The rejection of a call by a process that is shutting down. The call was not executed. Replicas and callers
  * of every release read UNREACHABLE as "never received"; clients are sent UNAVAILABLE.
  */

@@ -159,6 +159,10 @@ export function draftHasPutKey({ flags }: Draft): boolean {
   return (flags & FLAG_PUT_KEY) !== 0;
 }
 
+export function draftIsTombstone({ flags }: Draft): boolean {
+  return (flags & FLAG_TOMBSTONE) !== 0;
+}
+
 export function draftBytes({ keyPart, value }: Draft): number {
   return FRAME_HEADER_BYTES + keyPart.length + value.length;
 }

@@ -46,7 +46,9 @@ test('typed client: appendAll rejects with the outcome of each value, and names 
     .catch((thrown) => thrown);
   expect(error).toBeInstanceOf(AppendAllError);
   expect(error).toMatchObject({ code: 'BAD_REQUEST', results: [{ id: 1 }, { ok: false }, { id: 2 }] });
-  expect(error.message).toMatch(/^2 of 3 .* index 1 failed: the value does not match the schema: item: /);
+  expect(error.message).toMatch(
+    /^2 of 3 .* index 1 failed: append on partition orders: the value does not match the schema: item: /,
+  );
 });
 
 test('typed client: a consumer names the record that fails the schema, its field and the remedies', async () => {

@@ -2,7 +2,7 @@
  * Validates the options of createNode before anything is opened. JavaScript callers can pass anything, and a
  * node started with incomplete options would leave behind an unusable data directory.
  */
-import { MendlogError, nearestName } from '@mendlog/core';
+import { adviceForName, MendlogError } from '@mendlog/core';
 import { checkNodeId, checkPeers } from '../../common/peer-list.js';
 import { NODE_SETTINGS } from '../../settings/node-settings.js';
 import { checkTimeoutOrder } from '../../settings/server-settings.js';
@@ -84,11 +84,8 @@ function checkSection(prefix: string, options: object, table: Readonly<Record<st
   for (const [name, value] of Object.entries(options)) {
     const rule = Object.hasOwn(table, name) ? table[name] : undefined;
     if (rule === undefined) {
-      const suggestion = nearestName(name, Object.keys(table));
-      throw new MendlogError(
-        'BAD_CONFIG',
-        `unknown option ${prefix}${name}: did you mean ${prefix}${suggestion}?`,
-      );
+      const advice = adviceForName(name, Object.keys(table), prefix);
+      throw new MendlogError('BAD_CONFIG', `unknown option ${prefix}${name}: ${advice}`);
     }
     if (value === undefined || rule === 'other') continue;
     if (isSetting(rule)) checkedOption(prefix + name, value, rule);

@@ -5,7 +5,7 @@
  *
  * Each source is validated separately, even if overridden, so that an error names the source of the mistake.
  */
-import { MendlogError, messageOf, nearestName } from '@mendlog/core';
+import { MendlogError, messageOf, similarName } from '@mendlog/core';
 import { duplicateKeyOf } from '../../common/json-duplicate-key.js';
 import { BACKSLASH, jsonSyntaxError } from '../../common/json-syntax-error.js';
 import { checkPeers, peersFromText } from '../../common/peer-list.js';
@@ -79,14 +79,16 @@ export function settingsOfEnvironment(env: Readonly<Record<string, string | unde
     const key = keyOf.get(variable);
     if (key === undefined) {
       if (isPlatformVariable(variable, text)) continue;
-      const nearest = nearestName(variable, [
+      const known = [
         ...keyOf.keys(),
         'MENDLOG_CLUSTER',
         'MENDLOG_TOKEN',
         'MENDLOG_CLUSTER_SECRET',
         'MENDLOG_LOG_LEVEL',
-      ]);
-      throw new MendlogError('BAD_CONFIG', `unknown variable ${variable}: did you mean ${nearest}?`);
+      ];
+      const advice =
+        suggestionFor(variable, PREFIX, known) ?? 'unset it, or see docs/configuration.md for the variables';
+      throw new MendlogError('BAD_CONFIG', `unknown variable ${variable}: ${advice}`);
     }
     found.set(key, checked(key, valueFromText(text, key, variable), { where: variable, shown: text }));
   }
@@ -137,10 +139,27 @@ function addSection(
       }
       addSection(value, `${key}.`, into);
     } else {
-      const nearest = nearestName(key, [...SETTING_KEYS, ...SECTIONS]);
-      throw new MendlogError('BAD_CONFIG', `unknown key ${key} in ${name}: did you mean ${nearest}?`);
+      throw new MendlogError('BAD_CONFIG', `unknown key ${key} in ${name}: ${adviceForKey(key)}`);
     }
   }
+}
+
+/** Suggests a similar key in the section of an unknown key, or else lists that section's keys. */
+function adviceForKey(key: string): string {
+  const section = SECTIONS.filter((one) => key.startsWith(`${one}.`))
+    .sort()
+    .at(-1);
+  const prefix = section === undefined ? '' : `${section}.`;
+  const known = [...SETTING_KEYS, ...SECTIONS].filter((one) => one.startsWith(prefix));
+  const direct = known.filter((one) => !one.includes('.', prefix.length)).sort();
+  return suggestionFor(key, prefix, known) ?? `expected one of ${direct.join(', ')}`;
+}
+
+/** Suggests a known name that is similar after the prefix, which all share and which would make short names alike. */
+function suggestionFor(name: string, prefix: string, known: readonly string[]): string | undefined {
+  const rest = (whole: string): string => whole.slice(prefix.length);
+  const similar = similarName(rest(name), known.map(rest));
+  return similar && `did you mean ${prefix}${similar}?`;
 }
 
 function checked(

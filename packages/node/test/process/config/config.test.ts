@@ -171,6 +171,16 @@ describe('config', () => {
   test.each([
     [{ merkle: { dept: 3 } }, 'unknown key merkle.dept in mendlog.json: did you mean merkle.depth?'],
     [{ Merkle: { depth: 3 } }, 'unknown key Merkle in mendlog.json: did you mean merkle?'],
+    [{ 'merkle.dept': 3 }, 'unknown key merkle.dept in mendlog.json: did you mean merkle.depth?'],
+    [{ depth: 3 }, 'unknown key depth in mendlog.json: did you mean merkle.depth?'],
+    [
+      { merkle: { hash: 3 } },
+      'unknown key merkle.hash in mendlog.json: expected one of merkle.depth, merkle.segmentSize',
+    ],
+    [
+      { 'merkle.hash': 3 },
+      'unknown key merkle.hash in mendlog.json: expected one of merkle.depth, merkle.segmentSize',
+    ],
     [{ datadir: 'x' }, 'unknown key datadir in mendlog.json: did you mean dataDir?'],
     [{ hint: { expiryMs: 1 } }, 'unknown key hint in mendlog.json: did you mean hints?'],
     [
@@ -221,6 +231,11 @@ describe('config', () => {
   });
 
   test.each([
+    [
+      'MENDLOG_TTL',
+      '1',
+      'unknown variable MENDLOG_TTL: unset it, or see docs/configuration.md for the variables',
+    ],
     ['MENDLOG_MERKLE_DEPT', '1', 'unknown variable MENDLOG_MERKLE_DEPT: did you mean MENDLOG_MERKLE_DEPTH?'],
     [
       'MENDLOG_CLUSTERSECRET',
@@ -357,7 +372,7 @@ describe('config', () => {
     ['MENDLOG_NAME', 'node1'],
   ])('config: an unknown variable that a user may have typed is still reported (%s=%s)', (variable, text) => {
     expect(thrownBy(() => settingsOfEnvironment({ [variable]: text }))).toEqual(
-      badConfig(new RegExp(`^unknown variable ${variable}: did you mean `)),
+      badConfig(new RegExp(`^unknown variable ${variable}: (did you mean|unset it)`)),
     );
   });
 

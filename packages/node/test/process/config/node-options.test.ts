@@ -65,6 +65,9 @@ test('node options: an error names the invalid option, with the expected value o
   expect(await message({ hints: { expiryMs: -1 } })).toMatch(
     /^hints\.expiryMs is -1: expected an integer from 1 /,
   );
+  expect(await message({ scrub: { daily: true } })).toMatch(
+    /^unknown option scrub.daily: expected one of .*pauseMs/,
+  );
   expect(await message({ scrub: { pauseMS: 5 } })).toBe(
     'unknown option scrub.pauseMS: did you mean scrub.pauseMs?',
   );

@@ -62,7 +62,8 @@ export class Run {
   /** Runs the files of a tier of tests/tiers.ts, or those that `args` select. Returns whether they passed. */
   async tests({ tier, seed, env = {}, args = [] }) {
     const startMs = performance.now();
-    const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'mendlog-test-'));
+    // Not in the temporary directory, whose path may have backslashes: vitest would take them for separators.
+    const folder = fs.mkdtempSync(tool('.test-report-'));
     const json = path.join(folder, 'vitest.json');
     const reporters = ['--reporter=default', '--reporter=json', `--outputFile.json=${json}`];
     const ok = await this.#foreground(
@@ -74,7 +75,7 @@ export class Run {
         ...env,
       },
     );
-    const counts = fs.existsSync(json) ? countTests(json) : { passed: 0, failed: 0 };
+    const counts = fs.existsSync(json) ? countTests(json) : { passed: 0, failed: 1 };
     fs.rmSync(folder, { recursive: true });
     this.passed += counts.passed;
     // An error outside every test (an unhandled rejection, no test at all) fails the run without failing a test.

@@ -26,6 +26,7 @@ jobs:
         node: ["24"]
         include:
           - { runner: ubuntu-24.04, node: "22" }
+          - { runner: ubuntu-24.04, node: "26" }
     runs-on: ${{ matrix.runner }}
     timeout-minutes: 30
     steps:

@@ -3,7 +3,7 @@
  * offer (RFC 9110, 7.8), and Java's HttpClient offers h2c with every request. Node.js, however, passes each offer to
  * the `upgrade` listener and stops parsing the connection.
  */
-import { createServer, IncomingMessage, type RequestListener } from 'node:http';
+import { createServer, IncomingMessage, type RequestListener, ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
 
 export function asksForWebSocket({ headers }: IncomingMessage): boolean {
@@ -40,15 +40,31 @@ const IDLE_MS = 30_000;
  * connection then closes, because its next request may be for the application.
  */
 export function replayWithoutOffer(answer: RequestListener) {
-  const server = createServer((request, response) => {
+  const answerAndClose: RequestListener = (request, response) => {
     response.setHeader('connection', 'close');
     answer(request, response);
-  }).setTimeout(IDLE_MS);
+  };
+  const server = createServer(answerAndClose).setTimeout(IDLE_MS);
   return (request: IncomingMessage, socket: Duplex, head: Buffer): void => {
+    if (socket !== request.socket) {
+      // From version 26, Node.js parses the body of an offer itself, and `socket` has only the bytes after that.
+      socket.on('error', () => request.socket.destroy());
+      answerAndClose(request, responseTo(request));
+      return;
+    }
     socket.unshift(Buffer.concat([requestHead(request, 'upgrade'), head]));
     server.emit('connection', socket);
     socket.resume();
   };
+}
+
+/** Creates the last response of a connection whose server has handed it over. */
+function responseTo(request: IncomingMessage): ServerResponse {
+  const { socket, headers } = request;
+  const response = new ServerResponse(request);
+  response.assignSocket(socket.setTimeout(IDLE_MS, () => socket.destroy()));
+  if (headers.expect?.toLowerCase() === '100-continue') response.writeContinue();
+  return response.once('finish', () => socket.destroySoon());
 }
 
 /** The request line and the headers as they were sent, without the header named `omitted`. */

@@ -11,7 +11,9 @@ export const VALUE = 'v'.repeat(256);
 export const TENANTS = 100;
 export const TENANT_RECORDS = 100;
 /** The events in the large log, which make it more than twice the size of a node's block cache. */
-export const LARGE_LOG_RECORDS = 400_000;
+const LARGE_LOG_RECORDS = 400_000;
+/** How long nodes compress and run their first queries after a bulk load, which takes both of two cores. */
+const SETTLE_MS = 8000;
 
 export interface Site extends AsyncDisposable {
   readonly client: Client;
@@ -37,14 +39,18 @@ export async function startSite(run: Run, checkout: string, profiles?: string): 
   for (let tenant = 1; tenant <= TENANTS; tenant++)
     await client.partition(`tenant-${tenant}`).appendAll(Array.from({ length: TENANT_RECORDS }, () => VALUE));
   const events = run.isSmoke ? records : LARGE_LOG_RECORDS;
-  let filling: Promise<void> | undefined;
+  const fill = async (): Promise<number> => {
+    await writeInBatches(events, (numbers) =>
+      client.partition('events').appendMany(numbers.map(requestEvent)),
+    );
+    await run.pause(SETTLE_MS);
+    return events;
+  };
+  let filling: Promise<number> | undefined;
   return {
-    async fillLargeLog() {
-      filling ??= writeInBatches(events, (numbers) =>
-        client.partition('events').appendMany(numbers.map(requestEvent)),
-      );
-      await filling;
-      return events;
+    fillLargeLog() {
+      filling ??= fill();
+      return filling;
     },
     client,
     gatewayUrl,

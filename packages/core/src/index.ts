@@ -105,6 +105,8 @@ export type {
   CheckScope,
   CorruptVersions,
   DamagedBlock,
+  EraserPage,
+  EraserTotals,
   FingerprintSource,
   IntegrityFinding,
   IntegrityStep,

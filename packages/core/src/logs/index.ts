@@ -28,7 +28,7 @@ export { INTERNAL_PARTITIONS } from './internal-partitions.js';
 export { countTombstones, lastTombstone } from './retention/count-tombstones.js';
 export type { Retention } from './retention/max-age-and-size-limits.js';
 export { RetentionPass, type RetentionStep } from './retention/retention-pass.js';
-export { keylessTo, olderTo } from './retention/rule-expiry.js';
+export { excessErasersTo, keylessTo, olderTo } from './retention/rule-expiry.js';
 export { reachedBy, type SlicedPartition, sizeCuts } from './retention/rule-size-limit.js';
 export {
   changedRules,

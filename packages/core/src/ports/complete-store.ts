@@ -4,8 +4,10 @@
  */
 
 import { MendlogError } from '../errors/mendlog-error.js';
+import { frameCounter, frameIsEraser } from '../record/record.js';
+import { ORIGIN_LOWEST, VERSION_HIGHEST } from '../record/version.js';
 import type { Store } from './store.js';
-import type { PartitionHandover, StoreIntegrity, StoreUsage } from './store-extensions.js';
+import type { EraserPage, PartitionHandover, StoreIntegrity, StoreUsage } from './store-extensions.js';
 
 /** The optional members that have no default: without them, the caller uses a different algorithm. */
 type Alternatives = 'adoptPurge' | 'arrivalsOf' | 'shipping';
@@ -18,6 +20,8 @@ export interface CompleteStore extends Required<Omit<Store, Alternatives>>, Pick
    */
   rewrites(partition: string): number;
 }
+
+const ERASER_PAGE = { records: 4096, bytes: 4 * 1024 * 1024 };
 
 const NO_INTEGRITY: StoreIntegrity = {
   checkSteps: () => [].values(),
@@ -72,6 +76,7 @@ export function completeStore(store: Store): CompleteStore {
     compressedRanges: (...args) => store.compressedRanges?.(...args) ?? [],
     compressedWithin: (...args) => store.compressedWithin?.(...args) ?? [],
     oldestSegments: (...args) => store.oldestSegments?.(...args) ?? [],
+    erasers: (...args) => store.erasers?.(...args) ?? readErasers(store, ...args),
     deleteCatalogEntries: (...args) =>
       rejecting(() => store.deleteCatalogEntries?.(...args) ?? Promise.resolve()),
     ...(store.adoptPurge && { adoptPurge: store.adoptPurge.bind(store) }),
@@ -137,4 +142,27 @@ function usageFromSummary(store: Store): StoreUsage {
     skipOlder: (_partition, from) => from,
     skipKeyless: (_partition, { from }) => from,
   };
+}
+
+/** The default for an engine without `erasers`. */
+function readErasers(store: Store, partition: string, from: number): EraserPage {
+  if (store.storesErasers !== true) return { groups: [], next: undefined };
+  const range = { from: { counter: from, origin: ORIGIN_LOWEST }, to: VERSION_HIGHEST };
+  const { frames, truncated } = store.readRange(
+    partition,
+    { ...range, limit: ERASER_PAGE.records },
+    ERASER_PAGE.bytes,
+  );
+  // Several records may share the last counter, so the next page begins with it.
+  const last = truncated ? frames.at(-1) : undefined;
+  const next = last && Math.max(frameCounter(last), from + 1);
+  const groups = frames
+    .filter((frame) => frameIsEraser(frame) && frameCounter(frame) !== next)
+    .map((frame) => ({
+      from: frameCounter(frame),
+      to: frameCounter(frame),
+      records: 1,
+      bytes: frame.length,
+    }));
+  return { groups, next };
 }

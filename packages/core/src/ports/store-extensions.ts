@@ -144,9 +144,25 @@ export interface SegmentTotals {
   readonly toMs: number;
 }
 
+/** Some erasers: their lowest and highest counter, their number, and the size of their frames. */
+export interface EraserTotals extends IndexRange {
+  readonly records: number;
+  readonly bytes: number;
+}
+
+/** A page of a partition's erasers. */
+export interface EraserPage {
+  /** Groups of erasers with close counters, ascending. */
+  readonly groups: readonly EraserTotals[];
+  /** The counter to resume from; undefined at the end of the partition. */
+  readonly next: number | undefined;
+}
+
 /** The disk space of one block, and the lowest and highest counter in it. */
 export interface BlockExtent extends IndexRange {
   readonly bytes: number;
+  /** The block's size before records were removed from it. If that has made it grow, size limits count this size. */
+  readonly formerBytes?: number | undefined;
 }
 
 /** Lets retention rules use compressed sizes, and pass over records without reading them. */

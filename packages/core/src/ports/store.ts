@@ -22,6 +22,7 @@ import type {
   BlockShipping,
   ChangeTracking,
   CorruptVersions,
+  EraserPage,
   PartitionHandover,
   SegmentTotals,
   StoreIntegrity,
@@ -382,6 +383,11 @@ export interface Store {
    * segment that may have a tombstone or a record of unknown size.
    */
   oldestSegments?(partition: string, limit: number): Iterable<SegmentTotals>;
+  /**
+   * Counts a page of the erasers with counters from `from` on, which retention leaves out of its limits. By default,
+   * they are found by reading the records.
+   */
+  erasers?(partition: string, from: number): EraserPage;
   /** Counts the tombstones in an ascending range, examining at most `range.limit` records. */
   tombstones(partition: string, range: VersionRange): TombstoneTotals;
   /**

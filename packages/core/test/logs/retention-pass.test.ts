@@ -2,7 +2,6 @@
 import { expect, test } from 'vitest';
 import { LIMITS } from '../../src/common/limits.js';
 import { counters, frame, groupOf, keyedFrame, version } from '../../src/conformance/test-records.js';
-import { countTombstones } from '../../src/logs/retention/count-tombstones.js';
 import type { Retention } from '../../src/logs/retention/max-age-and-size-limits.js';
 import { RetentionPass, type RetentionStep } from '../../src/logs/retention/retention-pass.js';
 import { MemoryStore } from '../../src/memory-store/memory-store.js';
@@ -50,10 +49,10 @@ async function steps(
         if (brought !== 'not all') store.applyNow([groupOf(P, brought)], []);
         return turn.synced(brought !== 'not all');
       case 'tombstones': {
-        const counting = countTombstones(store, P);
+        const counting = turn.count();
         let counted = counting.next();
         while (counted.done !== true) counted = counting.next();
-        return turn.counted(counted.value);
+        return counted.value;
       }
       case 'trim':
         await store.trim(P, step.counter);

@@ -73,7 +73,11 @@ test.each([1, 1e4, 1e7, 1e12])(
       extents: () => extents,
       approximateTimeMs: (_: string, counter: number) => (counter < 99_999_000 ? 1e15 : counter),
     };
-    const store = { summary: () => undefined, usage } as unknown as CompleteStore;
+    const store = {
+      summary: () => undefined,
+      usage,
+      erasers: () => ({ groups: [] }),
+    } as unknown as CompleteStore;
     const slices = slicesOf(store, 'p', { from: 1, to: 1e9, limitBytes, slicesMin: 32 }).next().value ?? [];
     expect(slices.length).toBeLessThanOrEqual(2 * 256 + 2);
     expect(slices.reduce((sum, { bytes }) => sum + bytes, 0)).toBe(3e8);

@@ -1,6 +1,15 @@
 import { expect, test } from 'vitest';
-import { frame, groupOf } from '../../src/conformance/test-records.js';
-import { completeStore, keyRangeOf, MemoryStore, type Store } from '../../src/index.js';
+import { frame, groupOf, version } from '../../src/conformance/test-records.js';
+import {
+  completeStore,
+  type Eraser,
+  encodeFrame,
+  eraserOf,
+  keyRangeOf,
+  MemoryStore,
+  type Store,
+} from '../../src/index.js';
+import { findErasers } from '../../src/logs/retention/count-erasers.js';
 import { MEMORY_OPTIONS } from '../support/memory-engine.js';
 
 /** An engine with the required members only. */
@@ -36,4 +45,20 @@ test("complete store: the engine's own members are used, and a new store ID is s
   expect(store.handover).toBe(engine.handover);
   Object.defineProperty(engine, 'storeId', { value: 'replaced' });
   expect(store.storeId).toBe('replaced');
+});
+
+test('complete store: erasers are found by reading, each once, although pages end within a counter', async () => {
+  const store = completeStore(minimalEngine());
+  const erasers = Array.from({ length: 9000 }, (_, i) =>
+    encodeFrame({
+      ...(eraserOf(frame(i + 1)) as Eraser),
+      version: version(10_000 + Math.floor(i / 3), 1 + (i % 3)),
+      timeMs: 1,
+    }),
+  );
+  await store.apply([groupOf('p', [frame(9500), ...erasers])], []);
+  const finding = findErasers(store, 'p', 1);
+  let found = finding.next();
+  while (found.done !== true) found = finding.next();
+  expect(found.value.map(({ bytes }) => bytes)).toEqual(erasers.map(({ length }) => length));
 });

@@ -55,8 +55,15 @@ export interface ReplicaSlices {
   readonly isHeldByKey: boolean;
 }
 
-/** Defines which records of a counter range have expired: those at or below `sizeCut`, or written before `beforeMs`. */
-export const Expiry = PartitionRange.extend({ sizeCut: Counter, beforeMs: z.number().optional() });
+/**
+ * Defines which records of a counter range have expired: those at or below `sizeCut`, those written before `beforeMs`,
+ * and the erasers right after them, as far as the partition has more than `eraserBytesMax` of erasers.
+ */
+export const Expiry = PartitionRange.extend({
+  sizeCut: Counter,
+  beforeMs: z.number().optional(),
+  eraserBytesMax: z.int().min(1).optional(),
+});
 export type Expiry = z.infer<typeof Expiry>;
 
 /**

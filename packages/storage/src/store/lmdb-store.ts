@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import type { DiskTrouble, MembershipNote } from '@mendlog/core';
 import {
   type ApplyResult,
+  type EraserPage,
   frameIsEraser,
   itemStart,
   MendlogError,
@@ -174,6 +175,11 @@ export class LmdbStore extends BlockStore {
     await this.putDocuments('notes', [[ERASERS_NOTE, true]]);
     this.#parts.meta.update({ format: ERASER_FORMAT });
     this.#hasErasers = true;
+  }
+
+  override erasers(partition: string, from: number): EraserPage {
+    const hasAny = this.#parts.meta.current.format >= ERASER_FORMAT;
+    return hasAny ? super.erasers(partition, from) : { groups: [], next: undefined };
   }
 
   override async wipe(onProgress?: (progress: WipeProgress) => void): Promise<void> {

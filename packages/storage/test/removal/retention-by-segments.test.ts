@@ -1,7 +1,6 @@
 import { completeStore, type Store } from '@mendlog/core';
 import { type Retention, RetentionPass } from '@mendlog/core/logs';
 import { lineFrame, writeLines } from '@mendlog/test-support/log-lines';
-import { EVERYTHING } from '@mendlog/test-support/store-digests';
 import { TestStore } from '@mendlog/test-support/test-store';
 import { expect, test, vi } from 'vitest';
 
@@ -23,7 +22,12 @@ async function retain(store: Store, retention: Retention) {
     if (step.need === 'trim') step = await store.trim('p', step.counter).then(() => pass.trimmed());
     else if (step.need === 'cleaned') step = await store.cleaned().then(() => pass.cleaned());
     else if (step.need === 'level') step = pass.synced(true);
-    else step = pass.counted(store.tombstones('p', { ...EVERYTHING, limit: LINES }));
+    else {
+      const counting = pass.count();
+      let counted = counting.next();
+      while (counted.done !== true) counted = counting.next();
+      step = counted.value;
+    }
   }
   return {
     trimmedTo: store.trimmedTo('p'),

@@ -1,5 +1,5 @@
 /** Counts the restored records that a partition's retention will not keep. */
-import { frameIsTombstone, frameTimeMs } from '@mendlog/core';
+import { frameIsEraser, frameIsTombstone, frameTimeMs } from '@mendlog/core';
 import type { Retention } from '@mendlog/core/logs';
 
 export class ExpiredRecords {
@@ -16,7 +16,7 @@ export class ExpiredRecords {
 
   add(frames: readonly Uint8Array[]): void {
     for (const frame of frames) {
-      if (frameIsTombstone(frame)) continue;
+      if (frameIsTombstone(frame) || frameIsEraser(frame)) continue;
       this.records++;
       this.#bytes += frame.length;
       if (frameTimeMs(frame) < this.#oldestMs) this.#tooOld++;

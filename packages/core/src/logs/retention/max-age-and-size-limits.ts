@@ -9,9 +9,9 @@ import type { SegmentTotals } from '../../ports/store-extensions.js';
 export interface Retention {
   /** The maximum age of a record, measured from its timestamp. */
   readonly maxAgeMs?: number | undefined;
-  /** The maximum number of records. Tombstones do not count. */
+  /** The maximum number of records. Tombstones and erased records do not count. */
   readonly maxRecords?: number | undefined;
-  /** The maximum size of all records, including their values and overhead. Tombstones do not count. */
+  /** The maximum size of all records, with their values and overhead. Tombstones and erased records do not count. */
   readonly maxBytes?: number | undefined;
 }
 
@@ -21,13 +21,31 @@ export interface RetainedRecord {
   readonly timeMs: number;
   readonly bytes: number;
   readonly isTombstone?: boolean;
+  readonly isEraser?: boolean;
 }
 
-/** A partition's totals, and the share that is tombstones. */
-export interface HeldTotals {
+export interface Totals {
   readonly records: number;
   readonly bytes: number;
-  readonly tombstones?: { readonly records: number; readonly bytes: number };
+}
+
+/** The share of some records that does not count toward limits. */
+export interface Uncounted {
+  readonly tombstones: Totals;
+  readonly erasers: Totals;
+}
+
+/** A partition's totals, and the shares that are tombstones and erasers. */
+export type HeldTotals = Totals & Partial<Uncounted>;
+
+export const NO_RECORDS: Totals = { records: 0, bytes: 0 };
+
+export function sumOf(parts: readonly Totals[]): Totals {
+  return parts.reduce((a, b) => ({ records: a.records + b.records, bytes: a.bytes + b.bytes }), NO_RECORDS);
+}
+
+export function minus(totals: Totals, part: Totals = NO_RECORDS): Totals {
+  return { records: totals.records - part.records, bytes: totals.bytes - part.bytes };
 }
 
 /**
@@ -42,17 +60,19 @@ export function retentionCut(
   nowMs: number = Number.NEGATIVE_INFINITY,
 ): number | undefined {
   const { maxAgeMs = Infinity, maxRecords = Infinity, maxBytes = Infinity } = retention;
-  const { tombstones = { records: 0, bytes: 0 } } = held;
-  const all = { records: held.records, bytes: held.bytes };
-  const live = { records: held.records - tombstones.records, bytes: held.bytes - tombstones.bytes };
+  const exceeds = ({ records, bytes }: Totals): boolean => records > maxRecords || bytes > maxBytes;
+  const erasers = { ...(held.erasers ?? NO_RECORDS) };
+  const all = { ...minus(held, erasers) };
+  const live = { ...minus(all, held.tombstones) };
   let expired = 0;
   for (const record of oldest) {
     // Tombstones never push out live records, but are trimmed if they precede all retained ones.
     // @mutation tombstones-retained
     const counted = record.isTombstone === true ? all : live;
-    const isOver = counted.records > maxRecords || counted.bytes > maxBytes;
+    const isOver = record.isEraser === true ? exceeds(all) || exceeds(erasers) : exceeds(counted);
     if (!isOver && nowMs - record.timeMs <= maxAgeMs) break;
-    for (const totals of record.isTombstone === true ? [all] : [all, live]) {
+    const shares = record.isEraser === true ? [erasers] : record.isTombstone === true ? [all] : [all, live];
+    for (const totals of shares) {
       totals.records--;
       totals.bytes -= record.bytes;
     }
@@ -65,14 +85,17 @@ export function retentionCut(
   return cut >= (oldest[0]?.counter ?? Infinity) ? cut : undefined;
 }
 
-/** The counter to trim to, like retentionCut(), but from the totals of whole segments that have no tombstones. */
+/**
+ * The counter to trim to, like retentionCut(), but from the totals of whole segments that have no tombstones. Erasers in
+ * those segments only make it stop earlier.
+ */
 export function segmentCut(
   oldest: Iterable<SegmentTotals>,
-  { records, bytes, tombstones = { records: 0, bytes: 0 } }: HeldTotals,
+  held: HeldTotals,
   { maxAgeMs = Infinity, maxRecords = Infinity, maxBytes = Infinity }: Retention,
   nowMs: number = Number.NEGATIVE_INFINITY,
 ): number | undefined {
-  const left = { records: records - tombstones.records, bytes: bytes - tombstones.bytes };
+  const left = { ...minus(minus(held, held.tombstones), held.erasers) };
   let cut: number | undefined;
   for (const segment of oldest) {
     left.records -= segment.records;

@@ -4,9 +4,16 @@ import { LIMITS } from '../../common/limits.js';
 import type { CompleteStore } from '../../ports/complete-store.js';
 import { versionsOfEntries } from '../../protocol/listing.js';
 import { majorityOf } from '../../quorum/consistency-levels.js';
-import { decodeFrame, frameIsTombstone } from '../../record/record.js';
+import { decodeFrame, frameIsEraser, frameIsTombstone } from '../../record/record.js';
 import { compareVersions, VERSION_HIGHEST, VERSION_LOWEST } from '../../record/version.js';
-import { type HeldTotals, type Retention, retentionCut, segmentCut } from './max-age-and-size-limits.js';
+import {
+  NO_RECORDS,
+  type Retention,
+  retentionCut,
+  segmentCut,
+  sumOf,
+  type Uncounted,
+} from './max-age-and-size-limits.js';
 
 /** Records per page. A page fits in the first step of a trim, so that the next page can be evaluated immediately. */
 const PAGE_RECORDS = LIMITS.trimStepRecords - 1;
@@ -27,13 +34,12 @@ export function syncedWith(
   return isInSync(self) && others.length + 1 >= needed ? others.slice(0, needed - 1) : undefined;
 }
 
-export interface RetentionPage {
+/** What to trim next, with the tombstones and erasers among those records. */
+export interface RetentionPage extends Uncounted {
   /** The counter to trim to. */
   readonly cut: number;
   /** The whole page is trimmed, so more may follow. */
   readonly isFullyTrimmed: boolean;
-  /** The tombstones among the trimmed records. */
-  readonly tombstones: { readonly records: number; readonly bytes: number };
 }
 
 /**
@@ -47,12 +53,12 @@ export function retentionPage(
   partition: string,
   {
     retention,
-    tombstones,
+    uncounted,
     nowMs,
   }: {
     readonly retention: Retention;
-    /** The partition's tombstone totals. If omitted, tombstones count as records. */
-    readonly tombstones?: HeldTotals['tombstones'] | undefined;
+    /** The partition's tombstones and erasers. If omitted, they count as records. */
+    readonly uncounted?: Uncounted | undefined;
     /** The cluster's trusted time, if known. */
     readonly nowMs: number | undefined;
   },
@@ -60,18 +66,18 @@ export function retentionPage(
   const held = store.summary(partition);
   if (held === undefined || held.cleanedTo < held.trimmedTo) return undefined;
   const { records, bytes } = held;
-  const totals = { records, bytes, ...(tombstones === undefined ? {} : { tombstones }) };
+  const totals = { records, bytes, ...uncounted };
   const unread = segmentCut(store.oldestSegments(partition, PAGE_SEGMENTS), totals, retention, nowMs);
   if (unread !== undefined)
-    return { cut: unread, isFullyTrimmed: true, tombstones: { records: 0, bytes: 0 } };
+    return { cut: unread, isFullyTrimmed: true, tombstones: NO_RECORDS, erasers: NO_RECORDS };
   const [first] = store.oldestSegments(partition, 1);
   const limit = Math.min(PAGE_RECORDS, (first?.records ?? PAGE_RECORDS) + 1);
   const range = { from: VERSION_LOWEST, to: VERSION_HIGHEST, limit };
   const { frames, truncated } = store.readRange(partition, range, PAGE_BYTES_MAX);
   const oldest = frames.map((frame) => {
     const { timeMs, version } = decodeFrame(frame);
-    const isTombstone = frameIsTombstone(frame);
-    return { version, counter: version.counter, timeMs, bytes: frame.length, isTombstone };
+    const [isTombstone, isEraser] = [frameIsTombstone(frame), frameIsEraser(frame)];
+    return { version, counter: version.counter, timeMs, bytes: frame.length, isTombstone, isEraser };
   });
   // Corrupt records are counted and listed, but not read. Their sizes are unknown, so the page ends with them.
   const listed = versionsOfEntries([store.list(partition, range).entries]);
@@ -97,6 +103,7 @@ export function retentionPage(
       timeMs: version.counter < newerFrom ? 0 : (next?.timeMs ?? Number.POSITIVE_INFINITY),
       bytes: (corrupt[i + 1] ?? version).counter > version.counter ? bytes : 0,
       isTombstone: false,
+      isEraser: false,
     }));
     oldest.splice(gap, 0, ...standIns);
     last = corrupt.at(-1)?.counter;
@@ -104,11 +111,12 @@ export function retentionPage(
   const expiredTo = retentionCut(oldest, totals, retention, nowMs);
   if (expiredTo === undefined || last === undefined) return undefined;
   const cut = Math.min(expiredTo, last);
-  const gone = oldest.filter((record) => record.isTombstone && record.counter <= cut);
-  const goneBytes = gone.reduce((sum, record) => sum + record.bytes, 0);
+  const gone = (kind: 'isTombstone' | 'isEraser') =>
+    sumOf(oldest.flatMap((one) => (one[kind] && one.counter <= cut ? { records: 1, bytes: one.bytes } : [])));
   return {
     cut,
     isFullyTrimmed: cut >= (corrupt[0]?.counter ?? last),
-    tombstones: { records: gone.length, bytes: goneBytes },
+    tombstones: gone('isTombstone'),
+    erasers: gone('isEraser'),
   };
 }

@@ -8,8 +8,9 @@
  * form a majority, which gives it every acknowledged record.
  */
 import type { CompleteStore } from '../../ports/complete-store.js';
+import { findErasers } from './count-erasers.js';
 import { countTombstones } from './count-tombstones.js';
-import type { HeldTotals, Retention } from './max-age-and-size-limits.js';
+import { minus, NO_RECORDS, type Retention, sumOf, type Uncounted } from './max-age-and-size-limits.js';
 import { type RetentionPage, retentionPage, syncedWith } from './retention-page.js';
 
 export interface RetentionPassPorts {
@@ -18,7 +19,15 @@ export interface RetentionPassPorts {
   readonly primaries: readonly string[];
   readonly store: Pick<
     CompleteStore,
-    'summary' | 'readRange' | 'list' | 'head' | 'tombstones' | 'purgedTo' | 'oldestSegments' | 'usage'
+    | 'summary'
+    | 'readRange'
+    | 'list'
+    | 'head'
+    | 'tombstones'
+    | 'erasers'
+    | 'purgedTo'
+    | 'oldestSegments'
+    | 'usage'
   >;
   /** The retention policy in the locally committed options. */
   retention(): Retention | undefined;
@@ -33,7 +42,7 @@ export type RetentionStep =
   | { readonly need: 'cleaned' }
   /** Run an anti-entropy session with each of these nodes. */
   | { readonly need: 'level'; readonly nodes: readonly string[] }
-  /** Count the tombstones. */
+  /** Run `count()`, which counts the tombstones and erasers. */
   | { readonly need: 'tombstones' }
   /** Trim on all replicas and wait for a majority to flush, provided the options are still current. */
   | { readonly need: 'trim'; readonly counter: number }
@@ -42,16 +51,18 @@ export type RetentionStep =
 /** Pages per partition per pass, so that one partition does not delay the others. */
 const PAGES_MAX = 100;
 
-/** The maximum number of pages scanned for new tombstones after a trim. If more have arrived, this pass ends. */
+/** The maximum number of pages scanned for new tombstones or erasers before a trim. If more have arrived, this pass ends. */
 const RECOUNT_PIECES_MAX = 16;
 
 const NOTHING: RetentionStep = { need: 'nothing' };
 
 export class RetentionPass {
   readonly #ports: RetentionPassPorts;
-  #tombstones: HeldTotals['tombstones'];
-  /** The head when the tombstones were last counted. */
-  #countedTo = 0;
+  #tombstones = NO_RECORDS;
+  #erasers = NO_RECORDS;
+  /** The heads when the tombstones and the erasers were last counted. */
+  #tombstonesTo = 0;
+  #erasersTo = 0;
   #page: RetentionPage | undefined;
   #pages = 0;
 
@@ -64,9 +75,8 @@ export class RetentionPass {
   }
 
   cleaned(): RetentionStep {
-    if (this.#page !== undefined)
-      return this.#page.isFullyTrimmed && this.#countNewTombstones() ? this.#trim() : NOTHING;
-    // Count tombstones as records first: if nothing expires even then, there is no need to sync.
+    if (this.#page !== undefined) return this.#page.isFullyTrimmed ? this.#trim() : NOTHING;
+    // Count tombstones and erasers as records first: if nothing expires even then, there is no need to sync.
     if (this.#oldest() === undefined) return NOTHING;
     const { primaries, self } = this.#ports;
     const nodes = syncedWith(primaries, self, (nodeId) => this.#ports.isInSync(nodeId));
@@ -82,9 +92,14 @@ export class RetentionPass {
     return isCaughtUp ? { need: 'tombstones' } : NOTHING;
   }
 
-  counted(tombstones: NonNullable<HeldTotals['tombstones']>): RetentionStep {
-    this.#tombstones = tombstones;
-    this.#countedTo = this.#ports.store.head(this.#ports.partition);
+  /** Performs the `tombstones` step. Yields after each page. */
+  *count(): Generator<void, RetentionStep> {
+    const { store, partition } = this.#ports;
+    const from = (store.summary(partition)?.trimmedTo ?? 0) + 1;
+    this.#erasers = sumOf(yield* findErasers(store, partition, from));
+    this.#erasersTo = store.head(partition);
+    this.#tombstones = yield* countTombstones(store, partition);
+    this.#tombstonesTo = store.head(partition);
     return this.#trim();
   }
 
@@ -93,40 +108,44 @@ export class RetentionPass {
   }
 
   /**
-   * Adds the tombstones that arrived during a trim to the totals. Otherwise they would count as live records, and cause
-   * live ones to be trimmed. Returns false if too many records have arrived to scan.
+   * Adds the tombstones and erasers that have arrived since the last count to the totals. Otherwise they would count as
+   * live records, and cause live ones to be trimmed. Returns false if too many records have arrived to scan.
    */
-  #countNewTombstones(): boolean {
+  #countArrivals(): boolean {
     const { store, partition } = this.#ports;
-    const counting = countTombstones(store, partition, this.#countedTo);
-    for (let pieces = 0; pieces < RECOUNT_PIECES_MAX; pieces++) {
-      const { done, value } = counting.next();
-      if (done !== true) continue;
-      const { records = 0, bytes = 0 } = this.#tombstones ?? {};
-      this.#tombstones = { records: records + value.records, bytes: bytes + value.bytes };
-      this.#countedTo = store.head(partition);
-      return true;
-    }
-    return false;
+    const tombstones = atOnce(countTombstones(store, partition, this.#tombstonesTo));
+    const erasers = atOnce(findErasers(store, partition, this.#erasersTo + 1));
+    if (tombstones === undefined || erasers === undefined) return false;
+    this.#tombstones = sumOf([this.#tombstones, tombstones]);
+    this.#erasers = sumOf([this.#erasers, ...erasers]);
+    this.#tombstonesTo = store.head(partition);
+    this.#erasersTo = this.#tombstonesTo;
+    return true;
   }
 
   #trim(): RetentionStep {
-    const page = this.#pages++ < PAGES_MAX ? this.#oldest() : undefined;
+    if (this.#pages++ >= PAGES_MAX || !this.#countArrivals()) return NOTHING;
+    const page = this.#oldest({ tombstones: this.#tombstones, erasers: this.#erasers });
     if (page === undefined) return NOTHING;
-    const { records = 0, bytes = 0 } = this.#tombstones ?? {};
     this.#page = page;
-    this.#tombstones = {
-      records: records - page.tombstones.records,
-      bytes: bytes - page.tombstones.bytes,
-    };
+    this.#tombstones = minus(this.#tombstones, page.tombstones);
+    this.#erasers = minus(this.#erasers, page.erasers);
     return { need: 'trim', counter: page.cut };
   }
 
-  #oldest(): RetentionPage | undefined {
+  #oldest(uncounted?: Uncounted): RetentionPage | undefined {
     const { store, partition } = this.#ports;
     const retention = this.#ports.retention();
     if (retention === undefined) return undefined;
-    const nowMs = this.#ports.nowMs();
-    return retentionPage(store, partition, { retention, tombstones: this.#tombstones, nowMs });
+    return retentionPage(store, partition, { retention, uncounted, nowMs: this.#ports.nowMs() });
   }
+}
+
+/** Runs a count without yielding. Returns undefined if it has too many pages. */
+function atOnce<Result>(counting: Generator<void, Result>): Result | undefined {
+  for (let pieces = 0; pieces < RECOUNT_PIECES_MAX; pieces++) {
+    const { done, value } = counting.next();
+    if (done === true) return value;
+  }
+  return undefined;
 }

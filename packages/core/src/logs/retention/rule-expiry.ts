@@ -2,7 +2,7 @@
 import type { IndexRange } from '../../digest/layout.js';
 import type { CompleteStore } from '../../ports/complete-store.js';
 import { versionsOfEntries } from '../../protocol/listing.js';
-import { frameIsTombstone, frameVersion, readFrame } from '../../record/record.js';
+import { frameIsEraser, frameIsTombstone, frameVersion, readFrame } from '../../record/record.js';
 import {
   compareVersions,
   ORIGIN_HIGHEST,
@@ -11,8 +11,10 @@ import {
   type Version,
   versionAfter,
 } from '../../record/version.js';
+import { findErasers } from './count-erasers.js';
+import { sumOf } from './max-age-and-size-limits.js';
 
-type Reads = Pick<CompleteStore, 'list' | 'readRange' | 'usage'>;
+type Reads = Pick<CompleteStore, 'erasers' | 'list' | 'readRange' | 'usage'>;
 
 interface RecordSearch extends IndexRange {
   readonly isKept: (frame: Uint8Array) => boolean;
@@ -22,6 +24,8 @@ interface RecordSearch extends IndexRange {
 
 const PAGE_RECORDS = 256;
 const PAGE_BYTES_MAX = 4 * 1024 * 1024;
+/** The most erasers that one pass trims for their own size, because each of them is read. */
+const EXCESS_ERASERS_MAX = 100_000;
 
 /**
  * The highest counter in the range up to which every record was written before `beforeMs`; `from - 1` if there is none.
@@ -53,6 +57,26 @@ export function keylessTo(
     isKept: (frame) => readFrame(frame).key !== undefined && !frameIsTombstone(frame),
     skip: (counter) => store.usage.skipKeyless(partition, { from: counter, to }),
   });
+}
+
+/**
+ * The highest counter in the range up to which there are only erasers that exceed `keptBytes`, counted from the newest;
+ * `from - 1` if there is none.
+ */
+export function* excessErasersTo(
+  store: Reads,
+  partition: string,
+  { from, to, keptBytes }: IndexRange & { readonly keptBytes: number },
+): Generator<void, number> {
+  const groups = yield* findErasers(store, partition, from);
+  let [excessTo, records, { bytes }] = [from - 1, 0, sumOf(groups)];
+  for (const group of groups) {
+    if (bytes <= keptBytes || records >= EXCESS_ERASERS_MAX) break;
+    [excessTo, records, bytes] = [Math.min(group.to, to), records + group.records, bytes - group.bytes];
+  }
+  if (excessTo < from) return from - 1;
+  const isKept = (frame: Uint8Array): boolean => !frameIsEraser(frame);
+  return yield* beforeFirstKept(store, partition, { from, to: excessTo, isKept, skip: (counter) => counter });
 }
 
 /**

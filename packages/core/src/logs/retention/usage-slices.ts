@@ -1,11 +1,12 @@
 /** Describes where a replica's disk space goes, as slices of counters with their sizes and ages. */
 import { ALL_COUNTERS, type IndexRange } from '../../digest/layout.js';
 import type { CompleteStore } from '../../ports/complete-store.js';
-import type { BlockExtent } from '../../ports/store-extensions.js';
+import type { BlockExtent, EraserTotals } from '../../ports/store-extensions.js';
 import { readFrame } from '../../record/record.js';
 import { ORIGIN_HIGHEST, VERSION_LOWEST } from '../../record/version.js';
+import { findErasers } from './count-erasers.js';
 
-type Reads = Pick<CompleteStore, 'summary' | 'readRange' | 'usage'>;
+type Reads = Pick<CompleteStore, 'erasers' | 'summary' | 'readRange' | 'usage'>;
 
 /**
  * A run of a partition's records and their disk space. It ends at counter `to`, and begins after the next older slice.
@@ -27,17 +28,40 @@ export interface SliceRequest extends IndexRange {
 
 /** How many slices the size limit is divided into. A trim removes at most one slice more than necessary. */
 const SLICES_PER_LIMIT = 256;
+/** Upper bounds on the disk space of an eraser. */
+const ERASER_BYTES_MAX = { compressed: 32, uncompressed: 128 };
+/** A block with fewer bytes per record is compressed. */
+const UNCOMPRESSED_BYTES_MIN = 64;
+/** A record in a block with erasers counts at least this share of the block's mean record size. */
+const MEAN_SHARE_MIN = 1 / 4;
 
 /** The disk space of the records with these counters. The records of a block count as equally large. */
 export function storedBytesIn(store: Reads, partition: string, counters: IndexRange = ALL_COUNTERS): number {
-  return Math.round(extentsIn(store, partition, counters).reduce((sum, { bytes }) => sum + bytes, 0));
+  return Math.round(
+    extentsIn(store.usage.extents(partition), untrimmed(store, partition, counters)).reduce(
+      (sum, { bytes }) => sum + bytes,
+      0,
+    ),
+  );
 }
 
-/** Divides a partition's records into slices, newest first. Yields after each record that it has to read. */
+/**
+ * Divides a partition's records into slices, newest first, whose sizes leave out what removals have added. Yields after
+ * each record that it has to read.
+ */
 export function* slicesOf(store: Reads, partition: string, request: SliceRequest): Generator<void, Slice[]> {
+  // Take the blocks first, so that none holds erasers that have arrived after the count.
+  const blocks = Array.from(store.usage.extents(partition), ({ from, to, bytes, formerBytes = bytes }) => ({
+    from,
+    to,
+    bytes: Math.min(bytes, formerBytes),
+  }));
+  const counters = untrimmed(store, partition, request);
+  const erasers = yield* findErasers(store, partition, counters.from);
+  const extents = withoutErasers(extentsIn(blocks, counters), erasers);
   const slices: Slice[] = [];
   let timeMs = Number.MAX_SAFE_INTEGER;
-  for (const { to, bytes } of sliceExtents(extentsIn(store, partition, request), request)) {
+  for (const { to, bytes } of sliceExtents(extents, request)) {
     const known = store.usage.approximateTimeMs(partition, to);
     // No record is newer than its successors, even if a wrong clock says so.
     timeMs = Math.min(timeMs, known ?? readTimeMs(store, partition, to) ?? timeMs);
@@ -101,11 +125,37 @@ function joinPieces(
   return slices;
 }
 
-function extentsIn(store: Reads, partition: string, counters: IndexRange): BlockExtent[] {
-  const { trimmedTo = 0 } = store.summary(partition) ?? {};
+/**
+ * Deducts the erasers from the blocks that may hold them. Their compressed size is unknown, so it deducts the most that
+ * they can take, and an error only causes more to be kept. The other records always keep some size, so that the limit
+ * still applies to a partition with erasers in every block.
+ */
+function withoutErasers(extents: BlockExtent[], erasers: readonly EraserTotals[]): BlockExtent[] {
+  let first = 0;
+  return extents
+    .sort((a, b) => a.from - b.from)
+    .flatMap(({ from, to, bytes }) => {
+      while ((erasers[first]?.to ?? from) < from) first++;
+      let records = 0;
+      for (let i = first, group = erasers[i]; group !== undefined && group.from <= to; group = erasers[++i])
+        records += Math.min(group.records, Math.min(group.to, to) - Math.max(group.from, from) + 1);
+      const counters = to - from + 1;
+      if (records >= counters) return [];
+      const meanBytes = bytes / counters;
+      const form = meanBytes < UNCOMPRESSED_BYTES_MIN ? 'compressed' : 'uncompressed';
+      const leastBytes = (counters - records) * meanBytes * MEAN_SHARE_MIN;
+      return { from, to, bytes: Math.max(leastBytes, bytes - records * ERASER_BYTES_MAX[form]) };
+    });
+}
+
+function untrimmed(store: Reads, partition: string, { from, to }: IndexRange): IndexRange {
+  return { from: Math.max(from, (store.summary(partition)?.trimmedTo ?? 0) + 1), to };
+}
+
+function extentsIn(blocks: Iterable<BlockExtent>, counters: IndexRange): BlockExtent[] {
   const extents: BlockExtent[] = [];
-  for (const extent of store.usage.extents(partition)) {
-    const from = Math.max(extent.from, counters.from, trimmedTo + 1);
+  for (const extent of blocks) {
+    const from = Math.max(extent.from, counters.from);
     const to = Math.min(extent.to, counters.to);
     if (from > to || extent.bytes === 0) continue;
     const share = (to - from + 1) / (extent.to - extent.from + 1);

@@ -2,7 +2,14 @@
 
 import { type CompleteStore, type DigestKernel, keyRangeOf, prefixDigest, rowCount } from '@mendlog/core';
 import { covers } from '@mendlog/core/cluster';
-import { IDEMPOTENCY_PARTITION, keylessTo, olderTo, slicesOf, storedBytesIn } from '@mendlog/core/logs';
+import {
+  excessErasersTo,
+  IDEMPOTENCY_PARTITION,
+  keylessTo,
+  olderTo,
+  slicesOf,
+  storedBytesIn,
+} from '@mendlog/core/logs';
 import type { Runtime } from '@mendlog/transport/runtime';
 import { runCooperatively } from '../../common/run-cooperatively.js';
 import type {
@@ -117,11 +124,16 @@ export class ReplicaUsage {
     return deletions;
   }
 
-  async #expiredTo({ partition, from, to, sizeCut, beforeMs }: Expiry): Promise<number> {
+  async #expiredTo({ partition, from, to, sizeCut, beforeMs, eraserBytesMax }: Expiry): Promise<number> {
     const { runtime, store } = this.#options;
     const bySize = Math.min(to, Math.max(from - 1, sizeCut));
-    if (beforeMs === undefined) return bySize;
-    return await runCooperatively(runtime, olderTo(store, partition, { from: bySize + 1, to, beforeMs }));
+    const byAge =
+      beforeMs === undefined
+        ? bySize
+        : await runCooperatively(runtime, olderTo(store, partition, { from: bySize + 1, to, beforeMs }));
+    if (eraserBytesMax === undefined) return byAge;
+    const rest = { from: byAge + 1, to, keptBytes: eraserBytesMax };
+    return await runCooperatively(runtime, excessErasersTo(store, partition, rest));
   }
 
   #recordsTo(partition: string, upTo: number): number {

@@ -5,13 +5,7 @@
  */
 
 import { type CompleteStore, toMendlogError } from '@mendlog/core';
-import {
-  countTombstones,
-  IDEMPOTENCY_PARTITION,
-  type Retention,
-  RetentionPass,
-  type RetentionStep,
-} from '@mendlog/core/logs';
+import { IDEMPOTENCY_PARTITION, type Retention, RetentionPass, type RetentionStep } from '@mendlog/core/logs';
 import type { Runtime } from '@mendlog/transport/runtime';
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
 import type { Catalog } from '../../cluster/catalog/catalog.js';
@@ -159,7 +153,6 @@ export class RetentionWorker {
     pass: RetentionPass,
     step: Exclude<RetentionStep, { need: 'nothing' | 'trim' }>,
   ): Promise<RetentionStep> {
-    const { store } = this.#options;
     switch (step.need) {
       case 'cleaned':
         await this.#clean(partition);
@@ -167,7 +160,7 @@ export class RetentionWorker {
       case 'level':
         return pass.synced(await this.#syncWith(partition, step.nodes));
       case 'tombstones':
-        return pass.counted(await runCooperatively(this.#options.runtime, countTombstones(store, partition)));
+        return await runCooperatively(this.#options.runtime, pass.count());
     }
   }
 

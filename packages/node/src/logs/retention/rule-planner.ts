@@ -74,7 +74,7 @@ export async function planRule(
   const cuts = sizeCuts(sliced, maxTotalBytes);
   return sizes.map((size) => ({
     size,
-    expiry: expiryOf(size, cuts.get(size.partition)),
+    expiry: { ...expiryOf(size, cuts.get(size.partition)), eraserBytesMax: maxTotalBytes },
     heldBy: heldBy.get(size.partition),
   }));
 }

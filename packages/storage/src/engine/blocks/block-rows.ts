@@ -102,9 +102,10 @@ export const BLOCK_ROWS: RowsFormat<number, Block> = {
         deadBytes,
         stored && packStored(stored),
         written && ([written.fromMs, written.toMs - written.fromMs] as const),
+        ...(block.formerBytes === undefined ? [] : [block.formerBytes]),
       ] as const;
     },
-    ([id, runs, records, frameBytes, dead, deadRecords, deadBytes, stored, written]) => ({
+    ([id, runs, records, frameBytes, dead, deadRecords, deadBytes, stored, written, formerBytes]) => ({
       id,
       runs: unpackRuns(id, runs),
       records,
@@ -113,6 +114,7 @@ export const BLOCK_ROWS: RowsFormat<number, Block> = {
       deadRecords,
       deadBytes,
       written: written && { fromMs: written[0], toMs: written[0] + written[1] },
+      formerBytes,
       stored: stored && unpackStored(stored),
     }),
   ),

@@ -57,6 +57,11 @@ export interface Block {
    * earlier releases neither write nor preserve this field.
    */
   written: TimeWindow | undefined;
+  /**
+   * The disk space that the block's records took before others were removed from between them, which can make them
+   * compress worse. Undefined if none were: earlier releases neither write nor preserve this field.
+   */
+  formerBytes: number | undefined;
   /** The block's location and format on disk. Undefined until a checkpoint has written the block. */
   stored: StoredBlock | undefined;
 }
@@ -83,6 +88,7 @@ export function emptyBlock(id: number): Block {
     deadRecords: 0,
     deadBytes: 0,
     written: undefined,
+    formerBytes: undefined,
     stored: undefined,
   };
 }
@@ -220,8 +226,8 @@ function isDead(dead: Uint8Array, place: number): boolean {
 
 /** A copy of a block's row with another location. */
 export function storedAt(block: Readonly<Block>, stored: StoredBlock): Block {
-  const { id, runs, records, frameBytes, dead, deadRecords, deadBytes, written } = block;
-  return { id, runs, records, frameBytes, dead, deadRecords, deadBytes, written, stored };
+  const { id, runs, records, frameBytes, dead, deadRecords, deadBytes, written, formerBytes } = block;
+  return { id, runs, records, frameBytes, dead, deadRecords, deadBytes, written, formerBytes, stored };
 }
 
 export function positionOf({ run, counter }: Located): number {

@@ -143,6 +143,15 @@ export class AppendIndex {
     return undefined;
   }
 
+  /** Whether the rows in `names` have a key with this attempt number for a record in the counter range. */
+  hasAttempt(names: readonly string[], counters: IndexRange, attempt: number): boolean {
+    return names.some((name) =>
+      this.rows
+        .get(name)
+        ?.runs.some((run) => run.attempt === attempt && keysWithin(run, counters).length > 0),
+    );
+  }
+
   remove(names: readonly string[], version: Version): void {
     const { name } = this.keyOf(names, version) ?? {};
     if (name === undefined) return;

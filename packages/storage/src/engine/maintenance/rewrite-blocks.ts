@@ -6,6 +6,7 @@
 import { packItems } from '@mendlog/core';
 import { type Block, type Located, liveRecords, partOfRun } from '../blocks/block.js';
 import { BLOCK_RECORDS_MAX, COMPRESSED_RECORDS_MAX } from '../blocks/memtable.js';
+import { storedBytesOf } from '../encoding/block-encoding.js';
 import { joinEventTimes } from '../encoding/event-times.js';
 import { totalBytes } from '../encoding/frames.js';
 import { segmentOf } from '../index/digest-tree.js';
@@ -59,6 +60,7 @@ export function rewriteBlock({ storage, settings }: StoreState, partition: Parti
     removeBlock(partition, block);
   }
   const block = storage.memtable.create(partition, id, eventTimes);
+  block.formerBytes = formerBytesOf(merged);
   for (const [i, { run, counter }] of records.entries()) {
     // @mutation rewrite-shifts-positions
     const moved = partOfRun(run, counter - run.counter, 1);
@@ -66,4 +68,15 @@ export function rewriteBlock({ storage, settings }: StoreState, partition: Parti
     if (run.placeholder !== undefined) partition.corrupt.add({ block, place: i });
     linkBlock(partition.digests.segments.edit(segmentOf(counter)), id);
   }
+}
+
+/** The `formerBytes` of the block that replaces these. */
+function formerBytesOf(merged: readonly Readonly<Block>[]): number | undefined {
+  if (merged.every(({ deadRecords, formerBytes }) => deadRecords === 0 && formerBytes === undefined))
+    return undefined;
+  return merged.reduce(
+    (sum, { stored, formerBytes = Infinity }) =>
+      sum + Math.min(formerBytes, stored ? storedBytesOf(stored) : 0),
+    0,
+  );
 }

@@ -4,6 +4,7 @@ import {
   type AgreedRow,
   type ArrivalCursor,
   type CompressedRange,
+  type EraserPage,
   type IndexRange,
   itemsOf,
   type KeyHoldings,
@@ -47,6 +48,7 @@ import type { StoreState } from '../index/store-state.js';
 import type { DocumentKind, StoreCounters } from '../journal/commands.js';
 import { digestRows, oldestSegments, rangesOfTime } from './digest-reads.js';
 import { type DumpedBlock, dumpBlocks } from './dump.js';
+import { erasersFrom } from './eraser-reads.js';
 import { ABSENT_KEY, listPutKeys, readKey } from './key-reads.js';
 import { arrivalsWithin, countTombstones, framesOfVersions, framesWithin, listRange } from './range-reads.js';
 import { rangesWithin, SearchReads } from './search-reads.js';
@@ -143,6 +145,11 @@ export abstract class StoreReads {
   oldestSegments(name: string, limit: number): Iterable<SegmentTotals> {
     const partition = this.state.partitions.get(name);
     return partition === undefined ? [] : oldestSegments(partition, limit);
+  }
+
+  erasers(name: string, from: number): EraserPage {
+    const partition = this.state.partitions.get(name);
+    return partition === undefined ? { groups: [], next: undefined } : erasersFrom(partition, from);
   }
 
   tombstones(name: string, range: VersionRange): TombstoneTotals {

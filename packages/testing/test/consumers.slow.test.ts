@@ -284,6 +284,11 @@ test('consume: a handler is retried, and only the records that keep failing beco
     await expect(orders.consume(name, () => {}, options)).rejects.toMatchObject({ code: 'BAD_REQUEST' });
   await Promise.all(numbers(3, 100).map((i) => client.consumers.reset('orders', `c${i}`, { to: 'start' })));
   await expect(collect(orders, 'one-more').ended).rejects.toMatchObject({ code: 'TOO_LARGE' });
+  await client.consumers.remove('orders', 'c3');
+  const admitted = collect(orders, 'one-more', { onUnreadable() {} });
+  await admitted.until(3);
+  await admitted.stop();
+  expect(admitted.values).toEqual([1, 'poison', 3]);
 });
 
 test('consumers: in a cluster at its limit, removing one makes space for another', async () => {
@@ -466,3 +471,40 @@ test('leases: a long lease outlasts the default duration, and a commit by a repl
     'leaseMs is 1',
   );
 });
+
+test.each(
+  (['erase', 'delete', 'overwrite', 'trim'] as const).flatMap((removal) =>
+    [1, 2, 3].map((attemptsMax) => ({ removal, attemptsMax, batchRecordsMax: attemptsMax === 1 ? 1 : 10 })),
+  ),
+)(
+  'consume: a record that is removed during an attempt is neither retried nor dead-lettered (%o)',
+  async ({ removal, ...options }) => {
+    await using cluster = await startCluster({ nodes: 1 });
+    const orders = cluster.client.partition('orders');
+    const { version } = await (removal === 'erase' ? orders.append('secret') : orders.put('k', 'secret'));
+    await orders.appendMany(['poison', 'milk']);
+    const remove = {
+      erase: () => orders.erase([version]),
+      delete: () => orders.delete('k'),
+      overwrite: () => orders.put('k', 'new'),
+      trim: () => orders.trim(1),
+    }[removal];
+    const gaps: TailGap[] = [];
+    let attempts = 0;
+    const settings = { ...options, deadLetter: 'dead', onGap: (gap: TailGap) => void gaps.push(gap) };
+    const consumer = collect(orders, 'billing', settings, async (records) => {
+      const values = records.map(({ value }) => value);
+      if (values.includes('secret') && attempts++ === 0) await remove();
+      if (values.includes('secret') || values.includes('poison')) throw new Error('refused');
+    });
+    const later = { erase: [], trim: [], delete: ['deleted'], overwrite: ['new'] }[removal];
+    await consumer.until(1 + later.length);
+    await consumer.stop();
+    expect([attempts, consumer.values, gaps.length]).toEqual([
+      1,
+      ['milk', ...later],
+      Number(removal === 'trim'),
+    ]);
+    expect(await allValues(cluster.client.partition('dead').entries())).toEqual(['poison']);
+  },
+);

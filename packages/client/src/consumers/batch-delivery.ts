@@ -1,13 +1,26 @@
 /**
  * Hands batches to the application's handler: decodes them, retries, and moves records that keep failing to the
  * dead-letter partition.
+ *
+ * Before a retry or a dead letter, it checks that the records are still stored. If one is not, the batch is abandoned
+ * and read again. Leaving the record out instead would skip a write at consistency ONE that the check has missed, and
+ * hide a trim from `onGap`.
  */
 
-import { type Backoff, backoffMs, formatVersion, frameVersion, MendlogError, readFrame } from '@mendlog/core';
+import {
+  type Backoff,
+  backoffMs,
+  formatVersion,
+  frameVersion,
+  MendlogError,
+  readFrame,
+  toMendlogError,
+} from '@mendlog/core';
 import { deadLetterKey } from '@mendlog/core/logs';
-import { LinkedAbort } from '@mendlog/transport/abort-signals';
+import { LinkedAbort, untilAborted } from '@mendlog/transport/abort-signals';
 import type { Timer } from '@mendlog/transport/runtime';
 import type { NodePool } from '../connections/node-pool.js';
+import { areStored } from './are-stored.js';
 import type { ConsumeSettings } from './consume-options.js';
 import { expectTransient } from './consumer-lease.js';
 
@@ -44,6 +57,8 @@ export interface PendingBatch {
   readonly onProgress: (done: number) => void;
   /** Renews the lease, and aborts `signal` if the lease is lost or the batch's records were dropped. */
   readonly confirm: () => Promise<void>;
+  /** Aborts `signal` after a pause, so that the unhandled records are read again. */
+  readonly abandon: () => Promise<void>;
 }
 
 export interface DeliveryParts<Item> {
@@ -122,9 +137,14 @@ export class BatchDelivery<Item extends { readonly version: string }> {
     const left = await this.#decode(batch);
     // @mutation attempts-forgotten
     if (this.#failures?.version !== left[0]?.record?.version) this.#failures = undefined;
-    while (left.length > 0) {
+    for (let isJustRead = this.retryAtMs <= runtime.now(); left.length > 0; isJustRead = false) {
       if (this.retryAtMs > 0) await runtime.pause(Math.max(0, this.retryAtMs - runtime.now()), batch.signal);
       const isExhausted = (this.#failures?.count ?? 0) >= attemptsMax;
+      if (!isJustRead) {
+        const frames = (isExhausted ? left.slice(0, 1) : left).map(({ frame }) => frame);
+        // Like a tail, a retry does not need a quorum.
+        if (!(await this.#areStored(frames, batch.signal).catch(() => true))) await batch.abandon();
+      }
       await this.#step(batch, () => (isExhausted ? this.#isolate(batch, left) : this.#attempt(batch, left)));
     }
     this.#failures = undefined;
@@ -262,7 +282,12 @@ export class BatchDelivery<Item extends { readonly version: string }> {
     }
   }
 
-  async #setAside(deadLetter: string, frame: Uint8Array, { signal, confirm }: PendingBatch): Promise<void> {
+  #areStored(frames: readonly Uint8Array[], signal: AbortSignal): Promise<boolean> {
+    return untilAborted(signal, () => areStored(this.#parts.pool, this.#settings.partition, frames));
+  }
+
+  async #setAside(deadLetter: string, frame: Uint8Array, batch: PendingBatch): Promise<void> {
+    const { signal, confirm, abandon } = batch;
     const { pool, put } = this.#parts;
     const { version, key, value } = readFrame(frame);
     const name = deadLetterKey(this.#settings, { version: formatVersion(version), key });
@@ -270,12 +295,18 @@ export class BatchDelivery<Item extends { readonly version: string }> {
       await confirm();
       signal.throwIfAborted();
       try {
+        if (!(await this.#areStored([frame], signal))) await abandon();
+        signal.throwIfAborted();
         await put(deadLetter, name, value);
         return;
       } catch (thrown) {
+        signal.throwIfAborted();
         expectTransient(pool, thrown);
         this.#settings.onError(thrown);
+        // The record may have no intact copy left, which the tail then reports to `onLost`.
+        if (toMendlogError(thrown).code === 'READ_TIMEOUT') await abandon();
       }
+      signal.throwIfAborted();
       await pool.runtime.pause(backoffMs(BACKOFF, attempt, pool.runtime.random()), signal);
     }
   }

@@ -16,7 +16,7 @@ import { BatchReader } from './batch-reader.js';
 import type { ConsumeSettings } from './consume-options.js';
 import { type AcquiredTerm, ConsumerLease, type Progress } from './consumer-lease.js';
 
-/** How long a replica that still serves dropped records gets to remove them. */
+/** How long a replica that still serves dropped or erased records gets to remove them. */
 const DROP_WAIT_MS = 250;
 /**
  * How long after the last handled record every cursor is still committed, because its positions in the other replicas
@@ -57,7 +57,7 @@ export async function consume<Item extends { readonly version: string }>(
 export class ActiveConsumer {
   readonly #running: Running;
   readonly #term: AcquiredTerm;
-  /** Aborts when the consumer stops, the term is over, its batch is dropped, or a renewal has failed for good. */
+  /** Aborts when the consumer stops, the term is over, its batch is abandoned, or a renewal has failed for good. */
   readonly #ended: LinkedAbort;
   readonly #tail: Tail;
   readonly #batches: BatchReader;
@@ -179,7 +179,12 @@ export class ActiveConsumer {
     const confirm = async (): Promise<void> => {
       if (!(await this.#renew())) this.#ended.abort();
     };
-    await this.#running.delivery.deliver({ frames, signal: this.#ended.signal, onProgress, confirm });
+    const { signal } = this.#ended;
+    const abandon = async (): Promise<void> => {
+      await this.#running.pool.runtime.pause(DROP_WAIT_MS, signal);
+      this.#ended.abort();
+    };
+    await this.#running.delivery.deliver({ frames, signal, onProgress, confirm, abandon });
     onProgress(frames.length);
   }
 

@@ -147,6 +147,10 @@ class Mirror {
       if (deadLetter === undefined)
         throw followedBy('Its partition waits until the target accepts it, or --dead-letter sets it aside.');
       const record = records[0] as SinkRecord;
+      const source = this.#client.partition(partition, { codec: bytesCodec });
+      // The consumer's retry reads the batch again if the record is gone.
+      if (record.value !== undefined && !(await source.read(record.version, { consistency: 'QUORUM' })))
+        throw followedBy('It was not set aside, because it has been removed since.');
       const key = deadLetterKey({ partition, consumer: this.#name }, record);
       const aside = this.#client.partition(deadLetter, { codec: bytesCodec });
       await aside.put(key, record.value ?? new Uint8Array(0), { consistency: 'QUORUM' });

@@ -1,10 +1,11 @@
-import { appendFileSync, readdirSync, writeFileSync } from 'node:fs';
+import { appendFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Client } from '@mendlog/client';
 import { all, allValues } from '@mendlog/test-support/collect';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { TestCluster } from '@mendlog/test-support/test-cluster';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
+import { PartitionSource } from '../src/cluster/partition-source.js';
 import {
   backupCluster,
   exportFromCluster,
@@ -61,6 +62,10 @@ test.each(['the erase', 'the next backup'])(
       restorePartition(restored, { from: backups, partition: 'app', into: 'third' }),
     ).rejects.toMatchObject({ code: 'BACKUP_INVALID' });
     await expect(verifyClusterBackup({ from: backups })).rejects.toThrow(/the receipt .* is corrupt/);
+    rmSync(join(backups, 'erased', receipt ?? ''));
+    await restorePartition(restored, { from: backups, id, partition: 'app', into: 'third' });
+    await restored.erase('third', 'secret');
+    expect(await valuesOf(restored, 'third')).toEqual(['kept', 'kept']);
   },
   60_000,
 );
@@ -99,3 +104,30 @@ test.each(['before', 'after'])(
     expect(await valuesOf(restored)).toEqual(['kept']);
   },
 );
+
+test('receipts: a backup saves those that an earlier release has passed over, and then reads nothing again', async () => {
+  using folder = temporaryFolder();
+  await using source = await TestCluster.start(1);
+  await using target = await TestCluster.start(1);
+  const [client, restored, to] = [source.client('n1'), target.client('n1'), folder.path];
+  const kept = Array.from({ length: 600 }, (_, i) => i);
+  await client.partition('app').appendAll(['secret', ...kept]);
+  const { id } = await backupCluster(client, { to });
+  await client.erase('app', 'secret');
+  const { pages } = PartitionSource.prototype;
+  // Earlier releases do not ask for erasers.
+  using reads = vi.spyOn(PartitionSource.prototype, 'pages').mockImplementation(function (
+    this: PartitionSource,
+    counters,
+  ) {
+    return pages.call(this, counters);
+  });
+  await backupCluster(client, { to });
+  reads.mockReset();
+  await backupCluster(client, { to });
+  reads.mockClear();
+  await backupCluster(client, { to });
+  expect(reads.mock.calls.filter(([, how]) => how?.withErasers)).toEqual([]);
+  await restoreCluster(restored, { from: to, id });
+  expect(await valuesOf(restored)).toEqual(kept);
+});

@@ -4,7 +4,7 @@
  */
 
 import type { PartitionTotals } from '@mendlog/client';
-import { DIGEST_LAYOUT, type IndexRange } from '@mendlog/core';
+import { DIGEST_LAYOUT, type IndexRange, rowCount } from '@mendlog/core';
 import type { Segment } from '@mendlog/node';
 import type { PartitionSource } from '../cluster/partition-source.js';
 import { CHUNK_BYTES, type Chunk, type ChunkWriter, sha256Of } from './chunks.js';
@@ -54,8 +54,8 @@ export async function backupPartition(
     const [first] = segments;
     if (first === undefined || first.from > head) break;
     const old = earlier.get(first.from);
-    let range =
-      old?.chunks.every((chunk) => writer.has(chunk)) && isUnchanged(old, segments) ? old : undefined;
+    const isStored = old?.chunks.every((chunk) => writer.has(chunk)) === true;
+    let range = isStored && isUnchanged(old, segments) && isWhole(old, segments) ? old : undefined;
     if (range !== undefined) range.chunks.forEach(onChunk);
     else if (old !== undefined && !isFresh && (segments.at(-1)?.to ?? 0) < old.to) {
       // The list of segments ends within the previous backup's range, so fetch a new list that starts at that range.
@@ -105,6 +105,17 @@ export async function backupPartition(
 
 function isUnchanged(range: BackedUpRange, segments: readonly Segment[]): boolean {
   return range.digest !== undefined && range.digest === digestOf(range, segments);
+}
+
+/**
+ * Whether an unchanged range has as many records as its digests count. Backups by earlier releases lack the erasers,
+ * and saved no receipts for them, so such a range is read again.
+ */
+function isWhole({ from, to, chunks }: BackedUpRange, segments: readonly Segment[]): boolean {
+  const counted = segments
+    .filter((segment) => segment.from >= from && segment.to <= to)
+    .reduce((sum, { digest }) => sum + (digest === undefined ? 0 : rowCount(digest)), 0);
+  return chunks.reduce((sum, { records }) => sum + records, 0) >= counted;
 }
 
 /** Returns the SHA-256 of the digests of the range's segments, or undefined if any of them has no digest. */

@@ -44,6 +44,11 @@ test('erase: the command changes nothing unless it is sure, and fails if anythin
     ['app,ap one --yes', 'no partition ap'],
     ["app $'one\\ntwo' --yes", 'several lines'],
     ['app tw', 'Not matched: 2 other records'],
+    [
+      "app '*k -x9*'",
+      'read as: a word ending with "k" AND NOT a word beginning with "x9"; to find it as one piece of text, write *"k -x9"*',
+    ],
+    ['app one --unreadable', 'takes no filter'],
     ['app --record 1 --yes', 'full version'],
   ] as const) {
     const { status, stderr } = await run(cluster, `mendlog erase ${args}`);

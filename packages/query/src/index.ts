@@ -1,5 +1,6 @@
 /** The query language, its plans, and the steps of a distributed search. It does no I/O, and runs in browsers. */
 
+export { describeFilter } from './filters/describe-filter.js';
 export { highlightPattern, highlightTerms } from './filters/highlight.js';
 export { noMatchHint } from './filters/no-match-hint.js';
 export { ALL_RECORDS, parseQuery } from './filters/parse-query.js';

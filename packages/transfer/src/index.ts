@@ -7,6 +7,7 @@ export { type ClusterRestoreOptions, restoreCluster } from './backup/restore-clu
 export { type PartitionRestoreOptions, restorePartition } from './backup/restore-partition.js';
 export { verifyClusterBackup } from './backup/verify-cluster-backup.js';
 export { type ClusterExportOptions, exportFromCluster, importIntoCluster } from './cluster/export-import.js';
+export { findUnreadable, type UnreadableRecords } from './cluster/find-unreadable.js';
 export { type ArchiveImportOptions, importArchive } from './mirror/import-archive.js';
 export type { KafkaOptions } from './mirror/kafka-sink.js';
 export { type MirrorOptions, mirror } from './mirror/mirror.js';

@@ -18,6 +18,12 @@ export function addEraseCommands(program: Command): void {
       '--record <version...>',
       'erase these records of one partition, instead of those that match a filter',
     )
+    .addOption(
+      new Option('--unreadable', 'erase the records of one partition that have no intact copy').conflicts([
+        'record',
+        'reapply',
+      ]),
+    )
     .option(
       '--backups <location>',
       "save receipts with the cluster's backups, so that restores leave the records out",

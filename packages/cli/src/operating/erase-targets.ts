@@ -1,11 +1,11 @@
-/** The three ways to tell `mendlog erase` what to erase: a filter, versions, and saved receipts. */
+/** The ways to tell `mendlog erase` what to erase: a filter, versions, unreadable records, and saved receipts. */
 
 import { bytesCodec, type Client, type ErasedMatches, type EraseMatchesOptions } from '@mendlog/client';
-import { checkEraseFilter } from '@mendlog/client/internal';
-import { MendlogError } from '@mendlog/core';
+import { checkEraseFilter, noMatchWarning } from '@mendlog/client/internal';
+import { chunksOf, LIMITS, MendlogError } from '@mendlog/core';
 import { covers } from '@mendlog/core/cluster';
 import { parsePipeline, quote } from '@mendlog/query';
-import { reapplyReceipts } from '@mendlog/transfer';
+import { findUnreadable, reapplyReceipts, type UnreadableRecords } from '@mendlog/transfer';
 import { expectPartitions, patternsOf } from '../search/partition-argument.js';
 import { counted } from '../terminal/format-numbers.js';
 import { warn } from '../terminal/standard-error.js';
@@ -45,6 +45,7 @@ export function matchesOf(names: string, filter: string): EraseTarget {
         );
       for (const warning of warnings) warn(warning);
       const records = Number(rows[0]?.records ?? 0);
+      if (records === 0) warn(noMatchWarning(filter));
       warn(
         `The filter matches ${counted(records, 'record')} in ${counted(partitions.length, 'searched partition')}.`,
       );
@@ -94,6 +95,31 @@ export function versionsOf(name: string, versions: readonly string[]): EraseTarg
         .partition(name)
         .erase(versions, { signal, onReceipt });
       return { erased: erased.length, keys: keys.map((key) => ({ partition: name, key })), isComplete };
+    },
+  };
+}
+
+export function unreadableIn(name: string): EraseTarget {
+  let found: UnreadableRecords = { versions: [], keys: [] };
+  return {
+    async preview(client, signal) {
+      if ((await client.partition(name).details({ signal })) === undefined)
+        throw new MendlogError('NOT_FOUND', `there is no partition ${name}`);
+      found = await findUnreadable(client, name, { signal });
+      const { length } = found.versions;
+      warn(`Found ${counted(length, 'record')} of which no replica has an intact copy.`);
+      if (length > 0)
+        warn('Once they are erased, no backup restores them: first get what you need from one.');
+      return length;
+    },
+    async erase(client, { signal, onReceipt }) {
+      let [erased, isComplete] = [0, found.keys.length === 0];
+      for (const versions of chunksOf(found.versions, LIMITS.erasedVersionsMax)) {
+        const result = await client.partition(name).erase(versions, { signal, onReceipt });
+        erased += result.erased.length;
+        isComplete &&= result.isComplete;
+      }
+      return { erased, keys: found.keys.map((key) => ({ partition: name, key })), isComplete };
     },
   };
 }

@@ -16,13 +16,21 @@ import { expectConfirmation } from '../terminal/confirm-prompt.js';
 import { counted } from '../terminal/format-numbers.js';
 import { Progress } from '../terminal/progress.js';
 import { warn } from '../terminal/standard-error.js';
-import { type Erased, type EraseTarget, matchesOf, receiptsIn, versionsOf } from './erase-targets.js';
+import {
+  type Erased,
+  type EraseTarget,
+  matchesOf,
+  receiptsIn,
+  unreadableIn,
+  versionsOf,
+} from './erase-targets.js';
 import { UNREACHED_COPIES, type WipeCommandOptions, wipeWithProgress } from './wipe.js';
 
 export interface EraseCommandOptions extends WipeCommandOptions {
   readonly record?: readonly string[];
   readonly backups?: string;
   readonly reapply?: boolean;
+  readonly unreadable?: boolean;
   readonly wipe: boolean;
   readonly dryRun?: boolean;
   readonly yes?: boolean;
@@ -61,12 +69,16 @@ export async function runErase(
 
 async function targetOf(
   { names, filter }: Arguments,
-  { record, reapply, backups }: EraseCommandOptions,
+  { record, reapply, unreadable, backups }: EraseCommandOptions,
   signal: AbortSignal,
 ): Promise<EraseTarget> {
   if (reapply) {
     if (backups !== undefined && names === undefined) return receiptsIn(backups);
     throw new MendlogError('BAD_CONFIG', '--reapply needs --backups, and takes no partition or filter');
+  }
+  if (unreadable) {
+    if (names !== undefined && filter === undefined) return unreadableIn(names);
+    throw new MendlogError('BAD_CONFIG', '--unreadable needs the name of a partition, and takes no filter');
   }
   if (names === undefined || (filter === undefined) === (record === undefined))
     throw new MendlogError('BAD_CONFIG', 'name the partitions, and give either a filter or --record');

@@ -1,7 +1,7 @@
 /** Erases records by version, and by filter: a query finds the versions page by page. */
 import { type ErasedRecord, groupValues, LIMITS, MendlogError, toMendlogError } from '@mendlog/core';
 import type { Erasure } from '@mendlog/node';
-import { parsePipeline } from '@mendlog/query';
+import { describeFilter, parsePipeline, quote } from '@mendlog/query';
 import { untilAborted } from '@mendlog/transport/abort-signals';
 import type { NodePool } from '../connections/node-pool.js';
 import { checkNames, namesOf } from '../option-names.js';
@@ -53,7 +53,7 @@ export interface ErasedMatches {
   readonly isComplete: boolean;
   /** The partitions that were searched. */
   readonly partitions: readonly string[];
-  /** Parts of the filter that probably do not mean what was intended. */
+  /** Parts of the filter that probably do not mean what was intended, and how it was read if nothing matches. */
   readonly warnings: readonly string[];
 }
 
@@ -111,6 +111,14 @@ export function checkEraseFilter(text: string): void {
     );
 }
 
+/** Says how a filter that matches nothing was read. If that was not as plain text, also says how to find its text. */
+export function noMatchWarning(text: string): string {
+  const { filter } = parsePipeline(text);
+  const reading = `nothing matches the filter, which was read as: ${describeFilter(filter)}`;
+  if ((filter.kind === 'text' && filter.field === undefined) || text.includes('"')) return reading;
+  return `${reading}; to find it as one piece of text, write *${quote(text.trim().replace(/^\*|\*$/g, ''))}*`;
+}
+
 function matchesAll(filter: ReturnType<typeof parsePipeline>['filter']): boolean {
   if (filter.kind === 'and') return filter.operands.every(matchesAll);
   if (filter.kind === 'or') return filter.operands.some(matchesAll);
@@ -143,7 +151,9 @@ export async function eraseMatches(
     });
   };
   let page = await pageAt(undefined);
-  const { partitions, warnings = [] } = page;
+  const { partitions } = page;
+  const warnings = [...(page.warnings ?? [])];
+  if (page.rows.length === 0 && page.next === undefined) warnings.push(noMatchWarning(filter));
   const keys: ErasedMatches['keys'][number][] = [];
   for (let [erased, isComplete] = [0, true]; ; ) {
     // Search for the next page while this one is erased. If the erasure fails first, the search's error is irrelevant.

@@ -29,6 +29,16 @@ interface KeyFilter {
   readonly since?: { readonly counter: number; readonly timeMs: number };
 }
 
+interface SourceOptions {
+  /** Without it, a record with no intact copy ends the read with READ_TIMEOUT. */
+  readonly skipsLost?: boolean;
+  /** Called with each run of such records. */
+  readonly onLost?: (run: {
+    readonly versions: readonly Version[];
+    readonly keys: readonly string[];
+  }) => void;
+}
+
 export class PartitionSource {
   readonly #calls: ClusterCalls;
   readonly #partition: string;
@@ -37,13 +47,12 @@ export class PartitionSource {
    */
   #level: Level = 'ALL';
 
-  readonly #skipsLost: boolean;
+  readonly #options: SourceOptions;
   readonly #lostKeys: Buffer[] = [];
   #lost = { records: 0, first: '' };
 
-  /** Without `skipsLost`, a record with no intact copy ends the read with READ_TIMEOUT. */
-  constructor(calls: ClusterCalls, partition: string, { skipsLost = false } = {}) {
-    this.#skipsLost = skipsLost;
+  constructor(calls: ClusterCalls, partition: string, options: SourceOptions = {}) {
+    this.#options = options;
     this.#calls = calls;
     this.#partition = partition;
   }
@@ -99,7 +108,7 @@ export class PartitionSource {
           .query({ ...input, range, withErasers })
           .catch((thrown: unknown) => this.#skipLost(call, range, thrown)),
       );
-      if (this.lostRecords > 0 && !this.#skipsLost)
+      if (this.lostRecords > 0 && this.#options.skipsLost !== true)
         throw new MendlogError(
           'READ_TIMEOUT',
           `${this.loss}: start any replica that is down, or save everything else with --allow-incomplete (allowIncomplete)`,
@@ -137,6 +146,7 @@ export class PartitionSource {
       first: this.#lost.first || formatVersion(first),
     };
     this.#lostKeys.push(...found.keys.map((key) => Buffer.from(key)));
+    this.#options.onLost?.(found);
     return { next: versionAfter(last) };
   }
 

@@ -14,6 +14,7 @@ import type { Catalog } from '../../cluster/catalog/catalog.js';
 import type { Placement } from '../../peers/placement.js';
 import type { NodeWipe, WipeState, WipeStatus } from '../../protocol/erasure-messages.js';
 import type { NodeTotals } from '../../protocol/node-status.js';
+import type { ReplicaProblem } from '../../protocol/proof-messages.js';
 import type { RequestCaller } from '../../protocol/request-caller.js';
 import type { AntiEntropy } from '../../repair/anti-entropy/anti-entropy.js';
 import type { HintedHandoff } from '../../repair/hints/hinted-handoff.js';
@@ -40,6 +41,16 @@ const OBSTACLES_MAX = 20;
 const REPAIRS_MAX = 1000;
 /** The pause between two surveys of the nodes, so that trims and read repairs in flight can arrive. */
 const IN_FLIGHT_MS = 250;
+
+/** Why a node cannot be compared with the others, and the remedy. */
+const NODE_PROBLEMS: Record<ReplicaProblem, string> = {
+  down: 'is down: start it, or remove it if it is lost for good',
+  unresponsive: 'is silent: check its load and its network',
+  'disk stalled': 'has a stalled disk: check the disk',
+  recovering: 'is recovering: wait until it is in sync',
+  corrupt: 'has a corrupt index or many corrupt records: run "mendlog verify --deep" to repair them',
+  'too busy': 'is too busy to be compared: wait until it gets fewer writes',
+};
 
 export function wipeStateOf({ incarnation, catalog, hints, antiEntropy, totals }: WipingParts): WipeState {
   const { disk } = totals();
@@ -75,7 +86,9 @@ export async function advanceWipe(
       if (obstacles.length === 0) return unfinished([], `${signature}-${runtime.randomUUID()}`);
       // A disk that refuses writes is the likely reason why its replicas do not heal.
       const disks = states.flatMap(([node, { disk }]) =>
-        disk === undefined ? [] : `the disk of ${node} refuses writes: ${disk}`,
+        disk === undefined
+          ? []
+          : `the disk of ${node} refuses writes: ${disk}; free some space, or check the disk`,
       );
       return unfinished([...disks, ...obstacles], WAITING);
     }
@@ -99,14 +112,17 @@ export async function advanceWipe(
 
 function absentMembers({ peers, diskMonitor }: WipingParts): string[] {
   const obstacles = peers.nodeIds.flatMap((node) => {
-    if (node === peers.self) return diskMonitor.problem === 'stalled' ? `the disk of ${node} is stalled` : [];
-    if (!peers.isAlive(node)) return `${node} is down: start or remove it`;
+    if (node === peers.self)
+      return diskMonitor.problem === 'stalled' ? `the disk of ${node} is stalled: check it` : [];
+    if (!peers.isAlive(node)) return `${node} ${NODE_PROBLEMS.down}`;
     if (!peers.features.has(node, 'hasWipes')) return `${node} runs an earlier release: upgrade it`;
-    return peers.isImpaired(node) ? `${node} is silent, or its disk is stalled` : [];
+    return peers.isImpaired(node)
+      ? `${node} is silent, or its disk is stalled: check its load, network and disk`
+      : [];
   });
   return peers.view.current.move === undefined
     ? obstacles
-    : ['a node is being added or removed', ...obstacles];
+    : ['a node is being added or removed: wait for the move to end', ...obstacles];
 }
 
 async function statesOf(parts: WipingParts): Promise<{ states: [string, WipeState][]; signature: string }> {
@@ -136,7 +152,9 @@ async function unhealed(parts: WipingParts, caller: RequestCaller): Promise<stri
   for (const check of [busyMembers, differingReplicas, lingeringRecords, busyMembers]) {
     const obstacles = await check(parts, caller);
     if (obstacles.length > 0)
-      return parts.antiEntropy.isPaused ? ['repair is paused', ...obstacles] : obstacles;
+      return parts.antiEntropy.isPaused
+        ? ['repair is paused: run "mendlog jobs resume"', ...obstacles]
+        : obstacles;
   }
   return [];
 }
@@ -144,10 +162,10 @@ async function unhealed(parts: WipingParts, caller: RequestCaller): Promise<stri
 async function busyMembers(parts: WipingParts): Promise<string[]> {
   const { states } = await statesOf(parts);
   if (new Set(states.map(([, { catalog }]) => catalog)).size > 1)
-    return ['not all nodes know of the latest changes to partitions'];
+    return ['not all nodes know of the latest changes to partitions: wait for them to spread'];
   return states.flatMap(([node, { hasHints, isRepairing }]) => {
-    if (hasHints) return `${node} has hints to deliver`;
-    return isRepairing ? `${node} is repairing replicas` : [];
+    if (hasHints) return `${node} has hints to deliver: wait for that`;
+    return isRepairing ? `${node} is repairing replicas: wait for that` : [];
   });
 }
 
@@ -155,15 +173,27 @@ async function differingReplicas(
   { verifier, antiEntropy }: WipingParts,
   caller: RequestCaller,
 ): Promise<string[]> {
-  const { nodes, partitions } = await verifier.verify({ includes: () => true, limit: REPAIRS_MAX }, caller);
-  if (nodes.length > 0) return nodes.map(({ node, problem }) => `${node} cannot be verified: ${problem}`);
+  const {
+    nodes,
+    partitions,
+    losses = [],
+  } = await verifier.verify({ includes: () => true, limit: REPAIRS_MAX }, caller);
+  // The verifier reports the partitions of an open loss as corrupt, even if all their records are intact.
+  const open = losses.filter((loss) => loss.partitions.length > 0);
+  if (open.length > 0)
+    return open.map(
+      ({ id }) =>
+        `a reported loss is still open: review it with "mendlog losses", then run "mendlog losses acknowledge ${id}"`,
+    );
+  if (nodes.length > 0) return nodes.map(({ node, problem }) => `${node} ${NODE_PROBLEMS[problem]}`);
   return partitions.map(({ partitionId, replicas }) => {
     const { node, problem } = replicas.find((replica) => replica.problem !== undefined) ?? {};
     if (problem === 'corrupt')
-      return `${partitionId} on ${node} has corrupt records: repair them with mendlog verify --deep, or trim them if they are lost`;
-    if (problem !== undefined) return `${partitionId} on ${node} cannot be verified: ${problem}`;
+      return `${partitionId} on ${node} has corrupt records: run "mendlog verify --deep" to repair them`;
+    if (problem !== undefined)
+      return `${partitionId} cannot be verified, because ${node} ${NODE_PROBLEMS[problem]}`;
     antiEntropy.repairSoon([partitionId], 'divergence');
-    return `the replicas of ${partitionId} differ`;
+    return `the replicas of ${partitionId} differ: wait for their repair`;
   });
 }
 
@@ -185,8 +215,8 @@ async function lingeringRecords(parts: WipingParts, caller: RequestCaller): Prom
       if (rowCount(root) === 0 || (isTrimmed && placement.replicaSet(partition).includes(node))) return [];
       antiEntropy.repairSoon([partition], 'divergence');
       return isTrimmed
-        ? `${node} still holds records of ${partition}, which has moved`
-        : `${node} has missed a trim or drop of ${partition}`;
+        ? `${node} still holds records of ${partition}, which has moved: wait for it to hand them over`
+        : `${node} has missed a trim or drop of ${partition}: wait for its repair`;
     }),
   );
 }

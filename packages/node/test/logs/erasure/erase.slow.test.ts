@@ -135,6 +135,15 @@ test('erase: it refuses a filter for everything, and reports keys and unknown ve
     code: 'NOT_FOUND',
   });
   expect(await all(app.scan())).toHaveLength(2);
+
+  for (const text of ['k -x9', 'w !x9 y', 'v NOT w', 'q -r (s OR t) u']) {
+    await app.append(`pa${text}zz`);
+    const { erased, warnings } = await client.erase('app', `*${text}*`);
+    const advised = /read as: .*; to find it as one piece of text, write (.*)$/.exec(
+      warnings.at(-1) ?? '',
+    )?.[1];
+    expect([erased, (await client.erase('app', advised ?? '')).erased], text).toEqual([0, 1]);
+  }
 });
 
 test('erase: through a gateway, a token erases only its own records, and the history has its name but no filter', async () => {

@@ -86,7 +86,7 @@ async function rewriteBlocks(parts: WipeParts): Promise<void> {
     });
     dirty = dirty.filter(isUnchanged);
     const skipped = dirty.find(({ id }) => !toRewrite.has(id));
-    if (skipped !== undefined) throw corrupt(`a block of ${skipped.partition.row.name}`);
+    if (skipped !== undefined) throw corrupt('a block', [skipped.partition]);
     if (dirty.length > 0 && !checkpointer.canCompact) throw tooLittleSpace();
   }
 }
@@ -115,12 +115,18 @@ async function compactFiles({ state, checkpointer, report }: WipeParts): Promise
   segments.markForWipe();
   for (let [files, stalls] = [segments.toWipe(), 0]; files[0] !== undefined; ) {
     report({ step: 'files', left: files.length });
-    if (segments.isHeld()) throw new MendlogError('OVERLOADED', 'a backup of the node is reading its files');
+    if (segments.isHeld())
+      throw new MendlogError('OVERLOADED', 'a backup of the node is reading its files: wait for it to end');
     if (stalls === STALLS_MAX) {
       const { number, blocks, isUnreadable, bytes, bytesMin } = files[0];
       if (blocks.size === 0)
-        throw new MendlogError('DISK_FAILED', `${segmentName(number)} cannot be deleted`);
-      throw isUnreadable || bytes < bytesMin ? corrupt(segmentName(number)) : tooLittleSpace();
+        throw new MendlogError(
+          'DISK_FAILED',
+          `${segmentName(number)} cannot be deleted: check the disk, and the permissions of its directory`,
+        );
+      throw isUnreadable || bytes < bytesMin
+        ? corrupt(segmentName(number), [...blocks.values()])
+        : tooLittleSpace();
     }
     await checkpointer.run();
     const left = segments.toWipe();
@@ -145,11 +151,15 @@ async function zeroJournal({ journal, checkpointer, commit, report }: WipeParts)
   }
 }
 
-function corrupt(what: string): MendlogError {
-  const remedy = 'repair them with mendlog verify --deep, or trim them if they are lost';
-  return new MendlogError('LOG_DAMAGED', `${what} has corrupt records, and cannot be rewritten: ${remedy}`);
+/** The error for a block or file that cannot be read. It names one of the owners, if possible one with known damage. */
+function corrupt(what: string, owners: readonly Partition[]): MendlogError {
+  const name = (owners.find((owner) => !owner.corrupt.isEmpty) ?? owners[0])?.row.name;
+  return new MendlogError(
+    'LOG_DAMAGED',
+    `${what} has corrupt records of ${name}, and cannot be rewritten: run "mendlog verify --deep" to repair them; if no replica has an intact copy, give them up with "mendlog erase ${name} --unreadable"`,
+  );
 }
 
 function tooLittleSpace(): MendlogError {
-  return new MendlogError('DISK_FULL', 'the disk has too little free space to rewrite its files');
+  return new MendlogError('DISK_FULL', 'the disk has too little free space to rewrite its files: free some');
 }

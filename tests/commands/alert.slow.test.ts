@@ -1,5 +1,5 @@
 // `mendlog alert` as a process, with real nodes and a local webhook.
-import { readdirSync, writeFileSync } from 'node:fs';
+import { readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { mendlog, runMendlog, untilPrinted } from '@mendlog/test-support/command';
 import { eventually } from '@mendlog/test-support/eventually';
@@ -123,6 +123,10 @@ test(
 
     for (const name of readdirSync(folder.path)) writeFileSync(join(folder.path, name), '{}');
     expect((await runMendlog(args, { env })).stderr).toContain('is corrupt; delete it');
+    for (const name of readdirSync(folder.path)) rmSync(join(folder.path, name));
+    expect(JSON.parse((await runMendlog([...args, '--once', '--json'], { env })).stdout)).toMatchObject({
+      state: 'firing',
+    });
   },
   TIMEOUT_MS,
 );

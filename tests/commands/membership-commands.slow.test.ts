@@ -1,4 +1,5 @@
 // `mendlog serve --join` and `mendlog cluster`, as an operator runs them.
+import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { createClient } from '@mendlog/client';
 import { type Command, mendlog, runMendlog, untilPrinted } from '@mendlog/test-support/command';
@@ -43,11 +44,23 @@ test('cluster: a node is added, and the first node is removed and cannot rejoin'
   expect(await cluster('add', 'node2')).toMatchObject({ stderr: expect.stringContaining('pass --yes') });
   expect(await cluster('add', 'node2', '--yes')).toMatchObject({ status: 0 });
   expect((await cluster('remove', 'node1', '--yes')).stderr).toMatch(/lower the factor/);
-  expect(await cluster('remove', 'node1', '--factor', '1', '--yes')).toMatchObject({ status: 0 });
+  expect(await cluster('remove', 'node1', '--factor', '1', '--yes')).toMatchObject({
+    status: 0,
+    stderr: expect.stringContaining('delete its data directory'),
+  });
 
   first.kill('SIGTERM');
   await first.ended;
   expect(await client.partition('settings').get('colour')).toMatchObject({ value: 'green' });
   await using again = serve(1);
   expect((await again.ended).stderr).toMatch(/node1 is not a member of this cluster, or was removed/);
+  rmSync(join(folder.path, 'd1'), { recursive: true });
+  await using rejoined = serve(1, '--join', urlOf(2));
+  await listening(rejoined);
+  await eventually(
+    'node1 to be added',
+    () => runMendlog(['cluster', 'add', 'node1', '--yes', '--cluster', urlOf(2)]),
+    ({ status }) => status === 0,
+  );
+  expect(await client.partition('settings').get('colour')).toMatchObject({ value: 'green' });
 });

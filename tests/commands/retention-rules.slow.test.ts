@@ -122,6 +122,8 @@ test.each([1, 600])(
       3000 + keyCount,
       3000,
     ]);
+    await Promise.all(keys.map((key) => keyed.put(key, 2)));
+    await untilLeft(client, 'app.keyed', keyCount);
     await Promise.all(keys.map((key) => keyed.delete(key)));
     const stop = new AbortController();
     await client

@@ -128,6 +128,10 @@ test('ship: a state directory is rejected if it is in use, belongs to another pa
   const file = at('app.state/ship.positions');
   writeFileSync(file, readFileSync(file, 'utf8').replace('"acknowledged":4', '"acknowledged":2'));
   expectOneSentence(await ship(...filesOf('app')).ended, /ship.positions is corrupt; delete it/);
+  rmSync(file);
+  log('app', ['two']);
+  expect((await ship(...filesOf('app'), '--once').ended).status).toBe(0);
+  expect([...new Set(await storedLines(client, 'app'))]).toEqual(['one', 'two']);
 });
 
 test('ship: {name} gives each log a partition, and one that is refused repeats nothing in the others', async () => {

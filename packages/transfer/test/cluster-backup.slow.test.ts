@@ -246,18 +246,28 @@ test('mirror: a bad target or pattern is refused at once, and a missing package 
   await expect(optionalPackage('not-installed', '1')).rejects.toThrow('run: npm install not-installed@1');
 });
 
-test('backup: refuses to back up a cluster until its restore has finished', async () => {
-  using folder = temporaryFolder();
-  await using source = await startCluster({ nodes: 1 });
-  await using target = await startCluster({ nodes: 1 });
-  const [from, to] = [folder.path, folder.path];
-  await fill(source.client, 'orders', 1000);
-  const { id } = await backupCluster(source.client, { to });
-  const stop = new AbortController();
-  await expect(
-    restoreCluster(target.client, { from, signal: stop.signal, onProgress: () => stop.abort() }),
-  ).rejects.toThrow('abort');
-  await expect(backupCluster(target.client, { to })).rejects.toThrow(`${id} into this cluster has not ended`);
-  await restoreCluster(target.client, { from });
-  expect(await backupCluster(target.client, { to })).toMatchObject({ records: 1000, warnings: [] });
-});
+test.each(['finished', 'been given up'])(
+  'backup: refuses to back up a cluster until its restore has %s',
+  async (end) => {
+    using folder = temporaryFolder();
+    await using source = await startCluster({ nodes: 1 });
+    await using target = await startCluster({ nodes: 1 });
+    const [from, to] = [folder.path, folder.path];
+    await fill(source.client, 'orders', 1000);
+    const { id } = await backupCluster(source.client, { to });
+    const stop = new AbortController();
+    await expect(
+      restoreCluster(target.client, { from, signal: stop.signal, onProgress: () => stop.abort() }),
+    ).rejects.toThrow('abort');
+    const refusal = await backupCluster(target.client, { to }).then(String, String);
+    expect(refusal).toContain(`${id} into this cluster has not ended`);
+    const [, partition = '', key = ''] = /mendlog delete (\S+) (\S+)/.exec(refusal) ?? [];
+    await (end === 'finished'
+      ? restoreCluster(target.client, { from })
+      : target.client.partition(partition).delete(key));
+    const { records } =
+      (await (end === 'finished' ? source : target).client.partition('orders').details()) ?? {};
+    const next = { to: end === 'finished' ? to : join(to, 'own') };
+    expect(await backupCluster(target.client, next)).toMatchObject({ records, warnings: [] });
+  },
+);

@@ -127,6 +127,8 @@ test('restore: a cluster that has dropped one of the partitions is refused befor
     'used the counters of b',
   );
   expect(await all(target.client.partitions())).toEqual([]);
+  await using fresh = await startCluster({ nodes: 1 });
+  expect(await restoreCluster(fresh.client, { from: folder.path })).toMatchObject({ records: 2 });
 });
 
 test('import: it never replaces a different record that has the same version', async () => {

@@ -103,7 +103,8 @@ test('prune: it counts only complete backups, and deletes nothing if a manifest 
   await expectRefusal('format 99');
   renameSync(file, `${file}.keep`);
   await expectRefusal('may be a manifest');
-  rmSync(`${file}.keep`);
+  renameSync(`${file}.keep`, file);
+  await expectRefusal('format 99');
   writeFileSync(file, '');
   await expectRefusal('replace it with its copy');
   expect((await listBackups({ from })).map(({ state }) => state)).toEqual([
@@ -124,6 +125,11 @@ test('prune: it counts only complete backups, and deletes nothing if a manifest 
     deleted: [oldest],
     deletedChunks: 0,
   });
+  const givenUp = join(from, 'backups', (await listBackups({ from }))[0]?.id ?? '');
+  writeFileSync(givenUp, '');
+  await expectRefusal('delete it to give up that backup');
+  rmSync(givenUp);
+  expect(await pruneBackups({ from, keep: 1 })).toMatchObject({ verified: newest });
 });
 
 test('prune: a backup paused in the middle of a file survives another backup and a prune', async () => {

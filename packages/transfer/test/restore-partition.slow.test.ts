@@ -1,5 +1,6 @@
 // Restores of one partition into a cluster that is in use.
 
+import { bytesCodec } from '@mendlog/client';
 import { all } from '@mendlog/test-support/collect';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { startCluster } from '@mendlog/testing';
@@ -107,6 +108,13 @@ test('partition restore: it resumes from the same backup, unless the partition o
   expect(await client.partition('written').read(written.id)).toMatchObject({ value: 'new' });
   await client.partition('trimmed').trim(5);
   await expect(restore('trimmed')).rejects.toThrow('cannot continue');
+  await restore('again', { id });
+  expect(await exported(client, 'again')).toBe(lines.replace('"logs"', '"again"'));
   await pruneBackups({ from, keep: 1 });
-  await expect(restore('pruned')).rejects.toThrow('partly restored');
+  const restoredRecords = () => all(client.partition('pruned', { codec: bytesCodec }).scan());
+  const partial = await restoredRecords();
+  await expect(restore('pruned')).rejects.toThrow(/partly restored.*: restore under another name/);
+  await restorePartition(client, { from, partition: 'other', into: 'another' });
+  expect(await client.partition('another').details()).toMatchObject({ records: 1 });
+  expect(await restoredRecords()).toEqual(partial);
 });

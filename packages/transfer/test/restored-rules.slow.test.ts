@@ -82,6 +82,7 @@ test('restore: it refuses a cluster with a matching rule, and sets none without 
   await target.client.retention.remove('a*');
   expect((await restore()).warnings).toEqual(Array(3).fill(expect.stringContaining('was not restored')));
   expect(await target.client.retention.list()).toEqual([]);
+  expect((await target.client.count('app*', '')).total).toBe(9);
 });
 
 test('backup: a cluster of an earlier release neither provides nor accepts retention rules', async () => {

@@ -1,12 +1,19 @@
 // The latest backup is a whole one of the same cluster, and a restore says what it will not keep.
 
 import type { Client } from '@mendlog/client';
+import { allValues } from '@mendlog/test-support/collect';
 import { spoilFrames } from '@mendlog/test-support/spoil-frame';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { describe, expect, test } from 'vitest';
 import { readManifest, writeManifest } from '../src/backup/manifest.js';
-import { backupCluster, exportFromCluster, restoreCluster, verifyClusterBackup } from '../src/index.js';
+import {
+  backupCluster,
+  exportFromCluster,
+  restoreCluster,
+  restorePartition,
+  verifyClusterBackup,
+} from '../src/index.js';
 import { openStore } from '../src/stores/open-store.js';
 import { onFlush } from './records.js';
 
@@ -140,5 +147,12 @@ test.each([{ maxAgeMs: 1 }, { maxRecords: 0 }, { maxBytes: 1 }])(
       expect.stringContaining('api has no retention'),
     ]);
     expect((await kept.own.partition('api').details())?.retention).toBeUndefined();
+    expect(await allValues(kept.own.partition('api').scan())).toEqual([1, 2]);
+    expect(
+      (await restorePartition(kept.own, { from: folder.path, partition: 'api', into: 'a' })).warnings,
+    ).toEqual([expect.stringContaining('restore under another name with --no-retention')]);
+    await restorePartition(kept.own, { from: folder.path, partition: 'api', into: 'b', retention: false });
+    expect(await kept.own.partition('b').details()).toMatchObject({ records: 2 });
+    expect((await kept.own.partition('b').details())?.retention).toBeUndefined();
   },
 );

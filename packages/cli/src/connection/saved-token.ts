@@ -17,7 +17,7 @@ export async function ensureSavedToken(
   const token = readPrivateFile(file);
   const [, keptId] = /^mendlog_([0-9a-f]{12})_[0-9a-f]{40}$/.exec(token) ?? [];
   if (token !== '' && keptId === undefined)
-    throw new MendlogError('BAD_CONFIG', `${file} does not contain a token: move or delete it`);
+    throw new MendlogError('BAD_CONFIG', `${file} does not contain a token: name another file`);
   const kept = (await client.tokens({ signal })).find(({ id }) => id === keptId);
   if (kept?.state === 'valid') return { ...kept, token };
   // Check that the file is writable first, to avoid creating a token that cannot be saved.

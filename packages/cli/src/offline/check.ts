@@ -56,7 +56,7 @@ export async function runCheck(
   process.stdout.write(`${checked}: ${counted(found, 'thing')} found\n${lines.join('')}${more}`);
   if (counts.record > 0)
     process.stderr.write(
-      'mendlog: if there is no other replica, restore a backup, or export the intact records with mendlog salvage\n',
+      'mendlog: if there is no other replica, restore a backup to another directory, and copy the partition from there with mendlog export and mendlog import\n',
     );
   return 1;
 }

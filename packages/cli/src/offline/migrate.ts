@@ -2,7 +2,7 @@
 
 import { resolve } from 'node:path';
 import { MendlogError } from '@mendlog/core';
-import { migrateStore, readMeta } from '@mendlog/storage';
+import { damagedPlaces, migrateStore, readMeta } from '@mendlog/storage';
 import { type FolderOptions, storeOptionsOf } from './stopped-node.js';
 
 export async function runMigrate(
@@ -18,7 +18,8 @@ export async function runMigrate(
       `${store.dataDir} needs no migration; to move it, copy the directory`,
     );
   const folder = to ?? store.dataDir;
-  const next = to === undefined ? '' : `: start the node there, then remove ${store.dataDir}`;
+  const aside = damagedPlaces(store.dataDir).length > 0 ? ', except for set-aside, which was not copied' : '';
+  const next = to === undefined ? '' : `: start the node there, then remove ${store.dataDir}${aside}`;
   process.stdout.write(`${folder} has store format ${readMeta(folder).format}${next}\n`);
   return 0;
 }

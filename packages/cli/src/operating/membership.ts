@@ -82,7 +82,9 @@ export async function runChange(
   const hasOnlyCopy = losses.some(({ setAside }) => setAside.some(({ node }) => removed.includes(node)));
   const next = hasOnlyCopy
     ? 'but keep its data directory, which may have the only copy of records: see mendlog losses'
-    : 'and delete its data directory';
+    : (change.gone ?? []).length > 0
+      ? 'and delete its data directory unless you need the writes at ONE or ANY that only it may have'
+      : 'and delete its data directory';
   say(`removed ${removed.join(', ')}: stop the process, ${next}`);
   return 0;
 }

@@ -123,7 +123,7 @@ function expectNoRules(store: LmdbStore): void {
   if (store.catalog().some(({ options, accepted }) => options.rules ?? accepted?.options.rules))
     throw new MendlogError(
       'BAD_CONFIG',
-      'the cluster has retention rules, which earlier releases do not know; remove them first with "mendlog retention remove"',
+      'the cluster has retention rules, which earlier releases do not know; remove them first with "mendlog retention remove", beginning with the broadest',
     );
 }
 

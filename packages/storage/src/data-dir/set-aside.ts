@@ -18,6 +18,8 @@ import { peekMeta } from './meta-file.js';
 const STORES_MAX = 3;
 const FILE_SETS_MAX = 32;
 const FOLDER = 'set-aside';
+const MAKE_ROOM =
+  'check the disk, then move them out of the data directory, where mendlog salvage can still read them';
 /** The name of the file that marks a set-aside store as unused rather than damaged. */
 const UNUSED_FILE = 'UNUSED';
 
@@ -30,7 +32,7 @@ export function setAside(dataDir: string, cause: MendlogError, beforeMove?: (pla
   if (before.length >= STORES_MAX) {
     throw new MendlogError(
       'LOG_DAMAGED',
-      `${cause.message}; ${before.length} stores are set aside in ${join(dataDir, FOLDER)} already; check the disk, then remove them`,
+      `${cause.message}; ${before.length} stores are set aside in ${join(dataDir, FOLDER)} already; ${MAKE_ROOM}`,
       { cause },
     );
   }
@@ -59,7 +61,7 @@ export function setFilesAside(
   if (before.length >= FILE_SETS_MAX)
     throw new MendlogError(
       'DISK_FAILED',
-      `the store is damaged, and files were set aside in ${join(dataDir, FOLDER)} ${before.length} times already; check the disk, then remove them`,
+      `the store is damaged, and files were set aside in ${join(dataDir, FOLDER)} ${before.length} times already; ${MAKE_ROOM}`,
     );
   const place = nextPlace('files', before);
   const folder = join(dataDir, place);

@@ -121,7 +121,7 @@ async function expectKnownNames(store: ObjectStore, signal: AbortSignal | undefi
     if (!isForeignFile(name) && /\d{6}-/.test(name) && !isBackupId(name.slice(BACKUPS.length)))
       throw new MendlogError(
         'BACKUP_INVALID',
-        `${name} in ${store.location} may be a manifest, but its name is not an ID: rename or remove it`,
+        `${name} in ${store.location} may be a manifest, but its name is not an ID: rename it to its ID, or remove it to give up that backup`,
       );
 }
 

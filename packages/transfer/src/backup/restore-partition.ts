@@ -134,7 +134,7 @@ async function manifestFor(
   if (unfinished !== undefined && !(await backupIds(store, signal)).includes(unfinished))
     throw new MendlogError(
       'BACKUP_INVALID',
-      `${into} is partly restored from the backup ${unfinished}, which is not in ${store.location}: drop it, and ${ANOTHER_NAME}`,
+      `${into} is partly restored from the backup ${unfinished}, which is not in ${store.location}: ${ANOTHER_NAME}`,
     );
   return await readManifest(store, { id: id ?? unfinished, signal });
 }

@@ -96,7 +96,7 @@ export function problemsOf(
     for (const partition of node.heldByKeys?.first ?? [])
       problems.push({
         what: `Retention of ${partition} is held back by a live key.`,
-        todo: 'Delete its oldest keys or write them again, or give the partition retention of its own. Until then, it grows.',
+        todo: 'Write its oldest keys again, or delete those that you no longer need. Until then, it grows.',
       });
     for (const { task, error } of node.failingTasks ?? [])
       problems.push({
@@ -112,7 +112,7 @@ export function problemsOf(
     if (disk !== undefined)
       problems.push({
         what: (DISK_WORDS[disk] ?? 'The disk of {} is rejecting writes.').replace('{}', id),
-        todo: 'Free space, trim partitions, or replace the disk. Reads continue, and other nodes accept the writes.',
+        todo: 'Free space, or move the data directory to another disk. Reads continue, and other nodes accept the writes.',
         isSevere: true,
       });
     if (clockAheadMs !== undefined)

@@ -10,6 +10,11 @@ interface PreferenceList {
   readonly fallbacks: readonly string[];
 }
 
+export interface ZonedNode {
+  readonly id: string;
+  readonly zone?: string | undefined;
+}
+
 /** The nodes of a partition in order of preference. Equal scores are ordered by node id. */
 export function preferenceList(
   partition: string,
@@ -26,14 +31,17 @@ export function preferenceList(
  * Orders the members for a partition like preferenceList(), but takes one node from each zone before a second from any.
  * A node without a zone is a zone of its own. Every replica set is a prefix of this list.
  */
-export function rankedMembers(
-  partition: string,
-  members: readonly { readonly id: string; readonly zone?: string | undefined }[],
-): readonly string[] {
+export function rankedMembers(partition: string, members: readonly ZonedNode[]): readonly string[] {
+  const ids = members.map(({ id }) => id);
+  return spreadOverZones(preferenceList(partition, ids, ids.length).primaries, members);
+}
+
+/** Reorders node IDs so that each zone has one node before any has a second, and otherwise keeps their order. */
+export function spreadOverZones(ids: readonly string[], members: readonly ZonedNode[]): string[] {
   const zones = new Map(members.map(({ id, zone }) => [id, zone]));
   const taken = new Map<string, number>();
-  return preferenceList(partition, [...zones.keys()], zones.size)
-    .primaries.map((id) => {
+  return ids
+    .map((id) => {
       const zone = zones.get(id);
       const round = zone === undefined ? 0 : (taken.get(zone) ?? 0);
       if (zone !== undefined) taken.set(zone, round + 1);

@@ -54,6 +54,11 @@ export class Placement {
     return this.replicasWith(undefined);
   }
 
+  /** The members before the current membership change, over which `oldReplicas` are placed. */
+  get oldMembers(): Roster['members'] {
+    return this.#roster.members;
+  }
+
   /** The nodes that count toward the partition's quorums. */
   replicaSet(partition: string): ReplicaSet {
     return this.#placed(partition).replicas;

@@ -5,6 +5,7 @@
  * majority were missing writes at the same time. Otherwise it is known to be complete only if it matches the digest
  * that the store saved at its last clean shutdown.
  */
+import { spreadOverZones, type ZonedNode } from '../../cluster/placement.js';
 import { majorityOf } from '../../quorum/consistency-levels.js';
 import type { HeldPartition, LossEntry, LostRange } from './loss-entry.js';
 
@@ -18,6 +19,8 @@ export interface RecoveredStore {
    * its name.
    */
   readonly replicationFactor: number;
+  /** The members over which partitions are placed. */
+  readonly members: readonly ZonedNode[];
   /** False if the cluster has never stored anything. */
   readonly hasData: boolean;
   replicasOf(partition: string): readonly string[];
@@ -32,11 +35,11 @@ export function judgeMissingWrites(entry: LossEntry, store: RecoveredStore): Los
   // If an operator restored one replica from a backup and emptied this one, the older state is intended and no loss.
   const isReplaced = entry.cause === 'replaced store';
   const chosen = isReplaced ? restored : [];
-  const hasLostQuorum = (partition: string): boolean => {
-    const replicas = store.replicasOf(partition);
-    const missing = replicas.filter((node) => node === self || recovering.includes(node));
-    return missing.length >= majorityOf(replicas.length) && !replicas.some((node) => chosen.includes(node));
-  };
+  const isMissing = (node: string): boolean => node === self || recovering.includes(node);
+  const isAtRisk = (replicas: readonly string[]): boolean =>
+    replicas.filter(isMissing).length >= majorityOf(replicas.length) &&
+    !replicas.some((node) => chosen.includes(node));
+  const hasLostQuorum = (partition: string): boolean => isAtRisk(store.replicasOf(partition));
   const isReplica = (partition: string): boolean => store.replicasOf(partition).includes(self);
   const bounds = new Map(entry.partitions.map((range) => [range.partitionId, range]));
   const rangeOf = (partitionId: string): LostRange =>
@@ -57,11 +60,14 @@ export function judgeMissingWrites(entry: LossEntry, store: RecoveredStore): Los
             isReplica(partition) && !isComplete(before, now) && (hasLostQuorum(partition) || now.head < head);
           return isLost ? differenceOf(before, now, rangeOf(partition)) : [];
         });
+  // A partition of unknown name can prefer the members in any order. The worst order for it has the nodes that were
+  // missing writes first, and the restored ones last.
+  const rank = (node: string): number => (chosen.includes(node) ? 2 : isMissing(node) ? 0 : 1);
+  const worstOrder = store.members.map(({ id }) => id).sort((a, b) => rank(a) - rank(b));
   const hasMorePartitions =
     held === undefined &&
-    chosen.length === 0 &&
     (store.hasData || !isReplaced) &&
-    1 + recovering.length >= majorityOf(store.replicationFactor);
+    isAtRisk(spreadOverZones(worstOrder, store.members).slice(0, store.replicationFactor));
   if (partitions.length === 0 && !hasMorePartitions) return repaired(entry, nowMs);
   const names = new Set(partitions.map(({ partitionId }) => partitionId));
   return {

@@ -20,6 +20,7 @@ export function recoveredStore(parts: RecoveredParts): RecoveredStore {
     nowMs: clocks.commonMs(),
     partitions: [...store.partitions(), ...catalog.existing()].map(({ partition }) => partition),
     replicationFactor: placement.replicationFactor,
+    members: placement.oldMembers,
     hasData: lineage?.hasData === true,
     replicasOf: (partition) => placement.oldReplicas(partition),
     heldUpTo(partition, upTo) {

@@ -1,5 +1,5 @@
 // The console after real damage to the files of real nodes, in Chromium.
-import { readdirSync, readFileSync, truncateSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createClient } from '@mendlog/client';
 import { createNode } from '@mendlog/node';
@@ -49,7 +49,7 @@ describe('console after damage', { timeout: 120_000 }, () => {
     await texts(page, '.verdict.bad h2').toEqual(['Data is lost']);
     await texts(page, '.loss > p').toEqual([
       expect.stringMatching(summary),
-      expect.stringContaining('Restore a backup'),
+      expect.stringContaining('from a backup'),
     ]);
     await texts(page, 'td > .badge').toEqual(['3 equal', 'has lost data']);
     await page.getByText('found the loss that is described above').waitFor();
@@ -75,6 +75,32 @@ describe('console after damage', { timeout: 120_000 }, () => {
       .getByText(/^34,000 records of orders/)
       .waitFor();
     expect(await page.getByText(/unacknowledged|Data loss/).count()).toBe(0);
+  });
+
+  test('a search that meets lost records names their partition, and offers to search the others', async () => {
+    using folder = temporaryFolder();
+    await using nodes = new Nodes(folder.path, await freeBasePort());
+    await nodes.start();
+    await using client = createClient({ nodes: Object.values(nodes.urls), timeoutMs: 60_000 });
+    await client.partition('orders').appendAll(entries(1, 3000), { consistency: 'ALL' });
+    await Promise.all(NODE_IDS.map((id) => nodes.end(id)));
+    for (const id of NODE_IDS) for (const file of segmentsIn(join(folder.path, id))) rmSync(file);
+    await Promise.all(NODE_IDS.map((id) => nodes.startAlone(id)));
+    await expect.poll(async () => (await client.health()).losses?.[0]?.nodes, { timeout: 30_000 }).toHaveLength(3);
+    for (const name of ['api', 'web']) await client.partition(name).appendAll(entries(1, 200));
+
+    // The browser logs each failed request, which openPage() would count as an error.
+    await using page = await browser.newPage();
+    await page.goto(`${nodes.urls.node1}/#/search?column=took`);
+    await page.getByText(/^partition orders cannot be searched: it has lost records/).first().waitFor();
+    expect(await page.getByText('Read from one replica').count()).toBe(0);
+    await expectAccessible(page);
+    await page.getByRole('link', { name: 'Search the other partitions' }).first().click();
+    await heading(page, '400 records, 2 partitions searched');
+    expect(page.url()).toMatch(/partition=api%2Cweb&column=took$/);
+    await follow(page, 'Healing');
+    await page.getByText('Partitions and ids').click();
+    await page.getByText('Missing on node2: log/0000000001.segment').waitFor();
   });
 
   test('a reader sees a loss of unknown extent, and can neither acknowledge it nor verify deeply', async () => {

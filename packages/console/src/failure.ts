@@ -4,8 +4,11 @@ import { TRPCClientError } from '@trpc/client';
 export interface Failure {
   readonly code: string;
   readonly message: string;
-  /** Details of the error. For an invalid query, `position` is the 1-based offset of the mistake. */
-  readonly details?: { readonly position?: unknown } | undefined;
+  /**
+   * Details of the error. For an invalid query, `position` is the 1-based offset of the mistake. For a search that has
+   * met lost records, `otherPartitions` are the names and patterns that can still be searched.
+   */
+  readonly details?: { readonly position?: unknown; readonly otherPartitions?: unknown } | undefined;
 }
 
 /** Returns the error that the cluster reported, or UNREACHABLE if the connection was lost. */

@@ -6,7 +6,7 @@ type Health = Responses['cluster']['health'];
 export type Loss = NonNullable<Health['losses']>[number];
 
 export interface LossReport
-  extends Pick<Loss, 'summary' | 'advice' | 'partitions' | 'hasMorePartitions' | 'isExact' | 'setAside'> {
+  extends Pick<Loss, 'summary' | 'advice' | 'partitions' | 'hasMorePartitions' | 'isExact' | 'setAside' | 'missingFiles'> {
   /**
    * The ID by which the loss is acknowledged. Absent for nodes of earlier releases, whose losses cannot be
    * acknowledged.
@@ -42,7 +42,7 @@ function lostRecordsOf(nodes: Health['nodes'], isCounted: boolean): LossReport[]
     {
       ...UNKNOWN_EXTENT,
       summary: `There is no intact copy of ${records} on ${few(reports.map(({ id }) => id))}, starting with ${[...versions].slice(0, 10).join(', ')}.`,
-      advice: 'Restore one replica from a backup, write the key again, or trim the partition.',
+      advice: 'Restore the partition from a backup under a new name, and write its unreadable keys again.',
       partitions: [...names].map((partitionId) => ({ partitionId, records: 0, fromId: null, toId: null })),
       hasMorePartitions: reports.some((report) => report.count > report.first.length),
     },
@@ -56,7 +56,7 @@ function lostStoresOf(nodes: Health['nodes']): LossReport[] {
     {
       ...UNKNOWN_EXTENT,
       summary: `No replica has the records of ${counted(setAside.length, 'damaged store')}: ${few(setAside.map(({ node, path }) => `${path} on ${node}`))}.`,
-      advice: 'Get them out with mendlog salvage, or restore a backup. Then remove what was set aside.',
+      advice: 'Get them out with mendlog salvage, or restore them from a backup under new names. Then remove what was set aside.',
       setAside,
     },
   ];

@@ -1,6 +1,6 @@
 /** `mendlog check`: verifies the integrity of a stopped node's data. */
 
-import { formatVersion } from '@mendlog/core';
+import { damagedBlocks, formatVersion } from '@mendlog/core';
 import { isOpenLoss } from '@mendlog/core/repair';
 import type { IntegrityFinding } from '@mendlog/storage';
 import { bytesInWords, counted } from '../terminal/format-numbers.js';
@@ -54,6 +54,8 @@ export async function runCheck(
   const lines = [...atOpening, ...findings.map(inWords)].slice(0, SHOWN_MAX).map((text) => `  ${text}\n`);
   const more = found > lines.length ? `  and ${found - lines.length} more\n` : '';
   process.stdout.write(`${checked}: ${counted(found, 'thing')} found\n${lines.join('')}${more}`);
+  for (const path of node.store.integrity.missingFiles(damagedBlocks(node.store)))
+    process.stderr.write(`mendlog: ${path} is missing on ${node.nodeId}: put it back if you have it\n`);
   if (counts.record > 0)
     process.stderr.write(
       'mendlog: if there is no other replica, restore a backup to another directory, and copy the partition from there with mendlog export and mendlog import\n',

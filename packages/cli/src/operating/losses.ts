@@ -42,7 +42,8 @@ export function warnOfLosses({ losses = [] }: { readonly losses?: Losses['losses
     process.stderr.write(`${safeText(summary)}\n${safeText(advice)}\n`);
 }
 
-function detailsOf({ id, status, foundAt, summary, advice, partitions, isExact, setAside }: Loss): string {
+function detailsOf(loss: Loss): string {
+  const { id, status, foundAt, summary, advice, partitions, isExact, setAside, missingFiles = [] } = loss;
   const lines = [
     `${id}: ${status}, found ${foundAt.replace(/\.\d+Z$/, 'Z')}`,
     summary,
@@ -54,6 +55,7 @@ function detailsOf({ id, status, foundAt, summary, advice, partitions, isExact, 
       const ids = fromId === null ? '' : `, with IDs from ${fromId}${toId === null ? ' on' : ` to ${toId}`}`;
       return `  ${partitionId}: ${count}${ids}`;
     }),
+    ...missingFiles.map(({ node, path }) => `  missing on ${node}: ${path}`),
     ...setAside.map(({ node, path }) => `  set aside on ${node}: ${path}`),
     advice,
   ];

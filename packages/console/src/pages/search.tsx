@@ -3,7 +3,7 @@ import { toMendlogError } from '@mendlog/core';
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import type { Failure } from '../failure.ts';
 import { counted } from '../format-numbers-and-times.ts';
-import { Card, FailureNote } from '../parts/basics.tsx';
+import { Card } from '../parts/basics.tsx';
 import { FirstLog } from '../parts/first-log.tsx';
 import {
   type Address,
@@ -27,6 +27,7 @@ import { EarlierLink } from '../search/results/earlier-link.tsx';
 import { PatternsView } from '../search/results/patterns-view.tsx';
 import { RowsView } from '../search/results/rows-view.tsx';
 import { useRows } from '../search/results/use-rows.ts';
+import { otherPartitionsOf, SearchFailure } from '../search/search-failure.tsx';
 import { Sidebar } from '../search/sidebar.tsx';
 import { useQuery } from '../search/use-query.ts';
 
@@ -131,7 +132,7 @@ export function SearchPage({ parameters }: { parameters: string }) {
               </span>
             }
           >
-            <FailureNote failure={failure ? undefined : buckets.failure} />
+            <SearchFailure failure={failure ? undefined : buckets.failure} />
             {view !== 'chart' && buckets.value?.total !== 0 && !buckets.failure && (
               <Histogram buckets={buckets.value} onZoom={zoom} onFilter={onFilter} />
             )}
@@ -185,7 +186,9 @@ function viewsOf(search: Search | undefined): ReadonlyMap<string, string> {
 
 function ConsistencyNote({ address, failure }: { address: Address; failure: Failure | undefined }) {
   const isOne = address.consistency === 'ONE';
-  if (!isOne && !NO_QUORUM.includes(failure?.code ?? '')) return null;
+  // No replica has lost records, so a lower level does not help with those.
+  const lacksQuorum = NO_QUORUM.includes(failure?.code ?? '') && otherPartitionsOf(failure) === undefined;
+  if (!isOne && !lacksQuorum) return null;
   return (
     <p class="note">
       {isOne

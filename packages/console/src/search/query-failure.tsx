@@ -1,6 +1,6 @@
 /** The note that points at an error in a query. */
 import type { Failure } from '../failure.ts';
-import { FailureNote } from '../parts/basics.tsx';
+import { SearchFailure } from './search-failure.tsx';
 
 const positionOf = (failure: Failure | undefined) => Number(failure?.details?.position ?? 0);
 
@@ -14,7 +14,7 @@ export function validityOf(failure: Failure | undefined): {
 
 export function QueryFailure({ query, failure }: { query: string; failure: Failure | undefined }) {
   const position = positionOf(failure);
-  if (position === 0) return <FailureNote failure={failure} />;
+  if (position === 0) return <SearchFailure failure={failure} />;
   const [wrong = ' ', ...rest] = query.slice(position - 1);
   return (
     <p class="note severe" role="alert" id="query-error">

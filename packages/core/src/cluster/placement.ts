@@ -52,7 +52,7 @@ export function spreadOverZones(ids: readonly string[], members: readonly ZonedN
 }
 
 /** FNV-1a over both names, then MurmurHash3's finaliser, which spreads the last bytes. */
-function score(partition: string, nodeId: string): number {
+export function score(partition: string, nodeId: string): number {
   let hash = 0x811c9dc5;
   for (const name of [partition, '\0', nodeId]) {
     for (let i = 0; i < name.length; i++) hash = Math.imul(hash ^ name.charCodeAt(i), 0x01000193);

@@ -133,6 +133,7 @@ export {
   type NodeLoss,
   withLossEntry,
 } from './loss/loss-entry.js';
+export { corruptionId, isDescribedBy, isLeftOver } from './loss/loss-ids.js';
 export { branchesAt, treeShape } from './proof/digest-tree.js';
 export {
   type CompleteListing,

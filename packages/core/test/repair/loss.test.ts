@@ -1,5 +1,9 @@
 import { expect, test } from 'vitest';
+import { rankedMembers } from '../../src/index.js';
 import {
+  corruptionId,
+  isDescribedBy,
+  isLeftOver,
   judgeMissingWrites,
   LOSS_ENTRIES_MAX,
   type LossEntry,
@@ -21,6 +25,7 @@ test('missing writes: a partition is reported exactly if some majority of its re
         nowMs: 2,
         partitions: ['p'],
         replicationFactor: 3,
+        members: NODES.map((id) => ({ id })),
         hasData: true,
         replicasOf: () => replicas,
         heldUpTo: () => expect.unreachable(),
@@ -31,6 +36,71 @@ test('missing writes: a partition is reported exactly if some majority of its re
       );
       expect(partitions.length > 0, `${replicas} without ${recovering}`).toBe(isAtRisk);
     }
+});
+
+test.each(['-----', 'xxyz-', 'xxyyz', 'xxxyy', 'xxxxy', 'xyyyy', 'xxxxx', '-xxx-'])(
+  'missing writes: unknown partitions are reported exactly if some name is placed on a lost majority (zones=%s)',
+  (zones) => {
+    const members = NODES.map((id, i) => ({ id, zone: zones[i] === '-' ? undefined : zones[i] }));
+    const rankings = Array.from({ length: 2000 }, (_, i) => rankedMembers(`p${i}`, members));
+    for (const replicationFactor of [1, 2, 3, 4, 5]) {
+      const sets = [...new Set(rankings.map((ids) => ids.slice(0, replicationFactor).sort().join('')))];
+      for (const recovering of subsetsOf(NODES.slice(1)))
+        for (const restored of subsetsOf(recovering)) {
+          const evidence = { recovering, restored };
+          const { hasMorePartitions } = judgeMissingWrites(
+            lossEntry({ id: '1', cause: 'replaced store', foundMs: 1, evidence }),
+            {
+              self: 'a',
+              nowMs: 2,
+              partitions: [],
+              replicationFactor,
+              members,
+              hasData: true,
+              replicasOf: () => expect.unreachable(),
+              heldUpTo: () => expect.unreachable(),
+            },
+          );
+          const isAtRisk = sets.some(
+            (set) =>
+              2 * ['a', ...recovering].filter((id) => set.includes(id)).length > set.length &&
+              !restored.some((id) => set.includes(id)),
+          );
+          expect(hasMorePartitions, JSON.stringify({ replicationFactor, evidence })).toBe(isAtRisk);
+        }
+    }
+  },
+);
+
+const FOUND_MS = 1_800_000_000_500;
+const reportOf = (names: string[], fields: Partial<LossEntry> = {}) =>
+  lossEntry({
+    id: 'other',
+    cause: 'corrupt records',
+    status: 'lost',
+    foundMs: FOUND_MS,
+    partitions: names.map((partitionId) => ({ partitionId, records: 1, fromId: 1, toId: 1 })),
+    ...fields,
+  });
+
+test('loss ID: describes the reports of the same records, and no other loss', () => {
+  const id = corruptionId('abc0', FOUND_MS, 'p');
+  const same = [reportOf(['q', 'p']), reportOf(['p'], { foundMs: 1 }), reportOf(['p'], { foundMs: FOUND_MS + 5000 })];
+  const others = [
+    reportOf(['q']),
+    reportOf(['p'], { cause: 'damaged store' }),
+    reportOf(['p'], { foundMs: FOUND_MS + 3_600_000 }),
+    reportOf(['p'], { foundMs: 1, status: 'acknowledged', closedMs: FOUND_MS - 5000 }),
+  ];
+  expect([...same, ...others].filter((report) => isDescribedBy(id, report))).toEqual(same);
+  for (let at = 0; at < id.length; at++)
+    expect(isDescribedBy(id.slice(0, at) + id.slice(at + 1), reportOf(['p']))).toBe(false);
+});
+
+test('loss ID: an acknowledged loss covers no report that is newer, or that names another partition', () => {
+  const closed = [reportOf(['p'], { status: 'acknowledged', closedMs: FOUND_MS + 10 })];
+  const open = [reportOf(['p']), reportOf(['p', 'q']), reportOf(['p'], { foundMs: FOUND_MS + 11 })];
+  expect(open.map((report) => isLeftOver(report, closed))).toEqual([true, false, false]);
 });
 
 test.each(['lost', 'acknowledged'] as const)(

@@ -44,6 +44,11 @@ export const LossShape = z.object({
    * directory of its node.
    */
   setAside: z.array(z.object({ node: NodeId, path: z.string() })),
+  /**
+   * The missing files that held lost records, up to 1,000 for each node. Each path is relative to the data directory of
+   * its node. Absent if there are none.
+   */
+  missingFiles: z.array(z.object({ node: NodeId, path: z.string() })).optional(),
 });
 /** Acknowledged data that is or may be missing from all replicas. */
 export type Loss = z.infer<typeof LossShape>;

@@ -148,6 +148,39 @@ test.each(['emptied', 'down'])(
   },
 );
 
+test.each(['down', 'emptied', 'back after the acknowledgement'])(
+  'loss: the ID under which a replica has shown corrupt records works when that replica is %s',
+  async (fate) => {
+    await using cluster = await TestCluster.start(3, QUIET);
+    await append(cluster, 1000);
+    await restart(cluster, loseSegments);
+    const everywhere = { losses: [{ nodes: cluster.ids, isExact: true }] };
+    await expect.poll(() => healthOf(cluster), PATIENCE).toMatchObject(everywhere);
+    await cluster.stopAll();
+    for (const id of cluster.ids) cluster.copy(id, `lost-${id}`);
+    for (const shower of cluster.ids) {
+      for (const id of cluster.ids) cluster.copy(`lost-${id}`, id);
+      await cluster.startAll();
+      await cluster.allSeen();
+      const [{ id = '' } = {}] = (await cluster.ask(shower, ({ peer }) => peer.healingEntries.query())).losses ?? [];
+      const other = shower === 'n1' ? 'n2' : 'n1';
+      const acknowledge = (given: string) => cluster.withClient((client) => client.cluster.acknowledgeLoss(given));
+      if (fate === 'emptied') await cluster.restartEmpty(shower);
+      else await cluster.stop(fate === 'down' ? shower : other);
+      await expect(acknowledge(`${id}0`)).rejects.toMatchObject({ code: 'NOT_FOUND' });
+      if (fate !== 'down' && fate !== 'emptied') {
+        await acknowledge(id);
+        await cluster.start(other);
+      }
+      await cluster.allSeen();
+      expect(await acknowledge(id)).toMatchObject({ loss: { status: 'acknowledged' } });
+      for (const node of cluster.ids.filter((one) => one !== shower))
+        expect(await cluster.metric(node, 'mendlog_losses')).toBe(0);
+      await cluster.stopAll();
+    }
+  },
+);
+
 test('loss: a write at ANY whose hints are all corrupt is reported', async () => {
   await using cluster = await TestCluster.start(2, { ...QUIET, replicationFactor: 1 });
   const [owner = ''] = preferenceList('app', cluster.ids, 1).primaries;
@@ -171,6 +204,11 @@ test('loss: a write at ANY whose hints are all corrupt is reported', async () =>
   await expect
     .poll(() => healthOf(cluster), PATIENCE)
     .toMatchObject({ losses: [{ cause: 'corrupt hint', partitions: [{ partitionId: 'app' }] }] });
+  await append(cluster, 3);
+  const [{ id = '' } = {}] = (await healthOf(cluster)).losses ?? [];
+  await cluster.withClient((client) => client.cluster.acknowledgeLoss(id));
+  await expect.poll(() => healthOf(cluster), PATIENCE).toMatchObject({ status: 'UP' });
+  expect(await cluster.contents('app')).toHaveLength(3);
 });
 
 test('damage: a file that compaction has written is kept if the database knows only the one that it replaced', async () => {
@@ -189,6 +227,7 @@ test('damage: a file that compaction has written is kept if the database knows o
 
 test('loss: a corrupt record of losses is itself reported', async () => {
   await using cluster = await TestCluster.start(1, QUIET);
+  await append(cluster, 3);
   await restart(cluster, (dataDir) =>
     writeFileSync(join(dataDir, 'losses.json'), '{"format":1,"entries":[]}'),
   );
@@ -196,6 +235,10 @@ test('loss: a corrupt record of losses is itself reported', async () => {
     status: 'DEGRADED',
     losses: [{ cause: 'unreadable loss file' }],
   });
+  const [{ id = '' } = {}] = (await healthOf(cluster)).losses ?? [];
+  await cluster.withClient((client) => client.cluster.acknowledgeLoss(id));
+  expect(await healthOf(cluster)).toMatchObject({ status: 'UP' });
+  expect(await cluster.contents('app')).toHaveLength(3);
 });
 
 test('loss: a token sees only its own partitions, and needs `operate` to read bytes or acknowledge', async () => {

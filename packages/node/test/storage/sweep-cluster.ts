@@ -1,6 +1,7 @@
 // The cluster of the corruption sweep, which uses every feature of the store, and what it has acknowledged.
 
 import { crc32 } from 'node:zlib';
+import type { Client } from '@mendlog/client';
 import {
   decodeFrame,
   decodePacked,
@@ -15,12 +16,15 @@ import { copyAsCrashed } from '@mendlog/test-support/crash-image';
 import { lineOf } from '@mendlog/test-support/log-lines';
 import { counters, frame, frameOf, groupOf } from '@mendlog/test-support/records';
 import { storedBlocks } from '@mendlog/test-support/spoil-frame';
-import type { TestCluster } from '@mendlog/test-support/test-cluster';
-import { expect } from 'vitest';
+import { contentsOf, type TestCluster } from '@mendlog/test-support/test-cluster';
+import { expect, vi } from 'vitest';
 
 const ALL = { consistency: 'ALL' } as const;
 const LINES = counters(1, 15).map((i) => `line ${i} `.repeat(160));
 export const LOGS = counters(1, 600).map(lineOf);
+const SIZED = counters(1, 16).map((i) => `${i}`.padEnd(1000, '.'));
+/** The IDs that are erased from `erased`: the first half before a wipe, and the rest at the end. */
+const ERASED_IDS = [5, 6, 150, 151, 299, 300];
 
 const texts = (values: unknown[]) => values.map(String).sort();
 export const EXPECTED: Record<string, string[]> = {
@@ -33,15 +37,42 @@ export const EXPECTED: Record<string, string[]> = {
   compressed: texts(LINES),
   raw: texts(LINES.map((line, i) => `k${i}=${line}`)),
   columns: texts(LOGS),
+  erased: texts(LOGS.slice(0, 300).filter((_, i) => !ERASED_IDS.includes(i + 1))),
+  limited: texts(counters(31, 80).filter((i) => i !== 50)),
+  sized: texts(SIZED.slice(-10)),
 };
 export const PARTITIONS = Object.keys(EXPECTED);
 /** With three replicas, n3 has missed the last changes to these. */
-export const LATE_PARTITIONS = ['events', 'keys'];
+export const LATE_PARTITIONS = ['events', 'keys', 'erased'];
+/** These have a replication factor of their own. */
+export const OWN_FACTORS = ['solo', 'pair'];
 export const OLDER_IMAGES = ['first', 'second', 'running'];
 
 function replicasOf(cluster: TestCluster, partition: string): Promise<string[]> {
   return cluster.withClient(
     async (client) => (await client.cluster.proof({ partition })).partitions[0]?.replicas ?? [],
+  );
+}
+
+async function erase(client: Client, name: string, ids: readonly number[]): Promise<void> {
+  const versions: string[] = [];
+  for await (const { id, version } of client.partition(name).scan()) if (ids.includes(id)) versions.push(version);
+  expect((await client.partition(name).erase(versions)).erased).toHaveLength(ids.length);
+}
+
+/** Fills partitions beyond their limits, and waits until retention has trimmed them. */
+async function exceedLimits(client: Client): Promise<void> {
+  await client.retention.set('erased*', { maxTotalBytes: 1_000_000 });
+  await client.createPartition('limited', { retention: { maxRecords: 50 } });
+  await client.createPartition('sized', { retention: { maxBytes: 10_900 } });
+  await client.partition('limited').appendMany(counters(1, 80), ALL);
+  await client.partition('sized').appendMany(SIZED, ALL);
+  await vi.waitFor(
+    async () => {
+      expect(await contentsOf(client, 'limited', 'ALL')).toHaveLength(50);
+      expect(await contentsOf(client, 'sized', 'ALL')).toHaveLength(10);
+    },
+    { timeout: 30_000 },
   );
 }
 
@@ -63,6 +94,7 @@ export async function build(cluster: TestCluster, factor: number): Promise<Map<s
   await cluster.withClient(async (client) => {
     await client.partition('compressed').appendMany(LINES, ALL);
     await client.partition('columns').appendMany(LOGS.slice(0, 300), ALL);
+    await client.partition('erased').appendMany(LOGS.slice(0, 300), ALL);
     await client.partition('raw').putMany(
       LINES.map((line, i) => [`k${i}`, line]),
       ALL,
@@ -72,6 +104,9 @@ export async function build(cluster: TestCluster, factor: number): Promise<Map<s
   const inFiles = storedBlocks(cluster.dataDirOf('first-n1')).filter((block) => block?.file);
   if (isEverywhere) expect(new Set(inFiles.map((block) => block?.encoding))).toEqual(new Set([1, 2, 4]));
   await cluster.withClient(async (client) => {
+    await exceedLimits(client);
+    await erase(client, 'erased', ERASED_IDS.slice(0, 3));
+    await client.cluster.wipe();
     await client.partition('columns').appendMany(LOGS.slice(300), ALL);
     for (const name of ['events', 'dropped']) await client.partition(name).appendMany(counters(1, 120), ALL);
     await client.partition('keys').putMany(
@@ -103,6 +138,7 @@ export async function build(cluster: TestCluster, factor: number): Promise<Map<s
     crashAs('running');
     await client.partition('pair').appendMany(counters(1, 40));
     await client.partition('solo').append('last');
+    await erase(client, 'limited', [50]);
     for (const id of replicas.get('keys') ?? [])
       await cluster.ask(id, ({ peer }) => peer.repair.mutate({ partition: 'keys', reason: 'manual' }));
     return token;
@@ -112,6 +148,7 @@ export async function build(cluster: TestCluster, factor: number): Promise<Map<s
     await client.revokeToken(revoked.id);
     await client.partition('events').configure({ retention: { maxRecords: 9000 } });
     await client.partition('events').trim(40);
+    await erase(client, 'erased', ERASED_IDS.slice(3));
     for (const i of counters(11, 15)) {
       await client.partition('keys').delete(`k${i}`);
       await client.partition('keys').put(`k${i + 10}`, 'new');

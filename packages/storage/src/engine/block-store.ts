@@ -47,6 +47,7 @@ import { wipeStore } from './maintenance/wipe.js';
 import { damagedBlocksOf, damageToRemember, firstCorruptVersions } from './reads/damage-reads.js';
 import { RootFingerprints } from './reads/fingerprints.js';
 import { recordKeyOf } from './reads/key-reads.js';
+import { MissingFiles } from './reads/missing-files.js';
 import { placeholdersOf } from './reads/placeholders.js';
 import { readShipment, SHIPMENT_FORMAT, unpackShipment } from './reads/shipments.js';
 import { StoreReads, VOTE_NOTE } from './reads/store-reads.js';
@@ -69,6 +70,7 @@ export class BlockStore extends StoreReads implements Store {
   readonly #options: BlockStoreOptions;
   readonly #listeners = new ArrivalListeners();
   readonly #fingerprints = new RootFingerprints(() => this.lastState.partitions);
+  readonly #missingFiles = new MissingFiles();
   /** Purge watermarks that are being adopted, by partition. */
   readonly #adopting = new Map<string, number>();
   readonly #closing = new AbortController();
@@ -145,6 +147,7 @@ export class BlockStore extends StoreReads implements Store {
     checkSteps: (scope) => this.checkSteps(scope),
     damaged: () => firstCorruptVersions(this.lastState),
     damagedBlocks: () => damagedBlocksOf(this.lastState),
+    missingFiles: (blocks) => this.#missingFiles.of(this.lastState, this.#options.files, blocks),
     suspectPartitions: () =>
       Array.from(new Set(this.lastState.storage.suspects.values()), ({ row }) => row.name),
     checkSuspects: () => this.#whileUsable(suspectSteps(this.state)),

@@ -43,7 +43,7 @@ export function LossNotice({ loss, changed }: { loss: LossReport; changed: () =>
 
 /** An expandable list of the partitions, ID ranges and files that a data loss affects. */
 export function LossExtent({
-  loss: { partitions, hasMorePartitions, isExact, setAside },
+  loss: { partitions, hasMorePartitions, isExact, setAside, missingFiles = [] },
 }: {
   loss: LossReport;
 }) {
@@ -80,6 +80,11 @@ export function LossExtent({
         </div>
       )}
       {partitions.length > 0 && hasMorePartitions && <p>Other partitions may be affected too.</p>}
+      {missingFiles.map(({ node, path }) => (
+        <p key={`${node} ${path}`}>
+          Missing on {node}: <code>{path}</code>
+        </p>
+      ))}
       {setAside.map(({ node, path }) => (
         <p key={`${node} ${path}`}>
           Set aside on {node}: <code>{path}</code>

@@ -1,6 +1,6 @@
 /** The Patterns tab. */
 import type { QueryRow } from '@mendlog/query';
-import { FailureNote } from '../../parts/basics.tsx';
+import { SearchFailure } from '../search-failure.tsx';
 import { excerpt } from '../../records/highlight.ts';
 import { type Address, hashOf } from '../address.ts';
 import { isErrorText, textOf } from '../cells.ts';
@@ -52,7 +52,7 @@ export function PatternsView({ search, address, fieldNames, everyMs, onField }: 
   };
   return (
     <>
-      {failure ? <FailureNote failure={failure} /> : <Summary result={value} note={value?.note ?? ''} />}
+      {failure ? <SearchFailure failure={failure} /> : <Summary result={value} note={value?.note ?? ''} />}
       <label class="hint option">
         Patterns of{' '}
         <select value={chosen} onChange={({ currentTarget }) => onField(currentTarget.value)}>

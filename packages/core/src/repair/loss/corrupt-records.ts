@@ -1,6 +1,7 @@
 /** Keeps a node's loss entry for corrupt records (loss-entry.ts) in step with the damaged blocks of its store. */
 import type { DamagedBlock } from '../../ports/store-extensions.js';
 import { type LossEntry, type LostRange, lossEntry, withLossEntry } from './loss-entry.js';
+import { corruptionId } from './loss-ids.js';
 
 export interface CorruptionState {
   readonly nowMs: number;
@@ -9,7 +10,7 @@ export interface CorruptionState {
   readonly lost: readonly DamagedBlock[];
   /** Whether files in which corruption was found are still being checked, so that more damage may turn up. */
   readonly isChecking: boolean;
-  /** Returns the ID and the salvage directories for a new loss entry. */
+  /** Returns a unique ID and the salvage directories for a new loss entry. */
   identify(): Pick<LossEntry, 'id' | 'places'>;
 }
 
@@ -30,9 +31,10 @@ export function withCorruption(entries: readonly LossEntry[], state: CorruptionS
   const isExact = state.lost.length === state.damaged.length && !state.isChecking;
   const extent = { ...extentOf(lost), isExact };
   if (open === undefined) {
-    if (lost.length === 0) return kept;
-    const found = { ...state.identify(), cause: 'corrupt records', status: 'lost', foundMs: nowMs } as const;
-    return withLossEntry(kept, lossEntry({ ...found, ...extent }));
+    if (lost[0] === undefined) return kept;
+    const { id, places } = state.identify();
+    const found = { cause: 'corrupt records', status: 'lost', foundMs: nowMs, places } as const;
+    return withLossEntry(kept, lossEntry({ id: corruptionId(id, nowMs, lost[0].partition), ...found, ...extent }));
   }
   const changed = (fields: Partial<LossEntry>): LossEntry[] =>
     kept.map((entry) => (entry === open ? { ...open, ...fields } : entry));

@@ -82,6 +82,13 @@ export interface NodeLoss {
   readonly isExact: boolean;
   /** The directories with files that `mendlog salvage` can read, relative to the data directory. */
   readonly places: readonly string[];
+  /**
+   * For corrupt records: the partitions in which the node still cannot read some, even if the loss is acknowledged.
+   * Like `missingFiles`, this is not stored, and earlier releases omit it.
+   */
+  readonly unreadable?: readonly string[] | undefined;
+  /** The missing files that held those records, relative to the data directory. */
+  readonly missingFiles?: readonly string[] | undefined;
 }
 
 /** A loss as its node stores it. */

@@ -18,6 +18,7 @@ import { type NeighbourRequest, type Neighbours, readNeighbours } from './neighb
 import { SCANS_MAX, type SearchParts } from './search-parts.js';
 import type { SearchRequest } from './search-request.js';
 import { SearchRun } from './search-run.js';
+import { namingPartitions } from './unread-range.js';
 
 const NEWEST = { from: VERSION_LOWEST, to: VERSION_HIGHEST, limit: 16, descending: true };
 
@@ -31,7 +32,7 @@ export class SearchCoordinator {
     const spanTimes = new EventTimeCache(LIMITS.searchTimesCachedMax);
     const segmentTimes = new EventTimeCache(LIMITS.searchTimesCachedMax);
     const requestsMax = () => Math.ceil((SCANS_MAX * LIMITS.searchesMax) / this.#running);
-    this.#parts = { ...options, spanTimes, segmentTimes, requestsMax };
+    this.#parts = { ...options, ranges: namingPartitions(options.ranges), spanTimes, segmentTimes, requestsMax };
   }
 
   get hasSearched(): boolean {

@@ -172,9 +172,9 @@ export class CorruptionRepair {
     return found;
   }
 
-  #logReplaced(partition: string, records: number): void {
+  #logReplaced(partition: string, records: number, missingFiles: readonly string[] = []): void {
     if (records > 0)
-      this.#options.log.warn('corrupt records were replaced from another replica', { partition, records });
+      this.#options.log.warn('corrupt records were replaced from another replica', { partition, records, ...(missingFiles.length > 0 && { missingFiles }) });
   }
 
   /** Stores records that are corrupt on a peer: intact copies from another replica, or else placeholders. */
@@ -250,12 +250,13 @@ export class CorruptionRepair {
 
   /** Tries to repair the blocks, and records their new states. Resolves to the number of records still corrupt. */
   async #repairBlocks(partition: string, blocks: readonly DamagedBlock[]): Promise<number> {
-    const { runtime, store, placement, peers, log } = this.#options;
+    const { runtime, store, integrity, placement, peers, log } = this.#options;
     const atMs = runtime.now();
     const hasPeers = placement.replicaSet(partition).some((nodeId) => nodeId !== peers.self);
     const wanted = blocks.map((block) => (hasPeers ? block.versions() : []));
+    const missingFiles = integrity.missingFiles?.(blocks);
     const { left, unreached } = await this.#fetchIntact(partition, wanted.flat(), 'repair');
-    this.#logReplaced(partition, wanted.flat().length - left.length);
+    this.#logReplaced(partition, wanted.flat().length - left.length, missingFiles);
     const isLeft = new Set(left.filter(({ counter }) => counter > store.trimmedTo(partition)));
     let [leftRecords, newlyLost] = [0, 0];
     for (const [i, block] of blocks.entries()) {

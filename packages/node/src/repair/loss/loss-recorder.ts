@@ -37,6 +37,8 @@ interface LossParts extends RecoveredParts {
 
 /** How long a closed loss is still reported by recent(). Live peers close their copies of it well within this time. */
 const SPREAD_MS = 10_000;
+/** The most missing files that a report names. It names the next ones once those are back. */
+const MISSING_FILES_MAX = 1000;
 
 export class LossRecorder implements LossWitness {
   readonly #parts: LossParts;
@@ -63,13 +65,13 @@ export class LossRecorder implements LossWitness {
   /** All entries, oldest first. */
   list(): NodeLoss[] {
     this.update();
-    return this.#storage.entries.map(reported);
+    return this.#storage.entries.map((entry) => this.#reported(entry));
   }
 
   /** The losses that await an operator. */
   open(): NodeLoss[] {
     this.update();
-    return this.#storage.entries.filter(({ status }) => status === 'lost').map(reported);
+    return this.#storage.entries.filter(({ status }) => status === 'lost').map((entry) => this.#reported(entry));
   }
 
   /** The open losses, and those closed so recently that a peer may still report its copy as open. */
@@ -78,7 +80,7 @@ export class LossRecorder implements LossWitness {
     this.update();
     return this.#storage.entries
       .filter(({ status, closedMs = 0 }) => status === 'lost' || closedMs > sinceMs)
-      .map(reported);
+      .map((entry) => this.#reported(entry));
   }
 
   /** A digest of the loss entries, for heartbeats. Undefined if there is nothing for peers to copy. */
@@ -228,7 +230,7 @@ export class LossRecorder implements LossWitness {
     const news = lost.filter(({ id }) => !this.#warned.has(id));
     this.#warned = new Set(lost.map(({ id }) => id));
     for (const entry of news) {
-      const { summary, advice } = lossOfGroup([{ ...entry, node: entry.node ?? this.#parts.self }]);
+      const { summary, advice } = lossOfGroup([{ ...this.#reported(entry), node: entry.node ?? this.#parts.self }]);
       this.#parts.log.warn('data is lost', { code: DATA_LOSS_WARNING, what: `${summary} ${advice}` });
     }
   }
@@ -245,6 +247,22 @@ export class LossRecorder implements LossWitness {
       this.#isUnsaved = true;
     }
     this.#isSaving = false;
+  }
+
+  /** Returns an entry as the node reports it, with the damage that remains of corrupt records. */
+  #reported(entry: LossEntry): NodeLoss {
+    const { store } = this.#parts;
+    const ranges = entry.status === 'lost' ? entry.partitions : (entry.accepted ?? []);
+    if (entry.cause !== 'corrupt records' || ranges.length === 0) return reported(entry);
+    const names = new Set(ranges.map(({ partitionId }) => partitionId));
+    const blocks = damagedBlocks(store).filter(({ partition }) => names.has(partition));
+    const unreadable = new Set(blocks.map(({ partition }) => partition));
+    const loss = reported(entry);
+    return {
+      ...loss,
+      unreadable: loss.partitions.map(({ partitionId }) => partitionId).filter((name) => unreadable.has(name)),
+      missingFiles: store.integrity?.missingFiles?.(blocks).slice(0, MISSING_FILES_MAX),
+    };
   }
 
   #nextId(): string {

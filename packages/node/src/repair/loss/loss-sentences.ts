@@ -1,8 +1,11 @@
 /** Says what is lost, from which period, and what an operator can do. */
+import { groupValues } from '@mendlog/core';
 import { counted, listed } from '@mendlog/core/repair';
 import type { Loss } from '../../protocol/loss-messages.js';
 
 type LossFacts = Omit<Loss, 'summary' | 'advice'>;
+
+const PATHS_MAX = 3;
 
 const CAUSES: Record<Loss['cause'], (nodes: string) => string> = {
   'corrupt records': (nodes) => `Records on ${nodes} were corrupt, and no replica had an intact copy.`,
@@ -22,25 +25,60 @@ const OUTCOMES: Record<Loss['status'], string> = {
   ended: 'The records have since been restored, overwritten or trimmed.',
 };
 
+const RESTORE =
+  'restore each partition from a backup under a new name: "mendlog restore LOCATION --cluster URL --partition NAME --into COPY".';
+/** With `--overwrite`, the import would replace the values that keys have got since the backup. */
+const REPLACE_CORRUPT =
+  'From COPY, write the unreadable keys again. For appended records, export COPY, stop one replica, and run "mendlog import FILE --data DIR --into NAME" without --overwrite.';
+
 export function lossSummary(loss: LossFacts): string {
-  const { cause, status, nodes } = loss;
-  const sentences = [CAUSES[cause](listed(nodes)), OUTCOMES[status]];
+  const { cause, status } = loss;
+  const sentences = [causeOf(loss), OUTCOMES[status]];
   if (status !== 'recovering' && status !== 'repaired') sentences.unshift(extentOf(loss));
   if (status === 'lost' && cause !== 'corrupt records' && cause !== 'corrupt hint')
     sentences.push('Deleted records may have returned.');
   return sentences.filter(Boolean).join(' ');
 }
 
-/** Returns advice on what to do about a loss, or an empty string unless the loss awaits an operator. */
-export function lossAdvice({ id, cause, status, setAside }: LossFacts): string {
+/**
+ * Returns advice on what to do about a loss, or an empty string unless the loss awaits an operator. No step may remove
+ * an intact record, as a trim or the restore of a whole node would.
+ */
+export function lossAdvice({ id, cause, status, setAside, missingFiles = [] }: LossFacts): string {
   if (status !== 'lost') return '';
-  const places = listed(setAside.map(({ path }) => path));
-  const salvage = places && `, or run "mendlog salvage" on ${places} in the data directory`;
-  const trim =
-    cause === 'corrupt records'
-      ? ' If a segment file was removed, put it back and restart the node. Reads of these records fail until they are restored, overwritten or trimmed.'
-      : '';
-  return `Restore a backup${salvage}.${trim} To clear this report, run "mendlog losses acknowledge ${id}".`;
+  const isCorrupt = cause === 'corrupt records';
+  const putBack =
+    missingFiles.length === 1
+      ? 'Put the missing file back, and restart its node.'
+      : 'Put the missing files back, each on its own node, and restart those nodes.';
+  return [
+    missingFiles.length > 0 ? `${putBack} Otherwise, ${RESTORE}` : `To get the records back, ${RESTORE}`,
+    isCorrupt && REPLACE_CORRUPT,
+    setAside.length > 0 &&
+      `You can also run "mendlog salvage" on ${pathsOf(setAside)}, and import its exports under new names.`,
+    `To clear this report, run "mendlog losses acknowledge ${id}".`,
+    isCorrupt && 'Reads that reach the lost records still fail after that.',
+  ]
+    .filter(Boolean)
+    .join(' ');
+}
+
+function causeOf({ cause, status, nodes, missingFiles = [] }: LossFacts): string {
+  // Once the records are back or gone, it is no longer known whether their file was missing.
+  if (missingFiles.length === 0 && status !== 'ended') return CAUSES[cause](listed(nodes));
+  const unreadable = `Records on ${listed(nodes)} were unreadable, and no replica had an intact copy.`;
+  if (missingFiles.length === 0) return unreadable;
+  const isOne = missingFiles.every(({ path }) => path === missingFiles[0]?.path);
+  return `${unreadable} ${isOne ? 'A file is' : 'Files are'} missing: ${pathsOf(missingFiles)}.`;
+}
+
+/** Names the first few paths with their nodes, as in "log/1 on a and b; log/2 on c". */
+function pathsOf(files: Loss['setAside']): string {
+  const named = [...groupValues(files, ({ path, node }) => [path, node])].map(
+    ([path, nodes]) => `${path} on ${listed(nodes)}`,
+  );
+  const more = named.length > PATHS_MAX ? [`and ${named.length - PATHS_MAX} more`] : [];
+  return [...named.slice(0, PATHS_MAX), ...more].join('; ');
 }
 
 function extentOf(loss: LossFacts): string {

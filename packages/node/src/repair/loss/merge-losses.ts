@@ -61,6 +61,7 @@ export function lossOfGroup(group: Group): Loss {
     for (const [name, range] of ranges)
       if (!listed.has(name)) ranges.set(name, { ...range, fromId: null, toId: null });
   }
+  const missingFiles = group.flatMap(({ node, missingFiles = [] }) => missingFiles.map((path) => ({ node, path })));
   return described(
     withFirstPartitions({
       id: group.at(-1)?.id ?? id,
@@ -85,6 +86,7 @@ export function lossOfGroup(group: Group): Loss {
       foundAt: new Date(foundMs).toISOString(),
       closedAt: timeOf(closedMs),
       setAside: group.flatMap(({ node, places }) => places.map((path) => ({ node, path }))),
+      ...(missingFiles.length > 0 && { missingFiles }),
     }),
   );
 }

@@ -1,5 +1,6 @@
 /** Search handlers for a token. Patterns are narrowed to its grants first, so no other partition is touched. */
 
+import { MendlogError, toMendlogError } from '@mendlog/core';
 import { patternsWithin } from '@mendlog/core/cluster';
 import { formatSearchCursor, parseSearchCursor } from '@mendlog/query';
 import type { TokenHandlers } from '../../../protocol/handler-types.js';
@@ -19,20 +20,35 @@ export function authorizedSearch(identity: Identity, handlers: SearchHandlers): 
       expectPartition(identity, 'read', pattern);
       return fullName(identity, pattern);
     });
+  /** Rethrows the error of a search, with the names that the token uses for the partitions in it. */
+  const rethrow = (thrown: unknown): never => {
+    const { code, message, details } = toMendlogError(thrown);
+    const { partitionId, lostPartitions, otherPartitions } = details;
+    if (typeof partitionId !== 'string' || !partitionId.startsWith(prefix)) throw thrown;
+    throw new MendlogError(code, message.replaceAll(`partition ${prefix}`, 'partition '), {
+      details: {
+        ...details,
+        partitionId: withoutPrefix(partitionId),
+        ...(typeof lostPartitions === 'object' && { lostPartitions: lostPartitions.map(withoutPrefix) }),
+        ...(typeof otherPartitions === 'object' && { otherPartitions: otherPartitions.map(withoutPrefix).filter(Boolean) }),
+      },
+    });
+  };
+  const renamingErrors = <Result>(result: Result) => Promise.resolve(result).catch(rethrow);
 
   return {
     async rows(input, caller) {
       // Pipes can filter and group by `_partition`, so the node has to omit the prefix itself.
-      const result = await handlers.rows(
+      const result = await renamingErrors(handlers.rows(
         { ...input, partition: readable(input.partition), prefix: withPrefix(input.prefix ?? '') },
         caller,
-      );
+      ));
       expectServed?.();
       return result;
     },
     async records(input, caller) {
       const cursor = renamed(input.cursor, withPrefix);
-      const page = await handlers.records({ ...input, partition: readable(input.partition), cursor }, caller);
+      const page = await renamingErrors(handlers.records({ ...input, partition: readable(input.partition), cursor }, caller));
       // The token may have expired or been revoked during a long search.
       expectServed?.();
       return {
@@ -43,7 +59,7 @@ export function authorizedSearch(identity: Identity, handlers: SearchHandlers): 
       };
     },
     async count(input, caller) {
-      const counts = await handlers.count({ ...input, partition: readable(input.partition) }, caller);
+      const counts = await renamingErrors(handlers.count({ ...input, partition: readable(input.partition) }, caller));
       expectServed?.();
       return { ...counts, partitions: counts.partitions.map(withoutPrefix) };
     },

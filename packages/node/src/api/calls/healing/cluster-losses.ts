@@ -1,5 +1,6 @@
 /** Lists and acknowledges the data losses that the nodes have recorded. Runs on a node or a gateway. */
 import { MendlogError, messageOf } from '@mendlog/core';
+import { isDescribedBy, isLeftOver } from '@mendlog/core/repair';
 import type { Clocks } from '../../../peers/clocks.js';
 import type { Peers } from '../../../peers/peers.js';
 import type { LocalHandlers } from '../../../protocol/handler-types.js';
@@ -26,11 +27,17 @@ export function clusterLosses(
   };
   const groupWith = async (id: string) => {
     const { groups, missing, responses } = await gather();
-    const group = groups.find((reports) => reports.some((report) => report.id === id));
-    if (group !== undefined) return { group, missing, responses };
-    const absent =
-      missing.length === 0 ? '' : `, but ${missing.map(({ node }) => node).join(', ')} could not be asked`;
-    throw new MendlogError('NOT_FOUND', `there is no loss ${id}${absent}: see mendlog losses`);
+    const group =
+      groups.find((reports) => reports.some((report) => report.id === id)) ??
+      groups.find((reports) => reports.some((report) => isDescribedBy(id, report)));
+    if (group !== undefined) return { group, groups, missing, responses };
+    const absent = missing.map(({ node }) => node).join(', ');
+    throw new MendlogError(
+      'NOT_FOUND',
+      absent === ''
+        ? `there is no loss ${id}: see mendlog losses`
+        : `there is no loss ${id}, but ${absent} could not be asked: see mendlog losses, or try again when all nodes are up`,
+    );
   };
   const acknowledgeOn = async (node: string, input: { id: string; atMs: number }): Promise<void> => {
     try {
@@ -51,7 +58,7 @@ export function clusterLosses(
       return { losses: groups.map(lossOfGroup).reverse(), missing };
     },
     async acknowledgeLoss({ id }) {
-      const { group, missing, responses } = await groupWith(id);
+      const { group, groups, missing, responses } = await groupWith(id);
       if (group[0].status === 'recovering')
         throw new MendlogError(
           'UNAVAILABLE',
@@ -60,11 +67,12 @@ export function clusterLosses(
       // Acknowledge the report with the requested ID last, so that a retry after a partial failure still finds the
       // other reports of the same loss.
       const atMs = clocks.commonMs();
-      for (const report of group.toSorted((a, b) => Number(a.id === id) - Number(b.id === id)))
+      const leftOver = groups.flat().filter((report) => isLeftOver(report, group));
+      for (const report of [...group, ...leftOver].sort((a, b) => Number(a.id === id) - Number(b.id === id)))
         for (const [node, { losses }] of responses)
           if (losses?.some((held) => held.id === report.id))
             await acknowledgeOn(node, { id: report.id, atMs });
-      return { loss: lossOfGroup((await groupWith(id)).group), missing };
+      return { loss: lossOfGroup((await groupWith(leftOver[0]?.id ?? id)).group), missing };
     },
   };
 }

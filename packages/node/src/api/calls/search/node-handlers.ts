@@ -23,7 +23,8 @@ import type { PartitionSurvey } from '../../../quorum/partition-survey.js';
 import { QuerySlots } from '../../overload/query-slots.js';
 import { recordJson } from '../records/message.js';
 import { Findings } from './diagnosis/findings.js';
-import { type NameSources, partitionsMatching } from './partition-names.js';
+import { explainLoss, type LossSources } from './explain-loss.js';
+import { partitionsMatching } from './partition-names.js';
 import { patternsIn, type search } from './procedures.js';
 import type { QueryScope } from './query-scope.js';
 import { runQuery } from './run-query.js';
@@ -37,7 +38,7 @@ interface Searched {
   readonly consistency?: RequestedLevel;
 }
 
-export interface SearchSources extends NameSources {
+export interface SearchSources extends LossSources {
   readonly searches: SearchCoordinator;
   readonly survey: Pick<PartitionSurvey, 'confirmations'>;
   readonly features: PeerFeatures;
@@ -51,33 +52,33 @@ export function searchOnNode(parts: SearchSources): Handlers<typeof search> {
   const findings = new Findings(parts.runtime);
   let admitted = 0;
 
-  const inSlot = async <Result>(caller: RequestCaller, work: () => Promise<Result>): Promise<Result> => {
+  const inSlot = async <Result>({ partition, consistency: level }: Searched, caller: RequestCaller, work: () => Promise<Result>): Promise<Result> => {
     if (admitted >= LIMITS.searchesMax + LIMITS.searchesWaitingMax)
       throw new MendlogError('OVERLOADED', 'too many searches are in progress; retry later');
     admitted++;
     try {
       await slots.acquire(caller.identity.token?.id ?? '');
       return await work();
+    } catch (thrown) {
+      throw await explainLoss(parts, thrown, { patterns: patternsIn(partition), level, caller });
     } finally {
       slots.release();
       admitted--;
     }
   };
 
-  const run = (
-    { partition, q, consistency: level }: Searched,
-    collector: Collector,
-    caller: RequestCaller,
-  ): Promise<string[]> =>
-    inSlot(caller, () =>
+  const run = (input: Searched, collector: Collector, caller: RequestCaller): Promise<string[]> => {
+    const { partition, q, consistency: level } = input;
+    return inSlot(input, caller, () =>
       parts.searches.search({ query: q, collector, level, caller }, () =>
         partitionsMatching(parts, patternsIn(partition), { level, caller }),
       ),
     );
+  };
 
   return {
     rows: (input, caller) =>
-      inSlot(caller, () => runQuery({ ...scopeOf(parts, input, caller), findings }, input)),
+      inSlot(input, caller, () => runQuery({ ...scopeOf(parts, input, caller), findings }, input)),
 
     async records(input, caller) {
       const after = input.cursor === undefined ? undefined : parseSearchCursor(input.cursor);

@@ -25,7 +25,7 @@ export interface NameSources extends LocalNameSources {
   readonly readTimeoutMs: number;
 }
 
-interface NamesRequest {
+export interface NamesRequest {
   readonly level: RequestedLevel;
   readonly caller: RequestCaller;
 }

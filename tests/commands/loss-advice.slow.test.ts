@@ -1,0 +1,190 @@
+// Each test reaches a loss, runs the commands that its report quotes, and checks that the problem is gone and that no
+// intact record has gone with it.
+
+import { cpSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Loss } from '@mendlog/client';
+import { runMendlog } from '@mendlog/test-support/command';
+import { lineOf } from '@mendlog/test-support/log-lines';
+import { counters } from '@mendlog/test-support/records';
+import { segmentPaths } from '@mendlog/test-support/spoil-frame';
+import { TestCluster } from '@mendlog/test-support/test-cluster';
+import { expect, test } from 'vitest';
+
+const QUIET = { log: { debug() {}, info() {}, warn() {} } };
+const PATIENCE = { timeout: 30_000 };
+const ALL = { consistency: 'ALL' } as const;
+const SECOND = 'log/0000000002.segment';
+
+const linesOf = (from: number, to: number) => counters(from, to).map(lineOf).sort();
+const healthOf = (cluster: TestCluster) => cluster.node('n1').service.health();
+
+const append = (cluster: TestCluster, from: number, to: number) =>
+  cluster.withClient((client) => client.partition('app').appendAll(counters(from, to).map(lineOf), ALL));
+
+async function restart(cluster: TestCluster, change: (dataDir: string) => void = () => {}): Promise<void> {
+  await cluster.stopAll();
+  for (const id of cluster.ids) change(cluster.dataDirOf(id));
+  await cluster.startAll();
+  await cluster.allSeen();
+}
+
+/** Runs a command that must succeed, and resolves to its output. */
+async function run(cluster: TestCluster, ...args: string[]): Promise<string> {
+  const env = args.includes('--data') ? {} : { MENDLOG_CLUSTER: cluster.urlOf('n1') };
+  const { status, stdout, stderr } = await runMendlog(args, { cwd: cluster.dataDirOf(''), env });
+  expect(status, `${args.join(' ')}: ${stderr}`).toBe(0);
+  return stdout;
+}
+
+/** Runs a command that the advice quotes, with its placeholders filled in. */
+function follow(cluster: TestCluster, { advice }: Loss, command: string, ...more: string[]): Promise<string> {
+  const [, quoted] = new RegExp(`"mendlog (${command}[^"]*)"`).exec(advice) ?? expect.unreachable(advice);
+  const values: Record<string, string> = {
+    LOCATION: 'backups',
+    URL: cluster.urlOf('n1'),
+    NAME: 'app',
+    COPY: 'copy',
+    FILE: 'copy.jsonl',
+    DIR: 'n1',
+  };
+  return run(cluster, ...(quoted ?? '').split(' ').map((word) => values[word] ?? word), ...more);
+}
+
+const backUp = (cluster: TestCluster) => run(cluster, 'backup', '--cluster', cluster.urlOf('n1'), '--to', 'backups');
+
+async function lossOn(cluster: TestCluster, nodes = cluster.ids): Promise<Loss> {
+  await expect.poll(() => healthOf(cluster), PATIENCE).toMatchObject({ losses: [{ nodes }] });
+  return (await healthOf(cluster)).losses?.[0] ?? expect.unreachable();
+}
+
+async function expectHealthy(cluster: TestCluster): Promise<void> {
+  await expect.poll(() => healthOf(cluster), PATIENCE).toMatchObject({ status: 'UP' });
+}
+
+/** Starts a cluster whose nodes have three segment files, and a backup of the first two. */
+async function withThreeFiles(nodes: number): Promise<TestCluster> {
+  const cluster = await TestCluster.start(nodes, QUIET);
+  for (const from of [1, 1001, 2001]) {
+    await append(cluster, from, from + 999);
+    if (from === 1001) await backUp(cluster);
+    if (from < 2001) await restart(cluster);
+  }
+  return cluster;
+}
+
+test.each([1, 3])('advice: a missing file is named, and putting it back ends the loss (nodes=%i)', async (nodes) => {
+  await using cluster = await withThreeFiles(nodes);
+  await restart(cluster, (dataDir) => renameSync(join(dataDir, SECOND), `${dataDir}.moved`));
+  const { summary, advice, missingFiles = [] } = await lossOn(cluster);
+  expect(summary).toContain(`A file is missing: ${SECOND} on ${nodes === 1 ? 'n1' : 'n1, n2 and n3'}.`);
+  expect(advice).toMatch(/^Put the missing files? back/);
+  expect(await run(cluster, 'losses')).toContain(`missing on n1: ${SECOND}`);
+  await append(cluster, 3001, 3010);
+
+  await cluster.stop('n1');
+  const { stderr } = await runMendlog(['check', '--data', cluster.dataDirOf('n1')]);
+  expect(stderr).toContain(`${SECOND} is missing on n1`);
+  await cluster.start('n1');
+  for (const { node, path } of missingFiles)
+    renameSync(`${cluster.dataDirOf(node)}.moved`, join(cluster.dataDirOf(node), path));
+  // The advice to restart stays until it is followed.
+  expect((await lossOn(cluster)).missingFiles).toHaveLength(nodes);
+  await restart(cluster);
+  await expectHealthy(cluster);
+  expect(await cluster.contents('app', 'ALL')).toEqual(linesOf(1, 3010));
+});
+
+test.each([1, 3])('advice: a backup replaces corrupt records, and later writes stay (nodes=%i)', async (nodes) => {
+  await using cluster = await withThreeFiles(nodes);
+  await restart(cluster, (dataDir) => writeFileSync(join(dataDir, SECOND), ''));
+  const loss = await lossOn(cluster);
+  expect(`${loss.summary} ${loss.advice}`).not.toMatch(/missing|trim/);
+  await follow(cluster, loss, 'restore');
+  writeFileSync(cluster.dataDirOf('copy.jsonl'), await run(cluster, 'export', '--cluster', cluster.urlOf('n1'), '--partition', 'copy'));
+  await cluster.stop('n1');
+  await follow(cluster, loss, 'import');
+  await cluster.start('n1');
+  await expectHealthy(cluster);
+  expect(await cluster.contents('app', 'ALL')).toEqual(linesOf(1, 3000));
+});
+
+test('advice: writing the unreadable keys again ends the loss, and newer values stay', async () => {
+  await using cluster = await TestCluster.start(3, QUIET);
+  const values = new Map(counters(1, 200).map((i) => [`k${i}`, lineOf(i)]));
+  await cluster.withClient((client) => client.partition('app').putMany([...values], ALL));
+  await backUp(cluster);
+  await restart(cluster);
+  values.set('k7', 'newer');
+  await cluster.withClient((client) => client.partition('app').put('k7', 'newer', ALL));
+  await restart(cluster, (dataDir) => writeFileSync(segmentPaths(dataDir)[0] ?? '', ''));
+  const loss = await lossOn(cluster);
+  expect(loss.advice).toContain('write the unreadable keys again');
+  await follow(cluster, loss, 'restore');
+  await cluster.withClient(async (client) => {
+    const app = client.partition('app');
+    for await (const { key = '', value } of client.partition('copy').scan())
+      await app.get(key).catch(() => app.put(key, value, ALL));
+  });
+  await expectHealthy(cluster);
+  expect(await cluster.contents('app', 'ALL')).toEqual([...values].map((entry) => entry.join('=')).sort());
+});
+
+test('advice: acknowledging corrupt records clears the report, and the intact ones stay', async () => {
+  await using cluster = await withThreeFiles(3);
+  await restart(cluster, (dataDir) => rmSync(join(dataDir, SECOND)));
+  await follow(cluster, await lossOn(cluster), 'losses acknowledge');
+  await expectHealthy(cluster);
+  const app = cluster.client('n1').partition('app');
+  for (const from of [1, 2001]) {
+    const values: unknown[] = [];
+    for await (const { value } of app.scan({ from, to: from + 999, ...ALL })) values.push(value);
+    expect(values.sort()).toEqual(linesOf(from, from + 999));
+  }
+  expect(await run(cluster, 'losses', '--all')).toContain(`missing on n2: ${SECOND}`);
+});
+
+test.each(['damaged store', 'outdated files'])(
+  'advice: a backup and salvage each bring back the records, and later writes stay (%s)',
+  async (cause) => {
+    await using cluster = await TestCluster.start(1, QUIET);
+    const [database, older] = [join(cluster.dataDirOf('n1'), 'log/data.mdb'), cluster.dataDirOf('older.mdb')];
+    await restart(cluster, () => cpSync(database, older));
+    await append(cluster, 1, 1000);
+    await backUp(cluster);
+    await restart(cluster, () => (cause === 'damaged store' ? rmSync(database) : cpSync(older, database)));
+    const loss = await lossOn(cluster);
+    expect(loss.cause).toBe(cause);
+    await append(cluster, 2001, 2010);
+
+    await follow(cluster, loss, 'restore');
+    const [, path = '', node = ''] = /salvage" on (\S+) on (\w+),/.exec(loss.advice) ?? [];
+    await follow(cluster, loss, 'salvage', '--data', join(node, path), '--to', 'salvaged');
+    const exports = readdirSync(cluster.dataDirOf('salvaged'), { recursive: true, encoding: 'utf8' });
+    const salvaged = new Set<string>();
+    for (const [i, file] of exports.filter((name) => name.endsWith('.jsonl')).entries()) {
+      await run(cluster, 'import', join('salvaged', file), '--cluster', cluster.urlOf('n1'), '--into', `old${i}`);
+      for (const line of await cluster.contents(`old${i}`)) salvaged.add(line);
+    }
+    await follow(cluster, loss, 'losses acknowledge');
+    await expectHealthy(cluster);
+    expect([await cluster.contents('copy'), [...salvaged].sort()]).toEqual([linesOf(1, 1000), linesOf(1, 1000)]);
+    expect(await cluster.contents('app')).toEqual(linesOf(2001, 2010));
+  },
+);
+
+test('advice: after two of three disks are replaced, restoring and acknowledging keep what the third had', async () => {
+  await using cluster = await TestCluster.start(3, QUIET);
+  await append(cluster, 1, 100);
+  await backUp(cluster);
+  await append(cluster, 101, 110);
+  for (const id of ['n2', 'n3']) await cluster.stop(id);
+  for (const id of ['n2', 'n3']) cluster.wipe(id);
+  await cluster.startAll({}, ['n2', 'n3']);
+  await cluster.allSeen();
+  const loss = await lossOn(cluster, ['n2', 'n3']);
+  await follow(cluster, loss, 'restore');
+  await follow(cluster, loss, 'losses acknowledge');
+  await expectHealthy(cluster);
+  expect([await cluster.contents('copy'), await cluster.contents('app', 'ALL')]).toEqual([linesOf(1, 100), linesOf(1, 110)]);
+});

@@ -95,7 +95,9 @@ function damage({ cluster, zones }: Sweep, seed: number) {
   });
   const unaware = chosen.filter(
     (id) =>
-      image === 'crashed' && !emptied.includes(id) && journalEndsEarly(cluster.dataDirOf(`crashed-${id}`), cluster.dataDirOf(id)),
+      image === 'crashed' &&
+      !emptied.includes(id) &&
+      journalEndsEarly(cluster.dataDirOf(`crashed-${id}`), cluster.dataDirOf(id)),
   );
   return { story: `${image} (older: ${older}), ${faults.join(', ')}`, victims: chosen, unaware, emptied };
 }
@@ -210,7 +212,10 @@ async function expectNoFalseAlarm({ replicas }: Sweep, { victims }: Round, clien
     ({ status, hasMorePartitions }) =>
       status !== 'repaired' && (atRisk.length === 0 || (hasMorePartitions && !mayBeUnnamed)),
   );
-  expect(alarms.map(({ summary }) => summary), 'rule 5').toEqual([]);
+  expect(
+    alarms.map(({ summary }) => summary),
+    'rule 5',
+  ).toEqual([]);
 }
 
 /** Health and the history report what the verification does, until it is acknowledged. */
@@ -282,12 +287,16 @@ test.each(LAYOUTS)(
   async ({ nodes, factor, zones, turns }) => {
     const seeds = SEEDS.filter((seed) => turns.includes(seed % 10));
     if (seeds.length === 0) return;
-    await using cluster = await TestCluster.start(nodes, {
-      replicationFactor: factor,
-      reconciliation: { intervalMs: 60_000 },
-      retention: { intervalMs: 500 },
-      log: silentLog,
-    }, (options) => createNode({ ...options, zone: zones[Number(options.id?.slice(1)) - 1] }));
+    await using cluster = await TestCluster.start(
+      nodes,
+      {
+        replicationFactor: factor,
+        reconciliation: { intervalMs: 60_000 },
+        retention: { intervalMs: 500 },
+        log: silentLog,
+      },
+      (options) => createNode({ ...options, zone: zones[Number(options.id?.slice(1)) - 1] }),
+    );
     const sweep = await prepare(cluster, factor, zones);
     // Unbuffered, in case LMDB ends the process.
     const print = (line: string) =>

@@ -5,6 +5,7 @@ import type { Client } from '@mendlog/client';
 import {
   decodeFrame,
   decodePacked,
+  encodePacked,
   formatVersion,
   itemsOf,
   listingEntries,
@@ -48,6 +49,20 @@ export const LATE_PARTITIONS = ['events', 'keys', 'erased'];
 export const OWN_FACTORS = ['solo', 'pair'];
 export const OLDER_IMAGES = ['first', 'second', 'running'];
 
+type Peer = Parameters<Parameters<TestCluster['ask']>[1]>[0]['peer'];
+
+/** Asks one node as a peer does. Calls about records have to state the node's membership epoch. */
+function askInEpoch<Answer>(
+  cluster: TestCluster,
+  id: string,
+  question: (peer: Peer, inEpoch: { epoch: number }) => Promise<Answer>,
+): Promise<Answer> {
+  return cluster.ask(id, async ({ peer }) => {
+    const { membership } = await peer.heartbeat.query({});
+    return await question(peer, { epoch: membership?.epoch ?? 0 });
+  });
+}
+
 function replicasOf(cluster: TestCluster, partition: string): Promise<string[]> {
   return cluster.withClient(
     async (client) => (await client.cluster.proof({ partition })).partitions[0]?.replicas ?? [],
@@ -56,7 +71,8 @@ function replicasOf(cluster: TestCluster, partition: string): Promise<string[]> 
 
 async function erase(client: Client, name: string, ids: readonly number[]): Promise<void> {
   const versions: string[] = [];
-  for await (const { id, version } of client.partition(name).scan()) if (ids.includes(id)) versions.push(version);
+  for await (const { id, version } of client.partition(name).scan())
+    if (ids.includes(id)) versions.push(version);
   expect((await client.partition(name).erase(versions)).erased).toHaveLength(ids.length);
 }
 
@@ -130,8 +146,9 @@ export async function build(cluster: TestCluster, factor: number): Promise<Map<s
     await client.partition('events').trim(30);
     await client.partition('dropped').drop();
     const retried = frameOf(1, '1', { append: { id: new Uint8Array(16).fill(1), attempt: 1 } });
+    const packed = encodePacked([groupOf('retried', [retried, frame(2, '2')])]);
     for (const id of replicas.get('retried') ?? [])
-      await cluster.storeOnlyOn(id, [groupOf('retried', [retried, frame(2, '2')])]);
+      await askInEpoch(cluster, id, (peer, inEpoch) => peer.store.mutate({ packed, ...inEpoch }));
     await client.partition('retried').trim(1);
     await client.createToken('valid', { read: ['*'] });
     const token = await client.createToken('revoked', { read: ['*'] });
@@ -140,7 +157,9 @@ export async function build(cluster: TestCluster, factor: number): Promise<Map<s
     await client.partition('solo').append('last');
     await erase(client, 'limited', [50]);
     for (const id of replicas.get('keys') ?? [])
-      await cluster.ask(id, ({ peer }) => peer.repair.mutate({ partition: 'keys', reason: 'manual' }));
+      await askInEpoch(cluster, id, (peer, inEpoch) =>
+        peer.repair.mutate({ partition: 'keys', reason: 'manual', ...inEpoch }),
+      );
     return token;
   });
   if (factor === 3) await cluster.stop('n3');
@@ -162,15 +181,15 @@ export async function build(cluster: TestCluster, factor: number): Promise<Map<s
 
 /** The records of a partition that one node can read by itself, by their version and checksum. */
 export function readableOn(cluster: TestCluster, id: string) {
-  return cluster.ask(id, async ({ peer }) => {
+  return askInEpoch(cluster, id, async (peer, inEpoch) => {
     const range = { from: VERSION_LOWEST, to: VERSION_HIGHEST, limit: 1000 };
     const found = new Map<string, Map<string, { id: number; timeMs: number }>>();
     for (const partition of PARTITIONS) {
-      const { listings } = await peer.list.query({ ranges: [{ partition, range }] });
+      const { listings } = await peer.list.query({ ranges: [{ partition, range }], ...inEpoch });
       const versions = listings.flatMap((listing) =>
         listingEntries(listing, range).map(({ version }) => version),
       );
-      const { packed } = await peer.frames.query({ partition, versions });
+      const { packed } = await peer.frames.query({ partition, versions, ...inEpoch });
       const records = decodePacked(packed)
         .flatMap((group) => [...itemsOf(group)])
         .map((bytes) => {
@@ -184,8 +203,8 @@ export function readableOn(cluster: TestCluster, id: string) {
 }
 
 export function settingsOn(cluster: TestCluster, id: string) {
-  return cluster.ask(id, async ({ peer }) => {
-    const { entries } = await peer.catalog.query({ after: '', limit: 100 });
+  return askInEpoch(cluster, id, async (peer, inEpoch) => {
+    const { entries } = await peer.catalog.query({ after: '', limit: 100, ...inEpoch });
     const { tokens } = await peer.tokens.query(undefined);
     return { catalog: entries.map(catalogEntryText), tokens };
   });

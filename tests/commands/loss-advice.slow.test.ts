@@ -51,7 +51,8 @@ function follow(cluster: TestCluster, { advice }: Loss, command: string, ...more
   return run(cluster, ...(quoted ?? '').split(' ').map((word) => values[word] ?? word), ...more);
 }
 
-const backUp = (cluster: TestCluster) => run(cluster, 'backup', '--cluster', cluster.urlOf('n1'), '--to', 'backups');
+const backUp = (cluster: TestCluster) =>
+  run(cluster, 'backup', '--cluster', cluster.urlOf('n1'), '--to', 'backups');
 
 async function lossOn(cluster: TestCluster, nodes = cluster.ids): Promise<Loss> {
   await expect.poll(() => healthOf(cluster), PATIENCE).toMatchObject({ losses: [{ nodes }] });
@@ -73,41 +74,50 @@ async function withThreeFiles(nodes: number): Promise<TestCluster> {
   return cluster;
 }
 
-test.each([1, 3])('advice: a missing file is named, and putting it back ends the loss (nodes=%i)', async (nodes) => {
-  await using cluster = await withThreeFiles(nodes);
-  await restart(cluster, (dataDir) => renameSync(join(dataDir, SECOND), `${dataDir}.moved`));
-  const { summary, advice, missingFiles = [] } = await lossOn(cluster);
-  expect(summary).toContain(`A file is missing: ${SECOND} on ${nodes === 1 ? 'n1' : 'n1, n2 and n3'}.`);
-  expect(advice).toMatch(/^Put the missing files? back/);
-  expect(await run(cluster, 'losses')).toContain(`missing on n1: ${SECOND}`);
-  await append(cluster, 3001, 3010);
+test.each([1, 3])(
+  'advice: a missing file is named, and putting it back ends the loss (nodes=%i)',
+  async (nodes) => {
+    await using cluster = await withThreeFiles(nodes);
+    await restart(cluster, (dataDir) => renameSync(join(dataDir, SECOND), `${dataDir}.moved`));
+    const { summary, advice, missingFiles = [] } = await lossOn(cluster);
+    expect(summary).toContain(`A file is missing: ${SECOND} on ${nodes === 1 ? 'n1' : 'n1, n2 and n3'}.`);
+    expect(advice).toMatch(/^Put the missing files? back/);
+    expect(await run(cluster, 'losses')).toContain(`missing on n1: ${SECOND}`);
+    await append(cluster, 3001, 3010);
 
-  await cluster.stop('n1');
-  const { stderr } = await runMendlog(['check', '--data', cluster.dataDirOf('n1')]);
-  expect(stderr).toContain(`${SECOND} is missing on n1`);
-  await cluster.start('n1');
-  for (const { node, path } of missingFiles)
-    renameSync(`${cluster.dataDirOf(node)}.moved`, join(cluster.dataDirOf(node), path));
-  // The advice to restart stays until it is followed.
-  expect((await lossOn(cluster)).missingFiles).toHaveLength(nodes);
-  await restart(cluster);
-  await expectHealthy(cluster);
-  expect(await cluster.contents('app', 'ALL')).toEqual(linesOf(1, 3010));
-});
+    await cluster.stop('n1');
+    const { stderr } = await runMendlog(['check', '--data', cluster.dataDirOf('n1')]);
+    expect(stderr).toContain(`${SECOND} is missing on n1`);
+    await cluster.start('n1');
+    for (const { node, path } of missingFiles)
+      renameSync(`${cluster.dataDirOf(node)}.moved`, join(cluster.dataDirOf(node), path));
+    // The advice to restart stays until it is followed.
+    expect((await lossOn(cluster)).missingFiles).toHaveLength(nodes);
+    await restart(cluster);
+    await expectHealthy(cluster);
+    expect(await cluster.contents('app', 'ALL')).toEqual(linesOf(1, 3010));
+  },
+);
 
-test.each([1, 3])('advice: a backup replaces corrupt records, and later writes stay (nodes=%i)', async (nodes) => {
-  await using cluster = await withThreeFiles(nodes);
-  await restart(cluster, (dataDir) => writeFileSync(join(dataDir, SECOND), ''));
-  const loss = await lossOn(cluster);
-  expect(`${loss.summary} ${loss.advice}`).not.toMatch(/missing|trim/);
-  await follow(cluster, loss, 'restore');
-  writeFileSync(cluster.dataDirOf('copy.jsonl'), await run(cluster, 'export', '--cluster', cluster.urlOf('n1'), '--partition', 'copy'));
-  await cluster.stop('n1');
-  await follow(cluster, loss, 'import');
-  await cluster.start('n1');
-  await expectHealthy(cluster);
-  expect(await cluster.contents('app', 'ALL')).toEqual(linesOf(1, 3000));
-});
+test.each([1, 3])(
+  'advice: a backup replaces corrupt records, and later writes stay (nodes=%i)',
+  async (nodes) => {
+    await using cluster = await withThreeFiles(nodes);
+    await restart(cluster, (dataDir) => writeFileSync(join(dataDir, SECOND), ''));
+    const loss = await lossOn(cluster);
+    expect(`${loss.summary} ${loss.advice}`).not.toMatch(/missing|trim/);
+    await follow(cluster, loss, 'restore');
+    writeFileSync(
+      cluster.dataDirOf('copy.jsonl'),
+      await run(cluster, 'export', '--cluster', cluster.urlOf('n1'), '--partition', 'copy'),
+    );
+    await cluster.stop('n1');
+    await follow(cluster, loss, 'import');
+    await cluster.start('n1');
+    await expectHealthy(cluster);
+    expect(await cluster.contents('app', 'ALL')).toEqual(linesOf(1, 3000));
+  },
+);
 
 test('advice: writing the unreadable keys again ends the loss, and newer values stay', async () => {
   await using cluster = await TestCluster.start(3, QUIET);
@@ -163,12 +173,23 @@ test.each(['damaged store', 'outdated files'])(
     const exports = readdirSync(cluster.dataDirOf('salvaged'), { recursive: true, encoding: 'utf8' });
     const salvaged = new Set<string>();
     for (const [i, file] of exports.filter((name) => name.endsWith('.jsonl')).entries()) {
-      await run(cluster, 'import', join('salvaged', file), '--cluster', cluster.urlOf('n1'), '--into', `old${i}`);
+      await run(
+        cluster,
+        'import',
+        join('salvaged', file),
+        '--cluster',
+        cluster.urlOf('n1'),
+        '--into',
+        `old${i}`,
+      );
       for (const line of await cluster.contents(`old${i}`)) salvaged.add(line);
     }
     await follow(cluster, loss, 'losses acknowledge');
     await expectHealthy(cluster);
-    expect([await cluster.contents('copy'), [...salvaged].sort()]).toEqual([linesOf(1, 1000), linesOf(1, 1000)]);
+    expect([await cluster.contents('copy'), [...salvaged].sort()]).toEqual([
+      linesOf(1, 1000),
+      linesOf(1, 1000),
+    ]);
     expect(await cluster.contents('app')).toEqual(linesOf(2001, 2010));
   },
 );
@@ -186,5 +207,8 @@ test('advice: after two of three disks are replaced, restoring and acknowledging
   await follow(cluster, loss, 'restore');
   await follow(cluster, loss, 'losses acknowledge');
   await expectHealthy(cluster);
-  expect([await cluster.contents('copy'), await cluster.contents('app', 'ALL')]).toEqual([linesOf(1, 100), linesOf(1, 110)]);
+  expect([await cluster.contents('copy'), await cluster.contents('app', 'ALL')]).toEqual([
+    linesOf(1, 100),
+    linesOf(1, 110),
+  ]);
 });

@@ -86,13 +86,18 @@ describe('console after damage', { timeout: 120_000 }, () => {
     await Promise.all(NODE_IDS.map((id) => nodes.end(id)));
     for (const id of NODE_IDS) for (const file of segmentsIn(join(folder.path, id))) rmSync(file);
     await Promise.all(NODE_IDS.map((id) => nodes.startAlone(id)));
-    await expect.poll(async () => (await client.health()).losses?.[0]?.nodes, { timeout: 30_000 }).toHaveLength(3);
+    await expect
+      .poll(async () => (await client.health()).losses?.[0]?.nodes, { timeout: 30_000 })
+      .toHaveLength(3);
     for (const name of ['api', 'web']) await client.partition(name).appendAll(entries(1, 200));
 
     // The browser logs each failed request, which openPage() would count as an error.
     await using page = await browser.newPage();
     await page.goto(`${nodes.urls.node1}/#/search?column=took`);
-    await page.getByText(/^partition orders cannot be searched: it has lost records/).first().waitFor();
+    await page
+      .getByText(/^partition orders cannot be searched: it has lost records/)
+      .first()
+      .waitFor();
     expect(await page.getByText('Read from one replica').count()).toBe(0);
     await expectAccessible(page);
     await page.getByRole('link', { name: 'Search the other partitions' }).first().click();

@@ -6,7 +6,10 @@ type Health = Responses['cluster']['health'];
 export type Loss = NonNullable<Health['losses']>[number];
 
 export interface LossReport
-  extends Pick<Loss, 'summary' | 'advice' | 'partitions' | 'hasMorePartitions' | 'isExact' | 'setAside' | 'missingFiles'> {
+  extends Pick<
+    Loss,
+    'summary' | 'advice' | 'partitions' | 'hasMorePartitions' | 'isExact' | 'setAside' | 'missingFiles'
+  > {
   /**
    * The ID by which the loss is acknowledged. Absent for nodes of earlier releases, whose losses cannot be
    * acknowledged.
@@ -56,7 +59,8 @@ function lostStoresOf(nodes: Health['nodes']): LossReport[] {
     {
       ...UNKNOWN_EXTENT,
       summary: `No replica has the records of ${counted(setAside.length, 'damaged store')}: ${few(setAside.map(({ node, path }) => `${path} on ${node}`))}.`,
-      advice: 'Get them out with mendlog salvage, or restore them from a backup under new names. Then remove what was set aside.',
+      advice:
+        'Get them out with mendlog salvage, or restore them from a backup under new names. Then remove what was set aside.',
       setAside,
     },
   ];

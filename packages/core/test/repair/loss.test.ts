@@ -85,7 +85,11 @@ const reportOf = (names: string[], fields: Partial<LossEntry> = {}) =>
 
 test('loss ID: describes the reports of the same records, and no other loss', () => {
   const id = corruptionId('abc0', FOUND_MS, 'p');
-  const same = [reportOf(['q', 'p']), reportOf(['p'], { foundMs: 1 }), reportOf(['p'], { foundMs: FOUND_MS + 5000 })];
+  const same = [
+    reportOf(['q', 'p']),
+    reportOf(['p'], { foundMs: 1 }),
+    reportOf(['p'], { foundMs: FOUND_MS + 5000 }),
+  ];
   const others = [
     reportOf(['q']),
     reportOf(['p'], { cause: 'damaged store' }),

@@ -162,9 +162,11 @@ test.each(['down', 'emptied', 'back after the acknowledgement'])(
       for (const id of cluster.ids) cluster.copy(`lost-${id}`, id);
       await cluster.startAll();
       await cluster.allSeen();
-      const [{ id = '' } = {}] = (await cluster.ask(shower, ({ peer }) => peer.healingEntries.query())).losses ?? [];
+      const [{ id = '' } = {}] =
+        (await cluster.ask(shower, ({ peer }) => peer.healingEntries.query())).losses ?? [];
       const other = shower === 'n1' ? 'n2' : 'n1';
-      const acknowledge = (given: string) => cluster.withClient((client) => client.cluster.acknowledgeLoss(given));
+      const acknowledge = (given: string) =>
+        cluster.withClient((client) => client.cluster.acknowledgeLoss(given));
       if (fate === 'emptied') await cluster.restartEmpty(shower);
       else await cluster.stop(fate === 'down' ? shower : other);
       await expect(acknowledge(`${id}0`)).rejects.toMatchObject({ code: 'NOT_FOUND' });

@@ -1,10 +1,10 @@
 /** The Patterns tab. */
 import type { QueryRow } from '@mendlog/query';
-import { SearchFailure } from '../search-failure.tsx';
 import { excerpt } from '../../records/highlight.ts';
 import { type Address, hashOf } from '../address.ts';
 import { isErrorText, textOf } from '../cells.ts';
 import { narrowed, parse, type Search } from '../query.ts';
+import { SearchFailure } from '../search-failure.tsx';
 import { useQuery } from '../use-query.ts';
 import { comparePatterns, patternFilter } from './patterns.ts';
 import { ResultTable } from './result-table.tsx';

@@ -34,7 +34,10 @@ export function withCorruption(entries: readonly LossEntry[], state: CorruptionS
     if (lost[0] === undefined) return kept;
     const { id, places } = state.identify();
     const found = { cause: 'corrupt records', status: 'lost', foundMs: nowMs, places } as const;
-    return withLossEntry(kept, lossEntry({ id: corruptionId(id, nowMs, lost[0].partition), ...found, ...extent }));
+    return withLossEntry(
+      kept,
+      lossEntry({ id: corruptionId(id, nowMs, lost[0].partition), ...found, ...extent }),
+    );
   }
   const changed = (fields: Partial<LossEntry>): LossEntry[] =>
     kept.map((entry) => (entry === open ? { ...open, ...fields } : entry));

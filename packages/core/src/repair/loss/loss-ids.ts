@@ -37,8 +37,12 @@ export function isDescribedBy(id: string, report: NodeLoss): boolean {
  * is down.
  */
 export function isLeftOver(report: NodeLoss, closed: readonly NodeLoss[]): boolean {
-  const earlier = closed.filter(({ cause, closedMs = 0 }) => cause === report.cause && closedMs >= report.foundMs);
-  const names = new Set(earlier.flatMap(({ partitions }) => partitions.map(({ partitionId }) => partitionId)));
+  const earlier = closed.filter(
+    ({ cause, closedMs = 0 }) => cause === report.cause && closedMs >= report.foundMs,
+  );
+  const names = new Set(
+    earlier.flatMap(({ partitions }) => partitions.map(({ partitionId }) => partitionId)),
+  );
   return (
     report.cause === 'corrupt records' &&
     report.status === 'lost' &&

@@ -32,7 +32,13 @@ export class SearchCoordinator {
     const spanTimes = new EventTimeCache(LIMITS.searchTimesCachedMax);
     const segmentTimes = new EventTimeCache(LIMITS.searchTimesCachedMax);
     const requestsMax = () => Math.ceil((SCANS_MAX * LIMITS.searchesMax) / this.#running);
-    this.#parts = { ...options, ranges: namingPartitions(options.ranges), spanTimes, segmentTimes, requestsMax };
+    this.#parts = {
+      ...options,
+      ranges: namingPartitions(options.ranges),
+      spanTimes,
+      segmentTimes,
+      requestsMax,
+    };
   }
 
   get hasSearched(): boolean {

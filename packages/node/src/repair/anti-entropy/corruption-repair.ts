@@ -174,7 +174,11 @@ export class CorruptionRepair {
 
   #logReplaced(partition: string, records: number, missingFiles: readonly string[] = []): void {
     if (records > 0)
-      this.#options.log.warn('corrupt records were replaced from another replica', { partition, records, ...(missingFiles.length > 0 && { missingFiles }) });
+      this.#options.log.warn('corrupt records were replaced from another replica', {
+        partition,
+        records,
+        ...(missingFiles.length > 0 && { missingFiles }),
+      });
   }
 
   /** Stores records that are corrupt on a peer: intact copies from another replica, or else placeholders. */

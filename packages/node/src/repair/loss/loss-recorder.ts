@@ -71,7 +71,9 @@ export class LossRecorder implements LossWitness {
   /** The losses that await an operator. */
   open(): NodeLoss[] {
     this.update();
-    return this.#storage.entries.filter(({ status }) => status === 'lost').map((entry) => this.#reported(entry));
+    return this.#storage.entries
+      .filter(({ status }) => status === 'lost')
+      .map((entry) => this.#reported(entry));
   }
 
   /** The open losses, and those closed so recently that a peer may still report its copy as open. */
@@ -230,7 +232,9 @@ export class LossRecorder implements LossWitness {
     const news = lost.filter(({ id }) => !this.#warned.has(id));
     this.#warned = new Set(lost.map(({ id }) => id));
     for (const entry of news) {
-      const { summary, advice } = lossOfGroup([{ ...this.#reported(entry), node: entry.node ?? this.#parts.self }]);
+      const { summary, advice } = lossOfGroup([
+        { ...this.#reported(entry), node: entry.node ?? this.#parts.self },
+      ]);
       this.#parts.log.warn('data is lost', { code: DATA_LOSS_WARNING, what: `${summary} ${advice}` });
     }
   }
@@ -260,7 +264,9 @@ export class LossRecorder implements LossWitness {
     const loss = reported(entry);
     return {
       ...loss,
-      unreadable: loss.partitions.map(({ partitionId }) => partitionId).filter((name) => unreadable.has(name)),
+      unreadable: loss.partitions
+        .map(({ partitionId }) => partitionId)
+        .filter((name) => unreadable.has(name)),
       missingFiles: store.integrity?.missingFiles?.(blocks).slice(0, MISSING_FILES_MAX),
     };
   }

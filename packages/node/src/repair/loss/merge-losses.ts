@@ -61,7 +61,9 @@ export function lossOfGroup(group: Group): Loss {
     for (const [name, range] of ranges)
       if (!listed.has(name)) ranges.set(name, { ...range, fromId: null, toId: null });
   }
-  const missingFiles = group.flatMap(({ node, missingFiles = [] }) => missingFiles.map((path) => ({ node, path })));
+  const missingFiles = group.flatMap(({ node, missingFiles = [] }) =>
+    missingFiles.map((path) => ({ node, path })),
+  );
   return described(
     withFirstPartitions({
       id: group.at(-1)?.id ?? id,

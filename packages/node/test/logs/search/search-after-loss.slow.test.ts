@@ -54,7 +54,9 @@ test.each([
       for (const node of cluster.ids)
         for (const path of ['query?q=request', 'search?q=request', 'search/count?q=request'])
           for (const level of ['ONE', 'QUORUM', 'ALL']) {
-            const response = await fetch(`${cluster.urlOf(node)}/api/${path}&partition=*&consistency=${level}`);
+            const response = await fetch(
+              `${cluster.urlOf(node)}/api/${path}&partition=*&consistency=${level}`,
+            );
             expect(await response.json()).toMatchObject({
               code: 'READ_TIMEOUT',
               detail:
@@ -85,7 +87,9 @@ test('search after a loss: a tenant learns of all its lost partitions, under its
   for (const search of [() => ann.query('*', COUNT), () => ann.count('*', 'request')]) {
     const error = await errorOf(search());
     expect(error.details).toMatchObject({ lostPartitions: ['a', 'b'], otherPartitions: ['c'] });
-    expect(error.message).toMatch(/partition [ab] cannot be searched.+records of partition [ab] are lost too/);
+    expect(error.message).toMatch(
+      /partition [ab] cannot be searched.+records of partition [ab] are lost too/,
+    );
     expect(JSON.stringify(error)).not.toMatch(/ann\.|bob\./);
   }
 });
@@ -102,7 +106,9 @@ test('search after a loss: the patterns for the other partitions match exactly t
     const names = all.filter((name) => matches(patterns, name));
     const excluded = names.filter((_, i) => i === 0 || random.percent(3));
     const others = patternsWithout(patterns, { names, excluded });
-    expect(all.filter((name) => matches(others, name))).toEqual(names.filter((name) => !excluded.includes(name)));
+    expect(all.filter((name) => matches(others, name))).toEqual(
+      names.filter((name) => !excluded.includes(name)),
+    );
   }
   const many = counters(1, 20_000).map((i) => `tenant-${i}`);
   expect(patternsWithout(['*'], { names: many, excluded: ['tenant-777'] }).length).toBeLessThan(50);

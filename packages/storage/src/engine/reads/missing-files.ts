@@ -16,7 +16,12 @@ export class MissingFiles {
   /** Returns the sorted paths of the blocks' missing files, relative to the data directory. */
   of({ partitions, storage }: StoreState, files: Files, blocks: readonly DamagedBlock[]): string[] {
     const numbers = [
-      ...new Set(blocks.map(({ partition, id }) => partitions.get(partition)?.blocks.get(Number(id))?.stored?.file ?? IN_DATABASE)),
+      ...new Set(
+        blocks.map(
+          ({ partition, id }) =>
+            partitions.get(partition)?.blocks.get(Number(id))?.stored?.file ?? IN_DATABASE,
+        ),
+      ),
     ].filter((number) => number !== IN_DATABASE);
     for (const number of this.#isMissing.keys())
       if (storage.segments.blocksIn(number).size === 0) this.#isMissing.delete(number);
@@ -24,7 +29,9 @@ export class MissingFiles {
     const existing = unknown.length === 0 ? undefined : namesIn(files);
     if (existing !== undefined)
       for (const number of unknown) this.#isMissing.set(number, !existing.has(segmentName(number)));
-    return numbers.flatMap((number) => (this.#isMissing.get(number) ? `log/${segmentName(number)}` : [])).sort();
+    return numbers
+      .flatMap((number) => (this.#isMissing.get(number) ? `log/${segmentName(number)}` : []))
+      .sort();
   }
 }
 

@@ -30,7 +30,9 @@ export function authorizedSearch(identity: Identity, handlers: SearchHandlers): 
         ...details,
         partitionId: withoutPrefix(partitionId),
         ...(typeof lostPartitions === 'object' && { lostPartitions: lostPartitions.map(withoutPrefix) }),
-        ...(typeof otherPartitions === 'object' && { otherPartitions: otherPartitions.map(withoutPrefix).filter(Boolean) }),
+        ...(typeof otherPartitions === 'object' && {
+          otherPartitions: otherPartitions.map(withoutPrefix).filter(Boolean),
+        }),
       },
     });
   };
@@ -39,16 +41,20 @@ export function authorizedSearch(identity: Identity, handlers: SearchHandlers): 
   return {
     async rows(input, caller) {
       // Pipes can filter and group by `_partition`, so the node has to omit the prefix itself.
-      const result = await renamingErrors(handlers.rows(
-        { ...input, partition: readable(input.partition), prefix: withPrefix(input.prefix ?? '') },
-        caller,
-      ));
+      const result = await renamingErrors(
+        handlers.rows(
+          { ...input, partition: readable(input.partition), prefix: withPrefix(input.prefix ?? '') },
+          caller,
+        ),
+      );
       expectServed?.();
       return result;
     },
     async records(input, caller) {
       const cursor = renamed(input.cursor, withPrefix);
-      const page = await renamingErrors(handlers.records({ ...input, partition: readable(input.partition), cursor }, caller));
+      const page = await renamingErrors(
+        handlers.records({ ...input, partition: readable(input.partition), cursor }, caller),
+      );
       // The token may have expired or been revoked during a long search.
       expectServed?.();
       return {
@@ -59,7 +65,9 @@ export function authorizedSearch(identity: Identity, handlers: SearchHandlers): 
       };
     },
     async count(input, caller) {
-      const counts = await renamingErrors(handlers.count({ ...input, partition: readable(input.partition) }, caller));
+      const counts = await renamingErrors(
+        handlers.count({ ...input, partition: readable(input.partition) }, caller),
+      );
       expectServed?.();
       return { ...counts, partitions: counts.partitions.map(withoutPrefix) };
     },

@@ -52,7 +52,11 @@ export function searchOnNode(parts: SearchSources): Handlers<typeof search> {
   const findings = new Findings(parts.runtime);
   let admitted = 0;
 
-  const inSlot = async <Result>({ partition, consistency: level }: Searched, caller: RequestCaller, work: () => Promise<Result>): Promise<Result> => {
+  const inSlot = async <Result>(
+    { partition, consistency: level }: Searched,
+    caller: RequestCaller,
+    work: () => Promise<Result>,
+  ): Promise<Result> => {
     if (admitted >= LIMITS.searchesMax + LIMITS.searchesWaitingMax)
       throw new MendlogError('OVERLOADED', 'too many searches are in progress; retry later');
     admitted++;

@@ -100,9 +100,16 @@ test.each([1, 3])(
 );
 
 test.each([1, 3])(
-  'advice: a backup replaces corrupt records, and later writes stay (nodes=%i)',
+  'advice: a backup replaces corrupt records, and later writes and erasures stay (nodes=%i)',
   async (nodes) => {
     await using cluster = await withThreeFiles(nodes);
+    // The backup has these two records, one from the file that is damaged next.
+    const erased = [500, 1500];
+    await cluster.withClient(async (client) => {
+      const app = client.partition('app');
+      for (const id of erased)
+        for await (const { version } of app.scan({ from: id, to: id })) await app.erase([version]);
+    });
     await restart(cluster, (dataDir) => writeFileSync(join(dataDir, SECOND), ''));
     const loss = await lossOn(cluster);
     expect(`${loss.summary} ${loss.advice}`).not.toMatch(/missing|trim/);
@@ -115,7 +122,9 @@ test.each([1, 3])(
     await follow(cluster, loss, 'import');
     await cluster.start('n1');
     await expectHealthy(cluster);
-    expect(await cluster.contents('app', 'ALL')).toEqual(linesOf(1, 3000));
+    expect(await cluster.contents('app', 'ALL')).toEqual(
+      linesOf(1, 3000).filter((line) => !erased.map(lineOf).includes(line)),
+    );
   },
 );
 
@@ -154,9 +163,13 @@ test('advice: acknowledging corrupt records clears the report, and the intact on
   expect(await run(cluster, 'losses', '--all')).toContain(`missing on n2: ${SECOND}`);
 });
 
-test.each(['damaged store', 'outdated files'])(
-  'advice: a backup and salvage each bring back the records, and later writes stay (%s)',
-  async (cause) => {
+test.each([
+  ['damaged store', 'acknowledged'],
+  ['damaged store', 'removed'],
+  ['outdated files', 'acknowledged'],
+])(
+  'advice: a backup and salvage each bring back the records, and later writes stay (%s, %s)',
+  async (cause, end) => {
     await using cluster = await TestCluster.start(1, QUIET);
     const [database, older] = [join(cluster.dataDirOf('n1'), 'log/data.mdb'), cluster.dataDirOf('older.mdb')];
     await restart(cluster, () => cpSync(database, older));
@@ -184,7 +197,10 @@ test.each(['damaged store', 'outdated files'])(
       );
       for (const line of await cluster.contents(`old${i}`)) salvaged.add(line);
     }
-    await follow(cluster, loss, 'losses acknowledge');
+    if (end === 'removed') {
+      expect(await run(cluster, 'status')).toContain(`${path}: run mendlog salvage, then remove it`);
+      rmSync(join(cluster.dataDirOf(node), path), { recursive: true });
+    } else await follow(cluster, loss, 'losses acknowledge');
     await expectHealthy(cluster);
     expect([await cluster.contents('copy'), [...salvaged].sort()]).toEqual([
       linesOf(1, 1000),

@@ -113,9 +113,19 @@ test.for([
   await cluster.converged();
   if (!lost) return await expectAllLines(cluster);
   await cluster.withClient(async (client) => {
-    await expect(found(client, '', { limit: LINES })).rejects.toThrow('health lists corrupt records');
+    await eventually(
+      'the loss',
+      () => client.health(),
+      ({ losses }) => losses?.[0]?.nodes.length === 3,
+      40_000,
+    );
+    await expect(found(client, '', { limit: LINES })).rejects.toThrow(
+      'app cannot be searched: it has lost records',
+    );
     // A regular expression without a field needs every column.
-    await expect(client.count('app', '/t.m.o/')).rejects.toThrow('health lists corrupt records');
+    await expect(client.count('app', '/t.m.o/')).rejects.toThrow(
+      'app cannot be searched: it has lost records',
+    );
   });
   expect(await firstOnAll()).toBe(lineOf(FIRST));
 });

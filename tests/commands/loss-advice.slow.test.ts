@@ -149,10 +149,11 @@ test('advice: writing the unreadable keys again ends the loss, and newer values 
   expect(await cluster.contents('app', 'ALL')).toEqual([...values].map((entry) => entry.join('=')).sort());
 });
 
-test('advice: acknowledging corrupt records clears the report, and the intact ones stay', async () => {
+test('advice: acknowledging clears the report of corrupt records, erasing them mends reads, and the intact ones stay', async () => {
   await using cluster = await withThreeFiles(3);
   await restart(cluster, (dataDir) => rmSync(join(dataDir, SECOND)));
-  await follow(cluster, await lossOn(cluster), 'losses acknowledge');
+  const loss = await lossOn(cluster);
+  await follow(cluster, loss, 'losses acknowledge');
   await expectHealthy(cluster);
   const app = cluster.client('n1').partition('app');
   for (const from of [1, 2001]) {
@@ -161,6 +162,8 @@ test('advice: acknowledging corrupt records clears the report, and the intact on
     expect(values.sort()).toEqual(linesOf(from, from + 999));
   }
   expect(await run(cluster, 'losses', '--all')).toContain(`missing on n2: ${SECOND}`);
+  await follow(cluster, loss, 'erase', '--yes');
+  expect(await cluster.contents('app', 'ALL')).toEqual([...linesOf(1, 1000), ...linesOf(2001, 3000)].sort());
 });
 
 test.each([

@@ -57,7 +57,8 @@ export function lossAdvice({ id, cause, status, setAside, missingFiles = [] }: L
     setAside.length > 0 &&
       `You can also run "mendlog salvage" on ${pathsOf(setAside)}, and import its exports under new names.`,
     `To clear this report, run "mendlog losses acknowledge ${id}".`,
-    isCorrupt && 'Reads that reach the lost records still fail after that.',
+    isCorrupt &&
+      'Reads that reach the lost records fail until you restore them, or give them up for good with "mendlog erase NAME --unreadable".',
   ]
     .filter(Boolean)
     .join(' ');

@@ -11,7 +11,7 @@ export interface MutationRun {
   /** The last seed that was run. */
   readonly seed: number;
   readonly runs: number;
-  /** The violations under the seed that found the bug; none if the bug was not found. */
+  /** The violations under that seed. They include one of the bug's own invariants if it was found. */
   readonly violations: readonly Violation[];
 }
 

@@ -1,4 +1,4 @@
-/** Runs the seeds that suit a mutation, with it applied, and prints the first violation as JSON. */
+/** Runs the seeds that suit a mutation, with it applied, until one of its invariants fails. Prints that run as JSON. */
 import { register } from 'node:module';
 import { Random } from '../world/random.js';
 import { MUTATIONS } from './mutation-list.js';
@@ -14,7 +14,9 @@ const { SCENARIOS } = await import('../scenario.js');
 const { runSeed } = await import('../run.js');
 
 let result: MutationRun = { seed: 0, runs: 0, violations: [] };
-for (let seed = Number(firstSeed); result.runs < Number(runsMax) && result.violations.length === 0; seed++) {
+const isFound = (): boolean =>
+  result.violations.some(({ invariant }) => mutation.invariants.includes(invariant));
+for (let seed = Number(firstSeed); result.runs < Number(runsMax) && !isFound(); seed++) {
   if (!needs(SCENARIOS[simulation](new Random(seed)))) continue;
   result = { seed, runs: result.runs + 1, violations: (await runSeed(seed, { simulation })).violations };
 }

@@ -33,6 +33,19 @@ const ATTEMPT_AT = FRAME_HEADER_BYTES;
 const KEY_AT = ATTEMPT_AT + 1;
 
 export class FrameRuns {
+  /**
+   * Makes V8 store the numbers of all runs as doubles from the start. If it changed their type later, code that is
+   * already optimized would keep creating runs of the old shape, and each would be converted on its first use.
+   */
+  static readonly WIDEST_RUN: Run = {
+    counter: Number.MAX_SAFE_INTEGER,
+    origin: '',
+    position: Number.MAX_SAFE_INTEGER,
+    kind: 'plain',
+    records: 1,
+    placeholder: undefined,
+  };
+
   readonly #frames: HashedFrames;
   readonly #view: DataView;
   readonly #text: Buffer;

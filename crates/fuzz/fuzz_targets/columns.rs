@@ -58,6 +58,8 @@ fuzz_target!(|input: &[u8]| {
     let summary = summarize(&frames, &ends, true);
     let block = &summary[56 + 4 * numbers_in(&summary[4..8])[0] as usize..];
     assert_eq!(section(&decode_columns(block, 0..u32::MAX), 0), frames);
+    let rows = (0..ends.len() as u32).map(|row| section(&decode_columns(block, row..row + 1), 0).to_vec());
+    assert_eq!(Vec::from_iter(rows.flatten()), frames);
 
     let (mut head, body) = split(block);
     let scan = |program: &[u8], head: &[u8], limit: f64| {
@@ -101,5 +103,6 @@ fuzz_target!(|input: &[u8]| {
         head[at] = byte;
     }
     decode_columns(&[&head, body].concat(), u32::from(kind & 1)..u32::MAX);
+    decode_columns(&[&head, body].concat(), u32::from(kind & 3)..u32::from(kind & 3) + 1);
     programs.iter().for_each(|(program, limit)| drop(scan(program, &head, *limit)));
 });

@@ -1,4 +1,4 @@
-import { packItems } from '@mendlog/core';
+import { itemAt, packItems } from '@mendlog/core';
 import { ALL_TIME, planQuery, prepareSearch } from '@mendlog/query';
 import { ARRIVAL_MS, frameOf, MATCHERS } from '@mendlog/test-support/matchers';
 import { describe, expect, test } from 'vitest';
@@ -37,6 +37,22 @@ const framesOf = (length: number, lineOf: (n: number) => string) =>
   );
 
 describe.for(MATCHERS)('columns ($kind)', ({ matcher }) => {
+  test.for([3, 2000, 30_000])(
+    'each row of a large block can be decoded alone (%d distinct messages)',
+    (distinct) => {
+      const messageOf = (n: number) => `block ${hash(n)} was ${'served and '.repeat(hash(n) % 4)}closed`;
+      const lineOf = (n: number) =>
+        JSON.stringify({ took: hash(n) % 97 === 0 ? hash(n) : n % 5, msg: messageOf(hash(n) % distinct) });
+      const frames = framesOf(Math.max(3000, distinct), lineOf);
+      const { bytes } = columnsOf(matcher, frames);
+      const rows = Array.from({ length: 200 }, (_, i) => Math.round((i * (frames.ends.length - 1)) / 199));
+      const textOf = (frame?: Uint8Array) => Buffer.from(frame ?? []).toString('latin1');
+      expect(rows.map((row) => textOf(matcher.decodeColumns(bytes, row, row + 1)?.bytes))).toEqual(
+        rows.map((row) => textOf(itemAt(frames, row))),
+      );
+    },
+  );
+
   const searchOf = (query: string) => {
     const limit = planQuery(query).paging?.limit;
     const goal =

@@ -4,7 +4,7 @@ use super::block::{Block, Grain};
 use super::layouts::Layouts;
 use super::legacy::upgrade;
 use super::stream::{Body, parse, split_head};
-use super::values::{StoredValues, Values};
+use super::values::{Values, write_one};
 use super::{Fault, Result, ensure};
 use crate::frame::write_header;
 use crate::texts::Texts;
@@ -44,7 +44,7 @@ fn rebuild_one(block: &Block, row: usize, frames: &mut Texts) -> Result<()> {
                 Grain::Row => taken[column],
             };
             taken[column] += 1;
-            parse::<StoredValues>(&block.body.read(&stored.stream)?)?.write(index, &block.body, out)?;
+            block.body.read_prefix(&stored.stream, |prefix| write_one(prefix, index, &block.body, out))?;
         }
         ensure(out.len() <= block.head.frame_bytes)?;
     }

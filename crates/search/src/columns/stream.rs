@@ -22,6 +22,8 @@ const PLAIN_HEAD_SHARE: usize = 128;
 const HEAD_BYTES_MAX: usize = 1 << 20;
 /// Maximum number of bytes that decoding one block may allocate, whatever sizes the block declares.
 const DECODED_BYTES_MAX: usize = 64 << 20;
+/// The first prefix that `Body::read_prefix` inflates.
+const FIRST_PREFIX_BYTES: usize = 8192;
 const LEVEL: i32 = 3;
 const WINDOW_BITS: u8 = 15;
 
@@ -153,8 +155,40 @@ impl<'a> Body<'a> {
     }
 
     pub fn read<'b>(&'b self, stream: &'b Stream) -> Result<Bytes<'b>> {
+        let (stored, plain_size) = self.verified(stream)?;
+        inflated(stored, plain_size)
+    }
+
+    /// Inflates only as much of a stream as `visit` needs. That gets ever longer prefixes, until it returns
+    /// `None` instead of the length that it needs next. It must not read another stream.
+    pub fn read_prefix(
+        &self,
+        stream: &Stream,
+        mut visit: impl FnMut(&[u8]) -> Result<Option<usize>>,
+    ) -> Result<()> {
+        let (stored, plain_size) = self.verified(stream)?;
+        if stored.len() == plain_size {
+            return ensure(visit(stored)?.is_none());
+        }
+        INFLATE.with_borrow_mut(|inflate| {
+            inflate.reset(false);
+            let (mut out, mut needed) = (Vec::new(), Some(FIRST_PREFIX_BYTES));
+            while let Some(length) = needed.map(|length| length.min(plain_size)) {
+                let (start, rest) = (out.len(), &stored[inflate.total_in() as usize..]);
+                ensure(start < length)?;
+                out.resize(length, 0);
+                let status = inflate.decompress(rest, &mut out[start..], InflateFlush::NoFlush);
+                ensure(status.is_ok() && inflate.total_out() == length as u64)?;
+                needed = visit(&out)?;
+            }
+            Ok(())
+        })
+    }
+
+    /// Returns the bytes of a stream as they are stored, and its size after inflating.
+    fn verified<'b>(&'b self, stream: &'b Stream) -> Result<(&'b [u8], usize)> {
         match *stream {
-            Stream::Inline(ref bytes) => Ok(bytes[..].into()),
+            Stream::Inline(ref bytes) => Ok((bytes, bytes.len())),
             Stream::Stored { offset, size, plain_size, checksum } => {
                 let within = |&(start, bytes): &(u32, &'a [u8])| {
                     bytes.get(offset.checked_sub(start)? as usize..)?.get(..size as usize)
@@ -162,7 +196,7 @@ impl<'a> Body<'a> {
                 let stored = self.extents.iter().find_map(within).ok_or(Fault::Missing(offset))?;
                 ensure(checksum_of(stored) == checksum)?;
                 self.charge(size.max(plain_size) as usize)?;
-                inflated(stored, plain_size as usize)
+                Ok((stored, plain_size as usize))
             }
         }
     }

@@ -98,29 +98,38 @@ impl<'a> StoredValues<'a> {
         }
         Ok(values)
     }
+}
 
-    /// Appends the value at `index` to `out`, and decodes no other.
-    pub fn write(&self, index: usize, body: &Body, out: &mut Vec<u8>) -> Result<()> {
-        let index_at = |list: &Ints, at: usize| Ok::<_, Fault>(list.get(at, body)? as u32 as usize);
-        let entries = self.numbers.as_ref().map_or(&self.lengths, |numbers| &numbers.masks).len();
-        let entry = match &self.references {
-            _ if entries == 1 => 0,
-            Some(references) => index_at(references, index)?,
-            None => index,
-        };
-        let text = self.numbers.as_ref().map_or(Ok(entry), |numbers| index_at(&numbers.masks, entry))?;
-        let (offset, length) = (self.lengths.sum_before(text, body)?, index_at(&self.lengths, text)?);
-        let rest = usize::try_from(offset).ok().and_then(|offset| self.texts.get(offset..));
-        let start = out.len();
-        out.extend_from_slice(rest.and_then(|rest| rest.get(..length)).ok_or(Fault::Corrupt)?);
-        if let Some(Numbers { is_hex, words, .. }) = &self.numbers {
-            let [a, b, c, d] =
-                words.each_ref().map(|words| words.as_ref().map_or(Ok(0), |words| words.get(entry, body)));
-            let words = [a?, b?, c?, d?];
-            fill(*is_hex, |index| words.get(index).copied().unwrap_or(0), &mut out[start..]);
-        }
-        Ok(())
+/// The start of a `StoredValues` in its stream: all fields but the last, and the length of `texts`.
+type ValuesHead<'a> = (Option<Ints<'a>>, Ints<'a>, Option<Numbers<Ints<'a>, Ints<'a>>>, usize);
+
+/// Appends the value at `index` to `out`, given a prefix of its column's stream, and decodes no other value. If
+/// the prefix is too short, appends nothing and returns the length to try next.
+pub fn write_one(prefix: &[u8], index: usize, body: &Body, out: &mut Vec<u8>) -> Result<Option<usize>> {
+    let Ok(((references, lengths, numbers, _), texts)) = postcard::take_from_bytes::<ValuesHead>(prefix)
+    else {
+        return Ok(Some(2 * prefix.len()));
+    };
+    let index_at = |list: &Ints, at: usize| list.get(at, body).map(|value| value as u32 as usize);
+    let entry = match &references {
+        _ if numbers.as_ref().map_or(&lengths, |numbers| &numbers.masks).len() == 1 => 0,
+        Some(references) => index_at(references, index)?,
+        None => index,
+    };
+    let text = numbers.as_ref().map_or(Ok(entry), |numbers| index_at(&numbers.masks, entry))?;
+    let from = usize::try_from(lengths.sum_before(text, body)?).map_err(|_| Fault::Corrupt)?;
+    let to = from.saturating_add(index_at(&lengths, text)?);
+    let Some(text) = texts.get(from..to) else {
+        return Ok(Some(prefix.len().saturating_add(to - texts.len())));
+    };
+    let start = out.len();
+    out.extend_from_slice(text);
+    if let Some(Numbers { is_hex, words, .. }) = numbers {
+        let [a, b, c, d] = words.map(|words| words.map_or(Ok(0), |words| words.get(entry, body)));
+        let words = [a?, b?, c?, d?];
+        fill(is_hex, |index| words.get(index).copied().unwrap_or(0), &mut out[start..]);
     }
+    Ok(None)
 }
 
 impl Values {

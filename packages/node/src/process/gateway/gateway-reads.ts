@@ -58,21 +58,22 @@ export function keyReads(runtime: Runtime, nodes: Nodes): RecordService['readKey
   return (requests, level, caller = LOCAL_CALLER) =>
     readKeysByNode(requests, {
       nodeOf: (partition) => nodes.coordinatorOf(partition),
-      ask: (nodeId, read) =>
-        shared.read(`${level && levelText(level)} ${nodeId}`, { read, caller }, keyCalls(nodes, level)),
+      // The groups share a coordinator, and any other node can take its place. Failover is outside the shared call, so
+      // that one read's error does not send the others to another node.
+      ask: (_nodeId, read) =>
+        nodes.forwardRead(
+          read[0]?.partition ?? '',
+          (call, nodeId) =>
+            shared.read(`${level && levelText(level)} ${nodeId}`, { read, caller }, keyCalls(call, level)),
+          (outcomes) => outcomes.flatMap((outcome) => (outcome.ok ? [] : outcome.error)),
+        ),
     });
 }
 
-function keyCalls(nodes: Nodes, consistency: RequestedLevel): ReadCalls<Keys, KeyOutcome[]> {
+function keyCalls({ batches }: NodeCalls, consistency: RequestedLevel): ReadCalls<Keys, KeyOutcome[]> {
   const alone = async (keys: Keys, caller: RequestCaller): Promise<KeyOutcome[]> => {
     const input = { packed: encodePacked(keys), consistency };
-    // The groups share a coordinator, and any other node can take its place.
-    const outcomes = await nodes.forwardRead(
-      keys[0]?.partition ?? '',
-      ({ batches }) => batches.get.query(input, forwardedFor(caller)),
-      ({ failed }) => failed.map(([, error]) => error),
-    );
-    return unpackKeyOutcomes(outcomes);
+    return unpackKeyOutcomes(await batches.get.query(input, forwardedFor(caller)));
   };
   return {
     alone,

@@ -1,7 +1,10 @@
 // Reads of different partitions share calls: from a gateway to a node, and from a node to a replica. Each read must
 // still get the result that it would get alone.
+import { createServer } from 'node:net';
 import { LIMITS, MendlogError } from '@mendlog/core';
 import { createGateway } from '@mendlog/node';
+import { soon } from '@mendlog/test-support/eventually';
+import { listenLocally } from '@mendlog/test-support/listen';
 import { frame, groupOf } from '@mendlog/test-support/records';
 import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
@@ -58,6 +61,36 @@ test.each([10, LIMITS.valueBytesMax / 2])(
     expect(await Promise.all(byKey.map(outcomeOf))).toEqual(expected);
   },
 );
+
+test('shared reads: a partition at ALL does not fail the others while only the gateway reaches a node', async () => {
+  await using cluster = await TestCluster.start(3);
+  const isAtAll = (i: number) => i % 4 === 3;
+  const client = cluster.client('n1');
+  for (const [i, partitionId] of NAMES.entries()) {
+    if (isAtAll(i)) await client.createPartition(partitionId, { consistency: 'ALL' });
+    await client.partition(partitionId).put('k', partitionId, { consistency: 'ALL' });
+  }
+  await using deadEnd = createServer((socket) => socket.destroy());
+  await using otherDeadEnd = createServer((socket) => socket.destroy());
+  const [nowhere, elsewhere] = [await listenLocally(deadEnd), await listenLocally(otherDeadEnd)];
+  await cluster.stopAll();
+  await cluster.startAll({ peers: { ...cluster.urls, n3: nowhere } }, ['n1', 'n2']);
+  await cluster.start('n3', { peers: { ...cluster.urls, n1: nowhere, n2: elsewhere } });
+  await using gateway = await gatewayTo(cluster);
+  const expected = NAMES.map((name, i) => (isAtAll(i) ? 'UNAVAILABLE' : JSON.stringify(name)));
+  const get = (partitionId: string) => outcomeOf(gateway.records.get.query({ partitionId, key: 'k' }));
+  const read = (partitionId: string) => outcomeOf(gateway.records.read.query({ partitionId, id: '1' }));
+  for (const [i, name] of NAMES.entries())
+    await soon(
+      `${name} to be read alone`,
+      () => get(name),
+      (outcome) => outcome === expected[i],
+    );
+  // A shared call is routed by one of its partitions, so each comes first once.
+  for (const first of NAMES.keys())
+    for (const one of [get, read])
+      expect(await Promise.all(NAMES.slice(first).map(one))).toEqual(expected.slice(first));
+});
 
 test('shared reads: exactly the partitions whose replicas differ are repaired', async () => {
   await using cluster = await TestCluster.start(3, { readRepairChance: 0 });

@@ -1,5 +1,5 @@
 // A node in the server of an app, as people have one: beside the app's own routes, with a client that goes through it.
-import { createServer, type RequestListener, type Server } from 'node:http';
+import { createServer, type IncomingMessage, type RequestListener, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { getRequestListener } from '@hono/node-server';
 import { createClient } from '@mendlog/client';
@@ -110,6 +110,26 @@ test.each([false, true])(
     await new Promise((resolve) => server.close(resolve));
   },
 );
+
+test.each([
+  ['paused it', [201, 200], (request: IncomingMessage) => request.pause()],
+  ['set its encoding', [400, 400], (request: IncomingMessage) => request.setEncoding('utf8')],
+])('mounted handler: a request of any size is answered if the app has %s', async (_, statuses, prepare) => {
+  using folder = temporaryFolder();
+  await using node = await createNode({ dataDir: folder.path });
+  const handler = node.handler('/logs', { open: true });
+  await using server = createServer((request, response) => handler(prepare(request), response));
+  const url = await listenLocally(server);
+  for (const bytes of [5, 200_000]) {
+    const body = JSON.stringify({ partitionId: 'events', message: 'x'.repeat(bytes) });
+    const headers = { 'content-type': 'application/json' };
+    for (const [i, path] of ['api/write', 'trpc/records.append'].entries()) {
+      const response = await fetch(`${url}/logs/${path}`, { method: 'POST', headers, body });
+      expect(response.status, await response.text()).toBe(statuses[i]);
+    }
+  }
+  server.closeAllConnections();
+});
 
 test('mounted handler: an invalid mount path throws BAD_CONFIG, and a path that only shares its prefix goes to the app', async () => {
   using folder = temporaryFolder();

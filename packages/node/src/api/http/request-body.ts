@@ -86,6 +86,8 @@ export function collect(
   bytesMax: number,
   account: Pick<BodyAccount, 'take'>,
 ): Promise<Buffer> {
+  // An application that mounts the node may have set an encoding, which replaces the bytes with strings.
+  if (stream.readableEncoding !== null) return Promise.reject(bodyConsumed());
   return new Promise((resolve, reject) => {
     const chunks: Buffer[] = [];
     let length = 0;
@@ -107,7 +109,8 @@ export function collect(
     // The listeners live as long as the stream, so they must not keep the chunks.
     const finish = () =>
       resolve(chunks.length === 1 ? (chunks.pop() as Buffer) : Buffer.concat(chunks.splice(0)));
-    stream.on('data', onData);
+    // A listener alone does not resume a request that the application has paused.
+    stream.on('data', onData).resume();
     stream.on('end', () => (waiting === undefined ? finish() : waiting.then(finish)));
     const abort = () => {
       if (!stream.readableEnded) fail(new MendlogError('CONNECTION_LOST', 'the request was aborted'));

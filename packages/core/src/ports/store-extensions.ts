@@ -163,6 +163,8 @@ export interface EraserPage {
 /** The disk space of one block, and the lowest and highest counter in it. */
 export interface BlockExtent extends IndexRange {
   readonly bytes: number;
+  /** The number of records that the block was written with. By default, one for each counter. */
+  readonly records?: number | undefined;
   /** The block's size before records were removed from it. If that has made it grow, size limits count this size. */
   readonly formerBytes?: number | undefined;
 }

@@ -5,6 +5,7 @@ import type { BlockExtent, EraserTotals } from '../../ports/store-extensions.js'
 import { readFrame } from '../../record/record.js';
 import { ORIGIN_HIGHEST, VERSION_LOWEST } from '../../record/version.js';
 import { findErasers } from './count-erasers.js';
+import { sumOf } from './max-age-and-size-limits.js';
 
 type Reads = Pick<CompleteStore, 'erasers' | 'summary' | 'readRange' | 'usage'>;
 
@@ -30,9 +31,11 @@ export interface SliceRequest extends IndexRange {
 const SLICES_PER_LIMIT = 256;
 /** Upper bounds on the disk space of an eraser. */
 const ERASER_BYTES_MAX = { compressed: 32, uncompressed: 128 };
+/** An upper bound on what a missing record adds to the compressed size of its neighbours. */
+const GAP_BYTES_MAX = 32;
 /** A block with fewer bytes per record is compressed. */
 const UNCOMPRESSED_BYTES_MIN = 64;
-/** A record in a block with erasers counts at least this share of the block's mean record size. */
+/** A record in a block with erasers or gaps counts at least this share of the block's mean record size. */
 const MEAN_SHARE_MIN = 1 / 4;
 
 /** The disk space of the records with these counters. The records of a block count as equally large. */
@@ -51,14 +54,11 @@ export function storedBytesIn(store: Reads, partition: string, counters: IndexRa
  */
 export function* slicesOf(store: Reads, partition: string, request: SliceRequest): Generator<void, Slice[]> {
   // Take the blocks first, so that none holds erasers that have arrived after the count.
-  const blocks = Array.from(store.usage.extents(partition), ({ from, to, bytes, formerBytes = bytes }) => ({
-    from,
-    to,
-    bytes: Math.min(bytes, formerBytes),
-  }));
+  const blocks = [...store.usage.extents(partition)];
   const counters = untrimmed(store, partition, request);
   const erasers = yield* findErasers(store, partition, counters.from);
-  const extents = withoutErasers(extentsIn(blocks, counters), erasers);
+  const sized = withoutGrowth(blocks, sumOf(erasers).records);
+  const extents = withoutErasers(extentsIn(sized, counters), erasers);
   const slices: Slice[] = [];
   let timeMs = Number.MAX_SAFE_INTEGER;
   for (const { to, bytes } of sliceExtents(extents, request)) {
@@ -123,6 +123,25 @@ function joinPieces(
     }
   }
   return slices;
+}
+
+/**
+ * Deducts what blocks have grown by because they compress worse without their erased records. A replica that got its
+ * records after the erasure, by a repair, a move or a restore, does not know their former size. So this also deducts the
+ * most that the gaps between a block's counters can have added, for as many gaps as there are erasers, newest first.
+ */
+function withoutGrowth(blocks: BlockExtent[], erasers: number): BlockExtent[] {
+  let gapsLeft = erasers;
+  return blocks
+    .sort((a, b) => b.to - a.to)
+    .map(({ from, to, bytes, records = to - from + 1, formerBytes = bytes }) => {
+      // A gap also saves the size of a record, so only blocks of very small records grow.
+      const gapBytes = GAP_BYTES_MAX - bytes / records;
+      const gaps = gapBytes > 0 ? Math.min(gapsLeft, Math.max(0, to - from + 1 - records)) : 0;
+      gapsLeft -= gaps;
+      const estimate = gaps === 0 ? bytes : Math.max(bytes * MEAN_SHARE_MIN, bytes - gaps * gapBytes);
+      return { from, to, bytes: Math.min(estimate, formerBytes) };
+    });
 }
 
 /**

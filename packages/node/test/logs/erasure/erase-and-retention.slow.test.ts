@@ -59,6 +59,34 @@ test.each([
   60_000,
 );
 
+test.each(['tenant:=t1', 'url:*7', 'url:*77', 'NOT tenant:=t1'])(
+  'erase: a full size rule removes no other record after the replicas are rebuilt, and still applies (%s)',
+  async (filter) => {
+    await using cluster = await TestCluster.start(3, EAGER);
+    const client = cluster.client('n1');
+    await write(client, 'app.audit', 3000);
+    await write(client, 'app.web', 30_000);
+    await client.cluster.wipe();
+    const { storedBytes } = (await client.retention.preview('app*', { maxAgeMs: 1e12 })).total;
+    await client.retention.set('app*', { maxTotalBytes: Math.round(1.03 * storedBytes) });
+    const { erased } = await client.erase('app.web', filter);
+    for (const id of ['n2', 'n3']) {
+      await cluster.restartEmpty(id);
+      await cluster.allSeen();
+    }
+    await client.cluster.wipe();
+    await afterPass(client);
+    expect([await visible(client, 'app.audit'), await visible(client, 'app.web')]).toEqual([
+      3000,
+      30_000 - erased,
+    ]);
+    await write(client, 'app.web', 40_000);
+    await client.cluster.wipe();
+    await expect.poll(() => stored(client, 'app.audit'), SOON).toBe(0);
+  },
+  60_000,
+);
+
 test.each([
   { limit: 'maxRecords', idempotent: true },
   { limit: 'maxBytes', idempotent: true },

@@ -71,7 +71,8 @@ export class Blocks<Owner extends BlockOwner> {
     const { id, stored } = block;
     if (stored === undefined) return;
     const { from, to } = countersOf(block);
-    owner.extents.set(id, { from, to, bytes: storedBytesOf(stored), formerBytes: block.formerBytes });
+    const { records, formerBytes } = block;
+    owner.extents.set(id, { from, to, bytes: storedBytesOf(stored), records, formerBytes });
     this.#count(stored, 1);
     if (stored.file !== IN_DATABASE) this.segments.add(owner, id, stored);
     else {

@@ -508,3 +508,39 @@ test.each(
     expect(await allValues(cluster.client.partition('dead').entries())).toEqual(['poison']);
   },
 );
+
+test.each([
+  { attemptsMax: 1, deadLetter: 'dead' },
+  { attemptsMax: 3, deadLetter: 'dead' },
+  { attemptsMax: 3, deadLetter: undefined },
+])(
+  'consume: keys that are overwritten during every attempt still use up their attempts (%o)',
+  async (options) => {
+    await using cluster = await startCluster({ nodes: 1 });
+    const sensors = cluster.client.partition('sensors');
+    const write = (first: string) =>
+      sensors.putMany([
+        ['a', first],
+        ['b', 'good'],
+      ]);
+    await write('poison');
+    let failures = 0;
+    const consumer = collect(sensors, 'dashboard', options, async (records) => {
+      if (!records.some(({ value }) => value === 'poison')) return;
+      await write(++failures < 10 ? 'poison' : 'mended');
+      throw new Error('refused');
+    });
+    if (options.deadLetter === undefined) {
+      await expect(consumer.ended).rejects.toThrow('refused');
+      expect(failures).toBe(options.attemptsMax);
+      return;
+    }
+    await consumer.until(1);
+    expect(consumer.values[0]).toBe('good');
+    expect(failures).toBeLessThanOrEqual(options.attemptsMax + 2);
+    failures = 10;
+    await eventually('the last value', () => consumer.values.includes('mended'));
+    await consumer.stop();
+    expect(await allValues(cluster.client.partition('dead').entries())).toEqual([]);
+  },
+);

@@ -5,11 +5,16 @@
  * Before a retry or a dead letter, it checks that the records are still stored. If one is not, the batch is abandoned
  * and read again. Leaving the record out instead would skip a write at consistency ONE that the check has missed, and
  * hide a trim from `onGap`.
+ *
+ * Keys may be overwritten faster than a batch is retried. So that a failing key cannot then hold up the others, the
+ * count of failures survives an overwrite, a value that the handler has not had yet is delivered although it is
+ * overwritten, and an overwritten value is passed over instead of becoming a dead letter.
  */
 
 import {
   type Backoff,
   backoffMs,
+  compareVersions,
   formatVersion,
   frameVersion,
   MendlogError,
@@ -20,9 +25,9 @@ import { deadLetterKey } from '@mendlog/core/logs';
 import { LinkedAbort, untilAborted } from '@mendlog/transport/abort-signals';
 import type { Timer } from '@mendlog/transport/runtime';
 import type { NodePool } from '../connections/node-pool.js';
-import { areStored } from './are-stored.js';
 import type { ConsumeSettings } from './consume-options.js';
 import { expectTransient } from './consumer-lease.js';
+import { isOverwritten, missingAmong } from './removed-records.js';
 
 /** The second argument of a consumer's handler. */
 export interface ConsumeContext {
@@ -90,9 +95,10 @@ interface Waiting<Item> {
   record: Item | undefined;
 }
 
-/** The failed attempts at the rest of a batch, which is identified by the version of its first unhandled record. */
+/** The failed attempts at the rest of a batch, which is identified by its first unhandled record. */
 interface Failures {
-  readonly version: string;
+  readonly frame: Uint8Array;
+  readonly countedAtMs: number;
   readonly count: number;
   readonly retryAtMs: number;
 }
@@ -135,19 +141,55 @@ export class BatchDelivery<Item extends { readonly version: string }> {
     const { runtime } = this.#parts.pool;
     const { attemptsMax } = this.#settings;
     const left = await this.#decode(batch);
+    await this.#carryFailures(left[0], batch.signal);
     // @mutation attempts-forgotten
-    if (this.#failures?.version !== left[0]?.record?.version) this.#failures = undefined;
+    if (!this.#hasFailedAt(left[0])) this.#failures = undefined;
     for (let isJustRead = this.retryAtMs <= runtime.now(); left.length > 0; isJustRead = false) {
       if (this.retryAtMs > 0) await runtime.pause(Math.max(0, this.retryAtMs - runtime.now()), batch.signal);
       const isExhausted = (this.#failures?.count ?? 0) >= attemptsMax;
-      if (!isJustRead) {
-        const frames = (isExhausted ? left.slice(0, 1) : left).map(({ frame }) => frame);
-        // Like a tail, a retry does not need a quorum.
-        if (!(await this.#areStored(frames, batch.signal).catch(() => true))) await batch.abandon();
-      }
+      const next = isExhausted ? left.slice(0, 1) : left;
+      // Like a tail, a retry does not need a quorum.
+      if (!isJustRead && (await this.#isOutdated(next, batch.signal).catch(() => false)))
+        await batch.abandon();
       await this.#step(batch, () => (isExhausted ? this.#isolate(batch, left) : this.#attempt(batch, left)));
     }
     this.#failures = undefined;
+  }
+
+  #hasFailedAt(first: Waiting<Item> | undefined): boolean {
+    const failed = this.#failures?.frame;
+    return (
+      first !== undefined &&
+      failed !== undefined &&
+      compareVersions(frameVersion(failed), frameVersion(first.frame)) === 0
+    );
+  }
+
+  /** Passes recent failures on to a batch that begins with another record because their own was overwritten. */
+  async #carryFailures(first: Waiting<Item> | undefined, signal: AbortSignal): Promise<void> {
+    const failures = this.#failures;
+    if (failures === undefined || first === undefined || this.#hasFailedAt(first)) return;
+    const idleMs = this.#parts.pool.runtime.now() - Math.max(failures.countedAtMs, failures.retryAtMs);
+    if (idleMs > BACKOFF.maxMs) return;
+    if (!(await this.#isOverwritten(failures.frame, signal).catch(() => false))) return;
+    this.#failures = { ...failures, frame: first.frame };
+    this.#hasFailedAlone = false;
+  }
+
+  /** Whether one of the records is gone, other than an overwritten one that gets its first call without a backoff. */
+  async #isOutdated(records: readonly Waiting<Item>[], signal: AbortSignal): Promise<boolean> {
+    const missing = new Set(
+      await this.#missingAmong(
+        records.map(({ frame }) => frame),
+        signal,
+      ),
+    );
+    const gone = records.filter(({ frame }) => missing.has(frame));
+    for (const { frame, record } of gone) {
+      if (record === undefined || this.retryAtMs > 0) return true;
+      if (!(await this.#isOverwritten(frame, signal).catch(() => false))) return true;
+    }
+    return false;
   }
 
   async #decode(batch: PendingBatch): Promise<Waiting<Item>[]> {
@@ -186,11 +228,10 @@ export class BatchDelivery<Item extends { readonly version: string }> {
     const { attemptsMax, deadLetter } = this.#settings;
     const thrown = await this.#handle(batch, left);
     if (left[0] === undefined) return;
-    const version = formatVersion(frameVersion(left[0].frame));
-    const count = this.#failures?.version === version ? this.#failures.count + 1 : 1;
+    const count = this.#hasFailedAt(left[0]) ? (this.#failures?.count ?? 0) + 1 : 1;
     if (count >= attemptsMax && deadLetter === undefined) throw thrown;
     const retryAtMs = count >= attemptsMax ? 0 : runtime.now() + backoffMs(BACKOFF, count, runtime.random());
-    this.#failures = { version, count, retryAtMs };
+    this.#failures = { frame: left[0].frame, countedAtMs: runtime.now(), count, retryAtMs };
   }
 
   /** Tries the first record of a failed batch once on its own, and dead-letters it if it still fails. */
@@ -205,7 +246,8 @@ export class BatchDelivery<Item extends { readonly version: string }> {
     // After a dead letter, the remaining records get a fresh set of attempts if the handler marks its progress, since
     // retries then repeat no work. Otherwise each is tried once on its own.
     const next = failed.length > 0 && this.#hasMarked ? undefined : left[0];
-    this.#failures = next && { version: formatVersion(frameVersion(next.frame)), count, retryAtMs: 0 };
+    const countedAtMs = this.#parts.pool.runtime.now();
+    this.#failures = next && { frame: next.frame, countedAtMs, count, retryAtMs: 0 };
   }
 
   /**
@@ -282,8 +324,12 @@ export class BatchDelivery<Item extends { readonly version: string }> {
     }
   }
 
-  #areStored(frames: readonly Uint8Array[], signal: AbortSignal): Promise<boolean> {
-    return untilAborted(signal, () => areStored(this.#parts.pool, this.#settings.partition, frames));
+  #missingAmong(frames: readonly Uint8Array[], signal: AbortSignal): Promise<Uint8Array[]> {
+    return untilAborted(signal, () => missingAmong(this.#parts.pool, this.#settings.partition, frames));
+  }
+
+  #isOverwritten(frame: Uint8Array, signal: AbortSignal): Promise<boolean> {
+    return untilAborted(signal, () => isOverwritten(this.#parts.pool, this.#settings.partition, frame));
   }
 
   async #setAside(deadLetter: string, frame: Uint8Array, batch: PendingBatch): Promise<void> {
@@ -295,7 +341,10 @@ export class BatchDelivery<Item extends { readonly version: string }> {
       await confirm();
       signal.throwIfAborted();
       try {
-        if (!(await this.#areStored([frame], signal))) await abandon();
+        if ((await this.#missingAmong([frame], signal)).length > 0) {
+          if (await this.#isOverwritten(frame, signal)) return;
+          await abandon();
+        }
         signal.throwIfAborted();
         await put(deadLetter, name, value);
         return;

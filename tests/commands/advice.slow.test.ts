@@ -1,12 +1,12 @@
 // Each test reaches a state whose message advises removing or restoring something, and does what the message says. The
 // problem must then be gone, and every record that was intact must still be there.
-import { readdirSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { all } from '@mendlog/test-support/collect';
 import { mendlog, runBash } from '@mendlog/test-support/command';
 import { frame, groupOf } from '@mendlog/test-support/records';
 import { loadRelease } from '@mendlog/test-support/releases';
-import { loseSegments, spoilBlock } from '@mendlog/test-support/spoil-frame';
+import { loseSegments, segmentPaths, spoilBlock } from '@mendlog/test-support/spoil-frame';
 import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { expect, test } from 'vitest';
 
@@ -346,6 +346,65 @@ test(
     expect(await Promise.all(names.map((name) => cluster.contents(name)))).toEqual(
       names.map((name) => [name]),
     );
+  },
+  TIMEOUT_MS,
+);
+
+test(
+  'advice: a node starts once its many sets of files are moved out, and its records can be salvaged',
+  async () => {
+    await using cluster = await TestCluster.start(1, QUIET);
+    await writeBlocks(cluster, 1000);
+    await cluster.stopAll();
+    const dataDir = cluster.dataDirOf('n1');
+    for (let i = 1; i <= 32; i++) mkdirSync(join(dataDir, `set-aside/files-${i}`), { recursive: true });
+    renameSync(segmentPaths(dataDir)[0] ?? '', join(dataDir, 'log/0000000099.segment'));
+    await expect(cluster.start('n1')).rejects.toThrow(
+      /32 times already.*move them out of the data directory/,
+    );
+    renameSync(join(dataDir, 'set-aside'), cluster.dataDirOf('moved'));
+    await cluster.start('n1');
+    await cluster.stopAll();
+    renameSync(join(dataDir, 'set-aside'), cluster.dataDirOf('later'));
+    expect(await succeed(cluster, 'mendlog salvage --data later/files-1 --to out')).toContain('1000 records');
+  },
+  TIMEOUT_MS,
+);
+
+test(
+  'advice: a node that has records of its own, or was in an aborted change, is added with an empty directory',
+  async () => {
+    await using cluster = TestCluster.empty();
+    await cluster.start('d');
+    await cluster.withClient((own) => own.partition('own').append('alone'));
+    await cluster.stopAll();
+    const client = await cluster.form(['a', 'b', 'c']);
+    const names = Array.from({ length: 8 }, (_, i) => `p${i}`);
+    const value = 'x'.repeat(100_000);
+    for (const name of names) await client.partition(name).append(value, { consistency: 'ALL' });
+    const joining = { ...QUIET, join: [cluster.node('a').url] };
+    const refusal = () => client.cluster.plan({ add: ['d'] }).then(() => 'none', String);
+    const emptied = async (aside: string) => {
+      await cluster.stop('d');
+      renameSync(cluster.dataDirOf('d'), cluster.dataDirOf(aside));
+      await cluster.start('d', joining);
+      await expect.poll(refusal, SOON).toBe('none');
+    };
+    await cluster.start('d', joining);
+    await expect.poll(refusal, SOON).toMatch(/has data of its own: move its data directory aside.*export/);
+    await emptied('aside');
+
+    const slow = client.cluster.change({ add: ['d'], bytesPerSecond: 1000 }).catch(String);
+    await expect.poll(async () => (await client.cluster.status()).change, SOON).toBeDefined();
+    await client.cluster.abort();
+    await slow;
+    await expect.poll(refusal, SOON).toMatch(/empty data directory/);
+    await emptied('aborted');
+    await client.cluster.change({ add: ['d'] });
+    await succeed(cluster, 'mendlog export --data aside --partition own --to own.jsonl');
+    await succeed(cluster, 'mendlog import own.jsonl --cluster $MENDLOG_CLUSTER');
+    expect(await cluster.contents('own', 'ALL')).toEqual(['alone']);
+    for (const name of names) expect(await cluster.contents(name, 'ALL')).toEqual([value]);
   },
   TIMEOUT_MS,
 );

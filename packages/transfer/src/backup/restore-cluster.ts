@@ -134,7 +134,7 @@ class Restore {
     const remedy =
       unfinished === undefined
         ? 'restore into an empty one'
-        : `finish the restore of the backup ${unfinished}`;
+        : `finish the restore of the backup ${unfinished}, with --backup ${unfinished} (id)`;
     throw new MendlogError(
       'PARTITION_EXISTS',
       `the cluster has data, such as the partition ${first.name}: ${remedy}`,

@@ -56,7 +56,9 @@ export function startMoveParts(
       return 'has a custom store that does not support membership changes (docs/engines.md)';
     if (view.standing !== 'waiting') return isInSync() ? undefined : 'is still recovering';
     const hasData = store.partitions().length + catalog.size + parts.tokens.entries.length > 0;
-    return hasData ? 'has data of its own: start it with an empty data directory' : undefined;
+    return hasData
+      ? 'has data of its own: move its data directory aside, start it with an empty one, and export what you need from the old one'
+      : undefined;
   };
   const ownFacts = (): NodeFacts => {
     const { zone, consistency } = parts;

@@ -4,12 +4,16 @@
 import { cpSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Loss } from '@mendlog/client';
+import { encodeFrame, originFromBits, packItems } from '@mendlog/core';
+import { allValues } from '@mendlog/test-support/collect';
 import { runMendlog } from '@mendlog/test-support/command';
 import { lineOf } from '@mendlog/test-support/log-lines';
 import { counters } from '@mendlog/test-support/records';
-import { segmentPaths } from '@mendlog/test-support/spoil-frame';
+import { segmentPaths, spoilIndex } from '@mendlog/test-support/spoil-frame';
 import { TestCluster } from '@mendlog/test-support/test-cluster';
+import { findUnreadable } from '@mendlog/transfer';
 import { expect, test } from 'vitest';
+import { unreadableIn } from '../../packages/cli/src/operating/erase-targets.js';
 
 const QUIET = { log: { debug() {}, info() {}, warn() {} } };
 const PATIENCE = { timeout: 30_000 };
@@ -147,6 +151,88 @@ test('advice: writing the unreadable keys again ends the loss, and newer values 
   });
   await expectHealthy(cluster);
   expect(await cluster.contents('app', 'ALL')).toEqual([...values].map((entry) => entry.join('=')).sort());
+});
+
+test('advice: the import mends keys and appends together, and newer values and deletes stay', async () => {
+  await using cluster = await TestCluster.start(3, QUIET);
+  const values = new Map(counters(1, 200).map((i) => [`k${i}`, lineOf(i)]));
+  await cluster.withClient((client) => client.partition('app').putMany([...values], ALL));
+  await append(cluster, 1001, 1200);
+  await backUp(cluster);
+  await cluster.withClient((client) => client.partition('app').put('k9', 'newer, and lost', ALL));
+  await restart(cluster);
+  await cluster.withClient(async (client) => {
+    await client.partition('app').put('k7', 'newer', ALL);
+    await client.partition('app').delete('k8', ALL);
+  });
+  await restart(cluster, (dataDir) => writeFileSync(segmentPaths(dataDir)[0] ?? '', ''));
+  const loss = await lossOn(cluster);
+  await follow(cluster, loss, 'restore');
+  writeFileSync(
+    cluster.dataDirOf('copy.jsonl'),
+    await run(cluster, 'export', '--cluster', cluster.urlOf('n1'), '--partition', 'copy'),
+  );
+  await cluster.stop('n1');
+  await follow(cluster, loss, 'import');
+  await cluster.start('n1');
+  await cluster.allSeen();
+  const app = cluster.client('n1').partition('app');
+  await expect(app.get('k9')).rejects.toMatchObject({ code: 'READ_TIMEOUT' });
+  await app.put('k9', lineOf(9), ALL);
+  await expectHealthy(cluster);
+  values.set('k7', 'newer').delete('k8');
+  expect(await cluster.contents('app', 'ALL')).toEqual(
+    [...[...values].map((entry) => entry.join('=')), ...linesOf(1001, 1200)].sort(),
+  );
+});
+
+test('advice: a key is not called unreadable because one replica has missed its new value', async () => {
+  await using cluster = await TestCluster.start(3, QUIET);
+  await cluster.withClient((client) => client.partition('app').put('k', 'old', ALL));
+  await append(cluster, 1, 1000);
+  await restart(cluster, (dataDir) => writeFileSync(segmentPaths(dataDir)[0] ?? '', ''));
+  await lossOn(cluster);
+  await run(cluster, 'jobs', 'pause');
+  const newer = encodeFrame({
+    version: { counter: 1002, origin: originFromBits(1n) },
+    timeMs: Date.now(),
+    key: 'k',
+    value: Buffer.from('"new"'),
+  });
+  for (const id of ['n1', 'n2']) await cluster.storeOnlyOn(id, [packItems('app', [newer])]);
+  const keys = () => findUnreadable(cluster.client('n1'), 'app').then((found) => found.keys, String);
+  expect(await keys()).toContain('differs from the others');
+  await run(cluster, 'jobs', 'resume');
+  expect(await cluster.client('n1').partition('app').get('k', ALL)).toMatchObject({ value: 'new' });
+  await expect.poll(keys, PATIENCE).toEqual([]);
+});
+
+test('advice: records that are put back while erase --unreadable awaits its confirmation stay', async () => {
+  await using cluster = await withThreeFiles(1);
+  await restart(cluster, (dataDir) => renameSync(join(dataDir, SECOND), `${dataDir}.moved`));
+  await lossOn(cluster);
+  const [target, { signal }] = [unreadableIn('app'), new AbortController()];
+  expect(await cluster.withClient((client) => target.preview(client, signal))).toBe(1000);
+  await restart(cluster, (dataDir) => renameSync(`${dataDir}.moved`, join(dataDir, SECOND)));
+  expect(await cluster.withClient((client) => target.erase(client, {}))).toMatchObject({ erased: 0 });
+  expect(await cluster.contents('app')).toEqual(linesOf(1, 3000));
+});
+
+test('advice: erase --unreadable says if the index is lost too, and where a scan can continue', async () => {
+  await using cluster = await withThreeFiles(1);
+  await restart(cluster, (dataDir) => {
+    writeFileSync(join(dataDir, SECOND), '');
+    spoilIndex(dataDir);
+  });
+  const loss = await lossOn(cluster);
+  await follow(cluster, loss, 'losses acknowledge');
+  const url = cluster.urlOf('n1');
+  const { stderr } = await runMendlog(['erase', 'app', '--unreadable', '--yes', '--cluster', url]);
+  expect(stderr).toMatch(/1000 unreadable records of app, .* cannot be erased/);
+  const [, last = ''] = /continue after (\d+)/.exec(stderr) ?? [];
+  const app = cluster.client('n1').partition('app');
+  const later = await allValues(app.scan({ from: Number(last) + 1 }));
+  expect(later.sort()).toEqual(linesOf(2001, 3000));
 });
 
 test('advice: acknowledging clears the report of corrupt records, erasing them mends reads, and the intact ones stay', async () => {

@@ -101,6 +101,7 @@ export function versionsOf(name: string, versions: readonly string[]): EraseTarg
 
 export function unreadableIn(name: string): EraseTarget {
   let found: UnreadableRecords = { versions: [], keys: [] };
+  const erasedBefore = new Set<string>();
   return {
     async preview(client, signal) {
       if ((await client.partition(name).details({ signal })) === undefined)
@@ -113,10 +114,19 @@ export function unreadableIn(name: string): EraseTarget {
       return length;
     },
     async erase(client, { signal, onReceipt }) {
+      // Records may have been restored, and keys written again, while the command waited for its confirmation.
+      found = await findUnreadable(client, name, { signal, among: found });
+      const stuck = found.versions.filter((version) => erasedBefore.has(version));
+      if (stuck.length > 0)
+        throw new MendlogError(
+          'LOG_DAMAGED',
+          `${counted(stuck.length, 'unreadable record')} of ${name}, from ${stuck[0]} on, cannot be erased, because their index was lost with them: they stay until retention removes them, and scans can continue after ${stuck.at(-1)}`,
+        );
       let [erased, isComplete] = [0, found.keys.length === 0];
       for (const versions of chunksOf(found.versions, LIMITS.erasedVersionsMax)) {
         const result = await client.partition(name).erase(versions, { signal, onReceipt });
         erased += result.erased.length;
+        for (const { version } of result.erased) erasedBefore.add(version);
         isComplete &&= result.isComplete;
       }
       return { erased, keys: found.keys.map((key) => ({ partition: name, key })), isComplete };

@@ -69,6 +69,14 @@ export class ImportConflictResolver {
   #frameToStore(frame: Uint8Array, record: LogRecord, state: KeyState | undefined): Uint8Array | undefined {
     const holder = typeof state === 'object' ? state.version : undefined;
     if (holder === undefined) {
+      // An intact copy of a corrupt record replaces no other value, here or on another node.
+      if (this.#holds(record.version)) return frame;
+      // The key's current record is corrupt, and may be newer than the exported one.
+      if (state === 'unknown' && this.#options.overwrite) return this.#rewritten(record);
+      if (state === 'unknown' && this.#options.nodes.length > 1) {
+        this.conflicts.kept++;
+        return undefined;
+      }
       if (record.tombstone && record.version.counter <= this.#store.purgedTo(this.#partition))
         return undefined;
       this.#checkOthers(record);
@@ -79,6 +87,12 @@ export class ImportConflictResolver {
     if (action === 'rewrite') return this.#rewritten(record);
     this.#checkOthers(record);
     return frame;
+  }
+
+  /** Whether the store has a record with this version, even a corrupt one. */
+  #holds(version: Version): boolean {
+    if (version.counter > this.#store.head(this.#partition)) return false;
+    return this.#store.list(this.#partition, { from: version, to: version, limit: 1 }).entries.length > 0;
   }
 
   #present(holder: Version): LogRecord | undefined {

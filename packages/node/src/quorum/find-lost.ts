@@ -29,6 +29,11 @@ export interface LostRun {
   readonly versions: readonly Version[];
   /** The keys of the puts and deletes among them. */
   readonly keys: readonly string[];
+  /**
+   * Whether every replica has responded and holds these records, outside a membership change. Otherwise another node
+   * may have an intact copy, a newer value of a key, or a later attempt of an append. Earlier releases omit it.
+   */
+  readonly isCertain?: boolean | undefined;
 }
 
 /**
@@ -71,5 +76,8 @@ export async function findLost(
       .map(({ frame }) => readFrame(frame))
       .map(({ version, key }) => [formatVersion(version), key]),
   );
-  return { versions, keys: versions.flatMap((version) => keys.get(formatVersion(version)) ?? []) };
+  const isCertain =
+    peers.view.current.move === undefined &&
+    versions.every((version) => merged.holders(version).length === replicas.length);
+  return { versions, isCertain, keys: versions.flatMap((version) => keys.get(formatVersion(version)) ?? []) };
 }

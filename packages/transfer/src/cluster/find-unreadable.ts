@@ -13,28 +13,40 @@ export interface UnreadableRecords {
 }
 
 /**
- * Reads a whole partition to find the records of which no replica has an intact copy, for example to erase them.
- * Rejects with UNAVAILABLE unless all replicas respond.
+ * Reads a whole partition to find the records of which no replica has an intact copy, for example to erase them. With
+ * `among`, an earlier result, it finds those of them that are still unreadable. Rejects with UNAVAILABLE unless all
+ * replicas respond and agree on these records.
  */
 export async function findUnreadable(
   client: Client,
   partition: string,
-  { signal }: { readonly signal?: AbortSignal | undefined } = {},
+  {
+    signal,
+    among,
+  }: { readonly signal?: AbortSignal | undefined; readonly among?: UnreadableRecords | undefined } = {},
 ): Promise<UnreadableRecords> {
   const found = { versions: [] as string[], keys: [] as string[] };
+  if (among?.versions.length === 0) return found;
+  let isCertain = true;
   const source = new PartitionSource(new ClusterCalls(client, signal), partition, {
     skipsLost: true,
-    onLost({ versions, keys }) {
-      found.versions.push(...versions.map(formatVersion));
-      found.keys.push(...keys);
+    onLost(run) {
+      found.versions.push(...run.versions.map(formatVersion));
+      found.keys.push(...run.keys);
+      isCertain &&= run.isCertain === true;
     },
   });
-  await source.findLost();
-  // Notices a replica that has gone down during the last page.
-  await source.describe();
-  if (!source.isDegraded) return found;
-  throw new MendlogError(
-    'UNAVAILABLE',
-    `a replica of ${partition} did not respond, and may have intact copies: try again when all nodes are up and in sync`,
-  );
+  const counterAt = (index: number): number => Number.parseInt(among?.versions.at(index) ?? '', 10);
+  await source.findLost(among && { from: counterAt(0), to: counterAt(-1) });
+  if (source.isDegraded || !isCertain)
+    throw new MendlogError(
+      'UNAVAILABLE',
+      `a replica of ${partition} did not respond or differs from the others, and may have intact copies: try again when all nodes are up, upgraded and in sync, repair is not paused, and no node is being added or removed`,
+    );
+  if (among === undefined) return found;
+  const [versions, keys] = [new Set(among.versions), new Set(among.keys)];
+  return {
+    versions: found.versions.filter((version) => versions.has(version)),
+    keys: found.keys.filter((key) => keys.has(key)),
+  };
 }

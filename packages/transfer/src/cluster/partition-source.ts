@@ -36,6 +36,7 @@ interface SourceOptions {
   readonly onLost?: (run: {
     readonly versions: readonly Version[];
     readonly keys: readonly string[];
+    readonly isCertain?: boolean | undefined;
   }) => void;
 }
 
@@ -119,10 +120,11 @@ export class PartitionSource {
   }
 
   /**
-   * Scans the whole partition to find records without an intact copy. Call it before reading a partition only by key.
+   * Scans these counters, or the whole partition, to find records without an intact copy. Call it before reading a
+   * partition only by key.
    */
-  async findLost(): Promise<void> {
-    const pages = this.pages({ from: 1, to: (await this.describe()).head });
+  async findLost(counters?: IndexRange): Promise<void> {
+    const pages = this.pages(counters ?? { from: 1, to: (await this.describe()).head });
     while ((await pages.next()).done !== true);
   }
 

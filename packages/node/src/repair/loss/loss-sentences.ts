@@ -29,7 +29,7 @@ const RESTORE =
   'restore each partition from a backup under a new name: "mendlog restore LOCATION --cluster URL --partition NAME --into COPY".';
 /** With `--overwrite`, the import would replace the values that keys have got since the backup. */
 const REPLACE_CORRUPT =
-  'From COPY, write the unreadable keys again. For appended records, export COPY, and run "mendlog import FILE --data DIR --into NAME" on one stopped replica, without --overwrite.';
+  'From COPY, write the unreadable keys again. Or, for records of any kind, export COPY, and run "mendlog import FILE --data DIR --into NAME" on one stopped replica, without --overwrite.';
 
 export function lossSummary(loss: LossFacts): string {
   const { cause, status } = loss;

@@ -48,6 +48,9 @@ test.each([
     const client = cluster.client('n1');
     const app = client.partition<{ n: number }>('app');
     await cluster.stop('n3');
+    await expect(client.erase('a*', SECRET, { dryrun: true } as never)).rejects.toThrow(
+      'did you mean dryRun?',
+    );
     expect(await client.erase('a*', SECRET, { dryRun: true })).toMatchObject({ erased: 30 });
     expect(readMeta(cluster.dataDirOf('n1')).format).toBe(12);
     expect(await client.erase('a*', SECRET)).toMatchObject({ erased: 30, isComplete: false });

@@ -158,6 +158,23 @@ test.each([
 );
 
 test(
+  'advice: lost records that directly follow an erased one can be given up',
+  async () => {
+    await using cluster = await TestCluster.start(1, QUIET);
+    await writeBlocks(cluster);
+    const app = cluster.client('n1').partition('app');
+    await app.erase([(await app.read(1))?.version ?? '']);
+    await app.append('after the damage');
+    await cluster.stopAll();
+    loseSegments(cluster.dataDirOf('n1'));
+    await cluster.startAll();
+    await succeed(cluster, 'mendlog erase app --unreadable --no-wipe --yes');
+    expect(await cluster.contents('app')).toEqual(['after the damage']);
+  },
+  TIMEOUT_MS,
+);
+
+test(
   'advice: what erase and delete leave can be removed as they say',
   async () => {
     await using cluster = await TestCluster.start(1);

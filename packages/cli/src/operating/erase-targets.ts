@@ -110,7 +110,7 @@ export function unreadableIn(name: string): EraseTarget {
       const { length } = found.versions;
       warn(`Found ${counted(length, 'record')} of which no replica has an intact copy.`);
       if (length > 0)
-        warn('Once they are erased, no backup restores them: first get what you need from one.');
+        warn('Once they are erased, they cannot be imported again: first get what you need from a backup.');
       return length;
     },
     async erase(client, { signal, onReceipt }) {

@@ -36,7 +36,7 @@ test('point reads: random reads of a compressed log decode each record once, and
   await opened.store.checkpoint();
   await opened.reopen();
   const wholeBlocks = vi.spyOn(COLUMN_ENCODING, 'decode');
-  const { open } = COLUMN_ENCODING;
+  const { open } = COLUMN_ENCODING as Required<typeof COLUMN_ENCODING>;
   let singleRecords = 0;
   vi.spyOn(COLUMN_ENCODING, 'open').mockImplementation((source) => {
     const { frame } = open(source);

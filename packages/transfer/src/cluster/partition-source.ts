@@ -7,6 +7,7 @@
 import {
   decodeItems,
   formatVersion,
+  frameIsEraser,
   type IndexRange,
   LIMITS,
   MendlogError,
@@ -104,9 +105,10 @@ export class PartitionSource {
     let from: Version | undefined = counters.from <= counters.to ? all.from : undefined;
     while (from !== undefined) {
       const range = { ...all, from };
+      // Always ask for erasers. A scan that skips them would fail at lost records after them, not at its start.
       const page = await this.#read((call, input) =>
         call.batches.scan
-          .query({ ...input, range, withErasers })
+          .query({ ...input, range, withErasers: true })
           .catch((thrown: unknown) => this.#skipLost(call, range, thrown)),
       );
       if (this.lostRecords > 0 && this.#options.skipsLost !== true)
@@ -114,7 +116,10 @@ export class PartitionSource {
           'READ_TIMEOUT',
           `${this.loss}: start any replica that is down, or save everything else with --allow-incomplete (allowIncomplete)`,
         );
-      if ('packed' in page) yield decodeItems(page.packed);
+      if ('packed' in page) {
+        const frames = decodeItems(page.packed);
+        yield withErasers ? frames : frames.filter((frame) => !frameIsEraser(frame));
+      }
       from = page.next;
     }
   }

@@ -128,7 +128,8 @@ test.each(['maxRecords', 'maxBytes', 'maxTotalBytes'] as const)(
   async (limit) => {
     await using cluster = await TestCluster.start(3, EAGER);
     const client = cluster.client('n1');
-    if (limit === 'maxTotalBytes') await client.retention.set('app', { maxTotalBytes: 10_000 });
+    // A rule limits disk space, and these erasers compress to about a byte each.
+    if (limit === 'maxTotalBytes') await client.retention.set('app', { maxTotalBytes: 500 });
     else
       await client.createPartition('app', { retention: { [limit]: limit === 'maxRecords' ? 500 : 50_000 } });
     for (let round = 0; round < 10; round++) {

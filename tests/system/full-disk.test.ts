@@ -65,12 +65,16 @@ describe('full disk', () => {
       (outcome) => outcome.code === 'WRITE_TIMEOUT',
     );
     expect(written.message).toContain('the disk is full');
-    const refusal = {
+    const refusal = (start: string) => ({
       code: 'READ_TIMEOUT',
-      message: expect.stringMatching(/^3 replicas .* could not store a read repair: the disk is full$/),
-    };
-    await expect(blobs.get('key', { consistency: 'ALL' })).rejects.toMatchObject(refusal);
-    await expect(blobs.scan({ consistency: 'ALL' }).next()).rejects.toMatchObject(refusal);
+      message: expect.stringMatching(
+        `^${start}3 replicas .* could not store a read repair: the disk is full$`,
+      ),
+    });
+    await expect(blobs.get('key', { consistency: 'ALL' })).rejects.toMatchObject(
+      refusal('get on partition blobs: '),
+    );
+    await expect(blobs.scan({ consistency: 'ALL' }).next()).rejects.toMatchObject(refusal(''));
   });
 
   test('full disk: the demo reports the error and cleans up (disk=3 MiB, data=kept)', async () => {

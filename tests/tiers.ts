@@ -24,7 +24,7 @@ export const GATE = slow(
   'packages/node/test/repair/recovery/recovery',
   'tests/commands/demo',
   // Calls are linearizable and appends are stored once, also while partitions and members change.
-  'packages/sim/test/saved-seeds',
+  'packages/sim/test/mutations',
   'packages/client/test/retried-append',
   'packages/client/test/pino-transport',
   'packages/node/test/quorum/keyed-view',

@@ -1,9 +1,11 @@
 /** The simulator's command line: runs seeds, and reports their counts and violations. */
 import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
-import { runSeed } from './run.js';
+import { MUTATIONS } from './mutations/mutation-list.js';
+import { optionsOf, suitableSeeds } from './mutations/search.js';
+import type { RunOptions, RunResult } from './run.js';
 import { SIMULATIONS, type Simulation } from './scenario.js';
-import { runOnThreads, type SeedResult } from './seed-threads.js';
+import { runOnThreads, SeedThread } from './seed-threads.js';
 import { formatTraceLine } from './world/trace.js';
 import type { Counts } from './world/world.js';
 
@@ -14,6 +16,8 @@ const TRACES_MAX = 3;
 const USAGE = `usage: npm run sim -- [options]
 
   --simulation NAME   ${SIMULATIONS.join(', ')} (default: records)
+  --script NAME       run a script of src/scripts instead
+  --bug NAME          plant a bug, and run its script or the seeds that suit it
   --seeds NUMBER      how many seeds to run (default: 100)
   --first-seed SEED   default: 1
   --threads NUMBER    default: one per CPU
@@ -22,31 +26,37 @@ const USAGE = `usage: npm run sim -- [options]
   --trace             print every event; needs --seeds 1
 `;
 
-const { values, seeds, firstSeed, threads, simulation } = readArguments();
+const { values, seeds, firstSeed, threads, simulation, bug } = readArguments();
 if (values.help) {
   console.log(USAGE);
   process.exit();
 }
 
-const totals: Counts = {};
-const failed: SeedResult[] = [];
-let runs = 0;
-const take = (result: SeedResult): void => {
-  runs++;
-  for (const [name, count] of Object.entries(result.counts)) totals[name] = (totals[name] ?? 0) + count;
-  if (result.violations.length > 0) failed.push(result);
+const options: RunOptions = {
+  ...(bug ? optionsOf(bug) : { simulation, script: values.script }),
+  trace: values.trace,
 };
+const chosen = bug
+  ? `--bug ${bug.name}`
+  : values.script
+    ? `--script "${values.script}"`
+    : `--simulation ${simulation}`;
+const totals: Counts = {};
+const failed: RunResult[] = [];
+let runs = 0;
+const left = suitableSeeds(firstSeed, seeds, bug);
 // Only a single thread runs the seeds in order.
-if (threads > 1 && !values.trace && !values['stop-at-first'])
-  await runOnThreads(numbersFrom(firstSeed, seeds), { threads: Math.min(threads, seeds), simulation }, take);
-else {
-  for (const seed of numbersFrom(firstSeed, seeds)) {
-    const result = await runSeed(seed, { trace: values.trace, simulation });
-    take(result);
-    for (const line of result.trace.lines) console.log(formatTraceLine(line));
-    if (failed.length > 0 && values['stop-at-first']) break;
-  }
-}
+await runOnThreads(
+  left,
+  { ...options, threads: values['stop-at-first'] ? 1 : Math.min(threads, seeds) },
+  (result) => {
+    runs++;
+    for (const [name, count] of Object.entries(result.counts)) totals[name] = (totals[name] ?? 0) + count;
+    for (const line of result.trace) console.log(formatTraceLine(line));
+    if (result.violations.length > 0) failed.push(result);
+    if (failed.length > 0 && values['stop-at-first']) left.return(undefined);
+  },
+);
 failed.sort((a, b) => a.seed - b.seed);
 for (const [i, result] of failed.entries())
   await show(result, i < TRACES_MAX && !values['no-trace'] && !values.trace);
@@ -66,14 +76,19 @@ function readArguments() {
         'stop-at-first': { type: 'boolean', default: false },
         'no-trace': { type: 'boolean', default: false },
         simulation: { type: 'string', default: 'records' },
+        script: { type: 'string' },
+        bug: { type: 'string' },
         threads: { type: 'string', default: String(availableParallelism()) },
         help: { type: 'boolean', short: 'h', default: false },
       },
     });
     const seeds = wholeNumber('--seeds', values.seeds, 1);
     if (values.trace && seeds > 1) throw new TypeError('--trace needs --seeds 1');
+    const bug = MUTATIONS.find(({ name }) => name === values.bug);
+    if (values.bug !== undefined && bug === undefined) throw new TypeError(`there is no bug ${values.bug}`);
     return {
       values,
+      bug,
       seeds,
       firstSeed: wholeNumber('--first-seed', values['first-seed'], 0),
       threads: wholeNumber('--threads', values.threads, 1),
@@ -85,25 +100,24 @@ function readArguments() {
   }
 }
 
-async function show({ seed, violations }: SeedResult, withTrace: boolean): Promise<void> {
+async function show({ seed, violations }: RunResult, withTrace: boolean): Promise<void> {
   console.log(`seed ${seed}: ${violations.length} violations`);
   // A bug usually breaks an invariant many times, so only the first of each is shown.
   for (const [i, { invariant, message }] of violations.entries())
     if (violations.findIndex((one) => one.invariant === invariant) === i)
       console.log(`  ${invariant}  ${message}`);
-  console.log(`  replay: npm run sim -- --simulation ${simulation} --first-seed ${seed} --seeds 1 --trace`);
+  console.log(`  replay: npm run sim -- ${chosen} --first-seed ${seed} --seeds 1 --trace`);
   if (!withTrace) return;
+  await using thread = new SeedThread(bug !== undefined);
   const {
     trace,
     violations: [first],
-  } = await runSeed(seed, { trace: true, simulation });
+  } = await thread.run(seed, { ...options, trace: true });
   if (first === undefined) throw new Error(`seed ${seed} is not deterministic`);
-  for (const line of trace.leadingTo(first.atMs, first.subject).slice(-TRACE_LINES))
-    console.log(`  ${formatTraceLine(line)}`);
-}
-
-function* numbersFrom(first: number, count: number): Generator<number> {
-  for (let number = first; number < first + count; number++) yield number;
+  const related = trace.filter(
+    ({ atMs, source, text }) => atMs <= first.atMs && (source === 'fault' || text.includes(first.subject)),
+  );
+  for (const line of related.slice(-TRACE_LINES)) console.log(`  ${formatTraceLine(line)}`);
 }
 
 function simulationOf(text: string): Simulation {

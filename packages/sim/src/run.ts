@@ -6,31 +6,21 @@
  * Each phase after the faults has a deadline, which checks liveness (I16). An epilogue is a final scripted test.
  */
 
+import { setImmediate } from 'node:timers/promises';
 import { DIGEST_LAYOUT, LIMITS } from '@mendlog/core';
-import { checkExactlyOnce } from './checkers/appends.js';
-import { checkHistory } from './checkers/check-history.js';
-import { describeReport } from './checkers/describe-report.js';
-import { checkUniqueVersions } from './checkers/versions.js';
 import { Cluster } from './cluster/cluster.js';
 import { DegradedRun } from './degraded/degraded-run.js';
 import { isolate, linksBetween } from './faults/fault.js';
 import { FaultInjector } from './faults/fault-injector.js';
-import type { History } from './history/history.js';
-import type { FinalRead } from './history/history-line.js';
-import { checkAbandonedWrites } from './invariants/abandoned-writes.js';
 import { checkLateJob, checkLostRecord, checkOldStore, checkSecondCluster } from './invariants/epilogues.js';
-import { checkKeysKept, differenceOf, finalReadOf } from './invariants/final-state.js';
+import { checkDisks, checkHistories } from './invariants/final-checks.js';
+import { differenceOf, finalReadOf } from './invariants/final-state.js';
 import { Monitors } from './invariants/monitors.js';
 import { checkReconnection } from './invariants/reconnection.js';
 import type { LedgerRecord } from './invariants/record-ledger.js';
-import {
-  kindOfPartition,
-  type PartitionKind,
-  SCENARIOS,
-  type Scenario,
-  type Simulation,
-} from './scenario.js';
-import { differenceOfStores } from './storage/compare-stores.js';
+import type { Mutation } from './mutations/mutation.js';
+import { kindOfPartition, type Scenario, type Simulation, scenarioOf } from './scenario.js';
+import { runScript } from './scripts/script-list.js';
 import { runStorage } from './storage/run-storage.js';
 import { runWipes } from './storage/run-wipes.js';
 import { ConsumersWorkload } from './workloads/consumers.js';
@@ -50,19 +40,25 @@ import { SearchWorkload } from './workloads/search.js';
 import { TailWorkload } from './workloads/tails.js';
 import { TokensWorkload } from './workloads/tokens.js';
 import type { Workload, WorkloadContext } from './workloads/workload.js';
-import type { Trace } from './world/trace.js';
+import type { TraceLine } from './world/trace.js';
 import { type Counts, type Violation, World } from './world/world.js';
 
 export interface RunOptions {
   readonly trace?: boolean;
   readonly simulation?: Simulation | undefined;
+  /** The name of a script, which then runs instead of a simulation. */
+  readonly script?: string | undefined;
+  /**
+   * A bug to plant, in a thread that has the load hook. The run ends when one of the bug's own invariants fails.
+   */
+  readonly bug?: Pick<Mutation, 'name' | 'invariants'> | undefined;
 }
 
 export interface RunResult {
   readonly seed: number;
   readonly counts: Counts;
   readonly violations: readonly Violation[];
-  readonly trace: Trace;
+  readonly trace: readonly TraceLine[];
 }
 
 const EVENTS_MAX = 2_000_000;
@@ -91,35 +87,45 @@ const EPILOGUES = {
 /** Runs one seed. A thread can run only one at a time, because a run overrides the global LIMITS and DIGEST_LAYOUT. */
 export async function runSeed(
   seed: number,
-  { trace = false, simulation = 'records' }: RunOptions = {},
+  { trace = false, simulation = 'records', script, bug }: RunOptions = {},
 ): Promise<RunResult> {
   const world = new World(seed, trace);
-  const scenario = SCENARIOS[simulation](world.random);
   const onThrown = (error: unknown): void =>
     world.violated('I8', `uncaught: ${error instanceof Error ? error.stack : error}`);
   const defaults = { ...LIMITS };
   const layout = { ...DIGEST_LAYOUT };
   const { stackTraceLimit } = Error;
-  Object.assign(LIMITS, scenario.limits);
-  Object.assign(DIGEST_LAYOUT, scenario.digestLayout);
   // Most errors here are expected responses, and capturing their stacks would take a tenth of the run time.
   if (!trace) Error.stackTraceLimit = 0;
   process.on('unhandledRejection', onThrown);
-  world.trace.note('fault', JSON.stringify(scenario));
-  const runStore = STORE_RUNS[scenario.simulation];
-  const isCluster = runStore === undefined;
-  await world.scheduler.drive(isCluster ? run(world, scenario) : runStore(world), EVENTS_MAX).catch(onThrown);
+  Object.assign(globalThis, { plantedBug: bug?.name });
+  const found = new Promise<void>((resolve) => {
+    world.onViolation = ({ invariant }) => bug?.invariants.includes(invariant) && resolve();
+  });
+  const ended =
+    script === undefined ? simulate(world, scenarioOf(simulation, seed)) : runScript(world, script);
+  await world.scheduler.drive(Promise.race([ended, found]), EVENTS_MAX).catch(onThrown);
+  // Node.js reports the unhandled rejections of the last event only after its microtasks.
+  await setImmediate();
   process.off('unhandledRejection', onThrown);
   Error.stackTraceLimit = stackTraceLimit;
   Object.assign(LIMITS, defaults);
   Object.assign(DIGEST_LAYOUT, layout);
-  const kinds = { [scenario.healing]: 1, [`${scenario.node.replicationFactor} replicas`]: 1 };
-  const counts = { ...world.counts, ...(isCluster && kinds), events: world.scheduler.events };
-  return { seed, counts, violations: [...world.violations], trace: world.trace };
+  const counts = { ...world.counts, events: world.scheduler.events };
+  return { seed, counts, violations: [...world.violations], trace: world.trace.lines };
 }
 
-async function run(world: World, scenario: Scenario): Promise<void> {
-  const { scheduler, random } = world;
+function simulate(world: World, scenario: Scenario): Promise<void> {
+  Object.assign(LIMITS, scenario.limits);
+  Object.assign(DIGEST_LAYOUT, scenario.digestLayout);
+  world.trace.note('fault', JSON.stringify(scenario));
+  return STORE_RUNS[scenario.simulation]?.(world) ?? runCluster(world, scenario);
+}
+
+async function runCluster(world: World, scenario: Scenario): Promise<void> {
+  world.count(scenario.healing);
+  world.count(`${scenario.node.replicationFactor} replicas`);
+  const { scheduler } = world;
   const cluster = new Cluster(world, scenario);
   const monitors = new Monitors(cluster);
   cluster.observeWith(monitors);
@@ -128,7 +134,9 @@ async function run(world: World, scenario: Scenario): Promise<void> {
 
   const context = { cluster, monitors, recorder: new Recorder(world) };
   const tail =
-    scenario.simulation === 'records' && random.chance(0.5) ? new TailWorkload(context) : undefined;
+    scenario.simulation === 'records' && world.randomOf('tails').chance(0.5)
+      ? new TailWorkload(context)
+      : undefined;
   const degraded = scenario.degradation && new DegradedRun(context, scenario.degradation);
   const workloads: Workload[] = [
     ...(degraded?.workloads ?? workloadsOf(context)),
@@ -138,7 +146,7 @@ async function run(world: World, scenario: Scenario): Promise<void> {
   let running = workloads.length;
   for (const workload of workloads)
     void (async () => {
-      if (workload === tail) await scheduler.sleep(random.below(scenario.durationMs / 2));
+      if (workload === tail) await scheduler.sleep(world.randomOf('tails').below(scenario.durationMs / 2));
       while (isWorking) await workload.step();
       running--;
     })();
@@ -179,6 +187,7 @@ async function run(world: World, scenario: Scenario): Promise<void> {
 
   world.count(scenario.epilogue);
   if (scenario.epilogue === 'minority down') {
+    const random = world.randomOf('epilogue');
     const machine = random.of(cluster.machines);
     const how = random.unit();
     const peers = scenario.nodeIds.filter((id) => id !== machine.id);
@@ -238,42 +247,4 @@ async function unconverged({ cluster, monitors }: WorkloadContext): Promise<stri
     )
       await cluster.machines[0]?.node?.service.trigger({ partitionId }).catch(() => {});
   return difference;
-}
-
-function checkDisks({ cluster, monitors, recorder }: WorkloadContext): void {
-  for (const { id, blockStore, disk } of cluster.members) {
-    const difference =
-      blockStore && differenceOfStores(blockStore, disk.flushed, { mayBeCorrupt: disk.hasFlippedBits });
-    if (difference !== undefined) cluster.world.violated('I22', `${id}: ${difference}`);
-  }
-  monitors.catalog.checkEnd();
-  monitors.retention.checkEnd();
-  monitors.rules.checkEnd();
-  checkKeysKept(cluster, recorder.histories.strict.history());
-}
-
-function checkHistories(
-  { cluster: { world }, monitors, recorder: { histories, scans } }: WorkloadContext,
-  finals: readonly FinalRead[],
-): void {
-  const historyOf = (kind: PartitionKind): History => {
-    const own = finals.filter(({ partition }) => kindOfPartition(partition) === kind);
-    return { ...histories[kind].history(), finals: new Map(own.map((final) => [final.partition, final])) };
-  };
-  for (const collector of Object.values(histories))
-    checkAbandonedWrites(world, monitors.ledger, collector.history().operations);
-  const loose = historyOf('loose');
-  const reports = [
-    ...checkHistory(historyOf('strict')),
-    ...scans.reports(),
-    checkExactlyOnce(loose),
-    checkUniqueVersions(loose),
-    checkUniqueVersions(historyOf('trimmed')),
-  ];
-  for (const report of reports)
-    for (const violation of report.violations) {
-      const endMs = Math.max(0, ...violation.operations.map(({ end }) => end ?? 0)) / 1e6;
-      const message = describeReport({ ...report, violations: [violation], violationCount: 1 }).join('\n');
-      world.violated(report.invariant, message, violation.partition, endMs || world.scheduler.nowMs);
-    }
 }

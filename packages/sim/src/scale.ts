@@ -25,9 +25,9 @@ for (const size of process.argv.slice(2).map(Number)) {
 console.table(rows);
 
 /** Returns the scenario for a cluster of `size` nodes. The last node is added after the others have been filled. */
-function scenarioOf({ random }: World, size: number): Scenario {
+function scenarioOf(world: World, size: number): Scenario {
   return {
-    ...SCENARIOS.records(random),
+    ...SCENARIOS.records(world.randomOf('scenario')),
     nodeIds: Array.from({ length: size }, (_, i) => `node${i + 1}`),
     members: { founders: size - 1, zones: {}, sizeMin: 3, factorMin: 3, losesNodes: false },
     node: { replicationFactor: 3, access: 'open', reconciliation: { intervalMs: ROUND_MS } },

@@ -12,7 +12,7 @@ import {
   TRANSIENT_FAULTS,
 } from './faults/fault-kinds.js';
 import type { Latency } from './world/network.js';
-import type { Random } from './world/random.js';
+import { Random } from './world/random.js';
 
 /** How clients use a partition, and so what its history must satisfy. */
 export type PartitionKind =
@@ -516,6 +516,10 @@ export const SCENARIOS: Record<Simulation, (random: Random) => Scenario> = {
     };
   },
 };
+
+export function scenarioOf(simulation: Simulation, seed: number): Scenario {
+  return SCENARIOS[simulation](new Random(seed));
+}
 
 function recordsScenario(
   random: Random,

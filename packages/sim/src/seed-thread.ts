@@ -1,11 +1,12 @@
 /** A worker thread that runs the seeds it is sent, one at a time, and posts each result. */
+import { register } from 'node:module';
 import { parentPort, workerData } from 'node:worker_threads';
-import { runSeed } from './run.js';
-import type { Simulation } from './scenario.js';
+import type { RunOptions } from './run.js';
 
-const simulation = workerData as Simulation;
+if (workerData.plantsBugs) register('./mutations/load-hook.js', import.meta.url);
+// Production code must not be loaded before the hook is registered.
+const { runSeed } = await import('./run.js');
 
-parentPort?.on('message', async (seed: number) => {
-  const { trace: _, ...result } = await runSeed(seed, { simulation });
-  parentPort?.postMessage(result);
-});
+parentPort?.on('message', async ([seed, options]: [number, RunOptions]) =>
+  parentPort?.postMessage(await runSeed(seed, options)),
+);

@@ -1,11 +1,9 @@
 /** Runs seeds on several threads. Each run stays on one thread, so its result does not depend on their number. */
+
+import { once } from 'node:events';
 import { setFlagsFromString } from 'node:v8';
 import { Worker } from 'node:worker_threads';
-import type { RunResult } from './run.js';
-import type { Simulation } from './scenario.js';
-
-/** A result without its trace. */
-export type SeedResult = Omit<RunResult, 'trace'>;
+import type { RunOptions, RunResult } from './run.js';
 
 /** Gives each thread a large young generation, so that most of what a run allocates is collected there. */
 const resourceLimits = { maxYoungGenerationSizeMb: 192 };
@@ -27,39 +25,38 @@ const V8_11_FLAGS = [
   '--min-semi-space-size=64',
 ];
 
+export class SeedThread {
+  readonly #worker: Worker;
+
+  constructor(plantsBugs: boolean) {
+    if (process.versions.v8.startsWith('11.')) setFlagsFromString(V8_11_FLAGS.join(' '));
+    // This path leads to `dist` even from `src`, because a worker thread cannot load TypeScript.
+    const script = new URL('../dist/seed-thread.js', import.meta.url);
+    this.#worker = new Worker(script, { workerData: { plantsBugs }, resourceLimits });
+  }
+
+  /** Runs one seed; the previous run must have ended. Rejects if the thread throws. */
+  async run(seed: number, options: RunOptions): Promise<RunResult> {
+    this.#worker.postMessage([seed, options]);
+    return (await once(this.#worker, 'message'))[0];
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.#worker.terminate();
+  }
+}
+
 /** Calls back with each result, in the order in which runs end. Rejects if a thread throws. */
 export async function runOnThreads(
   seeds: Iterable<number>,
-  { threads, simulation }: { readonly threads: number; readonly simulation: Simulation },
-  each: (result: SeedResult) => void,
+  { threads, ...options }: RunOptions & { readonly threads: number },
+  each: (result: RunResult) => void,
 ): Promise<void> {
-  if (process.versions.v8.startsWith('11.')) setFlagsFromString(V8_11_FLAGS.join(' '));
   const left = seeds[Symbol.iterator]();
-  const runAll = async () => {
-    // This path leads to `dist` even from `src`, because a worker thread cannot load TypeScript.
-    const worker = new Worker(new URL('../dist/seed-thread.js', import.meta.url), {
-      workerData: simulation,
-      resourceLimits,
-    });
-    try {
-      for (let next = left.next(); next.done !== true; next = left.next()) {
-        each(await resultOf(worker, next.value));
-      }
-    } finally {
-      await worker.terminate();
-    }
+  const runAll = async (): Promise<void> => {
+    await using thread = new SeedThread(options.bug !== undefined);
+    for (let next = left.next(); next.done !== true; next = left.next())
+      each(await thread.run(next.value, options));
   };
   await Promise.all(Array.from({ length: threads }, runAll));
-}
-
-function resultOf(worker: Worker, seed: number): Promise<SeedResult> {
-  return new Promise((resolve, reject) => {
-    const done = (result: SeedResult) => {
-      worker.off('error', reject);
-      resolve(result);
-    };
-    worker.once('message', done);
-    worker.once('error', reject);
-    worker.postMessage(seed);
-  });
 }

@@ -1,9 +1,10 @@
 // Finding the planted bugs takes minutes. This notices at once when one does not fit its code.
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { runInNewContext } from 'node:vm';
 import { parse } from 'acorn';
 import { expect, test } from 'vitest';
-import { mutated } from '../src/mutations/apply-mutation.js';
+import { withBugs } from '../src/mutations/apply-mutation.js';
 import type { Change } from '../src/mutations/mutation.js';
 import { MUTATIONS } from '../src/mutations/mutation-list.js';
 
@@ -20,26 +21,24 @@ test('mutations: each has one anchor, and each anchor a mutation', () => {
   expect(anchors.sort()).toEqual(MUTATIONS.map(({ name }) => name).sort());
 });
 
-test('mutations: each changes the built code in exactly one place, and leaves it valid', () => {
-  for (const mutation of MUTATIONS) {
-    const changed = modules
-      .map((source) => mutated(source, mutation))
-      .filter((source, i) => source !== modules[i]);
-    expect(changed.length, mutation.name).toBe(1);
-    expect(
-      () => parse(changed.join(), { ecmaVersion: 'latest', sourceType: 'module' }),
-      mutation.name,
-    ).not.toThrow();
-  }
+test('mutations: each fits the built code, and leaves it valid', () => {
+  for (const source of modules)
+    parse(withBugs(source, MUTATIONS), { ecmaVersion: 'latest', sourceType: 'module' });
 });
 
-test('mutations: a mutation changes only the marked statement', () => {
-  const around = (code: string) => `if (a) b();\n// @mutation bug\n${code}\nif (a) b();`;
-  const plant = (code: string, change: Change) =>
-    mutated(around(code), { name: 'bug', breaks: '', invariants: [], change });
-  expect(plant('if (a &&\n c) b();', { condition: 'false' })).toBe(around('if (false) b();'));
-  expect(plant('const n = f();', { value: '$& - 1' })).toBe(around('const n = f() - 1;'));
-  expect(plant('if (a) b();', { find: 'b()', replace: 'c()' })).toBe(around('if (a) c();'));
-  expect(plant('b();', { statement: '' })).toBe(around(';'));
-  expect(() => plant('b();', { condition: 'false' })).toThrow('does not fit');
+test.each<[string, Change, number]>([
+  ['if (n > 0 &&\n n < 9) n += 10;', { condition: 'false' }, 1],
+  ['const m = n + 10; n = m;', { value: '$& - 1' }, 10],
+  ['if (n > 0) n += 10;', { find: '10', replace: '20' }, 21],
+  ['n += 10;', { statement: '' }, 1],
+  ['n += 10;', { statement: 'n *= 3; $&' }, 13],
+])('mutations: a bug in %j takes effect only while it is planted', (code, change, planted) => {
+  const source = withBugs(`let n = 1;\n// @mutation bug\n${code}\nn;`, [{ name: 'bug', change }]);
+  expect(runInNewContext(source, { plantedBug: 'bug' })).toBe(planted);
+  expect(runInNewContext(source, { plantedBug: 'another' })).toBe(11);
+});
+
+test('mutations: a change that does not fit its code is an error', () => {
+  const bugs = [{ name: 'bug', change: { condition: 'false' } }];
+  expect(() => withBugs('// @mutation bug\nb();', bugs)).toThrow('does not fit');
 });

@@ -1,21 +1,23 @@
-// Every planted bug is found, and the seed that finds it is clean without the bug.
-import { test } from 'vitest';
-import { firstSeedOf } from '../src/mutations/first-seeds.js';
+// Every planted bug is found from any seed: by its script, or by a bounded search of random runs.
+import { SEED } from '@mendlog/test-support/seed';
+import { afterAll, expect, test } from 'vitest';
 import { MUTATIONS } from '../src/mutations/mutation-list.js';
-import { runMutation } from '../src/mutations/run-mutation.js';
-import { runSeeds } from './run-seeds.js';
+import { optionsOf, suitableSeeds } from '../src/mutations/search.js';
+import { SeedThread } from '../src/seed-threads.js';
 
-for (const mutation of MUTATIONS) {
-  const { name, breaks, invariants, simulation = 'records' } = mutation;
-  test(`mutations: found when ${breaks} (${name})`, { timeout: 1_800_000 }, async ({ expect }) => {
-    const run = await runMutation(mutation);
-    expect(
-      run.violations.filter(({ invariant }) => invariants.includes(invariant)),
-      JSON.stringify(run),
-    ).not.toEqual([]);
-    // saved-seeds.slow.test.ts runs the saved seed without the bug.
-    if (run.seed === firstSeedOf(name)) return;
-    console.warn(`The gate misses this bug until you run: node packages/sim/dist/mutations/main.js ${name}`);
-    await runSeeds(simulation, [run.seed]);
-  });
-}
+/** A bug that one run in ten finds escapes this many runs once in a billion searches. */
+const RUNS_MAX = 200;
+
+const thread = new SeedThread(true);
+afterAll(() => thread[Symbol.asyncDispose]());
+
+test.each(MUTATIONS)('mutations: found when $breaks ($name)', { timeout: 600_000 }, async (bug) => {
+  const options = optionsOf(bug);
+  for (const seed of suitableSeeds(SEED, bug.script === undefined ? RUNS_MAX : 1, bug)) {
+    const { violations } = await thread.run(seed, options);
+    if (!violations.some(({ invariant }) => bug.invariants.includes(invariant))) continue;
+    const clean = await thread.run(seed, { ...options, bug: undefined });
+    return expect(clean.violations, `seed ${seed} without the bug`).toEqual([]);
+  }
+  expect.fail(`not found: npm run sim -- --bug ${bug.name} --first-seed ${SEED}`);
+});

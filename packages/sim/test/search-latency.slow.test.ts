@@ -41,7 +41,7 @@ async function withCluster(
   const world = new World(1, false);
   const { scheduler } = world;
   const cluster = new Cluster(world, {
-    ...SCENARIOS.records(world.random),
+    ...SCENARIOS.records(world.randomOf('scenario')),
     nodeIds: [...'abcde'].slice(0, nodes),
     node: { replicationFactor: 3, access: 'open', readRepairChance: 0, reconciliation: { intervalMs: 0 } },
     callsMax: 4096,

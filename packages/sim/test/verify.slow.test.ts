@@ -29,7 +29,8 @@ const runs = Object.keys(FAULTS).flatMap((fault, i) =>
 
 test.each(runs)('verify: replicas are proven equal until one %s (seed=%i)', async (fault, seed) => {
   const world = new World(seed, false);
-  const { scheduler, random } = world;
+  const { scheduler } = world;
+  const random = world.randomOf('test');
   const cluster = new Cluster(world, {
     ...SCENARIOS.records(random),
     nodeIds: [...'abcd'],

@@ -88,7 +88,9 @@ export class Disk {
 
   constructor(world: World, source?: Disk) {
     const meta =
-      source === undefined ? { storeId: world.random.uuid(), changes: 0, runs: [] } : { ...source.meta };
+      source === undefined
+        ? { storeId: world.randomOf('IDs').uuid(), changes: 0, runs: [] }
+        : { ...source.meta };
     this.#world = world;
     this.meta = meta;
     this.contents = source?.contents.copy() ?? new MemoryDisk();
@@ -120,7 +122,11 @@ export class Disk {
   /** Takes a new store id and lowers the fences, as the real store does when it may have lost something. */
   renew(): void {
     this.isStale = false;
-    Object.assign(this.meta, { storeId: this.#world.random.uuid(), isRenewed: true, recoveryOrigins: [] });
+    Object.assign(this.meta, {
+      storeId: this.#world.randomOf('IDs').uuid(),
+      isRenewed: true,
+      recoveryOrigins: [],
+    });
     // A block store lowers its fences itself, with its next command.
     if (this.volume !== undefined) return;
     for (const partition of this.contents.partitions.values()) partition.fencedTo = partition.purgedTo;
@@ -181,7 +187,7 @@ export class Disk {
 
   #flush(process: SimProcess): void {
     if (this.#isFlushing || this.#pending.length === 0) return;
-    const { random } = this.#world;
+    const random = this.#world.randomOf(`disk ${process.host}`);
     const count = this.#pending.length;
     this.#isFlushing = true;
     this.after(0.1 + random.unit() * FLUSH_MS_MAX + random.unit() * this.slowMsMax, () =>

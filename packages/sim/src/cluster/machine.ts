@@ -105,7 +105,7 @@ export class Machine {
     const storage = {
       store: blockStore ?? store,
       notes: notesOf(disk, store),
-      lineage: new SimLineage(disk, store, world.random.uuid()),
+      lineage: new SimLineage(disk, store, world.randomOf('IDs').uuid()),
       disk: NO_DISK,
       place: this.id,
       close: () =>

@@ -59,9 +59,9 @@ export const lastingFaults: Record<
    * may have two nodes, so that each side has a quorum with the bridge.
    */
   'bridged partition'({ cluster: { world, network, scenario }, victim, healthy }) {
-    const bridge = world.random.of(healthy);
+    const bridge = world.randomOf('lasting fault').of(healthy);
     const there = healthy.filter((id) => id !== bridge);
-    const isEven = scenario.node.replicationFactor === 5 && world.random.chance(0.5);
+    const isEven = scenario.node.replicationFactor === 5 && world.randomOf('lasting fault').chance(0.5);
     const here = [victim, ...there.splice(0, isEven ? 1 : 0)];
     return {
       details: `${bridge} sees [${here}] and [${there}]`,
@@ -103,7 +103,10 @@ function outgoing({ victim, healthy }: Target): Link[] {
 
 /** Returns the connections that are opened to the victim: those of its peers and, in half of the runs, of clients. */
 function incoming({ cluster: { world, clientHosts }, victim, healthy }: Target): Link[] {
-  return connectionsFrom([...healthy, ...(world.random.chance(0.5) ? clientHosts : [])], [victim]);
+  return connectionsFrom(
+    [...healthy, ...(world.randomOf('lasting fault').chance(0.5) ? clientHosts : [])],
+    [victim],
+  );
 }
 
 function allLinks({ cluster, victim, healthy }: Target): Link[] {
@@ -116,7 +119,8 @@ function allLinks({ cluster, victim, healthy }: Target): Link[] {
  */
 async function returnOverSlowLink(target: Target, cause: 'hints' | 'empty disk'): Promise<LastingFault> {
   const { cluster, machine, partitions } = target;
-  const { random, scheduler } = cluster.world;
+  const { scheduler } = cluster.world;
+  const random = cluster.world.randomOf('lasting fault');
   const mbit = random.of([1, 1, 2, 3, 5, 10]);
   const bytesPerSecond = mbit * MBIT_BYTES;
   const recordBytes = random.of([8000, 64_000, 500_000, 1_000_000]);
@@ -144,7 +148,8 @@ async function returnOverSlowLink(target: Target, cause: 'hints' | 'empty disk')
 
 /** Throttles the victim's links to its peers, or one of them, to a third of the write rate while data is in flight. */
 async function collapseUnderLoad({ cluster, victim, healthy, partitions }: Target): Promise<LastingFault> {
-  const { random, scheduler } = cluster.world;
+  const { scheduler } = cluster.world;
+  const random = cluster.world.randomOf('lasting fault');
   const everyMs = random.of([50, 250, 1000]);
   const write = async (): Promise<void> => {
     await using client = cluster.connect('loader');

@@ -12,6 +12,7 @@ import { BlockVolume } from '../storage/block-volume.js';
 import { withFlippedBit } from '../storage/sim-drive.js';
 import { findingsOf } from '../storage/store-damage.js';
 import { SimProcess } from '../world/process.js';
+import type { Random } from '../world/random.js';
 import { canTakeOut, type Fault, type FaultContext, isolate, lasting, type Snapshot } from './fault.js';
 import type { DATA_LOSS_FAULTS } from './fault-kinds.js';
 
@@ -26,7 +27,7 @@ export const diskFaults: Record<DiskFaultKind, Fault> = {
   'slow disk'(context) {
     const { disk } = context.machine;
     return lasting(context, () => {
-      disk.slowMsMax = context.cluster.world.random.of([80, 400, 2000]);
+      disk.slowMsMax = context.random.of([80, 400, 2000]);
       return () => void Object.assign(disk, { slowMsMax: 0 });
     });
   },
@@ -45,8 +46,8 @@ export const diskFaults: Record<DiskFaultKind, Fault> = {
    * Corrupts stored records. It prefers records that some replica lacks, because a wrong response about those does
    * harm.
    */
-  async 'corrupt records'({ cluster, when, begin }) {
-    const { random, trace } = cluster.world;
+  async 'corrupt records'({ cluster, random, when, begin }) {
+    const { trace } = cluster.world;
     for (let left = random.between(2, 6); left > 0; left--) {
       const isScarce = random.chance(0.7);
       const corruptOne = (): boolean => {
@@ -57,7 +58,7 @@ export const diskFaults: Record<DiskFaultKind, Fault> = {
         });
         if (candidates.length === 0 || !cluster.members.every(({ disk }) => disk.isInSync)) return false;
         if (cluster.membership.move !== undefined) return false;
-        if (cluster.scenario.hasBlockStore) return flipBitOfBlock(cluster, machine);
+        if (cluster.scenario.hasBlockStore) return flipBitOfBlock(cluster, machine, random);
         const record = random.of(candidates);
         machine.disk.corrupt.set(recordName(record), record);
         trace.note('fault', `${recordName(record)} is corrupt on ${machine.id}`);
@@ -110,7 +111,7 @@ export const diskFaults: Record<DiskFaultKind, Fault> = {
       const { world } = context.cluster;
       const disk = new Disk(world, context.machine.disk);
       const { meta, contents } = disk;
-      const table = world.random.of([
+      const table = context.random.of([
         'catalog',
         'recovery marker',
         'runs',
@@ -140,8 +141,8 @@ export const diskFaults: Record<DiskFaultKind, Fault> = {
  * so that the node is back before they have flushed the writes that it acknowledged.
  */
 async function loseData(context: FaultContext, replacement: () => Disk): Promise<void> {
-  const { cluster, machine, when, begin, over } = context;
-  const { random, scheduler } = cluster.world;
+  const { cluster, random, machine, when, begin, over } = context;
+  const { scheduler } = cluster.world;
   const others = cluster.othersThan(machine);
   const slowed = random.chance(0.3) ? others.filter(() => random.chance(0.7)).map(({ disk }) => disk) : [];
   const patientUntilMs = scheduler.nowMs + random.of([0, 500, 3000]);
@@ -172,14 +173,14 @@ async function loseData(context: FaultContext, replacement: () => Disk): Promise
 }
 
 /** Restarts a node with a flipped bit in a segment file, unless that would cost too many copies of a record. */
-function flipBitOfBlock(cluster: Cluster, machine: Machine): boolean {
+function flipBitOfBlock(cluster: Cluster, machine: Machine, random: Random): boolean {
   const { world } = cluster;
   const { disk } = machine;
   const names = disk.volume?.files.names('.segment') ?? [];
   if (names.length === 0 || !canTakeOut(cluster, machine)) return false;
   machine.crash();
   const damaged = new BlockVolume(world, disk.volume);
-  damaged.files.damage(world.random.of(names), (bytes) => withFlippedBit(bytes, world.random));
+  damaged.files.damage(random.of(names), (bytes) => withFlippedBit(bytes, random));
   const process = new SimProcess(world, 'probe');
   const probe = new BlockVolume(world, damaged).open({
     process,
@@ -221,8 +222,8 @@ function canLoseData(cluster: Cluster, machine: Machine): boolean {
   );
 }
 
-function copyOfSnapshot({ cluster: { world }, machine, snapshots }: FaultContext): Snapshot {
-  const { disk, takenMs } = world.random.of(snapshots.get(machine) ?? []);
+function copyOfSnapshot({ cluster: { world }, random, machine, snapshots }: FaultContext): Snapshot {
+  const { disk, takenMs } = random.of(snapshots.get(machine) ?? []);
   const copy = new Disk(world, disk);
   // Snapshots come from a healthy medium.
   copy.corrupt.clear();

@@ -3,6 +3,7 @@ import type { Cluster } from '../cluster/cluster.js';
 import { Disk } from '../cluster/disk.js';
 import type { Machine } from '../cluster/machine.js';
 import type { Link } from '../world/network.js';
+import type { Random } from '../world/random.js';
 import { diskFaults } from './disk-faults.js';
 import type { Fault, Snapshot } from './fault.js';
 import type { FaultKind } from './fault-kinds.js';
@@ -26,7 +27,7 @@ export class FaultInjector {
   /** Sets each machine's clock offset and drift, so the injector must be created before the nodes start. */
   constructor(cluster: Cluster) {
     const { world, scenario, machines } = cluster;
-    const { random } = world;
+    const random = world.randomOf('clocks');
     this.#cluster = cluster;
     for (const { id, clock } of machines) {
       const isWrong = scenario.wrongClocks.includes(id);
@@ -40,14 +41,12 @@ export class FaultInjector {
 
   start(): void {
     const { world, scenario, network } = this.#cluster;
-    const { random } = world;
     if (scenario.blocked.length > 0)
       this.#ends.add(network.cut(scenario.blocked.map(([a, b]): Link => `${a}=>${b}`)));
     if (scenario.latency !== undefined) this.#ends.add(network.degrade(scenario.latency));
     if (scenario.faultKinds.some((kind) => kind === 'restore' || kind === 'rollback'))
       void this.#takeSnapshots();
-    for (let i = 0; i < scenario.faults; i++)
-      void this.#inject(random.of(scenario.faultKinds), random.below(scenario.durationMs * 0.9));
+    for (let i = 0; i < scenario.faults; i++) void this.#inject(world.randomOf(`fault ${i}`));
   }
 
   get isQuiet(): boolean {
@@ -61,20 +60,23 @@ export class FaultInjector {
     this.#cluster.world.trace.note('fault', 'all faults end');
   }
 
-  async #inject(kind: FaultKind, delayMs: number): Promise<void> {
-    const { world, machines } = this.#cluster;
-    const { scheduler, random, trace } = world;
+  async #inject(random: Random): Promise<void> {
+    const { world, machines, scenario } = this.#cluster;
+    const { scheduler, trace } = world;
+    const kind = random.of(scenario.faultKinds);
     const machine = random.of(machines);
+    const durationMs = random.of([80, 400, 1600, 3600]) * (0.5 + random.unit());
     let end = (): void => {};
     const over = new Promise<void>((resolve) => {
       end = resolve;
     });
-    await scheduler.sleep(delayMs);
+    await scheduler.sleep(random.below(scenario.durationMs * 0.9));
     if (!(await this.#when(() => !this.#isExclusive))) return;
     this.#ends.add(end);
     this.#active++;
     await FAULTS[kind]({
       cluster: this.#cluster,
+      random,
       machine,
       snapshots: this.#snapshots,
       over,
@@ -83,7 +85,7 @@ export class FaultInjector {
       begin() {
         world.count(kind);
         trace.note('fault', `${kind} begins (${machine.id})`);
-        scheduler.after(random.of([80, 400, 1600, 3600]) * (0.5 + random.unit()), end);
+        scheduler.after(durationMs, end);
       },
     });
     this.#active--;
@@ -122,7 +124,7 @@ export class FaultInjector {
         };
         this.#snapshots.set(machine, [...(this.#snapshots.get(machine) ?? []), snapshot]);
       }
-      await world.scheduler.sleep(world.random.below(2 * SNAPSHOT_MS));
+      await world.scheduler.sleep(world.randomOf('snapshots').below(2 * SNAPSHOT_MS));
     }
   }
 }

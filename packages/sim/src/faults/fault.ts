@@ -2,9 +2,12 @@ import type { Cluster } from '../cluster/cluster.js';
 import type { Disk } from '../cluster/disk.js';
 import type { Machine } from '../cluster/machine.js';
 import type { Link } from '../world/network.js';
+import type { Random } from '../world/random.js';
 
 export interface FaultContext {
   readonly cluster: Cluster;
+  /** The random stream of this fault. */
+  readonly random: Random;
   /** The randomly chosen machine that the fault targets. */
   readonly machine: Machine;
   /** Earlier states of each machine's disk, the oldest first. */

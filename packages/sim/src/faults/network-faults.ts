@@ -9,7 +9,7 @@ export const networkFaults: Record<(typeof NETWORK_FAULTS | typeof SOCKET_FAULTS
 
   'one-way partition'(context) {
     const [here, there] = sidesOf(context);
-    const targets = there.filter((_, i) => i === 0 || context.cluster.world.random.chance(0.5));
+    const targets = there.filter((_, i) => i === 0 || context.random.chance(0.5));
     return cut(
       context,
       here.flatMap((from) => targets.map((to): Link => `${from}>${to}`)),
@@ -19,7 +19,7 @@ export const networkFaults: Record<(typeof NETWORK_FAULTS | typeof SOCKET_FAULTS
   /** Blocks the connections that some nodes open to this one. They consider it down, while it still reaches them. */
   'connections blocked'(context) {
     const { cluster, machine } = context;
-    const blocked = cluster.othersThan(machine).filter(() => cluster.world.random.chance(0.7));
+    const blocked = cluster.othersThan(machine).filter(() => context.random.chance(0.7));
     return cut(
       context,
       blocked.map(({ id }): Link => `${id}=>${machine.id}`),
@@ -27,16 +27,16 @@ export const networkFaults: Record<(typeof NETWORK_FAULTS | typeof SOCKET_FAULTS
   },
 
   'client cut off'(context) {
-    const { clientHosts, world } = context.cluster;
-    const clients = clientHosts.filter(() => world.random.chance(0.5));
+    const { clientHosts } = context.cluster;
+    const clients = clientHosts.filter(() => context.random.chance(0.5));
     return cut(context, linksBetween([context.machine.id], clients));
   },
 
-  async 'connections reset'({ cluster: { network, world }, begin }) {
+  async 'connections reset'({ cluster: { network, world }, random, begin }) {
     begin();
-    for (let left = world.random.between(3, 20); left > 0; left--) {
-      network.resetConnection();
-      await world.scheduler.sleep(world.random.below(40));
+    for (let left = random.between(3, 20); left > 0; left--) {
+      network.resetConnection(random);
+      await world.scheduler.sleep(random.below(40));
     }
   },
 
@@ -45,10 +45,10 @@ export const networkFaults: Record<(typeof NETWORK_FAULTS | typeof SOCKET_FAULTS
    * after the callers have moved on to new connections.
    */
   'connections half open'(context) {
-    const { network, world } = context.cluster;
+    const { network } = context.cluster;
     return lasting(context, () => {
       const resume = network.stall(someConnectionsTo(context));
-      return world.random.chance(0.7) ? resume : () => {};
+      return context.random.chance(0.7) ? resume : () => {};
     });
   },
 
@@ -57,48 +57,47 @@ export const networkFaults: Record<(typeof NETWORK_FAULTS | typeof SOCKET_FAULTS
    * stay open when the fault ends.
    */
   'wrong address'(context) {
-    const { network, world, scenario } = context.cluster;
+    const { network, scenario } = context.cluster;
     const others = scenario.nodeIds.filter((id) => id !== context.machine.id);
     if (others.length === 0) return Promise.resolve();
     return lasting(context, () => {
       const connections = someConnectionsTo(context);
       network.reset(connections);
-      return network.redirect(connections, world.random.of(others));
+      return network.redirect(connections, context.random.of(others));
     });
   },
 
   'late messages'(context) {
-    const { network, world } = context.cluster;
+    const { network } = context.cluster;
     return lasting(context, () =>
-      network.degrade({ lateRate: 0.1, lateMsMax: world.random.of([20, 80, 200, 1200, 3000]) }),
+      network.degrade({ lateRate: 0.1, lateMsMax: context.random.of([20, 80, 200, 1200, 3000]) }),
     );
   },
 
   'slow network'(context) {
-    const { network, world } = context.cluster;
-    return lasting(context, () => network.degrade({ delayMsMax: world.random.of([40, 160]) }));
+    const { network } = context.cluster;
+    return lasting(context, () => network.degrade({ delayMsMax: context.random.of([40, 160]) }));
   },
 
   /** Limits the bandwidth of a node's links. Records are tiny in most simulations, so only low rates build a queue. */
   'slow link': (context) =>
-    shape(context, { bytesPerSecond: context.cluster.world.random.of([0.02, 0.1, 1]) * MBIT_BYTES }),
+    shape(context, { bytesPerSecond: context.random.of([0.02, 0.1, 1]) * MBIT_BYTES }),
 
-  'delayed link': (context) =>
-    shape(context, { delayMs: context.cluster.world.random.of([10, 40, 150, 600]) }),
+  'delayed link': (context) => shape(context, { delayMs: context.random.of([10, 40, 150, 600]) }),
 };
 
-function someConnectionsTo({ cluster: { scenario, clientHosts, world }, machine }: FaultContext): Link[] {
+function someConnectionsTo({ cluster: { scenario, clientHosts }, random, machine }: FaultContext): Link[] {
   return connectionsFrom([...scenario.nodeIds, ...clientHosts], [machine.id]).filter(() =>
-    world.random.chance(0.7),
+    random.chance(0.7),
   );
 }
 
 /** Applies a rate limit or a delay to most links of one node, choosing each direction independently. */
 function shape(context: FaultContext, how: LinkShape): Promise<void> {
-  const { network, scenario, clientHosts, world } = context.cluster;
+  const { network, scenario, clientHosts } = context.cluster;
   const { id } = context.machine;
   const hosts = [...scenario.nodeIds.filter((other) => other !== id), ...clientHosts];
-  const links = linksBetween([id], hosts).filter(() => world.random.chance(0.7));
+  const links = linksBetween([id], hosts).filter(() => context.random.chance(0.7));
   return lasting(context, () => network.shape(links, how));
 }
 
@@ -106,8 +105,8 @@ function cut(context: FaultContext, links: readonly Link[]): Promise<void> {
   return links.length === 0 ? Promise.resolve() : lasting(context, () => context.cluster.network.cut(links));
 }
 
-function sidesOf({ cluster: { scenario, world }, machine }: FaultContext): [string[], string[]] {
+function sidesOf({ cluster: { scenario }, random, machine }: FaultContext): [string[], string[]] {
   const { nodeIds } = scenario;
-  const here = nodeIds.filter((id) => id === machine.id || (nodeIds.length > 3 && world.random.chance(0.3)));
+  const here = nodeIds.filter((id) => id === machine.id || (nodeIds.length > 3 && random.chance(0.3)));
   return [here, nodeIds.filter((id) => !here.includes(id))];
 }

@@ -14,8 +14,7 @@ export const processFaults: Record<'pause' | 'crash' | 'shutdown' | 'power cut',
   },
 
   async crash(context) {
-    const { cluster, machine, when, begin, over } = context;
-    const { random } = cluster.world;
+    const { cluster, random, machine, when, begin, over } = context;
     if (!(await when(() => canTakeOut(cluster, machine)))) return;
     begin();
     if (random.chance(0.7)) await duringFlush(context, random.chance(0.5) ? [machine] : []);
@@ -36,10 +35,10 @@ export const processFaults: Record<'pause' | 'crash' | 'shutdown' | 'power cut',
 
   /** All nodes crash at once. */
   async 'power cut'(context) {
-    const { machines, world } = context.cluster;
+    const { machines } = context.cluster;
     context.begin();
     await duringFlush(context, machines);
-    for (const machine of machines) machine.crash(world.random.chance(0.2) ? 1 : 0);
+    for (const machine of machines) machine.crash(context.random.chance(0.2) ? 1 : 0);
     await context.over;
     await Promise.all(machines.map((machine) => machine.start()));
   },
@@ -50,10 +49,10 @@ export const processFaults: Record<'pause' | 'crash' | 'shutdown' | 'power cut',
  * flush takes, the more other nodes have seen of the writes that the crash will lose.
  */
 async function duringFlush(
-  { cluster, machine, over }: FaultContext,
+  { cluster, random, machine, over }: FaultContext,
   slowed: readonly Machine[],
 ): Promise<void> {
-  const { scheduler, random } = cluster.world;
+  const { scheduler } = cluster.world;
   const disks = slowed.map(({ disk }) => disk);
   for (const disk of disks) disk.slowMsMax = 300;
   await Promise.race([machine.disk.nextWrite(), over]);

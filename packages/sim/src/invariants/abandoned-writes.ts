@@ -43,7 +43,7 @@ export async function checkLatePut(cluster: Cluster): Promise<void> {
   await partition.put('key', 'first');
   await world.scheduler.sleep(1000);
   const [coordinator] = cluster.replicasOf(partition.name);
-  const delayMs = world.random.between(1200, 3000);
+  const delayMs = world.randomOf('epilogue').between(1200, 3000);
   const restore = network.shape([`hasty>${coordinator?.id}`], { delayMs });
   await partition.put('key', 'old').catch(() => world.count('late put abandoned'));
   const [next] = await partition.putMany([['key', 'new']]);

@@ -21,7 +21,7 @@ const STALL_MS = 950;
 export async function checkSecondCluster(cluster: Cluster): Promise<void> {
   const { world, machines, scenario } = cluster;
   const [partition = ''] = scenario.partitions;
-  const survivor = world.random.of(machines);
+  const survivor = world.randomOf('epilogue').of(machines);
   const founders = cluster.othersThan(survivor);
   survivor.crash();
   for (const machine of founders) machine.replaceDisk(new Disk(world));
@@ -66,7 +66,7 @@ export async function checkLostRecord(cluster: Cluster): Promise<void> {
   const [lost, kept] = records;
   if (lost === undefined || kept === undefined) return;
   for (const { disk } of replicas) disk.corrupt.set(recordName(lost), lost);
-  const machine = world.random.of(replicas);
+  const machine = world.randomOf('epilogue').of(replicas);
   machine.replaceDisk(new Disk(world));
   await machine.start();
   await world.eventually('I16', () =>
@@ -80,7 +80,7 @@ export async function checkLostRecord(cluster: Cluster): Promise<void> {
  */
 export async function checkOldStore(cluster: Cluster): Promise<void> {
   const { world } = cluster;
-  const machine = world.random.of(cluster.machines);
+  const machine = world.randomOf('epilogue').of(cluster.machines);
   const runOn = async (disk: Disk): Promise<void> => {
     machine.replaceDisk(disk);
     await machine.start();
@@ -130,7 +130,7 @@ export async function checkLateJob(cluster: Cluster): Promise<void> {
     isMoving = false;
   });
   while (isMoving) {
-    await world.scheduler.sleep(world.random.below(STALL_MS));
+    await world.scheduler.sleep(world.randomOf('epilogue').below(STALL_MS));
     await leader.node.replica.antiEntropy.queue(partition, 'manual');
   }
   await world.scheduler.sleep(5 * STALL_MS);

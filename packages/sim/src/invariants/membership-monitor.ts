@@ -85,8 +85,12 @@ export class MembershipMonitor {
       return storeId;
     };
     const watchedStore: typeof store = async (input, caller) => {
-      if (input.source === 'repair' && this.#cluster.membership.move && world.random.chance(0.3))
-        await process?.pause(world.random.below(600));
+      if (
+        input.source === 'repair' &&
+        this.#cluster.membership.move &&
+        world.randomOf('late repairs').chance(0.3)
+      )
+        await process?.pause(world.randomOf('late repairs').below(600));
       const stored = await store(input, caller);
       if (epochOf(input) < passed.epoch && world.scheduler.nowMs > passed.atMs)
         world.violated(

@@ -16,7 +16,8 @@ const BALANCER = 'http://127.0.0.1:7100';
  */
 export async function checkReconnection(cluster: Cluster): Promise<void> {
   const { world, network, machines } = cluster;
-  const { scheduler, random } = world;
+  const { scheduler } = world;
+  const random = world.randomOf('epilogue');
   const { nodeIds } = cluster.scenario;
   const hosts = [...nodeIds, 'direct', 'balanced'];
   const connections = connectionsFrom(hosts, nodeIds);

@@ -188,8 +188,8 @@ export const MUTATIONS: readonly Mutation[] = [
     name: 'unknown-counted',
     breaks: 'a replica whose record of a key is corrupt counts toward the level',
     change: { value: '[]' },
+    script: 'a replica whose record is corrupt does not count toward a read quorum',
     invariants: ['I3', 'I4'],
-    needs: all(busy, faults('disk full', 'corrupt records')),
   },
   {
     name: 'attempts-by-version',
@@ -234,7 +234,7 @@ export const MUTATIONS: readonly Mutation[] = [
   {
     name: 'pushed-nothing',
     breaks: 'a session does not send what the peer lacks',
-    change: { statement: 'const { pull } = step, push = [];' },
+    change: { value: '{ ...$&, push: [] }' },
     invariants: ['I2', 'I13'],
     needs: all(busy, noScans, healing('anti-entropy alone'), faults('disk full')),
   },
@@ -262,9 +262,9 @@ export const MUTATIONS: readonly Mutation[] = [
   {
     name: 'hint-dropped',
     breaks: 'no hint is kept for a replica that did not acknowledge',
-    change: { find: ': hintsFor(commit.cohorts, node, this.#ports);', replace: ': [];' },
+    change: { find: ': hintsFor(commit.cohorts, node, this.#ports)', replace: ': []' },
+    script: 'a replica that fails during a write gets a hint',
     invariants: ['I2'],
-    needs: all(busy, noScans, healing('hints alone'), faults('connections reset')),
   },
   {
     name: 'hint-for-the-dead-dropped',
@@ -386,8 +386,8 @@ export const MUTATIONS: readonly Mutation[] = [
     name: 'one-replica-not-asked',
     breaks: 'tombstones are purged although one replica may hold what they deleted',
     change: {
-      find: 'const differing = this.#replicas.filter(',
-      replace: 'const differing = this.#replicas.slice(0, -1).filter(',
+      find: 'this.#replicas.filter(',
+      replace: 'this.#replicas.slice(0, -1).filter(',
     },
     invariants: ['I2', 'I3', 'I4', 'I5', 'I13'],
     needs: all(busy, purges, faults('disk full')),

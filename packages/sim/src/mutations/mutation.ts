@@ -9,7 +9,7 @@ export type Change =
   | { readonly statement: string }
   /** The condition of an `if`. */
   | { readonly condition: string }
-  /** The expression of a `return`, or the initializer of a variable. */
+  /** The expression of a `return`, the initializer of a variable, or the value of a property. */
   | { readonly value: string }
   /** A text replacement. `find` must occur exactly once in the marked code. */
   | { readonly find: string; readonly replace: string };
@@ -19,7 +19,9 @@ export interface Mutation {
   /** The bug, in a sentence. */
   readonly breaks: string;
   readonly change: Change;
-  /** The simulation that detects the bug. Defaults to `records`. */
+  /** The script that stages the bug. A bug needs one if fewer than one in ten suitable runs find it. */
+  readonly script?: string;
+  /** The simulation whose runs find a bug that has no script. Defaults to `records`. */
   readonly simulation?: Simulation;
   /** The IDs of the invariants whose violation counts as detecting the bug. One is enough. */
   readonly invariants: readonly string[];

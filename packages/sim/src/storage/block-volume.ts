@@ -41,8 +41,8 @@ export class BlockVolume {
     this.#world = world;
     this.files = new SimFiles(source?.files);
     this.database = new SimDatabase(source?.database);
-    this.settings = source?.settings ?? tinySettings(world.random);
-    this.compresses = compresses ?? world.random.chance(0.5);
+    this.settings = source?.settings ?? tinySettings(world.randomOf('store settings'));
+    this.compresses = compresses ?? world.randomOf('store settings').chance(0.5);
     if (source !== undefined) this.#reported = source.#reported;
   }
 

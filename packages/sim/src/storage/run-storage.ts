@@ -15,7 +15,8 @@ import { StoreRig } from './store-rig.js';
 const RECORD_OVERHEAD_BYTES = 32;
 
 export async function runStorage(world: World): Promise<void> {
-  const { random, scheduler } = world;
+  const { scheduler } = world;
+  const random = world.randomOf('store');
   // A run has either version collisions or corrupt blocks. A corrupt record's hash is unknown, so it could wrongly lose
   // to another record of the same version.
   const hasCollisions = random.chance(0.25);
@@ -49,7 +50,7 @@ async function step(
   rig: StoreRig,
   kind: 'write' | 'other' | 'check' | 'crash' | 'shutdown' | 'drive' | 'renew' | 'shrink' | 'row' | 'block',
 ): Promise<void> {
-  const { random } = rig.world;
+  const random = rig.world.randomOf('store');
   switch (kind) {
     case 'write':
       return void rig.write();
@@ -87,7 +88,8 @@ async function step(
 
 /** Makes calls for a while, until a file has just been deleted or replaced, or a write has just failed. */
 async function untilDelicate(rig: StoreRig): Promise<void> {
-  const { counts, random, scheduler } = rig.world;
+  const { counts, scheduler } = rig.world;
+  const random = rig.world.randomOf('store');
   const event = random.of(['file deleted', 'file deleted', 'database shrunk', 'call failed: DISK_FAILED']);
   for (let left = 40, before = counts[event]; left > 0 && counts[event] === before; left--) {
     if (random.chance(0.15)) await step(rig, random.of(['write', 'other']));
@@ -105,8 +107,9 @@ async function shrinkOnTightDisk(rig: StoreRig): Promise<void> {
   const before = refusals();
   volume.database.hasLargeCopies = true;
   const shrunk = rig.shrink();
-  if (world.random.chance(0.5)) await rig.store.checkpoint().catch((cause: unknown) => rig.failed(cause));
-  for (let writes = world.random.between(1, 8); writes > 0; writes--) await rig.write();
+  if (world.randomOf('store').chance(0.5))
+    await rig.store.checkpoint().catch((cause: unknown) => rig.failed(cause));
+  for (let writes = world.randomOf('store').between(1, 8); writes > 0; writes--) await rig.write();
   await shrunk;
   volume.database.hasLargeCopies = false;
   if (refusals() > before) world.violated('I22', 'a shrink has made the disk refuse a write');
@@ -116,7 +119,7 @@ async function shrinkOnTightDisk(rig: StoreRig): Promise<void> {
 
 /** Damages the journal, and checks that the store either still has everything or reports a possible loss. */
 async function damageJournal(rig: StoreRig): Promise<void> {
-  const { random } = rig.world;
+  const random = rig.world.randomOf('store');
   for (let writes = random.between(1, 6); writes > 0; writes--) await rig.write();
   rig.crash();
   rig.damage = 'journal';
@@ -141,7 +144,7 @@ async function reclaimSpace(rig: StoreRig): Promise<void> {
   const { files, database, settings } = volume;
   files.capacityBytes = files.bytes() + 6 * settings.checkpointBytes;
   await world.scheduler.sleep(2000);
-  for (let writes = world.random.below(20); writes > 0; writes--) await rig.write();
+  for (let writes = world.randomOf('store').below(20); writes > 0; writes--) await rig.write();
   files.capacityBytes = files.bytes();
   for (const partition of STORE_PARTITIONS) {
     await store.handover.discard(partition);

@@ -25,7 +25,7 @@ const ALL = { recordsMax: 2 ** 20, bytesMax: 2 ** 30 };
 const ORIGIN = originFromBits(1n);
 
 export async function runWipes(world: World): Promise<void> {
-  const { random } = world;
+  const random = world.randomOf('store');
   const rig = new StoreRig(world, false);
   const calls = new MarkedCalls(rig);
   for (let rounds = 8; rounds > 0 && world.violations.length === 0; rounds--) {
@@ -45,7 +45,8 @@ export async function runWipes(world: World): Promise<void> {
 
 async function wipeUnderLoad(rig: StoreRig, calls: MarkedCalls, hasFaults: boolean): Promise<void> {
   const { world, condition } = rig;
-  const { random, scheduler } = world;
+  const { scheduler } = world;
+  const random = world.randomOf('store');
   const [removed, load] = [calls.removed(), random.of([0, 0.1, 0.5])];
   const fatalStep =
     hasFaults && random.chance(0.6) ? random.of([...WIPE_STEPS, 'journal', 'journal']) : undefined;
@@ -118,15 +119,15 @@ class MarkedCalls {
     await this.#rig.store.apply(groups, [], 'repair').catch((cause: unknown) => this.#rig.failed(cause));
   }
 
-  async next(kind = this.#rig.world.random.weighted(WEIGHTS)): Promise<void> {
-    await this.#call(kind, this.#rig.world.random.of(STORE_PARTITIONS)).catch((cause: unknown) =>
+  async next(kind = this.#rig.world.randomOf('store').weighted(WEIGHTS)): Promise<void> {
+    await this.#call(kind, this.#rig.world.randomOf('store').of(STORE_PARTITIONS)).catch((cause: unknown) =>
       this.#rig.failed(cause),
     );
   }
 
   async #call(kind: keyof typeof WEIGHTS, partition: string): Promise<void> {
     const { store, world } = this.#rig;
-    const { random } = world;
+    const random = world.randomOf('store');
     const several = (make: () => Uint8Array) =>
       this.#store(partition, Array.from({ length: random.between(1, 6) }, make));
     switch (kind) {
@@ -166,7 +167,7 @@ class MarkedCalls {
   async #erase(): Promise<void> {
     const { mirror, world } = this.#rig;
     const { records } = mirror.flushed.tail(ALL);
-    const victim = records[world.random.below(records.length)];
+    const victim = records[world.randomOf('store').below(records.length)];
     const eraser = victim && eraserOf(victim.frame);
     if (victim === undefined || eraser === undefined) return;
     await this.#store(victim.partition, [this.#frame(eraser)]);

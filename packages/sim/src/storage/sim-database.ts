@@ -29,7 +29,8 @@ export class SimDatabase {
     if (source !== undefined) this.#takeRows(source);
   }
 
-  crash({ random }: World): void {
+  crash(world: World): void {
+    const random = world.randomOf('drive');
     if (this.#replaced !== undefined && random.chance(0.5)) this.#takeRows(this.#replaced);
     this.#replaced = undefined;
     this.#copy = undefined;

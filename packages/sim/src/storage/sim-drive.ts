@@ -26,7 +26,8 @@ export interface DriveAccess {
 }
 
 export function driveAccess(world: World, process: SimProcess, condition: DriveCondition): DriveAccess {
-  const { random, scheduler } = world;
+  const { scheduler } = world;
+  const random = world.randomOf(`disk ${process.host}`);
   const after = condition.after?.bind(condition) ?? scheduler.after.bind(scheduler);
   return {
     world,

@@ -59,7 +59,8 @@ export class SimFiles {
     else this.#files.set(name, { ...this.#file(name), visible, durable: visible });
   }
 
-  cutPower({ random }: World): void {
+  cutPower(world: World): void {
+    const random = world.randomOf('drive');
     for (const [name, file] of this.#deleted)
       if (!this.#files.has(name) && random.chance(0.5)) this.#files.set(name, file);
     this.#deleted.clear();
@@ -78,7 +79,7 @@ export class SimFiles {
       const [visible, hasFailed] = [patched(file.visible, offset, fitting), fails()];
       this.#files.set(name, {
         ...file,
-        visible: hasFailed ? torn(file.visible, visible, world.random) : visible,
+        visible: hasFailed ? torn(file.visible, visible, world.randomOf('drive')) : visible,
       });
       if (hasFailed) throw driveFailure();
       if (fitting.length < bytes.length)

@@ -24,7 +24,7 @@ export function findingsOf(store: BlockStore): IntegrityFinding[] {
  * order of keys.
  */
 export function damageRow(rig: StoreRig): void {
-  const { random } = rig.world;
+  const random = rig.world.randomOf('store');
   const part = random.of(['key', 'value'] as const);
   if (part === 'key') rig.crash();
   // Spare the `appends` table if the disk may fill up. Trimmed blocks may then be deleted early, and an append key that
@@ -41,7 +41,7 @@ export function damageRow(rig: StoreRig): void {
 
 export function damageBlock(rig: StoreRig): void {
   const { world, volume } = rig;
-  const { random } = world;
+  const random = world.randomOf('store');
   const names = volume.files.names('.segment');
   const kind =
     names.length === 0

@@ -47,10 +47,10 @@ export class StoreRig {
 
   constructor(world: World, hasCollisions: boolean) {
     this.world = world;
-    this.mayFillUp = world.random.chance(0.6);
+    this.mayFillUp = world.randomOf('store').chance(0.6);
     this.volume = new BlockVolume(world);
     this.mirror = new Disk(world);
-    this.calls = new StoreCalls(world.random, this.mirror.flushed, hasCollisions);
+    this.calls = new StoreCalls(world.randomOf('store'), this.mirror.flushed, hasCollisions);
   }
 
   /** The running store, opened first if necessary. An open that the failing drive interrupts is retried. */
@@ -68,7 +68,7 @@ export class StoreRig {
     return this.#running.store;
   }
 
-  crash(isPowerCut = this.world.random.chance(0.6)): void {
+  crash(isPowerCut = this.world.randomOf('store').chance(0.6)): void {
     this.note(isPowerCut ? 'power cut' : 'crash');
     this.#running?.process.exit();
     this.#running = undefined;
@@ -145,7 +145,11 @@ export class StoreRig {
       `${partition}/${formatVersion(frameVersion(frame))} at ${arrival}.${ordinal}`;
     for (let atEnd = false; !atEnd; ) {
       const after = this.#cursor && { after: { ...this.#cursor, storeId: store.storeId } };
-      const page = store.tail({ ...after, recordsMax: this.world.random.of([3, 40]), bytesMax: 2000 });
+      const page = store.tail({
+        ...after,
+        recordsMax: this.world.randomOf('store').of([3, 40]),
+        bytesMax: 2000,
+      });
       for (const place of page.records.map(placeOf)) {
         if (this.#tailed.has(place)) return `a tail repeats ${place}`;
         this.#tailed.add(place);

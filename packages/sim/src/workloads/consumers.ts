@@ -4,10 +4,12 @@
  * I21: every acknowledged record that nothing has replaced is handled, and so is every deletion. A key that exists
  * throughout a listing appears in it exactly once.
  */
+
 import { type Client, type ConsumeHandler, textCodec } from '@mendlog/client';
 import { formatVersion, toMendlogError } from '@mendlog/core';
 import { compareClaims } from '../invariants/record-ledger.js';
 import { losesData } from '../scenario.js';
+import type { Random } from '../world/random.js';
 import type { Workload, WorkloadContext } from './workload.js';
 
 const PARTITION = 'held-1';
@@ -30,14 +32,17 @@ export class ConsumersWorkload implements Workload {
   /** When the partition was configured to wait for the consumer. Tombstones from before then may have been purged. */
   #heldSinceMs = Number.POSITIVE_INFINITY;
   #appended = 0;
+  readonly #random: Random;
 
   constructor(context: WorkloadContext) {
+    this.#random = context.cluster.world.randomOf('consumers');
     this.#context = context;
     this.#operator = context.cluster.connect('operator');
   }
 
   async step(): Promise<void> {
-    const { random, scheduler } = this.#context.cluster.world;
+    const { scheduler } = this.#context.cluster.world;
+    const random = this.#random;
     if (this.#heldSinceMs === Number.POSITIVE_INFINITY) await this.#configure();
     if (random.chance(0.5)) this.#restart(random.between(1, 2));
     const pause = scheduler.sleep(random.below(800));
@@ -61,7 +66,7 @@ export class ConsumersWorkload implements Workload {
 
   async #configure(): Promise<void> {
     const { recorder, cluster } = this.#context;
-    const options = { retention: { maxRecords: cluster.world.random.of([0, 2, 8]) }, waitFor: NAME };
+    const options = { retention: { maxRecords: this.#random.of([0, 2, 8]) }, waitFor: NAME };
     const { outcome } = await recorder.attempt('change', () =>
       this.#operator.partition(PARTITION).configure(options),
     );
@@ -84,21 +89,21 @@ export class ConsumersWorkload implements Workload {
     const { world } = cluster;
     const before = this.#processes.get(number);
     // A client that is closed first can neither commit nor release, like a process that has crashed.
-    const isCrash = world.random.chance(0.3);
+    const isCrash = this.#random.chance(0.3);
     if (isCrash) void before?.client.close();
     before?.stop.abort();
     const client = before === undefined || isCrash ? cluster.connect(`consumer${number}`) : before.client;
     const stop = new AbortController();
     this.#processes.set(number, { client, stop });
     const handle: ConsumeHandler<{ readonly version: string }> = async (records, { signal }) => {
-      await world.scheduler.sleep(world.random.of([0, 0, 0, 5, 5, 5, 5, 5, 100, 600]));
-      if (world.random.chance(signal.aborted ? 0.7 : 0.1)) throw new Error('the handler fails');
+      await world.scheduler.sleep(this.#random.of([0, 0, 0, 5, 5, 5, 5, 5, 100, 600]));
+      if (this.#random.chance(signal.aborted ? 0.7 : 0.1)) throw new Error('the handler fails');
       for (const { version } of records) this.#handled.add(version);
       world.count('batch consumed');
       world.trace.note('consumer', `${number} handles ${PARTITION} ${records.map(({ version }) => version)}`);
     };
     const options = {
-      batchRecordsMax: world.random.of([3, 20, 1000]),
+      batchRecordsMax: this.#random.of([3, 20, 1000]),
       signal: stop.signal,
       onError() {},
       onGap() {},
@@ -129,7 +134,7 @@ export class ConsumersWorkload implements Workload {
 
   async #put(): Promise<void> {
     const { recorder, cluster } = this.#context;
-    const key = cluster.world.random.of(KEYS);
+    const key = this.#random.of(KEYS);
     const { outcome } = await recorder.attempt('change', () => this.#operator.partition(LISTED).put(key, 0));
     if (outcome === 'ok') this.#existing.add(key);
   }

@@ -3,9 +3,11 @@
  * operator resumes whatever the health report shows as paused. So a pause that the report omits is detected: it keeps
  * the replicas from converging.
  */
+
 import type { Client } from '@mendlog/client';
 import { toMendlogError } from '@mendlog/core';
 import type { Cluster } from '../cluster/cluster.js';
+import type { Random } from '../world/random.js';
 import type { Workload, WorkloadContext } from './workload.js';
 
 const RESUME_MS = 500;
@@ -17,8 +19,10 @@ export class ControlsWorkload implements Workload {
   #isClosed = false;
   /** The number of resume calls that are in flight or have failed, and so may still take effect at any time. */
   #resumesInDoubt = 0;
+  readonly #random: Random;
 
   constructor({ cluster }: WorkloadContext) {
+    this.#random = cluster.world.randomOf('controls');
     this.#cluster = cluster;
     this.#client = cluster.connect('repair operator');
     void this.#keepResuming();
@@ -26,7 +30,8 @@ export class ControlsWorkload implements Workload {
 
   async step(): Promise<void> {
     const { world, machines } = this.#cluster;
-    const { random, scheduler } = world;
+    const { scheduler } = world;
+    const random = this.#random;
     await scheduler.sleep(1 + random.below(5));
     const machine = random.of(machines);
     const { node } = machine;

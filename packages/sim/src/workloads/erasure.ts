@@ -10,6 +10,7 @@ import { poolOf } from '@mendlog/client/internal';
 import { draftOf, encodeDrafts } from '@mendlog/core';
 import { besideItsEraser } from '../invariants/erasers.js';
 import { markerOf, residueOn } from '../storage/markers.js';
+import type { Random } from '../world/random.js';
 import { attempt } from './attempt.js';
 import type { Workload, WorkloadContext } from './workload.js';
 
@@ -27,9 +28,10 @@ export function erasureWorkloads({ cluster }: WorkloadContext): Workload[] {
   const calls = new ErasingCalls(cluster);
   return Array.from({ length: cluster.scenario.clients }, (_, i) => {
     const client = cluster.connect(`client${i + 1}`);
+    const random = cluster.world.randomOf(`client${i + 1}`);
     if (i === 0) void calls.follow(client);
     return {
-      step: () => calls.step(client),
+      step: () => calls.step(client, random),
       read: () => calls.read(client),
       close: client.close,
       ...(i === 0 && { epilogue: () => calls.finish(client) }),
@@ -47,12 +49,11 @@ class ErasingCalls {
     this.#cluster = cluster;
   }
 
-  async step(client: Client): Promise<void> {
-    const { random, scheduler } = this.#cluster.world;
-    await scheduler.sleep(random.below(150));
+  async step(client: Client, random: Random): Promise<void> {
+    await this.#cluster.world.scheduler.sleep(random.below(150));
     const kind = random.weighted({ append: 4, erase: 3, read: 3 });
     const record = this.#records[random.below(this.#records.length)];
-    if (kind === 'append' || record === undefined) await this.#append(client);
+    if (kind === 'append' || record === undefined) await this.#append(client, random.chance(0.5));
     else if (kind === 'erase') await this.#erase(client, record, random.chance(0.3));
     else await this.read(client);
   }
@@ -103,7 +104,7 @@ class ErasingCalls {
       const skipped = this.#records.find(({ state, value }) => state === 'live' && !this.#tailed.has(value));
       return skipped && `a tail has skipped ${skipped.version}`;
     });
-    const stale = world.random.of(cluster.replicasOf(PARTITION));
+    const stale = world.randomOf('epilogue').of(cluster.replicasOf(PARTITION));
     await attempt(world, 'pause', client.cluster.pauseRepair());
     await stale.shutDown();
     for (const record of this.#records.filter(({ state }) => state === 'live').slice(0, 4))
@@ -139,9 +140,9 @@ class ErasingCalls {
     return undefined;
   }
 
-  async #append(client: Client): Promise<void> {
+  async #append(client: Client, hasKey: boolean): Promise<void> {
     const { world } = this.#cluster;
-    const [value, hasKey] = [markerOf(++this.#serial), world.random.chance(0.5)];
+    const value = markerOf(++this.#serial);
     const written = await attempt(
       world,
       'append',
@@ -157,7 +158,10 @@ class ErasingCalls {
     if (result?.isComplete) record.state = 'erased';
     const appendKey = result?.erased[0]?.appendKey;
     if (appendKey === undefined || !record.hasKey || !sendsLateAttempt) return;
-    const append = { id: Buffer.from(appendKey, 'hex'), attempt: world.random.of([0, 1, 2, 254, 255]) };
+    const append = {
+      id: Buffer.from(appendKey, 'hex'),
+      attempt: world.randomOf('late attempts').of([0, 1, 2, 254, 255]),
+    };
     const packed = encodeDrafts([
       { partition: PARTITION, drafts: [draftOf({ value: Buffer.from(record.value), append })], floor: 0 },
     ]);
@@ -169,7 +173,7 @@ class ErasingCalls {
   }
 
   async #valuesOf(client: Client): Promise<Set<string>> {
-    const { random } = this.#cluster.world;
+    const random = this.#cluster.world.randomOf('reads');
     const records = random.chance(0.3)
       ? client.search(PARTITION, '', { ...QUORUM, codec: textCodec })
       : client.partition(PARTITION, { codec: textCodec }).scan({ ...QUORUM, reverse: random.chance(0.3) });

@@ -7,10 +7,12 @@
  * sweep finds a late record, a record is tried no more than `attemptsMax` times, no slot stays unused while work
  * waits, and rival coordinators give a lease to at most one worker.
  */
+
 import type { Client, ConsumePatternOptions } from '@mendlog/client';
 import { encodeFrame, ORIGIN_LOWEST, packItems, toMendlogError } from '@mendlog/core';
 import { CONSUMERS_PARTITION } from '@mendlog/core/logs';
 import { LOCAL_CALLER } from '@mendlog/node/internal';
+import type { Random } from '../world/random.js';
 import type { Workload, WorkloadContext } from './workload.js';
 
 const WORKERS = [1, 2, 3];
@@ -38,15 +40,18 @@ export class GroupsWorkload implements Workload {
   readonly #handled: string[] = [];
   /** Partitions with a failed drop, which may still take effect. */
   readonly #doomed = new Set<string>();
+  readonly #random: Random;
 
   constructor(context: WorkloadContext) {
+    this.#random = context.cluster.world.randomOf('groups');
     this.#context = context;
     this.#operator = context.cluster.connect('operator');
     for (const number of WORKERS) this.#start(number);
   }
 
   async step(): Promise<void> {
-    const { random, scheduler } = this.#context.cluster.world;
+    const { scheduler } = this.#context.cluster.world;
+    const random = this.#random;
     if (random.chance(0.05)) {
       const number = random.of(WORKERS);
       // A client that is closed first can neither commit nor release, like a process that has crashed.
@@ -74,7 +79,7 @@ export class GroupsWorkload implements Workload {
     await this.#stopAll();
     await this.#checkAttempts();
     await this.#checkSlots();
-    if (this.#context.cluster.world.random.chance(0.3)) await this.#checkSweep();
+    if (this.#random.chance(0.3)) await this.#checkSweep();
     await this.#checkRivalCoordinators();
     await this.#checkRenewalElsewhere();
     await this.#checkDeploy();
@@ -223,7 +228,7 @@ export class GroupsWorkload implements Workload {
       handled().length > 0 ? undefined : 'a new partition is not consumed',
     );
     await this.#stopAll();
-    await world.random.of(machines).shutDown();
+    await this.#random.of(machines).shutDown();
     this.#start(2);
     await this.read();
     const repeats = handled().length - new Set(handled()).size;
@@ -254,10 +259,10 @@ export class GroupsWorkload implements Workload {
         'deliver',
         async (records, { partition, markHandled }) => {
           if (++running > CONCURRENCY) world.violated('I29', `worker ${number} runs ${running} handlers`);
-          await world.scheduler.sleep(world.random.of([5, 50, 200]));
+          await world.scheduler.sleep(this.#random.of([5, 50, 200]));
           running--;
           for (const record of records) {
-            if (partition.includes('failing') || world.random.chance(0.05))
+            if (partition.includes('failing') || this.#random.chance(0.05))
               throw new Error('the handler fails');
             this.#handled.push(`${partition}/${record.version}`);
             markHandled(record);

@@ -4,10 +4,12 @@
  * I26: the history counts no more repaired records for a node than were added to its stores. After healing, every
  * incident ends, and each node's entries have copies on other nodes and number at most HISTORY_ENTRIES_MAX.
  */
+
 import type { Client } from '@mendlog/client';
 import { HISTORY_ENTRIES_MAX, type HistoryEntry, totalOf } from '@mendlog/core/repair';
 import type { Cluster } from '../cluster/cluster.js';
 import type { Machine } from '../cluster/machine.js';
+import type { Random } from '../world/random.js';
 import { attempt } from './attempt.js';
 import type { Workload, WorkloadContext } from './workload.js';
 
@@ -23,16 +25,19 @@ export class HealingHistoryWorkload implements Workload {
   readonly #cluster: Cluster;
   readonly #client: Client;
   readonly #isOverfilled: boolean;
+  readonly #random: Random;
 
   constructor({ cluster }: WorkloadContext) {
+    this.#random = cluster.world.randomOf('healing history');
     this.#cluster = cluster;
     this.#client = cluster.connect('history operator');
-    this.#isOverfilled = cluster.world.random.chance(0.25);
+    this.#isOverfilled = this.#random.chance(0.25);
     if (this.#isOverfilled) this.#overfill();
   }
 
   async step(): Promise<void> {
-    const { scheduler, random } = this.#cluster.world;
+    const { scheduler } = this.#cluster.world;
+    const random = this.#random;
     await scheduler.sleep(random.below(6000));
     await this.#read();
   }
@@ -52,7 +57,7 @@ export class HealingHistoryWorkload implements Workload {
   /** Fills one node's history with old entries, because a run is too short to reach HISTORY_ENTRIES_MAX by itself. */
   #overfill(): void {
     const { world, machines } = this.#cluster;
-    const { id, node } = world.random.of(machines);
+    const { id, node } = this.#random.of(machines);
     const recorder = node?.replica.recorder;
     for (let hours = HISTORY_ENTRIES_MAX; hours > 0; hours--)
       recorder?.event({ kind: 'repair-paused', node: id }, recorder.nowMs - hours * HOUR_MS);

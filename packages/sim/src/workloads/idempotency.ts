@@ -8,6 +8,7 @@ import { type Client, textCodec } from '@mendlog/client';
 import { formatVersion, toMendlogError } from '@mendlog/core';
 import { isExpected } from '../history/error-outcome.js';
 import { differenceOf, finalReadOf } from '../invariants/final-state.js';
+import type { Random } from '../world/random.js';
 import { versionOf } from './recorder.js';
 import type { Workload, WorkloadContext } from './workload.js';
 
@@ -26,10 +27,11 @@ export function idempotencyWorkloads(context: WorkloadContext): Workload[] {
   const calls = new KeyedCalls(context);
   return Array.from({ length: cluster.scenario.clients }, (_, i) => {
     const client = cluster.connect(`client${i + 1}`);
+    const random = cluster.world.randomOf(`client${i + 1}`);
     return {
-      step: () => calls.step(client),
+      step: () => calls.step(client, random),
       close: client.close,
-      ...(i === 0 && { write: () => calls.repeatAll(client), epilogue: () => calls.checkReplicas() }),
+      ...(i === 0 && { write: () => calls.repeatAll(client, random), epilogue: () => calls.checkReplicas() }),
     };
   });
 }
@@ -42,11 +44,11 @@ class KeyedCalls {
 
   constructor({ cluster }: WorkloadContext) {
     this.#cluster = cluster;
-    this.#hasTrims = cluster.world.random.chance(0.25);
+    this.#hasTrims = cluster.world.randomOf('trims').chance(0.25);
   }
 
-  async step(client: Client): Promise<void> {
-    const { random, scheduler } = this.#cluster.world;
+  async step(client: Client, random: Random): Promise<void> {
+    const { scheduler } = this.#cluster.world;
     await scheduler.sleep(random.below(KEY_MS));
     const latest = Math.floor(scheduler.nowMs / KEY_MS);
     const key = `k${latest - random.below(random.of([1, 1, 3, 12]))}`;
@@ -55,15 +57,15 @@ class KeyedCalls {
       await Promise.allSettled([client.partition(KEYED_PARTITION).trim(response.version)]);
     const leaving = new AbortController();
     if (random.chance(0.3)) void scheduler.sleep(random.below(100)).then(() => leaving.abort());
-    await this.#append(client, key, leaving.signal);
+    await this.#append(client, key, random, leaving.signal);
   }
 
   /**
    * Repeats an append with every key used so far, to check that none is stuck. Resolves to whether each got a version.
    */
-  async repeatAll(client: Client): Promise<boolean> {
+  async repeatAll(client: Client, random: Random): Promise<boolean> {
     for (const key of this.#responses.keys()) {
-      if (!this.#repeated.has(key) && !(await this.#append(client, key))) return false;
+      if (!this.#repeated.has(key) && !(await this.#append(client, key, random))) return false;
       this.#repeated.add(key);
     }
     return true;
@@ -91,10 +93,10 @@ class KeyedCalls {
   /**
    * Appends with an idempotency key. Resolves to true on success or on IDEMPOTENCY_CONFLICT, which both name a version.
    */
-  async #append(client: Client, key: string, signal?: AbortSignal): Promise<boolean> {
+  async #append(client: Client, key: string, random: Random, signal?: AbortSignal): Promise<boolean> {
     const { world } = this.#cluster;
-    const value = `${key}=${world.random.chance(0.9) ? 'a' : 'b'}`;
-    const consistency = world.random.weighted({ QUORUM: 6, ONE: 1, ALL: 1 });
+    const value = `${key}=${random.chance(0.9) ? 'a' : 'b'}`;
+    const consistency = random.weighted({ QUORUM: 6, ONE: 1, ALL: 1 });
     const responses = this.#responses.get(key) ?? [];
     this.#responses.set(key, responses);
     let response: Response;

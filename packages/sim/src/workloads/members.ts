@@ -1,9 +1,11 @@
 /** An operator who adds, removes and replaces nodes, changes the replication factor, and often aborts a change. */
+
 import type { Client, MembershipOptions } from '@mendlog/client';
 import { type ErrorCode, toMendlogError } from '@mendlog/core';
 import type { MembershipRequest } from '@mendlog/node';
 import type { Machine } from '../cluster/machine.js';
 import type { MemberChanges } from '../scenario.js';
+import type { Random } from '../world/random.js';
 import type { Workload, WorkloadContext } from './workload.js';
 
 /**
@@ -28,7 +30,10 @@ export class MembersWorkload implements Workload {
   readonly #client: Client;
 
   /** Creates operator `number`. A run has two, which compete, each through a client of its own. */
+  readonly #random: Random;
+
   constructor(number: number, changes: MemberChanges, context: WorkloadContext) {
+    this.#random = context.cluster.world.randomOf(`operator${number}`);
     this.#context = context;
     this.#changes = changes;
     this.#client = context.cluster.connect(`operator${number}`);
@@ -36,7 +41,8 @@ export class MembersWorkload implements Workload {
 
   async step(): Promise<void> {
     const { cluster } = this.#context;
-    const { random, scheduler } = cluster.world;
+    const { scheduler } = cluster.world;
+    const random = this.#random;
     await scheduler.sleep(random.below(600));
     if (cluster.membership.move !== undefined) {
       if (random.chance(0.1)) await this.#attempt('abort', () => this.#client.cluster.abort());
@@ -79,18 +85,18 @@ export class MembersWorkload implements Workload {
   /** Briefly cuts the connections from one member to another, so that requests arrive late, often after their epoch. */
   async #holdUp(): Promise<void> {
     const { members, network, world } = this.#context.cluster;
-    const restore = network.cut([`${world.random.of(members).id}=>${world.random.of(members).id}`]);
-    await world.scheduler.sleep(world.random.below(1000));
+    const restore = network.cut([`${this.#random.of(members).id}=>${this.#random.of(members).id}`]);
+    await world.scheduler.sleep(this.#random.below(1000));
     restore();
   }
 
   /** Makes a random member propose a competing membership change at about the same time. */
   #compete(change: MembershipRequest): void {
     const { members, world } = this.#context.cluster;
-    const { node, process } = world.random.of(members);
+    const { node, process } = this.#random.of(members);
     process?.setTimeout(
       () => void node?.service.changeMembership(change).catch(() => {}),
-      world.random.below(40),
+      this.#random.below(40),
     );
   }
 
@@ -99,7 +105,7 @@ export class MembersWorkload implements Workload {
     const { cluster } = this.#context;
     if (lost !== undefined && cluster.machines.some(({ isHeldDown }) => isHeldDown)) return;
     lost?.holdDown();
-    if (lost !== undefined) await cluster.world.scheduler.sleep(cluster.world.random.below(500));
+    if (lost !== undefined) await cluster.world.scheduler.sleep(this.#random.below(500));
     // Pause anti-entropy in some runs, because it would hide any records that the membership change fails to copy.
     const { simulation, healing } = cluster.scenario;
     const pauses =

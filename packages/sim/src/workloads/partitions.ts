@@ -2,12 +2,14 @@
  * Creates, configures and drops partitions, writes to them and reads them. I3: whichever node coordinates a read, and
  * whatever it knows of the partition, the read finds what was acknowledged before, unless the partition was dropped since.
  */
+
 import { type Client, type Partition, textCodec } from '@mendlog/client';
 import { decodeFrame, formatVersion } from '@mendlog/core';
 import type { PartitionSettings } from '@mendlog/core/cluster';
 import { recordName } from '../cluster/disk.js';
 import type { LedgerRecord } from '../invariants/record-ledger.js';
 import { losesData } from '../scenario.js';
+import type { Random } from '../world/random.js';
 import type { Workload, WorkloadContext } from './workload.js';
 
 /** The size of each client's range of `maxRecords` values, which keeps the settings of different clients distinct. */
@@ -18,8 +20,10 @@ export class PartitionsWorkload implements Workload {
   readonly #context: WorkloadContext;
   readonly #client: Client;
   #values = 0;
+  readonly #random: Random;
 
   constructor(number: number, context: WorkloadContext) {
+    this.#random = context.cluster.world.randomOf(`client${number}`);
     this.#number = number;
     this.#context = context;
     this.#client = context.cluster.connect(`client${number}`);
@@ -28,7 +32,8 @@ export class PartitionsWorkload implements Workload {
   async step(): Promise<void> {
     const { recorder, cluster } = this.#context;
     const { scenario, world } = cluster;
-    const { random, scheduler } = world;
+    const { scheduler } = world;
+    const random = this.#random;
     await scheduler.sleep(random.unit() * scenario.thinkMsMax);
     const partition = random.of(this.#partitions());
     const replicationFactor = random.chance(0.2)
@@ -74,7 +79,7 @@ export class PartitionsWorkload implements Workload {
   async #write(partition: Partition<string>): Promise<boolean> {
     const { recorder, cluster } = this.#context;
     const value = `${this.#number}.${this.#values++}`;
-    const key = cluster.world.random.chance(0.5) ? value : null;
+    const key = this.#random.chance(0.5) ? value : null;
     const { outcome } = await recorder.record(
       { client: this.#number, op: key === null ? 'append' : 'put', partition: partition.name, key, value },
       () => (key === null ? partition.append(value, { idempotent: false }) : partition.put(key, value)),
@@ -89,7 +94,7 @@ export class PartitionsWorkload implements Workload {
       return key === undefined ? [] : { record, key };
     });
     if (keyed.length === 0) return;
-    const { record, key } = cluster.world.random.of(keyed);
+    const { record, key } = this.#random.of(keyed);
     const { outcome, result } = await recorder.attempt('get', () => partition.get(key));
     if (outcome === 'ok') this.#expectFound([record], result === undefined ? [] : [result.version]);
   }
@@ -99,7 +104,7 @@ export class PartitionsWorkload implements Workload {
     const before = monitors.catalog.recordsOf(partition.name);
     const found: string[] = [];
     const { outcome } = await recorder.attempt('scan', async () => {
-      for await (const { version } of partition.scan({ reverse: cluster.world.random.chance(0.5) }))
+      for await (const { version } of partition.scan({ reverse: this.#random.chance(0.5) }))
         found.push(version);
     });
     if (outcome === 'ok') this.#expectFound(before, found);

@@ -2,9 +2,11 @@
  * An operator who reads the times at which replicas were verified equal, and in some runs requests verifications. I26:
  * after healing, all those times advance without a request.
  */
+
 import type { Client } from '@mendlog/client';
 import type { Cluster } from '../cluster/cluster.js';
 import { ProofMonitor } from '../invariants/proof-monitor.js';
+import type { Random } from '../world/random.js';
 import { attempt } from './attempt.js';
 import type { Workload, WorkloadContext } from './workload.js';
 
@@ -15,11 +17,13 @@ export class ProofWorkload implements Workload {
   readonly #client: Client;
   readonly #verifies: boolean;
   #isClosed = false;
+  readonly #random: Random;
 
   constructor({ cluster, monitors }: WorkloadContext) {
+    this.#random = cluster.world.randomOf('proof');
     this.#cluster = cluster;
     this.#client = cluster.connect('proof operator');
-    this.#verifies = cluster.world.random.chance(0.5);
+    this.#verifies = this.#random.chance(0.5);
     void this.#watch(
       cluster.scenario.partitions.map((name) => new ProofMonitor(cluster, monitors.ledger, name)),
     );
@@ -27,7 +31,7 @@ export class ProofWorkload implements Workload {
 
   async step(): Promise<void> {
     const { world } = this.#cluster;
-    await world.scheduler.sleep(world.random.below(3000));
+    await world.scheduler.sleep(this.#random.below(3000));
     if (this.#verifies) await attempt(world, 'verify', this.#client.cluster.verify());
     await attempt(world, 'proof', this.#client.cluster.proof());
   }

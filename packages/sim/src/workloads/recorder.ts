@@ -81,7 +81,7 @@ export class Recorder {
       if (!isExpected(kind, code)) this.#world.violated('I8', `a ${kind} fails with ${code}: ${message}`);
       // Back off, or calls that fail immediately would make up most of a run.
       if (outcome === 'fail' || kind === 'change')
-        await this.#world.scheduler.sleep(this.#world.random.below(BACKOFF_MS_MAX));
+        await this.#world.scheduler.sleep(this.#world.randomOf('backoff').below(BACKOFF_MS_MAX));
       return { outcome };
     }
   }

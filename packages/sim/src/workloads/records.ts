@@ -1,9 +1,11 @@
 /** Puts, gets, deletes, appends, scans and trims, one at a time or in bursts. */
+
 import { type Client, type Level, type Partition, textCodec, type WriteOptions } from '@mendlog/client';
 import { compareVersions, formatVersion, MendlogError } from '@mendlog/core';
 import type { ScannedRecord } from '../checkers/scan-judge.js';
 import type { Operation } from '../history/history-line.js';
 import { kindOfPartition, losesData } from '../scenario.js';
+import type { Random } from '../world/random.js';
 import { type Call, versionOf } from './recorder.js';
 import { LOG_PARTITION } from './rules.js';
 import type { Workload, WorkloadContext } from './workload.js';
@@ -18,17 +20,20 @@ export class RecordsWorkload implements Workload {
   readonly #isReader: boolean;
   #values = 0;
   #lastCounter = 1;
+  readonly #random: Random;
 
   constructor(number: number, context: WorkloadContext) {
+    this.#random = context.cluster.world.randomOf(`client${number}`);
     this.#number = number;
     this.#context = context;
     this.#client = context.cluster.connect(`client${number}`);
-    this.#isReader = number > 1 && context.cluster.world.random.chance(0.4);
+    this.#isReader = number > 1 && this.#random.chance(0.4);
   }
 
   async step(): Promise<void> {
     const { world, scenario } = this.#context.cluster;
-    const { random, scheduler } = world;
+    const { scheduler } = world;
+    const random = this.#random;
     await scheduler.sleep(random.unit() * scenario.thinkMsMax);
     await Promise.all(
       Array.from({ length: random.chance(0.15) ? random.between(2, 3) : 1 }, () => this.#operate()),
@@ -56,7 +61,7 @@ export class RecordsWorkload implements Workload {
 
   #operate(): Promise<unknown> {
     const { world, scenario } = this.#context.cluster;
-    const { random } = world;
+    const random = this.#random;
     const partition = this.#partition(random.of(scenario.partitions));
     const key = random.of(scenario.keys);
     const several = (count: number, one: () => Promise<Operation>): Promise<Operation[]> =>
@@ -121,7 +126,7 @@ export class RecordsWorkload implements Workload {
   async #scan(partition: Partition<string>): Promise<boolean> {
     const { recorder, cluster, monitors } = this.#context;
     const { partialPages } = monitors;
-    const { random } = cluster.world;
+    const random = this.#random;
     const from = random.chance(0.5)
       ? undefined
       : recorder.scans.recent(partition.name, random.between(1, 30));
@@ -170,7 +175,8 @@ export class RecordsWorkload implements Workload {
 
   #writeOptions(partition: Partition<string>): WriteOptions {
     const { world, scenario } = this.#context.cluster;
-    const { random, scheduler } = world;
+    const { scheduler } = world;
+    const random = this.#random;
     const isLoose = kindOfPartition(partition.name) === 'loose';
     const impatient = random.chance(0.05) ? new AbortController() : undefined;
     if (impatient !== undefined)
@@ -189,7 +195,7 @@ export class RecordsWorkload implements Workload {
     // The replication factor changes, so only the levels that any number of replicas can meet are used.
     if (scenario.members !== undefined) {
       const isWeak = kindOfPartition(name) === 'loose' && !losesData(scenario);
-      return world.random.weighted({
+      return this.#random.weighted({
         QUORUM: 6,
         ALL: scenario.members?.prefersAll ? 200 : 1,
         ONE: isWeak ? 6 : 0,
@@ -198,11 +204,11 @@ export class RecordsWorkload implements Workload {
     const all = scenario.node.replicationFactor;
     const majority = Math.floor(all / 2) + 1;
     if (kindOfPartition(name) !== 'loose')
-      return world.random.chance(0.85)
+      return this.#random.chance(0.85)
         ? undefined
-        : world.random.of(['ALL', { r: majority, w: all }, { r: all, w: majority }] as const);
+        : this.#random.of(['ALL', { r: majority, w: all }, { r: all, w: majority }] as const);
     // ONE is left out if disks may be lost, because a write that only one replica has is lost with its disk.
-    return world.random.of<Level>([
+    return this.#random.of<Level>([
       'QUORUM',
       ...(all > 1 ? (['TWO'] as const) : []),
       ...(losesData(scenario) ? [] : (['ONE'] as const)),

@@ -5,7 +5,8 @@ import type { Workload, WorkloadContext } from './workload.js';
 const AGES_MS = [3000, 3_600_000] as const;
 
 export function retentionWorkload({ cluster, recorder }: WorkloadContext): Workload {
-  const { random, scheduler } = cluster.world;
+  const { scheduler } = cluster.world;
+  const random = cluster.world.randomOf('retention');
   const client = cluster.connect('operator');
   // This limit is never reached. Incrementing it makes each setting unique.
   let maxBytes = 1_000_000_000;

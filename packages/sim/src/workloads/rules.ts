@@ -8,7 +8,8 @@ const PATTERNS = ['*', 'kept*', 'kept*', LOG_PARTITION] as const;
 
 export function rulesWorkload({ cluster, recorder }: WorkloadContext): Workload {
   const { world, scenario } = cluster;
-  const { random, scheduler } = world;
+  const { scheduler } = world;
+  const random = world.randomOf('rules');
   const client = cluster.connect('operator');
   // A counter that is mixed into the settings, to make each one unique.
   let changes = 0;

@@ -2,10 +2,12 @@
  * Searches, counts and queries, and appends records with event times of their own. I19: a search returns every match
  * that was acknowledged before it began, once and in order, and nothing that had been replaced by then.
  */
+
 import { type Client, type SearchHit, textCodec } from '@mendlog/client';
 import { compareVersions, decodeFrame, formatVersion } from '@mendlog/core';
 import { compareClaims, type LedgerRecord } from '../invariants/record-ledger.js';
 import { kindOfPartition } from '../scenario.js';
+import type { Random } from '../world/random.js';
 import { versionOf } from './recorder.js';
 import type { Workload, WorkloadContext } from './workload.js';
 
@@ -32,8 +34,10 @@ export class SearchWorkload implements Workload {
   /** The partitions to search: those that clients write only with majority quorums. */
   readonly #partitions: readonly string[];
   #values = 0;
+  readonly #random: Random;
 
   constructor(number: number, context: WorkloadContext) {
+    this.#random = context.cluster.world.randomOf(`client${number}`);
     this.#number = number;
     this.#context = context;
     this.#client = context.cluster.connect(`client${number}`);
@@ -41,7 +45,8 @@ export class SearchWorkload implements Workload {
   }
 
   async step(): Promise<void> {
-    const { random, scheduler } = this.#context.cluster.world;
+    const { scheduler } = this.#context.cluster.world;
+    const random = this.#random;
     await scheduler.sleep(random.below(200));
     const operations = {
       append: () => this.#append(),
@@ -62,7 +67,7 @@ export class SearchWorkload implements Workload {
 
   async #append(): Promise<void> {
     const { cluster, recorder } = this.#context;
-    const { random } = cluster.world;
+    const random = this.#random;
     const partition = random.of(this.#partitions);
     // Whole seconds, so that times are often equal.
     const time = Math.floor((cluster.world.trueMs - random.below(BACKFILL_MS)) / 1000) * 1000;
@@ -75,7 +80,8 @@ export class SearchWorkload implements Workload {
   }
 
   #begin(): Search {
-    const { random, scheduler, trueMs } = this.#context.cluster.world;
+    const { scheduler, trueMs } = this.#context.cluster.world;
+    const random = this.#random;
     const [query, isMatch] = random.of(QUERIES);
     const fromTimeMs = Math.floor(trueMs) - random.below(BACKFILL_MS);
     const window = random.chance(0.5) ? {} : { fromTimeMs, toTimeMs: fromTimeMs + random.below(BACKFILL_MS) };

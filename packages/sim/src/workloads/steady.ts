@@ -2,11 +2,13 @@
  * A client that makes appends, puts, gets and scans at QUORUM, and times them. The calls do not wait for each other, so
  * a stall does not lower the load.
  */
+
 import { type Client, type Partition, textCodec } from '@mendlog/client';
 import { formatVersion, toMendlogError } from '@mendlog/core';
 import type { TimedCall } from '../checkers/progress.js';
 import type { ScannedRecord } from '../checkers/scan-judge.js';
 import { connectionsFrom } from '../faults/fault.js';
+import type { Random } from '../world/random.js';
 import { versionOf } from './recorder.js';
 import type { Workload, WorkloadContext } from './workload.js';
 
@@ -24,8 +26,10 @@ export class SteadyWorkload implements Workload {
   readonly #context: WorkloadContext;
   readonly #client: Client;
   readonly #weights: SteadyOptions['weights'];
+  readonly #random: Random;
 
   constructor(number: number, context: WorkloadContext, { weights, through }: SteadyOptions) {
+    this.#random = context.cluster.world.randomOf(`client${number}`);
     const { cluster } = context;
     const host = `client${number}`;
     if (through !== undefined)
@@ -44,8 +48,8 @@ export class SteadyWorkload implements Workload {
 
   async step(): Promise<void> {
     const { world, scenario } = this.#context.cluster;
-    void this.#call(world.random.weighted({ append: 45, put: 20, get: 20, scan: 15 }));
-    await world.scheduler.sleep(world.random.unit() * scenario.thinkMsMax);
+    void this.#call(this.#random.weighted({ append: 45, put: 20, get: 20, scan: 15 }));
+    await world.scheduler.sleep(this.#random.unit() * scenario.thinkMsMax);
   }
 
   /**
@@ -66,7 +70,8 @@ export class SteadyWorkload implements Workload {
   /** Makes one call and records its timing. Resolves with whether it succeeded. */
   async #call(op: TimedCall['op']): Promise<boolean> {
     const { cluster, recorder } = this.#context;
-    const { random, scheduler } = cluster.world;
+    const { scheduler } = cluster.world;
+    const random = this.#random;
     const partition = this.#client.partition(random.weighted(this.#weights), { codec: textCodec });
     const key = random.of(cluster.scenario.keys);
     const value = `${this.#number}.${this.calls.length}`;
@@ -130,7 +135,7 @@ export class SteadyWorkload implements Workload {
   async #scan(partition: Partition<string>): Promise<void> {
     const { recorder, monitors, cluster } = this.#context;
     const { partialPages } = monitors;
-    const from = recorder.scans.recent(partition.name, cluster.world.random.between(1, 8));
+    const from = recorder.scans.recent(partition.name, this.#random.between(1, 8));
     const start = recorder.scans.begin(partition.name, from);
     const records: ScannedRecord[] = [];
     for await (const { version, key = null, value } of partition.scan({

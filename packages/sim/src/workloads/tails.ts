@@ -2,8 +2,10 @@
  * A consumer that follows a partition, and now and then restarts from its saved cursor. I14: across failovers, restores
  * and rollbacks, it gets every append that began after it did and was acknowledged.
  */
+
 import { type Client, type TailCursor, textCodec } from '@mendlog/client';
 import { toMendlogError } from '@mendlog/core';
+import type { Random } from '../world/random.js';
 import type { Workload, WorkloadContext } from './workload.js';
 
 const PARTITION = 'strict-1';
@@ -16,15 +18,18 @@ export class TailWorkload implements Workload {
   /** When the tail began. It must deliver every append that started after that. */
   #beganNs = 0;
   #running: AbortController | undefined;
+  readonly #random: Random;
 
   constructor(context: WorkloadContext) {
+    this.#random = context.cluster.world.randomOf('tails');
     this.#context = context;
     this.#client = context.cluster.connect('consumer');
-    this.#from = context.cluster.world.random.of(['start', 'now'] as const);
+    this.#from = this.#random.of(['start', 'now'] as const);
   }
 
   async step(): Promise<void> {
-    const { random, scheduler } = this.#context.cluster.world;
+    const { scheduler } = this.#context.cluster.world;
+    const random = this.#random;
     this.#restart();
     await scheduler.sleep(random.below(4000));
   }

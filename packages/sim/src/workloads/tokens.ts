@@ -5,6 +5,7 @@
  * I18, checked by calling each node with each token during faults: a new token is never UNAUTHORIZED. A revoked one
  * is not served by a node that confirmed the revocation, that started after it, or whose lease has passed since.
  */
+
 import type { Client } from '@mendlog/client';
 import { toMendlogError } from '@mendlog/core';
 import { majorityOf } from '@mendlog/core/quorum';
@@ -12,6 +13,7 @@ import type { Disk } from '../cluster/disk.js';
 import type { Machine } from '../cluster/machine.js';
 import { isolate } from '../faults/fault.js';
 import type { SimProcess } from '../world/process.js';
+import type { Random } from '../world/random.js';
 import type { Workload, WorkloadContext } from './workload.js';
 
 interface Holder {
@@ -39,15 +41,18 @@ export class TokensWorkload implements Workload {
   readonly #holders: Holder[] = [];
   /** When the faults end. */
   readonly #endMs: number;
+  readonly #random: Random;
 
   constructor(context: WorkloadContext) {
+    this.#random = context.cluster.world.randomOf('tokens');
     this.#context = context;
     this.#operator = context.cluster.connect('admin');
     this.#endMs = context.cluster.world.scheduler.nowMs + context.cluster.scenario.durationMs;
   }
 
   async step(): Promise<void> {
-    const { random, scheduler } = this.#context.cluster.world;
+    const { scheduler } = this.#context.cluster.world;
+    const random = this.#random;
     await scheduler.sleep(random.below(1500));
     const holder = this.#holders.find(({ isRevoked }) => isRevoked !== true);
     if (holder !== undefined && random.chance(0.6)) await this.#revoke(holder);
@@ -60,7 +65,8 @@ export class TokensWorkload implements Workload {
    */
   async epilogue(): Promise<void> {
     const { cluster } = this.#context;
-    const { random, scheduler } = cluster.world;
+    const { scheduler } = cluster.world;
+    const random = this.#random;
     const endMs = scheduler.nowMs + OUTAGE_MS;
     const holder = await this.#create(endMs);
     if (holder === undefined) return;
@@ -141,7 +147,8 @@ export class TokensWorkload implements Workload {
   async #probe(machine: Machine, holder: Holder, endMs: number): Promise<void> {
     const { cluster } = this.#context;
     const { world, scenario } = cluster;
-    const { scheduler, random } = world;
+    const { scheduler } = world;
+    const random = this.#random;
     const leaseMs = scenario.node.tokenLeaseMs || Number.POSITIVE_INFINITY;
     const connection = cluster.connectTo(machine, holder.token);
     const violated = (what: string) => world.violated('I18', `${machine.id} ${what}`, holder.id);

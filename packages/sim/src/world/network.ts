@@ -6,6 +6,7 @@ import { decodeFrame } from '@mendlog/transport/link-frames';
 import { decodeRequest, decodeResponse } from '@mendlog/transport/messages';
 import type { Dial, DialEvents, NetworkPorts, SocketTarget } from '@mendlog/transport/socket';
 import type { SimProcess } from './process.js';
+import type { Random } from './random.js';
 import { SimSocket } from './socket.js';
 import { type LinkShape, Wire } from './wire.js';
 import type { World } from './world.js';
@@ -146,9 +147,9 @@ export class Network {
   }
 
   /** Resets a random connection, as a proxy or a NAT does. */
-  resetConnection(): void {
+  resetConnection(random: Random): void {
     this.#sockets = this.#sockets.filter(({ socket }) => socket.isOpen);
-    if (this.#sockets.length > 0) this.#world.random.of(this.#sockets).socket.terminate();
+    if (this.#sockets.length > 0) random.of(this.#sockets).socket.terminate();
   }
 
   #dial(process: SimProcess, ...[{ url, token, protocols }, events]: Parameters<Dial>): ReturnType<Dial> {
@@ -166,7 +167,8 @@ export class Network {
     const listener = this.listeners.get(host);
     if (listener === undefined || this.#refusals.includes(`${process.host}=>${host}`)) {
       const isSilent = this.#isCut(`${process.host}>${host}`, `${process.host}=>${host}`);
-      process.setTimeout(() => fail('no listener'), isSilent ? HANDSHAKE_TIMEOUT_MS : this.#delayMs());
+      const delayMs = this.#delayMs(this.#world.randomOf(`${process.host}>${host}`));
+      process.setTimeout(() => fail('no listener'), isSilent ? HANDSHAKE_TIMEOUT_MS : delayMs);
       return near;
     }
     const far = this.#socketOf(listener.process, process.host, 'server');
@@ -191,9 +193,11 @@ export class Network {
     const link: Link = `${process.host}>${to}`;
     const connection: Link = role === 'client' ? `${process.host}=>${to}` : `${to}=>${process.host}`;
     const wire = this.#wireOf(link);
+    const random = this.#world.randomOf(link);
     const socket = new SimSocket(this.#world, process, {
       wire,
-      delayMs: () => this.#delayMs() + wire.delayMs,
+      random,
+      delayMs: () => this.#delayMs(random) + wire.delayMs,
       isCut: () => this.#isCut(link, connection),
       onMessage: (bytes) => {
         this.tap?.({ connection, role, bytes });
@@ -214,8 +218,7 @@ export class Network {
     return this.#cuts.includes(link) || this.#cuts.includes(connection);
   }
 
-  #delayMs(): number {
-    const { random } = this.#world;
+  #delayMs(random: Random): number {
     const { delayMsMax, lateRate, lateMsMax } = this.#latency;
     const lateMs = lateRate > 0 && random.chance(lateRate) ? random.unit() * lateMsMax : 0;
     return DELAY_MS_MIN + random.unit() * delayMsMax + lateMs;

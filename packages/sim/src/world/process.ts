@@ -2,7 +2,9 @@
  * A simulated process: a `Runtime` with virtual time, seeded randomness, and an event loop that can be paused or
  * killed.
  */
+
 import type { Runtime, Timer } from '@mendlog/transport/runtime';
+import type { Random } from './random.js';
 import type { ScheduledEvent } from './scheduler.js';
 import type { World } from './world.js';
 
@@ -35,8 +37,10 @@ export class SimProcess implements Runtime {
   readonly #exitListeners = new Set<() => void>();
   #iterationEndsUs = 0;
   #state: 'running' | 'paused' | 'exited' = 'running';
+  readonly #random: Random;
 
   constructor(world: World, host: string, clock: ClockError = { offsetMs: 0, driftRate: 0 }) {
+    this.#random = world.randomOf(`process ${host}`);
     this.host = host;
     this.#world = world;
     this.#clock = clock;
@@ -123,7 +127,8 @@ export class SimProcess implements Runtime {
    * may come first.
    */
   setImmediate(callback: () => void): void {
-    const { scheduler, random } = this.#world;
+    const { scheduler } = this.#world;
+    const random = this.#random;
     if (this.#iterationEndsUs <= scheduler.nowUs)
       this.#iterationEndsUs = scheduler.nowUs + random.between(1, ITERATION_US_MAX);
     scheduler.at(this.#iterationEndsUs, () => this.run(callback));
@@ -151,15 +156,15 @@ export class SimProcess implements Runtime {
   }
 
   random(): number {
-    return this.#world.random.unit();
+    return this.#random.unit();
   }
 
   randomBytes(length: number): Buffer {
-    return this.#world.random.bytes(length);
+    return this.#random.bytes(length);
   }
 
   randomUUID(): string {
-    return this.#world.random.uuid();
+    return this.#random.uuid();
   }
 
   #arm(timer: VirtualTimer, callback: () => void, delayMs: number): Timer {

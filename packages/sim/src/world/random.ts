@@ -1,4 +1,9 @@
-/** Random numbers of one seed (sfc32, Doty-Humphrey's PractRand): the only source of randomness in a simulation. */
+/**
+ * A stream of random numbers (sfc32, Doty-Humphrey's PractRand): the only source of randomness in a simulation. Streams
+ * with one seed and different names are independent.
+ */
+
+const FNV_PRIME = 0x0100_0193;
 
 export class Random {
   readonly seed: number;
@@ -7,9 +12,12 @@ export class Random {
   #c: number;
   #count = 1;
 
-  constructor(seed: number) {
+  constructor(seed: number, name = '') {
     this.seed = seed;
-    this.#a = 0x9e37_79b9;
+    this.#a = [...name].reduce(
+      (hash, letter) => Math.imul(hash ^ letter.charCodeAt(0), FNV_PRIME),
+      0x9e37_79b9,
+    );
     this.#b = Math.floor(seed / 2 ** 32) | 0;
     this.#c = seed | 0;
     // Nearby seeds give similar first values, so the first dozen are discarded.

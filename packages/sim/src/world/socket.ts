@@ -1,12 +1,14 @@
 /** One end of a simulated TCP connection. Messages arrive in order: late, or not at all, but never twice. */
 import type { MessageSocket, SocketEvents } from '@mendlog/transport/socket';
 import type { SimProcess } from './process.js';
+import type { Random } from './random.js';
 import type { Wire } from './wire.js';
 import type { World } from './world.js';
 
 /** One direction of a connection. */
 export interface Route {
   readonly wire: Wire;
+  readonly random: Random;
   delayMs(): number;
   isCut(): boolean;
   onMessage(bytes: Uint8Array): void;
@@ -84,7 +86,7 @@ export class SimSocket implements MessageSocket {
 
   /** Closes the socket abruptly. Messages in flight may be lost, or still arrive long after the sender has given up. */
   terminate(): void {
-    const { random } = this.#world;
+    const { random } = this.#route;
     if (this.isOpen) this.#dropUnsent();
     if (this.isOpen && this.#inFlight.length > 0 && random.chance(0.5)) {
       for (const packet of this.#inFlight.splice(random.below(this.#inFlight.length)))
@@ -129,11 +131,11 @@ export class SimSocket implements MessageSocket {
   }
 
   readonly #deliverFirst = (): void => {
-    const { scheduler, random } = this.#world;
+    const { scheduler } = this.#world;
     const { peer } = this;
     if (peer?.isOpen === true && (this.stalls > 0 || this.#route.isCut())) {
       const pauseMs = Math.min(RETRANSMIT_MS * 2 ** this.#retransmits++, RETRANSMIT_MS_MAX);
-      scheduler.after(pauseMs * (0.5 + random.unit()), this.#deliverFirst);
+      scheduler.after(pauseMs * (0.5 + this.#route.random.unit()), this.#deliverFirst);
       return;
     }
     if (this.#retransmits > 0 && !this.isOpen && peer?.isOpen) this.#world.count('delivered after close');

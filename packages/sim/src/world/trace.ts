@@ -25,13 +25,6 @@ export class Trace {
     this.lines.push({ atMs: this.#scheduler.nowMs, source, text });
     if (this.lines.length > LINES_MAX) this.lines.splice(0, LINES_MAX / 2);
   }
-
-  /** The faults, and the lines that mention `subject`, up to a time. */
-  leadingTo(untilMs: number, subject: string): TraceLine[] {
-    return this.lines.filter(
-      ({ atMs, source, text }) => atMs <= untilMs && (source === 'fault' || text.includes(subject)),
-    );
-  }
 }
 
 export function formatTraceLine({ atMs, source, text }: TraceLine): string {

@@ -22,19 +22,32 @@ const VIOLATIONS_PER_INVARIANT_MAX = 10;
 
 export class World {
   readonly scheduler = new Scheduler();
-  readonly random: Random;
+  readonly seed: number;
   readonly trace: Trace;
   readonly counts: Counts = {};
   readonly violations: Violation[] = [];
+  /** If set, called with each violation. */
+  onViolation: ((violation: Violation) => void) | undefined;
+  readonly #streams = new Map<string, Random>();
 
   constructor(seed: number, isTraced: boolean) {
-    this.random = new Random(seed);
+    this.seed = seed;
     this.trace = new Trace(isTraced, this.scheduler);
   }
 
   /** Milliseconds since 1970 on a perfect clock. */
   get trueMs(): number {
     return START_MS + this.scheduler.nowMs;
+  }
+
+  /**
+   * Returns the random stream of one part of the run, such as a fault, a client, a link or a process. A part that draws
+   * one number more, because the code sends another message, then leaves the choices of all other parts as they were.
+   */
+  randomOf(part: string): Random {
+    const random = this.#streams.get(part) ?? new Random(this.seed, part);
+    this.#streams.set(part, random);
+    return random;
   }
 
   count(name: string): void {
@@ -62,7 +75,9 @@ export class World {
   }
 
   violated(invariant: string, message: string, subject = '', atMs = this.scheduler.nowMs): void {
+    const violation = { invariant, message, atMs, subject };
     if (this.violations.filter((one) => one.invariant === invariant).length < VIOLATIONS_PER_INVARIANT_MAX)
-      this.violations.push({ invariant, message, atMs, subject });
+      this.violations.push(violation);
+    this.onViolation?.(violation);
   }
 }

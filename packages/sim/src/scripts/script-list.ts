@@ -1,0 +1,27 @@
+/**
+ * Scripts stage, step by step, the situations that random runs seldom reach. The seed still varies their latencies, and
+ * every seed must give a clean run.
+ */
+import type { World } from '../world/world.js';
+import { HINT_SCRIPTS } from './hint-scripts.js';
+import { READ_SCRIPTS } from './read-scripts.js';
+import type { Scripts } from './scripted-cluster.js';
+
+export const SCRIPTS: Scripts = {
+  ...READ_SCRIPTS,
+  ...HINT_SCRIPTS,
+};
+
+/**
+ * Runs a script. If it throws, its situation did not occur, which is reported as a violation of `script`: that fails
+ * the run, and never counts as finding a planted bug.
+ */
+export async function runScript(world: World, name: string): Promise<void> {
+  try {
+    const script = SCRIPTS[name];
+    if (script === undefined) throw new TypeError(`there is no script "${name}"`);
+    await script(world);
+  } catch (error) {
+    world.violated('script', `${error instanceof Error ? error.stack : error}`);
+  }
+}

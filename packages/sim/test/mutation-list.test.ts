@@ -7,6 +7,7 @@ import { expect, test } from 'vitest';
 import { withBugs } from '../src/mutations/apply-mutation.js';
 import type { Change } from '../src/mutations/mutation.js';
 import { MUTATIONS } from '../src/mutations/mutation-list.js';
+import { SCRIPTS } from '../src/scripts/script-list.js';
 
 const modules = ['client', 'core', 'node', 'query', 'storage', 'transport'].flatMap((name) => {
   const dist = join(import.meta.dirname, '../..', name, 'dist');
@@ -19,6 +20,11 @@ const modules = ['client', 'core', 'node', 'query', 'storage', 'transport'].flat
 test('mutations: each has one anchor, and each anchor a mutation', () => {
   const anchors = modules.flatMap((source) => source.match(/(?<=@mutation )\S+/g));
   expect(anchors.sort()).toEqual(MUTATIONS.map(({ name }) => name).sort());
+});
+
+test('mutations: each script stages a bug, which shows that it can fail', () => {
+  const staged = new Set(MUTATIONS.flatMap(({ script }) => script ?? []));
+  expect([...staged].sort()).toEqual(Object.keys(SCRIPTS).sort());
 });
 
 test('mutations: each fits the built code, and leaves it valid', () => {

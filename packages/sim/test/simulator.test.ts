@@ -28,6 +28,28 @@ test('simulator: an unexpected error in a periodic task fails the run', async ()
   expect(JSON.stringify((await runSeed(1)).violations)).toContain('uncaught: Error: a planted bug');
 });
 
+test('simulator: other timing in the nodes changes neither the faults nor the calls of a client', async () => {
+  const choices = async () => {
+    const { trace, counts } = await runSeed(3, { trace: true });
+    const begun = (source: string) =>
+      trace.filter((line) => line.source === source && line.text.includes('begins')).map(({ text }) => text);
+    return { faults: begun('fault').sort(), calls: begun('client1').slice(0, 20), events: counts.events };
+  };
+  const { events, ...before } = await choices();
+  const { setImmediate } = SimProcess.prototype;
+  using _draws = vi.spyOn(SimProcess.prototype, 'setImmediate').mockImplementation(function (
+    this: SimProcess,
+    callback,
+  ) {
+    this.random();
+    setImmediate.call(this, callback);
+  });
+  const after = await choices();
+  expect(after.events).not.toBe(events);
+  expect(after).toMatchObject(before);
+  expect([before.faults.length > 0, before.calls.length]).toEqual([true, 20]);
+});
+
 test.each(SIMULATIONS)(
   'simulator: all invariants hold (simulation=%s, seeds=3)',
   { timeout: 600_000 },

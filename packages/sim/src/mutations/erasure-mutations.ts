@@ -27,7 +27,7 @@ export const ERASURE_MUTATIONS: readonly Mutation[] = [
     name: 'erased-on-one-replica',
     breaks: 'an erase is acknowledged by one replica',
     change: { value: "'ONE'" },
-    simulation: 'erasure',
+    script: 'an acknowledged erase survives the loss of its coordinator',
     invariants: ['I30'],
   },
   {
@@ -48,7 +48,7 @@ export const ERASURE_MUTATIONS: readonly Mutation[] = [
     name: 'journal-zeroed-before-checkpoint',
     breaks: 'a wipe zeros commits that no checkpoint includes',
     change: { condition: 'false' },
-    simulation: 'wipes',
+    script: 'a wipe zeros no commit that a checkpoint lacks',
     invariants: ['I22'],
   },
   {

@@ -2,7 +2,7 @@
 import type { Mutation } from './mutation.js';
 import { twoCoordinators } from './needs.js';
 
-const BUGS: readonly Pick<Mutation, 'name' | 'breaks' | 'change' | 'needs'>[] = [
+const BUGS: readonly Pick<Mutation, 'name' | 'breaks' | 'change' | 'script' | 'needs'>[] = [
   {
     name: 'ballot-forgets-state',
     breaks: 'a node takes over an idempotency key without reading its state',
@@ -28,13 +28,13 @@ const BUGS: readonly Pick<Mutation, 'name' | 'breaks' | 'change' | 'needs'>[] = 
     name: 'result-not-registered',
     breaks: 'an append is acknowledged before its idempotency key has the result',
     change: { statement: 'void ballot.set(stored).catch(() => {});' },
-    needs: twoCoordinators,
+    script: 'an append is acknowledged only once its idempotency key has the result',
   },
   {
     name: 'keyed-attempt-not-counted',
     breaks: 'two calls with one idempotency key send the same attempt',
     change: { value: 'last' },
-    needs: twoCoordinators,
+    script: 'a late first attempt with an idempotency key does not replace the acknowledged record',
   },
 ];
 

@@ -13,7 +13,7 @@ export const PROOF_MUTATIONS: readonly Mutation[] = [
     name: 'history-not-handed-back',
     breaks: 'the incidents that a node saw before it lost its disk are never verified',
     change: { statement: '' },
-    simulation: 'proof',
+    script: 'an incident ends although the only node that saw it loses its disk',
     invariants: ['I26'],
   },
   {

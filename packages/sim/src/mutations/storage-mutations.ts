@@ -2,7 +2,7 @@
 
 import type { Mutation } from './mutation.js';
 
-const BUGS: readonly Pick<Mutation, 'name' | 'breaks' | 'change'>[] = [
+const BUGS: readonly Pick<Mutation, 'name' | 'breaks' | 'change' | 'script'>[] = [
   {
     name: 'checkpoint-sees-later-changes',
     breaks: 'a checkpoint writes changes that came after its journal position',
@@ -42,16 +42,19 @@ const BUGS: readonly Pick<Mutation, 'name' | 'breaks' | 'change'>[] = [
     name: 'files-deleted-before-commit',
     breaks: 'dead files are deleted before the commit that drops their blocks',
     change: { statement: 'await deleteFiles(options, dead); $&' },
+    script: 'a compaction whose commit fails keeps the old files',
   },
   {
     name: 'files-of-doubtful-commit-deleted',
     breaks: 'the files of a commit that a crash may revive are deleted',
     change: { condition: 'true' },
+    script: 'a checkpoint with an unknown outcome keeps its files',
   },
   {
     name: 'unreadable-file-deleted',
     breaks: 'compaction deletes a file that it could not read',
     change: { condition: 'false' },
+    script: 'a compaction keeps a file that it cannot read',
   },
   {
     name: 'moved-block-keeps-old-location',
@@ -72,21 +75,25 @@ const BUGS: readonly Pick<Mutation, 'name' | 'breaks' | 'change'>[] = [
     name: 'replay-takes-torn-commit',
     breaks: 'a replay takes a commit without verifying it',
     change: { condition: 'true' },
+    script: 'a torn commit is not replayed, and a replayed one survives a power cut',
   },
   {
     name: 'replayed-commit-not-flushed',
     breaks: 'a replayed commit stays in the page cache',
     change: { condition: '!isWhole' },
+    script: 'a torn commit is not replayed, and a replayed one survives a power cut',
   },
   {
     name: 'journal-gap-unnoticed',
     breaks: 'a corrupt commit in the middle of the journal is skipped silently',
     change: { value: 'false' },
+    script: 'a commit that is missing from the middle of the journal is reported',
   },
   {
     name: 'failed-commit-not-erased',
     breaks: 'a refused commit stays in the journal',
     change: { statement: '' },
+    script: 'a refused commit is never replayed',
   },
   {
     name: 'block-not-verified',
@@ -97,6 +104,7 @@ const BUGS: readonly Pick<Mutation, 'name' | 'breaks' | 'change'>[] = [
     name: 'raw-record-not-verified',
     breaks: 'a single record is read without its hash',
     change: { value: 'bytes' },
+    script: 'a flipped bit in an uncompressed record is never returned',
   },
   {
     name: 'run-skips-key-check',
@@ -107,11 +115,13 @@ const BUGS: readonly Pick<Mutation, 'name' | 'breaks' | 'change'>[] = [
     name: 'interrupted-rebuild-not-resumed',
     breaks: 'a half-rebuilt index is used',
     change: { condition: 'corrupt.length > 0' },
+    script: 'a rebuild of the index resumes after a failure, and forgets no trimmed key',
   },
   {
     name: 'rebuild-denies-trimmed-keys',
     breaks: 'a rebuilt index reports trimmed keys as never used',
     change: { statement: '' },
+    script: 'a rebuild of the index resumes after a failure, and forgets no trimmed key',
   },
 ];
 

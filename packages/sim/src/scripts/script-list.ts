@@ -3,13 +3,23 @@
  * every seed must give a clean run.
  */
 import type { World } from '../world/world.js';
+import { ERASURE_SCRIPTS } from './erasure-scripts.js';
 import { HINT_SCRIPTS } from './hint-scripts.js';
+import { HISTORY_SCRIPTS } from './history-scripts.js';
+import { IDEMPOTENCY_SCRIPTS } from './idempotency-scripts.js';
+import { MEMBERSHIP_SCRIPTS } from './membership-scripts.js';
 import { READ_SCRIPTS } from './read-scripts.js';
 import type { Scripts } from './scripted-cluster.js';
+import { STORAGE_SCRIPTS } from './storage-scripts.js';
 
 export const SCRIPTS: Scripts = {
   ...READ_SCRIPTS,
   ...HINT_SCRIPTS,
+  ...MEMBERSHIP_SCRIPTS,
+  ...HISTORY_SCRIPTS,
+  ...ERASURE_SCRIPTS,
+  ...IDEMPOTENCY_SCRIPTS,
+  ...STORAGE_SCRIPTS,
 };
 
 /**

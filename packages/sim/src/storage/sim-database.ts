@@ -105,8 +105,8 @@ export class SimDatabase {
       rows: (table, from) => this.#rows(table).slice(from && this.#find(table, from)[1]),
       commit: async (changes) => {
         await delay();
-        if (fails()) throw driveFailure();
-        if (fails()) {
+        if (fails('commit')) throw driveFailure();
+        if (fails('commit in doubt')) {
           this.#inDoubt = changes;
           throw new MendlogError('WRITE_TIMEOUT', 'the disk failed during the commit');
         }
@@ -116,7 +116,7 @@ export class SimDatabase {
         await delay();
       },
       commitSync: (changes, cleared = []) => {
-        if (fails()) throw driveFailure();
+        if (fails('synchronous commit')) throw driveFailure();
         for (const table of cleared) this.tables.delete(table);
         this.#apply(changes);
       },

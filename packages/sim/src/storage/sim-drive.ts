@@ -5,6 +5,8 @@ import type { SimProcess } from '../world/process.js';
 import type { Random } from '../world/random.js';
 import type { World } from '../world/world.js';
 
+export type DriveOperation = 'file' | 'commit' | 'commit in doubt' | 'synchronous commit';
+
 /** The health of a drive, which a fault may change at any time. */
 export interface DriveCondition {
   /** The maximum extra latency of a flush, while the drive is slow. */
@@ -12,6 +14,8 @@ export interface DriveCondition {
   readonly isFull: boolean;
   /** The share of writes that fail. */
   readonly failureRate?: number;
+  /** Lets a script choose the operations that fail. */
+  readonly fails?: ((operation: DriveOperation) => boolean) | undefined;
   /** Schedules the completion of an operation. It is used instead of the scheduler, for a drive that can hang. */
   after?(durationMs: number, complete: () => void): void;
 }
@@ -22,7 +26,7 @@ export interface DriveAccess {
   readonly condition: DriveCondition;
   /** Waits for half the duration of a write. Never resolves if the process dies. */
   delay(): Promise<void>;
-  fails(): boolean;
+  fails(operation?: DriveOperation): boolean;
 }
 
 export function driveAccess(world: World, process: SimProcess, condition: DriveCondition): DriveAccess {
@@ -36,7 +40,7 @@ export function driveAccess(world: World, process: SimProcess, condition: DriveC
       new Promise((resolve) => {
         after(0.05 + random.unit() * (3 + condition.slowMsMax / 2), () => process.run(resolve));
       }),
-    fails: () => (condition.failureRate ?? 0) > 0 && random.chance(condition.failureRate ?? 0),
+    fails: (operation = 'file') => condition.fails?.(operation) ?? random.chance(condition.failureRate ?? 0),
   };
 }
 

@@ -38,6 +38,10 @@ export class SimFiles {
     return this.names(part).reduce((sum, name) => sum + this.#file(name).visible.length, 0);
   }
 
+  hasUnflushed(part: string): boolean {
+    return this.names(part).some((name) => !this.#file(name).visible.equals(this.#file(name).durable));
+  }
+
   /** Every version of every file that a power cut could leave. */
   allContents(): [name: string, bytes: Buffer][] {
     return [...this.#files, ...this.#deleted].flatMap(([name, { visible, durable }]) =>

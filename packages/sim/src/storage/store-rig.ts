@@ -19,6 +19,7 @@ import type { World } from '../world/world.js';
 import { BlockVolume } from './block-volume.js';
 import { differenceOfStores, textOf } from './compare-stores.js';
 import { groupsOf, mirrorCommand } from './mirror-command.js';
+import type { DriveCondition } from './sim-drive.js';
 import { StoreCalls } from './store-calls.js';
 
 const NOTHING_WRITTEN: readonly unknown[] = ['DISK_FULL', 'DISK_FAILED', 'CLOSED', 'OVERLOADED'];
@@ -28,7 +29,12 @@ export class StoreRig {
   readonly volume: BlockVolume;
   readonly mirror: Disk;
   readonly calls: StoreCalls;
-  readonly condition = { slowMsMax: 0, isFull: false, failureRate: 0 };
+  readonly condition = {
+    slowMsMax: 0,
+    isFull: false,
+    failureRate: 0,
+    fails: undefined as DriveCondition['fails'],
+  };
   /** What is damaged and not yet healed. */
   damage: 'block' | 'row' | 'journal' | undefined;
   readonly mayFillUp: boolean;
@@ -60,7 +66,8 @@ export class StoreRig {
       try {
         this.#running = { process, store: this.#open(process) };
       } catch (cause) {
-        if (this.condition.failureRate === 0 || codeOf(cause) !== 'DISK_FAILED') throw cause;
+        const { failureRate, fails } = this.condition;
+        if ((failureRate === 0 && fails === undefined) || codeOf(cause) !== 'DISK_FAILED') throw cause;
         process.exit();
         this.world.count('start interrupted');
       }

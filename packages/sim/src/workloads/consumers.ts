@@ -133,7 +133,7 @@ export class ConsumersWorkload implements Workload {
   }
 
   async #put(): Promise<void> {
-    const { recorder, cluster } = this.#context;
+    const { recorder } = this.#context;
     const key = this.#random.of(KEYS);
     const { outcome } = await recorder.attempt('change', () => this.#operator.partition(LISTED).put(key, 0));
     if (outcome === 'ok') this.#existing.add(key);

@@ -28,10 +28,9 @@ export class MembersWorkload implements Workload {
   readonly #context: WorkloadContext;
   readonly #changes: MemberChanges;
   readonly #client: Client;
-
-  /** Creates operator `number`. A run has two, which compete, each through a client of its own. */
   readonly #random: Random;
 
+  /** Creates operator `number`. A run has two, which compete, each through a client of its own. */
   constructor(number: number, changes: MemberChanges, context: WorkloadContext) {
     this.#random = context.cluster.world.randomOf(`operator${number}`);
     this.#context = context;
@@ -92,7 +91,7 @@ export class MembersWorkload implements Workload {
 
   /** Makes a random member propose a competing membership change at about the same time. */
   #compete(change: MembershipRequest): void {
-    const { members, world } = this.#context.cluster;
+    const { members } = this.#context.cluster;
     const { node, process } = this.#random.of(members);
     process?.setTimeout(
       () => void node?.service.changeMembership(change).catch(() => {}),

@@ -77,7 +77,7 @@ export class PartitionsWorkload implements Workload {
 
   /** Writes a record: half the time an append, otherwise a put with a unique key. Resolves to whether it succeeded. */
   async #write(partition: Partition<string>): Promise<boolean> {
-    const { recorder, cluster } = this.#context;
+    const { recorder } = this.#context;
     const value = `${this.#number}.${this.#values++}`;
     const key = this.#random.chance(0.5) ? value : null;
     const { outcome } = await recorder.record(
@@ -88,7 +88,7 @@ export class PartitionsWorkload implements Workload {
   }
 
   async #get(partition: Partition<string>): Promise<void> {
-    const { recorder, monitors, cluster } = this.#context;
+    const { recorder, monitors } = this.#context;
     const keyed = monitors.catalog.recordsOf(partition.name).flatMap((record) => {
       const { key } = decodeFrame(record.frame);
       return key === undefined ? [] : { record, key };
@@ -100,7 +100,7 @@ export class PartitionsWorkload implements Workload {
   }
 
   async #scan(partition: Partition<string>): Promise<boolean> {
-    const { recorder, monitors, cluster } = this.#context;
+    const { recorder, monitors } = this.#context;
     const before = monitors.catalog.recordsOf(partition.name);
     const found: string[] = [];
     const { outcome } = await recorder.attempt('scan', async () => {

@@ -60,7 +60,7 @@ export class RecordsWorkload implements Workload {
   }
 
   #operate(): Promise<unknown> {
-    const { world, scenario } = this.#context.cluster;
+    const { scenario } = this.#context.cluster;
     const random = this.#random;
     const partition = this.#partition(random.of(scenario.partitions));
     const key = random.of(scenario.keys);
@@ -124,7 +124,7 @@ export class RecordsWorkload implements Workload {
 
   /** Scans a partition and, if it is strict, checks the result. Resolves with whether the scan succeeded. */
   async #scan(partition: Partition<string>): Promise<boolean> {
-    const { recorder, cluster, monitors } = this.#context;
+    const { recorder, monitors } = this.#context;
     const { partialPages } = monitors;
     const random = this.#random;
     const from = random.chance(0.5)
@@ -191,7 +191,7 @@ export class RecordsWorkload implements Workload {
   }
 
   #level({ name }: Partition<string>): Level | undefined {
-    const { world, scenario } = this.#context.cluster;
+    const { scenario } = this.#context.cluster;
     // The replication factor changes, so only the levels that any number of replicas can meet are used.
     if (scenario.members !== undefined) {
       const isWeak = kindOfPartition(name) === 'loose' && !losesData(scenario);

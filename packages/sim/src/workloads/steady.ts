@@ -133,7 +133,7 @@ export class SteadyWorkload implements Workload {
 
   /** Scans and checks only the latest records, so that scans cost the same throughout a run and fit a slow link. */
   async #scan(partition: Partition<string>): Promise<void> {
-    const { recorder, monitors, cluster } = this.#context;
+    const { recorder, monitors } = this.#context;
     const { partialPages } = monitors;
     const from = recorder.scans.recent(partition.name, this.#random.between(1, 8));
     const start = recorder.scans.begin(partition.name, from);

@@ -7,13 +7,15 @@ import { SeedThread } from '../src/seed-threads.js';
 
 /** A bug that one run in ten finds escapes this many runs once in a billion searches. */
 const RUNS_MAX = 200;
+/** A script finds its bug with nearly every seed. */
+const SCRIPT_RUNS_MAX = 5;
 
 const thread = new SeedThread(true);
 afterAll(() => thread[Symbol.asyncDispose]());
 
 test.each(MUTATIONS)('mutations: found when $breaks ($name)', { timeout: 600_000 }, async (bug) => {
   const options = optionsOf(bug);
-  for (const seed of suitableSeeds(SEED, bug.script === undefined ? RUNS_MAX : 1, bug)) {
+  for (const seed of suitableSeeds(SEED, bug.script === undefined ? RUNS_MAX : SCRIPT_RUNS_MAX, bug)) {
     const { violations } = await thread.run(seed, options);
     if (!violations.some(({ invariant }) => bug.invariants.includes(invariant))) continue;
     const clean = await thread.run(seed, { ...options, bug: undefined });

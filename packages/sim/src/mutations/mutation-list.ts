@@ -41,8 +41,8 @@ export const MUTATIONS: readonly Mutation[] = [
     name: 'incarnation-kept',
     breaks: 'a restarted node reuses the origin of its versions',
     change: { value: 'originFromBits(BigInt(self.charCodeAt(0)))' },
+    script: 'a restarted coordinator does not reuse a version that it has forgotten',
     invariants: ['I6'],
-    needs: all(busy, faults('power cut')),
   },
   {
     name: 'counters-not-kept',
@@ -89,6 +89,7 @@ export const MUTATIONS: readonly Mutation[] = [
     name: 'counter-round-too-small',
     breaks: 'a counter round ends with one response fewer than a majority',
     change: { value: '$& - 1' },
+    script: 'a coordinator that has missed writes assigns a higher version',
     invariants: ['I3', 'I5'],
   },
   {
@@ -104,8 +105,8 @@ export const MUTATIONS: readonly Mutation[] = [
       }
       $&`,
     },
+    script: 'a write does not rely on a counter round that began before it arrived',
     invariants: ['I3'],
-    needs: twoCoordinators,
   },
   {
     name: 'versions-in-order-of-rounds',
@@ -115,8 +116,8 @@ export const MUTATIONS: readonly Mutation[] = [
         if (commit.round.isOver && at > 0) this.#unversioned.unshift(...this.#unversioned.splice(at, 1));
         $&`,
     },
+    script: 'writes get versions in the order of arrival although their counter rounds end in another',
     invariants: ['I10'],
-    needs: busy,
   },
   {
     name: 'fast-path-below-head',
@@ -132,15 +133,15 @@ export const MUTATIONS: readonly Mutation[] = [
     name: 'fast-path-stored-at-once',
     breaks: 'a coordinator stores a fast-path write before a peer has accepted it',
     change: { condition: '!commit.isDoneHere' },
+    script: 'a fast-path write that both peers refuse does not keep its version',
     invariants: ['I3', 'I5', 'I9', 'I10'],
-    needs: twoCoordinators,
   },
   {
     name: 'fast-path-restarted-in-doubt',
     breaks: 'a fast-path write that a replica may have stored gets new versions',
     change: { value: "'refuted'" },
+    script: 'a fast-path write whose responses are lost is not written again',
     invariants: ['I2', 'I3', 'I5', 'I9', 'I10'],
-    needs: all(busy, faults('connections reset')),
   },
   {
     name: 'read-repair-skipped',
@@ -164,8 +165,8 @@ export const MUTATIONS: readonly Mutation[] = [
     name: 'read-repair-not-verified',
     breaks: 'a read counts a replica that does not hold its result',
     change: { condition: 'false' },
+    script: 'a get does not return a record that only one replica has',
     invariants: ['I1', 'I3', 'I4'],
-    needs: busy,
   },
   {
     name: 'refused-on-its-way',
@@ -195,15 +196,15 @@ export const MUTATIONS: readonly Mutation[] = [
     name: 'attempts-by-version',
     breaks: 'the attempt of an append with the highest version wins, not the last one',
     change: { value: 'compareVersions(a.version, b.version)' },
+    script: 'an acknowledged retry supersedes an earlier attempt with a higher version',
     invariants: ['I1', 'I5', 'I9'],
-    needs: all(busy, faults('crash', 'slow network')),
   },
   {
     name: 'attempt-not-counted',
     breaks: 'an append with an unknown outcome is retried as the same attempt',
     change: { condition: 'false' },
+    script: 'an acknowledged retry supersedes an earlier attempt with a higher version',
     invariants: ['I9'],
-    needs: all(twoCoordinators, impatient, faults('slow disk')),
   },
   {
     name: 'refusal-hides-unknown-outcome',
@@ -300,8 +301,8 @@ export const MUTATIONS: readonly Mutation[] = [
       find: '!isSameRow(digest.row, other.row)',
       replace: 'rowCount(digest.row) !== rowCount(other.row)',
     },
+    script: 'a scan does not return a record that has been replaced on the other replicas',
     invariants: ['I3', 'I4'],
-    needs: all(busy, scans, faults('disk full')),
   },
   {
     name: 'scan-corruption-overlooked',
@@ -310,22 +311,22 @@ export const MUTATIONS: readonly Mutation[] = [
       find: 'rowCount(digest.row) !== frames.length',
       replace: 'rowCount(digest.row) < frames.length',
     },
+    script: 'a scan returns a record that is corrupt on the nearest replica',
     invariants: ['I3', 'I4'],
-    needs: all(busy, scans, faults('disk full', 'corrupt records')),
   },
   {
     name: 'scan-keys-not-looked-up',
     breaks: 'a scan returns a record that another replica may have replaced',
     change: { statement: '' },
+    script: 'a scan does not return a record that has been replaced on the other replicas',
     invariants: ['I3', 'I9'],
-    needs: all(busy, scans, faults('disk full')),
   },
   {
     name: 'scan-trim-not-merged',
     breaks: 'a scan returns what one of its replicas has trimmed',
     change: { condition: 'false' },
+    script: 'a scan does not return records that only the nearest replica has yet to trim',
     invariants: ['I5'],
-    needs: all(busy, scans, faults('slow disk')),
   },
   {
     name: 'scan-next-skips',
@@ -345,15 +346,15 @@ export const MUTATIONS: readonly Mutation[] = [
     name: 'scan-repair-skipped',
     breaks: 'a scan does not repair the replicas that lack its records',
     change: { value: 'NOTHING' },
+    script: 'a scan responds only when a quorum has its records',
     invariants: ['I4'],
-    needs: all(busy, scans, faults('disk full')),
   },
   {
     name: 'scan-repair-not-awaited',
     breaks: 'a scan responds before its repair is stored',
     change: { value: 'false' },
+    script: 'a scan responds only when a quorum has its records',
     invariants: ['I4'],
-    needs: all(busy, scans, faults('slow disk')),
   },
   {
     name: 'scan-ends-with-its-page',
@@ -733,8 +734,8 @@ export const MUTATIONS: readonly Mutation[] = [
     change: {
       statement: '',
     },
+    script: 'a hint that is replayed before its record is flushed still leads to a repair',
     invariants: ['I2'],
-    needs: all(healing('hints alone'), faults('hung disk', 'connections reset')),
   },
   {
     name: 'generation-forgotten',
@@ -775,8 +776,8 @@ export const MUTATIONS: readonly Mutation[] = [
     name: 'ordered-appends-not-verified',
     breaks: 'ordered appends that two nodes have reordered are acknowledged',
     change: { value: 'settled' },
+    script: 'ordered appends keep their order when a circuit breaker splits their batch',
     invariants: ['I10'],
-    needs: all(busy, impatient, lateMessages, faults('slow disk', 'connections reset')),
   },
   {
     name: 'search-not-confirmed',
@@ -789,9 +790,8 @@ export const MUTATIONS: readonly Mutation[] = [
     name: 'trimmed-row-not-compared',
     breaks: 'a search trusts one replica for a segment that is partly trimmed',
     change: { find: 'isAgreed && (first > trimmedTo || isClean)', replace: 'isAgreed || first <= trimmedTo' },
-    simulation: 'search',
+    script: 'a search finds a record that one replica lacks in a partly trimmed segment',
     invariants: ['I19'],
-    needs: all(busy, healing('anti-entropy alone'), faults('slow disk', 'disk full')),
   },
   {
     name: 'search-skips-corrupt-records',

@@ -4,16 +4,22 @@
  */
 import type { World } from '../world/world.js';
 import { ERASURE_SCRIPTS } from './erasure-scripts.js';
+import { APPEND_SCRIPTS } from './append-scripts.js';
 import { HINT_SCRIPTS } from './hint-scripts.js';
 import { HISTORY_SCRIPTS } from './history-scripts.js';
 import { IDEMPOTENCY_SCRIPTS } from './idempotency-scripts.js';
 import { MEMBERSHIP_SCRIPTS } from './membership-scripts.js';
 import { READ_SCRIPTS } from './read-scripts.js';
+import { SCAN_SCRIPTS } from './scan-scripts.js';
 import type { Scripts } from './scripted-cluster.js';
 import { STORAGE_SCRIPTS } from './storage-scripts.js';
+import { WRITE_SCRIPTS } from './write-scripts.js';
 
 export const SCRIPTS: Scripts = {
+  ...WRITE_SCRIPTS,
+  ...APPEND_SCRIPTS,
   ...READ_SCRIPTS,
+  ...SCAN_SCRIPTS,
   ...HINT_SCRIPTS,
   ...MEMBERSHIP_SCRIPTS,
   ...HISTORY_SCRIPTS,

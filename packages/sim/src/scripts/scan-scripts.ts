@@ -1,0 +1,84 @@
+/** Scripts of scans and searches whose replicas disagree. */
+import { textCodec } from '@mendlog/client';
+import type { ScannedRecord } from '../checkers/scan-judge.js';
+import { versionOf } from '../workloads/recorder.js';
+import { delay, leaveBehind, putAt, startUnhealed, writeOnlyOnA } from './replica-steps.js';
+import {
+  PARTITION,
+  recordOf,
+  required,
+  type ScriptedCluster,
+  type Scripts,
+  TRIMMED_PARTITION,
+} from './scripted-cluster.js';
+
+export const SCAN_SCRIPTS: Scripts = {
+  async 'a scan returns a record that is corrupt on the nearest replica'(world) {
+    const s = await startUnhealed(world);
+    // This is the only record: beside an intact one, it would make the page's digest truncated.
+    const record = recordOf(await putAt(s, 'a', 'key'));
+    await s.until('all replicas have the record', () => s.holdersOf(record) === 'abc');
+    s.corrupt('a', record);
+    await checkScan(s, 'a');
+  },
+
+  async 'a scan does not return a record that has been replaced on the other replicas'(world) {
+    const s = await startUnhealed(world);
+    const record = recordOf(await putAt(s, 'a', 'key'));
+    await s.until('all replicas have the record', () => s.holdersOf(record) === 'abc');
+    await leaveBehind(s, 1);
+    await checkScan(s, 'a');
+  },
+
+  async 'a scan responds only when a quorum has its records'(world) {
+    const s = await startUnhealed(world);
+    // The record has no key, whose lookup would repair it before the scan does.
+    await writeOnlyOnA(s, () => s.client('a').append({ idempotent: false }));
+    delay(s, 'bc', 'peer.store');
+    required((await checkScan(s, 'a')).length === 1, 'the scan has not met the record');
+  },
+
+  async 'a scan does not return records that only the nearest replica has yet to trim'(world) {
+    const s = await startUnhealed(world);
+    const client = s.client('a', TRIMMED_PARTITION);
+    // These records have no key, whose lookup could also reveal the trim.
+    const trimmed = recordOf(await client.append({ idempotent: false }));
+    await client.append({ idempotent: false });
+    await s.until('all replicas have the record', () => s.holdersOf(trimmed) === 'abc');
+    s.refuse('c', 'peer.trim');
+    await client.partition.trim(trimmed.version.counter);
+    await s.until('only c has the record', () => s.holdersOf(trimmed) === 'c');
+    await scan(s, 'c', TRIMMED_PARTITION);
+  },
+
+  async 'a search finds a record that one replica lacks in a partly trimmed segment'(world) {
+    const s = await startUnhealed(world);
+    const client = s.client('a', TRIMMED_PARTITION);
+    const trimmed = recordOf(await client.append());
+    await client.append();
+    await client.partition.trim(trimmed.version.counter);
+    await s.until('all replicas have trimmed', () => s.holdersOf(trimmed) === '');
+    await s.writeWithout('c', () => client.append());
+    let hits = 0;
+    for await (const _ of s.connect('searcher', 'c').search([TRIMMED_PARTITION], '', { codec: textCodec }))
+      hits++;
+    s.expect('I19', hits === 2, `a search finds ${hits} of 2 acknowledged records`);
+  },
+};
+
+/** Scans a partition through node `id`. The monitors check each page. */
+async function scan(s: ScriptedCluster, id: string, partition: string): Promise<ScannedRecord[]> {
+  const records: ScannedRecord[] = [];
+  for await (const { version, key = null, value } of s.client(id, partition).partition.scan())
+    records.push({ version: versionOf(version), key, value });
+  return records;
+}
+
+/** Scans the default partition through node `id`, and checks the result against the recorded writes. */
+async function checkScan(s: ScriptedCluster, id: string): Promise<ScannedRecord[]> {
+  const start = s.recorder.scans.begin(PARTITION, undefined);
+  const records = await scan(s, id, PARTITION);
+  s.recorder.scans.judge(start, records, { isWhole: true, isOnePage: true });
+  s.checkHistories();
+  return records;
+}

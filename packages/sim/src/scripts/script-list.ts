@@ -5,12 +5,14 @@
 import type { World } from '../world/world.js';
 import { ERASURE_SCRIPTS } from './erasure-scripts.js';
 import { APPEND_SCRIPTS } from './append-scripts.js';
+import { CATALOG_SCRIPTS } from './catalog-scripts.js';
 import { HINT_SCRIPTS } from './hint-scripts.js';
 import { HISTORY_SCRIPTS } from './history-scripts.js';
 import { IDEMPOTENCY_SCRIPTS } from './idempotency-scripts.js';
 import { MEMBERSHIP_SCRIPTS } from './membership-scripts.js';
 import { READ_SCRIPTS } from './read-scripts.js';
 import { SCAN_SCRIPTS } from './scan-scripts.js';
+import { RETENTION_SCRIPTS } from './retention-scripts.js';
 import type { Scripts } from './scripted-cluster.js';
 import { STORAGE_SCRIPTS } from './storage-scripts.js';
 import { WRITE_SCRIPTS } from './write-scripts.js';
@@ -26,6 +28,8 @@ export const SCRIPTS: Scripts = {
   ...ERASURE_SCRIPTS,
   ...IDEMPOTENCY_SCRIPTS,
   ...STORAGE_SCRIPTS,
+  ...CATALOG_SCRIPTS,
+  ...RETENTION_SCRIPTS,
 };
 
 /**

@@ -10,12 +10,16 @@ import { HINT_SCRIPTS } from './hint-scripts.js';
 import { HISTORY_SCRIPTS } from './history-scripts.js';
 import { IDEMPOTENCY_SCRIPTS } from './idempotency-scripts.js';
 import { MEMBERSHIP_SCRIPTS } from './membership-scripts.js';
+import { ANTI_ENTROPY_SCRIPTS } from './anti-entropy-scripts.js';
+import { PURGE_SCRIPTS } from './purge-scripts.js';
 import { READ_SCRIPTS } from './read-scripts.js';
 import { SCAN_SCRIPTS } from './scan-scripts.js';
 import { RETENTION_SCRIPTS } from './retention-scripts.js';
 import type { Scripts } from './scripted-cluster.js';
 import { STORAGE_SCRIPTS } from './storage-scripts.js';
 import { WRITE_SCRIPTS } from './write-scripts.js';
+import { TAIL_SCRIPTS } from './tail-scripts.js';
+import { TOKEN_SCRIPTS } from './token-scripts.js';
 
 export const SCRIPTS: Scripts = {
   ...WRITE_SCRIPTS,
@@ -30,6 +34,10 @@ export const SCRIPTS: Scripts = {
   ...STORAGE_SCRIPTS,
   ...CATALOG_SCRIPTS,
   ...RETENTION_SCRIPTS,
+  ...ANTI_ENTROPY_SCRIPTS,
+  ...PURGE_SCRIPTS,
+  ...TAIL_SCRIPTS,
+  ...TOKEN_SCRIPTS,
 };
 
 /**

@@ -67,6 +67,8 @@ export const ANTI_ENTROPY_SCRIPTS: Scripts = {
     // c returns only when a and b have both records, so that its source has to tell them apart.
     const areShared = () => [first, second].every((record) => s.holdersOf(record) === 'ab');
     await world.eventually('I2', () => (areShared() ? undefined : 'a and b differ'), 10_000);
+    // A session that is sent the wrong record would otherwise fall back on copying by version.
+    s.refuse('ab', 'peer.frames');
     await s.start('c', 0);
     await s.until('c is back', () => sees('a', 'c') && sees('b', 'c'));
     await s.repair('a', LOOSE_PARTITION);

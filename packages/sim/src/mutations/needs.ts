@@ -32,15 +32,10 @@ export const twoCoordinators: Condition = (scenario) => scenario.blocked.length 
 export const busy: Condition = (scenario) =>
   scenario.thinkMsMax <= 80 && scenario.blocked.length === 0 && threeNodes(scenario);
 export const impatient: Condition = ({ clientTimeoutMs }) => clientTimeoutMs < 300;
-export const lateMessages: Condition = ({ latency }) => latency !== undefined;
 export const purges: Condition = ({ node }) => node.tombstones?.purgeIntervalMs === 150;
 export const scans: Condition = ({ hasScans }) => hasScans;
 export const noScans: Condition = ({ hasScans }) => !hasScans;
 export const tokens: Condition = ({ node }) => node.access === 'tokens';
 export const wrongClocks: Condition = (scenario) => scenario.wrongClocks.length > 0;
-export const earlyFences: Condition = (scenario) =>
-  purges(scenario) && (scenario.node.writeTimeoutMs ?? 0) <= 120;
 export const manyKeys: Condition = ({ keys }) => keys.length > 3;
 export const noLoss: Condition = ({ members }) => members?.factorMin === 1;
-export const replicated: Condition = ({ simulation, members, node }) =>
-  simulation === 'records' && (members?.founders ?? 0) >= 3 && node.replicationFactor === 3;

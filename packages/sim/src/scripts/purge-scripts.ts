@@ -1,7 +1,7 @@
 /** Scripts in which a deleted key could return, or a live one vanish, when tombstones are purged. */
 import { Disk, type StoredRecord } from '../cluster/disk.js';
 import type { Operation } from '../history/history-line.js';
-import { refuseRecords } from './refuse-records.js';
+import { refuseRecords } from './replica-steps.js';
 import { NO_HEALING, PARTITION, recordOf, ScriptedCluster, type Scripts } from './scripted-cluster.js';
 
 /** A tombstone is purged after two write timeouts. */

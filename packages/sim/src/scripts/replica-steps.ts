@@ -1,4 +1,4 @@
-/** Steps that the scripts of writes and reads share, to make replicas differ and to keep them so. */
+/** Steps that scripts share, to make replicas differ and to keep them so. */
 import { decodePacked, draftOf, encodeDrafts, formatVersion, MendlogError } from '@mendlog/core';
 import type { Operation } from '../history/history-line.js';
 import type { World } from '../world/world.js';
@@ -57,4 +57,9 @@ export async function reachFastPath(s: ScriptedCluster): Promise<void> {
 /** Makes the nodes serve a call 50 ms late, which is longer than a flush takes. Returns a function that ends it. */
 export function delay(s: ScriptedCluster, ids: string, call: CallName): () => void {
   return s.intercept(ids, [call], (serve) => s.sleep(50).then(serve));
+}
+
+/** Makes a node refuse all records that are sent to it: writes, hints and repairs. Returns a function that ends it. */
+export function refuseRecords(s: ScriptedCluster, id: string): () => void {
+  return s.refuse(id, 'peer.store', 'peer.propose', 'peer.replay', 'peer.fill');
 }

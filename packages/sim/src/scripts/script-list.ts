@@ -3,23 +3,23 @@
  * every seed must give a clean run.
  */
 import type { World } from '../world/world.js';
-import { ERASURE_SCRIPTS } from './erasure-scripts.js';
+import { ANTI_ENTROPY_SCRIPTS } from './anti-entropy-scripts.js';
 import { APPEND_SCRIPTS } from './append-scripts.js';
 import { CATALOG_SCRIPTS } from './catalog-scripts.js';
+import { ERASURE_SCRIPTS } from './erasure-scripts.js';
 import { HINT_SCRIPTS } from './hint-scripts.js';
 import { HISTORY_SCRIPTS } from './history-scripts.js';
 import { IDEMPOTENCY_SCRIPTS } from './idempotency-scripts.js';
 import { MEMBERSHIP_SCRIPTS } from './membership-scripts.js';
-import { ANTI_ENTROPY_SCRIPTS } from './anti-entropy-scripts.js';
 import { PURGE_SCRIPTS } from './purge-scripts.js';
 import { READ_SCRIPTS } from './read-scripts.js';
-import { SCAN_SCRIPTS } from './scan-scripts.js';
 import { RETENTION_SCRIPTS } from './retention-scripts.js';
+import { SCAN_SCRIPTS } from './scan-scripts.js';
 import type { Scripts } from './scripted-cluster.js';
 import { STORAGE_SCRIPTS } from './storage-scripts.js';
-import { WRITE_SCRIPTS } from './write-scripts.js';
 import { TAIL_SCRIPTS } from './tail-scripts.js';
 import { TOKEN_SCRIPTS } from './token-scripts.js';
+import { WRITE_SCRIPTS } from './write-scripts.js';
 
 export const SCRIPTS: Scripts = {
   ...WRITE_SCRIPTS,

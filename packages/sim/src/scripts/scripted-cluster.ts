@@ -35,7 +35,10 @@ export interface HeldCalls {
 export const PARTITION = 'strict-30';
 export const LOOSE_PARTITION = 'loose-24';
 export const TRIMMED_PARTITION = 'trimmed-46';
-/** Node settings under which only reads repair replicas, until a script calls `repair`. */
+/**
+ * Node settings without hints, scheduled repair, purges or scrubs. A dropped hint still starts a repair job within half
+ * a second, so a script that needs a replica to stay behind for longer must refuse that job's calls.
+ */
 export const NO_HEALING = {
   hints: { expiryMs: 1, attemptsMax: 1, backoffMs: 80, backoffMaxMs: 400 },
   reconciliation: { intervalMs: 0 },

@@ -3,7 +3,7 @@ import { type TailCursor, textCodec } from '@mendlog/client';
 import { Disk, recordName } from '../cluster/disk.js';
 import { isolate } from '../faults/fault.js';
 import type { Operation } from '../history/history-line.js';
-import { refuseRecords } from './refuse-records.js';
+import { refuseRecords } from './replica-steps.js';
 import {
   NO_HEALING,
   PARTITION,

@@ -64,3 +64,23 @@ test.each([
     expect(silent.abandon.mock.results[0]?.value).toBe(leftMs);
   },
 );
+
+test('failover: a node is still avoided when an earlier test request to it times out', async () => {
+  const [earlier, latest] = [deferred(), deferred()];
+  const timedOut = earlier.promise.then(() => Promise.reject(new Error('timed out')));
+  const query = vi.fn().mockReturnValueOnce(timedOut).mockReturnValueOnce(latest.promise);
+  const node = { isSuspected: false, abandon() {}, call: { cluster: { layout: { query } } } };
+  const other = { call: { cluster: { layout: { query: async () => {} } } } };
+  const clock = { now: () => 0 };
+  const failover = new Failover(clock, new SlowLinks(clock, 400), () => [node, other] as never);
+  for (const isSuspected of [true, false, true, false]) {
+    node.isSuspected = isSuspected;
+    await failover.review(node as never);
+  }
+  expect(query).toHaveBeenCalledTimes(2);
+  earlier.resolve();
+  await new Promise(setImmediate);
+  expect(failover.isBypassed(node as never)).toBe(true);
+  latest.resolve();
+  await expect.poll(() => failover.isBypassed(node as never)).toBe(false);
+});

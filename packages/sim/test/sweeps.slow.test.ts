@@ -2,7 +2,6 @@
 import { describe, expect, test } from 'vitest';
 import { LASTING_FAULTS } from '../src/degraded/degradation.js';
 import { FAULT_KINDS } from '../src/faults/fault-kinds.js';
-import { runSeed } from '../src/run.js';
 import { HEALINGS } from '../src/scenario.js';
 import { sweep } from './run-seeds.js';
 
@@ -215,48 +214,5 @@ describe('simulator', { timeout: 1_200_000 }, () => {
 
   test('simulator: a repair job that outlasts a move does not refill a former replica', async () => {
     await sweep('late-jobs', 5, (perRun) => expect(perRun('late job')).toBe(1));
-  });
-
-  test('simulator: a node that recovers over a slow link does not make its source step aside', async () => {
-    expect((await runSeed(7_500_098, { simulation: 'degraded' })).violations).toEqual([]);
-  });
-
-  test.each([
-    ['coordination does not flap while the links of a node reopen one by one', 119_563_903],
-    ['a node that was cut off does not displace a coordinator that it has yet to reach', 31_000_800],
-    ['coordination does not flap while a bridged partition ends', 31_000_184],
-    ['a node does not return while its disk still seems slow', 31_002_949],
-    ['a node does not return because of one fast flush on its slow disk', 41_000_601],
-    ['both ends of a cut link step aside while it is cut, and not when it reopens', 41_000_258],
-    ['nodes do not step aside when a partition into two quorums ends', 43_000_368],
-    ['a late response does not hide that a node receives nothing', 45_000_670],
-    ['a node that was cut off does not blame the first peer that it reaches again', 46_000_492],
-    ['a client learns of a frozen node to which it has sent nothing', 31_000_616],
-    ['a client keeps using a reported node that responds to it', 32_005_604],
-    ['a client does not return to a node when an earlier request to it times out', 32_004_400],
-    ['a read is repeated if its node is cut off meanwhile', 31_000_552],
-    ['a collapsed link is detected in time if a check falls between two commits', 877_485_139],
-    ['a collapsed link is detected in time if nothing arrives on it at first', 877_486_483],
-    ['appends leave a collapsed link within a second', 877_490_585],
-    ['a new coordinator does not wait for the refusal of a peer behind a collapsed link', 877_491_075],
-    ['writes are not forwarded to a node that has just announced its lack of a quorum', 877_493_889],
-  ])('simulator: %s', async (_, seed) => {
-    expect((await runSeed(seed, { simulation: 'degraded' })).violations).toEqual([]);
-  });
-
-  test('simulator: cleaning up after one drop on a full disk leaves room in the journal for the next', async () => {
-    expect((await runSeed(911_495_624, { simulation: 'storage' })).violations).toEqual([]);
-  });
-
-  test('simulator: a node may complete its own removal while it starts', async () => {
-    expect((await runSeed(3662, { simulation: 'removals' })).violations).toEqual([]);
-  });
-
-  test('simulator: a client with a short timeout completes an append that another left unfinished', async () => {
-    expect((await runSeed(44, { simulation: 'idempotency' })).violations).toEqual([]);
-  });
-
-  test('simulator: a lost node is not removed while a partition change needs it', async () => {
-    expect((await runSeed(5496, { simulation: 'members' })).violations).toEqual([]);
   });
 });

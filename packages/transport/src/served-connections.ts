@@ -138,6 +138,7 @@ export class ServedConnections<Request> {
    */
   announce(notice: ConditionNotice): void {
     const { aside, silent = [] } = this.#condition;
+    // @mutation silent-node-not-announced
     const concernsClients =
       notice.aside !== aside || notice.silent?.some((nodeId) => !silent.includes(nodeId));
     const connections = concernsClients ? this.#all : this.#peers.keys();

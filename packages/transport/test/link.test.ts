@@ -166,3 +166,15 @@ test('link: a chunk or a message over its limit is refused', () => {
   header.writeUInt32LE(LIMITS.messageBytesMax + 1);
   expect(() => link.receive(chunkFrame('call', header, false))).toThrow(/announces a message/);
 });
+
+test('link: a backlog that has ended is reported once, as the peak', () => {
+  const { a, advance, shape } = wired({ mbit: 1000, rttMs: 1 });
+  for (const mbit of [1000, 1]) {
+    shape.mbit = mbit;
+    a.link.send(noise(MIB / 8));
+    advance(3000);
+  }
+  expect(a.link.backlogMs).toBe(0);
+  expect(a.link.takePeakBacklogMs()).toBeGreaterThan(450);
+  expect(a.link.takePeakBacklogMs()).toBe(0);
+});

@@ -305,6 +305,7 @@ export class NodePool {
     if (tried.length >= READ_ATTEMPTS_MAX) return undefined;
     if (error.code === 'CONNECTION_LOST') return this.pickOther(partition, tried) ?? this.pick(partition);
     // A node that is cut off during a read mistakes that for a failure of the other replicas.
+    // @mutation cut-off-read-not-repeated
     const wasCutOff = error.code === 'READ_TIMEOUT' && tried.at(-1)?.aside === 'no quorum';
     return wasCutOff || mayWorkElsewhere(error) ? this.pickOther(partition, tried) : undefined;
   }
@@ -438,6 +439,7 @@ export class NodePool {
   async #conditionChanged(connection: NodeConnection, silentPeers: readonly string[]): Promise<void> {
     for (const { id, url } of membersIn(this.#layout)) {
       const silent = silentPeers.includes(id) && this.#connections.get(addressOf(url));
+      // @mutation silent-node-report-ignored
       if (silent) this.#failover.reported(silent, connection);
     }
     if (!(await this.#failover.review(connection))) return;

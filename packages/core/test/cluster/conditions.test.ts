@@ -224,3 +224,8 @@ test('flush times: a disk is slow only if all its recent writes are, compared wi
     false,
   ]);
 });
+
+test('blame: a node that catches up over one slow link does not count it against its source', () => {
+  expect([...blameFor({ c: { ...slow('a'), isStarting: true } })]).toEqual([['c', 'cause']]);
+  expect([...blameFor({ c: slow('a') })]).toEqual([['a', 'reported']]);
+});

@@ -21,6 +21,7 @@ import {
 } from './needs.js';
 import { PROGRESS_MUTATIONS } from './progress-mutations.js';
 import { PROOF_MUTATIONS } from './proof-mutations.js';
+import { REGRESSION_MUTATIONS } from './regression-mutations.js';
 import { STORAGE_MUTATIONS } from './storage-mutations.js';
 
 export const MUTATIONS: readonly Mutation[] = [
@@ -912,5 +913,6 @@ export const MUTATIONS: readonly Mutation[] = [
   ...ERASURE_MUTATIONS,
   ...PROGRESS_MUTATIONS,
   ...PROOF_MUTATIONS,
+  ...REGRESSION_MUTATIONS,
   ...STORAGE_MUTATIONS,
 ];

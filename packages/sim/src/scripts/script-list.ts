@@ -15,6 +15,7 @@ import { PURGE_SCRIPTS } from './purge-scripts.js';
 import { READ_SCRIPTS } from './read-scripts.js';
 import { RETENTION_SCRIPTS } from './retention-scripts.js';
 import { SCAN_SCRIPTS } from './scan-scripts.js';
+import { REGRESSION_SCRIPTS } from './regression-scripts.js';
 import type { Scripts } from './scripted-cluster.js';
 import { STORAGE_SCRIPTS } from './storage-scripts.js';
 import { TAIL_SCRIPTS } from './tail-scripts.js';
@@ -38,6 +39,7 @@ export const SCRIPTS: Scripts = {
   ...PURGE_SCRIPTS,
   ...TAIL_SCRIPTS,
   ...TOKEN_SCRIPTS,
+  ...REGRESSION_SCRIPTS,
 };
 
 /**

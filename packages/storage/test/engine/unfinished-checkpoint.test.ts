@@ -88,3 +88,19 @@ test('corrupt page: a previous snapshot from before a compaction is not used', a
   });
   expect(await opened.store.verify()).toMatchObject({ findings: [], records: KEYS });
 });
+
+test('full disk: cleaning up after one trim leaves room in the journal for the next', async () => {
+  const records = 200;
+  const large = (n: number) => frameOf(n, 'v'.repeat(200), { key: `k${n}` });
+  // The cleaner takes a step for each put, and each step would take a page of the journal.
+  await using opened = new TestStore({ settings: { checkpointBytes: 65_536, stepRows: 1, blockBytes: 200 } });
+  const { store } = opened;
+  await store.apply([groupOf('p', counters(1, records).map(large)), groupOf('q', [large(1)])], []);
+  await store.checkpoint();
+  fillDiskWhere((part) => part === 'database');
+  await store.trim('p', records);
+  await store.cleaned();
+  await expect(store.checkpoint()).rejects.toMatchObject({ code: 'DISK_FULL' });
+  await store.trim('q', 1);
+  expect(store.summary('q')?.records).toBe(0);
+});

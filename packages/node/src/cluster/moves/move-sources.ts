@@ -72,6 +72,7 @@ export function transfersFrom(
   { to, gone }: { readonly to: Roster; readonly gone: readonly string[] },
 ): Transfer[] {
   const blocked = catalog.blockedWithout(gone);
+  // @mutation needed-lost-node-removed
   if (blocked !== undefined) throw new MendlogError('UNAVAILABLE', blocked, { details: { missing: gone } });
   const transfers: Transfer[] = [];
   for (const { partition, records, bytes } of store.partitions()) {

@@ -67,6 +67,7 @@ export class KeyedAppends {
       const hash = hashOf(values);
       let state = await register.peek();
       if (state !== undefined && state?.step !== 'stored') {
+        // @mutation keyed-append-left-with-caller
         await this.#options.runtime.pause(YIELD_MS);
         state = await register.peek();
       }

@@ -1,0 +1,40 @@
+/** Planted bugs that undo the fixes of faults which random runs have found. */
+import type { Mutation } from './mutation.js';
+
+export const REGRESSION_MUTATIONS: readonly Mutation[] = [
+  {
+    name: 'silent-node-not-announced',
+    breaks: 'a node does not tell its clients that a peer has stopped responding',
+    change: { value: 'notice.aside !== aside' },
+    script: 'a client learns of a frozen node to which it has sent nothing',
+    invariants: ['I24'],
+  },
+  {
+    name: 'silent-node-report-ignored',
+    breaks: 'a client sends a put to a node that another node has reported as silent',
+    change: { condition: 'false' },
+    script: 'a client learns of a frozen node to which it has sent nothing',
+    invariants: ['I24'],
+  },
+  {
+    name: 'cut-off-read-not-repeated',
+    breaks: 'a read fails with the node that was cut off, although the others have a quorum',
+    change: { value: 'false' },
+    script: 'a read is repeated if its node is cut off meanwhile',
+    invariants: ['I24'],
+  },
+  {
+    name: 'keyed-append-left-with-caller',
+    breaks: 'an interrupted append with an idempotency key is never completed for a caller with a short timeout',
+    change: { statement: '$& if (caller.isCancelled) throw requestAbandoned()' },
+    script: 'a client with a short timeout completes an append that another left unfinished',
+    invariants: ['I16'],
+  },
+  {
+    name: 'needed-lost-node-removed',
+    breaks: 'the removal of a lost node begins although an interrupted partition change needs that node',
+    change: { condition: 'false' },
+    script: 'a lost node is not removed while a partition change needs it',
+    invariants: ['I16'],
+  },
+];

@@ -1,0 +1,94 @@
+/** Scripts in which a fault meets a call, or a change that was left unfinished. */
+import type { ScriptedClient } from './scripted-client.js';
+import { PARTITION, recordOf, required, ScriptedCluster, type Scripts } from './scripted-cluster.js';
+
+/** Shorter than the time for which a node yields to an unfinished append with the same idempotency key. */
+const SHORT_TIMEOUT_MS = 80;
+const VALUE = 'the value of the keyed append';
+
+export const REGRESSION_SCRIPTS: Scripts = {
+  async 'a client learns of a frozen node to which it has sent nothing'(world) {
+    const s = await ScriptedCluster.start(world);
+    const client = s.client();
+    recordOf(await client.put('key'));
+    // The client stops watching its idle connections, and probes them only after two seconds.
+    await s.sleep(300);
+    s.machine('a').process?.suspend();
+    await s.until('b and c suspect a', () => [...'bc'].every((id) => peersOf(s, id).conditions.isSuspected('a')));
+    await s.sleep(400);
+    const { outcome } = await client.put('key');
+    s.expect('I24', outcome === 'ok', `a put after the failover has the outcome "${outcome}"`);
+  },
+
+  async 'a read is repeated if its node is cut off meanwhile'(world) {
+    const s = await ScriptedCluster.start(world);
+    const client = s.client();
+    recordOf(await client.put('key'));
+    s.cut('a', 'bc');
+    // While no other node responds, the client cannot abandon a, and so receives its error.
+    const restore = s.cluster.network.cut(['client1=>b', 'client1=>c']);
+    const read = client.get('key');
+    await s.until('a has given up on its peers', () => ![...'bc'].some((id) => peersOf(s, 'a').isAlive(id)));
+    await s.sleep(50);
+    restore();
+    const { outcome } = await read;
+    s.expect('I24', outcome === 'ok', 'a get fails although b and c have a quorum');
+  },
+
+  async 'a client with a short timeout completes an append that another left unfinished'(world) {
+    const s = await ScriptedCluster.start(world);
+    const append = ({ partition }: ScriptedClient, leave: Promise<void>): Promise<boolean> => {
+      const leaving = new AbortController();
+      void leave.then(() => leaving.abort());
+      return partition.append(VALUE, { idempotencyKey: 'key', signal: leaving.signal }).then(
+        () => true,
+        () => false,
+      );
+    };
+    // The key's register is written first, and does not contain the value.
+    let isSent = false;
+    const end = s.intercept('bc', ['peer.store', 'peer.propose'], (serve, input: object) => {
+      if (!Object.values(input).some(holdsValue)) return serve();
+      isSent = true;
+      return new Promise(() => {});
+    });
+    required(!(await append(s.client('a'), s.until('the record is sent', () => isSent))), 'the append has ended');
+    await s.stop('a', 'crash', 0);
+    end();
+    await s.start('a');
+    const impatient = s.client('a');
+    await world.eventually(
+      'I16',
+      async () => ((await append(impatient, s.sleep(SHORT_TIMEOUT_MS))) ? undefined : 'the append times out'),
+      5000,
+    );
+  },
+
+  async 'a lost node is not removed while a partition change needs it'(world) {
+    const s = await ScriptedCluster.start(world, 'abc', {
+      node: { replicationFactor: 2 },
+      members: { founders: 3, zones: {}, sizeMin: 2, factorMin: 2, losesNodes: true },
+    });
+    recordOf(await s.client('a').append());
+    // Of the partition's two replicas, only a accepts the change.
+    s.intercept('b', ['peer.mergeCatalog'], (serve, { accept }: { accept?: object }) =>
+      accept === undefined ? serve() : new Promise(() => {}),
+    );
+    void s.connect('operator', 'a').partition(PARTITION).drop().catch(() => {});
+    await s.until('a has accepted the drop', () => s.node('a').replica.catalog.undecided.length > 0);
+    await s.stop('b');
+    const [removal] = await Promise.allSettled([s.node('a').service.changeMembership({ gone: ['b'] })]);
+    if (removal.status === 'rejected')
+      required(`${removal.reason}`.includes('interrupted change'), `the removal fails with ${removal.reason}`);
+    await s.sleep(3000);
+    await world.eventually('I16', () => s.cluster.membership.move && 'the removal has not ended', 10_000);
+  },
+};
+
+function peersOf(s: ScriptedCluster, id: string) {
+  return s.node(id).replica.peers;
+}
+
+function holdsValue(field: unknown): boolean {
+  return field instanceof Uint8Array && Buffer.from(field).includes(VALUE);
+}

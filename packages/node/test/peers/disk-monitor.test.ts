@@ -67,36 +67,39 @@ test("disk monitor: a stall is the disk's fault only once the thread pool no lon
 test.each([
   ['idle', false],
   ['busy', true],
-])('disk monitor: a node does not return because of one fast flush on its slow disk (%s)', async (_, isBusy) => {
-  vi.useFakeTimers();
-  onTestFinished(() => void vi.useRealTimers());
-  const store = new MemoryStore({ storeId: 's', kernel: loadKernel(), tagKeyOf: () => new Uint8Array(32) });
-  const apply = store.apply.bind(store);
-  const fastFlushesMs: number[] = [];
-  store.apply = async (...call) => {
-    await fakedRuntime.pause(fastFlushesMs.pop() ?? 50);
-    return apply(...call);
-  };
-  const monitor = new DiskMonitor({
-    runtime: {
-      ...fakedRuntime,
-      setInterval: (check, ms) => setInterval(check, ms),
-      clearInterval: (timer?: NodeJS.Timeout) => clearInterval(timer),
-    },
-    store: completeStore(store),
-    diskStallMs: 600,
-  });
-  const conditionsOver = async (heartbeats: number, hasWrites: boolean) => {
-    const conditions = [];
-    for (let i = 0; i < heartbeats; i++) {
-      if (hasWrites) void monitor.store.apply([], []);
-      monitor.probe();
-      await vi.advanceTimersByTimeAsync(250);
-      conditions.push(monitor.judge([1, 1], 0));
-    }
-    return conditions;
-  };
-  expect((await conditionsOver(10, true)).at(-1)).toBe('slow');
-  fastFlushesMs.push(1);
-  expect(new Set(await conditionsOver(20, isBusy))).toEqual(new Set(['settling', 'slow']));
-});
+])(
+  'disk monitor: a node does not return because of one fast flush on its slow disk (%s)',
+  async (_, isBusy) => {
+    vi.useFakeTimers();
+    onTestFinished(() => void vi.useRealTimers());
+    const store = new MemoryStore({ storeId: 's', kernel: loadKernel(), tagKeyOf: () => new Uint8Array(32) });
+    const apply = store.apply.bind(store);
+    const fastFlushesMs: number[] = [];
+    store.apply = async (...call) => {
+      await fakedRuntime.pause(fastFlushesMs.pop() ?? 50);
+      return apply(...call);
+    };
+    const monitor = new DiskMonitor({
+      runtime: {
+        ...fakedRuntime,
+        setInterval: (check, ms) => setInterval(check, ms),
+        clearInterval: (timer?: NodeJS.Timeout) => clearInterval(timer),
+      },
+      store: completeStore(store),
+      diskStallMs: 600,
+    });
+    const conditionsOver = async (heartbeats: number, hasWrites: boolean) => {
+      const conditions = [];
+      for (let i = 0; i < heartbeats; i++) {
+        if (hasWrites) void monitor.store.apply([], []);
+        monitor.probe();
+        await vi.advanceTimersByTimeAsync(250);
+        conditions.push(monitor.judge([1, 1], 0));
+      }
+      return conditions;
+    };
+    expect((await conditionsOver(10, true)).at(-1)).toBe('slow');
+    fastFlushesMs.push(1);
+    expect(new Set(await conditionsOver(20, isBusy))).toEqual(new Set(['settling', 'slow']));
+  },
+);

@@ -25,7 +25,8 @@ export const REGRESSION_MUTATIONS: readonly Mutation[] = [
   },
   {
     name: 'keyed-append-left-with-caller',
-    breaks: 'an interrupted append with an idempotency key is never completed for a caller with a short timeout',
+    breaks:
+      'an interrupted append with an idempotency key is never completed for a caller with a short timeout',
     change: { statement: '$& if (caller.isCancelled) throw requestAbandoned()' },
     script: 'a client with a short timeout completes an append that another left unfinished',
     invariants: ['I16'],

@@ -14,7 +14,9 @@ export const REGRESSION_SCRIPTS: Scripts = {
     // The client stops watching its idle connections, and probes them only after two seconds.
     await s.sleep(300);
     s.machine('a').process?.suspend();
-    await s.until('b and c suspect a', () => [...'bc'].every((id) => peersOf(s, id).conditions.isSuspected('a')));
+    await s.until('b and c suspect a', () =>
+      [...'bc'].every((id) => peersOf(s, id).conditions.isSuspected('a')),
+    );
     await s.sleep(400);
     const { outcome } = await client.put('key');
     s.expect('I24', outcome === 'ok', `a put after the failover has the outcome "${outcome}"`);
@@ -52,7 +54,13 @@ export const REGRESSION_SCRIPTS: Scripts = {
       isSent = true;
       return new Promise(() => {});
     });
-    required(!(await append(s.client('a'), s.until('the record is sent', () => isSent))), 'the append has ended');
+    required(
+      !(await append(
+        s.client('a'),
+        s.until('the record is sent', () => isSent),
+      )),
+      'the append has ended',
+    );
     await s.stop('a', 'crash', 0);
     end();
     await s.start('a');
@@ -70,17 +78,22 @@ export const REGRESSION_SCRIPTS: Scripts = {
       members: { founders: 3, zones: {}, sizeMin: 2, factorMin: 2, losesNodes: true },
     });
     recordOf(await s.client('a').append());
-    // Of the partition's two replicas, only a accepts the change.
-    s.intercept('b', ['peer.mergeCatalog'], (serve, { accept }: { accept?: object }) =>
-      accept === undefined ? serve() : new Promise(() => {}),
-    );
-    void s.connect('operator', 'a').partition(PARTITION).drop().catch(() => {});
-    await s.until('a has accepted the drop', () => s.node('a').replica.catalog.undecided.length > 0);
-    await s.stop('b');
-    const [removal] = await Promise.allSettled([s.node('a').service.changeMembership({ gone: ['b'] })]);
+    // The replicas are a and b. Only a, which proposes the drop and accepts it last, knows whether it is committed.
+    const end = s.intercept('bc', ['peer.mergeCatalog'], async (serve, { accept }: { accept?: object }) => {
+      const response = await serve();
+      return accept === undefined ? response : new Promise(() => {});
+    });
+    void Promise.allSettled([s.connect('operator', 'a').partition(PARTITION).drop()]);
+    await s.until('b has accepted the drop', () => s.node('b').replica.catalog.undecided.length > 0);
+    await s.stop('a');
+    end();
+    const [removal] = await Promise.allSettled([s.node('b').service.changeMembership({ gone: ['a'] })]);
     if (removal.status === 'rejected')
-      required(`${removal.reason}`.includes('interrupted change'), `the removal fails with ${removal.reason}`);
-    await s.sleep(3000);
+      required(
+        `${removal.reason}`.includes('interrupted change'),
+        `the removal fails with ${removal.reason}`,
+      );
+    await s.sleep(1000);
     await world.eventually('I16', () => s.cluster.membership.move && 'the removal has not ended', 10_000);
   },
 };

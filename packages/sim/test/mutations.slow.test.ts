@@ -1,4 +1,5 @@
-// Every planted bug is found from any seed: by its script, or by a bounded search of random runs.
+// Every planted bug is found from any seed: by its script, or by a bounded search of random runs. The run that finds it
+// is clean without it, so this test also fails if one of these bugs is real.
 import { SEED } from '@mendlog/test-support/seed';
 import { afterAll, expect, test } from 'vitest';
 import { MUTATIONS } from '../src/mutations/mutation-list.js';
@@ -13,13 +14,15 @@ const SCRIPT_RUNS_MAX = 5;
 const thread = new SeedThread(true);
 afterAll(() => thread[Symbol.asyncDispose]());
 
-test.each(MUTATIONS)('mutations: found when $breaks ($name)', { timeout: 600_000 }, async (bug) => {
-  const options = optionsOf(bug);
-  for (const seed of suitableSeeds(SEED, bug.script === undefined ? RUNS_MAX : SCRIPT_RUNS_MAX, bug)) {
-    const { violations } = await thread.run(seed, options);
-    if (!violations.some(({ invariant }) => bug.invariants.includes(invariant))) continue;
-    const clean = await thread.run(seed, { ...options, bug: undefined });
-    return expect(clean.violations, `seed ${seed} without the bug`).toEqual([]);
-  }
-  expect.fail(`not found: npm run sim -- --bug ${bug.name} --first-seed ${SEED}`);
-});
+for (const bug of MUTATIONS)
+  test(`mutations: found when ${bug.breaks} (${bug.name})`, { timeout: 600_000 }, async () => {
+    const options = optionsOf(bug);
+    const source = bug.script ? `--script "${bug.script}"` : `--simulation ${bug.simulation ?? 'records'}`;
+    for (const seed of suitableSeeds(SEED, bug.script ? SCRIPT_RUNS_MAX : RUNS_MAX, bug)) {
+      const { violations } = await thread.run(seed, options);
+      if (!violations.some(({ invariant }) => bug.invariants.includes(invariant))) continue;
+      const clean = await thread.run(seed, { ...options, bug: undefined });
+      return expect(clean.violations, `npm run sim -- ${source} --first-seed ${seed} --seeds 1`).toEqual([]);
+    }
+    expect.fail(`not found: npm run sim -- --bug ${bug.name} --first-seed ${SEED} --seeds 5`);
+  });

@@ -22,6 +22,8 @@ import { damageRow, heal } from './store-damage.js';
 import { StoreRig } from './store-rig.js';
 
 const ALL = { recordsMax: 2 ** 20, bytesMax: 2 ** 30 };
+/** A tiny store can be slower than the load. Each step of a wipe would then wait behind an ever longer queue. */
+const IN_FLIGHT_MAX = 16;
 const ORIGIN = originFromBits(1n);
 
 export async function runWipes(world: World): Promise<void> {
@@ -70,7 +72,7 @@ async function wipeUnderLoad(rig: StoreRig, calls: MarkedCalls, hasFaults: boole
       isRunning = false;
     });
   while (isRunning && scheduler.nowMs < crashMs) {
-    if (random.chance(load)) void calls.next();
+    if (random.chance(load) && calls.inFlight < IN_FLIGHT_MAX) void calls.next();
     await scheduler.sleep(random.unit() * 4);
   }
   if (isRunning) world.count(`crash after a wipe has reached its ${fatalStep}`);
@@ -93,6 +95,7 @@ const WEIGHTS = {
 
 /** Makes random store calls. Each written value contains a unique marker, by which it can be found on the drive. */
 class MarkedCalls {
+  inFlight = 0;
   readonly #rig: StoreRig;
   readonly #acknowledged = new Set<string>();
   readonly #victims: { readonly partition: string; readonly frame: Uint8Array }[] = [];
@@ -120,9 +123,11 @@ class MarkedCalls {
   }
 
   async next(kind = this.#rig.world.randomOf('store').weighted(WEIGHTS)): Promise<void> {
+    this.inFlight++;
     await this.#call(kind, this.#rig.world.randomOf('store').of(STORE_PARTITIONS)).catch((cause: unknown) =>
       this.#rig.failed(cause),
     );
+    this.inFlight--;
   }
 
   async #call(kind: keyof typeof WEIGHTS, partition: string): Promise<void> {

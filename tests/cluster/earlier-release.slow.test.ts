@@ -1,9 +1,9 @@
-// Nodes and clients of an earlier release beside those of this build: neighbouring releases work together.
+// Earlier releases beside this build. Nodes mix from 86f51dd on, and the clients and stored data of all releases work.
 
 import { execFileSync } from 'node:child_process';
 import { resolve } from 'node:path';
 import { createClient } from '@mendlog/client';
-import { createGateway, createNode } from '@mendlog/node';
+import { createGateway, createNode, downgradeStore } from '@mendlog/node';
 import { readMeta } from '@mendlog/storage';
 import { allValues } from '@mendlog/test-support/collect';
 import { runMendlog } from '@mendlog/test-support/command';
@@ -19,12 +19,13 @@ import { type Create, TestCluster } from '@mendlog/test-support/test-cluster';
 import { statusOf } from '@mendlog/test-support/token-requests';
 import { expect, test } from 'vitest';
 
-const earlier = await loadRelease('1efed09');
-const previous = await loadRelease('84d24d0');
-const latest = await loadRelease('4378b67');
+const format8 = await loadRelease('1efed09');
+const format9 = await loadRelease('84d24d0');
+const format10 = await loadRelease('4378b67');
 const format11 = await loadRelease('bd029b3');
 const format12 = await loadRelease('86f51dd');
-const format13 = await loadRelease('c4149db');
+const previous = await loadRelease('c4149db');
+const PATIENT = { timeout: 20_000 };
 const today: Release = { createClient, createNode };
 
 async function everyCall(release: Release, url: string, name: string): Promise<void> {
@@ -61,40 +62,18 @@ async function everyChange(url: string, name: string): Promise<void> {
   expect(await partition.details()).toBeUndefined();
 }
 
-test('earlier release: its nodes neither coordinate nor filter a query in newer syntax', async () => {
-  const start: Create = (options) => (options.id === 'n3' ? today : format11).createNode(options);
-  await using cluster = await TestCluster.start(3, {}, start);
-  await using gateway = await createGateway({ listen: ['127.0.0.1:0'], nodes: cluster.urls });
-  await using client = createClient({ nodes: Object.values(cluster.urls) });
-  for (const name of 'abcdef') {
-    await client.createPartition(name, { replicationFactor: name === 'a' ? 3 : 1 });
-    await client.partition(name).append({ status: 502, ip: '10.0.0.9' });
-    for (const q of ['status:5xx', 'ip:<10.0.0.10', '_time:1h', '* | uniq (status)']) {
-      const expected = { rows: [{ status: 502 }] };
-      expect(await client.query(name, q)).toMatchObject(expected);
-      expect(
-        await (await fetch(`${gateway.urls[0]}/api/query?partition=${name}&q=${q}`)).json(),
-      ).toMatchObject(expected);
-    }
-  }
-  await cluster.stop('n3');
-  await expect(client.query('a', 'status:5xx')).rejects.toThrow();
-  expect((await client.query('a', 'status:502')).rows).toHaveLength(1);
-});
-
 test.each([
   { nodes: 'one of three', old: ['n3'] },
   { nodes: 'two of three', old: ['n1', 'n2'] },
-])('earlier release: old and new nodes and clients work together ($nodes are old)', async ({ old }) => {
-  const start: Create = (options) => (old.includes(options.id) ? earlier : today).createNode(options);
+])('previous release: old and new nodes and clients work together ($nodes are old)', async ({ old }) => {
+  const start: Create = (options) => (old.includes(options.id) ? previous : today).createNode(options);
   await using cluster = await TestCluster.start(3, { reconciliation: { intervalMs: 60_000 } }, start);
   for (const id of cluster.ids) {
     await everyCall(today, cluster.urlOf(id), `of-today-by-${id}`);
-    await everyCall(earlier, cluster.urlOf(id), `earlier-by-${id}`);
+    await everyCall(previous, cluster.urlOf(id), `earlier-by-${id}`);
     await everyChange(cluster.urlOf(id), `changed-by-${id}`);
   }
 
-  // Earlier nodes can neither coordinate a search nor filter, but their records count.
   await using gateway = await createGateway({ listen: ['127.0.0.1:0'], nodes: cluster.urls });
   await using searcher = createClient({ nodes: [cluster.urlOf('n1')] });
   for (const id of cluster.ids)
@@ -132,11 +111,8 @@ function downgrade(dataDir: string): void {
 }
 
 test.each([
-  ['84d24d0', previous],
-  ['4378b67', latest],
-  ['bd029b3', format11],
   ['86f51dd', format12],
-  ['c4149db', format13],
+  ['c4149db', previous],
 ])('release %s: a rolling upgrade and downgrade under writes lose nothing', async (_, old) => {
   let release: Release = old;
   await using cluster = await TestCluster.start(3, { reconciliation: { intervalMs: 60_000 } }, (options) =>
@@ -163,8 +139,6 @@ test.each([
       release = next;
       for (const id of cluster.ids) {
         await cluster.stop(id);
-        // Releases from 86f51dd on have today's store format, and must open the directory as it is.
-        if (next === old && old !== format12 && old !== format13) downgrade(cluster.dataDirOf(id));
         await cluster.start(id);
         await cluster.allSeen();
         const before = acknowledged.length;
@@ -173,7 +147,7 @@ test.each([
           () => acknowledged.length,
           (count) => count > before + 20,
         );
-        const { tokens } = await cluster.ask(id, ({ peer }) => peer.tokens.query(undefined));
+        const { tokens } = await cluster.ask(id, ({ peer }) => peer.tokenPage.query({ ids: [tokenId] }));
         expect(tokens).toMatchObject([{ id: tokenId }]);
         expect(await statusOf(cluster.urlOf(id), token)).toBe(200);
       }
@@ -190,16 +164,117 @@ test.each([
   expect(metas()).toMatchObject(storeIds.map((storeId) => ({ format: 12, storeId, cluster: identity })));
 });
 
+const UPGRADE_ADVICE =
+  /runs a release before 86f51dd.*upgrade all nodes and gateways to 86f51dd first, or stop them all/;
+
+function recordedWarnings() {
+  const warnings: string[] = [];
+  const warn = (...all: unknown[]) => void warnings.push(JSON.stringify(all));
+  return {
+    log: { debug() {}, info() {}, warn },
+    advice: () => warnings.filter((line) => UPGRADE_ADVICE.test(line)),
+  };
+}
+
+test.each([
+  ['1efed09', format8],
+  ['84d24d0', format9],
+  ['4378b67', format10],
+  ['bd029b3', format11],
+])(
+  'release %s: its nodes are refused, its clients work, and an upgrade and downgrade lose nothing',
+  async (_, old) => {
+    let release: Release = old;
+    await using cluster = await TestCluster.start(3, { reconciliation: {} }, (options) =>
+      release.createNode(options),
+    );
+    await everyCall(today, cluster.urlOf('n1'), 'of-today');
+    await cluster.withClient((client) => client.partition('log').append('before', { consistency: 'ALL' }));
+    const token =
+      old === format8 ? undefined : (await cluster.client('n1').createToken('kept', { read: ['*'] })).token;
+
+    await cluster.stop('n1');
+    release = today;
+    const { log, advice } = recordedWarnings();
+    const { service, url } = await cluster.start('n1', { log });
+    const refused = { status: 'DOWN', upgradeAdvice: expect.stringMatching(UPGRADE_ADVICE) };
+    await expect
+      .poll(() => service.health(), PATIENT)
+      .toMatchObject({ status: 'DOWN', nodes: [{ status: 'UP' }, refused, refused] });
+    // One line for each node that this one has called, and one for each that has called it.
+    await expect.poll(advice, PATIENT).toHaveLength(4);
+    await expect
+      .poll(() => cluster.node('n2').service.health(), PATIENT)
+      .toMatchObject({ nodes: [{ status: 'DOWN' }, { status: 'UP' }, { status: 'UP' }] });
+    await expect(service.createPartition('none', {})).rejects.toMatchObject({ code: 'UNAVAILABLE' });
+    await using oldClient = old.createClient({ nodes: [cluster.urlOf('n2')] });
+    await oldClient.partition('log').append('meanwhile');
+    if (old === format11)
+      expect((await runMendlog(['status', '--cluster', url])).stdout).toMatch(UPGRADE_ADVICE);
+    expect(await cluster.recordsOn('n1')).toBeLessThan(await cluster.recordsOn('n2'));
+    expect(new Set(advice()).size).toBe(3);
+
+    for (const next of [today, old]) {
+      await cluster.stopAll();
+      if (next === old) for (const id of cluster.ids) await downgradeStore({ dataDir: cluster.dataDirOf(id), nodeId: id });
+      release = next;
+      await cluster.startAll();
+      await cluster.allSeen();
+      expect(await cluster.contents('log', 'ALL')).toEqual(['before', 'meanwhile']);
+      if (token !== undefined) expect(await statusOf(url, token)).toBe(200);
+      if (next === today) await everyCall(old, url, 'of-old');
+    }
+  },
+);
+
+test('older gateway: all its peer calls are refused, except a first empty heartbeat, as in a probe', async () => {
+  const { log, advice } = recordedWarnings();
+  const secret = 'the secret of the nodes and the gateway';
+  await using cluster = await TestCluster.start(1, { log, secret });
+  const key = connectionKey(loadKernel(), Buffer.from(secret));
+  const connection = new Connection<NodeCalls>({ url: cluster.urlOf('n1'), ...key, protocols: ['mendlog.7', 'mendlog.5'] });
+  try {
+    await connection.waitUntilOpen(PATIENT.timeout);
+    const { peer } = connection.call;
+    expect(await peer.heartbeat.query({})).toMatchObject({ node: 'n1' });
+    await expect(peer.heartbeat.query({})).rejects.toThrow(UPGRADE_ADVICE);
+    await expect(peer.tokenSummary.query({})).rejects.toThrow(UPGRADE_ADVICE);
+    expect(advice()).toHaveLength(1);
+  } finally {
+    connection.close();
+  }
+});
+
+test('joining: 86f51dd can be added, and an older node neither joins nor is joined', async () => {
+  const releases: Record<string, Release> = { old: format11, supported: format12 };
+  await using cluster = await TestCluster.start(1, {}, (options) =>
+    (releases[options.id] ?? today).createNode(options),
+  );
+  const client = cluster.client('n1');
+  await cluster.start('supported');
+  await client.cluster.change({ add: ['supported'] });
+  await cluster.start('old', { join: [cluster.urlOf('n1')] });
+  await expect(client.cluster.change({ add: ['old'] })).rejects.toThrow(UPGRADE_ADVICE);
+
+  await using older = await TestCluster.start(1, {}, (options) =>
+    (options.id === 'n1' ? format11 : today).createNode(options),
+  );
+  const { log, advice } = recordedWarnings();
+  await older.start('new', { log });
+  await expect.poll(advice, PATIENT).toHaveLength(1);
+  expect(await older.ask('n1', ({ peer }) => peer.report.query({}))).toMatchObject({ waiting: [] });
+});
+
 test('release c4149db: a record erased through either release stays erased, and both open format 13', async () => {
   const old = new Set(['n1']);
-  const start: Create = (options) => (old.has(options.id) ? format13 : today).createNode(options);
+  const start: Create = (options) => (old.has(options.id) ? previous : today).createNode(options);
   await using cluster = await TestCluster.start(2, {}, start);
   for (const [id, release] of [
-    ['n1', format13],
+    ['n1', previous],
     ['n2', today],
   ] as const) {
     await everyCall(today, cluster.urlOf(id), `today-by-${id}`);
-    await everyCall(format13, cluster.urlOf(id), `earlier-by-${id}`);
+    await everyCall(previous, cluster.urlOf(id), `earlier-by-${id}`);
     await using client = release.createClient({ nodes: [cluster.urlOf(id)] });
     await client.partition('log').append(`kept by ${id}`);
     await client.partition('log').erase([(await client.partition('log').append('erased')).version]);
@@ -214,9 +289,9 @@ test('release c4149db: a record erased through either release stays erased, and 
 });
 
 test.each(['complete', 'half-filled'])(
-  'previous release: its backups can be restored, and only a complete backup counts as proof of a deletion (%s)',
+  'release 84d24d0: its backups can be restored, and only a complete backup counts as proof of a deletion (%s)',
   async (third) => {
-    let release: Release = previous;
+    let release: Release = format9;
     await using cluster = await TestCluster.start(3, {}, (options) => release.createNode(options));
     await cluster.withClient((client) =>
       client.partition('kv').putMany(
@@ -262,14 +337,14 @@ test('earlier release: opens a downgraded data directory, even one left by a cra
     beforeClosing();
     return values;
   };
-  await visit(earlier, closed.path);
+  await visit(format8, closed.path);
   await visit(today, closed.path, () => copyAsCrashed(closed.path, crashed.path));
   downgrade(closed.path);
-  expect(await visit(earlier, closed.path)).toEqual([1, 2, 3, 4, 5, 6]);
+  expect(await visit(format8, closed.path)).toEqual([1, 2, 3, 4, 5, 6]);
   expect(await visit(today, closed.path)).toEqual([1, 2, 3, 4, 5, 6, 7, 8]);
-  await expect(visit(earlier, crashed.path)).rejects.toMatchObject({ code: 'FORMAT_UNKNOWN' });
+  await expect(visit(format8, crashed.path)).rejects.toMatchObject({ code: 'FORMAT_UNKNOWN' });
   downgrade(crashed.path);
-  expect(await visit(earlier, crashed.path)).toEqual([1, 2, 3, 4, 5, 6]);
+  expect(await visit(format8, crashed.path)).toEqual([1, 2, 3, 4, 5, 6]);
 });
 
 test('earlier release: a downgrade is refused until the retention rules are removed', async () => {
@@ -285,32 +360,8 @@ test('earlier release: a downgrade is refused until the retention rules are remo
     await node.service.removeRetentionRule('app*');
   }
   downgrade(folder.path);
-  await using node = await latest.createNode(options);
+  await using node = await format10.createNode(options);
   expect(await node.service.partitions({ limit: 10 })).toEqual({ partitions: [] });
-});
-
-test('earlier release: consumer restrictions cannot be combined with a node that would ignore them', async () => {
-  const create: Create = (options) => (options.id === 'old' ? latest : today).createNode(options);
-  await using cluster = await TestCluster.start(1, {}, create);
-  const client = cluster.client('n1');
-  await client.consumers.restrict('api', 'archive', { tokens: [] });
-  await cluster.start('old');
-  await expect(client.cluster.change({ add: ['old'] })).rejects.toThrow('upgrade old first');
-  await client.consumers.restrict('api', 'archive', { tokens: null });
-  await client.createPartition('local', { timeZone: '+01:00' });
-  await expect(client.cluster.change({ add: ['old'] })).rejects.toThrow('upgrade old first');
-  await client.partition('local').update({ timeZone: null });
-  await client.retention.set('app*', { maxAgeMs: 1000 });
-  await expect(client.cluster.change({ add: ['old'] })).rejects.toThrow('does not know retention rules');
-  await client.retention.remove('app*');
-  await client.cluster.change({ add: ['old'] });
-  await expect(cluster.node('n1').service.setRetentionRule({ pattern: '*', maxAgeMs: 1 })).rejects.toThrow(
-    'upgrade',
-  );
-  expect(await cluster.node('n1').service.retentionRules()).toEqual([]);
-  await expect(client.consumers.restrict('api', 'archive', { tokens: [] })).rejects.toThrow('upgrade');
-  for (const release of [latest, today])
-    await everyCall(release, cluster.urlOf('n1'), release === latest ? 'a' : 'b');
 });
 
 test('release 4378b67: a downgrade works after a membership change, a secret rotation and the use of waitFor', async () => {
@@ -331,7 +382,10 @@ test('release 4378b67: a downgrade works after a membership change, a secret rot
   expect((await run()).stdout).toContain('has store format 10');
   await cluster.stop('added');
   await cluster.start('added', { secret });
-  release = latest;
+  await cluster.stop('added');
+  await downgradeStore({ dataDir: cluster.dataDirOf('added'), nodeId: 'added', secret });
+  release = format10;
+  await cluster.start('added', { secret });
   const { url } = await cluster.start('n1', { secret });
   await using reader = createClient({ nodes: [url], secret });
   await expect.poll(() => reader.partition('log').read(1), { timeout: 30_000 }).toMatchObject({ value: 'a' });
@@ -340,13 +394,13 @@ test('release 4378b67: a downgrade works after a membership change, a secret rot
 });
 
 test.each(['newest', 'overwritten'])(
-  'previous release: a corrupt put does not resurrect an older value (corrupt=%s)',
+  'release 84d24d0: a corrupt put does not resurrect an older value (corrupt=%s)',
   async (corrupt) => {
     using folder = temporaryFolder();
     const options = { id: 'n1', dataDir: folder.path, listen: '127.0.0.1:0' };
     // The last start indexes the last put.
     for (const value of ['overwritten', 'newest', undefined]) {
-      await using node = await previous.createNode(options);
+      await using node = await format9.createNode(options);
       await using client = createClient({ nodes: [node.url] });
       if (value !== undefined)
         await client.partition('kv').putMany([
@@ -368,29 +422,9 @@ test.each(['newest', 'overwritten'])(
   },
 );
 
-test('release 4378b67: the pages of a search can come from nodes of both releases', async () => {
-  await using cluster = await TestCluster.start(2, {}, (options) =>
-    (options.id === 'n1' ? latest : today).createNode(options),
-  );
-  const events = [3, 1, 4, 2].map((n) => ({ time: `2026-01-01T00:00:00.000${n}Z` }));
-  await cluster.withClient((client) => client.partition('p').appendMany(events, { consistency: 'ALL' }));
-  const times: string[] = [];
-  let more = '';
-  for (const id of ['n2', 'n1', 'n2', 'n1']) {
-    const { records, next } = await (
-      await fetch(`${cluster.urls[id]}/api/search?partition=p&limit=1${more}`)
-    ).json();
-    times.push(JSON.parse(records[0].message).time);
-    more = `&cursor=${next}`;
-  }
-  expect(times.sort()).toEqual(events.map(({ time }) => time).sort());
-});
-
-test('release 4378b67: queries and searches return correct results during the upgrade and on migrated blocks', async () => {
-  const upgraded = new Set<string | undefined>();
-  await using cluster = await TestCluster.start(3, {}, (options) =>
-    (upgraded.has(options.id) ? today : latest).createNode(options),
-  );
+test('release 4378b67: queries and searches return correct results on migrated blocks', async () => {
+  let release: Release = format10;
+  await using cluster = await TestCluster.start(3, {}, (options) => release.createNode(options));
   const copies = 40;
   const frames = LOG_FORMATS.flatMap(({ line }, i) =>
     Array.from({ length: copies }, (_, n) =>
@@ -400,20 +434,16 @@ test('release 4378b67: queries and searches return correct results during the up
   await Promise.all(cluster.ids.map((id) => cluster.storeOnlyOn(id, [groupOf('logs', frames)])));
   await using client = createClient({ nodes: Object.values(cluster.urls) });
   await expect(client.query('logs', '*')).rejects.toThrow('upgrade');
-  // Some of these have their only replica on a node that is upgraded later.
   for (const name of 'abcdef')
     await client
       .createPartition(`one-${name}`, { replicationFactor: 1 })
       .then(() => client.partition(`one-${name}`).append('WARN n=1'));
 
+  await cluster.stopAll();
+  release = today;
+  await cluster.startAll();
+  await cluster.allSeen();
   for (const id of cluster.ids) {
-    await expect(client.partition('logs').update({ timeZone: '+01:00' })).rejects.toMatchObject({
-      code: 'NOT_FOUND',
-    });
-    await cluster.stop(id);
-    upgraded.add(id);
-    await cluster.start(id);
-    await cluster.allSeen();
     const reader = cluster.client(id);
     expect((await reader.query('one-*', '_level:warn | sum(n) n')).rows).toEqual([{ n: 6 }]);
     for (const { name, line, time, level, fields } of LOG_FORMATS) {
@@ -432,27 +462,6 @@ test('release 4378b67: queries and searches return correct results during the up
   await cluster.stopAll();
   expect((await runMendlog(['downgrade', '--data', cluster.dataDirOf('n1')])).stderr).toContain(
     '--no-time-zone',
-  );
-});
-
-test('release bd029b3: a query warns of the records that such peers hold', async () => {
-  await using cluster = await TestCluster.start(3, {}, (options) =>
-    options.id === 'n1' ? createNode(options) : format11.createNode(options),
-  );
-  const client = cluster.client('n1');
-  for (const name of 'abcdef') {
-    await client.createPartition(name, { replicationFactor: 1 });
-    await client.partition(name).appendMany([{ n: 'many' }, { time: WRITTEN_MS, n: 1, [name]: 1 }]);
-  }
-  const input = new URLSearchParams({ partition: '*', q: 'NOT n=1 NOT a:2 | sum(n)' });
-  const response = await fetch(`${cluster.urlOf('n1')}/api/query?${input}`);
-  expect(JSON.parse(await response.text()).warnings).toEqual(
-    [
-      'skipped 6 values',
-      'write n:1',
-      'no record of b, c, d, e, f in',
-      '6 of 12 (in a, b, c, d, e and 1 more)',
-    ].map((part) => expect.stringContaining(part)),
   );
 });
 
@@ -479,39 +488,11 @@ test('release bd029b3: its block summaries hide no level or time that it did not
   }
 });
 
-test('release bd029b3: a log format waits for every node, and keeps that release out', async () => {
-  const old = new Set(['n2', 'old']);
-  const start: Create = (options) => (old.has(options.id) ? format11 : today).createNode(options);
-  await using cluster = await TestCluster.start(2, {}, start);
-  const logFormat = { pattern: '<till>·<_level>' };
-  for (const name of 'abcd')
-    await expect(cluster.client('n1').createPartition(name, { logFormat })).rejects.toThrow(/logFormat/);
-  await cluster.stop('n2');
-  old.delete('n2');
-  await cluster.start('n2');
-  await cluster.allSeen();
-  const client = cluster.client('n1');
-  await client.createPartition('a', { logFormat });
-  await client.partition('a').append('7·E');
-  expect((await client.query('a', '_level:error | fields till')).rows).toEqual([{ till: 7 }]);
-  await cluster.start('old');
-  await expect(client.cluster.change({ add: ['old'] })).rejects.toThrow('does not know the logFormat');
+test('earlier release: a downgrade is refused while a partition has a log format', async () => {
+  await using cluster = await TestCluster.start(1);
+  await cluster.client('n1').createPartition('a', { logFormat: { pattern: '<till>·<_level>' } });
   await cluster.stopAll();
   expect((await runMendlog(['downgrade', '--data', cluster.dataDirOf('n1')])).stderr).toContain(
     '--no-log-format',
   );
-});
-
-test('earlier release: one upgraded node serves idempotency keys, and the others refuse them', async () => {
-  const start: Create = (options) => (options.id === 'n1' ? today : format11).createNode(options);
-  await using cluster = await TestCluster.start(3, {}, start);
-  const client = cluster.client('n1');
-  const once = { idempotencyKey: 'k' };
-  for (const name of 'abcdef') {
-    const partition = client.partition(name);
-    expect(await partition.append('tea', once)).toEqual(await partition.append('tea', once));
-    expect(await cluster.contents(name, 'ALL')).toEqual(['tea']);
-  }
-  await cluster.stop('n1');
-  await expect(client.partition('a').append('tea', once)).rejects.toThrow('without idempotency keys');
 });

@@ -211,14 +211,3 @@ test('search: what exceeds a message or a pass is left to the next', () =>
       expect(made(path)).toBeGreaterThan(least);
     }
   }));
-
-test('search: peers of an earlier release get only the calls that they know', () =>
-  withCluster(5, 200, async ({ cluster, search, calls, count }) => {
-    const { features } = machineOf(cluster, 'a').node?.replica.peers ?? expect.unreachable();
-    vi.spyOn(features, 'has').mockImplementation((_, feature) => feature !== 'hasSearchBatches');
-    await count(200);
-    expect(await search.count.query({ partition, q: '' })).toMatchObject({ total: 200 });
-    expect(new Set(calls.filter((path) => /names|outline|filter|evaluate|digests/.test(path)))).toEqual(
-      new Set(['peer.outline', 'peer.evaluate', 'peer.filter']),
-    );
-  }));

@@ -23,6 +23,11 @@ export function hasLanes(protocol: string): boolean {
   return LINK_PROTOCOLS.includes(protocol);
 }
 
+/** Whether a caller offers only versions before mendlog.8, as all nodes and gateways before release 86f51dd do. */
+export function predatesLanes(offered: string): boolean {
+  return offered.split(/\s*,\s*/).every((protocol) => /^mendlog\.[1-7]$/.test(protocol));
+}
+
 export function hasSendTimes(protocol: string): boolean {
   return protocol === 'mendlog.9' || protocol === 'mendlog.10';
 }

@@ -85,6 +85,7 @@ function problems({
   links = [],
   steppedAside,
   isSilent,
+  upgradeAdvice,
   isOpen,
   corruptRecords,
   lostRecords,
@@ -97,6 +98,7 @@ function problems({
 }: NodeHealth): string[] {
   const clock = clockAheadMs < 0 ? `${-clockAheadMs} ms behind` : `${clockAheadMs} ms ahead`;
   return [
+    ...(upgradeAdvice === undefined ? [] : [upgradeAdvice]),
     ...(isSilent ? ['does not answer in time'] : []),
     ...(disk === undefined ? [] : [`its disk refuses writes: ${disk}`]),
     ...(flushes === undefined ? [] : [`its disk is ${flushes}`]),

@@ -23,7 +23,7 @@ test('placed groups: a write is rejected if its coordinator assumes too few repl
   });
 });
 
-test('placed groups: a write from an older coordinator that sends no replica count is accepted', () => {
+test('placed groups: a write without a replica count is accepted', () => {
   const elsewhere = groupOf('elsewhere', 9);
   expect(placedGroups([ORDERS, elsewhere], catalog)).toEqual({
     taken: [ORDERS],

@@ -50,7 +50,7 @@ test('contended range: the record is returned together with the listing', async 
   expect(result.ok && result.outcomes.map(({ frames }) => frames.map(frameVersion))).toEqual([[latest]]);
 });
 
-test('contended range: with replicas of an earlier release, the read gives up', async () => {
+test('contended range: if the listings come without records, the read gives up', async () => {
   const { result } = await readHotKey((request) =>
     request.ask === 'listings' ? { ask: 'listings', partition: 'p', ranges: request.ranges } : request,
   );

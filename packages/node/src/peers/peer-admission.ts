@@ -39,7 +39,7 @@ export class PeerAdmission {
   }
 
   /** Throws BAD_CONFIG for a node that could not replicate with this one in any epoch. */
-  expectCompatible({ node, hasEpochs, secretCheck }: HeartbeatRequest): void {
+  expectCompatible({ node, secretCheck }: HeartbeatRequest): void {
     const { peers, secretCheck: own = secretCheck } = this.#options;
     if (secretCheck !== undefined && secretCheck !== own)
       throw this.#refusal(
@@ -47,11 +47,6 @@ export class PeerAdmission {
         `the records of ${node} and ${peers.self} are keyed with different first secrets: restart the newer node while the ` +
           'other is up, with --join if it has no peers. If it has taken writes, move its data directory aside first',
       );
-    if (hasEpochs || peers.view.epoch === 0) return;
-    throw this.#refusal(
-      'layout',
-      `${node} runs a release that cannot follow the membership changes of this cluster: upgrade it`,
-    );
   }
 
   /**

@@ -26,6 +26,7 @@ import type { TailCalls } from '@mendlog/transport/tail';
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
 import type { Log } from '../common/log.js';
 import { PEER_LANES } from '../protocol/call-routing.js';
+import { expectSupportedRelease } from '../protocol/features.js';
 import type { CallsOf } from '../protocol/handler-types.js';
 import type { Heartbeat, HeartbeatRequest } from '../protocol/heartbeat-messages.js';
 import type { peer as peerProcedures } from '../protocol/peer-procedures.js';
@@ -289,6 +290,12 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
     return [...this.#peers.values()].flatMap(({ refusal }) => refusal ?? []);
   }
 
+  /** Says how to upgrade a connected node whose release is too old to be a peer. Undefined for any other node. */
+  upgradeAdviceFor(nodeId: string): string | undefined {
+    const refusal = this.#peers.get(nodeId)?.refusal;
+    return refusal?.details.refused === 'release' ? refusal.message : undefined;
+  }
+
   /** Whether a peer reports another process with this node's ID. No peer counts as alive while that lasts. */
   get #hasDuplicateId(): boolean {
     return [...this.#peers.values()].some(({ refusal }) => refusal?.details.refused === 'twin');
@@ -467,15 +474,21 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
 
   /**
    * Asks for the node ID of a server that did not give it when the connection opened. The request is an empty
-   * heartbeat, because an earlier release would act on a full one even if it was meant for another node.
+   * heartbeat, because an earlier release would act on a full one even if it was meant for another node. Rejects with
+   * BAD_CONFIG if the release is too old to be a peer, so such a node is never alive and gets no other call.
    */
   async #identify({ connection }: Peer): Promise<string> {
-    const { node } = await connection.call.peer.heartbeat
-      .query({}, { timeoutMs: this.#timeouts.deadAfterMs })
-      .catch((error: unknown) => {
-        if (toMendlogError(error).code === 'NOT_FOUND') return { node: GATEWAY };
-        throw error;
-      });
+    let node = GATEWAY;
+    try {
+      const heartbeat = await connection.call.peer.heartbeat.query(
+        {},
+        { timeoutMs: this.#timeouts.deadAfterMs },
+      );
+      expectSupportedRelease(heartbeat);
+      node = heartbeat.node;
+    } catch (error) {
+      if (toMendlogError(error).code !== 'NOT_FOUND') throw error;
+    }
     connection.identify(node);
     return node;
   }

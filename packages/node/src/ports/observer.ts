@@ -16,7 +16,7 @@ export interface ReplicationObserver {
 export interface CatalogChangeObserver {
   /** Called for each step of the change. `committed` is the entry that this node has when the step begins. */
   step(step: ChangeStep, committed: CatalogEntry | undefined): void;
-  promised(promises: Iterable<CatalogPromise | 'older'>): void;
+  promised(promises: Iterable<CatalogPromise>): void;
   /** Called if the change ends before its last step. `isInDoubt` means that it may still take effect. */
   abandoned(isInDoubt: boolean): void;
 }

@@ -16,7 +16,7 @@ export interface CatalogRequest {
   readonly accept?: ProposedEntry | undefined;
   /** Tells the node to accept no more entries with a counter up to this one. */
   readonly seal?: number | undefined;
-  /** Asks for the committed entries that have replaced these. Earlier releases ignore it. */
+  /** Asks for the committed entries that have replaced these. */
   readonly newerThan?: readonly Pick<CatalogEntry, 'partition' | 'version'>[] | undefined;
 }
 

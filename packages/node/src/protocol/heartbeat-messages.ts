@@ -14,8 +14,8 @@ import type { FeatureFlags } from './features.js';
 import type { EpochResponse } from './membership-messages.js';
 
 /**
- * The heartbeat fields that reveal a store that belongs to another cluster or was rolled back. Missing from earlier
- * releases, and from nodes with a custom storage engine.
+ * The heartbeat fields that reveal a store that belongs to another cluster or was rolled back. Missing from nodes
+ * with a custom storage engine.
  */
 export interface HistoryFields {
   readonly cluster?: ClusterClaim | undefined;
@@ -32,7 +32,7 @@ export interface Acknowledgement extends ApplyResult {
   readonly position?: RunPosition | undefined;
 }
 
-/** The sender's description of itself in a heartbeat request. Earlier releases omit the optional fields. */
+/** The sender's description of itself in a heartbeat request. */
 export interface HeartbeatRequest extends HandshakeRequest, HistoryFields {
   readonly node: string;
   /** A random process ID, different after each start. */
@@ -40,7 +40,7 @@ export interface HeartbeatRequest extends HandshakeRequest, HistoryFields {
   /** The sender's listen address, for error messages. */
   readonly at?: string | undefined;
   readonly layout?: ClusterLayout | undefined;
-  /** The sender can follow membership changes. */
+  /** The sender can follow membership changes. Only releases up to c4149db read this. */
   readonly hasEpochs?: true | undefined;
   /** Identifies the secret with which the sender's record hashes are keyed. */
   readonly secretCheck?: string | undefined;
@@ -62,17 +62,14 @@ export interface Heartbeat extends HandshakeResponse, HistoryFields, FeatureFlag
   /** The responder's disk and links. Missing from earlier releases. */
   readonly condition?: NodeCondition;
   /** The digest of the responder's access tokens. */
-  readonly tokens?: string;
+  readonly tokens: string;
+  /** Whether the responder holds every token change that it has acknowledged. */
+  readonly hasAllTokens: boolean;
   /**
-   * Whether the responder holds every token change that it has acknowledged. A node that sends this field also supports
-   * fetching tokens in pages.
+   * How much longer the append keys in writes with a token must be left unchanged, for retries that span an upgrade to
+   * 86f51dd (cluster/tokens/append-key-binding.ts). This release sends 0.
    */
-  readonly hasAllTokens?: boolean;
-  /**
-   * How much longer the append keys in writes with a token must be left unchanged, for retries that span an upgrade
-   * (cluster/tokens/append-key-binding.ts). Missing from releases that never rewrite them.
-   */
-  readonly unboundKeysMs?: number;
+  readonly unboundKeysMs: number;
   /** The responder's random process ID, different after each start. */
   readonly process?: string;
   readonly layout?: ClusterLayout;

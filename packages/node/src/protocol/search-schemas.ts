@@ -3,7 +3,7 @@ import { allRows, LIMITS, ROW_BYTES } from '@mendlog/core';
 import { z } from 'zod';
 import { Bytes, Counter, PartitionId, partitionSettings, TimeZoneName, VersionShape } from './schemas.js';
 
-export const OutlineInput = z.object({
+const OutlineInput = z.object({
   partition: PartitionId,
   /** The replica count that the caller assumes; 0 for all nodes. */
   replicas: z.int().min(0),
@@ -27,10 +27,8 @@ const Position = z.object({
   version: VersionShape,
 });
 
-export const FilterInput = z.object({
+const FilterPart = z.object({
   partition: PartitionId,
-  query: z.string(),
-  rules: z.int().optional(),
   detection: z
     .object({
       name: z.string(),
@@ -41,24 +39,6 @@ export const FilterInput = z.object({
       nowMs: z.int().min(0).max(1e14).optional(),
     })
     .optional(),
-  goal: z.discriminatedUnion('kind', [
-    z.object({ kind: z.literal('aggregate'), window }),
-    z.object({
-      kind: z.literal('hits'),
-      window,
-      limit: z.int().min(1).max(LIMITS.searchPageRecordsMax),
-      ignoresNanos: z.boolean().optional(),
-      after: Position.optional(),
-      before: Position.optional(),
-    }),
-    z.object({
-      kind: z.literal('count'),
-      window,
-      by: z.string().optional(),
-      dropsRare: z.boolean().optional(),
-      everyMs: z.int().min(1).optional(),
-    }),
-  ]),
   segments: z
     .array(
       z.object({
@@ -73,8 +53,25 @@ export const FilterInput = z.object({
     .readonly(),
 });
 
-const OF_PART = { partition: true, detection: true, segments: true } as const;
-
-export const FilterPartsInput = FilterInput.omit(OF_PART).extend({
-  parts: z.array(FilterInput.pick(OF_PART)).min(1).max(LIMITS.searchBatchSegmentsMax).readonly(),
+export const FilterPartsInput = z.object({
+  query: z.string(),
+  rules: z.int().optional(),
+  goal: z.discriminatedUnion('kind', [
+    z.object({ kind: z.literal('aggregate'), window }),
+    z.object({
+      kind: z.literal('hits'),
+      window,
+      limit: z.int().min(1).max(LIMITS.searchPageRecordsMax),
+      after: Position.optional(),
+      before: Position.optional(),
+    }),
+    z.object({
+      kind: z.literal('count'),
+      window,
+      by: z.string().optional(),
+      dropsRare: z.boolean().optional(),
+      everyMs: z.int().min(1).optional(),
+    }),
+  ]),
+  parts: z.array(FilterPart).min(1).max(LIMITS.searchBatchSegmentsMax).readonly(),
 });

@@ -24,7 +24,7 @@ import type { RequestedLevel } from '../protocol/record-service.js';
 import { LOCAL_CALLER, type RequestCaller, timeLeftMs } from '../protocol/request-caller.js';
 import type { ReplicaRecovery } from '../repair/recovery/replica-recovery.js';
 import { callHedged, METADATA_LATE_MS } from './hedged-calls.js';
-import { OutlineBatcher } from './outline-batcher.js';
+import { type FetchOutline, sharingOutlineCalls } from './shared-outlines.js';
 import { mergeTimeRanges, type ReplicaTimeRanges, timeRangesOf } from './time-ranges.js';
 
 export interface PartitionSurveyOptions {
@@ -59,11 +59,11 @@ const ANY_RECORD: VersionRange = { from: VERSION_LOWEST, to: VERSION_HIGHEST, li
 
 export class PartitionSurvey {
   readonly #options: PartitionSurveyOptions;
-  readonly #outlines: OutlineBatcher;
+  readonly #fetchOutline: FetchOutline;
 
   constructor(options: PartitionSurveyOptions) {
     this.#options = options;
-    this.#outlines = new OutlineBatcher(options);
+    this.#fetchOutline = sharingOutlineCalls(options);
   }
 
   /**
@@ -101,7 +101,7 @@ export class PartitionSurvey {
     const { partition } = request;
     return this.#collect<Outline>(partition, {
       here: () => outlineOf(store, request),
-      there: ({ node }, replicas) => this.#outlines.request(node, { replicas, ...request }),
+      there: ({ node }, replicas) => this.#fetchOutline(node, { replicas, ...request }),
       needed: (replicas) => responsesNeeded(levelOf(partition, level), replicas),
       caller,
     });

@@ -1,7 +1,6 @@
 /**
- * Combines the small requests that are submitted for one node in the same tick into one call, which is sent from a
- * microtask. Requests for many partitions then cost one call per node. Calls to different nodes do not wait for each
- * other.
+ * Combines the small requests that are submitted for one node in the same tick into one call, so requests for many
+ * partitions cost one call per node. Calls to different nodes do not wait for each other.
  */
 
 /** Sends a call, and returns one result for each item, in order. */
@@ -15,11 +14,16 @@ interface OpenCall<Item, Result> {
 
 export class SharedCalls<Item, Result> {
   readonly #loadOf: (item: Item) => number;
+  readonly #untilDue: () => Promise<void>;
   readonly #open = new Map<unknown, OpenCall<Item, Result>>();
 
-  /** `loadOf` returns the share of a call's capacity that an item takes. An item above 1 gets a call of its own. */
-  constructor(loadOf: (item: Item) => number) {
+  /**
+   * `loadOf` returns the share of a call's capacity that an item takes. An item above 1 gets a call of its own. A call
+   * is sent when `untilDue` resolves, by default from a microtask.
+   */
+  constructor(loadOf: (item: Item) => number, untilDue = (): Promise<void> => Promise.resolve()) {
     this.#loadOf = loadOf;
+    this.#untilDue = untilDue;
   }
 
   /**
@@ -36,7 +40,7 @@ export class SharedCalls<Item, Result> {
   }
 
   #begin(key: unknown, send: Send<Item, Result>): OpenCall<Item, Result> {
-    const results = Promise.resolve().then(() => {
+    const results = this.#untilDue().then(() => {
       if (this.#open.get(key) === call) this.#open.delete(key);
       return send(call.items);
     });

@@ -22,24 +22,12 @@ test('features: the released flags are still announced', () => {
 
 test('features: a peer is unknown until it responds, and then follows upgrades and downgrades', () => {
   const features = new PeerFeatures(() => ['b']);
-  const state = () => ({ has: features.has('b', 'hasRules'), isLacking: features.isLacking('hasRules') });
+  const state = () => ({ has: features.has('b', 'hasWipes'), isLacking: features.isLacking('hasWipes') });
   expect(state()).toEqual({ has: false, isLacking: false });
-  expect(() => features.expect('hasRules', 'a rule')).toThrow('not known of b');
+  expect(() => features.expect('hasWipes', 'erasing')).toThrow('not known of b');
   features.record(heartbeatOf('b', OWN_FEATURES));
   expect(state()).toEqual({ has: true, isLacking: false });
-  features.expect('hasRules', 'a rule');
-  features.record(heartbeatOf('b', { exchanges: true }));
+  features.expect('hasWipes', 'erasing');
+  features.record(heartbeatOf('b', { hasOffers: true }));
   expect(state()).toEqual({ has: false, isLacking: true });
-});
-
-test.each([
-  ['hasTokenPages', { hasAllTokens: false }, true],
-  ['hasTokenPages', { tokens: 'digest' }, false],
-  ['hasSafeWatermarks', { votes: true }, true],
-  ['hasSafeWatermarks', { votes: false, hasSafeRecovery: true }, true],
-  ['hasSafeWatermarks', { votes: false }, false],
-] as const)('features: %s is inferred from %j as %s', (feature, fields, expected) => {
-  const features = new PeerFeatures(() => ['b']);
-  features.record(heartbeatOf('b', fields));
-  expect(features.has('b', feature)).toBe(expected);
 });

@@ -2,16 +2,14 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Client } from '@mendlog/client';
-import { preferenceList } from '@mendlog/core';
 import { HistoryLog } from '@mendlog/core/repair';
-import { createGateway, createNode, type HealingHistory, type HealingIncident } from '@mendlog/node';
+import type { HealingHistory, HealingIncident } from '@mendlog/node';
 import { runMendlog } from '@mendlog/test-support/command';
 import { docBlocks } from '@mendlog/test-support/doc-blocks';
 import { eventually, soon } from '@mendlog/test-support/eventually';
 import { counters, frame, groupOf } from '@mendlog/test-support/records';
-import { loadRelease } from '@mendlog/test-support/releases';
 import { spoilFrame } from '@mendlog/test-support/spoil-frame';
-import { type Create, TestCluster } from '@mendlog/test-support/test-cluster';
+import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { CLOSED, gatewayOf, ownerOf } from '@mendlog/test-support/token-requests';
 import { startCluster } from '@mendlog/testing';
 import { expect, test } from 'vitest';
@@ -244,30 +242,6 @@ test(
     expect(incidents.filter(({ kind }) => kind === 'outage')).toMatchObject([
       { summary: expect.stringContaining(`${last} was unreachable from ${first}`) },
     ]);
-  },
-  TIMEOUT_MS,
-);
-
-test(
-  'history: a node of an earlier release starts beside the file, and is named',
-  async () => {
-    const earlier = await loadRelease('bd029b3');
-    // Clients ask this one first.
-    const [old = '', other = ''] = preferenceList('', ['n1', 'n2', 'n3'], 3).primaries;
-    let create: Create = createNode;
-    await using cluster = await TestCluster.start(3, {}, (options) => create(options));
-    await cluster.stop(other);
-    await cluster.start(other);
-    await cluster.stop(old);
-    expect(existsSync(join(cluster.dataDirOf(old), 'history.json'))).toBe(true);
-    expect(await runMendlog(['downgrade', '--data', cluster.dataDirOf(old)])).toMatchObject({ status: 0 });
-    create = earlier.createNode;
-    await cluster.start(old);
-    await cluster.allSeen();
-    await using gateway = await createGateway({ listen: ['127.0.0.1:0'], nodes: cluster.urls });
-    const expected = { missing: [{ node: old, reason: 'earlier release' }] };
-    expect(await cluster.client('n1').cluster.history()).toMatchObject(expected);
-    expect(await (await fetch(`${gateway.urls[0]}/api/healing/history`)).json()).toMatchObject(expected);
   },
   TIMEOUT_MS,
 );

@@ -3,11 +3,10 @@ import type { Runtime } from '@mendlog/transport/runtime';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { Transfers } from '../../src/repair/transfer/transfers.js';
 
-/** The transfers of a node without a cluster, whose peers run this release. */
+/** The transfers of a node without a cluster. */
 export function transfersOf(store: Store, runtime: Runtime = systemRuntime): Transfers {
   const peers = {
     view: { epoch: 0, expect() {} },
-    features: { has: () => true },
     conditions: { latencyTo: () => 0 },
     nodeIds: [],
   };

@@ -30,8 +30,6 @@ export interface HitsGoal {
   readonly kind: 'hits';
   readonly window: TimeWindow;
   readonly limit: number;
-  /** Orders by whole milliseconds, so that a node of an earlier release can serve the next page. */
-  readonly ignoresNanos?: boolean | undefined;
   /** Only hits between these two positions are wanted. */
   readonly after?: HitPosition | undefined;
   readonly before?: HitPosition | undefined;

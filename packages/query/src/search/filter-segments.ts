@@ -56,7 +56,7 @@ interface SegmentOutcome {
 }
 
 export interface FilterResponse {
-  /** The replica's SEARCH_RULES. Earlier releases omit it. */
+  /** The replica's SEARCH_RULES. */
   readonly rules?: number;
   /**
    * One outcome per segment, in request order across all parts. The list ends early if time ran out, but is never

@@ -83,7 +83,7 @@ export class TopHits implements Collector {
       const frame = itemAt(frames, positions[i] as number);
       hits.push({
         eventTimeMs: timesMs[i] as number,
-        nanos: this.#goal.ignoresNanos ? 0 : nanos[i],
+        nanos: nanos[i],
         partition,
         version: frameVersion(frame),
         frame,

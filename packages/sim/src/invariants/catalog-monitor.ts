@@ -92,7 +92,7 @@ export class CatalogMonitor {
         previous = step.need;
       },
       promised(promises) {
-        begun = [...promises].flatMap((promise) => (promise === 'older' ? [] : (promise.accepted ?? [])));
+        begun = [...promises].flatMap((promise) => promise.accepted ?? []);
       },
       abandoned: (isInDoubt) => end(isInDoubt ? 'unknown' : 'unreached'),
     };

@@ -20,8 +20,7 @@
  * unchanged. Otherwise its outcome is unknown.
  *
  * This node accepts last, and only if that completes the majority, so a proposal that reaches no peer leaves
- * no trace. Nodes of older releases make no promises and count as having accepted. This is a pure state
- * machine: the caller performs each step and passes in the responses.
+ * no trace. This is a pure state machine: the caller performs each step and passes in the responses.
  */
 import { majorityOf } from '../../quorum/consistency-levels.js';
 import { compareVersions, VERSION_LOWEST, type Version } from '../../record/version.js';
@@ -75,8 +74,6 @@ export class CatalogChange {
   #version: Version | undefined;
   /** The promises received in this round. */
   #promises: ReadonlyMap<string, CatalogPromise> = new Map();
-  /** Nodes that run an older release. */
-  #older: readonly string[] = [];
   #entry: CatalogEntry | undefined;
   #isCompletion = false;
   /** This change's partly accepted ballots, and the committed version that it was based on. */
@@ -113,22 +110,13 @@ export class CatalogChange {
     this.#replaced.add(node);
   }
 
-  /** Takes the promise responses. 'older' marks a node whose release does not support promises. */
-  promised(responses: ReadonlyMap<string, CatalogPromise | 'older'>): ChangeStep {
-    const given = new Map<string, CatalogPromise>();
-    const older: string[] = [];
-    for (const [node, response] of responses) {
-      if (response === 'older') older.push(node);
-      else {
-        this.#options.raise(response.clock);
-        if (response.isGiven) given.set(node, response);
-      }
-    }
+  promised(responses: ReadonlyMap<string, CatalogPromise>): ChangeStep {
+    for (const { clock } of responses.values()) this.#options.raise(clock);
+    const given = new Map([...responses].filter(([, { isGiven }]) => isGiven));
     this.#promises = given;
-    this.#older = older;
     const needed = majorityOf(this.#options.nodes.length);
     if (responses.size < needed) return this.#end('unreached');
-    if (given.size + older.length < needed) return this.#round();
+    if (given.size < needed) return this.#round();
     return { need: 'learning', entries: [...given.values()].flatMap(({ entry }) => entry ?? []) };
   }
 
@@ -156,7 +144,7 @@ export class CatalogChange {
     const entry = this.#entry;
     if (entry === undefined) throw new TypeError('nothing was proposed yet');
     for (const [node, response] of responses) if (response === 'accepted') this.#accepted.add(node);
-    const accepted = [...this.#accepted, ...this.#older];
+    const accepted = [...this.#accepted];
     // @mutation chosen-by-too-few
     if (this.#isMajority(accepted)) return { need: 'announce', entry: { ...entry, chosen: true } };
     if (!this.#requested.includes(self) && this.#promises.has(self) && this.#isMajority([...accepted, self]))
@@ -194,7 +182,7 @@ export class CatalogChange {
     this.#lists = [nodes, ...lists];
     this.#accepted = new Set();
     const promised = [...this.#promises.keys()];
-    if (!this.#isMajority([...promised, ...this.#older])) return this.#end('unreached');
+    if (!this.#isMajority(promised)) return this.#end('unreached');
     return this.#requestAcceptance(
       entry,
       promised.filter((node) => node !== self),

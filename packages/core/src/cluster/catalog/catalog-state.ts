@@ -141,8 +141,7 @@ export class CatalogState {
   /**
    * Whether this node is a replica of the partition, as far as it knows, with no placement change pending.
    * `counted` is the replication factor that the coordinator assumes, and must match: with an outdated one,
-   * its quorums would not intersect the new ones. 0 skips the check; it stands for all nodes, or for a
-   * coordinator of an older release, which does not send it.
+   * its quorums would not intersect the new ones. 0 skips the check; it stands for all nodes.
    */
   isPlacedHere(partition: string, counted = 0): boolean {
     if (this.#closed.size > 0 && this.#closed.has(partition)) return false;

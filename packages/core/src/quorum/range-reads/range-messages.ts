@@ -7,7 +7,7 @@ import type { Version } from '../../record/version.js';
 
 export type RangeRequest = { readonly partition: string } & (
   | { readonly ask: 'pages' | 'digests'; readonly ranges: readonly VersionRange[] }
-  /** Requests listings. `withFrames` also requests the first records of the first one; earlier releases ignore it. */
+  /** Requests listings. `withFrames` also requests the first records of the first one. */
   | { readonly ask: 'listings'; readonly ranges: readonly VersionRange[]; readonly withFrames?: true }
   | { readonly ask: 'frames'; readonly versions: readonly Version[] }
 );

@@ -8,6 +8,7 @@ import { declaredCalls } from '../calls/all-calls.js';
 import { admit, type CallContext, type CallRequest, handleAdmitted } from '../calls/call-pipeline.js';
 import { errorShapeOf } from '../calls/error-shape.js';
 import { callContext, type ServerContext } from './call-context.js';
+import { olderPeerCheck } from './older-peers.js';
 import type { GuardedRequest, RequestGuard } from './request-guard.js';
 
 export interface IncomingCall extends CallRequest {
@@ -27,11 +28,14 @@ export function binaryEndpoint<Request extends GuardedRequest>(
     handlerFor(request) {
       const caller = guard.callerOf(request);
       const paced = pacingOf?.(request);
-      return (call) =>
-        dispatchCall(
+      const check = guard.isPeer(request) ? olderPeerCheck(request, server.log) : undefined;
+      return (call) => {
+        check?.(call);
+        return dispatchCall(
           callContext(server, caller, call.type === 'subscription' ? { ...call, paced } : call),
           call,
         );
+      };
     },
     toErrorShape(thrown) {
       const shape = errorShapeOf(thrown);

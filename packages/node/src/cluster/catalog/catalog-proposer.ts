@@ -5,7 +5,6 @@ import {
   type CatalogAcceptance,
   CatalogChange,
   type CatalogEntry,
-  type CatalogPromise,
   type ChangeOutcome,
   type ChangeStep,
   type EntryContent,
@@ -184,9 +183,13 @@ export class CatalogProposer {
     switch (step.need) {
       case 'promises': {
         const ballot = { partition, version: step.version };
-        const promises = await this.#callLive<CatalogPromise | 'older'>(
+        const promises = await this.#callLive(
           peers.voters,
-          async (merge) => (await merge({ entries: [], promise: ballot })).promise ?? 'older',
+          async (merge) => {
+            const { promise } = await merge({ entries: [], promise: ballot });
+            if (promise === undefined) throw new MendlogError('MALFORMED', 'the response lacks a promise');
+            return promise;
+          },
           epoch,
         );
         observer?.promised(promises.values());

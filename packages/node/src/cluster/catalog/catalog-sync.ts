@@ -53,8 +53,7 @@ export class CatalogSync {
    * recovering store, and by the final copy of a membership change.
    */
   async inherit(peerId: string, inheritEpochs?: (ballots: EpochBallots) => Promise<void>): Promise<void> {
-    const sharesBallots = () => this.#peers.features.has(peerId, 'hasSafeRecovery');
-    for (let page = 0, after = ''; page < PAGES_MAX && sharesBallots(); page++) {
+    for (let page = 0, after = ''; page < PAGES_MAX; page++) {
       const ballots = await this.#peers
         .connectionTo(peerId)
         .call.peer.ballots.query({ after, limit: PAGE_ENTRIES });

@@ -27,7 +27,6 @@ import { RULES_ENTRY } from '@mendlog/core/logs';
 import { majorityOf, NO_VOTE, type ReplicaSet } from '@mendlog/core/quorum';
 import { compileFormat, timeZoneNamed } from '@mendlog/query';
 import { KeyedMutex } from '../../common/keyed-mutex.js';
-import type { PeerFeatures } from '../../peers/peer-features.js';
 import type { Peers } from '../../peers/peers.js';
 import type { Placement } from '../../peers/placement.js';
 import type { PartitionChange, PartitionDetails } from '../../protocol/partition-details.js';
@@ -45,7 +44,6 @@ export interface PartitionChangesOptions {
   /** Returns the highest counter that this node knows of, or NO_VOTE if its replica is not in sync. */
   readonly reportHead: (partition: string) => number;
   readonly entries: CatalogProposer;
-  readonly features: PeerFeatures;
 }
 
 export class PartitionChanges {
@@ -77,7 +75,7 @@ export class PartitionChanges {
   /** Creates a partition. Rejects with PARTITION_EXISTS if the partition was already created or has records. */
   async create(partition: string, options: PartitionOptions): Promise<PartitionDetails> {
     this.#checkOptions(partition, options);
-    this.#expectSupport(options);
+    checkTimeZone(options);
     return await this.#mutex.run(partition, async () => {
       await this.#options.entries.change(partition, async (before) => {
         if (await this.isKnown(partition))
@@ -91,13 +89,13 @@ export class PartitionChanges {
 
   /** Replaces all settings: an omitted one reverts to the cluster's default. */
   async configure(partition: string, settings: PartitionSettings): Promise<PartitionDetails> {
-    this.#expectSupport(settings);
+    checkTimeZone(settings);
     return await this.#changeSettings(partition, (before) => configuredEntry(before, settings));
   }
 
   /** Changes only the settings that are named. */
   async update(partition: string, patch: SettingsPatch): Promise<PartitionDetails> {
-    this.#expectSupport({ waitFor: patch.waitFor ?? undefined, timeZone: patch.timeZone ?? undefined });
+    checkTimeZone(patch);
     return await this.#changeSettings(partition, (before) => updatedEntry(before, patch));
   }
 
@@ -216,12 +214,6 @@ export class PartitionChanges {
     return catalog.forgottenTo === 0 ? 0 : await this.#head(partition, placement.replicaSet(partition));
   }
 
-  #expectSupport({ waitFor, timeZone }: PartitionSettings): void {
-    if (waitFor !== undefined) this.#options.features.expect('hasConsumers', 'waitFor');
-    if (timeZone !== undefined)
-      this.#options.features.expect('hasQueries', `the timeZone ${timeZoneNamed(timeZone).name}`);
-  }
-
   /** Validates a partition's options. During a membership change, they must suit both the old and the new members. */
   #checkOptions(partition: string, options: PartitionOptions): void {
     const { peers, placement } = this.#options;
@@ -328,4 +320,9 @@ export class PartitionChanges {
       },
     );
   }
+}
+
+/** Throws BAD_REQUEST for an unknown time zone. */
+function checkTimeZone({ timeZone }: Pick<SettingsPatch, 'timeZone'>): void {
+  if (typeof timeZone === 'string') timeZoneNamed(timeZone);
 }

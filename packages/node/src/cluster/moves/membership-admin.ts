@@ -15,14 +15,13 @@ import {
   reverted,
   withMove,
 } from '@mendlog/core/cluster';
-import type { RetentionRule } from '@mendlog/core/logs';
 import { Connection, type ConnectionKey } from '@mendlog/transport/connection';
 import { isLoopback } from '@mendlog/transport/psk';
 import type { NetworkPorts } from '@mendlog/transport/socket';
 import { isUsableUrl } from '../../peers/epoch-gossip.js';
 import type { MembershipView } from '../../peers/membership-view.js';
 import type { PeerCalls, Peers } from '../../peers/peers.js';
-import { announces } from '../../protocol/features.js';
+import { announces, expectSupportedRelease } from '../../protocol/features.js';
 import type { Heartbeat } from '../../protocol/heartbeat-messages.js';
 import type { MemberReport, Transfer } from '../../protocol/membership-messages.js';
 import type { EpochProposer } from './epoch-proposer.js';
@@ -33,9 +32,7 @@ interface MembershipAdminOptions extends NetworkPorts {
   readonly peers: Peers;
   readonly keys: readonly ConnectionKey[];
   readonly proposer: EpochProposer;
-  readonly catalog: { existing(): CatalogEntry[]; readonly rules: readonly RetentionRule[] };
-  /** Whether any consumer is restricted to certain tokens. */
-  readonly hasRestrictions: () => Promise<boolean>;
+  readonly catalog: { existing(): CatalogEntry[] };
   readonly ownReport: () => MemberReport;
   readonly ownTransfers: (move: Pick<Move, 'to' | 'gone'>) => Transfer[];
 }
@@ -57,24 +54,14 @@ export class MembershipAdmin {
     this.#options = options;
   }
 
-  /**
-   * Collects the reports of the nodes that respond in the current epoch. Calls `onOlder` for each node whose release
-   * does not support membership changes.
-   */
-  async reportsOf(
-    nodeIds: readonly string[],
-    onOlder = (_nodeId: string) => {},
-  ): Promise<Map<string, MemberReport>> {
+  /** Collects the reports of the nodes that respond in the current epoch. */
+  async reportsOf(nodeIds: readonly string[]): Promise<Map<string, MemberReport>> {
     const { peers, ownReport } = this.#options;
     const reports = new Map<string, MemberReport>();
-    await Promise.all(
+    await Promise.allSettled(
       nodeIds.map(async (nodeId) => {
-        try {
-          const calls = nodeId === peers.self ? undefined : peers.connectionTo(nodeId).call.peer;
-          reports.set(nodeId, (await calls?.report.query({}, CALL_OPTIONS)) ?? ownReport());
-        } catch (thrown) {
-          if (toMendlogError(thrown).code === 'NOT_FOUND') onOlder(nodeId);
-        }
+        const calls = nodeId === peers.self ? undefined : peers.connectionTo(nodeId).call.peer;
+        reports.set(nodeId, (await calls?.report.query({}, CALL_OPTIONS)) ?? ownReport());
       }),
     );
     return reports;
@@ -88,13 +75,7 @@ export class MembershipAdmin {
     const { view, peers, catalog, ownTransfers } = this.#options;
     const { current } = view;
     if (current.move !== undefined) throw inProgress();
-    const older: string[] = [];
-    const reports = [...(await this.reportsOf(peers.voters, (nodeId) => older.push(nodeId))).values()];
-    if (older.length > 0)
-      throw new MendlogError(
-        'UNAVAILABLE',
-        `upgrade ${older.join(', ')} first: that release cannot change members`,
-      );
+    const reports = [...(await this.reportsOf(peers.voters)).values()];
     if (current.epoch === 0 && new Set(reports.map(({ layout }) => layout)).size > 1)
       throw new MendlogError(
         'UNAVAILABLE',
@@ -156,7 +137,8 @@ export class MembershipAdmin {
 
   /**
    * Checks a node before it is added. Rejects with UNAVAILABLE if it does not respond at its announced URL or lacks a
-   * feature that the cluster uses, and with NOT_FOUND if it is not waiting to be added.
+   * feature that the cluster uses, with BAD_CONFIG if its release is too old, and with NOT_FOUND if it is not waiting
+   * to be added.
    */
   async #probe({ id, url, storeId }: NodeFacts): Promise<void> {
     const [key, ...otherKeys] = this.#options.keys;
@@ -173,35 +155,14 @@ export class MembershipAdmin {
     } finally {
       connection.close();
     }
-    if (heartbeat.hasRestrictions !== true && (await this.#options.hasRestrictions()))
-      throw new MendlogError(
-        'UNAVAILABLE',
-        `upgrade ${id} first: that release ignores the restrictions of consumers`,
-      );
-    if (
-      heartbeat.hasQueries !== true &&
-      this.#options.catalog.existing().some(({ options }) => options.timeZone)
-    )
-      throw new MendlogError(
-        'UNAVAILABLE',
-        `upgrade ${id} first: that release does not know the timeZone of partitions`,
-      );
-    if (
-      this.#options.catalog
-        .existing()
-        .some(
-          ({ options: { logFormat } }) =>
-            logFormat && !announces(heartbeat, logFormat.textFields ? 'hasTextFields' : 'hasLogFormats'),
-        )
-    )
+    expectSupportedRelease(heartbeat);
+    const usesTextFields = this.#options.catalog
+      .existing()
+      .some(({ options }) => options.logFormat?.textFields);
+    if (usesTextFields && !announces(heartbeat, 'hasTextFields'))
       throw new MendlogError(
         'UNAVAILABLE',
         `upgrade ${id} first: that release does not know the logFormat of partitions`,
-      );
-    if (heartbeat.hasRules !== true && this.#options.catalog.rules.length > 0)
-      throw new MendlogError(
-        'UNAVAILABLE',
-        `upgrade ${id} first: that release does not know retention rules`,
       );
     // A node that an aborted change has removed may still be listed as waiting, as announcements expire with a delay.
     if ((heartbeat.membership?.epoch ?? 0) > 0)

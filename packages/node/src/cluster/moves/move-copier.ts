@@ -48,7 +48,6 @@ export class MoveCopier {
     this.#pacer = new CopyPacer(options, isClosed);
     const paced: ComparisonsOptions['peers'] = {
       self: peers.self,
-      features: peers.features,
       connectionTo: (nodeId) => this.#pacer.connectionTo(nodeId),
     };
     // CopyPacer throttles a move, so its transfers do not count against the limits of ordinary repair.

@@ -7,6 +7,7 @@ import type { Clock } from '@mendlog/transport/runtime';
 import type { NetworkPorts } from '@mendlog/transport/socket';
 import type { Log } from '../../common/log.js';
 import type { PeerCalls } from '../../peers/peers.js';
+import { expectSupportedRelease } from '../../protocol/features.js';
 
 const REMEMBERED_MS = 2000;
 const CONNECT_MS = 1000;
@@ -55,6 +56,7 @@ export class Announcer {
       await Promise.any(
         this.#connections.map(async (connection) => {
           await connection.waitUntilOpen(CONNECT_MS);
+          expectSupportedRelease(await connection.call.peer.heartbeat.query({}));
           await connection.call.peer.announce.mutate(facts);
         }),
       );
@@ -63,8 +65,7 @@ export class Announcer {
       const { code, message } = toMendlogError(thrown instanceof AggregateError ? thrown.errors[0] : thrown);
       if (code === 'CLOSED' || message === this.#lastWarning) return;
       this.#lastWarning = message;
-      const error =
-        code === 'NOT_FOUND' ? 'the URL leads to a gateway, or to a node of an earlier release' : message;
+      const error = code === 'NOT_FOUND' ? 'the URL leads to a gateway' : message;
       this.#log.warn('this node cannot announce itself to the cluster', { error });
     }
   }

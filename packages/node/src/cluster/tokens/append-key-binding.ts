@@ -5,8 +5,8 @@
  * of the whole key and the value. A retry of the same append gets the same key again, but no token can choose
  * the key of another record, or give a key another value.
  *
- * An append that is retried on an earlier release would be stored twice, once under each key. So keys stay
- * unchanged until the cluster has been fully upgraded for longer than a client retries.
+ * Releases before 86f51dd may leave keys unchanged, so an append that is retried across their upgrade would be stored
+ * twice. Keys therefore stay unchanged for as long as a peer that has just seen such a release asks for it.
  */
 import {
   APPEND_KEY_BYTES,
@@ -28,16 +28,11 @@ export interface AppendKeyBindingOptions {
 
 const KEY_CONTEXT = 'mendlog 2026-12 append key binding v1';
 const BOUND_BYTES = 8;
-const UPGRADE_GRACE_MS = 30_000;
 
 export class AppendKeyBinding {
   readonly #options: AppendKeyBindingOptions;
   #key: Uint8Array;
-  /**
-   * When the grace period after an upgrade ends, during which keys stay unchanged. `#ownGraceEndMs` counts only the old
-   * nodes that this process has seen itself; `#graceEndMs` also counts those that its peers report.
-   */
-  #ownGraceEndMs = 0;
+  /** Until when keys stay unchanged. */
   #graceEndMs = 0;
 
   constructor(options: AppendKeyBindingOptions) {
@@ -45,24 +40,13 @@ export class AppendKeyBinding {
     this.#options = options;
     this.#key = kernel.deriveKey(KEY_CONTEXT, secret);
     peers.onHeartbeat((_, { unboundKeysMs }) => {
-      if (unboundKeysMs === 0) return;
-      const endMs = runtime.now() + (unboundKeysMs ?? UPGRADE_GRACE_MS);
-      if (unboundKeysMs === undefined) this.#ownGraceEndMs = endMs;
-      this.#graceEndMs = Math.max(this.#graceEndMs, endMs);
+      if (unboundKeysMs > 0) this.#graceEndMs = Math.max(this.#graceEndMs, runtime.now() + unboundKeysMs);
     });
   }
 
   /** Derives the binding key from another secret. Used by a gateway, which learns the hash secret from the nodes. */
   rekey(secret: Uint8Array): void {
     this.#key = this.#options.kernel.deriveKey(KEY_CONTEXT, secret);
-  }
-
-  /**
-   * The rest of the grace period, by this process's own observation. Heartbeats carry it, because the last node to be
-   * upgraded never sees a node of an earlier release itself.
-   */
-  get unboundKeysMs(): number {
-    return Math.max(0, Math.round(this.#ownGraceEndMs - this.#options.runtime.now()));
   }
 
   /**

@@ -35,8 +35,6 @@ export interface TokenSyncOptions {
 /** What this process knows of another node's tokens. */
 interface PeerTokens {
   source: TokenSource;
-  /** The peer's last heartbeat. */
-  heartbeat?: Heartbeat;
   /** The peer's digest when its tokens were last merged. */
   merged?: string | undefined;
   /** Set if the peer's last summary lacked a revocation that this gateway knows, so its digest is not recorded. */
@@ -159,23 +157,15 @@ export class TokenSync {
   #onHeartbeat(nodeId: string, heartbeat: Heartbeat, sentMs: number): void {
     const peer = this.#peers.get(nodeId);
     if (peer === undefined) return;
-    peer.heartbeat = heartbeat;
-    // A peer that runs the first release has no tokens, so its heartbeat has no digest and there is nothing to fetch.
-    const { tokens: digest, hasAllTokens = heartbeat.votes } = heartbeat;
+    const { tokens: digest, hasAllTokens } = heartbeat;
     const isSame = !this.#isGateway && digest === this.#options.tokens.digest;
-    if (digest === undefined || digest === peer.merged || isSame)
-      this.#confirm(peer, { asOfMs: sentMs, isComplete: hasAllTokens });
+    if (digest === peer.merged || isSame) this.#confirm(peer, { asOfMs: sentMs, isComplete: hasAllTokens });
     else this.#startFetch(nodeId, peer);
   }
 
-  /**
-   * Starts a fetch from a live peer if a `refresh` caller needs newer data from it. Peers of earlier releases are
-   * skipped: they can only send all tokens at once, so callers wait for their heartbeats instead.
-   */
+  /** Starts a fetch from a live peer if a `refresh` caller needs newer data from it. */
   #fetchForWaiters(nodeId: string, peer: PeerTokens): void {
-    const { peers } = this.#options;
-    if (peer.fetching !== undefined || !peers.features.has(nodeId, 'hasTokenPages')) return;
-    if (!peers.isAlive(nodeId)) return;
+    if (peer.fetching !== undefined || !this.#options.peers.isAlive(nodeId)) return;
     if ([...this.#waiters.values()].some((sinceMs) => sinceMs > peer.source.asOfMs))
       this.#startFetch(nodeId, peer);
   }
@@ -199,15 +189,6 @@ export class TokenSync {
     const { runtime, peers, tokens } = this.#options;
     const asOfMs = runtime.now();
     const calls = peers.connectionTo(nodeId).call.peer;
-    if (!peers.features.has(nodeId, 'hasTokenPages') && peers.view.epoch === 0) {
-      const { heartbeat } = peer;
-      const all = heartbeat?.tokens === undefined ? [] : (await calls.tokens.query(undefined)).tokens;
-      this.#onSummary(nodeId, peer, all);
-      tokens.merge(all);
-      peer.merged = peer.lacksRevocations ? undefined : heartbeat?.tokens;
-      this.#confirm(peer, { asOfMs, isComplete: heartbeat?.votes === true });
-      return;
-    }
     const { digest, summary, isComplete } = await calls.tokenSummary.query({ unless: peer.merged });
     const unknown = summary === undefined ? [] : this.#onSummary(nodeId, peer, summary);
     const entries: TokenEntry[] = [];

@@ -9,7 +9,6 @@ import type { Runtime } from '@mendlog/transport/runtime';
 import { counterBefore, endCursor, type TailCursor } from '@mendlog/transport/tail';
 import type { Catalog } from '../../cluster/catalog/catalog.js';
 import { KeyedMutex } from '../../common/keyed-mutex.js';
-import type { PeerFeatures } from '../../peers/peer-features.js';
 import type { ConsumerState } from '../../protocol/consumer-messages.js';
 import { callerTokenOf, type ForwardedToken } from '../../protocol/identity.js';
 import type { RecordService } from '../../protocol/record-service.js';
@@ -29,7 +28,6 @@ import { type HeadSources, partitionHeads } from './partition-heads.js';
 export interface ConsumerRegistryOptions extends HeadSources {
   readonly runtime: Runtime;
   readonly records: RecordService;
-  readonly features: PeerFeatures;
   readonly catalog: Catalog;
   readonly survey: Pick<PartitionSurvey, 'isKnown'>;
 }
@@ -176,14 +174,13 @@ export class ConsumerRegistry {
   }
 
   /**
-   * Restricts a consumer to the tokens with these IDs; null lifts the restriction. Rejects with UNAVAILABLE if a node
-   * might ignore it, and with TOO_LARGE if the partition has too many restricted consumers.
+   * Restricts a consumer to the tokens with these IDs; null lifts the restriction. Rejects with TOO_LARGE if
+   * the partition has too many restricted consumers.
    */
   restrict(named: Named, tokens: readonly string[] | null, caller: RequestCaller): Promise<void> {
     const { partitionConsumersMax: most } = LIMITS;
     return this.#with(named, caller, async (id, found) => {
       if (tokens === null) return await this.stored.restrict(id, null, caller);
-      this.#options.features.expect('hasRestrictions', 'restricting a consumer');
       const restricted = await this.stored.restricted(consumerId(named.partitionId, ''), most, caller);
       if (restricted.length >= most && !restricted.includes(id))
         throw new MendlogError('TOO_LARGE', `a partition can have ${most} restricted consumers`);

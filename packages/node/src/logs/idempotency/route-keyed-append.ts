@@ -59,9 +59,8 @@ async function sendOnce(
     try {
       return await peers.connectionTo(nodeId).call.peer.appendOnce.mutate(append, forwardedFor(caller));
     } catch (thrown) {
-      // If the coordinator is shutting down, or runs a release that lacks this call, execute the append here. Earlier
-      // releases serve all the reads and writes that this needs.
-      if (toMendlogError(thrown).code !== 'NOT_FOUND' && !isDraining(thrown)) throw thrown;
+      // If the coordinator is shutting down, execute the append here.
+      if (!isDraining(thrown)) throw thrown;
     }
   }
   return await keyedAppends.execute(append, caller);

@@ -34,7 +34,6 @@ export async function previewChange(
   within: readonly string[],
 ): Promise<{ partitions: PartitionDeletion[]; unreachable: string[] }> {
   const { rules, usageSurvey, placement, clocks } = parts;
-  rules.expectSupport();
   const changed = changedRules(await rules.current(), change);
   const rule = ruleFor(changed, change.pattern);
   if (rule === undefined) return { partitions: [], unreachable: [] };

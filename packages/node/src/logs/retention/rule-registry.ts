@@ -3,12 +3,10 @@ import { changedRules, type RetentionRule, RULES_ENTRY, ruleFor } from '@mendlog
 import type { Catalog } from '../../cluster/catalog/catalog.js';
 import type { CatalogProposer } from '../../cluster/catalog/catalog-proposer.js';
 import { KeyedMutex } from '../../common/keyed-mutex.js';
-import type { PeerFeatures } from '../../peers/peer-features.js';
 
 interface RuleRegistryOptions {
   readonly catalog: Catalog;
   readonly entries: CatalogProposer;
-  readonly features: PeerFeatures;
 }
 
 export class RuleRegistry {
@@ -38,21 +36,10 @@ export class RuleRegistry {
   }
 
   /**
-   * Throws UNAVAILABLE unless all nodes support retention rules. Once a rule exists, nodes that are down are assumed
-   * to, because a node cannot be downgraded while there is a rule.
-   */
-  expectSupport(): void {
-    const { catalog, features } = this.#options;
-    if (catalog.rules.length === 0 || features.isLacking('hasRules'))
-      features.expect('hasRules', 'a retention rule');
-  }
-
-  /**
    * Adds or replaces a rule, or removes it if `change` has no limits. Rejects like changedRules() and
    * CatalogProposer.change().
    */
   async change(change: RetentionRule): Promise<void> {
-    this.expectSupport();
     await this.#mutex.run(RULES_ENTRY, () =>
       this.#options.entries.change(RULES_ENTRY, async (before) => {
         const rules = changedRules(before?.options.rules ?? [], change);

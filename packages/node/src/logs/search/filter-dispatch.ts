@@ -151,12 +151,7 @@ export class FilterDispatch {
     const { peers, replicaFilter } = this.#parts;
     if (node === peers.self) return await replicaFilter.filter(request, this.#request.caller);
     const { peer } = peers.connectionTo(node).call;
-    const { parts, ...shared } = { ...request, rules: SEARCH_RULES };
-    const [first] = parts;
-    // A response may cover only the first segments, so an earlier release gets only the first part.
-    const response = await (first === undefined || peers.features.has(node, 'hasSearchBatches')
-      ? peer.filterParts.query({ ...shared, parts }, options)
-      : peer[first.detection === undefined ? 'filter' : 'evaluate'].query({ ...shared, ...first }, options));
+    const response = await peer.filterParts.query({ ...request, rules: SEARCH_RULES }, options);
     if (response.rules === SEARCH_RULES) return response;
     throw new MendlogError('UNAVAILABLE', `${node} searches by the rules of another release`);
   }

@@ -16,7 +16,7 @@ export interface SearchParts {
   readonly runtime: Runtime;
   readonly kernel: DigestKernel;
   readonly matcher: Matcher;
-  readonly peers: Pick<Peers, 'self' | 'connectionTo' | 'features'>;
+  readonly peers: Pick<Peers, 'self' | 'connectionTo'>;
   readonly placement: Pick<Placement, 'replicaSet'>;
   readonly catalog: Pick<Catalog, 'exists'>;
   readonly survey: Pick<PartitionSurvey, 'outlines'>;

@@ -11,8 +11,8 @@
  * If this node holds an agreed span, it first filters the span's compressed ranges, without listing segments.
  * Segments that differ are compared once more, since most only had records in flight.
  * Ranges are visited latest first, and skipped if their cached event times cannot change the result.
- * Whatever the digests do not prove goes to the range read, which is slower but also works with replicas of
- * earlier releases, and which alone decides that the consistency level cannot be met.
+ * Whatever the digests do not prove goes to the range read, which is slower, and which alone
+ * decides that the consistency level cannot be met.
  */
 
 import {
@@ -116,7 +116,7 @@ export class SearchRun {
    */
   async #completeCursor(partitions: readonly string[]): Promise<void> {
     const { collector } = this.#request;
-    if (!(collector instanceof TopHits) || collector.goal.ignoresNanos) return;
+    if (!(collector instanceof TopHits)) return;
     const { after } = collector.goal;
     if (after === undefined || after.nanos !== undefined || !partitions.includes(after.partition)) return;
     const [outcome] = await this.#merged.read(after.partition, {

@@ -51,10 +51,7 @@ export const catalogCalls = {
    * the next membership epoch.
    */
   ballots: query(PageOfNames).returns<CatalogBallots & { readonly epochs?: EpochBallots }>(),
-  /**
-   * Merges committed catalog entries, and handles the Paxos request that comes with them (see CatalogRequest). A node
-   * of an earlier release responds with its entries only.
-   */
+  /** Merges committed catalog entries, and handles the Paxos request that comes with them (see CatalogRequest). */
   mergeCatalog: mutation(
     z.object({
       /** Entries that are already committed. */

@@ -48,7 +48,7 @@ export const readCalls = {
       /** Whether the response counts toward a quorum. If so, a replica that is not in sync rejects with NO_VOTE. */
       asVote: z.boolean().optional(),
       replicas: ReplicaCount.optional(),
-      /** Also asks for the first records of the first listing. Earlier releases ignore it. */
+      /** Also asks for the first records of the first listing. */
       withFrames: z.boolean().optional(),
     }),
   ).returns<{ readonly listings: Listing[]; readonly packed?: Uint8Array }>(),

@@ -20,7 +20,7 @@ export const Versions = z.object({
   versions: z.array(VersionShape).max(LIMITS.batchRecordsMax),
 });
 
-/** The byte limit of a page of records that is fetched for repair. Earlier releases omit and ignore it. */
+/** The byte limit of a page of records that is fetched for repair. */
 export const PageBytes = z
   .int()
   .min(1)
@@ -32,7 +32,7 @@ const Source = z.union([z.literal('repair'), z.object({ purgedTo: Counter })]);
 
 /**
  * The replica count that the caller assumes; 0 for all nodes. If this node disagrees, its responses do not
- * count and writes are FENCED. Earlier releases omit it.
+ * count and writes are FENCED.
  */
 export const ReplicaCount = z.int().min(0);
 

@@ -19,7 +19,6 @@ const HandshakeRequest = z.object({
   votes: z.boolean(),
   process: z.string().max(100).optional(),
   at: z.string().max(1000).optional(),
-  hasEpochs: z.literal(true).optional(),
   secretCheck: z.string().max(100).optional(),
   position: Position.optional(),
   seen: Position.optional(),

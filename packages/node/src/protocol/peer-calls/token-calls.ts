@@ -5,7 +5,6 @@ import type { TokenEntry, TokenStatus } from '@mendlog/core/cluster';
 import { TokenEntryShape, TokenId } from '@mendlog/storage/formats';
 import { z } from 'zod';
 import { mutation, query } from '../peer-call.js';
-import { NoInput } from '../schemas.js';
 
 export const tokenCalls = {
   /**
@@ -21,8 +20,6 @@ export const tokenCalls = {
     readonly tokens: readonly TokenEntry[];
     readonly count: number;
   }>(),
-  /** All access tokens in one response, for earlier releases. */
-  tokens: query(NoInput, { inAnyEpoch: true }).returns<{ readonly tokens: readonly TokenEntry[] }>(),
   /** Stores tokens and revocations from a peer. Responds when they are flushed. */
   learnTokens: mutation(z.object({ tokens: z.array(TokenEntryShape).max(LIMITS.tokensMax) })).returns<void>(),
 };

@@ -13,7 +13,7 @@ export const writeCalls = {
   }>(),
   /** Forwarded writes for this node to coordinate. */
   write: mutation(BatchWriteInput, FORWARDED).returns<PackedOutcomes>(),
-  /** A forwarded append with an idempotency key. Earlier releases respond with NOT_FOUND. */
+  /** A forwarded append with an idempotency key. */
   appendOnce: mutation(KeyedAppendInput, FORWARDED).returns<KeyedResult>(),
   /**
    * Stores versioned records on this replica, and responds when they are flushed. Writes are refused as FENCED if the

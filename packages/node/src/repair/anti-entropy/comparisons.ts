@@ -1,6 +1,5 @@
 /**
  * Compares this replica with a peer: many partitions in an exchange, one in a session, or all by their roots.
- * Peers of an earlier release do not support exchanges.
  */
 
 import { chunksOf, type DigestKernel, LIMITS, rowCount, type Store, toMendlogError } from '@mendlog/core';
@@ -34,7 +33,7 @@ export interface ComparisonsOptions {
   readonly runtime: Runtime;
   readonly store: Store;
   readonly kernel: DigestKernel;
-  readonly peers: Pick<Peers, 'self' | 'features' | 'connectionTo'>;
+  readonly peers: Pick<Peers, 'self' | 'connectionTo'>;
   readonly placement: Placement;
   readonly transfers: Transfers;
   readonly purges: PurgeAdoption;
@@ -116,16 +115,15 @@ export class Comparisons {
   }
 
   /**
-   * Compares many partitions with a peer in one exchange. Returns undefined if the peer does not support exchanges, or
-   * on an error, which the sessions that follow will report.
+   * Compares many partitions with a peer in one exchange. Returns undefined on an error, which the sessions that follow
+   * will report.
    */
   async exchange(
     peerId: string,
     partitions: readonly string[],
     supervision?: Supervision,
   ): Promise<ExchangeOutcome | undefined> {
-    const { log, metrics, peers, sessionBegins } = this.#options;
-    if (!peers.features.has(peerId, 'exchanges')) return undefined;
+    const { log, metrics, sessionBegins } = this.#options;
     const ended = sessionBegins();
     try {
       const report = await runExchange(this.with(peerId, supervision), partitions);
@@ -150,10 +148,9 @@ export class Comparisons {
       fetched += more.recordsRepaired ?? 0;
       replicas.onProgress(partition, more);
     };
-    if (this.#options.peers.features.has(peerId, 'exchanges'))
-      await streamRanges({ ...replicas, onProgress }, partition).catch((thrown: unknown) => {
-        if (!needsListing(thrown)) throw thrown;
-      });
+    await streamRanges({ ...replicas, onProgress }, partition).catch((thrown: unknown) => {
+      if (!needsListing(thrown)) throw thrown;
+    });
     const { missingHere, missingThere, ...report } = await this.session(
       partition,
       peerId,
@@ -185,7 +182,6 @@ export class Comparisons {
         !summariesAreEqual(replicaSummary(store, partition), theirs.get(partition) ?? EMPTY_REPLICA) &&
         !brings(partition, peerId),
     );
-    if (!peers.features.has(peerId, 'exchanges')) return differing;
     const { summaries } = bulkCalls(peers.connectionTo(peerId).call.peer);
     const left: string[] = [];
     for (const partitions of chunksOf(differing, LIMITS.batchGroupsMax)) {

@@ -99,7 +99,7 @@ export class PartitionHolds {
       });
       // Stop any purge adoption on the peer: once a job has asked it to raise its purge watermark, it copies the
       // partition on its own.
-      if (peers.features.has(peer, 'hasJobControl')) await calls.stopAdoption.mutate({ partition }, SPREAD);
+      await calls.stopAdoption.mutate({ partition }, SPREAD);
     };
     await Promise.allSettled(peers.nodeIds.filter((peer) => peer !== peers.self).map(tell));
   }

@@ -116,7 +116,7 @@ export class PurgeAdoption {
   async #sourceOf(partition: string, counter: number, signal: AbortSignal): Promise<CopySource> {
     const { store, peers, placement, corruptRecords, transfers } = this.#options;
     for (const nodeId of placement.replicaSet(partition)) {
-      if (!peers.features.has(nodeId, 'hasSafeWatermarks') || !peers.isAlive(nodeId)) continue;
+      if (nodeId === peers.self || !peers.isAlive(nodeId)) continue;
       const peer = abortablePeer(peers.connectionTo(nodeId), signal);
       const { purgedTo } = await peer.call.peer.root.query({ partition });
       if (purgedTo < counter) continue;

@@ -37,11 +37,11 @@ export class HistoryCopies {
 
   /** Sends new entries to the peers. Never rejects. What fails or exceeds a page is sent by the next call. */
   async send(): Promise<void> {
-    const { nodeIds, self, features } = this.#peers;
+    const { nodeIds, self } = this.#peers;
     for (const nodeId of this.#received.keys()) if (!nodeIds.includes(nodeId)) this.#received.delete(nodeId);
     const at = nodeIds.indexOf(self);
-    const able = [...nodeIds.slice(at + 1), ...nodeIds.slice(0, at)].filter(
-      (nodeId) => this.#peers.canStore(nodeId) && features.has(nodeId, 'hasHistory'),
+    const able = [...nodeIds.slice(at + 1), ...nodeIds.slice(0, at)].filter((nodeId) =>
+      this.#peers.canStore(nodeId),
     );
     await Promise.allSettled([
       ...able.slice(0, COPIES).map((nodeId) => this.#copyTo(nodeId)),

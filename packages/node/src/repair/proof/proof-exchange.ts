@@ -1,9 +1,9 @@
 /**
  * Exchanges replica reports and verification results between the nodes' proof ledgers, which record when each partition
- * was last verified and scrubbed (proof-ledger.ts). Earlier releases have no ledger.
+ * was last verified and scrubbed (proof-ledger.ts).
  */
 
-import { type CompleteStore, chunksOf, LIMITS, rowCount } from '@mendlog/core';
+import { type CompleteStore, chunksOf, LIMITS } from '@mendlog/core';
 import type { Caller } from '@mendlog/core/quorum';
 import type { Clocks } from '../../peers/clocks.js';
 import type { DiskMonitor } from '../../peers/disk-monitor.js';
@@ -76,16 +76,7 @@ export class ProofExchange {
   reports(readers: ReplicaReaders, nodes: Iterable<string>): Promise<Map<string, ProofReport>> {
     return readers.fromEach(nodes, async (node) => {
       const remote = readers.remote(node);
-      if (remote === undefined) return this.ownReport();
-      if (this.#hasLedger(node)) return await remote.proofReport.query({});
-      const { flushes, withoutVote, isIndexCorrupt, lostRecords } = await remote.totals.query();
-      const { count = 0, first = [] } = lostRecords ?? {};
-      const problem = problemOf({
-        isStalled: flushes === 'stalled',
-        isRecovering: withoutVote !== undefined,
-        isCorrupt: isIndexCorrupt === true || count > first.length,
-      });
-      return { problem, corrupt: first.map(({ partitionId }) => partitionId), scrubbedAtMs: 0 };
+      return remote === undefined ? this.ownReport() : await remote.proofReport.query({});
     });
   }
 
@@ -93,7 +84,7 @@ export class ProofExchange {
   async poll(): Promise<void> {
     const { runtime, peers, proofs } = this.#parts;
     proofs.refresh();
-    const nodes = [...proofs.nodes()].filter((node) => peers.isAlive(node) && this.#hasLedger(node));
+    const nodes = [...proofs.nodes()].filter((node) => peers.isAlive(node));
     const askedMs = runtime.now();
     proofs.learn(await this.reports(new ReplicaReaders(this.#parts, LOCAL_CALLER), nodes), askedMs);
   }
@@ -101,8 +92,7 @@ export class ProofExchange {
   /** Tells the replicas what a verification has found. */
   async publish(readers: ReplicaReaders, { equalMs, equal, doubted }: Verified): Promise<void> {
     const { runtime, clocks, peers, placement, proofs } = this.#parts;
-    const nodes = peers.nodeIds.filter((node) => this.#hasLedger(node));
-    await readers.fromEach(nodes, async (node) => {
+    await readers.fromEach(peers.nodeIds, async (node) => {
       for (const names of [equal, doubted]) {
         const held = names.filter((name) => placement.oldReplicas(name).includes(node));
         for (const partitions of chunksOf(held, LIMITS.batchGroupsMax)) {
@@ -148,10 +138,6 @@ export class ProofExchange {
     node: string,
     only: string | undefined,
   ): Promise<PartitionProof[]> {
-    if (!this.#hasLedger(node)) {
-      const held = [...(await readers.allSummaries(node))].filter(([, { root }]) => rowCount(root) > 0);
-      return held.map(([partition]) => ({ partition, verifiedAtMs: 0, scrubbedAtMs: 0, isCurrent: false }));
-    }
     const found: PartitionProof[] = [];
     // Consecutive pages share one entry.
     for (let from = only ?? ''; ; ) {
@@ -163,11 +149,6 @@ export class ProofExchange {
       if (last === undefined || last <= from) return found;
       from = last;
     }
-  }
-
-  #hasLedger(node: string): boolean {
-    const { peers } = this.#parts;
-    return node === peers.self || peers.features.has(node, 'hasProofs');
   }
 }
 

@@ -1,6 +1,6 @@
 /**
- * Reads digests and listings from any node, for one comparison, with calls that earlier releases serve too. A node
- * whose call fails is left out from then on, so it costs one timeout.
+ * Reads digests and listings from any node, for one comparison. A node whose call fails is left out from then on,
+ * so it costs one timeout.
  */
 
 import {
@@ -102,10 +102,9 @@ export class ReplicaReaders {
   }
 
   async summaries(node: string, names: readonly string[]): Promise<Map<string, ReplicaSummary>> {
-    const { store, peers } = this.#parts;
+    const { store } = this.#parts;
     const remote = this.remote(node);
     if (remote === undefined) return new Map(names.map((name) => [name, replicaSummary(store, name)]));
-    if (!peers.features.has(node, 'exchanges')) return await this.allSummaries(node);
     const found = new Map<string, ReplicaSummary>();
     for (const partitions of chunksOf(names, LIMITS.batchGroupsMax)) {
       const { sides } = await bulkCalls(remote).summaries.query({ partitions }, BULK);

@@ -24,8 +24,6 @@ import type { Intake } from './intake.js';
 interface HealingLinkOptions {
   readonly runtime: Runtime;
   readonly intake: Intake;
-  /** Whether the peer accepts offers. One of an earlier release does not, and is sent all records. */
-  readonly takesOffers: () => boolean;
   readonly latencyMs: () => number;
 }
 
@@ -121,7 +119,6 @@ export class HealingLink {
     claim: string,
     records: PartitionFrame[],
   ): Promise<{ wanted: PartitionFrame[]; waitMs: number }> {
-    if (!this.#options.takesOffers()) return { wanted: records, waitMs: 0 };
     const byPartition = [...framesByPartition(records)];
     const groups = byPartition.map(([partition, frames]) => ({ partition, versions: frameVersions(frames) }));
     const abandoned = this.#abandoned;

@@ -12,7 +12,6 @@ interface TransfersOptions {
   readonly store: Store;
   readonly peers: {
     readonly view: Pick<Peers['view'], 'epoch' | 'expect'>;
-    readonly features: Pick<Peers['features'], 'has'>;
     readonly conditions: Pick<Peers['conditions'], 'latencyTo'>;
     readonly nodeIds: readonly string[];
   };
@@ -42,11 +41,9 @@ export class Transfers {
     const known = this.#links.get(nodeId);
     if (known !== undefined) return known;
     for (const id of this.#links.keys()) if (!peers.nodeIds.includes(id)) this.#links.delete(id);
-    const takesOffers = (): boolean => peers.features.has(nodeId, 'hasOffers');
     const link = new HealingLink({
       runtime,
       intake: this.intake,
-      takesOffers,
       latencyMs: () => peers.conditions.latencyTo(nodeId),
     });
     this.#links.set(nodeId, link);

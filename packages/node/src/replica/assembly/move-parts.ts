@@ -79,7 +79,6 @@ export function startMoveParts(
     ...parts,
     proposer,
     ownReport,
-    hasRestrictions: async () => (await parts.consumers.stored.restricted('', 1)).length > 0,
     ownTransfers: (move) => transfersFrom(parts, view.current, move),
   });
   const driver = new MoveDriver({

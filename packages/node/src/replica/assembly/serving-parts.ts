@@ -21,7 +21,6 @@ import { RuleRegistry } from '../../logs/retention/rule-registry.js';
 import { UsageSurvey } from '../../logs/retention/usage-survey.js';
 import { ReplicaFilter } from '../../logs/search/replica-filter.js';
 import { SearchCoordinator } from '../../logs/search/search-coordinator.js';
-import type { PeerFeatures } from '../../peers/peer-features.js';
 import type { RecordService } from '../../protocol/record-service.js';
 import { LOCAL_CALLER } from '../../protocol/request-caller.js';
 import { GroupWriter } from '../../quorum/group-writer.js';
@@ -33,7 +32,6 @@ import type { ReplicationContext } from './config.js';
 import type { RepairParts } from './repair-parts.js';
 
 export interface ServingParts {
-  readonly features: PeerFeatures;
   readonly coordinator: NodeCoordinator;
   readonly changes: PartitionChanges;
   readonly records: RecordService;
@@ -95,13 +93,11 @@ export function startServingParts(parts: ReplicationContext & ClusterParts & Rep
   const appendOnce: RecordService['appendOnce'] = (append, caller = LOCAL_CALLER) =>
     routeKeyedAppend(routes, append, caller);
   const records = Object.assign(unkeyed, { appendOnce });
-  const { features } = parts.peers;
-  const consumers = new ConsumerRegistry({ ...parts, records, features });
+  const consumers = new ConsumerRegistry({ ...parts, records });
   const hold = new ConsumerHold({ ...parts, stored: consumers.stored });
   parts.purger.limitWith((partition, counters) => hold.handledTo(partition, counters));
   const changes = new PartitionChanges({
     ...parts,
-    features,
     entries,
     reportHead: (partition) => coordinator.reportHeads([partition])[0] ?? NO_VOTE,
   });
@@ -112,7 +108,7 @@ export function startServingParts(parts: ReplicationContext & ClusterParts & Rep
   ];
   const usage = new ReplicaUsage(parts);
   const ruleParts = {
-    rules: new RuleRegistry({ catalog, entries, features }),
+    rules: new RuleRegistry({ catalog, entries }),
     usage,
     usageSurvey: new UsageSurvey({ ...parts, usage }),
     hold,
@@ -129,7 +125,6 @@ export function startServingParts(parts: ReplicationContext & ClusterParts & Rep
   });
   const replicaFilter = new ReplicaFilter(parts);
   return {
-    features,
     wipes: new LocalWipes(parts),
     replicaFilter,
     searches: new SearchCoordinator({ ...parts, ranges, replicaFilter }),

@@ -20,11 +20,8 @@ export function searchHandlers({
       ...(request.wantsEntry && { entry: catalog.entry(request.partition) }),
     };
   };
-  const filter: Handlers<typeof searchCalls>['filter'] = ({ query, goal, rules, ...part }, caller) =>
-    replicaFilter.filterForPeer({ query, goal, rules, parts: [part] }, caller);
   return {
     names: ({ wildcards }) => localNames({ store, catalog, recovery }, wildcards),
-    outline,
     outlines({ requests }) {
       const outcomes: OutlineOutcome[] = [];
       let bytes = 0;
@@ -40,8 +37,6 @@ export function searchHandlers({
       }
       return outcomes;
     },
-    filter,
-    evaluate: filter,
     filterParts: (request, caller) => replicaFilter.filterForPeer(request, caller),
   };
 }

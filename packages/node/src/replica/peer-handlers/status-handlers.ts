@@ -27,7 +27,7 @@ export function statusHandlers(replica: Replica & NodeReports): Handlers<typeof 
     historyChecks,
     recovery,
   } = replica;
-  const { catalog, clocks, tokens, tokenSync, appendKeys, fingerprints, hints, sealedSecret } = replica;
+  const { catalog, clocks, tokens, tokenSync, fingerprints, hints, sealedSecret } = replica;
   const { totals, history, repairPause } = replica;
   const { rate } = replica.transfers.intake;
   /**
@@ -78,7 +78,7 @@ export function statusHandlers(replica: Replica & NodeReports): Handlers<typeof 
         condition: peers.conditions.report,
         tokens: tokens.digest,
         hasAllTokens: tokenSync.isComplete,
-        unboundKeysMs: appendKeys.unboundKeysMs,
+        unboundKeysMs: 0,
         process,
         layout,
         ...OWN_FEATURES,

@@ -12,7 +12,6 @@ export function tokenHandlers({ tokens, tokenSync }: Replica): Handlers<typeof t
       isComplete: tokenSync.isComplete,
     }),
     tokenPage: ({ ids }) => tokens.page(ids),
-    tokens: () => ({ tokens: tokens.entries }),
     learnTokens: ({ tokens: received }) => tokens.learn(received),
   };
 }

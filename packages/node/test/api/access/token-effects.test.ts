@@ -151,7 +151,7 @@ test('permissions: a busy subscription delivers nothing once its token is no lon
   expect(delivered).toEqual([1, 2]);
 });
 
-test('permissions: append keys stay unchanged during a rolling upgrade, also on the last node', () => {
+test('permissions: append keys stay unchanged for as long as a peer that has seen an older release asks', () => {
   let nowMs = 0;
   const node = () => {
     let hear: (nodeId: string, heartbeat: Heartbeat, sentMs: number) => void = () => {};
@@ -171,13 +171,15 @@ test('permissions: append keys stay unchanged during a rolling upgrade, also on 
       binding.bind([group]);
       return !Buffer.from(draft).equals(group.bytes);
     };
-    return { binding, binds, hear: (fields: Partial<Heartbeat>) => hear('n', fields as Heartbeat, nowMs) };
+    return { binds, hear: (fields: Partial<Heartbeat>) => hear('n', fields as Heartbeat, nowMs) };
   };
-  const [first, last] = [node(), node()];
-  first.hear({});
-  nowMs = 1000;
-  last.hear({ unboundKeysMs: first.binding.unboundKeysMs });
-  expect([first.binds(), last.binds(), last.binding.unboundKeysMs]).toEqual([false, false, 0]);
+  const { hear, binds } = node();
+  hear({ unboundKeysMs: 0 });
+  expect(binds()).toBe(true);
+  hear({ unboundKeysMs: 30_000 });
+  nowMs = 29_999;
+  hear({ unboundKeysMs: 0 });
+  expect(binds()).toBe(false);
   nowMs = 30_000;
-  expect([first.binds(), last.binds()]).toEqual([true, true]);
+  expect(binds()).toBe(true);
 });

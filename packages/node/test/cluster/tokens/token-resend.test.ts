@@ -55,7 +55,6 @@ test('tokens: a gateway repeats a revocation until the node has it, and then sto
       nodeIds: ['n1'],
       voters: ['n1'],
       isAlive: () => true,
-      features: { has: () => true },
       connectionTo: () => ({ call: { peer } }),
       onHeartbeat(listener: typeof onHeartbeat) {
         onHeartbeat = listener;

@@ -14,7 +14,8 @@ import { memoryStoreOptions } from '../../support/memory-store-options.js';
 
 type Job = Jobs['jobs'][number];
 
-const released = await loadRelease('bd029b3');
+const released = await loadRelease('86f51dd');
+const format11 = await loadRelease('bd029b3');
 const SLOW = { healing: { bytesPerSecondMax: 2000 } };
 const PATIENT = { timeout: 20_000 };
 const ALL = counters(1, 5000);
@@ -233,22 +234,6 @@ describe('job control', { timeout: 90_000 }, () => {
     );
   });
 
-  test('a pause also covers a node of an earlier release', async () => {
-    await using cluster = await TestCluster.start(2, {}, (options) =>
-      (options.id === 'n2' ? released.createNode : createNode)(options),
-    );
-    const { service } = cluster.node('n1');
-    await store(cluster, ['n1'], [1]);
-    await cluster.ask('n1', ({ jobs }) => jobs.pause.mutate({}));
-    const jobId = await queueOn(cluster, 'n2');
-    expect(await cluster.ask('n1', ({ jobs }) => jobs.list.query({}))).toMatchObject({
-      jobs: [{ waitingFor: 'resume: anti-entropy is paused' }],
-    });
-    await expect(service.setJobPaused(jobId, true)).rejects.toThrow('upgrade it');
-    await cluster.ask('n1', ({ jobs }) => jobs.resume.mutate({}));
-    await cluster.converged();
-  });
-
   test('a job is paused and resumed beside a node of an earlier release', async () => {
     await using cluster = await TestCluster.start(2, {}, (options) =>
       (options.id === 'n2' ? released.createNode : createNode)(options),
@@ -276,17 +261,18 @@ describe('job control', { timeout: 90_000 }, () => {
     const jobId = await queueOn(cluster, 'n2');
     await client.cluster.pauseJob(jobId);
     await client.cluster.resumeRepair();
-    await cluster.stop('n2');
-    expect(await runMendlog(['downgrade', '--data', cluster.dataDirOf('n2')])).toMatchObject({ status: 0 });
-    create = released.createNode;
-    await cluster.start('n2');
+    await cluster.stopAll();
+    for (const id of cluster.ids)
+      expect(await runMendlog(['downgrade', '--data', cluster.dataDirOf(id)])).toMatchObject({ status: 0 });
+    create = format11.createNode;
+    await cluster.startAll();
     await completion(client.cluster, jobId);
-    // The client asks the earlier release first.
     expect(await client.cluster.resumeRepair()).toMatchObject({ paused: false });
     await cluster.converged();
-    await cluster.stop('n2');
+    await cluster.stopAll();
     create = createNode;
-    await cluster.start('n2');
+    await cluster.startAll();
+    await cluster.allSeen();
     expect(await completion(client.cluster, jobId)).not.toHaveProperty('isPaused');
     expect(await client.health()).not.toHaveProperty('isRepairPaused');
   });

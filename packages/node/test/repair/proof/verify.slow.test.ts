@@ -9,7 +9,7 @@ import { expect, test } from 'vitest';
 import { memoryStoreOptions } from '../../support/memory-store-options.js';
 import { steadyWrites } from '../../support/steady-writes.js';
 
-const earlier = await loadRelease('bd029b3');
+const earlier = await loadRelease('86f51dd');
 const QUICK = { writeTimeoutMs: 2000 };
 
 async function store(cluster: TestCluster, ids: readonly string[], name: string, held: number[]) {
@@ -115,7 +115,7 @@ test.concurrent('verify: tokens see only their partitions, also through a gatewa
   expect(await owner.cluster.proof()).toMatchObject({ total: 4, neverVerified: 2 });
 });
 
-test('verify: one upgraded node compares those of the previous release', async () => {
+test('verify: one upgraded node compares those of an earlier release', async () => {
   await using cluster = await TestCluster.start(3, QUICK, (options) =>
     options.id === 'n2' ? createNode(options) : earlier.createNode(options),
   );

@@ -15,6 +15,7 @@ interface NodeHealth extends Partial<NodeTotals> {
   readonly url: string;
   readonly status: 'UP' | 'DOWN';
   readonly clockAheadMs?: number;
+  readonly upgradeAdvice?: string;
   /** The node is alive but did not respond in time. */
   readonly isSilent?: true;
   readonly links?: Pick<LinkCondition, 'to' | 'state' | 'latencyMs'>[];
@@ -33,7 +34,15 @@ const TOTALS_TIMEOUT_MS = 1000;
 
 type HealthPeers = Pick<
   Peers,
-  'self' | 'nodeIds' | 'urlOf' | 'isAlive' | 'connectionTo' | 'voters' | 'view' | 'conditions'
+  | 'self'
+  | 'nodeIds'
+  | 'urlOf'
+  | 'isAlive'
+  | 'connectionTo'
+  | 'voters'
+  | 'view'
+  | 'conditions'
+  | 'upgradeAdviceFor'
 >;
 
 export interface HealthSources {
@@ -61,7 +70,8 @@ export async function healthOf({
   const nodes = await Promise.all(
     nodeIds.map(async (id): Promise<NodeHealth> => {
       const url = peers.urlOf(id);
-      if (!peers.isAlive(id)) return { id, url, status: 'DOWN' };
+      const upgradeAdvice = peers.upgradeAdviceFor(id);
+      if (!peers.isAlive(id)) return { id, url, status: 'DOWN', ...(upgradeAdvice && { upgradeAdvice }) };
       const totals =
         id === peers.self && ownTotals !== undefined ? ownTotalsOf(ownTotals) : await totalsOf(peers, id);
       const clockAheadMs = clocks.aheadMs(id);

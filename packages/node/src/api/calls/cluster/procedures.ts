@@ -99,6 +99,8 @@ const HealthReport = z.object({
       isOpen: z.literal(true).optional(),
       /** Present if the node is alive but did not respond in time, so its state is unknown. */
       isSilent: z.literal(true).optional(),
+      /** Present if the node counts as down because its release is too old to be a peer. Says how to upgrade. */
+      upgradeAdvice: z.string().optional(),
     }),
   ),
   /** The background tasks that keep failing on the gateway that responds. */

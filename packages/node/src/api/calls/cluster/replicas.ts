@@ -1,6 +1,5 @@
 /** Compares the replicas of all partitions on demand. Fetches only changes and caches the result briefly. */
 
-import { toMendlogError } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { Peers } from '../../../peers/peers.js';
 import type { Placement } from '../../../peers/placement.js';
@@ -65,13 +64,5 @@ async function changesOf(
   after: HeldCursor | undefined,
 ): Promise<HeldChanges> {
   if (id === peers.self && ownChanges !== undefined) return ownChanges(after);
-  const { peer, cluster } = peers.connectionTo(id).call;
-  try {
-    return await peer.held.query({ after }, CALL_OPTIONS);
-  } catch (thrown) {
-    if (toMendlogError(thrown).code !== 'NOT_FOUND') throw thrown;
-    // Nodes of earlier releases can only return their full state.
-    const [summary] = await cluster.summary.query(undefined, CALL_OPTIONS);
-    return { cursor: undefined, isAll: true, partitions: summary?.partitions ?? [] };
-  }
+  return await peers.connectionTo(id).call.peer.held.query({ after }, CALL_OPTIONS);
 }

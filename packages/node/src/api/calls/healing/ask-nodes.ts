@@ -19,7 +19,6 @@ export async function askNodes<Response>(
   const responses = new Map<string, Response>(own === undefined ? [] : [[peers.self, own]]);
   const ask = async (node: string): Promise<Missing> => {
     if (!peers.isAlive(node)) return [{ node, reason: 'down' }];
-    if (!peers.features.has(node, 'hasHistory')) return [{ node, reason: 'earlier release' }];
     try {
       responses.set(node, await request(peers.connectionTo(node).call.peer));
       return [];
@@ -29,7 +28,7 @@ export async function askNodes<Response>(
   };
   const missing = (await Promise.all(peers.nodeIds.filter((node) => !responses.has(node)).map(ask))).flat();
   if (responses.size > 0) return { responses, missing };
-  throw new MendlogError('UNAVAILABLE', 'no node that keeps a healing history can be reached', {
+  throw new MendlogError('UNAVAILABLE', 'no node can be reached', {
     details: { missing: peers.nodeIds },
   });
 }

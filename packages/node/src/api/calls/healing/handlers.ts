@@ -1,4 +1,3 @@
-import { MendlogError } from '@mendlog/core';
 import type { Handlers } from '../../../protocol/handler-types.js';
 import { historyHandlers } from '../../../replica/peer-handlers/history-handlers.js';
 import type { Replica } from '../../../replica/replica-lifecycle.js';
@@ -9,7 +8,7 @@ const SPREAD_TIMEOUT_MS = 2000;
 const SPREAD_POLL_MS = 25;
 
 export function healingOnNode(replica: Replica): Handlers<typeof healing> {
-  const { runtime, peers, transfers } = replica;
+  const { runtime, transfers } = replica;
   const { rate } = transfers.intake;
   const limit = (): HealingLimit => ({
     bytesPerSecondMax: rate.bytesPerSecondMax,
@@ -19,11 +18,6 @@ export function healingOnNode(replica: Replica): Handlers<typeof healing> {
     ...clusterHistory(replica, historyHandlers(replica)),
     limit,
     async setLimit({ bytesPerSecondMax }) {
-      if (bytesPerSecondMax && peers.features.isLacking('hasOffers'))
-        throw new MendlogError(
-          'UNAVAILABLE',
-          'a node of an earlier release would ignore the rate limit: upgrade all nodes first',
-        );
       rate.set(bytesPerSecondMax, runtime.wallMs());
       await untilOverrideSpread(replica);
       return limit();
@@ -38,7 +32,7 @@ export function healingOnNode(replica: Replica): Handlers<typeof healing> {
 async function untilOverrideSpread({ runtime, peers, transfers }: Replica): Promise<void> {
   const revision = transfers.intake.rate.override?.revision ?? 0;
   const deadlineMs = runtime.now() + SPREAD_TIMEOUT_MS;
-  const others = peers.nodeIds.filter((id) => id !== peers.self && peers.features.has(id, 'hasOffers'));
+  const others = peers.nodeIds.filter((id) => id !== peers.self);
   // A peer that fails here learns of the override from a later heartbeat.
   await Promise.allSettled(
     others.map(async (id) => {

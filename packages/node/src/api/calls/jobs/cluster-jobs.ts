@@ -109,21 +109,10 @@ function ownJobs({ antiEntropy, repairPause }: Replica): NodeJobs {
 /** Returns the job operations of another node. Throws UNREACHABLE if there is no connection to it. */
 function peerJobs(peers: Peers<NodeCalls>, nodeId: string): NodeJobs {
   const { antiEntropy, peer } = peers.connectionTo(nodeId).call;
-  const hasJobControl = peers.features.has(nodeId, 'hasJobControl');
   return {
     list: (query) => antiEntropy.jobs.query(query, PROMPTLY),
-    async pauseRepair(pause) {
-      if (hasJobControl) return await peer.pauseRepair.mutate(pause, PROMPTLY);
-      await antiEntropy[pause.isPaused ? 'pause' : 'resume'].mutate(undefined, PROMPTLY);
-      return pause;
-    },
-    async pauseJob(jobId, isPaused) {
-      if (hasJobControl) return await peer.pauseJob.mutate({ jobId, isPaused }, PROMPTLY);
-      throw new MendlogError(
-        'UNAVAILABLE',
-        `job ${jobId} may be on ${nodeId}, whose release cannot pause single jobs: upgrade it`,
-      );
-    },
+    pauseRepair: (pause) => peer.pauseRepair.mutate(pause, PROMPTLY),
+    pauseJob: (jobId, isPaused) => peer.pauseJob.mutate({ jobId, isPaused }, PROMPTLY),
     cancel: (jobId) => antiEntropy.cancel.mutate({ jobId }, PROMPTLY),
   };
 }

@@ -33,7 +33,6 @@ export function partitionsOnNode(parts: PartitionParts): Handlers<typeof partiti
     // A coordinator of an earlier release would ignore the option.
     const format =
       'options' in input ? input.options.logFormat : 'patch' in input ? input.patch.logFormat : null;
-    if (format) peers.features.expect('hasLogFormats', 'a logFormat');
     if (format?.textFields) peers.features.expect('hasTextFields', 'textFields');
     return rerouted(async () => {
       const coordinator = coordinatorOf(parts, input.partition);

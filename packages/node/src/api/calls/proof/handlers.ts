@@ -73,11 +73,11 @@ export function proofOnNode(replica: Replica<NodeCalls>): Handlers<typeof proof>
 export function proofOnGateway(nodes: Nodes): LocalHandlers<typeof proof> {
   const { peers } = nodes;
   const calls = (): NodeCalls['proof'] => {
-    const able = peers.nodeIds.filter((node) => peers.isAlive(node) && peers.features.has(node, 'hasProofs'));
+    const able = peers.nodeIds.filter((node) => peers.isAlive(node));
     // Prefer nodes that report data losses. A node of an earlier release would omit them from its response.
     const latest = able.filter((node) => peers.features.has(node, 'hasLosses'));
     const node = coordinatorAmong(peers, latest) ?? coordinatorAmong(peers, able);
-    if (node === undefined) throw new MendlogError('UNAVAILABLE', 'no node of this release can be reached');
+    if (node === undefined) throw new MendlogError('UNAVAILABLE', 'no node can be reached');
     return nodes.callTo(node).proof;
   };
   const optionsOf = (caller: RequestCaller) => ({ timeoutMs: FORWARD_TIMEOUT_MS, ...forwardedFor(caller) });

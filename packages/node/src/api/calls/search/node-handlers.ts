@@ -15,7 +15,6 @@ import type { Catalog } from '../../../cluster/catalog/catalog.js';
 import { PartitionReadings } from '../../../logs/search/partition-readings.js';
 import type { SearchCoordinator } from '../../../logs/search/search-coordinator.js';
 import type { SearchParts } from '../../../logs/search/search-parts.js';
-import type { PeerFeatures } from '../../../peers/peer-features.js';
 import type { Handlers } from '../../../protocol/handler-types.js';
 import type { RequestedLevel } from '../../../protocol/record-service.js';
 import type { RequestCaller } from '../../../protocol/request-caller.js';
@@ -41,7 +40,6 @@ interface Searched {
 export interface SearchSources extends LossSources {
   readonly searches: SearchCoordinator;
   readonly survey: Pick<PartitionSurvey, 'confirmations'>;
-  readonly features: PeerFeatures;
   readonly catalog: Pick<Catalog, 'entry' | 'existing'>;
   readonly matcher: Matcher;
   readonly runtime: SearchParts['runtime'];
@@ -86,14 +84,7 @@ export function searchOnNode(parts: SearchSources): Handlers<typeof search> {
 
     async records(input, caller) {
       const after = input.cursor === undefined ? undefined : parseSearchCursor(input.cursor);
-      const ignoresNanos = after?.nanos === undefined && parts.features.isLacking('hasQueries');
-      const page = new TopHits({
-        kind: 'hits',
-        window: windowOf(input),
-        limit: input.limit,
-        after,
-        ignoresNanos,
-      });
+      const page = new TopHits({ kind: 'hits', window: windowOf(input), limit: input.limit, after });
       const partitions = await run(input, page, caller);
       const records = page.hits.map(({ partition, frame, eventTimeMs, nanos }) => {
         return {

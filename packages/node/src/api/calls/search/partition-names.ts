@@ -5,7 +5,6 @@
  */
 
 import { LIMITS, MendlogError } from '@mendlog/core';
-import { allowsPartition, cursorAfter } from '@mendlog/core/cluster';
 import { type ConsistencyLevel, responsesNeeded } from '@mendlog/core/quorum';
 import type { Runtime } from '@mendlog/transport/runtime';
 import { type LocalNameSources, localNames } from '../../../logs/search/local-names.js';
@@ -29,8 +28,6 @@ export interface NamesRequest {
   readonly level: RequestedLevel;
   readonly caller: RequestCaller;
 }
-
-const PAGE_NAMES = 1000;
 
 /** Returns the sorted names of the partitions that match the patterns. Rejects with UNAVAILABLE or TOO_LARGE. */
 export function partitionsMatching(
@@ -91,22 +88,5 @@ async function namesOn(
   const { peers, readTimeoutMs } = sources;
   if (node === peers.self) return localNames(sources, wildcards);
   const options = { ...forwardedFor(caller), timeoutMs: readTimeoutMs };
-  const { call } = peers.connectionTo(node);
-  if (peers.features.has(node, 'hasSearchBatches'))
-    return await call.peer.names.query({ wildcards }, options);
-  // A node of an earlier release lists its partitions in pages. The list is complete only if the node was in sync
-  // before the first page, which its heartbeat reports.
-  const { votes, membership } = await call.peer.heartbeat.query({}, options);
-  // A node in a later epoch may have discarded partitions.
-  await peers.view.reach(membership?.epoch ?? 0);
-  const wanted = { read: wildcards };
-  const names: string[] = [];
-  let cursor = cursorAfter(wanted, '');
-  while (cursor !== undefined && names.length <= LIMITS.searchPartitionsMax) {
-    const page = await call.partitions.list.query({ cursor, limit: PAGE_NAMES }, options);
-    for (const { partitionId } of page.partitions)
-      if (allowsPartition(wanted, 'read', partitionId)) names.push(partitionId);
-    cursor = page.next === undefined ? undefined : cursorAfter(wanted, page.next);
-  }
-  return { names, isInSync: votes === true };
+  return await peers.connectionTo(node).call.peer.names.query({ wildcards }, options);
 }

@@ -1,0 +1,48 @@
+/**
+ * Lets the outline requests of one event-loop iteration share a few calls per peer (shared-calls.ts). An outline is a
+ * replica's digests for part of a partition, which a search compares across a quorum.
+ */
+
+import { LIMITS, MendlogError } from '@mendlog/core';
+import type { Outline, OutlineRequest } from '@mendlog/query';
+import type { Runtime } from '@mendlog/transport/runtime';
+import type { Peers } from '../peers/peers.js';
+import type { OutlineOutcome } from '../protocol/peer-calls/search-calls.js';
+import { SharedCalls } from './shared-calls.js';
+
+interface OutlineSources {
+  readonly runtime: Runtime;
+  readonly peers: Pick<Peers, 'connectionTo'>;
+  readonly readTimeoutMs: number;
+}
+
+type PeerRequest = OutlineRequest & { readonly replicas: number };
+
+export type FetchOutline = (node: string, request: PeerRequest) => Promise<Outline>;
+
+export function sharingOutlineCalls({
+  runtime,
+  peers,
+  readTimeoutMs: timeoutMs,
+}: OutlineSources): FetchOutline {
+  const calls = new SharedCalls<PeerRequest, OutlineOutcome>(
+    () => 1 / LIMITS.searchOutlinesMax,
+    // When a replica is late, a separate timer sends each request to the next one. Those should share calls too.
+    () => new Promise((resolve) => runtime.setImmediate(resolve)),
+  );
+  return async (node, request) => {
+    // A connection is bound to a membership epoch, so a call never mixes epochs.
+    const connection = peers.connectionTo(node);
+    const outcome = await calls.submit(connection, request, async (all) => {
+      const outcomes: OutlineOutcome[] = [];
+      while (outcomes.length < all.length) {
+        const requests = all.slice(outcomes.length);
+        outcomes.push(...(await connection.call.peer.outlines.query({ requests }, { timeoutMs })));
+      }
+      return outcomes;
+    });
+    if (outcome === undefined) throw new MendlogError('MALFORMED', 'the response lacks a requested outline');
+    if ('error' in outcome) throw MendlogError.fromShape(outcome.error);
+    return outcome;
+  };
+}

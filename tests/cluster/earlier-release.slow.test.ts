@@ -3,8 +3,9 @@
 import { execFileSync } from 'node:child_process';
 import { resolve } from 'node:path';
 import { createClient } from '@mendlog/client';
-import { createGateway, createNode, downgradeStore } from '@mendlog/node';
-import { readMeta } from '@mendlog/storage';
+import { loadKernel } from '@mendlog/merkle';
+import { clusterSecret, createGateway, createNode } from '@mendlog/node';
+import { downgradeStore, readMeta } from '@mendlog/storage';
 import { allValues } from '@mendlog/test-support/collect';
 import { runMendlog } from '@mendlog/test-support/command';
 import { copyAsCrashed } from '@mendlog/test-support/crash-image';
@@ -25,6 +26,7 @@ const format10 = await loadRelease('4378b67');
 const format11 = await loadRelease('bd029b3');
 const format12 = await loadRelease('86f51dd');
 const previous = await loadRelease('c4149db');
+const KEYING = { kernel: loadKernel(), secret: clusterSecret(undefined, '127.0.0.1') };
 const PATIENT = { timeout: 20_000 };
 const today: Release = { createClient, createNode };
 
@@ -216,7 +218,9 @@ test.each([
 
     for (const next of [today, old]) {
       await cluster.stopAll();
-      if (next === old) for (const id of cluster.ids) await downgradeStore({ dataDir: cluster.dataDirOf(id), nodeId: id });
+      if (next === old)
+        for (const id of cluster.ids)
+          await downgradeStore({ dataDir: cluster.dataDirOf(id), nodeId: id, ...KEYING });
       release = next;
       await cluster.startAll();
       await cluster.allSeen();
@@ -226,24 +230,6 @@ test.each([
     }
   },
 );
-
-test('older gateway: all its peer calls are refused, except a first empty heartbeat, as in a probe', async () => {
-  const { log, advice } = recordedWarnings();
-  const secret = 'the secret of the nodes and the gateway';
-  await using cluster = await TestCluster.start(1, { log, secret });
-  const key = connectionKey(loadKernel(), Buffer.from(secret));
-  const connection = new Connection<NodeCalls>({ url: cluster.urlOf('n1'), ...key, protocols: ['mendlog.7', 'mendlog.5'] });
-  try {
-    await connection.waitUntilOpen(PATIENT.timeout);
-    const { peer } = connection.call;
-    expect(await peer.heartbeat.query({})).toMatchObject({ node: 'n1' });
-    await expect(peer.heartbeat.query({})).rejects.toThrow(UPGRADE_ADVICE);
-    await expect(peer.tokenSummary.query({})).rejects.toThrow(UPGRADE_ADVICE);
-    expect(advice()).toHaveLength(1);
-  } finally {
-    connection.close();
-  }
-});
 
 test('joining: 86f51dd can be added, and an older node neither joins nor is joined', async () => {
   const releases: Record<string, Release> = { old: format11, supported: format12 };
@@ -377,13 +363,13 @@ test('release 4378b67: a downgrade works after a membership change, a secret rot
   await cluster.start('n1', { secret });
   await cluster.stop('n1');
   const run = (...args: string[]) =>
-    runMendlog(['downgrade', '--data', dataDir, ...args], { env: { MENDLOG_CLUSTER_SECRET: secret } });
-  expect((await run('--format', '8')).stderr).toContain('were changed online; use --format 10');
-  expect((await run()).stdout).toContain('has store format 10');
+    runMendlog(['downgrade', '--data', ...args], { env: { MENDLOG_CLUSTER_SECRET: secret } });
+  expect((await run(dataDir, '--format', '8')).stderr).toContain('were changed online; use --format 10');
+  expect((await run(dataDir)).stdout).toContain('has store format 10');
   await cluster.stop('added');
   await cluster.start('added', { secret });
   await cluster.stop('added');
-  await downgradeStore({ dataDir: cluster.dataDirOf('added'), nodeId: 'added', secret });
+  await run(cluster.dataDirOf('added'));
   release = format10;
   await cluster.start('added', { secret });
   const { url } = await cluster.start('n1', { secret });

@@ -67,9 +67,9 @@ export class Clocks {
       const receivedMs = this.#runtime.now();
       // Assume the peer read its clock halfway. A long round trip, as in a process pause, is too imprecise.
       const isKnown = receivedMs - sentMs <= ROUND_TRIP_MAX_MS;
-      if (clock !== undefined && isKnown && peers.voters.includes(nodeId))
+      if (isKnown && peers.voters.includes(nodeId))
         this.#clock.observe(nodeId, clock, (sentMs + receivedMs) / 2);
-      if (clock !== undefined) this.#common.observe(nodeId, { ...clock, sentMs }, this.#reading());
+      this.#common.observe(nodeId, { ...clock, sentMs }, this.#reading());
     });
     this.#beats = tasksOf(this.#runtime)
       .every('clocks', BEAT_MS, () => this.#beat())

@@ -57,8 +57,8 @@ export interface Heartbeat extends HandshakeResponse, HistoryFields, FeatureFlag
   readonly node: string;
   /** The digest of the responder's catalog, one row of 24 bytes. */
   readonly catalog: Uint8Array;
-  /** The responder's wall clock and trusted time (`sureMs`). Missing from earlier releases. */
-  readonly clock?: ClockReport;
+  /** The responder's wall clock and trusted time (`sureMs`). */
+  readonly clock: ClockReport;
   /** The responder's disk and links. Missing from earlier releases. */
   readonly condition?: NodeCondition;
   /** The digest of the responder's access tokens. */

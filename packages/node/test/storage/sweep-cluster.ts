@@ -205,7 +205,7 @@ export function readableOn(cluster: TestCluster, id: string) {
 export function settingsOn(cluster: TestCluster, id: string) {
   return askInEpoch(cluster, id, async (peer, inEpoch) => {
     const { entries } = await peer.catalog.query({ after: '', limit: 100, ...inEpoch });
-    const { summary = [] } = await peer.tokenSummary.query(inEpoch);
+    const { summary = [] } = await peer.tokenSummary.query({ unless: undefined, ...inEpoch });
     const { tokens } = await peer.tokenPage.query({ ids: summary.map(({ id }) => id).sort() });
     return { catalog: entries.map(catalogEntryText), tokens };
   });

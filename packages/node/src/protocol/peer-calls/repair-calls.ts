@@ -100,8 +100,8 @@ export const repairCalls = {
   ).returns<{
     readonly sides: readonly ReplicaSummary[];
     readonly taken: readonly boolean[];
-    /** The number of new records in each partition. Earlier releases omit it. */
-    readonly added?: readonly number[];
+    /** The number of new records in each partition. */
+    readonly added: readonly number[];
   }>(),
   /** Range streaming: the first page of records in a counter range, and the counter to resume from. */
   stretch: query(

@@ -3,7 +3,7 @@
  * transfer as snapshots.
  */
 
-import { ALL_COUNTERS, rowCount } from '@mendlog/core';
+import { ALL_COUNTERS } from '@mendlog/core';
 import {
   bytesOfGroups,
   checkSnapshots,
@@ -139,9 +139,7 @@ async function push(
       });
       for (const [i, { partition, bytes }] of groups.entries()) {
         const side = sides[i] ?? EMPTY_REPLICA;
-        const recordsRepaired =
-          added?.[i] ?? Math.max(0, rowCount(side.root) - rowCount(there(partition).root));
-        onProgress(partition, { recordsRepaired, bytesSent: bytes.length, isPush: true });
+        onProgress(partition, { recordsRepaired: added[i] ?? 0, bytesSent: bytes.length, isPush: true });
         theirs.set(partition, side);
         if (taken[i] !== true) refused.add(partition);
       }

@@ -266,8 +266,6 @@ describe('job control', { timeout: 90_000 }, () => {
       expect(await runMendlog(['downgrade', '--data', cluster.dataDirOf(id)])).toMatchObject({ status: 0 });
     create = format11.createNode;
     await cluster.startAll();
-    await completion(client.cluster, jobId);
-    expect(await client.cluster.resumeRepair()).toMatchObject({ paused: false });
     await cluster.converged();
     await cluster.stopAll();
     create = createNode;

@@ -22,8 +22,11 @@ import { damageRow, heal } from './store-damage.js';
 import { StoreRig } from './store-rig.js';
 
 const ALL = { recordsMax: 2 ** 20, bytesMax: 2 ** 30 };
-/** A tiny store can be slower than the load. Each step of a wipe would then wait behind an ever longer queue. */
-const IN_FLIGHT_MAX = 16;
+/**
+ * The most calls beside one wipe. A tiny store removes records more slowly than the load adds them, so without a limit
+ * each wipe would take many times as long as the last.
+ */
+const LOAD_CALLS_MAX = 150;
 const ORIGIN = originFromBits(1n);
 
 export async function runWipes(world: World): Promise<void> {
@@ -52,7 +55,7 @@ async function wipeUnderLoad(rig: StoreRig, calls: MarkedCalls, hasFaults: boole
   const [removed, load] = [calls.removed(), random.of([0, 0.1, 0.5])];
   const fatalStep =
     hasFaults && random.chance(0.6) ? random.of([...WIPE_STEPS, 'journal', 'journal']) : undefined;
-  let [crashMs, isRunning] = [Number.POSITIVE_INFINITY, true];
+  let [crashMs, isRunning, callsLeft] = [Number.POSITIVE_INFINITY, true, LOAD_CALLS_MAX];
   const wiping = rig.store.wipe(({ step }) => {
     if (step === fatalStep && crashMs === Number.POSITIVE_INFINITY)
       crashMs = scheduler.nowMs + random.unit() * random.of([5, 30, 150]);
@@ -72,7 +75,7 @@ async function wipeUnderLoad(rig: StoreRig, calls: MarkedCalls, hasFaults: boole
       isRunning = false;
     });
   while (isRunning && scheduler.nowMs < crashMs) {
-    if (random.chance(load) && calls.inFlight < IN_FLIGHT_MAX) void calls.next();
+    if (random.chance(load) && callsLeft-- > 0) void calls.next();
     await scheduler.sleep(random.unit() * 4);
   }
   if (isRunning) world.count(`crash after a wipe has reached its ${fatalStep}`);
@@ -95,7 +98,6 @@ const WEIGHTS = {
 
 /** Makes random store calls. Each written value contains a unique marker, by which it can be found on the drive. */
 class MarkedCalls {
-  inFlight = 0;
   readonly #rig: StoreRig;
   readonly #acknowledged = new Set<string>();
   readonly #victims: { readonly partition: string; readonly frame: Uint8Array }[] = [];
@@ -123,11 +125,9 @@ class MarkedCalls {
   }
 
   async next(kind = this.#rig.world.randomOf('store').weighted(WEIGHTS)): Promise<void> {
-    this.inFlight++;
     await this.#call(kind, this.#rig.world.randomOf('store').of(STORE_PARTITIONS)).catch((cause: unknown) =>
       this.#rig.failed(cause),
     );
-    this.inFlight--;
   }
 
   async #call(kind: keyof typeof WEIGHTS, partition: string): Promise<void> {

@@ -67,7 +67,8 @@ const tier = process.env.VITEST_TIER;
 const files = testFiles().filter((file) => tiersOf(file).some((one) => tier === undefined || one === tier));
 const long = files.filter((file) => file.startsWith('tests/long/'));
 const system = files.filter((file) => file.startsWith('tests/system/'));
-const plain = files.filter((file) => !long.includes(file) && !system.includes(file));
+const benchmarks = files.filter((file) => file.startsWith('bench/'));
+const plain = files.filter((file) => ![long, system, benchmarks].some((group) => group.includes(file)));
 const isolated = plain.filter((file) => NEEDS_OWN_PROCESS.test(sourceOf(file)));
 const shared = plain.filter((file) => !isolated.includes(file));
 
@@ -76,6 +77,11 @@ const EXTERNAL: TestUserConfig = { pool: 'forks', server: SERVER, hookTimeout: 6
 
 // Projects run in the order of their names. The longest files would leave a core idle if they came last.
 const projects: TestProjectInlineConfiguration[] = [
+  // The benchmarks run after all other files. They saturate every core, so a cluster beside them misses its timeouts.
+  {
+    test: { ...COMMON, name: 'benchmarks', include: benchmarks, sequence: { groupOrder: 1 } },
+    plugins: [compiledSources, storageSources],
+  },
   { test: { ...EXTERNAL, name: 'external', include: system, testTimeout: 180_000 } },
   { test: { ...COMMON, name: 'isolated', include: isolated }, plugins: [storageSources] },
   { test: { ...EXTERNAL, name: 'long', include: long, testTimeout: 600_000 } },

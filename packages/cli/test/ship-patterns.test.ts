@@ -1,8 +1,9 @@
-// File patterns in directories whose names have backslashes, which Windows does not allow.
+// File patterns with backslashes in names, and with the roots of Windows.
 import { mkdirSync, realpathSync, symlinkSync, writeFileSync } from 'node:fs';
-import { join, relative } from 'node:path';
+import { join, relative, win32 } from 'node:path';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, test } from 'vitest';
+import { type Entry, glob } from '../src/ship/files/glob.js';
 import { matchPatterns } from '../src/ship/files/match-patterns.js';
 import { Unreadable } from '../src/ship/files/unreadable.js';
 
@@ -25,3 +26,37 @@ test.runIf(process.platform !== 'win32').each([
   const { names } = matchPatterns([join(root, pattern)], new Unreadable());
   expect([...names.keys()].map((path) => relative(root, path)).sort()).toEqual(expected);
 });
+
+const WINDOWS_FILES = ['C:\\', 'D:\\', '\\\\server\\share\\', '\\\\?\\C:\\'].flatMap((root) =>
+  ['a.log', 'logs\\a.log', 'logs\\a.txt', 'app (x86)\\a.log', 'app (x86)\\logs\\a.log'].map(
+    (path) => root + path,
+  ),
+);
+
+function listWindowsFiles(directory: string): Entry[] {
+  const prefix = win32.join(directory, '\\').toLowerCase();
+  const below = WINDOWS_FILES.filter((file) => file.toLowerCase().startsWith(prefix));
+  return [...new Set(below.map((file) => file.slice(prefix.length).split('\\')[0] ?? ''))].map((name) => ({
+    name,
+    isFile: () => name.includes('.'),
+    isDirectory: () => !name.includes('.'),
+    isSymbolicLink: () => false,
+  }));
+}
+
+test.each(['D:\\app (x86)', '\\\\server\\share\\app (x86)'])(
+  'ship: a Windows pattern matches the file that its path resolves to (in %s)',
+  (cwd) => {
+    const platform = { ...win32, resolve: (...paths: string[]) => win32.resolve(cwd, ...paths) };
+    const roots = ['', './', '../', '../../', '/', 'C:/', 'c:/', '//server/share/', '//?/C:/'];
+    for (const root of cwd.startsWith('D:') ? [...roots, 'D:', 'D:../'] : roots)
+      for (const [pattern, file] of [
+        ['*.log', 'a.log'],
+        ['logs/*.log', 'logs/a.log'],
+        ['l*/**/*.log', 'logs/a.log'],
+      ]) {
+        const found = glob(root + pattern, { list: listWindowsFiles, platform });
+        expect(found.map(win32.normalize), root + pattern).toEqual([platform.resolve(root + file)]);
+      }
+  },
+);

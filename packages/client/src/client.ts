@@ -40,6 +40,7 @@ import type { ConsumeContext, ConsumeHandler } from './consumers/batch-delivery.
 import { ConsumerAdmin } from './consumers/consumer-admin.js';
 import { ConsumerGroup } from './consumers/consumer-group.js';
 import { type ConsumePatternOptions, groupSettings } from './consumers/group-options.js';
+import { runningConsumersOf } from './consumers/running-consumers.js';
 import { copyOptions } from './copy-options.js';
 import { checkNames, namesOf } from './option-names.js';
 import { type ConsumedRecord, Partition } from './partition.js';
@@ -184,7 +185,10 @@ export interface Client extends AsyncDisposable {
   readonly cluster: ClusterAdmin;
   /** Resolves once every write called so far has settled, retries included. Never rejects. */
   flush(): Promise<void>;
-  /** Rejects new writes, waits up to `timeoutMs` for pending ones, and disconnects. */
+  /**
+   * Stops any consumers and lets them commit. Then rejects new writes, waits for pending ones, and disconnects. Each
+   * wait lasts up to `timeoutMs`.
+   */
   close(): Promise<void>;
 }
 
@@ -278,14 +282,16 @@ export function createClientOn(
     return await changes.create(name, copyOptions(options));
   }
 
+  const running = runningConsumersOf(pool);
   const consume: Client['consume'] = async (patterns, name, handler, options = {}) => {
     if (typeof handler !== 'function')
       throw new MendlogError('BAD_REQUEST', 'the third argument of consume() must be a function');
     const settings = groupSettings(patterns, name, options);
     const codec = codecOf(options);
-    await new ConsumerGroup(pool, settings, (one) =>
-      Partition.deliveryOf(partition(one, { codec }), handler, settings),
-    ).run();
+    const partsOf = (one: string) => Partition.deliveryOf(partition(one, { codec }), handler, settings);
+    await running.run(settings.signal, (signal) =>
+      new ConsumerGroup(pool, { ...settings, signal }, partsOf).run(),
+    );
   };
 
   const searches = new Searches(pool, consistency);
@@ -298,7 +304,11 @@ export function createClientOn(
 
   const tokens = (options: ChangeOptions = {}) => tokenChanges.list(options);
   const revokeToken = (id: string, options: ChangeOptions = {}) => tokenChanges.revoke(id, options);
-  const close = () => pending.close(timeoutMs, () => pool.close());
+  const close = async (): Promise<void> => {
+    // Handlers may write through this client, so writes are accepted until they have returned.
+    if (!running.isEmpty) await running.stop(timeoutMs);
+    await pending.close(timeoutMs, () => pool.close());
+  };
   const client: Client = {
     partition,
     partitions,

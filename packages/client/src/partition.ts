@@ -52,6 +52,7 @@ import type { NodeConnection, NodePool } from './connections/node-pool.js';
 import type { ConsumeContext, ConsumeHandler, DeliveryParts } from './consumers/batch-delivery.js';
 import { consume } from './consumers/consume.js';
 import { CONSUME_OPTION_NAMES, type ConsumeOptions, consumeSettings } from './consumers/consume-options.js';
+import { runningConsumersOf } from './consumers/running-consumers.js';
 import { copyOptions } from './copy-options.js';
 import { checkNames } from './option-names.js';
 import { abortableIterator } from './reads/abortable-iterator.js';
@@ -421,7 +422,10 @@ export class Partition<T, Input = never> {
       throw new MendlogError('BAD_REQUEST', 'the second argument of consume() must be a function');
     checkNames('consume', options, CONSUME_OPTION_NAMES);
     const settings = consumeSettings(this.name, name, options);
-    await consume(Partition.deliveryOf(this, handler, settings), settings);
+    const parts = Partition.deliveryOf(this, handler, settings);
+    await runningConsumersOf(parts.pool).run(settings.signal, (signal) =>
+      consume(parts, { ...settings, signal }),
+    );
   }
 
   /** @internal */

@@ -238,7 +238,7 @@ test('consume: only one process is active, and another takes over after that pro
   await eventually('the commit', async () => (await cluster.client.consumers.list())[0]?.position === 10);
   expect(standby.state.isActive).toBe(false);
 
-  await doomed.close();
+  poolOf(doomed).close();
   await expect(active.ended).rejects.toMatchObject({ code: 'CLOSED' });
   await orders.appendMany(numbers(10, 20));
   await standby.until(10);

@@ -36,6 +36,11 @@ export interface ConsumeContext {
    * or `handlerTimeoutMs` expires.
    */
   readonly signal: AbortSignal;
+  /**
+   * The signal to pass to `fetch` and other requests. It aborts like `signal`, except when the consumer stops, so that a
+   * request in flight can finish and is not sent again.
+   */
+  readonly requestSignal: AbortSignal;
   /** The partition of the records. */
   readonly partition: string;
   /**
@@ -58,6 +63,8 @@ export type ConsumeHandler<Item, Context = Pick<ConsumeContext, 'signal'>> = (
 export interface PendingBatch {
   readonly frames: readonly Uint8Array[];
   readonly signal: AbortSignal;
+  /** Aborts when the term can no longer commit the batch. Unlike `signal`, it does not abort at a stop. */
+  readonly requestSignal: AbortSignal;
   /** Called with the number of leading frames that are done, whenever it grows. */
   readonly onProgress: (done: number) => void;
   /** Renews the lease, and aborts `signal` if the lease is lost or the batch's records were dropped. */
@@ -253,7 +260,8 @@ export class BatchDelivery<Item extends { readonly version: string }> {
   /**
    * Calls the handler, and removes the handled records from `left`. If it throws, reports the error and resolves to it.
    */
-  async #handle({ signal, onProgress }: PendingBatch, left: Waiting<Item>[]): Promise<unknown> {
+  async #handle(batch: PendingBatch, left: Waiting<Item>[]): Promise<unknown> {
+    const { signal, requestSignal, onProgress } = batch;
     const records = left.map(
       ({ record, frame }) => record ?? (this.#parts.decode(Buffer.from(frame)) as Item),
     );
@@ -271,7 +279,12 @@ export class BatchDelivery<Item extends { readonly version: string }> {
       return true;
     };
     try {
-      await this.#callInTime(records, { signal, partition: this.#settings.partition, markHandled });
+      await this.#callInTime(records, {
+        signal,
+        requestSignal,
+        partition: this.#settings.partition,
+        markHandled,
+      });
       done = left.length;
       return undefined;
     } catch (thrown) {
@@ -294,6 +307,7 @@ export class BatchDelivery<Item extends { readonly version: string }> {
     const { handlerTimeoutMs } = this.#settings;
     if (handlerTimeoutMs === undefined) return await handler(records, context);
     using attempt = new LinkedAbort(context.signal);
+    using requests = new LinkedAbort(context.requestSignal);
     let timer: Timer | undefined;
     let restart = (): void => {};
     const expired = new Promise<never>((_, reject) => {
@@ -304,6 +318,7 @@ export class BatchDelivery<Item extends { readonly version: string }> {
         );
         reject(error);
         attempt.abort(error);
+        requests.abort(error);
       };
       restart = () => {
         pool.runtime.clearTimeout(timer);
@@ -317,7 +332,7 @@ export class BatchDelivery<Item extends { readonly version: string }> {
     try {
       return await Promise.race([
         expired,
-        handler(records, { ...context, markHandled, signal: attempt.signal }),
+        handler(records, { ...context, markHandled, signal: attempt.signal, requestSignal: requests.signal }),
       ]);
     } finally {
       pool.runtime.clearTimeout(timer);

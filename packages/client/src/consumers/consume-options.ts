@@ -33,8 +33,8 @@ export interface ConsumeOptions {
    */
   readonly deadLetter?: string | undefined;
   /**
-   * How long the handler may run without returning or calling `markHandled()`, up to a day. After that, its signal
-   * aborts and the attempt counts as failed. By default, there is no limit.
+   * How long the handler may run without returning or calling `markHandled()`, up to a day. After that, its signals
+   * abort and the attempt counts as failed. By default, there is no limit.
    */
   readonly handlerTimeoutMs?: number | undefined;
   /**

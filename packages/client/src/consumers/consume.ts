@@ -59,6 +59,8 @@ export class ActiveConsumer {
   readonly #term: AcquiredTerm;
   /** Aborts when the consumer stops, the term is over, its batch is abandoned, or a renewal has failed for good. */
   readonly #ended: LinkedAbort;
+  /** Aborts when the lease is no longer renewed. After a stop, that is only once the handler has returned. */
+  readonly #unrenewed = new AbortController();
   readonly #tail: Tail;
   readonly #batches: BatchReader;
   #position: number;
@@ -105,7 +107,9 @@ export class ActiveConsumer {
     using _ended = this.#ended;
     // After a stop, keep renewing the lease until the handler returns, or a standby would repeat its batch.
     const finished = new AbortController();
-    const keeping = this.#untilEnded(() => this.#keepLease(finished.signal));
+    const keeping = this.#untilEnded(() => this.#keepLease(finished.signal)).then(() =>
+      this.#unrenewed.abort(),
+    );
     await this.#untilEnded(() => this.#handleAll());
     await this.#batches.close();
     const last = this.#uncommitted?.cursor ?? this.#committed;
@@ -184,7 +188,8 @@ export class ActiveConsumer {
       await this.#running.pool.runtime.pause(DROP_WAIT_MS, signal);
       this.#ended.abort();
     };
-    await this.#running.delivery.deliver({ frames, signal, onProgress, confirm, abandon });
+    const requestSignal = this.#unrenewed.signal;
+    await this.#running.delivery.deliver({ frames, signal, requestSignal, onProgress, confirm, abandon });
     onProgress(frames.length);
   }
 
@@ -206,13 +211,18 @@ export class ActiveConsumer {
       if (this.#uncommitted === progress) [this.#uncommitted, this.#hasHandled] = [undefined, false];
       return !this.#isDropped;
     });
-    this.#renewing = renewing;
+    this.#renewing = renewing.catch(() => {});
     return renewing;
   }
 
   async #keepLease(signal: AbortSignal): Promise<void> {
+    // After a stop, a renewal gives up at its first failure. The lease is not lost then, so the next poll tries again.
+    const unlessStopped = (thrown: unknown): boolean => {
+      if (this.#ended.signal.aborted && thrown === this.#ended.signal.reason) return true;
+      throw thrown;
+    };
     do await this.#running.lease.keep(this.#term, () => this.#hasHandled || this.#isDropped, signal);
-    while (!signal.aborted && (await this.#renew()));
+    while (!signal.aborted && (await this.#renew().catch(unlessStopped)));
   }
 }
 

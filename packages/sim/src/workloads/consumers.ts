@@ -6,6 +6,7 @@
  */
 
 import { type Client, type ConsumeHandler, textCodec } from '@mendlog/client';
+import { poolOf } from '@mendlog/client/internal';
 import { formatVersion, toMendlogError } from '@mendlog/core';
 import { compareClaims } from '../invariants/record-ledger.js';
 import { losesData } from '../scenario.js';
@@ -88,9 +89,9 @@ export class ConsumersWorkload implements Workload {
     const { cluster } = this.#context;
     const { world } = cluster;
     const before = this.#processes.get(number);
-    // A client that is closed first can neither commit nor release, like a process that has crashed.
+    // A client that is disconnected first can neither commit nor release, like a process that has crashed.
     const isCrash = this.#random.chance(0.3);
-    if (isCrash) void before?.client.close();
+    if (isCrash && before !== undefined) poolOf(before.client).close();
     before?.stop.abort();
     const client = before === undefined || isCrash ? cluster.connect(`consumer${number}`) : before.client;
     const stop = new AbortController();

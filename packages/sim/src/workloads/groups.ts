@@ -9,6 +9,7 @@
  */
 
 import type { Client, ConsumePatternOptions } from '@mendlog/client';
+import { poolOf } from '@mendlog/client/internal';
 import { encodeFrame, ORIGIN_LOWEST, packItems, toMendlogError } from '@mendlog/core';
 import { CONSUMERS_PARTITION } from '@mendlog/core/logs';
 import { LOCAL_CALLER } from '@mendlog/node/internal';
@@ -54,9 +55,10 @@ export class GroupsWorkload implements Workload {
     const random = this.#random;
     if (random.chance(0.05)) {
       const number = random.of(WORKERS);
-      // A client that is closed first can neither commit nor release, like a process that has crashed.
-      if (random.chance(0.3)) void this.#workers.get(number)?.client.close();
-      this.#workers.get(number)?.stop.abort();
+      const before = this.#workers.get(number);
+      // A client that is disconnected first can neither commit nor release, like a process that has crashed.
+      if (random.chance(0.3) && before !== undefined) poolOf(before.client).close();
+      before?.stop.abort();
       this.#start(number);
     }
     if (random.chance(0.05)) await this.#drop(`group.tenant${random.below(TENANTS)}`);

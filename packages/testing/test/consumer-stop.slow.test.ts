@@ -1,0 +1,126 @@
+// A consumer that stops while its handler has a request in flight.
+import { once } from 'node:events';
+import { type Client, type ConsumeContext, type ConsumeOptions, createClient } from '@mendlog/client';
+import { poolOf } from '@mendlog/client/internal';
+import { deferred } from '@mendlog/test-support/deferred';
+import { eventually } from '@mendlog/test-support/eventually';
+import { startCluster } from '@mendlog/testing';
+import { expect, test } from 'vitest';
+
+type Handler = (records: { version: string; value?: unknown }[], context: ConsumeContext) => Promise<unknown>;
+type Consume = (client: Client, handler: Handler, options: ConsumeOptions) => Promise<void>;
+
+const FORMS: Record<string, Consume> = {
+  partition: (client, handler, options) => client.partition('events').consume('hooks', handler, options),
+  pattern: (client, handler, options) => client.consume('event*', 'hooks', handler, options),
+};
+const STOPS = Object.entries(FORMS).flatMap(([form, consume]) =>
+  ['signal', 'close', 'signal and close'].flatMap((stop) =>
+    [undefined, 30_000].map((handlerTimeoutMs) => ({ form, consume, stop, handlerTimeoutMs })),
+  ),
+);
+
+/** Starts a consumer whose handler waits for its `requestSignal`. Resolves once the handler runs. */
+async function startHanging(client: Client, consume: Consume, options: ConsumeOptions = {}) {
+  const stopping = new AbortController();
+  const called = deferred<ConsumeContext>();
+  const hang: Handler = async (_, context) => {
+    called.resolve(context);
+    await once(context.requestSignal, 'abort');
+    throw context.requestSignal.reason;
+  };
+  await client.partition('events').append(1);
+  const ended = consume(client, hang, { signal: stopping.signal, onError() {}, ...options });
+  return { stopping, ended, context: await called.promise };
+}
+
+test.each(STOPS)(
+  'consume: a stop lets the request in flight finish, and repeats nothing ($form, $stop, timeout=$handlerTimeoutMs)',
+  async ({ consume, stop, handlerTimeoutMs }) => {
+    await using cluster = await startCluster({ nodes: 1 });
+    await using client = createClient({ nodes: cluster.urls });
+    await client.partition('events').appendAll([1, 2, 3], { pipeline: 'ordered' });
+    const sent: unknown[] = [];
+    const stopping = new AbortController();
+    const send: Handler = async (records, { signal, requestSignal, markHandled }) => {
+      for (const record of records) {
+        signal.throwIfAborted();
+        sent.push(record.value);
+        if (sent.length === 1) await once(signal, 'abort');
+        await client.partition('receipts').append(record.value, { signal: requestSignal });
+        markHandled(record);
+      }
+    };
+    const ended = consume(client, send, { signal: stopping.signal, handlerTimeoutMs }).catch(
+      ({ code }) => code,
+    );
+    await eventually('the first request', () => sent.length > 0);
+    if (stop.includes('signal')) stopping.abort();
+    if (stop.includes('close')) await client.close();
+    expect(await ended).toBe(stop === 'close' ? 'CLOSED' : undefined);
+    expect(sent).toEqual([1]);
+
+    const next = new AbortController();
+    await consume(cluster.client, async (records) => sent.push(...records.map(({ value }) => value)), {
+      signal: next.signal,
+      onCaughtUp: () => next.abort(),
+    });
+    expect(sent).toEqual([1, 2, 3]);
+  },
+);
+
+test.each(Object.entries(FORMS))(
+  'consume: after a stop, the timeout still ends a request (%s)',
+  async (_, consume) => {
+    await using cluster = await startCluster({ nodes: 1 });
+    const { stopping, ended, context } = await startHanging(cluster.client, consume, {
+      handlerTimeoutMs: 200,
+    });
+    stopping.abort();
+    await ended;
+    expect(context.requestSignal.reason).toMatchObject({ code: 'REQUEST_TIMEOUT' });
+  },
+);
+
+test('consume: after a stop, losing the lease ends a request', async () => {
+  await using cluster = await startCluster({ nodes: 1 });
+  const { stopping, ended, context } = await startHanging(cluster.client, FORMS.partition as Consume);
+  stopping.abort();
+  await cluster.client.consumers.reset('events', 'hooks', { to: 'end' });
+  await ended;
+  expect(context.requestSignal.aborted).toBe(true);
+});
+
+test('consume: after a stop, a failed commit does not end a request, and is tried again', async () => {
+  await using cluster = await startCluster({ nodes: 1 });
+  const { client } = cluster;
+  await client.partition('events').appendAll([1, 2], { pipeline: 'ordered' });
+  const stopping = new AbortController();
+  const pool = poolOf(client);
+  const read = pool.read.bind(pool);
+  let leaseCalls = 0;
+  let isAborted: boolean | undefined;
+  await client.partition('events').consume(
+    'hooks',
+    async ([first], { markHandled, requestSignal }) => {
+      markHandled(first as { version: string });
+      stopping.abort();
+      // The first call polls the lease, and the second commits the mark.
+      pool.read = (...call) => (++leaseCalls === 2 ? Promise.reject(new Error('lost')) : read(...call));
+      await eventually('another commit', () => leaseCalls >= 4 || requestSignal.aborted);
+      isAborted = requestSignal.aborted;
+    },
+    { signal: stopping.signal, batchWaitMs: 50, onError() {} },
+  );
+  expect(isAborted).toBe(false);
+});
+
+test('close: waits for a handler only until the timeout, and then ends its request', async () => {
+  await using cluster = await startCluster({ nodes: 1 });
+  const client = createClient({ nodes: cluster.urls, timeoutMs: 1000 });
+  const { ended, context } = await startHanging(client, FORMS.partition as Consume);
+  const code = ended.catch((error) => error.code);
+  await client.close();
+  expect(await code).toBe('CLOSED');
+  expect(context.requestSignal.aborted).toBe(true);
+});

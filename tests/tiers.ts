@@ -59,6 +59,7 @@ export const SHARDS: Record<string, string[]> = {
   packaging: [
     'bench/test/**',
     ...system('installed', 'release', 'helm-chart', 'helm-pods', 'compose', 'production-guide'),
+    ...system('supervisors'),
   ],
   integrations: [
     'packages/console/test/**',

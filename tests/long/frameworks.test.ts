@@ -1,7 +1,6 @@
-// The manual's advice for esbuild, Next.js and PM2, with its samples.
+// The manual's advice for esbuild and Next.js, with its samples.
 import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { createClient } from '@mendlog/client';
 import { freeBasePort } from '@mendlog/test-support/ports';
 import { expect, test } from 'vitest';
 import { packedProject } from '../system/support/packed-project.js';
@@ -69,32 +68,4 @@ test('Next.js: one node survives hot reloads, and serves a standalone build', as
   await project.run('rm -r node_modules');
   await using _server = project.start(`HOSTNAME=127.0.0.1 PORT=${port} exec node .next/standalone/server.js`);
   await expect.poll(visit, PATIENTLY).toBe('second 1');
-});
-
-test('PM2: three workers form a cluster and restart, and workers that share a node get an error with the fix', async () => {
-  using project = await packedProject('pm2@7.0.4');
-  const port = await freeBasePort();
-  const pm2 = (args: string) => project.run(`PM2_HOME=$PWD/pm2 PM2_DISCRETE_MODE=true npx pm2 ${args}`);
-  project.write(
-    'worker.js',
-    sample('worker.js').replaceAll(/700(\d)/g, (_, n) => String(port + Number(n))),
-  );
-  project.write(
-    'shared.js',
-    `import { createNode } from 'mendlog';
-    await createNode({ dataDir: 'shared' }).catch((error) => console.log(error.message));`,
-  );
-  try {
-    await pm2('start worker.js -i 3');
-    await using client = createClient({ nodes: [`http://127.0.0.1:${port + 1}`], consistency: 'ALL' });
-    const settings = client.partition('settings');
-    await expect.poll(() => settings.put('colour', 'green'), PATIENTLY).toMatchObject({ acks: 3 });
-    await pm2('restart worker');
-    await expect.poll(() => settings.get('colour'), PATIENTLY).toMatchObject({ value: 'green' });
-
-    await pm2('start shared.js -i 2 --merge-logs --output shared.log');
-    await expect.poll(() => project.read('shared.log'), PATIENTLY).toContain('PM2 cannot share a node');
-  } finally {
-    await pm2('kill');
-  }
 });

@@ -45,6 +45,13 @@ export const REQUEST_SETTINGS = {
 };
 
 const REPLICA_SETTINGS = {
+  /** The start of a node whose predecessor is still stopping, as during `pm2 reload`. */
+  startup: {
+    /** How long to wait for the data directory and the port, if they are in use. Defaults to 0, which fails at once. */
+    waitMs: integer([0, TIMER_MS_MAX], 0, {
+      meaning: 'how long a starting node waits for its data directory and port to be free',
+    }),
+  },
   /** How long the disk may complete no write before this node steps aside as coordinator. Defaults to 600. */
   diskStallMs: integer([60, 3_600_000], 600, {
     key: 'timeouts.diskMs',

@@ -25,6 +25,7 @@ import type { StoragePorts } from '../../ports/ports.js';
 import type { NodeOptions } from '../config/node-options.js';
 import { type ChosenSecrets, chooseSecrets, correctGuess } from '../startup/choose-secret.js';
 import { expectSameCluster } from '../startup/cluster-probe.js';
+import { StartupWait } from '../startup/startup-wait.js';
 import { checkStoreTags } from './custom-engine-check.js';
 import { migrationNotices } from './migration-notices.js';
 
@@ -63,20 +64,35 @@ export interface StorageContext {
 }
 
 /**
- * Opens the store in `dataDir`, or adopts the custom `store`. Rejects with BAD_CONFIG, or with any error from opening
- * the data directory.
+ * Opens the store in `dataDir`, or adopts the custom `store`, and waits for the port if `startup.waitMs` is set. Rejects
+ * with BAD_CONFIG, or with any error from opening the data directory.
  */
 export async function openNodeStore(options: NodeOptions, context: StorageContext): Promise<NodeStore> {
   const { store, dataDir } = options;
-  if (store !== undefined) return customStore(store, options, context);
-  if (dataDir !== undefined) return await storeInFolder(dataDir, options, context);
-  throw new MendlogError('BAD_CONFIG', 'no storage is configured: set dataDir or store');
+  const wait = new StartupWait(options, context.log);
+  let opened: NodeStore;
+  if (store !== undefined) opened = customStore(store, options, context);
+  else if (dataDir !== undefined) opened = await storeInFolder(dataDir, options, { ...context, wait });
+  else throw new MendlogError('BAD_CONFIG', 'no storage is configured: set dataDir or store');
+  // Wait before replication starts, so that peers do not hear from a node that they cannot reach.
+  await wait.forPort();
+  return opened;
 }
 
 async function storeInFolder(
   dataDir: string,
   options: NodeOptions,
-  { runtime, kernel, secrets: given, previous, peerUrls, seeds, address, log }: StorageContext,
+  {
+    runtime,
+    kernel,
+    secrets: given,
+    previous,
+    peerUrls,
+    seeds,
+    address,
+    log,
+    wait,
+  }: StorageContext & { readonly wait: StartupWait },
 ): Promise<NodeStore> {
   const { id, recover, compression } = options;
   const readings = { kernel, secrets: given, previous };
@@ -106,7 +122,7 @@ async function storeInFolder(
         else log.warn('the disk refuses writes', { reason, folder: dataDir });
       },
     });
-  let store = await open(secrets);
+  let store = await wait.forDirectory(() => open(secrets));
   if (isUnused(store)) {
     const corrected = await correctGuess(secrets, [...peerUrls, ...seeds], readings).catch(() => undefined);
     if (corrected !== undefined) {

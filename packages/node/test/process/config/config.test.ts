@@ -109,6 +109,7 @@ describe('config', () => {
         MENDLOG_HTTP_KEEP_ALIVE_MS: '3000',
         MENDLOG_SHUTDOWN_DELAY_MS: '31',
         MENDLOG_SHUTDOWN_TIMEOUT_MS: '32',
+        MENDLOG_STARTUP_WAIT_MS: '34',
       }),
     ]);
     const http = {
@@ -142,6 +143,7 @@ describe('config', () => {
       writeTimeoutMs: 11,
       readTimeoutMs: 12,
       diskStallMs: 900,
+      startup: { waitMs: 34 },
       healing: { bytesPerSecondMax: 33 },
       merkle: { depth: 4, segmentSize: 250 },
       hints: { expiryMs: 13, attemptsMax: 14, backoffMs: 15, backoffMaxMs: 16 },

@@ -9,6 +9,7 @@ const NUMBERS = { SIGHUP: 1, SIGINT: 2, SIGPIPE: 13, SIGTERM: 15, SIGBREAK: 21 }
 const PARENT_POLL_MS = 200;
 
 export class Interrupted extends Error {
+  readonly signal: keyof typeof NUMBERS;
   /** The conventional exit status: 128 plus the signal number. */
   readonly exitStatus: number;
   /** Whether the reader closed stdout (SIGPIPE). */
@@ -16,6 +17,7 @@ export class Interrupted extends Error {
 
   constructor(signal: keyof typeof NUMBERS) {
     super(`interrupted by ${signal}`);
+    this.signal = signal;
     this.exitStatus = 128 + NUMBERS[signal];
     this.isUnread = signal === 'SIGPIPE';
   }
@@ -30,7 +32,7 @@ export function untilSignal(): AbortSignal {
   }
   whenNpxEnds(() => controller.abort(new Interrupted('SIGTERM')));
   process.stdout.on('error', (cause) => {
-    // Only a broken pipe stops the command: a node must keep serving if its stdout goes to a full disk.
+    // Only a broken pipe stops the command. Other errors are reported when it ends.
     const failure = outputFailure('standard output', cause);
     if (failure instanceof Interrupted) controller.abort(failure);
   });

@@ -30,7 +30,7 @@ export async function runGateway(options: GatewayCommandOptions, signal: AbortSi
     ...gatewayOptions,
     secret: readSecret(config.secretFile),
     previousSecret: readPreviousSecret(config.previousSecretFile),
-    log: processLog('gateway'),
+    log: processLog('gateway', signal),
     // Process managers also open an IPC channel, but would never respond on it.
     supervisor: options.stopWithStdin ? parentSupervisor() : undefined,
   });

@@ -43,15 +43,19 @@ export async function runServe(options: ServeOptions, signal: AbortSignal): Prom
   );
   const nodeOptions = nodeOptionsOf(config);
   letHeapGrow();
-  // Exit at once on a signal during a store migration, which may take minutes. The next start resumes it.
-  signal.addEventListener('abort', () => needsMigration(nodeOptions.dataDir ?? '') && process.exit(0));
+  // Exit at once on a signal during a start that may take minutes. The next start resumes a store migration.
+  let mayBeWaiting = (nodeOptions.startup?.waitMs ?? 0) > 0;
+  signal.addEventListener('abort', () => {
+    if (mayBeWaiting || needsMigration(nodeOptions.dataDir ?? '')) process.exit(0);
+  });
   await using node = await createNode({
     ...nodeOptions,
     recover: options.recover,
     secret: readSecret(config.secretFile),
     previousSecret: readPreviousSecret(config.previousSecretFile),
-    log: processLog(nodeOptions.id),
+    log: processLog(nodeOptions.id, signal),
   });
+  mayBeWaiting = false;
   process.stdout.write(`${node.id} listens on ${shownUrl(node.url, nodeOptions.tls !== undefined)}\n`);
   await untilStopped(signal, { withStdin: options.stopWithStdin ?? false });
   return 0;

@@ -7,6 +7,15 @@ export interface Log {
   warn(message: string, fields?: Readonly<Record<string, unknown>>): void;
 }
 
+/** Counts of log lines, by kind. */
+export type LineCounts = Record<'audit' | 'other', number>;
+
+export const AUDIT_MESSAGE = 'audit';
+
+export function kindOfLine(message: string): keyof LineCounts {
+  return message === AUDIT_MESSAGE ? 'audit' : 'other';
+}
+
 /** The shape of a pino logger. Pino expects the fields before the message, and drops fields that follow it. */
 interface PinoLike {
   bindings(): object;
@@ -43,21 +52,36 @@ export function logOf(given: Log | undefined): Log {
   };
 }
 
+/** A logger that counts the lines that it has dropped. `/metrics` reports the totals. */
+export interface CountingLog extends Log {
+  droppedLines(): LineCounts;
+}
+
+function isCounting(log: Log | undefined): log is CountingLog {
+  return typeof Object(log).droppedLines === 'function';
+}
+
 /**
- * Wraps a logger so that it never throws, because error handlers log too. A line is dropped if the logger throws, as a
- * synchronous one does on a full disk.
+ * Wraps an application's logger so that it never throws, because error handlers log too. A line is dropped if the logger
+ * throws, as a synchronous one does on a full disk.
  */
-export function neverThrowing(log: Log): Log {
+export function neverThrowing(given: Log | undefined): CountingLog {
+  const log = logOf(given);
+  const thrown: LineCounts = { audit: 0, other: 0 };
   const at =
     (level: keyof Log): Log['warn'] =>
     (...line) => {
       try {
         log[level](...line);
       } catch {
-        // There is nowhere else to report it.
+        thrown[kindOfLine(line[0])]++;
       }
     };
-  return { debug: at('debug'), info: at('info'), warn: at('warn') };
+  const droppedLines = (): LineCounts => {
+    const { audit, other } = isCounting(given) ? given.droppedLines() : { audit: 0, other: 0 };
+    return { audit: audit + thrown.audit, other: other + thrown.other };
+  };
+  return { debug: at('debug'), info: at('info'), warn: at('warn'), droppedLines };
 }
 
 /** A logger that discards everything. */

@@ -1,7 +1,7 @@
 /** Audit log: records the caller and outcome of each change to tokens, partitions or cluster state. */
 
 import { toMendlogError } from '@mendlog/core';
-import type { Log } from '../../common/log.js';
+import { AUDIT_MESSAGE, type Log } from '../../common/log.js';
 import type { Audit } from '../../protocol/call-policy.js';
 import type { Identity } from '../../protocol/identity.js';
 
@@ -22,7 +22,7 @@ export function auditFields(audit: Audit<never>, input: unknown): object | undef
 
 export function logAudit(log: Log, { path, fields, identity, address }: AuditedCall, thrown?: unknown): void {
   const { name, token } = identity;
-  log.info('audit', {
+  log.info(AUDIT_MESSAGE, {
     call: path,
     ...fields,
     by: name,

@@ -23,13 +23,14 @@ interface NodeState {
   };
   readonly forecast: DiskForecast;
   readonly refusals: MetricSources['refusals'];
+  readonly log: MetricSources['log'];
   readonly gate: AdmissionControl;
   readonly faults: ConnectionFaults;
 }
 
 export function metricSourcesOf(
   replica: Replica,
-  { totals, disk, forecast, gate, refusals, faults }: NodeState,
+  { totals, disk, forecast, gate, refusals, log, faults }: NodeState,
 ): MetricSources {
   const {
     self,
@@ -51,6 +52,7 @@ export function metricSourcesOf(
     hintAgesMs: () => hints.agesMs(),
     totals,
     refusals,
+    log,
     diskTrouble: () => disk.diskTrouble,
     withoutVote: () => recovery.withoutVote(),
     indexLagBytes: () => disk.indexLagBytes,

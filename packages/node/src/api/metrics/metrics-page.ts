@@ -3,6 +3,7 @@
 import { AggregatorRegistry, collectDefaultMetrics, type PrometheusContentType, Registry } from 'prom-client';
 import { registerConsumerGauges } from './consumer-gauges.js';
 import { registerLinkCounters } from './link-counters.js';
+import { logMetricsText } from './log-metrics.js';
 import { type MetricSources, registerStateGauges } from './state-gauges.js';
 import type { Tally } from './tallies.js';
 import { taskMetricsText } from './task-metrics.js';
@@ -52,6 +53,7 @@ export async function metricsPage(
   return [
     ...texts.flat(),
     sources?.refusals.metricsText(node) ?? '',
+    sources === undefined ? '' : logMetricsText(sources.log, node),
     taskMetricsText(sources?.tasks.counts ?? [], node),
   ].join('\n\n');
 }

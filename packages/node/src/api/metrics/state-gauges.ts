@@ -8,6 +8,7 @@ import { ASIDE_REASONS, type AsideReason, type LinkCondition } from '@mendlog/co
 import { recordsIn } from '@mendlog/core/repair';
 import type { TaskSupervisor } from '@mendlog/transport/tasks';
 import { Counter, Gauge, type Registry } from 'prom-client';
+import type { CountingLog } from '../../common/log.js';
 import type { ConsumerState } from '../../protocol/consumer-messages.js';
 import type { LinkTraffic } from '../../protocol/history-messages.js';
 import type { DiskSpace, RecoveryStatus } from '../../protocol/node-status.js';
@@ -18,6 +19,7 @@ export interface MetricSources {
   readonly kernel: string;
   readonly tasks: TaskSupervisor;
   readonly refusals: { metricsText(node: string): string };
+  readonly log: CountingLog;
   hints(): HintSummary;
   /** The age of the oldest hint for each target that has any. */
   hintAgesMs(): Readonly<Record<string, number>>;

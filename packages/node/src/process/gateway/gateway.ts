@@ -34,12 +34,13 @@ import { OriginGuard } from '../../api/http/origin-guard.js';
 import { createApiServer, type HttpTimeouts } from '../../api/http/server.js';
 import type { CertificateFiles } from '../../api/http/tls-certificates.js';
 import { TrustedProxies } from '../../api/http/trusted-proxies.js';
+import { logMetricsText } from '../../api/metrics/log-metrics.js';
 import { AdmissionControl } from '../../api/overload/admission-control.js';
 import { AppendKeyBinding } from '../../cluster/tokens/append-key-binding.js';
 import { TokenStore } from '../../cluster/tokens/token-store.js';
 import { TokenSync } from '../../cluster/tokens/token-sync.js';
 import { clusterSecrets, connectionKey, previousSecrets } from '../../common/cluster-secret.js';
-import { type Log, logOf, neverThrowing } from '../../common/log.js';
+import { type Log, neverThrowing } from '../../common/log.js';
 import { parseListen } from '../../common/parse-listen.js';
 import { checkPeers } from '../../common/peer-list.js';
 import type { Optional } from '../../common/with-defaults.js';
@@ -105,7 +106,7 @@ export async function startGateway(options: GatewayOptions): Promise<Gateway> {
   const deadAfterMs = checkedOption('deadAfterMs', options.deadAfterMs, SERVER_SETTINGS.deadAfterMs);
   checkTimeoutOrder(options);
   const kernel = loadKernel();
-  const log = neverThrowing(logOf(options.log));
+  const log = neverThrowing(options.log);
   const nodes = new Map(Object.entries(options.nodes));
   const sites = new OriginGuard(options.http ?? {}, nodes.values());
   const proxies = new TrustedProxies(options.http?.trustedProxies);
@@ -154,7 +155,11 @@ export async function startGateway(options: GatewayOptions): Promise<Gateway> {
     batches: batchHandlers(records),
     relay: relayHandlers(peers),
     partitions: partitionsOnGateway(clusterNodes),
-    cluster: clusterOnGateway(clusterNodes, { runtime, placement, clocks }, () => refusals.metricsText()),
+    cluster: clusterOnGateway(
+      clusterNodes,
+      { runtime, placement, clocks },
+      () => refusals.metricsText() + logMetricsText(log),
+    ),
     membership: membershipHandlers({ peers, hasSecret: options.secret !== undefined }),
     healing: clusterHistory({ peers, clocks }),
     search: searchOnGateway(clusterNodes),

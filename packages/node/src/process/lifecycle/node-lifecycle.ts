@@ -28,7 +28,7 @@ import { Metrics } from '../../api/metrics/metrics.js';
 import { AdmissionControl } from '../../api/overload/admission-control.js';
 import { expiringTokens } from '../../cluster/tokens/expiring-tokens.js';
 import { clusterSecrets, previousSecrets } from '../../common/cluster-secret.js';
-import { logOf, neverThrowing } from '../../common/log.js';
+import { neverThrowing } from '../../common/log.js';
 import { parseListen } from '../../common/parse-listen.js';
 import { DiskMonitor } from '../../peers/disk-monitor.js';
 import { unappliedZone } from '../../peers/unapplied-zone.js';
@@ -89,7 +89,7 @@ export async function startNode<Server extends NodeServer>(
   ports: NodePorts<Server>,
 ): Promise<RunningNode<Server>> {
   const { kernel, isStrict } = ports;
-  const log = neverThrowing(logOf(options.log));
+  const log = neverThrowing(options.log);
   const runtime = supervise(ports.runtime, { log, isStrict });
   const tasks = tasksOf(runtime);
   const listen = parseListen(options.listen);
@@ -237,7 +237,7 @@ export async function startNode<Server extends NodeServer>(
   conditions.onChange(announce);
   announce();
   metrics.observe(
-    metricSourcesOf(replica, { totals, disk, forecast, gate, refusals, faults: server.faults }),
+    metricSourcesOf(replica, { totals, disk, forecast, gate, refusals, log, faults: server.faults }),
   );
 
   const warmUp = scheduleWarmUp(replica, () => ({

@@ -1,5 +1,6 @@
 import { MendlogError } from '@mendlog/core';
 import { expect, test } from 'vitest';
+import { neverThrowing } from '../../../src/common/log.js';
 import {
   forwardedLog,
   LINES_IN_FLIGHT_MAX,
@@ -14,6 +15,16 @@ test('worker log: lines beyond the limit are dropped and counted, and errors kee
   expect(lines).toHaveLength(LINES_IN_FLIGHT_MAX);
   expect(lines[0]?.fields).toMatchObject({ error: { code: 'DISK_FULL', message: 'no space' } });
   await expect.poll(() => lines.at(-1)).toMatchObject({ level: 'warn', fields: { dropped: 7 } });
+  expect(log.droppedLines()).toEqual({ audit: 0, other: 7 });
   log.debug('again');
   expect(lines.at(-1)?.message).toBe('again');
+});
+
+test('worker log: audit lines have a higher limit, and a logger that throws counts as dropping', () => {
+  const forwarded = forwardedLog(() => new Promise(() => {}));
+  const log = neverThrowing({ ...forwarded, warn: () => expect.unreachable() });
+  for (let i = 0; i < LINES_IN_FLIGHT_MAX + 1; i++) log.info('busy');
+  for (let i = 0; i < LINES_IN_FLIGHT_MAX + 3; i++) log.info('audit');
+  log.warn('thrown');
+  expect(log.droppedLines()).toEqual({ audit: 3, other: 2 });
 });

@@ -31,6 +31,14 @@ test.each([
 });
 
 test.each([
+  [2010, 0],
+  [2011, 1],
+])('progress: I24 judges a call of %i ms where the failover may take two seconds', (durationMs, findings) => {
+  const calls = [call(0, 10), call(2000, durationMs)];
+  expect(checkCalls(calls, { ...TIMELINE, failoverMs: 2000 })).toHaveLength(findings);
+});
+
+test.each([
   [20, 0],
   [21, 1],
 ])('progress: I24 judges a median that rises from 10 to %i ms', (medianMs, findings) => {

@@ -3,7 +3,7 @@
  * fault until the node has recovered:
  *
  *   - every call succeeds, except that a put sent before the failover may have an unknown outcome
- *   - no call takes over a second longer than the slowest one before the fault
+ *   - no call takes over a second longer than the slowest one before the fault, or two while a link collapses
  *   - coordination does not flap
  *   - with one distant replica, each median latency stays within 1.5 times its value before the fault, plus 5 ms
  */
@@ -33,6 +33,8 @@ interface Period {
 export interface Timeline {
   readonly baseline: Period;
   readonly fault: Period;
+  /** How long calls may take to leave the faulty node. Defaults to a second. */
+  readonly failoverMs?: number | undefined;
 }
 
 export interface Finding {
@@ -41,7 +43,7 @@ export interface Finding {
   readonly partition?: string;
 }
 
-const EXTRA_MS_MAX = 1000;
+const FAILOVER_MS = 1000;
 /**
  * How often a partition's coordinator may change during the fault, and again after it. Nodes learn of a change at
  * different times, so a client may pass through a second coordinator.
@@ -55,13 +57,14 @@ const MOVES_SHOWN = 8;
 const MEDIAN = { factor: 1.5, extraMs: 5, settlingMs: 3000, callsMin: 12 };
 
 /** Finds calls that failed or took too long. Like the other checks in this file, it expects `calls` in start order. */
-export function checkCalls(calls: readonly TimedCall[], { baseline, fault }: Timeline): Finding[] {
+export function checkCalls(calls: readonly TimedCall[], timeline: Timeline): Finding[] {
+  const { baseline, fault, failoverMs = FAILOVER_MS } = timeline;
   const usual = within(calls, baseline);
   if (usual.length === 0) return [{ atMs: baseline.toMs, text: 'no call has ended before the fault' }];
-  const limitMs = Math.max(...usual.map(durationOf)) + EXTRA_MS_MAX;
+  const limitMs = Math.max(...usual.map(durationOf)) + failoverMs;
   const judged = [...usual, ...calls.filter(({ endMs }) => endMs > fault.fromMs)];
   const mayBeUnknown = ({ op, startMs, endMs }: TimedCall): boolean =>
-    op === 'put' && endMs > fault.fromMs && startMs <= fault.fromMs + EXTRA_MS_MAX;
+    op === 'put' && endMs > fault.fromMs && startMs <= fault.fromMs + failoverMs;
   const summarize = (what: string, isWrong: (call: TimedCall) => boolean): Finding[] =>
     namedGroupsOf(judged.filter(isWrong), ({ client }) => client).map(([client, wrong]) => {
       const [first] = wrong;

@@ -58,7 +58,7 @@ export class DegradedRun {
     await scheduler.sleep(WARM_UP_MS + (comparesMedians ? MEDIAN_BASELINE_MS : BASELINE_MS));
     const baseline = { fromMs: warmMs, toMs: scheduler.nowMs };
 
-    const { details, suspects, healingMsMax, end } = await lastingFaults[kind]({
+    const { details, suspects, healingMsMax, failoverMs, end } = await lastingFaults[kind]({
       ...this.#degradation,
       cluster,
       machine,
@@ -84,7 +84,7 @@ export class DegradedRun {
 
     await this.#expect('returned as coordinator', RETURN_MS_MAX, () => this.#unreturned(fault.toMs));
     stopWatching();
-    return () => this.#report(title, { baseline, fault });
+    return () => this.#report(title, { baseline, fault, failoverMs });
   }
 
   async #expect(what: string, timeoutMs: number, problem: () => string | undefined): Promise<void> {

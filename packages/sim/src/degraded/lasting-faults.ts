@@ -20,6 +20,8 @@ export interface LastingFault {
   readonly suspects: readonly string[];
   /** The time in which the victim must catch up, while the fault lasts. */
   readonly healingMsMax?: number;
+  /** How long calls may take to leave the victim, if that is more than a second. */
+  readonly failoverMs?: number;
   end(): void;
 }
 
@@ -32,6 +34,12 @@ const DOWN_MS = 500;
  * cheap.
  */
 const BULK = { bytesPerMs: 400, beforeMs: 500, totalMs: 5000 };
+/**
+ * The time in which a collapsed link is detected. A link is slow once the waits at its checks, four a second, add up to
+ * 450 ms (link-judge.ts). The coordinator has few commits in flight, so most of the backlog queues in front of the link,
+ * and a check may see a wait of little more than the 60 ms that count. That takes eight checks.
+ */
+const COLLAPSE_MS = 2000;
 
 export const lastingFaults: Record<
   LastingFaultKind,
@@ -167,6 +175,7 @@ async function collapseUnderLoad({ cluster, victim, healthy, partitions }: Targe
   return {
     details: `1 Mbit/s to [${peers}], a write every ${everyMs} ms`,
     suspects: [],
+    failoverMs: COLLAPSE_MS,
     end: cluster.network.shape(linksBetween([victim], peers), { bytesPerSecond: MBIT_BYTES }),
   };
 }

@@ -232,17 +232,20 @@ export function methodsOf(client: Client, log: Partition<unknown>): Map<string, 
 
 let partitions = 0;
 
+/** The name of each case, which lists its methods. */
+export const CASE_NAMES = Object.keys(CASES);
+
+/** Runs one case with a new client, and checks that it calls its methods. */
+export async function runCase(methods: string, connect: Connect): Promise<void> {
+  await using client = connect();
+  const log = client.partition(`case${++partitions}.`);
+  const owners = methodsOf(client, log);
+  const spies = methods.split(' ').map((name) => vi.spyOn(owners.get(name) ?? {}, name.replace(/.*\./, '')));
+  await CASES[methods]?.({ client, log, connect });
+  for (const spy of spies) expect(spy).toHaveBeenCalled();
+}
+
 /** Declares the tests. `connect` creates a client of a FirewalledCluster. */
 export function testClientApi(route: string, connect: Connect): void {
-  for (const [methods, run] of Object.entries(CASES))
-    test(`client API: ${methods} (${route})`, async () => {
-      await using client = connect();
-      const log = client.partition(`case${++partitions}.`);
-      const owners = methodsOf(client, log);
-      const spies = methods
-        .split(' ')
-        .map((name) => vi.spyOn(owners.get(name) ?? {}, name.replace(/.*\./, '')));
-      await run({ client, log, connect });
-      for (const spy of spies) expect(spy).toHaveBeenCalled();
-    });
+  for (const methods of CASE_NAMES) test(`client API: ${methods} (${route})`, () => runCase(methods, connect));
 }

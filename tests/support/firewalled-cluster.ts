@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { createNode, type MendlogNode } from '@mendlog/embedded';
 import { createGateway, type Gateway } from '@mendlog/node';
 import { Link, LinkGate, type LinkMode } from '@mendlog/testing/link';
+import { type Command, mendlog, untilPrinted } from './command.js';
 import { eventually } from './eventually.js';
 import { freeBasePort } from './ports.js';
 import { temporaryFolder } from './temporary-folder.js';
@@ -41,12 +42,15 @@ export class FirewalledCluster {
   readonly #folder = temporaryFolder();
   readonly #advertised = new Map<string, Forward>();
   readonly #nodes = new Map<string, MendlogNode>();
+  readonly #processes = new Map<string, Command>();
+  #separate: readonly string[] = [];
   #gateway: Gateway | undefined;
   #basePort = 0;
   #worker: string | undefined;
 
-  /** `worker` names a node that runs in a worker thread. */
-  async open({ worker }: { readonly worker?: string } = {}): Promise<void> {
+  /** `worker` names a node that runs in a worker thread, and `processes` those that run in processes of their own. */
+  async open({ worker, processes = [] }: { readonly worker?: string; readonly processes?: readonly string[] } = {}): Promise<void> {
+    this.#separate = processes;
     this.#worker = worker;
     this.#basePort = await freeBasePort();
     for (const id of NODE_IDS) this.#advertised.set(id, await startForward(this.urlOf(id)));
@@ -68,6 +72,11 @@ export class FirewalledCluster {
     return this.#nodes.get(id) as MendlogNode;
   }
 
+  /** Sends a signal to a node that has its own process. */
+  signal(id: string, signal: NodeJS.Signals): void {
+    this.#processes.get(id)?.kill(signal);
+  }
+
   setFirewall(mode: LinkMode, ids = NODE_IDS): void {
     for (const id of ids) this.#advertised.get(id)?.set(mode);
   }
@@ -76,10 +85,17 @@ export class FirewalledCluster {
     const { peers } = this;
     const [listen, dataDir] = [new URL(this.urlOf(id)).host, join(this.#folder.path, id)];
     if (id === 'gateway') this.#gateway = await createGateway({ listen: [listen], nodes: peers });
-    else this.#nodes.set(id, await createNode({ id, dataDir, listen, peers, worker: id === this.#worker }));
+    else if (this.#separate.includes(id)) {
+      const others = Object.entries(peers).flatMap(([peer, url]) => ['--peer', `${peer}=${url}`]);
+      const args = ['--id', id, '--data', dataDir, '--listen', listen, ...others, '--stop-with-stdin'];
+      const command = mendlog(['serve', ...args]);
+      this.#processes.set(id, command);
+      await untilPrinted(command, ' listens on ', 'stdout');
+    } else this.#nodes.set(id, await createNode({ id, dataDir, listen, peers, worker: id === this.#worker }));
   }
 
   async stop(id: string): Promise<void> {
+    await this.#processes.get(id)?.[Symbol.asyncDispose]();
     await (id === 'gateway' ? this.#gateway : this.#nodes.get(id))?.close();
   }
 

@@ -34,6 +34,7 @@ class Nodes {
       runtime: systemRuntime,
       pick,
       isTripped: () => false,
+      isBypassed: () => false,
       recordOutcome: () => {},
       expectUsable: () => {},
     } as unknown as NodePool;

@@ -74,6 +74,8 @@ function setUp() {
     pickOther: () => b,
     rejectLater: (thrown: unknown) => Promise.reject(thrown),
     isTripped: ({ isTripped }: typeof a) => isTripped,
+    isBypassed: () => false,
+    coordinates: () => true,
     recordOutcome() {},
     expectUsable() {},
   };

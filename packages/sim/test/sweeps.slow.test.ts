@@ -35,7 +35,7 @@ describe('simulator', { timeout: 1_200_000 }, () => {
   test('simulator: calls and healing make progress during one lasting fault of each kind (I24)', async () => {
     await sweep('degraded', 5 * LASTING_FAULTS.length, (perRun) => {
       // The check for false alarms reads the log, so true alarms must appear there.
-      for (const name of [...LASTING_FAULTS, 'healed during the fault', 'peer is down'])
+      for (const name of [...LASTING_FAULTS, 'healed during the fault', 'peer is down', 'short pause'])
         expect(perRun(name), name).toBeGreaterThan(0.05);
       for (const op of ['append', 'put', 'get', 'scan']) expect(perRun(`${op} ok`), op).toBeGreaterThan(20);
       expect(perRun('returned as coordinator')).toBe(1);

@@ -17,6 +17,8 @@ export interface CallOptions {
   readonly traceparent?: string | undefined;
   /** Overrides the procedure's lane (priority class). Only connections between nodes have lanes. */
   readonly lane?: Lane | undefined;
+  /** If false, `Connection.abandon()` leaves the call pending, because no other node could take it over. */
+  readonly mayAbandon?: boolean | undefined;
 }
 
 export interface Query<Input, Output> {
@@ -43,12 +45,12 @@ export interface Subscription<Input, Item> {
   subscribe(input: Input, options: SubscribeOptions<Item>): { unsubscribe(): void };
 }
 
-/** Creates an RPC proxy that sends its calls with `send`. `timeoutMs` applies to calls that set no timeout. */
-export function callsOver<Calls extends object>(send: SendCall, timeoutMs: number): Calls {
+/** Creates an RPC proxy that sends its calls with `send`. */
+export function callsOver<Calls extends object>(send: SendCall, defaultTimeoutMs: number): Calls {
   const request = (type: 'query' | 'mutation') => (path: string, input: unknown, options: CallOptions) =>
     new Promise((resolve, reject) => {
-      const { traceparent, lane } = options;
-      const call = { type, path, input, timeoutMs: options.timeoutMs ?? timeoutMs, traceparent, lane };
+      const { timeoutMs = defaultTimeoutMs, traceparent, lane, mayAbandon } = options;
+      const call = { type, path, input, timeoutMs, traceparent, lane, mayAbandon };
       try {
         sendUntilAborted(send, call, { resolve, reject }, options.signal);
       } catch (error) {

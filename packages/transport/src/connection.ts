@@ -240,7 +240,7 @@ export class Connection<Calls extends object> {
 
   /**
    * Rejects the pending calls whose path matches `isMeant` with CONNECTION_LOST, so that their callers can try another
-   * node. The error message is the URL followed by `why`.
+   * node. Calls with `mayAbandon: false` keep waiting. The error message is the URL followed by `why`.
    */
   abandon(isMeant: (path: string) => boolean, why: string): void {
     this.#pending.abandon(isMeant, why);
@@ -523,6 +523,7 @@ export class Connection<Calls extends object> {
       bytes: bytes.length,
       timeoutMs,
       lane,
+      mayAbandon: call.mayAbandon,
       sentMs: nowMs,
       deadlineMs: nowMs + timeoutMs,
       resolve: outcome.resolve,

@@ -8,6 +8,7 @@ import type { Lane } from './socket.js';
 
 export type OutgoingCall = (Omit<CallMessage, 'id'> | Omit<SubscribeMessage, 'id'>) & {
   readonly lane?: Lane | undefined;
+  readonly mayAbandon?: boolean | undefined;
 };
 export type Outcome = Pick<PendingCall, 'resolve' | 'reject' | 'onItem'>;
 

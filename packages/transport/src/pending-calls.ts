@@ -17,6 +17,7 @@ export interface PendingCall {
   readonly bytes: number;
   readonly timeoutMs: number;
   readonly lane: Lane;
+  readonly mayAbandon?: boolean | undefined;
   readonly sentMs: number;
   deadlineMs: number;
   readonly resolve: (data: unknown) => void;
@@ -108,10 +109,10 @@ export class PendingCalls {
     return this.#take(id) !== undefined;
   }
 
-  /** Rejects the calls whose path matches `isMeant` with CONNECTION_LOST. */
+  /** Rejects the calls whose path matches `isMeant` with CONNECTION_LOST, if they may be abandoned. */
   abandon(isMeant: (path: string) => boolean, why: string): void {
     for (const call of [...this.#calls.values()])
-      if (isMeant(call.path)) this.#giveUp(call, `${this.#url} ${why}`);
+      if (call.mayAbandon !== false && isMeant(call.path)) this.#giveUp(call, `${this.#url} ${why}`);
   }
 
   #due(call: PendingCall): void {

@@ -2,8 +2,8 @@
  * Stops waiting for a node that has gone silent, has lost its quorum or is behind a slow link, so that appends and
  * reads can be repeated on another.
  *
- * Abandoning a node leaves the outcome of its in-flight puts unknown, so another node must first prove that it responds
- * much sooner: the fault could also be in this process or its network, or all nodes could be equally busy.
+ * Puts and deletes in flight keep waiting. Another node must first prove that it responds much sooner: the fault could
+ * also be in this process or its network, or all nodes could be equally busy.
  */
 import { canFailOver } from '@mendlog/core/quorum';
 import type { NodeCalls } from '@mendlog/node';

@@ -9,12 +9,14 @@
  * a record stored by an earlier attempt.
  *
  * A write that a node did not store, for a reason that others may not share, moves to another node's queue. It keeps
- * its deadline and its position in call order.
+ * its deadline and its position in call order. So do the writes queued for a node that is bypassed. Of those in flight
+ * there, only appends move (split-batch.ts), and later puts of a key wait for earlier ones (put-order.ts).
  */
 
 import {
   type Draft,
   draftBytes,
+  groupValues,
   LIMITS,
   MendlogError,
   packedRunsBytes,
@@ -22,6 +24,9 @@ import {
   toMendlogError,
   writeDraft,
 } from '@mendlog/core';
+import { Abandonment } from '@mendlog/transport/abandonment';
+import { NodeSilence } from '@mendlog/transport/abort-signals';
+import type { Timer } from '@mendlog/transport/runtime';
 import { isTracing, type Span } from '@mendlog/transport/tracing';
 import { queueBounds, timeLeftMs } from '../connections/backpressure.js';
 import type { NodeConnection, NodePool } from '../connections/node-pool.js';
@@ -29,9 +34,11 @@ import { RequestPacer } from '../connections/request-pacer.js';
 import { traced, traceOf } from '../tracing.js';
 import { acquireBuffer, releaseBuffer } from './buffer-pool.js';
 import { HeadLimits, type SentGroup } from './head-limits.js';
+import { PutOrder, STRICT_MS } from './put-order.js';
 import { RejectedWrites } from './rejected-writes.js';
 import { RunQueue } from './run-queue.js';
 import type { SeenCounters } from './seen-counters.js';
+import { splitBatch } from './split-batch.js';
 import { callOf, failAs } from './write-errors.js';
 import { type WriteHow, type WriteResult, WriteRun } from './write-run.js';
 
@@ -50,6 +57,9 @@ export class WriteBatcher {
   readonly #pool: NodePool;
   readonly #seen: SeenCounters;
   readonly #limits: HeadLimits;
+  readonly #order: PutOrder;
+  /** Set while writes are held for earlier puts. */
+  #holdTimer: Timer | undefined;
   readonly #timeoutMs: number;
   readonly #lanes = new Map<NodeConnection, Lane>();
   /** The last run of each partition, until the end of the event-loop iteration. */
@@ -66,6 +76,7 @@ export class WriteBatcher {
     this.#pool = pool;
     this.#seen = seen;
     this.#limits = new HeadLimits(seen);
+    this.#order = new PutOrder(pool.runtime);
     this.#timeoutMs = timeoutMs;
     this.#rejected = new RejectedWrites(pool.runtime, () => this.#schedule());
   }
@@ -108,12 +119,15 @@ export class WriteBatcher {
         deadlineMs - open.run.deadlineMs <= this.#timeoutMs * DEADLINE_SLACK_SHARE
       ) {
         this.#admit(open.lane, bytes, nowMs);
-        return open.lane.queue.extend(open.run, draft);
+        const result = open.lane.queue.extend(open.run, draft);
+        this.#order.track(open.run);
+        return result;
       }
       const lane = this.#laneOf(this.#pool.pick(partition));
       this.#admit(lane, bytes, nowMs);
       const run = new WriteRun({ sequence: ++this.#sequence, partition, how, deadlineMs, span }, bytes);
       const result = run.add(draft);
+      this.#order.track(run);
       lane.queue.add(run, nowMs);
       // Keep further writes out of this run if it is a circuit breaker's trial request, which should risk only one
       // write.
@@ -129,8 +143,10 @@ export class WriteBatcher {
   }
 
   #admit({ queue }: Lane, bytes: number, nowMs: number): void {
-    if (this.#waitingBytes + bytes > LIMITS.writeQueueBytesMax || !queue.hasCapacity)
-      throw queue.refusal(nowMs);
+    const isFull =
+      this.#waitingBytes + bytes > LIMITS.writeQueueBytesMax ||
+      this.#order.heldRecords >= LIMITS.clientQueueMax;
+    if (isFull || !queue.hasCapacity) throw queue.refusal(nowMs);
     this.#waitingBytes += bytes;
   }
 
@@ -156,6 +172,7 @@ export class WriteBatcher {
       ...[...this.#lanes.values()].map(({ queue }) => queue.oldest),
       ...[...this.#inFlight].map((batch) => batch[0]),
       ...this.#rejected.firsts,
+      ...this.#order.held,
     ];
     return firsts.reduce((oldest, run) => Math.min(oldest, run?.sequence ?? oldest), this.#sequence + 1);
   }
@@ -195,6 +212,7 @@ export class WriteBatcher {
       this.#open = new Map();
       this.#reroute();
       for (const lane of this.#lanes.values()) this.#pump(lane);
+      this.#watchHeld();
       if (this.#waiters.length === 0) return;
       const oldest = this.#oldestSequence();
       for (const { sequence, resolve } of this.#waiters) if (sequence < oldest) resolve();
@@ -206,12 +224,54 @@ export class WriteBatcher {
     if (!this.#rejected.add(runs, connection, error)) for (const run of runs) run.fail(error);
   }
 
-  /** Moves rejected writes, and those queued for a closed connection, to other nodes. */
+  /**
+   * Reviews the held writes at intervals. They wait out a pause, but not the timeout of an earlier put whose node has
+   * stopped responding altogether.
+   */
+  #watchHeld(): void {
+    const { runtime } = this.#pool;
+    if (this.#order.heldRecords === 0) {
+      runtime.clearTimeout(this.#holdTimer);
+      this.#holdTimer = undefined;
+      return;
+    }
+    this.#holdTimer ??= runtime.setTimeout(() => {
+      this.#holdTimer = undefined;
+      for (const { connection, giveUp } of this.#order.awaited)
+        if (!connection.isResponsive && this.#pool.isBypassed(connection)) giveUp();
+      this.#requeueHeld('all');
+      this.#schedule();
+    }, STRICT_MS);
+  }
+
+  #requeueHeld(which: 'all' | 'due'): void {
+    if (this.#order.heldRecords > 0) this.#route(this.#order.release(which));
+  }
+
+  /** Queues waiting runs for the nodes that new writes would go to. */
+  #route(runs: readonly WriteRun[]): void {
+    const routed = runs.flatMap((run): [Lane, WriteRun][] => {
+      this.#waitingBytes -= run.bytes;
+      try {
+        return [[this.#laneOf(this.#pool.peek(run.partition)), run]];
+      } catch (thrown) {
+        run.fail(toMendlogError(thrown));
+        return [];
+      }
+    });
+    for (const [lane, moved] of groupValues(routed, (pair) => pair)) this.#requeue(lane, moved);
+  }
+
+  /** Moves rejected writes, and those queued for a closed or bypassed connection, to other nodes. */
   #reroute(): void {
+    this.#requeueHeld('due');
     for (const [connection, { queue }] of this.#lanes) {
-      if (queue.isEmpty || connection.isOpen) continue;
-      this.#waitingBytes -= queue.bytes;
-      this.#rejected.addUnsent(queue.takeAll(), this.#pool.whyClosed(connection));
+      if (queue.isEmpty) continue;
+      if (!connection.isOpen) {
+        this.#waitingBytes -= queue.bytes;
+        this.#rejected.addUnsent(queue.takeAll(), this.#pool.whyClosed(connection));
+      } else if (queue.oldest?.tried.length === 0 && this.#pool.isBypassed(connection))
+        this.#route(queue.takeAll());
     }
     if (this.#rejected.isEmpty) return;
     const nowMs = this.#pool.runtime.now();
@@ -247,19 +307,46 @@ export class WriteBatcher {
       pacer.canSend(queue.hasFullBatch, queue.isMixed)
     ) {
       const queuedBytes = queue.bytes;
-      const batch = queue.takeBatch(this.#pool.runtime.now());
-      const bytes = queuedBytes - queue.bytes;
-      this.#waitingBytes -= bytes;
+      const taken = queue.takeBatch(this.#pool.runtime.now());
+      const batch = this.#withoutHeld(connection, taken);
+      const bytes = bytesOf(batch);
+      this.#waitingBytes -= queuedBytes - queue.bytes - (bytesOf(taken) - bytes);
       if (batch.length === 0) continue;
-      const byPartition = grouped(batch);
-      pacer.sent(byPartition.length, bytes);
+      const requests = splitBatch(batch, (partition) => !this.#pool.coordinates(connection, partition)).map(
+        (runs) => ({ runs, byPartition: grouped(runs) }),
+      );
+      pacer.sent(Math.max(...requests.map(({ byPartition }) => byPartition.length)), bytes);
       this.#inFlight.add(batch);
-      void this.#send(connection, batch, byPartition).finally(() => {
-        this.#inFlight.delete(batch);
-        pacer.ended(bytes);
-      });
+      let open = requests.length;
+      for (const { runs, byPartition } of requests)
+        void this.#send(connection, runs, byPartition).finally(() => {
+          if (--open > 0) return this.#schedule();
+          this.#inFlight.delete(batch);
+          pacer.ended(bytes);
+        });
     }
     queue.turned(this.#pool.runtime.now());
+  }
+
+  /** Holds the runs that must wait for an earlier put, and returns the others. */
+  #withoutHeld(connection: NodeConnection, runs: WriteRun[]): WriteRun[] {
+    if (this.#order.heldRecords === 0 && !runs.some(({ hasPutKeys }) => hasPutKeys)) return runs;
+    const admitted = [...groupValues(runs, (run) => [run.partition, run])].flatMap(([partition, group]) =>
+      this.#order.admit(group, this.#pool.coordinates(connection, partition) ? connection : undefined),
+    );
+    return admitted.length === runs.length ? runs : admitted.sort((a, b) => a.sequence - b.sequence);
+  }
+
+  /** Records that a request's puts are in flight. Returns the signal by which they are given up, if it has any. */
+  #notePuts(connection: NodeConnection, batch: readonly WriteRun[]): Abandonment | undefined {
+    const puts = batch.filter(({ hasPutKeys }) => hasPutKeys);
+    if (puts.length === 0) return undefined;
+    const abandonment = new Abandonment();
+    const giveUp = (): void => abandonment.abandon(new NodeSilence(connection.url));
+    const request = { connection, sentMs: this.#pool.runtime.now(), giveUp };
+    for (const run of puts)
+      this.#order.setFlight(run, { request, isDirect: this.#pool.coordinates(connection, run.partition) });
+    return abandonment;
   }
 
   async #send(
@@ -269,6 +356,9 @@ export class WriteBatcher {
   ): Promise<void> {
     const { level, order } = (batch[0] as WriteRun).how;
     const groups = byPartition.map((runs) => this.#limits.begin(connection, runs));
+    const signal = this.#notePuts(connection, batch);
+    // @mutation put-abandoned-on-suspicion
+    const mayAbandon = batch.every((run) => run.isRepeatable);
     try {
       this.#pool.expectUsable(connection, batch[0]?.tried);
       const buffer = acquireBuffer(packedRunsBytes(groups));
@@ -282,6 +372,8 @@ export class WriteBatcher {
       };
       const response = await connection.call.batches.write.mutate(input, {
         timeoutMs: timeLeftMs(this.#pool.runtime, batch),
+        signal,
+        mayAbandon,
         ...traceOf(batch),
       });
       releaseBuffer(buffer);
@@ -296,6 +388,7 @@ export class WriteBatcher {
       for (const group of groups) this.#limits.end(group, reported);
       this.#failed(batch, connection, reported);
     }
+    if (signal !== undefined) for (const run of batch) this.#order.setFlight(run, undefined);
   }
 
   #settle(connection: NodeConnection, groups: readonly SentGroup[], response: WriteResponse): void {
@@ -336,6 +429,10 @@ function grouped(batch: readonly WriteRun[]): WriteRun[][] {
     else group.push(run);
   }
   return [...byPartition.values()];
+}
+
+function bytesOf(runs: readonly WriteRun[]): number {
+  return runs.reduce((sum, { bytes }) => sum + bytes, 0);
 }
 
 function missingOutcome(): MendlogError {

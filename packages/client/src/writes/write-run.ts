@@ -15,7 +15,7 @@ import {
   type Version,
   writeDraft,
 } from '@mendlog/core';
-import type { WriteLevel, WriteOrder } from '@mendlog/core/quorum';
+import { isRepeatableWrite, type WriteLevel, type WriteOrder } from '@mendlog/core/quorum';
 import type { Span } from '@mendlog/transport/tracing';
 import type { NodeConnection } from '../connections/node-pool.js';
 import { acquireBuffer, releaseBuffer } from './buffer-pool.js';
@@ -91,6 +91,8 @@ export class WriteRun implements DraftRun, ReroutedWrite {
   hasPutKeys = false;
   /** How many times a coordinator has refused the run's head limit (head-limits.ts). */
   limitRefusals = 0;
+  /** Called once the writes have their outcome. */
+  onSettled: ((run: WriteRun) => void) | undefined;
   #resolvers: ((result: WriteResult | Promise<WriteResult>) => void)[] = [];
   /** The reject functions of the writes' promises. Empty if a retrier handles the failures. */
   #rejecters: ((error: MendlogError) => void)[] = [];
@@ -106,6 +108,11 @@ export class WriteRun implements DraftRun, ReroutedWrite {
 
   get records(): number {
     return this.ends.length;
+  }
+
+  /** Whether the writes may be sent again after an unknown outcome. */
+  get isRepeatable(): boolean {
+    return isRepeatableWrite({ bytes: this.buffer, ends: this.ends });
   }
 
   /** Whether the partition's next write may join. */
@@ -153,6 +160,7 @@ export class WriteRun implements DraftRun, ReroutedWrite {
     }
     this.#resolvers.length = 0;
     releaseBuffer(this.buffer);
+    this.onSettled?.(this);
   }
 
   /** Retries or rejects each write. The buffer is not released, because the retries read from it. */
@@ -163,6 +171,7 @@ export class WriteRun implements DraftRun, ReroutedWrite {
       if (how.retrier === undefined) this.#rejecters[i]?.(error);
       else resolve(how.retrier.retry({ partition, frame, how, error }));
     }
+    this.onSettled?.(this);
   }
 }
 

@@ -1,6 +1,6 @@
 /** `@mendlog/core/quorum`: consistency levels, and the coordination of writes and reads. */
 export { type Caller, NO_DEADLINE, requestAbandoned } from './caller.js';
-export { canFailOver } from './can-fail-over.js';
+export { canFailOver, isRepeatableWrite } from './can-fail-over.js';
 export {
   acknowledgementsNeeded,
   CONSISTENCY_LEVELS,

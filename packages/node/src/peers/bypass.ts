@@ -1,4 +1,4 @@
-/** Abandons the pending calls to a live but unhealthy peer, so that their callers retry them on another node. */
+/** Abandons the repeatable calls to a live but unhealthy peer, so that their callers retry them on another node. */
 
 import { type ClusterConditions, isBroken, linkTo } from '@mendlog/core/cluster';
 import { canFailOver, majorityOf } from '@mendlog/core/quorum';

@@ -31,3 +31,8 @@ export const PEER_LANES: ReadonlyMap<string, Lane> = new Map([
 export function needsOnlyMajority(path: string): boolean {
   return /^peer\.(mergeCatalog|trim|fence)$/.test(path);
 }
+
+/** Whether a majority of these nodes is left without one of them. If not, such a step must wait for each. */
+export function canSpareOne(nodeIds: readonly string[]): boolean {
+  return nodeIds.length >= 3;
+}

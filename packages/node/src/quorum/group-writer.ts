@@ -35,6 +35,8 @@ export interface GroupOptions {
    * that is already stored.
    */
   readonly waitsForCapacity?: boolean;
+  /** See `WriteOptions.isRetried`. */
+  readonly isRetried?: boolean;
 }
 
 export const SENDS_MAX = 8;
@@ -61,7 +63,7 @@ export class GroupWriter {
       runtime,
       bytesOf: draftBytes,
       execute: async (target, drafts, caller) => {
-        const written = await this.write(drafts, { ...target, caller });
+        const written = await this.write(drafts, { ...target, caller, isRetried: true });
         return drafts.map((_, i) => ({ ...written, firstCounter: written.firstCounter + i }));
       },
     });
@@ -69,16 +71,17 @@ export class GroupWriter {
 
   /**
    * Writes a put, or the first attempt of an append, in one group with the other such writes to the same partition and
-   * level in this event-loop iteration.
+   * level in this event-loop iteration. The caller must recover from an unknown outcome.
    */
   writeJoined(draft: Draft, target: CoalescingKey<WriteLevel>): Promise<WrittenGroup> {
     return this.#joined.submit(target, draft, LOCAL_CALLER);
   }
 
   /** Writes all drafts or none, in one attempt. */
-  async write(drafts: readonly Draft[], { partition, level, caller }: GroupOptions): Promise<WrittenGroup> {
+  async write(drafts: readonly Draft[], options: GroupOptions): Promise<WrittenGroup> {
+    const { partition, level, caller, isRetried } = options;
     const groups = decodePacked(encodeDrafts([{ partition, drafts, floor: 0 }]));
-    const [outcome] = await this.#service.write(groups, { level, mayShareCall: true }, caller);
+    const [outcome] = await this.#service.write(groups, { level, mayShareCall: true, isRetried }, caller);
     if (outcome === undefined) throw new MendlogError('INTERNAL', 'a write had no outcome');
     if (!outcome.ok) throw MendlogError.fromShape(outcome.error);
     return outcome;

@@ -9,7 +9,7 @@ import {
   type Store,
   toMendlogError,
 } from '@mendlog/core';
-import type { Coordinator, WritePorts } from '@mendlog/core/quorum';
+import { type Coordinator, isRepeatableWrite, type WritePorts } from '@mendlog/core/quorum';
 import type { Runtime, Timer } from '@mendlog/transport/runtime';
 import { tasksOf } from '@mendlog/transport/tasks';
 import type { Log } from '../common/log.js';
@@ -83,6 +83,12 @@ export function writePorts(
   } = options;
   const tasks = tasksOf(runtime);
   const running = new Map<number, Timer[]>();
+  const setTimer = (commit: number, end: () => void, delayMs: number): void => {
+    const timer = runtime.setTimeout(end, delayMs);
+    const ofCommit = running.get(commit);
+    if (ofCommit === undefined) running.set(commit, [timer]);
+    else ofCommit.push(timer);
+  };
 
   /**
    * The last encoded request. All peers usually get the same groups in a row, so they are encoded once. This is not a
@@ -173,10 +179,12 @@ export function writePorts(
         else writes().onTimeout(commit);
         afterEvent();
       };
-      const timer = runtime.setTimeout(end, what === 'slow' ? SLOW_MS : writeTimeoutMs);
-      const ofCommit = running.get(commit);
-      if (ofCommit === undefined) running.set(commit, [timer]);
-      else ofCommit.push(timer);
+      if (what === 'slow') {
+        // After a pause of this process, the peers have had no time to respond. Later commits would overtake a
+        // fast-path write, which fails it if the peers refuse.
+        const lateMs = runtime.now() + 2 * SLOW_MS;
+        setTimer(commit, () => (runtime.now() > lateMs ? setTimer(commit, end, SLOW_MS) : end()), SLOW_MS);
+      } else setTimer(commit, end, writeTimeoutMs);
     },
     stopTimers(commit) {
       for (const timer of running.get(commit) ?? []) runtime.clearTimeout(timer);
@@ -211,7 +219,8 @@ export function writePorts(
       tasks.watch(
         'writes',
         sendTo(node, commit, groups, async ({ propose }, opts) => {
-          const { stored } = await propose.mutate(packedOnce(groups), opts);
+          const mayAbandon = groups.every(isRepeatableWrite);
+          const { stored } = await propose.mutate(packedOnce(groups), { ...opts, mayAbandon });
           return stored;
         }),
       ),

@@ -19,14 +19,14 @@ import { coordinatorAmong, coordinatorOf } from '../peers/choose-coordinator.js'
 import { KEYS_BYTES_MAX, unpackOutcomes } from '../protocol/packed-outcomes.js';
 import { packWrite } from '../protocol/packed-writes.js';
 import type { ReadOutcome, RecordService } from '../protocol/record-service.js';
-import { forwardedFor, LOCAL_CALLER } from '../protocol/request-caller.js';
+import { LOCAL_CALLER } from '../protocol/request-caller.js';
 import { listEntries } from '../quorum/list-entries.js';
 import type { NodeCoordinator } from '../quorum/node-coordinator.js';
 import type { PartitionSurvey } from '../quorum/partition-survey.js';
 import type { RangeCoordinator } from '../quorum/range-coordinator.js';
 import { routeWrites } from '../quorum/route-writes.js';
 import { scanTime } from '../quorum/scan-time.js';
-import { sharingCalls } from '../quorum/shared-writes.js';
+import { forwardedWrite, sharingCalls } from '../quorum/shared-writes.js';
 
 export interface NodeRecordsOptions extends TailsOptions {
   readonly catalog: Catalog;
@@ -46,7 +46,7 @@ export function nodeRecords(options: NodeRecordsOptions): Omit<RecordService, 'a
   const send = sharingCalls(async (nodeId, part, how, caller) => {
     if (nodeId === peers.self) return await coordinator.write(part, how, caller);
     const { write } = peers.connectionTo(nodeId).call.peer;
-    return unpackOutcomes(await write.mutate(packWrite(part, how), forwardedFor(caller)));
+    return unpackOutcomes(await write.mutate(packWrite(part, how), forwardedWrite(part, how, caller)));
   });
   return {
     get isStandalone() {

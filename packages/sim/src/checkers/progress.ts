@@ -3,9 +3,12 @@
  * fault until the node has recovered:
  *
  *   - every call succeeds, except that a put sent before the failover may have an unknown outcome
- *   - no call takes over a second longer than the slowest one before the fault, or two while a link collapses
+ *   - no call takes over a second longer than the slowest one before the fault, or two while a link collapses. Those
+ *     puts may wait for their timeout instead, and later puts of their keys for as long as it takes to give them up
  *   - coordination does not flap
  *   - with one distant replica, each median latency stays within 1.5 times its value before the fault, plus 5 ms
+ *
+ * Also checks I32, that short pauses of a node fail no call.
  */
 import type { Outcome } from '../history/history-line.js';
 import { namedGroupsOf } from './groups.js';
@@ -14,6 +17,8 @@ export interface TimedCall {
   readonly client: string;
   readonly op: 'append' | 'put' | 'get' | 'scan';
   readonly partition: string;
+  /** The key of a put. */
+  readonly key?: string | undefined;
   /** A written value, which identifies the call in the trace. */
   readonly value?: string | undefined;
   readonly startMs: number;
@@ -21,6 +26,8 @@ export interface TimedCall {
   endMs: number;
   outcome: Outcome;
   error?: string;
+  /** The counter of an acknowledged write's version. */
+  counter?: number | undefined;
   /** The node that gave an acknowledged write its version. */
   coordinator?: string | undefined;
 }
@@ -44,6 +51,10 @@ export interface Finding {
 }
 
 const FAILOVER_MS = 1000;
+/** The client's timeout, for which a put in flight may wait. */
+const TIMEOUT_MS = 5000;
+/** How much longer a put may wait for an earlier one of its key, until that one's node counts as down. */
+const HELD_MS = 1500;
 /**
  * How often a partition's coordinator may change during the fault, and again after it. Nodes learn of a change at
  * different times, so a client may pass through a second coordinator.
@@ -65,6 +76,12 @@ export function checkCalls(calls: readonly TimedCall[], timeline: Timeline): Fin
   const judged = [...usual, ...calls.filter(({ endMs }) => endMs > fault.fromMs)];
   const mayBeUnknown = ({ op, startMs, endMs }: TimedCall): boolean =>
     op === 'put' && endMs > fault.fromMs && startMs <= fault.fromMs + failoverMs;
+  const waiting = judged.filter(mayBeUnknown);
+  const limitOf = (call: TimedCall): number => {
+    if (mayBeUnknown(call)) return limitMs - failoverMs + TIMEOUT_MS;
+    const isHeld = waiting.some((put) => isSameKey(put, call) && put.endMs > call.startMs);
+    return isHeld ? limitMs + HELD_MS : limitMs;
+  };
   const summarize = (what: string, isWrong: (call: TimedCall) => boolean): Finding[] =>
     namedGroupsOf(judged.filter(isWrong), ({ client }) => client).map(([client, wrong]) => {
       const [first] = wrong;
@@ -84,8 +101,23 @@ export function checkCalls(calls: readonly TimedCall[], timeline: Timeline): Fin
       'fail',
       (call) => call.outcome === 'fail' || (call.outcome === 'unknown' && !mayBeUnknown(call)),
     ),
-    ...summarize(`take over ${ms(limitMs)}`, (call) => durationOf(call) > limitMs),
+    ...summarize(`take over ${ms(limitMs)}`, (call) => durationOf(call) > limitOf(call)),
   ];
+}
+
+/** Finds calls that failed during short pauses, and puts that were ordered after a later one of their client and key. */
+export function checkPauses(calls: readonly TimedCall[], { fault }: Timeline): Finding[] {
+  const failed = calls.filter(({ outcome }) => outcome !== 'ok');
+  const overtaken = calls.filter((call, i) =>
+    calls.slice(i + 1).some((later) => isSameKey(call, later) && Number(later.counter) < Number(call.counter)),
+  );
+  const summarize = (what: string, wrong: readonly TimedCall[]): Finding[] =>
+    wrong.slice(0, 1).map((first) => ({
+      atMs: first.endMs,
+      partition: first.partition,
+      text: `${wrong.length} ${what}\n  first: ${first.client}: ${describe(first, fault)}`,
+    }));
+  return [...summarize('calls fail', failed), ...summarize('puts replace a later one', overtaken)];
 }
 
 export function checkMedians(calls: readonly TimedCall[], { baseline, fault }: Timeline): Finding[] {
@@ -142,6 +174,10 @@ function describe(call: TimedCall, fault: Period): string {
   return [op, partition, value, start, end, coordinator && `by ${coordinator}`, error]
     .filter(Boolean)
     .join(' ');
+}
+
+function isSameKey(a: TimedCall, b: TimedCall): boolean {
+  return a.key !== undefined && a.key === b.key && a.partition === b.partition && a.client === b.client;
 }
 
 function within(calls: readonly TimedCall[], { fromMs, toMs }: Period): TimedCall[] {

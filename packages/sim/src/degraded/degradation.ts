@@ -43,6 +43,8 @@ export interface Degradation {
    * instead of the connections that one side opens.
    */
   readonly dropsOneWay: boolean;
+  /** Whether a `frozen node` run consists of short pauses of each node in turn, instead of one long freeze. */
+  readonly pausesBriefly: boolean;
 }
 
 const NAMES_MAX = 1000;
@@ -53,6 +55,7 @@ export function degradationOf(
   replicationFactor: number,
 ): Degradation {
   const kind = LASTING_FAULTS[random.seed % LASTING_FAULTS.length] ?? 'no fault';
+  const isOdd = Math.floor(random.seed / LASTING_FAULTS.length) % 2 === 1;
   const left = [...nodeIds];
   const [victim = '', ...healthy] = nodeIds.flatMap(() => left.splice(random.below(left.length), 1));
   const withVictimAt = (rank: number, prefix: string): string => {
@@ -73,7 +76,8 @@ export function degradationOf(
     healthy,
     partitions,
     comparesMedians: kind === 'far replica' || (kind === 'no fault' && random.chance(0.3)),
-    dropsOneWay: Math.floor(random.seed / LASTING_FAULTS.length) % 2 === 1,
+    dropsOneWay: isOdd,
+    pausesBriefly: kind === 'frozen node' && isOdd,
   };
 }
 
@@ -82,11 +86,12 @@ export function degradationOf(
  * so only the runs that need a high load get one.
  */
 export function loadOf(
-  { kind, comparesMedians }: Degradation,
+  { kind, comparesMedians, pausesBriefly }: Degradation,
   random: Random,
 ): { durationMs: number; thinkMsMax: number } {
   const isBusy = random.chance(kind === 'hung disk' ? 0.5 : 0.05);
   if (comparesMedians) return { durationMs: 6000, thinkMsMax: 60 };
+  if (pausesBriefly) return { durationMs: 8000, thinkMsMax: random.of([40, 80, 150]) };
   // Enough commits to fill the queues in front of the disk.
   if (isBusy && kind === 'hung disk') return { durationMs: 20_000, thinkMsMax: 80 };
   if (isBusy) return { durationMs: 7000, thinkMsMax: 40 };

@@ -4,12 +4,15 @@
  *
  *   warm-up --> baseline --> the fault, and healing over a slow link --> the victim coordinates again
  *
+ * A run with short pauses checks I32 instead: no call fails, and no put replaces a later one of its client.
+ *
  * checkers/progress.ts judges their calls. This file checks the rest: healing, false alarms and the victim's return.
  */
 import {
   checkCalls,
   checkFlapping,
   checkMedians,
+  checkPauses,
   type Finding,
   ms,
   type Timeline,
@@ -170,9 +173,9 @@ export class DegradedRun {
   /** Runs the checks, and reports all findings as one violation, the earliest first. */
   #report(title: string, timeline: Timeline): void {
     const { cluster } = this.#context;
-    const { partitions, comparesMedians } = this.#degradation;
+    const { partitions, comparesMedians, pausesBriefly } = this.#degradation;
     const calls = this.workloads.flatMap((workload) => workload.calls);
-    const checks = [checkCalls, checkFlapping, ...(comparesMedians ? [checkMedians] : [])];
+    const checks = pausesBriefly ? [checkPauses] : [checkCalls, checkFlapping, ...(comparesMedians ? [checkMedians] : [])];
     const findings = [
       ...this.#findings,
       ...this.#checkSteppedAside(timeline),
@@ -188,6 +191,6 @@ export class DegradedRun {
       `${cluster.machines.length} nodes; replicas: ${replicas.join(', ')}`,
       ...findings.flatMap(({ text }) => text.split('\n')),
     ];
-    cluster.world.violated('I24', lines.join('\n       '), first.partition, first.atMs);
+    cluster.world.violated(pausesBriefly ? 'I32' : 'I24', lines.join('\n       '), first.partition, first.atMs);
   }
 }

@@ -29,6 +29,8 @@ const FAR_ROUND_TRIP_MS = 80;
 /** Healing may take this long, plus a multiple of the time that one link needs for the backlog. */
 const HEALING = { baseMs: 10_000, transfers: 3 };
 const DOWN_MS = 500;
+/** The longest pause that must fail no call. */
+const PAUSE_MS_MAX = 1200;
 /**
  * The rate and timing of the bulk writes in `link collapses`. They end before a long fault does, which keeps the run
  * cheap.
@@ -78,7 +80,9 @@ export const lastingFaults: Record<
     };
   },
 
-  'frozen node'({ machine: { process }, victim }) {
+  'frozen node'(target) {
+    if (target.pausesBriefly) return pauseInTurn(target);
+    const { victim, machine: { process } } = target;
     process?.suspend();
     return { suspects: [victim], end: () => process?.resume() };
   },
@@ -93,6 +97,30 @@ export const lastingFaults: Record<
   'slow link (empty disk)': (target) => returnOverSlowLink(target, 'empty disk'),
   'link collapses': collapseUnderLoad,
 };
+
+/** Pauses the victim briefly, and then each other node in turn, until the fault ends. */
+function pauseInTurn({ cluster: { world, machines }, victim, healthy }: Target): LastingFault {
+  const { random, scheduler } = world;
+  const order = [victim, ...healthy].map((id) => machines.find((machine) => machine.id === id)?.process);
+  let isOver = false;
+  void (async () => {
+    for (let i = 0; !isOver; i++) {
+      const process = order[i % order.length];
+      process?.suspend();
+      world.count('short pause');
+      await scheduler.sleep(random.chance(0.5) ? PAUSE_MS_MAX : random.between(300, PAUSE_MS_MAX));
+      process?.resume();
+      await scheduler.sleep(random.between(500, 2500));
+    }
+  })();
+  return {
+    details: 'short pauses of each node in turn',
+    suspects: [],
+    end() {
+      isOver = true;
+    },
+  };
+}
 
 function block({ cluster, victim }: Target, how: 'cut' | 'refuse', links: readonly Link[]): LastingFault {
   return { details: links.join(' '), suspects: [victim], end: cluster.network[how](links) };

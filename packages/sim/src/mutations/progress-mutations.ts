@@ -1,6 +1,9 @@
 /** Planted bugs that stall a cluster during one lasting fault, or after a fault of the network. */
+import type { Scenario } from '../scenario.js';
 import type { Mutation } from './mutation.js';
 import { lasting } from './needs.js';
+
+const shortPauses = ({ degradation }: Scenario): boolean => degradation?.pausesBriefly === true;
 
 export const PROGRESS_MUTATIONS: readonly Mutation[] = [
   {
@@ -33,7 +36,31 @@ export const PROGRESS_MUTATIONS: readonly Mutation[] = [
     change: { statement: '' },
     simulation: 'degraded',
     invariants: ['I24'],
-    needs: lasting('frozen node'),
+    needs: (scenario) => lasting('frozen node')(scenario) && !scenario.degradation?.pausesBriefly,
+  },
+  {
+    name: 'put-abandoned-on-suspicion',
+    breaks: 'a client fails its puts in flight when their node pauses',
+    change: { value: 'true' },
+    simulation: 'degraded',
+    invariants: ['I32'],
+    needs: shortPauses,
+  },
+  {
+    name: 'forwarded-put-abandoned',
+    breaks: 'a node fails the puts that it has forwarded when their coordinator pauses',
+    change: { value: 'true' },
+    simulation: 'degraded',
+    invariants: ['I32'],
+    needs: shortPauses,
+  },
+  {
+    name: 'later-put-overtakes',
+    breaks: 'a put that has waited out a pause replaces a later put of its client',
+    change: { condition: 'true' },
+    simulation: 'degraded',
+    invariants: ['I32'],
+    needs: shortPauses,
   },
   {
     name: 'addressee-unchecked',

@@ -80,6 +80,7 @@ export class SteadyWorkload implements Workload {
       client: this.name,
       op,
       partition: partition.name,
+      key: op === 'put' ? key : undefined,
       value: isWrite ? value : undefined,
       startMs: scheduler.nowMs,
       endMs: Number.POSITIVE_INFINITY,
@@ -108,6 +109,7 @@ export class SteadyWorkload implements Workload {
       () => this.#timed(call, perform()),
     );
     call.outcome = outcome;
+    call.counter = version?.counter;
     if (isWrite && version !== null)
       call.coordinator = cluster.machines.find(
         ({ node }) => node?.replica.incarnation === version.origin,

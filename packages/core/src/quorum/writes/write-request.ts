@@ -41,6 +41,8 @@ export interface WriteOptions {
    * them, so that they cannot be malformed and fail the whole call.
    */
   readonly mayShareCall?: boolean | undefined;
+  /** Whether the writer recovers from an unknown outcome even of puts, so that they need not wait for a silent node. */
+  readonly isRetried?: boolean | undefined;
   /**
    * Whether the groups consist of erasers (records that erase an earlier append) made by the coordinator's own
    * process. No client request can set this.

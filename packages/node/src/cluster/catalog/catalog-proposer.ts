@@ -1,5 +1,6 @@
 /** Changes catalog entries by running core's Paxos state machine against all reachable nodes. */
 
+import { canSpareOne } from '../../protocol/call-routing.js';
 import { LIMITS, MendlogError, toMendlogError, VERSION_LOWEST } from '@mendlog/core';
 import {
   type CatalogAcceptance,
@@ -190,7 +191,7 @@ export class CatalogProposer {
             if (promise === undefined) throw new MendlogError('MALFORMED', 'the response lacks a promise');
             return promise;
           },
-          epoch,
+          { epoch },
         );
         observer?.promised(promises.values());
         return change.promised(promises);
@@ -210,7 +211,7 @@ export class CatalogProposer {
           await this.#callLive<CatalogAcceptance>(
             step.nodes,
             async (merge) => (await merge({ entries, accept: entry })).acceptance ?? 'outdated',
-            epoch,
+            { epoch, needed: entry.lists?.filter((list) => !canSpareOne(list)).flat() },
           ),
         );
       }
@@ -246,11 +247,14 @@ export class CatalogProposer {
     }
   }
 
-  /** Calls the live nodes, and returns the responses of those that succeeded. */
+  /**
+   * Calls the live nodes, and returns the responses of those that succeeded. It waits for the `needed` ones even if
+   * they are impaired.
+   */
   async #callLive<Result>(
     nodeIds: readonly string[],
     call: (merge: (request: CatalogRequest) => Promise<CatalogResponse>) => Promise<Result>,
-    epoch = this.#options.peers.view.epoch,
+    { epoch = this.#options.peers.view.epoch, needed = [] }: { epoch?: number; needed?: readonly string[] | undefined } = {},
   ): Promise<Map<string, Result>> {
     const { catalog, peers } = this.#options;
     const results = new Map<string, Result>();
@@ -258,9 +262,10 @@ export class CatalogProposer {
       call((request) => {
         if (nodeId === peers.self) return peers.view.within(epoch, () => catalog.answer(request));
         peers.view.expect(epoch);
-        return peers.connectionTo(nodeId).call.peer.mergeCatalog.mutate(toWire(request));
+        return peers.connectionTo(nodeId).call.peer.mergeCatalog.mutate(toWire(request), { mayAbandon: !needed.includes(nodeId) });
       });
-    const live = peers.worthWaitingFor(nodeIds);
+    const fit = peers.worthWaitingFor(nodeIds);
+    const live = nodeIds.filter((id) => fit.includes(id) || (needed.includes(id) && peers.isAlive(id)));
     await Promise.allSettled(live.map(async (nodeId) => results.set(nodeId, await callOne(nodeId))));
     return results;
   }

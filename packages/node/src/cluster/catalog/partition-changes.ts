@@ -9,6 +9,7 @@
  * replicas it then has.
  */
 
+import { canSpareOne } from '../../protocol/call-routing.js';
 import { MendlogError, type Store, toMendlogError } from '@mendlog/core';
 import {
   type CatalogEntry,
@@ -196,7 +197,7 @@ export class PartitionChanges {
     this.#expectMajority(replicas, partition);
     const others = peers.worthWaitingFor(replicas).filter((nodeId) => nodeId !== peers.self);
     const done = await this.#onLive(others, async (nodeId) => {
-      await peers.connectionTo(nodeId).call.peer.trim.mutate({ partition, counter });
+      await peers.connectionTo(nodeId).call.peer.trim.mutate({ partition, counter }, { mayAbandon: canSpareOne(replicas) });
     });
     if (replicas.includes(peers.self) && done.size + 1 >= majorityOf(replicas)) {
       await peers.view.within(epoch, () => store.trim(partition, counter));
@@ -268,7 +269,7 @@ export class PartitionChanges {
       }
       const { fence, purgeDigest } = peers.connectionTo(nodeId).call.peer;
       const { purgedTo } = await purgeDigest.query({ partition });
-      const { raised } = await fence.mutate({ partition, counter, purgedTo });
+      const { raised } = await fence.mutate({ partition, counter, purgedTo }, { mayAbandon: canSpareOne(replicas) });
       if (!raised) throw new MendlogError('OVERLOADED', `${nodeId} is purging ${partition} concurrently`);
     });
     if (done.size < majorityOf(replicas))

@@ -178,9 +178,11 @@ function lookUp(
   const { peers, placement } = parts;
   return peers.view.retried(async (epoch) => {
     const replicas = placement.replicaSet(partition);
+    const fit = peers.worthWaitingFor(replicas);
+    // A replica that has only paused is awaited, or the erasure would be incomplete.
     const outcomes = await Promise.allSettled(
-      peers
-        .worthWaitingFor(replicas)
+      replicas
+        .filter((node) => fit.includes(node) || peers.conditions.isSuspected(node))
         .map(async (node) =>
           node === peers.self
             ? await victimsHere(parts, partition, versions)

@@ -12,14 +12,14 @@ import { packWrite } from '../../protocol/packed-writes.js';
 import type { RecordService } from '../../protocol/record-service.js';
 import { forwardedFor, LOCAL_CALLER } from '../../protocol/request-caller.js';
 import { routeWrites } from '../../quorum/route-writes.js';
-import { sharingCalls } from '../../quorum/shared-writes.js';
+import { forwardedWrite, sharingCalls } from '../../quorum/shared-writes.js';
 import { idReads, keyReads } from './gateway-reads.js';
 
 export function gatewayRecords(runtime: Runtime, nodes: Nodes, placement: Placement): RecordService {
   const coordinatorOf = (partition: string): string => nodes.coordinatorOf(partition);
   const send = sharingCalls(async (nodeId, part, options, caller) => {
     const { write } = nodes.callTo(nodeId).batches;
-    return unpackOutcomes(await write.mutate(packWrite(part, options), forwardedFor(caller)));
+    return unpackOutcomes(await write.mutate(packWrite(part, options), forwardedWrite(part, options, caller)));
   });
   return {
     isStandalone: false,

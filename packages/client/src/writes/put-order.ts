@@ -1,0 +1,151 @@
+/**
+ * Keeps a client's puts and deletes of one key in call order when they may reach different coordinators.
+ *
+ * A put keeps waiting for a node that has paused, while new writes go to another. It gets its version when that node
+ * resumes, and would then replace a later put of its key. So the later put is held until the earlier one has its
+ * outcome. Puts that go straight to the same coordinator need not wait, because it orders them as sent.
+ */
+import type { Clock } from '@mendlog/transport/runtime';
+import type { NodeConnection } from '../connections/node-pool.js';
+import type { WriteRun } from './write-run.js';
+
+/** A request in flight. */
+export interface SentRequest {
+  readonly connection: NodeConnection;
+  readonly sentMs: number;
+  /** Stops waiting for the response, which leaves the outcome unknown. */
+  giveUp(): void;
+}
+
+interface Flight {
+  readonly request: SentRequest;
+  /** Whether the node coordinates the partition itself. */
+  readonly isDirect: boolean;
+}
+
+interface Hold {
+  readonly runs: WriteRun[];
+  /** The earlier runs that they wait for. */
+  readonly blockers: Set<WriteRun>;
+  /** Until this time, the partition's other writes wait too. */
+  strictUntilMs: number;
+}
+
+/**
+ * How long a partition's other writes stay behind a held put, counted from when the awaited one was sent. They keep
+ * their call order while the nodes respond, and overtake it when one has paused.
+ */
+export const STRICT_MS = 200;
+
+export class PutOrder {
+  readonly #clock: Clock;
+  /** Each partition's runs of puts that have no outcome yet, in call order, with their flight if they are sent. */
+  readonly #unsettled = new Map<string, Map<WriteRun, Flight | undefined>>();
+  readonly #holds = new Map<string, Hold>();
+  /** The partitions whose held runs may be free to go. */
+  readonly #due = new Set<string>();
+  #heldRecords = 0;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  get heldRecords(): number {
+    return this.#heldRecords;
+  }
+
+  get held(): WriteRun[] {
+    return [...this.#holds.values()].flatMap(({ runs }) => runs);
+  }
+
+  /** The requests in flight for which held runs are waiting. */
+  get awaited(): SentRequest[] {
+    return [...this.#holds].flatMap(([partition, { blockers }]) =>
+      [...blockers].flatMap((run) => this.#unsettled.get(partition)?.get(run)?.request ?? []),
+    );
+  }
+
+  /** Tracks a run until it has its outcome. Call it after adding a write to the partition's latest run. */
+  track(run: WriteRun): void {
+    if (!run.hasPutKeys || run.onSettled !== undefined) return;
+    run.onSettled = this.#settled;
+    const runs = this.#unsettled.get(run.partition) ?? new Map();
+    this.#unsettled.set(run.partition, runs.set(run, undefined));
+  }
+
+  /** Records that a run was sent or, without a flight, that its request has ended. */
+  setFlight(run: WriteRun, flight: Flight | undefined): void {
+    const runs = run.hasPutKeys ? this.#unsettled.get(run.partition) : undefined;
+    if (runs?.has(run)) runs.set(run, flight);
+  }
+
+  /**
+   * Returns those of a partition's runs that may be sent now, and holds the rest. `direct` is their connection if its
+   * node coordinates the partition itself.
+   */
+  admit(runs: WriteRun[], direct: NodeConnection | undefined): WriteRun[] {
+    const { partition } = runs[0] as WriteRun;
+    if (!this.#holds.has(partition) && !runs.some(({ hasPutKeys }) => hasPutKeys)) return runs;
+    const earlier = this.#keysElsewhere(runs, direct);
+    if (earlier.size === 0 && !this.#holds.has(partition)) return runs;
+    const nowMs = this.#clock.now();
+    return runs.filter((run) => {
+      const keys = run.putKeys();
+      const blockers = keys.flatMap((key) => earlier.get(key) ?? []).filter((one) => isBefore(one, run));
+      const hold = this.#holds.get(partition) ?? { runs: [], blockers: new Set(), strictUntilMs: 0 };
+      const isBehind = nowMs < hold.strictUntilMs && isBefore(hold.runs[0] as WriteRun, run);
+      // @mutation later-put-overtakes
+      if (blockers.length === 0 && !isBehind) return true;
+      for (const blocker of blockers) {
+        hold.blockers.add(blocker);
+        const sentMs = this.#unsettled.get(partition)?.get(blocker)?.request.sentMs;
+        if (sentMs !== undefined) hold.strictUntilMs = Math.max(hold.strictUntilMs, sentMs + STRICT_MS);
+      }
+      for (const key of keys) if (!isBefore(earlier.get(key) ?? run, run)) earlier.set(key, run);
+      hold.runs.push(run);
+      this.#holds.set(partition, hold);
+      this.#heldRecords += run.records;
+      return false;
+    });
+  }
+
+  /** Takes the held runs that should be offered to `admit()` again: all, or those whose wait may be over. */
+  release(which: 'all' | 'due'): WriteRun[] {
+    const released = [...(which === 'all' ? this.#holds.keys() : this.#due)].flatMap((partition) => {
+      const runs = this.#holds.get(partition)?.runs ?? [];
+      this.#holds.delete(partition);
+      return runs;
+    });
+    this.#due.clear();
+    for (const { records } of released) this.#heldRecords -= records;
+    return released;
+  }
+
+  /** Maps each key to the oldest run that writes it, among those that these runs could overtake. */
+  #keysElsewhere(runs: readonly WriteRun[], direct: NodeConnection | undefined): Map<string, WriteRun> {
+    const last = runs.at(-1) as WriteRun;
+    const unsettled = this.#unsettled.get(last.partition) ?? new Map<WriteRun, undefined>();
+    const earlier = new Map<string, WriteRun>();
+    if (unsettled.size === 1 && unsettled.has(last)) return earlier;
+    const own = new Set(runs);
+    for (const [run, flight] of unsettled) {
+      if (!isBefore(run, last)) break;
+      // The next write of an aborted put's key exceeds its head limit instead (head-limits.ts).
+      if (own.has(run) || run.how.signal?.aborted) continue;
+      if (flight?.isDirect && flight.request.connection === direct) continue;
+      for (const key of run.putKeys()) if (!earlier.has(key)) earlier.set(key, run);
+    }
+    return earlier;
+  }
+
+  readonly #settled = (run: WriteRun): void => {
+    const runs = this.#unsettled.get(run.partition);
+    runs?.delete(run);
+    if (runs?.size === 0) this.#unsettled.delete(run.partition);
+    if (this.#holds.get(run.partition)?.blockers.has(run)) this.#due.add(run.partition);
+  };
+}
+
+function isBefore(a: WriteRun, b: WriteRun): boolean {
+  return a.sequence < b.sequence;
+}

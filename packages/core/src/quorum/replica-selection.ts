@@ -35,6 +35,13 @@ export interface ReplicaPorts {
   distanceTo?(node: string): number;
   /** This process's event-loop lag. */
   lagMs?(): number;
+  /** The total time for which this process has been paused. Defaults to 0. */
+  pausedMs?(): number;
+}
+
+/** The clock by which requests wait in a queue. It skips this process's pauses, which are no sign of overload. */
+export function queueTimeMs(ports: Pick<ReplicaPorts, 'pausedMs'> & { elapsedMs(): number }): number {
+  return ports.elapsedMs() - (ports.pausedMs?.() ?? 0);
 }
 
 /**

@@ -149,6 +149,11 @@ export class Conditions implements ClusterConditions {
     return this.#bypass.isStuck(self);
   }
 
+  /** The total time for which this process has been paused. */
+  get pausedMs(): number {
+    return this.#lag.pausedMs(this.#options.runtime.now());
+  }
+
   /** Registers a listener for changes of `own` or `aside` that peers and clients should learn of at once. */
   onChange(listener: () => void): void {
     this.#listeners.push(listener);

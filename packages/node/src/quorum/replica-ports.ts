@@ -10,5 +10,6 @@ export function replicaPorts(peers: Pick<Peers, 'self' | 'isAlive' | 'conditions
     isBypassed: (node) => peers.conditions.isBypassed(node),
     distanceTo: (node) => peers.conditions.distanceTo(node),
     lagMs: () => peers.conditions.own.lagMs,
+    pausedMs: () => peers.conditions.pausedMs,
   };
 }

@@ -9,7 +9,7 @@ import { MendlogError, toMendlogError } from '../../errors/mendlog-error.js';
 import { checkRecordKey } from '../../record/record-key.js';
 import { NO_DEADLINE, requestAbandoned } from '../caller.js';
 import { responsesNeeded } from '../consistency-levels.js';
-import type { Exclusion } from '../replica-selection.js';
+import { type Exclusion, queueTimeMs } from '../replica-selection.js';
 import { replicaSetOf } from '../writes/group-commit.js';
 import type { KeyQuery, KeyReadPorts } from './key-read-ports.js';
 import type { KeyOutcome, KeyReadRequest } from './key-read-request.js';
@@ -59,7 +59,7 @@ export class KeyReadQueue {
         finish(outcome);
       };
       try {
-        const nowMs = this.#ports.elapsedMs();
+        const nowMs = queueTimeMs(this.#ports);
         const inFlight = this.#open - this.#queue.length;
         if (!this.#queue.hasCapacity(bytesOf(question), inFlight)) throw this.#queue.refusal(nowMs);
         // An invalid key would fail the whole round.
@@ -111,7 +111,7 @@ export class KeyReadQueue {
 
   /** Updates `isStalled` from the reads that are left. Call it after dequeuing as many as may be in flight. */
   turned(): void {
-    this.#queue.turned(this.#ports.elapsedMs());
+    this.#queue.turned(queueTimeMs(this.#ports));
   }
 
   /**
@@ -130,7 +130,7 @@ export class KeyReadQueue {
 
   #add(read: PendingRead, again: () => PendingRead): void {
     try {
-      this.#queue.add(again(), bytesOf(read.question), this.#ports.elapsedMs());
+      this.#queue.add(again(), bytesOf(read.question), queueTimeMs(this.#ports));
     } catch (thrown) {
       read.end(failureOf(thrown));
     }

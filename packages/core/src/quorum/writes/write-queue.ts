@@ -11,6 +11,7 @@ import type { PackedGroup } from '../../protocol/packed.js';
 import { draftFloor } from '../../record/record.js';
 import { type Caller, NO_DEADLINE, requestAbandoned } from '../caller.js';
 import type { WriteLevel } from '../consistency-levels.js';
+import { queueTimeMs } from '../replica-selection.js';
 import type { AssignedHeads } from './assigned-heads.js';
 import { CounterAdvanceLimit } from './counter-advance-limit.js';
 import { type PendingWrite, refuseWrite } from './group-commit.js';
@@ -79,7 +80,7 @@ export class WriteQueue {
       if (--open === 0) respond(outcomes);
     };
     if (open === 0) respond(outcomes);
-    const nowMs = this.#ports.elapsedMs();
+    const nowMs = queueTimeMs(this.#ports);
     const views = new BufferViews();
     const aliveOf = this.#aliveCounter();
     for (let index = 0; index < groups.length; index++) {
@@ -125,7 +126,7 @@ export class WriteQueue {
 
   /** Updates `isStalled` from the writes that are left. Call it after dequeuing as many as may be in flight. */
   turned(): void {
-    this.#queue.turned(this.#ports.elapsedMs());
+    this.#queue.turned(queueTimeMs(this.#ports));
   }
 
   /** Rejects a partition's queued writes. */
@@ -166,7 +167,7 @@ export class WriteQueue {
     respond: (outcome: WriteOutcome) => void,
   ): PendingWrite {
     if (this.#isClosed) throw new MendlogError('CLOSED', 'the node is closing');
-    if (!this.#queue.hasCapacity(group.bytes.length)) throw this.#queue.refusal(this.#ports.elapsedMs());
+    if (!this.#queue.hasCapacity(group.bytes.length)) throw this.#queue.refusal(queueTimeMs(this.#ports));
     const level = levelOf(group.partition);
     const { replicas, needed, isCarried, inRealTime } = placementOf(
       this.#ports,

@@ -46,7 +46,8 @@ interface PeerTokens {
 
 const NEVER = Number.NEGATIVE_INFINITY;
 const NO_SOURCE: TokenSource = { asOfMs: NEVER, isComplete: false };
-const REFRESH_TIMEOUT_MS = 1000;
+/** Long enough to outlast a short pause of this process, or of a peer that the majority needs. */
+const REFRESH_TIMEOUT_MS = 2000;
 const FLUSH_RETRY_MS = 1000;
 
 export class TokenSync {

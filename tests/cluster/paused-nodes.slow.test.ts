@@ -52,7 +52,10 @@ async function writeKeys(connect: Connect, route: string): Promise<void> {
 async function writeOverHttp(url: string): Promise<void> {
   const send = async (method: string, path: string, body?: object): Promise<void> => {
     const headers = { 'content-type': 'application/json' };
-    const response = await fetch(url + path, { method, ...(body && { headers, body: JSON.stringify(body) }) });
+    const response = await fetch(url + path, {
+      method,
+      ...(body && { headers, body: JSON.stringify(body) }),
+    });
     expect(response.ok, `${method} ${path}: ${await response.text()}`).toBe(true);
   };
   await Promise.all(
@@ -77,7 +80,10 @@ async function failuresOf(
     cluster.signal(id, 'SIGCONT');
   };
   const onEachRoute = (methods: string): Work[] =>
-    Object.entries(routes).map(([route, connect]) => [`${methods} (${route})`, () => runCase(methods, connect)]);
+    Object.entries(routes).map(([route, connect]) => [
+      `${methods} (${route})`,
+      () => runCase(methods, connect),
+    ]);
   const loops: Work[][] = [
     ...CASE_NAMES.filter((methods) => !EXCLUSIVE.includes(methods)).map(onEachRoute),
     ...Object.entries(routes).map(([route, connect]): Work[] => [[route, () => writeKeys(connect, route)]]),

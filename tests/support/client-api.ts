@@ -247,5 +247,6 @@ export async function runCase(methods: string, connect: Connect): Promise<void> 
 
 /** Declares the tests. `connect` creates a client of a FirewalledCluster. */
 export function testClientApi(route: string, connect: Connect): void {
-  for (const methods of CASE_NAMES) test(`client API: ${methods} (${route})`, () => runCase(methods, connect));
+  for (const methods of CASE_NAMES)
+    test(`client API: ${methods} (${route})`, () => runCase(methods, connect));
 }

@@ -49,7 +49,13 @@ export class FirewalledCluster {
   #worker: string | undefined;
 
   /** `worker` names a node that runs in a worker thread, and `processes` those that run in processes of their own. */
-  async open({ worker, processes = [] }: { readonly worker?: string; readonly processes?: readonly string[] } = {}): Promise<void> {
+  async open({
+    worker,
+    processes = [],
+  }: {
+    readonly worker?: string;
+    readonly processes?: readonly string[];
+  } = {}): Promise<void> {
     this.#separate = processes;
     this.#worker = worker;
     this.#basePort = await freeBasePort();

@@ -18,24 +18,27 @@ function runOf(sequence: number, key: string | undefined, partition = 'p'): Writ
   return run;
 }
 
-test.each([false, true])('split batch: keeps call order, and parts appends from puts (forwarded: %s)', (isForwarded) => {
-  // Every sequence of five writes, and the same three times over, which exceeds the bound.
-  for (let choice = 0; choice < 2 * 4 ** 5; choice++) {
-    const batch = Array.from({ length: choice < 4 ** 5 ? 5 : 15 }, (_, i) => {
-      const kind = (choice >> (2 * (i % 5))) & 3;
-      return runOf(i, [undefined, 'x', 'y', undefined][kind], kind === 3 ? 'q' : 'p');
-    });
-    const requests = splitBatch(batch, () => isForwarded);
-    const orderOf = (runs: WriteRun[]) =>
-      ['p', 'q'].map((name) => runs.flatMap((run) => (run.partition === name ? run.sequence : [])));
-    expect(requests.length).toBeLessThanOrEqual(REQUESTS_MAX);
-    expect(orderOf(requests.flat())).toEqual(orderOf(batch));
-    const withKey = requests.filter((runs) => runs.some((run) => run.putKeys().includes('x')));
-    const mixed = requests.filter((runs) => new Set(runs.map((run) => run.isRepeatable)).size > 1);
-    if (isForwarded) expect(withKey.length).toBeLessThan(2);
-    else expect(mixed.length).toBeLessThan(batch.length < REQUESTS_MAX ? 1 : 2);
-  }
-});
+test.each([false, true])(
+  'split batch: keeps call order, and parts appends from puts (forwarded: %s)',
+  (isForwarded) => {
+    // Every sequence of five writes, and the same three times over, which exceeds the bound.
+    for (let choice = 0; choice < 2 * 4 ** 5; choice++) {
+      const batch = Array.from({ length: choice < 4 ** 5 ? 5 : 15 }, (_, i) => {
+        const kind = (choice >> (2 * (i % 5))) & 3;
+        return runOf(i, [undefined, 'x', 'y', undefined][kind], kind === 3 ? 'q' : 'p');
+      });
+      const requests = splitBatch(batch, () => isForwarded);
+      const orderOf = (runs: WriteRun[]) =>
+        ['p', 'q'].map((name) => runs.flatMap((run) => (run.partition === name ? run.sequence : [])));
+      expect(requests.length).toBeLessThanOrEqual(REQUESTS_MAX);
+      expect(orderOf(requests.flat())).toEqual(orderOf(batch));
+      const withKey = requests.filter((runs) => runs.some((run) => run.putKeys().includes('x')));
+      const mixed = requests.filter((runs) => new Set(runs.map((run) => run.isRepeatable)).size > 1);
+      if (isForwarded) expect(withKey.length).toBeLessThan(2);
+      else expect(mixed.length).toBeLessThan(batch.length < REQUESTS_MAX ? 1 : 2);
+    }
+  },
+);
 
 /** A put of `k` is in flight to A, and the other runs follow it. */
 function behindPut(isDirect: boolean, keys: readonly (string | undefined)[]) {
@@ -53,16 +56,19 @@ test.each([
   { route: 'another coordinator', isDirect: true, direct: B, held: 1 },
   { route: 'a node that forwards', isDirect: false, direct: undefined, held: 1 },
   { route: 'a node that has forwarded the first', isDirect: false, direct: A, held: 1 },
-])('put order: a second put of a key waits only if it could overtake ($route)', ({ isDirect, direct, held }) => {
-  const { order, first, later } = behindPut(isDirect, ['k']);
-  expect(order.admit(later, direct)).toHaveLength(1 - held);
-  expect(order.release('due')).toEqual([]);
-  expect(order.heldRecords).toBe(held);
-  first.acknowledge(VERSION, 2);
-  expect(order.release('due')).toHaveLength(held);
-  expect(order.admit(later, direct)).toHaveLength(1);
-  expect(order.heldRecords).toBe(0);
-});
+])(
+  'put order: a second put of a key waits only if it could overtake ($route)',
+  ({ isDirect, direct, held }) => {
+    const { order, first, later } = behindPut(isDirect, ['k']);
+    expect(order.admit(later, direct)).toHaveLength(1 - held);
+    expect(order.release('due')).toEqual([]);
+    expect(order.heldRecords).toBe(held);
+    first.acknowledge(VERSION, 2);
+    expect(order.release('due')).toHaveLength(held);
+    expect(order.admit(later, direct)).toHaveLength(1);
+    expect(order.heldRecords).toBe(0);
+  },
+);
 
 test('put order: other writes overtake a held put only once the response is late', () => {
   const { clock, order, later } = behindPut(false, ['before', 'k', undefined, 'other', 'k']);

@@ -28,7 +28,14 @@ test("traced retries: each attempt has a span in its caller's trace, and the ori
     return { counters: [1, 2], acks: [2, 2], origins: ['0k3v9x2m7q1ab'], originOf: [0, 0], refused: [] };
   }
   const node = { isOpen: true, isResponsive: true, call: { batches: { write: { mutate } } } };
-  const pool = { runtime, pick: () => node, isTripped: () => false, isBypassed: () => false, recordOutcome() {}, expectUsable() {} };
+  const pool = {
+    runtime,
+    pick: () => node,
+    isTripped: () => false,
+    isBypassed: () => false,
+    recordOutcome() {},
+    expectUsable() {},
+  };
   const batcher = new WriteBatcher(pool as unknown as NodePool, new SeenCounters(), 60_000);
   const retrier = appendRetrier({
     timeoutMs: 5000,

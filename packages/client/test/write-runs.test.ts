@@ -207,7 +207,7 @@ test('write runs: each append of a lost run is retried with its key and value, a
     void batcher.write('p', newAppendDraft(systemRuntime, 'p', Buffer.from(text)), { ...HOW, retrier });
   const keyless = write('keyless');
   const lost = await sent();
-  lost[0]?.respond('CONNECTION_LOST');
+  for (const { respond } of lost) respond('CONNECTION_LOST');
   expect(await keyless).toBe('CONNECTION_LOST');
   // These would overwrite the lost run if its buffer had been released.
   for (const partition of 'qrs') void write('x'.repeat(200), HOW, partition);

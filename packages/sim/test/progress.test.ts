@@ -1,6 +1,12 @@
 // The checks of I24 and I32, on each side of their limits.
 import { expect, test } from 'vitest';
-import { checkCalls, checkFlapping, checkMedians, checkPauses, type TimedCall } from '../src/checkers/progress.js';
+import {
+  checkCalls,
+  checkFlapping,
+  checkMedians,
+  checkPauses,
+  type TimedCall,
+} from '../src/checkers/progress.js';
 
 const TIMELINE = { baseline: { fromMs: 0, toMs: 1000 }, fault: { fromMs: 1000, toMs: 9000 } };
 

@@ -35,7 +35,7 @@ interface Hold {
  * How long a partition's other writes stay behind a held put, counted from when the awaited one was sent. They keep
  * their call order while the nodes respond, and overtake it when one has paused.
  */
-export const STRICT_MS = 200;
+export const STRICT_MS = 400;
 
 export class PutOrder {
   readonly #clock: Clock;

@@ -34,7 +34,7 @@ import { RequestPacer } from '../connections/request-pacer.js';
 import { traced, traceOf } from '../tracing.js';
 import { acquireBuffer, releaseBuffer } from './buffer-pool.js';
 import { HeadLimits, type SentGroup } from './head-limits.js';
-import { PutOrder, STRICT_MS } from './put-order.js';
+import { PutOrder } from './put-order.js';
 import { RejectedWrites } from './rejected-writes.js';
 import { RunQueue } from './run-queue.js';
 import type { SeenCounters } from './seen-counters.js';
@@ -52,6 +52,7 @@ type WriteResponse = Awaited<ReturnType<NodeConnection['call']['batches']['write
 
 /** Fraction of its timeout that a write may lose by sharing the deadline of its run. */
 const DEADLINE_SLACK_SHARE = 0.001;
+const HELD_REVIEW_MS = 100;
 
 export class WriteBatcher {
   readonly #pool: NodePool;
@@ -241,7 +242,7 @@ export class WriteBatcher {
         if (!connection.isResponsive && this.#pool.isBypassed(connection)) giveUp();
       this.#requeueHeld('all');
       this.#schedule();
-    }, STRICT_MS);
+    }, HELD_REVIEW_MS);
   }
 
   #requeueHeld(which: 'all' | 'due'): void {
@@ -253,7 +254,7 @@ export class WriteBatcher {
     const routed = runs.flatMap((run): [Lane, WriteRun][] => {
       this.#waitingBytes -= run.bytes;
       try {
-        return [[this.#laneOf(this.#pool.peek(run.partition)), run]];
+        return [[this.#laneOf(this.#pool.pick(run.partition)), run]];
       } catch (thrown) {
         run.fail(toMendlogError(thrown));
         return [];

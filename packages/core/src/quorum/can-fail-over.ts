@@ -14,7 +14,14 @@ export function canFailOver(path: string): boolean {
  * Whether a write may be sent again after an unknown outcome, which needs an append key in every record. Abandoning any
  * other write would fail it, although its node may only have paused.
  */
-export function isRepeatableWrite({ bytes, ends }: { readonly bytes: Uint8Array; readonly ends: ArrayLike<number> }): boolean {
-  for (let i = 0; i < ends.length; i++) if (frameAppendKeyAt(bytes, i === 0 ? 0 : (ends[i - 1] as number)) === 0) return false;
+export function isRepeatableWrite({
+  bytes,
+  ends,
+}: {
+  readonly bytes: Uint8Array;
+  readonly ends: ArrayLike<number>;
+}): boolean {
+  for (let i = 0; i < ends.length; i++)
+    if (frameAppendKeyAt(bytes, i === 0 ? 0 : (ends[i - 1] as number)) === 0) return false;
   return true;
 }

@@ -53,6 +53,8 @@ export function sharingCalls(send: SendWrite): SendWrite {
       const all = writes.map((write) => write.group);
       return send(nodeId, all, { ...how, isRetried }, combinedCaller(caller.clock, callers));
     };
-    return calls.submit(key, { group, caller, isRepeatable }, sendAll).then((outcome) => (outcome ? [outcome] : []));
+    return calls
+      .submit(key, { group, caller, isRepeatable }, sendAll)
+      .then((outcome) => (outcome ? [outcome] : []));
   };
 }

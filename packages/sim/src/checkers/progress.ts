@@ -109,7 +109,9 @@ export function checkCalls(calls: readonly TimedCall[], timeline: Timeline): Fin
 export function checkPauses(calls: readonly TimedCall[], { fault }: Timeline): Finding[] {
   const failed = calls.filter(({ outcome }) => outcome !== 'ok');
   const overtaken = calls.filter((call, i) =>
-    calls.slice(i + 1).some((later) => isSameKey(call, later) && Number(later.counter) < Number(call.counter)),
+    calls
+      .slice(i + 1)
+      .some((later) => isSameKey(call, later) && Number(later.counter) < Number(call.counter)),
   );
   const summarize = (what: string, wrong: readonly TimedCall[]): Finding[] =>
     wrong.slice(0, 1).map((first) => ({

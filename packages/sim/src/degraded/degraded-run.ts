@@ -175,7 +175,9 @@ export class DegradedRun {
     const { cluster } = this.#context;
     const { partitions, comparesMedians, pausesBriefly } = this.#degradation;
     const calls = this.workloads.flatMap((workload) => workload.calls);
-    const checks = pausesBriefly ? [checkPauses] : [checkCalls, checkFlapping, ...(comparesMedians ? [checkMedians] : [])];
+    const checks = pausesBriefly
+      ? [checkPauses]
+      : [checkCalls, checkFlapping, ...(comparesMedians ? [checkMedians] : [])];
     const findings = [
       ...this.#findings,
       ...this.#checkSteppedAside(timeline),
@@ -191,6 +193,11 @@ export class DegradedRun {
       `${cluster.machines.length} nodes; replicas: ${replicas.join(', ')}`,
       ...findings.flatMap(({ text }) => text.split('\n')),
     ];
-    cluster.world.violated(pausesBriefly ? 'I32' : 'I24', lines.join('\n       '), first.partition, first.atMs);
+    cluster.world.violated(
+      pausesBriefly ? 'I32' : 'I24',
+      lines.join('\n       '),
+      first.partition,
+      first.atMs,
+    );
   }
 }

@@ -82,7 +82,10 @@ export const lastingFaults: Record<
 
   'frozen node'(target) {
     if (target.pausesBriefly) return pauseInTurn(target);
-    const { victim, machine: { process } } = target;
+    const {
+      victim,
+      machine: { process },
+    } = target;
     process?.suspend();
     return { suspects: [victim], end: () => process?.resume() };
   },

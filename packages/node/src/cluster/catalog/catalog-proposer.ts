@@ -1,6 +1,5 @@
 /** Changes catalog entries by running core's Paxos state machine against all reachable nodes. */
 
-import { canSpareOne } from '../../protocol/call-routing.js';
 import { LIMITS, MendlogError, toMendlogError, VERSION_LOWEST } from '@mendlog/core';
 import {
   type CatalogAcceptance,
@@ -19,6 +18,7 @@ import type { Log } from '../../common/log.js';
 import type { Peers } from '../../peers/peers.js';
 import type { Placement } from '../../peers/placement.js';
 import type { CatalogChangeObserver, ReplicationObserver } from '../../ports/observer.js';
+import { canSpareOne } from '../../protocol/call-routing.js';
 import type { CatalogRequest, CatalogResponse } from '../../protocol/catalog-messages.js';
 import type { Catalog } from './catalog.js';
 
@@ -254,7 +254,10 @@ export class CatalogProposer {
   async #callLive<Result>(
     nodeIds: readonly string[],
     call: (merge: (request: CatalogRequest) => Promise<CatalogResponse>) => Promise<Result>,
-    { epoch = this.#options.peers.view.epoch, needed = [] }: { epoch?: number; needed?: readonly string[] | undefined } = {},
+    {
+      epoch = this.#options.peers.view.epoch,
+      needed = [],
+    }: { epoch?: number; needed?: readonly string[] | undefined } = {},
   ): Promise<Map<string, Result>> {
     const { catalog, peers } = this.#options;
     const results = new Map<string, Result>();
@@ -262,7 +265,9 @@ export class CatalogProposer {
       call((request) => {
         if (nodeId === peers.self) return peers.view.within(epoch, () => catalog.answer(request));
         peers.view.expect(epoch);
-        return peers.connectionTo(nodeId).call.peer.mergeCatalog.mutate(toWire(request), { mayAbandon: !needed.includes(nodeId) });
+        return peers
+          .connectionTo(nodeId)
+          .call.peer.mergeCatalog.mutate(toWire(request), { mayAbandon: !needed.includes(nodeId) });
       });
     const fit = peers.worthWaitingFor(nodeIds);
     const live = nodeIds.filter((id) => fit.includes(id) || (needed.includes(id) && peers.isAlive(id)));

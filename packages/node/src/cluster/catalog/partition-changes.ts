@@ -9,7 +9,6 @@
  * replicas it then has.
  */
 
-import { canSpareOne } from '../../protocol/call-routing.js';
 import { MendlogError, type Store, toMendlogError } from '@mendlog/core';
 import {
   type CatalogEntry,
@@ -30,6 +29,7 @@ import { compileFormat, timeZoneNamed } from '@mendlog/query';
 import { KeyedMutex } from '../../common/keyed-mutex.js';
 import type { Peers } from '../../peers/peers.js';
 import type { Placement } from '../../peers/placement.js';
+import { canSpareOne } from '../../protocol/call-routing.js';
 import type { PartitionChange, PartitionDetails } from '../../protocol/partition-details.js';
 import type { PartitionSurvey } from '../../quorum/partition-survey.js';
 import type { Catalog } from './catalog.js';
@@ -197,7 +197,9 @@ export class PartitionChanges {
     this.#expectMajority(replicas, partition);
     const others = peers.worthWaitingFor(replicas).filter((nodeId) => nodeId !== peers.self);
     const done = await this.#onLive(others, async (nodeId) => {
-      await peers.connectionTo(nodeId).call.peer.trim.mutate({ partition, counter }, { mayAbandon: canSpareOne(replicas) });
+      await peers
+        .connectionTo(nodeId)
+        .call.peer.trim.mutate({ partition, counter }, { mayAbandon: canSpareOne(replicas) });
     });
     if (replicas.includes(peers.self) && done.size + 1 >= majorityOf(replicas)) {
       await peers.view.within(epoch, () => store.trim(partition, counter));
@@ -269,7 +271,10 @@ export class PartitionChanges {
       }
       const { fence, purgeDigest } = peers.connectionTo(nodeId).call.peer;
       const { purgedTo } = await purgeDigest.query({ partition });
-      const { raised } = await fence.mutate({ partition, counter, purgedTo }, { mayAbandon: canSpareOne(replicas) });
+      const { raised } = await fence.mutate(
+        { partition, counter, purgedTo },
+        { mayAbandon: canSpareOne(replicas) },
+      );
       if (!raised) throw new MendlogError('OVERLOADED', `${nodeId} is purging ${partition} concurrently`);
     });
     if (done.size < majorityOf(replicas))

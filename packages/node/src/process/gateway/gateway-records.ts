@@ -19,7 +19,9 @@ export function gatewayRecords(runtime: Runtime, nodes: Nodes, placement: Placem
   const coordinatorOf = (partition: string): string => nodes.coordinatorOf(partition);
   const send = sharingCalls(async (nodeId, part, options, caller) => {
     const { write } = nodes.callTo(nodeId).batches;
-    return unpackOutcomes(await write.mutate(packWrite(part, options), forwardedWrite(part, options, caller)));
+    return unpackOutcomes(
+      await write.mutate(packWrite(part, options), forwardedWrite(part, options, caller)),
+    );
   });
   return {
     isStandalone: false,

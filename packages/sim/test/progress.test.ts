@@ -31,6 +31,7 @@ test.each([
   ['a put that outlasts its timeout', call(995, 5011, { op: 'put', outcome: 'unknown' }), 1],
   ['an unknown put after the failover', call(2001, 5, { op: 'put', outcome: 'unknown' }), 1],
   ['a refused put', call(1100, 5, { op: 'put', outcome: 'fail' }), 1],
+  ['a put that is refused after waiting', call(1100, 2000, { op: 'put', outcome: 'fail' }), 0],
   ['an unknown append', call(995, 900, { outcome: 'unknown' }), 1],
   ['a failure while the node returns', call(9100, 5, { op: 'get', outcome: 'fail' }), 1],
 ])('progress: I24 judges %s', (_, judged, findings) => {

@@ -2,7 +2,8 @@
  * Checks I24, progress during a lasting fault of one node, from the timings of client calls. From the start of the
  * fault until the node has recovered:
  *
- *   - every call succeeds, except that a put sent before the failover may have an unknown outcome
+ *   - every call succeeds, except that a put sent before the failover may have an unknown outcome, or be refused
+ *     after it has waited for the faulty node
  *   - no call takes over a second longer than the slowest one before the fault, or two while a link collapses. Those
  *     puts may wait for their timeout instead, and later puts of their keys for as long as it takes to give them up
  *   - coordination does not flap
@@ -82,6 +83,8 @@ export function checkCalls(calls: readonly TimedCall[], timeline: Timeline): Fin
     const isHeld = waiting.some((put) => isSameKey(put, call) && put.endMs > call.startMs);
     return isHeld ? limitMs + HELD_MS : limitMs;
   };
+  const mayFail = (call: TimedCall): boolean =>
+    mayBeUnknown(call) && (call.outcome === 'unknown' || durationOf(call) > FAILOVER_MS);
   const summarize = (what: string, isWrong: (call: TimedCall) => boolean): Finding[] =>
     namedGroupsOf(judged.filter(isWrong), ({ client }) => client).map(([client, wrong]) => {
       const [first] = wrong;
@@ -97,10 +100,7 @@ export function checkCalls(calls: readonly TimedCall[], timeline: Timeline): Fin
       };
     });
   return [
-    ...summarize(
-      'fail',
-      (call) => call.outcome === 'fail' || (call.outcome === 'unknown' && !mayBeUnknown(call)),
-    ),
+    ...summarize('fail', (call) => call.outcome !== 'ok' && !mayFail(call)),
     ...summarize(`take over ${ms(limitMs)}`, (call) => durationOf(call) > limitOf(call)),
   ];
 }

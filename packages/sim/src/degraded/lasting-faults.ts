@@ -103,7 +103,8 @@ export const lastingFaults: Record<
 
 /** Pauses the victim briefly, and then each other node in turn, until the fault ends. */
 function pauseInTurn({ cluster: { world, machines }, victim, healthy }: Target): LastingFault {
-  const { random, scheduler } = world;
+  const { scheduler } = world;
+  const random = world.randomOf('lasting fault');
   const order = [victim, ...healthy].map((id) => machines.find((machine) => machine.id === id)?.process);
   let isOver = false;
   void (async () => {

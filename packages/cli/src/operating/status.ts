@@ -95,6 +95,7 @@ function problems({
   failingTasks = [],
   isIndexCorrupt,
   unappliedZone,
+  awaitedPeers,
 }: NodeHealth): string[] {
   const clock = clockAheadMs < 0 ? `${-clockAheadMs} ms behind` : `${clockAheadMs} ms ahead`;
   return [
@@ -106,6 +107,7 @@ function problems({
       ? []
       : [`its thread pool is full${threadPool === 'stalled' ? ', and writes wait' : ''}`]),
     ...links.flatMap(({ to, state }) => (state === 'up' ? [] : `${LINK_PROBLEMS[state]} ${to}`)),
+    ...(awaitedPeers === undefined ? [] : [`waits for connections with ${awaitedPeers.join(', ')}`]),
     ...(steppedAside === undefined ? [] : [`does not coordinate: ${steppedAside}`]),
     ...(clockAheadMs === 0 ? [] : [`its clock is ${clock}`]),
     ...failingTasks.map(({ task, error }) => `its task ${task} keeps failing: ${error.replace(/\s+/g, ' ')}`),

@@ -279,6 +279,11 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
     this.view.setUrl(nodeId, url);
   }
 
+  /** Whether a peer has sent this process a heartbeat. */
+  hasCalled(nodeId: string): boolean {
+    return this.#peers.get(nodeId)?.hasCalled ?? false;
+  }
+
   /** Whether this node has just started, and a live peer may still consider it down. */
   get isAwaitingPeers(): boolean {
     if (this.#ticksSinceAnnounced * this.#timeouts.heartbeatMs > 2 * this.#timeouts.deadAfterMs) return false;

@@ -73,6 +73,8 @@ export interface NodeTotals {
     | undefined;
   /** The node's configured zone, if placement does not use it yet. It takes effect with the next membership change. */
   readonly unappliedZone?: string | undefined;
+  /** The peers that are up, but not yet connected with the node in both directions since its start. */
+  readonly awaitedPeers?: string[] | undefined;
   /** Set while the index is corrupt. The store rebuilds it. */
   readonly isIndexCorrupt?: true | undefined;
   /** The node is reachable from other machines, and requires no token from them. */

@@ -2,13 +2,16 @@
  * /livez and /readyz, for supervisors and load balancers. They reveal nothing and cost no call, so they are
  * served before every check of the caller.
  *
- * A recovering node can coordinate calls, so it passes /readyz. It does not count toward quorums yet, so it fails
- * /readyz?synced=true, which tells a rolling update whether it may stop the next node.
+ * A node that is recovering, or that some peers cannot reach yet, can coordinate calls, so it passes /readyz. It does not
+ * count toward every quorum yet, so it fails /readyz?synced=true, which tells a rolling update whether it may stop the
+ * next node.
  */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { isMajorityAlive } from '../../peers/live-majority.js';
 import type { Peers } from '../../peers/peers.js';
 import type { Authenticator } from '../access/authentication.js';
+
+const AWAITING = 'waiting for connections with';
 
 export type Readiness =
   | 'ready'
@@ -22,6 +25,7 @@ export type Readiness =
   | 'its thread pool is full'
   | 'tokens are not synced'
   | 'recovering'
+  | `${typeof AWAITING} ${string}`
   | 'shutting down';
 
 export type ProcessPhase = 'starting' | 'running' | 'shutting down';
@@ -35,6 +39,8 @@ interface ProcessState {
   readonly isAwaitingPeers?: boolean;
   /** Whether the store is in sync on all partitions. Defaults to true, for a gateway. */
   readonly isInSync?: boolean;
+  /** The peers that are up, but not yet connected with the node in both directions. */
+  readonly awaitedPeers?: readonly string[];
   readonly isDiskStalled?: boolean;
   readonly isPoolStalled?: boolean;
 }
@@ -44,6 +50,7 @@ export function readinessOf(
     phase,
     isAwaitingPeers = false,
     isInSync = true,
+    awaitedPeers = [],
     isDiskStalled = false,
     isPoolStalled = false,
   }: ProcessState,
@@ -59,8 +66,14 @@ export function readinessOf(
   if (isDiskStalled) return 'its disk is stalled';
   if (isPoolStalled) return 'its thread pool is full';
   if (access.mode !== 'open' && !access.servesTokens) return 'tokens are not synced';
-  // Check for recovery last: a plain /readyz passes in that state, so it must not hide any other problem.
-  return isInSync ? 'ready' : 'recovering';
+  // These come last: a plain /readyz passes in these states, so they must not hide any other problem.
+  if (!isInSync) return 'recovering';
+  return awaitedPeers.length > 0 ? `${AWAITING} ${awaitedPeers.join(', ')}` : 'ready';
+}
+
+/** Whether a process in this state can take calls. */
+export function takesCalls(state: Readiness): boolean {
+  return state === 'ready' || state === 'recovering' || state.startsWith(AWAITING);
 }
 
 /** Matches /livez, /readyz and /ready, which is the path that Loki's clients probe. */
@@ -92,7 +105,7 @@ function readyResponse(state: Readiness, query: string): { status: number; text:
   const synced = new URLSearchParams(query).get('synced') ?? 'false';
   // A mistyped value must not select the weaker check.
   if (synced !== 'true' && synced !== 'false') return { status: 400, text: 'synced must be true or false' };
-  const passes = state === 'ready' || (state === 'recovering' && synced === 'false');
+  const passes = synced === 'true' ? state === 'ready' : takesCalls(state);
   return passes ? OK : { status: 503, text: state };
 }
 

@@ -4,6 +4,7 @@ import { describeMissingQuorum } from '@mendlog/core/cluster';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { type ReadyOptions, untilServed } from '@mendlog/transport/waiting';
 import type { HealthCheck } from '../../api/calls/cluster/procedures.js';
+import { takesCalls } from '../../api/http/livez-readyz.js';
 import type { HostedNode } from './mendlog-node.js';
 
 export async function nodeHealth(node: HostedNode): Promise<HealthCheck> {
@@ -27,8 +28,7 @@ async function checkHealth({ id, service, readiness }: HostedNode): Promise<Heal
   const state = await readiness();
   if (state === 'shutting down') throw new MendlogError('CLOSED', `the node ${id} is closed`);
   const report = await service.health();
-  // A recovering node can coordinate calls.
-  const own = state === 'ready' || state === 'recovering' ? [] : [state];
+  const own = takesCalls(state) ? [] : [state];
   const reasons = report.status === 'DOWN' ? [...own, describeMissingQuorum(report.nodes)] : own;
   return reasons.length === 0
     ? { isReady: true, ...report }

@@ -30,6 +30,7 @@ import { expiringTokens } from '../../cluster/tokens/expiring-tokens.js';
 import { clusterSecrets, previousSecrets } from '../../common/cluster-secret.js';
 import { neverThrowing } from '../../common/log.js';
 import { parseListen } from '../../common/parse-listen.js';
+import { AwaitedPeers } from '../../peers/awaited-peers.js';
 import { DiskMonitor } from '../../peers/disk-monitor.js';
 import { unappliedZone } from '../../peers/unapplied-zone.js';
 import type { ReplicationObserver } from '../../ports/observer.js';
@@ -147,6 +148,7 @@ export async function startNode<Server extends NodeServer>(
 
   const { records, tokens, tokenSync, appendKeys, view } = replica;
   const { conditions } = replica.peers;
+  const awaitedPeers = new AwaitedPeers(replica.peers, runtime, log);
   const totals = withFailingTasks(tasks, () => ({
     ...replica.ledger.totals(),
     withoutVote: replica.recovery.withoutVote(),
@@ -160,6 +162,7 @@ export async function startNode<Server extends NodeServer>(
     heldByKeys: replica.retention.heldByKeys,
     isIndexCorrupt: disk.isIndexCorrupt || undefined,
     ...(options.zone !== undefined && { unappliedZone: unappliedZone(view.current, options) }),
+    ...awaitedPeers.status,
     ...expiringTokens(tokens),
     ...(isOpen ? { isOpen } : {}),
   }));
@@ -201,6 +204,7 @@ export async function startNode<Server extends NodeServer>(
         phase,
         isAwaitingPeers: replica.peers.isAwaitingPeers,
         isInSync: replica.recovery.isInSync,
+        ...awaitedPeers.status,
         isDiskStalled: diskMonitor.problem === 'stalled',
         isPoolStalled: diskMonitor.poolProblem === 'stalled',
       },

@@ -93,6 +93,8 @@ const HealthReport = z.object({
        * The node's configured zone, if replica placement does not use it yet. The next membership change applies it.
        */
       unappliedZone: z.string().optional(),
+      /** The peers that are up, but not yet connected with the node in both directions since its start. */
+      awaitedPeers: z.array(z.string()).optional(),
       /** Present while the index is corrupt. The node rebuilds it. */
       isIndexCorrupt: z.literal(true).optional(),
       /** Present if other machines have full access to the node without a token. */

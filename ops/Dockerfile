@@ -28,14 +28,13 @@ COPY --from=dependencies /mendlog/node_modules /mendlog/node_modules
 RUN install --directory --owner=1000 --group=1000 /data /secret && \
   ln --symbolic ../mendlog/dist/cli/main.js /mendlog/node_modules/.bin/mendlog
 COPY --from=build /checkout/package /mendlog/node_modules/mendlog
-ENV PATH=/mendlog/node_modules/.bin:$PATH MENDLOG_DATA_DIR=/data MENDLOG_LISTEN=0.0.0.0:8080 MENDLOG_ACCESS=tokens
+ENV PATH=/mendlog/node_modules/.bin:$PATH MENDLOG_DATA_DIR=/data MENDLOG_LISTEN=[::]:8080 MENDLOG_ACCESS=tokens
 USER node
 WORKDIR /data
 VOLUME /data
 EXPOSE 8080
 # Liveness only: a node must not be replaced because its peers are down.
-HEALTHCHECK --interval=5s --timeout=5s --start-period=30s \
-  CMD ["node", "--eval", "fetch('http://127.0.0.1:8080/livez').then(({ ok }) => process.exit(ok ? 0 : 1))"]
+HEALTHCHECK --interval=5s --timeout=5s --start-period=30s CMD ["mendlog", "probe"]
 # Exec form, so that SIGTERM reaches the node directly.
 ENTRYPOINT ["mendlog"]
 CMD ["serve"]

@@ -54,8 +54,7 @@ services:
 
   gateway:
     <<: *mendlog
-    command:
-      [gateway, --listen, "0.0.0.0:8080", "0.0.0.0:8084", "0.0.0.0:8085", "0.0.0.0:8086", "0.0.0.0:8087"]
+    command: [gateway, --listen, "[::]:8080", "[::]:8084", "[::]:8085", "[::]:8086", "[::]:8087"]
     # CLI commands in this container call the gateway and authenticate with the secret.
     environment: { <<: *environment, MENDLOG_CLUSTER: "http://127.0.0.1:8080" }
     volumes: ["secret:/secret:ro"]
@@ -66,14 +65,7 @@ services:
       - "127.0.0.1:8086:8086"
       - "127.0.0.1:8087:8087"
     # Healthy only if it reaches a majority of nodes, not merely if the gateway responds.
-    healthcheck:
-      test:
-        [
-          CMD,
-          node,
-          --eval,
-          "fetch('http://127.0.0.1:8080/readyz').then(({ ok }) => process.exit(ok ? 0 : 1))",
-        ]
+    healthcheck: { test: [CMD, mendlog, probe, --ready] }
 
   # Creates an admin token and a scrape token. Prometheus runs as another user, so its token has its own volume.
   tokens:

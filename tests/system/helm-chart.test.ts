@@ -87,6 +87,7 @@ test.each<[Values, string]>([
   [{ backup: { ...BACKUP, existingClaim: 'backups' } }, 'backups need one location'],
   [{ backup: { ...BACKUP, to: '/tmp/backups' } }, 'must be s3://bucket/prefix'],
   [{ backup: { ...BACKUP, keep: -1 } }, 'keep'],
+  [{ settings: { MENDLOG_LISTEN: '127.0.0.1:8080' } }, 'pods must listen on all addresses'],
   [{ replicaCount: 5 }, 'replicaCount'],
 ])('helm chart: refuses %j', (values, message) => {
   expect(() => renderText({ ...MINIMAL, ...values })).toThrow(message);
@@ -144,6 +145,17 @@ test('helm chart: settings override the default environment variables, and large
     { name: 'MENDLOG_SHUTDOWN_DELAY_MS', value: '0' },
   ]);
   expect(env).toContainEqual({ name: 'MENDLOG_TOKEN_LEASE_MS', value: '10000' });
+});
+
+test.each([
+  { settings: { MENDLOG_LISTEN: '0.0.0.0:9000' } },
+  { env: [{ name: 'MENDLOG_LISTEN', value: '[::]:9000' }] },
+])('helm chart: only the Services for clients keep port 8080 (%j)', (values) => {
+  const manifests = render({ ...MINIMAL, gateway: { enabled: true }, backup: BACKUP, ...values });
+  const names = manifests.flatMap((one) =>
+    /\b8080\b/.test(JSON.stringify(one)) ? `${one.kind} ${one.metadata.name}` : [],
+  );
+  expect(names.sort()).toEqual(['Service mendlog', 'Service mendlog-gateway']);
 });
 
 test('helm chart: each topology key adds a pod anti-affinity term to the configured affinity', () => {

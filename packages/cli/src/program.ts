@@ -59,6 +59,17 @@ withServerOptions(gateway).action((options) =>
 );
 
 program
+  .command('probe')
+  .description('check that the node or gateway with these settings responds')
+  .option('--ready', 'check /readyz instead of /livez')
+  .option('--synced', 'check /readyz?synced=true, before you restart the next node')
+  .option('--listen <host:port>', 'its address (default: from its settings and, in a container, its flags)')
+  .option(...CONFIG)
+  .action((options) =>
+    run(async (signal) => await (await import('./server/probe.js')).runProbe(options, signal)),
+  );
+
+program
   .command('check')
   .description('check the data of a stopped node for corruption')
   .option('--data <dir>', 'data directory of the node')

@@ -49,7 +49,7 @@ the new pods would block until they are added.
         {{- toYaml . | nindent 8 }}
       {{- end }}
       ports:
-        - { name: http, containerPort: 8080 }
+        - { name: http, containerPort: {{ include "mendlog.port" $ }} }
       {{- range $kind, $probe := include "mendlog.probes" $isNode | fromYaml }}
       {{ $kind }}Probe:
         {{- mergeOverwrite $probe (get ($.Values.probes | default dict) $kind | default dict) | toYaml | nindent 8 }}
@@ -126,6 +126,7 @@ such spread constraints on a machine that lacks the label of any one, but it sco
 {{- $isNode := eq (last .) "node" }}
 {{- $name := include "mendlog.name" $ }}
 {{- $domain := include "mendlog.podDomain" $ }}
+{{- $port := include "mendlog.port" $ }}
 
 {{- $peers := list }}
 {{- $urls := include "mendlog.founderUrls" $ }}
@@ -137,9 +138,9 @@ such spread constraints on a machine that lacks the label of any one, but it sco
 {{- $hosts := list $service (print $service ".svc") (print $service ".svc." $.Values.clusterDomain) }}
 
 {{- $variables := dict
-  "MENDLOG_LISTEN" "0.0.0.0:8080"
+  "MENDLOG_LISTEN" "[::]:8080"
   "MENDLOG_PEERS" (join "," $peers)
-  "MENDLOG_CLUSTER" "http://127.0.0.1:8080"
+  "MENDLOG_CLUSTER" (print "http://127.0.0.1:" $port)
   "MENDLOG_SECRET_FILE" "/secret/secret"
   "MENDLOG_ACCESS" "tokens"
   "MENDLOG_TOKEN_LEASE_MS" $.Values.tokenLeaseMs
@@ -150,7 +151,7 @@ such spread constraints on a machine that lacks the label of any one, but it sco
 {{- if $isNode }}
 {{- /* A subdirectory, because root owns the top of a volume, which may also hold lost+found. */}}
 {{- $_ := set $variables "MENDLOG_DATA_DIR" "/data/mendlog" }}
-{{- $_ = set $variables "MENDLOG_ADVERTISE" (printf "http://$(MENDLOG_ID).%s:8080" $domain) }}
+{{- $_ = set $variables "MENDLOG_ADVERTISE" (printf "http://$(MENDLOG_ID).%s:%s" $domain $port) }}
 {{- /* Founders ignore this, since they are in the peer list. */}}
 {{- $_ = set $variables "MENDLOG_JOIN" $urls }}
 {{- end }}

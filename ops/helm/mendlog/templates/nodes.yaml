@@ -47,7 +47,7 @@ spec:
   selector:
     {{- include "mendlog.selector" $node | nindent 4 }}
   ports:
-    - { name: http, port: 8080, targetPort: http }
+    - { name: http, port: {{ include "mendlog.port" . }}, targetPort: http }
 ---
 # For clients: routes to ready nodes only.
 apiVersion: v1

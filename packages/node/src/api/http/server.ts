@@ -12,6 +12,7 @@ import type { ServerPsk } from '@mendlog/transport/psk';
 import { type Optional, withDefaults } from '../../common/with-defaults.js';
 import { SERVER_DEFAULTS } from '../../settings/server-settings.js';
 import type { Drainable } from './graceful-shutdown.js';
+import { bind } from './bind.js';
 import { LocalConnections } from './local-connections.js';
 import { refuseRequest } from './malformed-request.js';
 import { addressOf, createRequestRouter, type RequestRouter, type RouterOptions } from './request-router.js';
@@ -101,11 +102,11 @@ export function createApiServer({ psk, certificates, ...rest }: ApiServerOptions
     requests,
     async listen({ host, port, isShared = false }) {
       const server = newListener();
-      await new Promise<void>((resolve, reject) => {
-        server.once('error', (cause) => reject(cannotListen(host, port, cause)));
-        server.listen({ port, host, exclusive: !isShared }, resolve);
+      const bound = await bind(server, { port, host, exclusive: !isShared }).catch((cause: Error) => {
+        throw cannotListen(host, port, cause);
       });
-      return urlOf(host, (server.address() as AddressInfo).port);
+      server.on('error', ({ message }) => rest.log.warn('cannot accept a connection', { error: message }));
+      return urlOf(bound, (server.address() as AddressInfo).port);
     },
     connect: () => local.connect(),
     accept: (stream, caller) => local.accept(stream, caller),

@@ -5,6 +5,7 @@ export { makeDataDir } from '@mendlog/storage/files';
 export { isLoopback, ownerProof } from '@mendlog/transport/psk';
 export { asClientIssuers } from '../../common/client-issuers.js';
 export { clusterSecret, clusterSecrets } from '../../common/cluster-secret.js';
+export { parseListen } from '../../common/parse-listen.js';
 export { peersFromText } from '../../common/peer-list.js';
 export {
   mergeSettings,

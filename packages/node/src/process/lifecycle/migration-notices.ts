@@ -9,6 +9,7 @@ import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { serveProbe } from '../../api/http/livez-readyz.js';
 import { serveTlsToo } from '../../api/http/tls-detection.js';
 import type { Log } from '../../common/log.js';
+import { bind } from '../../api/http/bind.js';
 import { parseListen } from '../../common/parse-listen.js';
 import type { NodeOptions } from '../config/node-options.js';
 
@@ -51,12 +52,8 @@ async function serveProbes({ listen, tls }: NodeOptions, psk: ServerPsk, log: Lo
     log,
   });
   // If the address cannot be bound, the node's own server reports why.
-  await new Promise<unknown>((resolve) =>
-    server
-      .on('error', resolve)
-      .on('listening', resolve)
-      .listen({ ...parseListen(listen), exclusive: true }),
-  );
+  server.on('error', () => {});
+  await bind(server, { ...parseListen(listen), exclusive: true }).catch(() => {});
   return {
     [Symbol.asyncDispose]: () =>
       new Promise((resolve) => {

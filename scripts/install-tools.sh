@@ -57,6 +57,20 @@ build_collector() (
   go run go.opentelemetry.io/collector/cmd/builder@v0.166.0 --config "$modules"
 )
 
+base_image() {
+  need debootstrap debootstrap
+  conda_environment "$cache/node/24" nodejs=24
+  cached "$cache/base-image" "$(cat scripts/make-base-image.sh)" scripts/make-base-image.sh "$cache/base-image" "$cache/node/24"
+}
+
+# The release from which the tests of Docker and Kubernetes upgrade.
+previous_release=c4149db
+unpack_previous_release() {
+  git cat-file -e $previous_release || die "the tests need the commit $previous_release: run git fetch --unshallow"
+  mkdir "$cache/previous-release"
+  git archive $previous_release | tar --extract --directory "$cache/previous-release"
+}
+
 install() {
   case $1 in
     cc) need cc build-essential ;;
@@ -93,10 +107,20 @@ install() {
       ;;
     buildah)
       need buildah buildah
-      need debootstrap debootstrap
-      conda_environment "$cache/node/24" nodejs=24
-      cached "$cache/base-image" "$(cat scripts/make-base-image.sh)" scripts/make-base-image.sh "$cache/base-image" "$cache/node/24"
+      base_image
       ;;
+    docker)
+      need ip iproute2
+      need curl curl
+      need openssl openssl
+      base_image
+      cached "$cache/engines" "$(cat /etc/debian_version scripts/unpack-engines.sh)" scripts/unpack-engines.sh "$cache/engines"
+      cached "$cache/previous-release" $previous_release unpack_previous_release
+      cached "$cache/image-npm" "$previous_release $(grep -h '' package{,-lock}.json ops/Dockerfile scripts/fill-npm-cache.sh | sha256sum)" \
+        scripts/fill-npm-cache.sh "$cache/image-npm" "$cache/node/24" . "$cache/previous-release"
+      conda_environment "$cache/compose" docker-compose=2.40.1
+      ;;
+    kubernetes) conda_environment "$cache/kubernetes" kubernetes-{server,node,client}=1.34.3 kubernetes-helm=4.2.0 etcd=3.4.16 ;;
     senders)
       need syslog-ng syslog-ng-core syslog-ng-mod-http
       need logrotate logrotate

@@ -7,7 +7,11 @@ import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, test } from 'vitest';
 import { serverFlagsIn } from '../../packages/cli/src/server/probe.js';
 
-const ENV = { MENDLOG_ID: 'n1', MENDLOG_ACCESS: 'tokens', MENDLOG_CLUSTER_SECRET: 'the secret of this test cluster' };
+const ENV = {
+  MENDLOG_ID: 'n1',
+  MENDLOG_ACCESS: 'tokens',
+  MENDLOG_CLUSTER_SECRET: 'the secret of this test cluster',
+};
 
 test.each([
   ['[::]', 'variable'],
@@ -18,7 +22,10 @@ test.each([
   using folder = temporaryFolder();
   const listen = `${host}:${await freePort()}`;
   if (source === 'file') writeFileSync(join(folder.path, 'mendlog.json'), JSON.stringify({ listen }));
-  const options = { cwd: folder.path, env: { ...ENV, ...(source === 'variable' && { MENDLOG_LISTEN: listen }) } };
+  const options = {
+    cwd: folder.path,
+    env: { ...ENV, ...(source === 'variable' && { MENDLOG_LISTEN: listen }) },
+  };
   {
     await using node = mendlog(['serve', '--data', 'data'], options);
     await untilPrinted(node, ' listens on ');
@@ -38,14 +45,20 @@ test('probe: a node without a majority is alive but not ready, and fails once it
   await untilPrinted(node, ' listens on ');
   const probe = (...flags: string[]) => runMendlog(['probe', '--listen', listen, ...flags]);
   expect(await probe()).toMatchObject({ status: 0 });
-  expect(await probe('--ready')).toMatchObject({ status: 1, stderr: expect.stringContaining('503: no majority') });
+  expect(await probe('--ready')).toMatchObject({
+    status: 1,
+    stderr: expect.stringContaining('503: no majority'),
+  });
   node.kill('SIGSTOP');
   expect(await probe()).toMatchObject({ status: 1, stderr: expect.stringContaining('no response in') });
 });
 
 test.each([
   ['node /bin/mendlog serve --id a --listen [::]:9 --recover', { listen: '[::]:9' }],
-  ['docker-init -- mendlog gateway --config=/etc/m.json --listen a:1 a:2', { listen: 'a:1', config: '/etc/m.json' }],
+  [
+    'docker-init -- mendlog gateway --config=/etc/m.json --listen a:1 a:2',
+    { listen: 'a:1', config: '/etc/m.json' },
+  ],
   ['node /bin/mendlog demo --config m.json', {}],
   ['other serve --listen a:1', {}],
 ])('probe: finds the flags of the server in "%s"', (command, flags) => {

@@ -38,7 +38,8 @@ export class AwaitedPeers {
   /** Returns the IDs of the awaited peers, and ends the wait if there are none or its time is up. */
   #review(): string[] {
     const peers = this.#peers;
-    if (this.#hasEnded || peers.view.standing !== 'member' || !isMajorityAlive(peers, peers.voters)) return [];
+    if (this.#hasEnded || peers.view.standing !== 'member' || !isMajorityAlive(peers, peers.voters))
+      return [];
     const nowMs = this.#runtime.now();
     this.#sinceMs ??= nowMs;
     const awaited = peers.nodeIds.filter((nodeId) => nodeId !== peers.self && this.#isAwaited(nodeId));

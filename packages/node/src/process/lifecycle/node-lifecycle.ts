@@ -275,7 +275,8 @@ export async function startNode<Server extends NodeServer>(
     healing?.watch(replica, storage.disk);
     await syncMetadata(replica);
     const url = await server.listen(listen);
-    if (nodes.get(options.id) === '') nodes.set(options.id, url);
+    // Clients dial a wildcard address as loopback, where a container's port is usually published for IPv4 only.
+    if (nodes.get(options.id) === '') nodes.set(options.id, url.replace('//[::]:', '//0.0.0.0:'));
     await joinCluster(replica);
     if (mode === 'tokens' && !tokenSync.hasSynced && view.standing === 'member') await tokenSync.refresh();
     phase = 'running';

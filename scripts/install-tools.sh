@@ -99,7 +99,6 @@ install() {
       need bwrap bubblewrap
       need ip iproute2
       need curl curl
-      need docker-compose docker-compose
       ;;
     network)
       need ip iproute2

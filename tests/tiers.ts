@@ -58,8 +58,7 @@ export const SHARDS: Record<string, string[]> = {
   checkout: system('fresh-checkout'),
   packaging: [
     'bench/test/**',
-    ...system('installed', 'release', 'helm-chart', 'helm-pods', 'compose', 'production-guide'),
-    ...system('supervisors'),
+    ...system('installed', 'release', 'helm-chart', 'production-guide', 'supervisors'),
   ],
   integrations: [
     'packages/console/test/**',

@@ -59,9 +59,8 @@ export async function allJobs() {
     file('frameworks', { minutes: 5, once: true }),
     file('runtimes', { minutes: 5, once: true, tools: ['wine'] }),
     file('image', { minutes: 5, once: true, tools: ['buildah', 'java', 'conda'] }),
-    file('docker', { minutes: 7, once: true, tools: ['docker', 'prometheus'] }),
-    file('kubernetes', { minutes: 15, once: true, tools: ['docker', 'kubernetes', 'conda'] }),
-    file('helm-s3', { minutes: 3, once: true, tools: ['containers', 'python', 'conda'] }),
+    file('docker', { minutes: 6, once: true, tools: ['docker', 'prometheus'] }),
+    file('kubernetes', { minutes: 10, once: true, tools: ['docker', 'kubernetes', 'conda'] }),
   ];
 }
 

@@ -23,7 +23,9 @@ beforeAll(async () => {
   machine = await Enclosure.open();
   await machine.run('mkdir -p .docker/cli-plugins; ln -s $(which docker-compose) .docker/cli-plugins');
   await machine.run(`ip address add ${DNS_ADDRESS} dev lo`);
-  dns = new LaggingDns(machine, DNS_ADDRESS, async () => [...addresses].map(([id, ip]) => `${ip} ${id}.test`));
+  dns = new LaggingDns(machine, DNS_ADDRESS, async () =>
+    [...addresses].map(([id, ip]) => `${ip} ${id}.test`),
+  );
   await startDocker(machine);
   await buildImages(machine);
 }, 600_000);
@@ -54,6 +56,18 @@ async function buildPrometheus(): Promise<void> {
   );
 }
 
+test('compose: only servers restart on their own, and only this machine reaches their ports', async () => {
+  const { services } = JSON.parse(
+    await machine.run(`docker compose --file ${OPS}/compose.yaml config --format json`),
+  );
+  for (const [name, { restart = 'no', ports = [] }] of Object.entries<{ restart?: string; ports?: object[] }>(
+    services,
+  )) {
+    expect(restart, name).toBe(['secret', 'tokens'].includes(name) ? 'no' : 'unless-stopped');
+    for (const port of ports) expect(port, name).toHaveProperty('host_ip', '127.0.0.1');
+  }
+});
+
 test('compose: builds, serves with tokens, and survives a killed node and a restart of the engine', async () => {
   machine.write('test.json', { services: { grafana: LEFT_OUT } });
   await buildPrometheus();
@@ -74,6 +88,10 @@ test('compose: builds, serves with tokens, and survives a killed node and a rest
   const scrapeToken = await machine.run(`${COMPOSE} exec -T prometheus cat /scrape/token`);
   await expect(machine.run(`${scan} --oauth2-bearer ${scrapeToken}`)).rejects.toThrow('error: 403');
   await machine.until(`${CURL} 'http://localhost:9090/api/v1/query?query=sum(up)'`, /"3"/);
+  const dataSource = await machine.run(`sed -n 's/.*url: //p' ${OPS}/prometheus/datasource.containers.yml`);
+  expect(await inGateway(`node -e 'fetch("${dataSource}/-/ready").then(({ ok }) => console.log(ok))'`)).toBe(
+    'true',
+  );
 
   await machine.stop('dockerd');
   await startDocker(machine);

@@ -30,7 +30,10 @@ create_cgroups() {
 remove_cgroups() {
   local cgroup
   while read -r cgroup; do
-    for _ in {1..100}; do find "$cgroup" -depth -type d -delete 2>/dev/null && break || sleep 0.1; done
+    for _ in {1..100}; do
+      if find "$cgroup" -depth -type d -delete 2>/dev/null; then break; fi
+      sleep 0.1
+    done
     [[ ! -d $cgroup ]] || echo "cannot remove $cgroup" >&2
   done <"$folder/cgroups"
 }

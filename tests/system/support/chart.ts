@@ -3,13 +3,13 @@ import { join } from 'node:path';
 import { OPS, parseYaml, run } from './namespaces.js';
 
 export const CHART = join(OPS, 'helm/mendlog');
-export const NAMESPACE = 'logs';
+const NAMESPACE = 'logs';
 
-export type Labels = Readonly<Record<string, string>>;
+type Labels = Readonly<Record<string, string>>;
 export type Values = Readonly<Record<string, unknown>>;
-export type ProbeName = 'startupProbe' | 'livenessProbe' | 'readinessProbe';
+type ProbeName = 'startupProbe' | 'livenessProbe' | 'readinessProbe';
 
-export interface Container extends Record<ProbeName, { httpGet: { path: string; port: string } }> {
+interface Container extends Record<ProbeName, { httpGet: { path: string; port: string } }> {
   command?: string[];
   args?: string[];
   env: { name: string; value?: string; valueFrom?: { fieldRef: { fieldPath: string } } }[];
@@ -18,7 +18,7 @@ export interface Container extends Record<ProbeName, { httpGet: { path: string; 
   volumeMounts: { name: string; mountPath: string; readOnly?: boolean }[];
 }
 
-export interface PodTemplate {
+interface PodTemplate {
   metadata: { labels: Labels };
   spec: {
     securityContext: { runAsNonRoot: boolean; runAsUser: number; runAsGroup: number; fsGroup: number };
@@ -56,15 +56,7 @@ interface Kinds {
       ports: [{ name: string; port: number; targetPort: string }];
     };
   };
-  Secret: { data: Record<string, string> };
   PodDisruptionBudget: { spec: { selector: { matchLabels: Labels } } };
-  ServiceMonitor: {
-    spec: {
-      jobLabel: string;
-      selector: { matchLabels: Labels };
-      endpoints: [{ port: string; path: string; scheme?: string; tlsConfig?: { serverName: string } }];
-    };
-  };
 }
 
 export interface Manifest {

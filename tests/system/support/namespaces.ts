@@ -1,4 +1,4 @@
-// Runs the image of ops/Dockerfile without a container engine. A container gets a host of its own on a private
+// Runs programs in Linux namespaces, without a container engine. A container gets a host of its own on a private
 // network, a PID namespace, and a root directory with its mounts and the program. Needs root, `ip`, `bwrap` and `setpriv`.
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
@@ -26,29 +26,11 @@ export interface Packets {
   readonly percent?: number;
 }
 
-export interface ContainerOptions {
-  readonly environment?: Readonly<Record<string, string>> | undefined;
+interface ContainerOptions {
   /** Arguments for bwrap. */
-  readonly mounts?: readonly string[];
-  readonly user?: number;
-  readonly group?: number;
-}
-
-/** The defaults from ops/Dockerfile, which a service may override. */
-export function readImage() {
-  const text = readFileSync(join(OPS, 'Dockerfile'), 'utf8').replaceAll('\\\n', '');
-  const match = (pattern: RegExp): string => {
-    const value = pattern.exec(text)?.[1];
-    if (value === undefined) throw new Error(`ops/Dockerfile does not match ${pattern}`);
-    return value;
-  };
-  const variables = match(/^ENV (.*)$/m).split(' ');
-  return {
-    environment: Object.fromEntries(variables.map((variable) => variable.split('=') as [string, string])),
-    entrypoint: JSON.parse(match(/^ENTRYPOINT (.*)$/m)) as string[],
-    command: JSON.parse(match(/^CMD (.*)$/m)) as string[],
-    healthcheck: JSON.parse(match(/^HEALTHCHECK .*?CMD (.*)$/m)) as string[],
-  };
+  readonly mounts: readonly string[];
+  readonly user: number;
+  readonly group: number;
 }
 
 /** Network namespaces on one bridge, with no route to anywhere else. */
@@ -73,12 +55,6 @@ export class Network implements Disposable {
     ip('-n', namespace, 'address', 'add', `${address}/24`, 'dev', 'eth0');
     for (const own of ['lo', 'eth0']) ip('-n', namespace, 'link', 'set', own, 'up');
     return { namespace, address };
-  }
-
-  /** Removes a host, so that its address stops responding and does not even refuse connections. */
-  removeHost({ namespace }: Host): void {
-    ip('netns', 'delete', namespace);
-    this.#namespaces.delete(namespace);
   }
 
   /** The bridge drops them without notice to either end. Needs `nft`. */
@@ -126,10 +102,8 @@ function matchesOf({ of, with: other, port, percent }: Packets): string[] {
 export function startContainer(
   host: Host,
   command: readonly string[],
-  { environment, mounts = [], user = IMAGE_USER, group = IMAGE_USER }: ContainerOptions = {},
+  { mounts, user, group }: ContainerOptions,
 ): Command {
-  // An engine always sets HOME, and the S3 client fails without it.
-  const variables = { HOME: '/', ...readImage().environment, ...environment, PATH: '/image:/usr/bin:/bin' };
   // Parent directories that bwrap creates implicitly are accessible only to root, hence each `--dir`.
   const root = [
     '--perms 1777 --tmpfs /tmp --proc /proc --dev /dev --dir /etc --dir /image --ro-bind /usr /usr',
@@ -140,7 +114,7 @@ export function startContainer(
     ...['netns', 'exec', host.namespace],
     ...['bwrap', '--unshare-pid', '--as-pid-1', '--clearenv', ...root.join(' ').split(' ')],
     ...['--ro-bind', ROOT, '/checkout', '--ro-bind', process.execPath, '/image/node', ...mounts],
-    ...Object.entries(variables).flatMap(([key, value]) => ['--setenv', key, value]),
+    ...['--setenv', 'PATH', '/usr/bin:/bin'],
     ...['--cap-add', 'CAP_SETUID', '--cap-add', 'CAP_SETGID'],
     ...['setpriv', `--reuid=${user}`, `--regid=${group}`, '--clear-groups', ...command],
   ]);

@@ -11,7 +11,7 @@ const SEEDS_PER_THREAD_MIN = 200;
 type PerRun = (...names: string[]) => number;
 
 /** Expects the seeds to be clean, and returns how often each event happened. */
-export async function runSeeds(simulation: Simulation, seeds: number[]) {
+async function runSeeds(simulation: Simulation, seeds: number[]) {
   const totals = new Map<string, number>();
   const threads = Math.min(availableParallelism(), Math.ceil(seeds.length / SEEDS_PER_THREAD_MIN));
   await runOnThreads(seeds, { threads, simulation }, ({ seed, violations, counts }) => {

@@ -4,7 +4,6 @@
  */
 
 import { compareVersions, decodeFrame, formatVersion } from '@mendlog/core';
-import type { Cluster } from '../cluster/cluster.js';
 import type { Operation } from '../history/history-line.js';
 import type { World } from '../world/world.js';
 import type { RecordLedger } from './record-ledger.js';
@@ -31,26 +30,6 @@ export function checkAbandonedWrites(
           partition,
         );
   }
-}
-
-/**
- * Tests a case that random faults seldom produce: a put arrives within its deadline, but after its client's next put.
- */
-export async function checkLatePut(cluster: Cluster): Promise<void> {
-  const { world, network } = cluster;
-  await using client = cluster.connect('hasty');
-  const partition = client.partition('loose-late');
-  await partition.put('key', 'first');
-  await world.scheduler.sleep(1000);
-  const [coordinator] = cluster.replicasOf(partition.name);
-  const delayMs = world.randomOf('epilogue').between(1200, 3000);
-  const restore = network.shape([`hasty>${coordinator?.id}`], { delayMs });
-  await partition.put('key', 'old').catch(() => world.count('late put abandoned'));
-  const [next] = await partition.putMany([['key', 'new']]);
-  restore();
-  await world.scheduler.sleep(delayMs + 1000);
-  if (next?.ok && (await partition.get('key'))?.value !== 'new')
-    world.violated('I27', `a put that was ${delayMs} ms late has replaced the next one`, partition.name);
 }
 
 function isLaterWrite(other: Operation, { client, partition, key, end }: Operation): boolean {

@@ -5,7 +5,6 @@
 import { messageOf } from '@mendlog/core';
 import type { Cluster } from '../cluster/cluster.js';
 import { connectionsFrom, linksBetween } from '../faults/fault.js';
-import { checkLatePut } from './abandoned-writes.js';
 
 const RECOVERY_MS = 5000;
 const BALANCER = 'http://127.0.0.1:7100';
@@ -49,7 +48,6 @@ export async function checkReconnection(cluster: Cluster): Promise<void> {
         .catch((error: unknown) => violated(`a put of the ${name} client fails: ${messageOf(error)}`));
   };
   await expectWorking('the start');
-  await checkLatePut(cluster);
 
   const undos = nodeIds.map((id) =>
     network.redirect(

@@ -10,6 +10,7 @@ import { ERASURE_SCRIPTS } from './erasure-scripts.js';
 import { HINT_SCRIPTS } from './hint-scripts.js';
 import { HISTORY_SCRIPTS } from './history-scripts.js';
 import { IDEMPOTENCY_SCRIPTS } from './idempotency-scripts.js';
+import { LATE_PUT_SCRIPTS } from './late-put-scripts.js';
 import { MEMBERSHIP_SCRIPTS } from './membership-scripts.js';
 import { PURGE_SCRIPTS } from './purge-scripts.js';
 import { READ_SCRIPTS } from './read-scripts.js';
@@ -29,6 +30,7 @@ export const SCRIPTS: Scripts = {
   ...SCAN_SCRIPTS,
   ...HINT_SCRIPTS,
   ...MEMBERSHIP_SCRIPTS,
+  ...LATE_PUT_SCRIPTS,
   ...HISTORY_SCRIPTS,
   ...ERASURE_SCRIPTS,
   ...IDEMPOTENCY_SCRIPTS,

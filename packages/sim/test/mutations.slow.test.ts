@@ -1,28 +1,6 @@
-// Every planted bug is found from any seed: by its script, or by a bounded search of random runs. The run that finds it
-// is clean without it, so this test also fails if one of these bugs is real.
+// Finds the planted bugs that have a script, and those of records, partitions and the store.
 import { SEED } from '@mendlog/test-support/seed';
-import { afterAll, expect, test } from 'vitest';
 import { MUTATIONS } from '../src/mutations/mutation-list.js';
-import { optionsOf, suitableSeeds } from '../src/mutations/search.js';
-import { SeedThread } from '../src/seed-threads.js';
+import { isInGate, testFinding } from './find-bugs.js';
 
-/** A bug that one run in ten finds escapes this many runs once in a billion searches. */
-const RUNS_MAX = 200;
-/** A script finds its bug with nearly every seed. */
-const SCRIPT_RUNS_MAX = 5;
-
-const thread = new SeedThread(true);
-afterAll(() => thread[Symbol.asyncDispose]());
-
-for (const bug of MUTATIONS)
-  test(`mutations: found when ${bug.breaks} (${bug.name})`, { timeout: 600_000 }, async () => {
-    const options = optionsOf(bug);
-    const source = bug.script ? `--script "${bug.script}"` : `--simulation ${bug.simulation ?? 'records'}`;
-    for (const seed of suitableSeeds(SEED, bug.script ? SCRIPT_RUNS_MAX : RUNS_MAX, bug)) {
-      const { violations } = await thread.run(seed, options);
-      if (!violations.some(({ invariant }) => bug.invariants.includes(invariant))) continue;
-      const clean = await thread.run(seed, { ...options, bug: undefined });
-      return expect(clean.violations, `npm run sim -- ${source} --first-seed ${seed} --seeds 1`).toEqual([]);
-    }
-    expect.fail(`not found: npm run sim -- --bug ${bug.name} --first-seed ${SEED} --seeds 5`);
-  });
+testFinding(MUTATIONS.filter(isInGate), SEED);

@@ -17,7 +17,7 @@ const USAGE = `usage: npm run sim -- [options]
 
   --simulation NAME   ${SIMULATIONS.join(', ')} (default: records)
   --script NAME       run a script of src/scripts instead
-  --bug NAME          plant a bug, and run its script or the seeds that suit it
+  --bug NAME          plant a bug of src/mutations instead, and run its script or the seeds that suit it
   --seeds NUMBER      how many seeds to run (default: 100)
   --first-seed SEED   default: 1
   --threads NUMBER    default: one per CPU
@@ -26,7 +26,7 @@ const USAGE = `usage: npm run sim -- [options]
   --trace             print every event; needs --seeds 1
 `;
 
-const { values, seeds, firstSeed, threads, simulation, bug } = readArguments();
+const { values, seeds, firstSeed, threads, simulation, bug } = await readArguments();
 if (values.help) {
   console.log(USAGE);
   process.exit();
@@ -63,10 +63,16 @@ for (const [i, result] of failed.entries())
 console.log('events in all runs:');
 for (const name of Object.keys(totals).sort()) console.log(`${String(totals[name]).padStart(10)}  ${name}`);
 console.log(`${runs} ${runs === 1 ? 'run' : 'runs'}, ${failed.length} with violations`);
+if (bug) {
+  const found = failed.filter(({ violations }) =>
+    violations.some(({ invariant }) => bug.invariants.includes(invariant)),
+  );
+  console.log(`${bug.invariants.join(' or ')} found ${bug.name} in ${found.length} of them`);
+}
 if (failed.length > 0) process.exitCode = 1;
 
 /** Parses the command-line arguments. Exits with status 2 if they are invalid. */
-function readArguments() {
+async function readArguments() {
   try {
     const { values } = parseArgs({
       options: {
@@ -75,7 +81,7 @@ function readArguments() {
         trace: { type: 'boolean', default: false },
         'stop-at-first': { type: 'boolean', default: false },
         'no-trace': { type: 'boolean', default: false },
-        simulation: { type: 'string', default: 'records' },
+        simulation: { type: 'string' },
         script: { type: 'string' },
         bug: { type: 'string' },
         threads: { type: 'string', default: String(availableParallelism()) },
@@ -84,15 +90,20 @@ function readArguments() {
     });
     const seeds = wholeNumber('--seeds', values.seeds, 1);
     if (values.trace && seeds > 1) throw new TypeError('--trace needs --seeds 1');
+    if ([values.simulation, values.script, values.bug].filter((name) => name !== undefined).length > 1)
+      throw new TypeError('pass only one of --simulation, --script and --bug');
     const bug = MUTATIONS.find(({ name }) => name === values.bug);
-    if (values.bug !== undefined && bug === undefined) throw new TypeError(`there is no bug ${values.bug}`);
+    if (values.bug !== undefined && bug === undefined)
+      throw new TypeError(`there is no bug ${values.bug}; if you have added it, run npm run build`);
+    if (values.script !== undefined && !(await isScript(values.script)))
+      throw new TypeError(`there is no script "${values.script}"; if you have added it, run npm run build`);
     return {
       values,
       bug,
       seeds,
       firstSeed: wholeNumber('--first-seed', values['first-seed'], 0),
       threads: wholeNumber('--threads', values.threads, 1),
-      simulation: simulationOf(values.simulation),
+      simulation: simulationOf(values.simulation ?? 'records'),
     };
   } catch (error) {
     console.error(`${error instanceof Error ? error.message : error}\n\n${USAGE}`);
@@ -118,6 +129,11 @@ async function show({ seed, violations }: RunResult, withTrace: boolean): Promis
     ({ atMs, source, text }) => atMs <= first.atMs && (source === 'fault' || text.includes(first.subject)),
   );
   for (const line of related.slice(-TRACE_LINES)) console.log(`  ${formatTraceLine(line)}`);
+}
+
+/** Loads the scripts only on demand, because they import all the production code. */
+async function isScript(name: string): Promise<boolean> {
+  return Object.hasOwn((await import('./scripts/script-list.js')).SCRIPTS, name);
 }
 
 function simulationOf(text: string): Simulation {

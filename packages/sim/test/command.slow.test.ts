@@ -31,6 +31,8 @@ describe('simulator', () => {
     ['--sedes 1', "Unknown option '--sedes'"],
     ['--seeds 0', '--seeds must be a whole number of at least 1, not 0'],
     ['--trace', '--trace needs --seeds 1'],
+    ['--script nonsense', 'there is no script "nonsense"'],
+    ['--bug hint-dropped --simulation blocks', 'pass only one of'],
   ])('simulator: %s prints the cause and the usage', async (args, message) => {
     const { code, stderr } = await simulate(...args.split(' ')).catch((error) => error);
     expect(code).toBe(2);

@@ -12,7 +12,7 @@ import { packedProject } from './support/packed-project.js';
 import { type Project, ROOT } from './support/project.js';
 
 const PAGE = readFileSync(join(ROOT, 'docs/details/embedding.md'), 'utf8');
-const WORKER = /```js worker\.js\n(.*?)```/s.exec(PAGE)?.[1] ?? '';
+const WORKER = /```js worker\.mjs\n(.*?)```/s.exec(PAGE)?.[1] ?? '';
 const [START = '', ...REPLACEMENTS] = PAGE.match(/^pm2 .*$/gm) ?? [];
 
 let project: Project;
@@ -29,7 +29,7 @@ async function writeWorker(): Promise<string[]> {
   const port = await freeBasePort();
   await project.run('rm -rf data');
   project.write(
-    'worker.js',
+    'worker.mjs',
     WORKER.replaceAll(/700(\d)/g, (_, n) => String(port + Number(n))),
   );
   return [1, 2, 3].map((n) => `http://127.0.0.1:${port + n}`);
@@ -100,7 +100,7 @@ test('node:cluster: replacing the workers one at a time fails no call', async ()
     'primary.js',
     `import cluster from 'node:cluster';
     import { once } from 'node:events';
-    cluster.setupPrimary({ exec: 'worker.js' });
+    cluster.setupPrimary({ exec: 'worker.mjs' });
     const fork = (NODE_APP_INSTANCE) => cluster.fork({ NODE_APP_INSTANCE });
     const workers = [0, 1, 2].map(fork);
     process.on('SIGUSR2', async () => {

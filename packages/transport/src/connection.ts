@@ -85,6 +85,11 @@ export interface ConnectionOptions extends ConnectionKey {
   readonly onNotice?: () => void;
   /** Called whenever a socket closes, even one that never opened. */
   readonly onClose?: () => void;
+  /**
+   * Called when the node closes the connection in a graceful shutdown. In a rolling restart, the node before it is back
+   * by then, and may be needed before its reconnect backoff ends.
+   */
+  readonly onShutDown?: () => void;
 }
 
 const TIMEOUT_MS_DEFAULT = 5000;
@@ -319,6 +324,7 @@ export class Connection<Calls extends object> {
         this.#hasShutDown ||= code === DRAINED_CLOSE_CODE;
         this.#spare?.terminate();
         this.#onSocketClosed(code === DRAINED_CLOSE_CODE ? Number.parseInt(reason, 10) : undefined);
+        if (code === DRAINED_CLOSE_CODE) this.#options.onShutDown?.();
         this.#reconnectLater();
       },
     };
@@ -416,7 +422,7 @@ export class Connection<Calls extends object> {
     this.#reconnectTimer = this.#ports.runtime.setTimeout(() => this.#connect(), waitMs);
   }
 
-  /** Skips the reconnect backoff. Call it when the node is known to be up. */
+  /** Skips the reconnect backoff. Call it when the node is likely to be up. */
   connectNow(): void {
     if (this.#closed || this.#reconnectTimer === undefined) return;
     this.#ports.runtime.clearTimeout(this.#reconnectTimer);

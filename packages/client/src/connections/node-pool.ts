@@ -89,7 +89,7 @@ export class NodePool {
   readonly #replicaSets = new Map<string, readonly NodeConnection[]>();
   #lastPartition: string | undefined;
   #lastReplicaSet: readonly NodeConnection[] = [];
-  readonly #timeoutMs: number;
+  readonly timeoutMs: number;
   readonly #suspectAfterMs: number | undefined;
   readonly #slowLinks: SlowLinks;
   readonly #failover: Failover;
@@ -121,7 +121,7 @@ export class NodePool {
   ) {
     if (!Array.isArray(nodes) || nodes.length === 0)
       throw new MendlogError('BAD_CONFIG', 'nodes must be an array of at least one URL');
-    this.#timeoutMs = timeoutMs;
+    this.timeoutMs = timeoutMs;
     this.#suspectAfterMs = suspectAfterMs;
     this.#keys = keys;
     this.#network = network;
@@ -477,7 +477,7 @@ export class NodePool {
     const attempted = new Promise<void>((resolve) => {
       const [firstKey, ...otherKeys] = this.#keys;
       const how = {
-        timeoutMs: this.#timeoutMs,
+        timeoutMs: this.timeoutMs,
         suspectAfterMs: this.#suspectAfterMs,
         expectedNode: () => this.#memberIds.get(key),
         onSuspicion: () => void this.#failover.review(connection),
@@ -496,6 +496,9 @@ export class NodePool {
           this.#reported.delete(connection);
           this.#watchForReplacement();
           resolve();
+        },
+        onShutDown: () => {
+          for (const other of this.#connections.values()) other.connectNow();
         },
         onNotice: () => {
           this.#noticed.add(connection);
@@ -616,7 +619,7 @@ export class NodePool {
   }
 
   async #learnLayout(): Promise<void> {
-    const deadline = this.runtime.now() + this.#timeoutMs;
+    const deadline = this.runtime.now() + this.timeoutMs;
     let refusal: MendlogError | undefined;
     for (;;) {
       this.expectOpen();

@@ -377,6 +377,9 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
           },
           onOpen: () => this.#startBeat(peer),
           onNotice: () => this.#beatSoon(),
+          onShutDown: () => {
+            for (const other of this.#peers.values()) other.connection.connectNow();
+          },
           onClose: () => {
             endFirstAttempt();
             peer.refusal = undefined;

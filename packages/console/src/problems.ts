@@ -62,13 +62,16 @@ export function problemsOf(
     })),
     ...pausesOf(health),
   ];
-  const down = nodes.filter((node) => node.status === 'DOWN').map(({ id }) => id);
+  const down = nodes.filter((node) => node.status === 'DOWN' && !node.upgradeAdvice).map(({ id }) => id);
   if (status === 'DOWN')
     problems.push({
       what: 'Some partitions cannot be read or written.',
       todo: 'Too few of their replicas are up to form a quorum.',
       isSevere: true,
     });
+  for (const { id, upgradeAdvice } of nodes)
+    if (upgradeAdvice)
+      problems.push({ what: `${id} counts as down.`, todo: `${upgradeAdvice}.`, isOutage: true });
   if (down.length > 0) {
     problems.push({
       what: `${listed(down)} ${down.length === 1 ? 'is' : 'are'} down.`,

@@ -302,3 +302,10 @@ test('losses: no proof overrides one, and only the incidents of other partitions
     { tone: 'good', hasBar: true },
   ]);
 });
+
+test('problems: a node whose release is too old gets the advice to upgrade, not to restart', () => {
+  const nodes = [{ id: 'n1', url: '', status: 'DOWN' as const, upgradeAdvice: 'n1 is old: upgrade it' }];
+  expect(problemsOf({ status: 'DEGRADED', nodes }, undefined)).toEqual([
+    { what: 'n1 counts as down.', todo: 'n1 is old: upgrade it.', isOutage: true },
+  ]);
+});

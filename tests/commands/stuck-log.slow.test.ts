@@ -135,3 +135,46 @@ test('serve: a signal ends the wait for the data directory', async () => {
   waiting.kill('SIGTERM');
   expect(await waiting.ended).toMatchObject({ stdout: '' });
 });
+
+test('serve: a signal that arrives while the command loads prevents the wait', async () => {
+  using folder = temporaryFolder();
+  await using _owner = await createNode({ dataDir: join(folder.path, 'data') });
+  const hook = join(folder.path, 'hook.cjs');
+  writeFileSync(
+    hook,
+    `process.on('newListener', (name) => name === 'SIGTERM' && process.nextTick(() => process.emit(name)));`,
+  );
+  await using waiting = mendlog(
+    ['serve', '--id', 'node1', '--data', join(folder.path, 'data'), '--listen', '127.0.0.1:0'],
+    { env: { MENDLOG_STARTUP_WAIT_MS: '600000', NODE_OPTIONS: `-r ${hook}` } },
+  );
+  expect(await waiting.ended).toMatchObject({ status: 0, stdout: '' });
+});
+
+test.runIf(process.platform === 'linux').each(['serve --id node1 --data data', 'gateway'])(
+  'exit: a DNS lookup that never ends does not keep a drained server alive (%s)',
+  async (command) => {
+    using folder = temporaryFolder();
+    // Opening a pipe that has no writer blocks a thread of the pool, as a lookup does.
+    execFileSync('mkfifo', [join(folder.path, 'silent')]);
+    writeFileSync(
+      join(folder.path, 'hook.cjs'),
+      `const dns = require('node:dns');
+      const { lookup } = dns;
+      dns.lookup = (name, ...rest) =>
+        name === 'peer.invalid' ? require('node:fs').open('silent', () => {}) : lookup(name, ...rest);`,
+    );
+    const listen = `127.0.0.1:${await freeBasePort()}`;
+    writeFileSync(join(folder.path, 'secret'), 'a secret that is long enough for a cluster', { mode: 0o600 });
+    const own = command === 'gateway' ? '' : ` --peer node1=http://${listen}`;
+    const args = `${command} --secret-file secret --listen ${listen}${own} --peer node2=http://peer.invalid:1`;
+    await using server = mendlog(args.split(' '), {
+      cwd: folder.path,
+      env: { NODE_OPTIONS: '-r ./hook.cjs' },
+    });
+    await untilPrinted(server, ' listens on ');
+    server.kill('SIGTERM');
+    expect(await server.ended).toMatchObject({ status: 0 });
+    unlinkSync(join(folder.path, 'silent'));
+  },
+);

@@ -7,6 +7,7 @@ import { untilStopped } from '../common/signals.js';
 import { parentSupervisor } from '../local-cluster/node-control.js';
 import { shownUrl } from '../terminal/format-numbers.js';
 import { processLog } from './log.js';
+import { promptExit } from './prompt-exit.js';
 
 export interface GatewayCommandOptions {
   readonly listen?: readonly string[];
@@ -26,6 +27,7 @@ export async function runGateway(options: GatewayCommandOptions, signal: AbortSi
   );
   const gatewayOptions = gatewayOptionsOf(config);
   letHeapGrow();
+  using _exit = promptExit();
   await using gateway = await createGateway({
     ...gatewayOptions,
     secret: readSecret(config.secretFile),

@@ -8,6 +8,7 @@ import { readPreviousSecret, readSecret } from '../common/secret.js';
 import { untilStopped } from '../common/signals.js';
 import { shownUrl } from '../terminal/format-numbers.js';
 import { processLog } from './log.js';
+import { promptExit } from './prompt-exit.js';
 
 export interface ServeOptions {
   readonly id?: string;
@@ -43,11 +44,13 @@ export async function runServe(options: ServeOptions, signal: AbortSignal): Prom
   );
   const nodeOptions = nodeOptionsOf(config);
   letHeapGrow();
+  if (signal.aborted) return 0;
   // Exit at once on a signal during a start that may take minutes. The next start resumes a store migration.
   let mayBeWaiting = (nodeOptions.startup?.waitMs ?? 0) > 0;
   signal.addEventListener('abort', () => {
     if (mayBeWaiting || needsMigration(nodeOptions.dataDir ?? '')) process.exit(0);
   });
+  using _exit = promptExit();
   await using node = await createNode({
     ...nodeOptions,
     recover: options.recover,

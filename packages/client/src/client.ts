@@ -306,7 +306,8 @@ export function createClientOn(
   const revokeToken = (id: string, options: ChangeOptions = {}) => tokenChanges.revoke(id, options);
   const close = async (): Promise<void> => {
     // Handlers may write through this client, so writes are accepted until they have returned.
-    if (!running.isEmpty) await running.stop(timeoutMs);
+    const stopping = running.stop(timeoutMs);
+    if (stopping !== undefined) await stopping;
     await pending.close(timeoutMs, () => pool.close());
   };
   const client: Client = {
@@ -358,4 +359,10 @@ function keysOf({ secret, token: given }: ClientOptions): ConnectionKey[] {
   const psks = [meant, ...earlier].map((reading) => ({ psk: pskOf(reading), proof: ownerProof(reading) }));
   if (token !== undefined) return psks.map(({ psk }) => ({ psk, token }));
   return [...psks.map(({ psk, proof }) => ({ psk, token: proof })), ...psks.map(({ psk }) => ({ psk }))];
+}
+
+/** The first step of a client's `close()`. Returns undefined if it has no consumers to wait for. */
+export function stopConsumers(client: Client): Promise<void> | undefined {
+  const pool = poolOf(client);
+  return runningConsumersOf(pool).stop(pool.timeoutMs);
 }

@@ -1,7 +1,7 @@
 /** For the other packages of Mendlog. Not a public API. */
 
 export { checkEraseFilter, noMatchWarning } from './admin/erase.js';
-export { createClientOn, createClientWithRetries, poolOf } from './client.js';
+export { createClientOn, createClientWithRetries, poolOf, stopConsumers } from './client.js';
 export type { NodePool } from './connections/node-pool.js';
 export { checkedPatterns } from './consumers/group-options.js';
 export { checkNames, namesOf } from './option-names.js';

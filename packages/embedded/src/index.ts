@@ -1,5 +1,6 @@
 /** `createNode` for the `mendlog` package. Adds `client()`, as `@mendlog/node` cannot import the client. */
 import { type Client, type ClientOptions, createClient, MendlogError } from '@mendlog/client';
+import { stopConsumers } from '@mendlog/client/internal';
 import {
   type MendlogNode as BareNode,
   createNode as createBareNode,
@@ -39,20 +40,23 @@ export async function createNode(options: NodeOptions | LoneNodeOptions): Promis
     const created = createClient({ ...given, nodes: [node], secret });
     clients.add(created);
     return withClose(created, async () => {
-      clients.delete(created);
       await created.close();
+      clients.delete(created);
     });
   };
 
   // Report not ready as soon as `close()` is called, although the node keeps running while its clients flush.
-  const health: MendlogNode['health'] = async () => {
-    const check = await node.health();
+  const health: MendlogNode['health'] = async (readiness) => {
+    const check = await node.health(readiness);
     return isClosed ? { ...check, isReady: false, reason: `the node ${node.id} is closed` } : check;
   };
 
   return withClose({ ...node, client, health }, async () => {
     isClosed = true;
-    // The clients flush their writes first.
+    // A handler may write through any of the clients, so all consumers stop before any client closes.
+    const stopping = [...clients].flatMap((created) => stopConsumers(created) ?? []);
+    if (stopping.length > 0) await Promise.all(stopping);
+    // The clients flush their writes before the node stops.
     await Promise.all([...clients].map((created) => created.close()));
     clients.clear();
     await node.close();

@@ -1,4 +1,6 @@
 // Replicas of a service that start and stop together.
+import { once } from 'node:events';
+import { connect, createServer } from 'node:net';
 import { join } from 'node:path';
 import { createClient } from '@mendlog/client';
 import { poolOf } from '@mendlog/client/internal';
@@ -85,6 +87,48 @@ test.each([false, true])(
       });
     }
   },
+);
+
+test.each([false, true])(
+  'ready: synced waits until the peers can reach the node (worker=%s)',
+  async (worker) => {
+    using folder = temporaryFolder();
+    const port = await freePort(4);
+    // The peers know n2 by an address that does not lead to it yet.
+    const peers = Object.fromEntries([0, 1, 3].map((at, i) => [`n${i}`, `http://127.0.0.1:${port + at}`]));
+    const start = (i: number) =>
+      createNode({
+        id: `n${i}`,
+        dataDir: join(folder.path, `${i}`),
+        listen: `127.0.0.1:${port + i}`,
+        peers,
+        worker: worker && i === 2,
+      });
+    const nodes = await Promise.all([start(0), start(1), start(2)]);
+    await using _first = nodes[0];
+    await using second = nodes[1];
+    await using late = nodes[2];
+    const reason = 'waiting for connections with n0, n1';
+    await late.ready();
+    await expect
+      .poll(() => late.health({ synced: true }), { timeout: 20_000 })
+      .toMatchObject({ isReady: false, reason });
+    await expect(late.ready({ synced: true, timeoutMs: 100 })).rejects.toMatchObject({ code: 'UNAVAILABLE' });
+
+    const forward = createServer((socket) => {
+      const onward = connect(port + 2, '127.0.0.1').on('error', () => socket.destroy());
+      socket
+        .on('error', () => onward.destroy())
+        .pipe(onward)
+        .pipe(socket);
+    });
+    onTestFinished(() => void forward.close());
+    await once(forward.listen(port + 3, '127.0.0.1'), 'listening');
+    await late.ready({ synced: true });
+    await second.close();
+    await nodes[0].client().partition('log').append(1);
+  },
+  40_000,
 );
 
 test('ensurePartition: concurrent calls agree, and other options are applied only on request', async () => {

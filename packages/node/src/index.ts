@@ -44,7 +44,7 @@ export { createGateway } from './process/create-gateway.js';
 export { createNode } from './process/create-node.js';
 export type { Gateway, GatewayOptions } from './process/gateway/gateway.js';
 export { letHeapGrow } from './process/lifecycle/heap-growth.js';
-export type { MendlogNode } from './process/lifecycle/mendlog-node.js';
+export type { MendlogNode, ReadinessOptions } from './process/lifecycle/mendlog-node.js';
 export type { ConsumerState } from './protocol/consumer-messages.js';
 export type { Erasure, WipeStatus } from './protocol/erasure-messages.js';
 export type { Loss } from './protocol/loss-messages.js';

@@ -13,13 +13,10 @@ export class RunningConsumers {
   readonly #running = new Map<AbortController, Promise<void>>();
   /** The error that consumers reject with, once the client is closing. */
   #closed: MendlogError | undefined;
+  #stopping: Promise<void> | undefined;
 
   constructor(runtime: Runtime) {
     this.#runtime = runtime;
-  }
-
-  get isEmpty(): boolean {
-    return this.#running.size === 0;
   }
 
   /** Runs a consumer until the signal aborts. Rejects with CLOSED if `stop()` ends it instead. */
@@ -32,8 +29,16 @@ export class RunningConsumers {
     if (this.#closed !== undefined && signal?.aborted !== true) throw this.#closed;
   }
 
-  /** Stops all consumers, and waits up to `timeoutMs` for them to finish their handlers and commit. */
-  async stop(timeoutMs: number): Promise<void> {
+  /**
+   * Stops all consumers, and waits up to `timeoutMs` for them to finish their handlers and commit. Later calls share
+   * that wait. Returns undefined if there are no consumers.
+   */
+  stop(timeoutMs: number): Promise<void> | undefined {
+    if (this.#running.size > 0) this.#stopping ??= this.#stopAll(timeoutMs);
+    return this.#stopping;
+  }
+
+  async #stopAll(timeoutMs: number): Promise<void> {
     this.#closed ??= new MendlogError('CLOSED', 'the client is closed');
     for (const stop of this.#running.keys()) stop.abort(this.#closed);
     const ended = new AbortController();

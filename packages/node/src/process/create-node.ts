@@ -32,7 +32,7 @@ export async function createNode(given: NodeOptions | LoneNodeOptions): Promise<
     [Symbol.asyncDispose]: close,
     handler: handlerFactory(node.requests, options.access !== 'tokens'),
     ready: (readyOptions) => nodeReady(node, readyOptions),
-    health: () => nodeHealth(node),
+    health: (healthOptions) => nodeHealth(node, healthOptions),
     async backup(folder, backupOptions) {
       if (typeof folder === 'string') return await node.backup(folder, backupOptions);
       throw new MendlogError('BAD_CONFIG', 'the first argument of backup() must be the path of a directory');

@@ -71,9 +71,9 @@ export function readinessOf(
   return awaitedPeers.length > 0 ? `${AWAITING} ${awaitedPeers.join(', ')}` : 'ready';
 }
 
-/** Whether a process in this state can take calls. */
-export function takesCalls(state: Readiness): boolean {
-  return state === 'ready' || state === 'recovering' || state.startsWith(AWAITING);
+/** Whether a process in this state can take calls and, if `mustBeSynced`, counts toward every quorum. */
+export function passesProbe(state: Readiness, mustBeSynced: boolean): boolean {
+  return state === 'ready' || (!mustBeSynced && (state === 'recovering' || state.startsWith(AWAITING)));
 }
 
 /** Matches /livez, /readyz and /ready, which is the path that Loki's clients probe. */
@@ -105,8 +105,7 @@ function readyResponse(state: Readiness, query: string): { status: number; text:
   const synced = new URLSearchParams(query).get('synced') ?? 'false';
   // A mistyped value must not select the weaker check.
   if (synced !== 'true' && synced !== 'false') return { status: 400, text: 'synced must be true or false' };
-  const passes = synced === 'true' ? state === 'ready' : takesCalls(state);
-  return passes ? OK : { status: 503, text: state };
+  return passesProbe(state, synced === 'true') ? OK : { status: 503, text: state };
 }
 
 /** Whether a request asks for no more than the cluster's status, which needs no token and so no TLS. */

@@ -9,6 +9,15 @@ import type { NodeHandler } from '../../api/http/mounted-handler.js';
 import type { RequestRouter } from '../../api/http/request-router.js';
 import type { Service } from '../../api/in-process-api.js';
 
+/** What a node's `ready()` and `health()` require. */
+export interface ReadinessOptions {
+  /**
+   * Also requires that the node has recovered its partitions, and is connected in both directions with the peers that
+   * are up, like `/readyz?synced=true`. A rolling deploy can then stop the next node.
+   */
+  readonly synced?: boolean | undefined;
+}
+
 export interface MendlogNode extends AsyncDisposable {
   /** The ID of this node, which is unique in its cluster. */
   readonly id: string;
@@ -25,9 +34,9 @@ export interface MendlogNode extends AsyncDisposable {
    * Resolves once this node serves calls and every partition has a quorum. Rejects with CLOSED, or at the
    * timeout with UNAVAILABLE and the reason.
    */
-  ready(options?: ReadyOptions): Promise<void>;
+  ready(options?: ReadyOptions & ReadinessOptions): Promise<void>;
   /** Returns whether this node is ready now, and the state of the cluster. Never rejects. */
-  health(): Promise<HealthCheck>;
+  health(options?: ReadinessOptions): Promise<HealthCheck>;
   /** Opens an in-process connection for `createClient({ nodes: [node] })`. Undefined after close(). */
   connect(): Duplex | undefined;
   /**

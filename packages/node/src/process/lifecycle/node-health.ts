@@ -4,31 +4,34 @@ import { describeMissingQuorum } from '@mendlog/core/cluster';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { type ReadyOptions, untilServed } from '@mendlog/transport/waiting';
 import type { HealthCheck } from '../../api/calls/cluster/procedures.js';
-import { takesCalls } from '../../api/http/livez-readyz.js';
-import type { HostedNode } from './mendlog-node.js';
+import { passesProbe } from '../../api/http/livez-readyz.js';
+import type { HostedNode, ReadinessOptions } from './mendlog-node.js';
 
-export async function nodeHealth(node: HostedNode): Promise<HealthCheck> {
+export async function nodeHealth(node: HostedNode, options?: ReadinessOptions): Promise<HealthCheck> {
   try {
-    return await checkHealth(node);
+    return await checkHealth(node, options);
   } catch (thrown) {
     return { isReady: false, reason: toMendlogError(thrown).message, status: 'DOWN', nodes: [] };
   }
 }
 
-export function nodeReady(node: HostedNode, options?: ReadyOptions): Promise<void> {
+export function nodeReady(node: HostedNode, options?: ReadyOptions & ReadinessOptions): Promise<void> {
   const expectReady = async (): Promise<void> => {
-    const { reason } = await checkHealth(node);
+    const { reason } = await checkHealth(node, options);
     if (reason !== undefined) throw new MendlogError('UNAVAILABLE', reason);
   };
   return untilServed(systemRuntime, expectReady, { ...options, what: `the node ${node.id}` });
 }
 
 /** Combines the node's readiness with the cluster's health. Rejects with CLOSED if the node is shutting down. */
-async function checkHealth({ id, service, readiness }: HostedNode): Promise<HealthCheck> {
+async function checkHealth(
+  { id, service, readiness }: HostedNode,
+  options?: ReadinessOptions,
+): Promise<HealthCheck> {
   const state = await readiness();
   if (state === 'shutting down') throw new MendlogError('CLOSED', `the node ${id} is closed`);
   const report = await service.health();
-  const own = takesCalls(state) ? [] : [state];
+  const own = passesProbe(state, Boolean(options?.synced)) ? [] : [state];
   const reasons = report.status === 'DOWN' ? [...own, describeMissingQuorum(report.nodes)] : own;
   return reasons.length === 0
     ? { isReady: true, ...report }

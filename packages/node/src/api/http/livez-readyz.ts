@@ -102,8 +102,11 @@ export function serveProbe(
 }
 
 function readyResponse(state: Readiness, query: string): { status: number; text: string } {
-  const synced = new URLSearchParams(query).get('synced') ?? 'false';
-  // A mistyped value must not select the weaker check.
+  const parameters = new URLSearchParams(query);
+  const synced = parameters.get('synced') ?? 'false';
+  // A mistyped name or value must not select the weaker check. Other parameters, as against caches, are ignored.
+  if ([...parameters.keys()].some((name) => /^s[iy]n[ck]/i.test(name) && name !== 'synced'))
+    return { status: 400, text: 'the parameter must be named synced' };
   if (synced !== 'true' && synced !== 'false') return { status: 400, text: 'synced must be true or false' };
   return passesProbe(state, synced === 'true') ? OK : { status: 503, text: state };
 }

@@ -48,7 +48,9 @@ export class StartupWait {
         return await attempt();
       } catch (thrown) {
         const waitMs = this.#leftMs;
-        if (codeOf(thrown) !== code || waitMs <= 0) throw thrown;
+        if (codeOf(thrown) !== code) throw thrown;
+        if (waitMs <= 0 && !isFirst) this.#log.warn('gave up waiting after startup.waitMs');
+        if (waitMs <= 0) throw thrown;
         if (isFirst)
           this.#log.info('waiting for the data directory and port', { reason: messageOf(thrown), waitMs });
         await systemRuntime.pause(Math.min(POLL_MS, waitMs));

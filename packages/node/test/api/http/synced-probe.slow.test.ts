@@ -70,5 +70,7 @@ test('synced probe: a gateway passes it, and a value other than true or false is
     await untilOk(url + SYNCED);
     for (const query of ['synced', 'synced=1', 'synced=%'])
       expect(await probe(`${url}/readyz?${query}`)).toBe('400 synced must be true or false');
+    for (const query of ['sync=true', 'Synced=true'])
+      expect(await probe(`${url}/readyz?${query}`)).toBe('400 the parameter must be named synced');
   }
 });

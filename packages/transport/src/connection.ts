@@ -482,7 +482,10 @@ export class Connection<Calls extends object> {
   }
 
   #cancel({ id, lane }: Pick<PendingCall, 'id' | 'lane'>): void {
-    if (!this.#link?.withdraw(id)) this.#sendMessage({ id, type: 'cancel' }, lane);
+    if (this.#link?.withdraw(id)) return;
+    // Behind a full send window, a cancellation would reach a paused node only after it has served the call. It must not
+    // overtake the rest of its own request, though.
+    this.#sendMessage({ id, type: 'cancel' }, this.#link?.isQueued(id) === false ? 'control' : lane);
   }
 
   #messageOf(id: number, call: OutgoingCall, sentMs: number | undefined): RequestMessage {

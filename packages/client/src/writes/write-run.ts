@@ -93,6 +93,7 @@ export class WriteRun implements DraftRun, ReroutedWrite {
   limitRefusals = 0;
   /** Called once the writes have their outcome. */
   onSettled: ((run: WriteRun) => void) | undefined;
+  #putKeys: readonly string[] | undefined;
   #resolvers: ((result: WriteResult | Promise<WriteResult>) => void)[] = [];
   /** The reject functions of the writes' promises. Empty if a retrier handles the failures. */
   #rejecters: ((error: MendlogError) => void)[] = [];
@@ -133,6 +134,7 @@ export class WriteRun implements DraftRun, ReroutedWrite {
     }
     this.bytes = writeDraft(this.buffer, this.bytes, draft);
     this.ends = pushed(this.ends, end);
+    this.#putKeys = undefined;
     this.hasPutKeys ||= draftHasPutKey(draft);
     return new Promise((resolve, reject) => {
       if (this.how.retrier === undefined) this.#rejecters = pushed(this.#rejecters, reject);
@@ -141,13 +143,14 @@ export class WriteRun implements DraftRun, ReroutedWrite {
   }
 
   /** The keys of the run's puts and deletes. */
-  putKeys(): string[] {
+  putKeys(): readonly string[] {
     if (!this.hasPutKeys) return [];
-    return this.ends.flatMap((end, i) => {
+    this.#putKeys ??= this.ends.flatMap((end, i) => {
       const frame = this.buffer.subarray(this.ends[i - 1] ?? 0, end);
       const key = frameHasKey(frame) ? frameKeyAt(frame, 0) : undefined;
       return key?.namespace === PUT_NAMESPACE ? Buffer.from(frame.subarray(key.from, key.to)).toString() : [];
     });
+    return this.#putKeys;
   }
 
   /** Resolves the writes with consecutive versions, and releases the buffer. */

@@ -3,6 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { LIMITS } from '../../src/common/limits.js';
 import { packItems } from '../../src/protocol/packed.js';
 import { ALONE_AFTER_REFUSAL, ALONE_BEFORE_FAST_PATH } from '../../src/quorum/writes/fast-path-write.js';
+import { LONG_PAUSE_MS } from '../../src/quorum/writes/version-sequencer.js';
 import { encodeDraft } from '../../src/record/record.js';
 import { hintOf, INCARNATION, recordsOf } from './held-write-ports.js';
 import { acknowledged, groupOf, refused, setUp } from './write-harness.js';
@@ -256,17 +257,53 @@ describe('fast-path writes', () => {
     expect(here.map(([, , records]) => records.map(([, counter]) => counter))).toEqual([[2], [3]]);
   });
 
-  test('fast-path write: a slow write delays others only briefly, and stores nothing if rejected after being overtaken', () => {
+  test('fast-path write: a slow write delays other partitions only briefly, and still restarts', () => {
     const { writes, ports, events, write, sent } = setUpAlone();
     const slow = write([groupOf('p', 'x')]);
-    write([groupOf('p', 'y')], { order: 'causal' });
-    events.fire('slow');
-    expect(sent().filter(([node]) => node === 'a')).toEqual([['a', false, [['p', 2, 'y']]]]);
+    write([groupOf('q', 'y')], { order: 'causal' });
     events.refuseProposal('b');
+    events.fire('slow');
+    expect(sent().filter(([node]) => node === 'a')).toEqual([['a', false, [['q', 1, 'y']]]]);
     events.refuseProposal('c');
-    expect([slow, ports.inDoubt]).toMatchObject([[refused('UNAVAILABLE')], []]);
     for (const node of ['a', 'b', 'c']) events.store(node);
+    events.tell('b', 5);
+    for (const node of ['a', 'b', 'c']) events.store(node);
+    expect([slow, ports.inDoubt]).toMatchObject([[acknowledged(6, 2)], []]);
     expect([writes.isIdle, ports.timers.size]).toEqual([true, 0]);
+  });
+
+  test.each([
+    { end: 'refusal', stored: [['p', 6, 'x'], ['p', 7, 'y']] },
+    { end: 'acceptance', stored: [['p', 1, 'x'], ['p', 2, 'y']] },
+    { end: 'timeout', stored: [['p', 2, 'y']] },
+  ])('fast-path write: later writes of its partition wait for a slow one, until its $end', ({ end, stored }) => {
+    const { events, write, sent } = setUpAlone();
+    const here = () => sent().flatMap(([node, , records]) => (node === 'a' ? (records as unknown[]) : []));
+    write([groupOf('p', 'x')]);
+    write([groupOf('p', 'y')], { order: 'causal' });
+    events.refuseProposal('b');
+    events.fire('slow');
+    expect(here()).toEqual([]);
+    if (end === 'timeout') events.fire('time-up');
+    else if (end === 'acceptance') events.store('c');
+    else {
+      events.refuseProposal('c');
+      events.tell('b', 5);
+    }
+    expect(here()).toEqual(stored);
+  });
+
+  test('fast-path write: after a pause, a write is not sent if its cancellation was waiting to be read', () => {
+    const { writes, ports, events, write, sent } = setUpAlone();
+    Object.assign(ports, { pausedMs: () => LONG_PAUSE_MS + 1 });
+    const caller = { isCancelled: false, deadlineMs: Number.POSITIVE_INFINITY };
+    writes.submit({ groups: [groupOf('p', 'x')], levelOf: () => 'QUORUM', caller }, () => {});
+    events.turn();
+    write([groupOf('p', 'y')], { order: 'causal' });
+    expect(sent()).toEqual([]);
+    caller.isCancelled = true;
+    writes.onResumed();
+    expect(sent().map(([, , records]) => records)).toEqual(Array(3).fill([['p', 1, 'y']]));
   });
 
   test('fast-path write: a slow write restarts if it was not overtaken', () => {

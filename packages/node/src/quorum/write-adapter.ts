@@ -51,6 +51,8 @@ export interface WriteAdapterOptions {
 
 /** The time after which a group commit is slow: its counter round asks all replicas, and the next commit may begin. */
 const SLOW_MS = 100;
+/** How long a node reads its backlog of messages after a pause, before it assigns versions again. */
+const RESUME_MS = 20;
 
 /** A replica's response to a write: its result, its failure, or undefined if it refused a fast-path write. */
 type StoreOutcome = ApplyResult | MendlogError | undefined;
@@ -176,15 +178,16 @@ export function writePorts(
     startTimer(commit, what) {
       const end = () => {
         if (what === 'slow') writes().onSlow(commit);
+        else if (what === 'resumed') writes().onResumed();
         else writes().onTimeout(commit);
         afterEvent();
       };
       if (what === 'slow') {
-        // After a pause of this process, the peers have had no time to respond. Later commits would overtake a
-        // fast-path write, which fails it if the peers refuse.
+        // After a pause of this process, the peers have had no time to respond.
         const lateMs = runtime.now() + 2 * SLOW_MS;
         setTimer(commit, () => (runtime.now() > lateMs ? setTimer(commit, end, SLOW_MS) : end()), SLOW_MS);
-      } else setTimer(commit, end, writeTimeoutMs);
+      } else if (what === 'resumed') setTimer(commit, () => void runtime.setImmediate(end), RESUME_MS);
+      else setTimer(commit, end, writeTimeoutMs);
     },
     stopTimers(commit) {
       for (const timer of running.get(commit) ?? []) runtime.clearTimeout(timer);

@@ -40,6 +40,10 @@ export class LaneWriter {
     return at >= 0;
   }
 
+  has(callId: number): boolean {
+    return this.#queue.some((queued) => queued.callId === callId);
+  }
+
   takeChunk(bytesMax: number): Uint8Array {
     const chunk = Buffer.allocUnsafe(Math.min(bytesMax, this.#bytes + LENGTH_BYTES * this.#queue.length));
     let [end, finished] = [0, 0];

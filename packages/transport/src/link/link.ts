@@ -119,6 +119,11 @@ export class Link implements MessageSocket {
     return this.#writers.call.withdraw(callId) || this.#writers.bulk.withdraw(callId);
   }
 
+  /** Whether any part of a call's message is still to be sent. */
+  isQueued(callId: number): boolean {
+    return this.#writers.call.has(callId) || this.#writers.bulk.has(callId);
+  }
+
   /** Processes a frame received from the socket, and returns its kind. Throws if the frame is malformed. */
   receive(bytes: Uint8Array): Frame['kind'] {
     const frame = decodeFrame(bytes);

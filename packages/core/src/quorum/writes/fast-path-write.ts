@@ -19,8 +19,8 @@
  *
  * An unknown outcome is reported as WRITE_TIMEOUT. The coordinator has no copy to keep a hint for, so anti-entropy
  * reconciles the replicas. The same happens, after the timeout, if one peer refuses and the other has just gone
- * silent, although a counter round would have succeeded. Later writes wait up to 100 ms for the verdict. A write that
- * is refuted after they have been given versions fails with UNAVAILABLE.
+ * silent, although a counter round would have succeeded. Later writes of the same partition wait for the verdict, and
+ * others for up to 100 ms.
  */
 import type { MendlogError } from '../../errors/mendlog-error.js';
 import type { ReplicaPorts } from '../replica-selection.js';

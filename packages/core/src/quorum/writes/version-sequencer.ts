@@ -4,11 +4,12 @@
  *
  *   in its counter round --> waiting for earlier commits --> versioned
  *
- * A fast-path write skips the round. While it is undecided, later commits wait, until it has a verdict or is slow. If
- * it is refuted before a later commit has versions, it returns to the front of the queue and runs a counter round.
+ * A fast-path write skips the round. While it is undecided, later commits wait, until it has a verdict. Once it is
+ * slow, only a commit that shares a partition with it keeps waiting. If it is refuted, it returns to the front of the
+ * queue and runs a counter round.
  *
- * Invariant: a commit gets its versions only after all earlier commits have theirs, so writes are ordered as they
- * arrived.
+ * Invariant: a commit gets its versions only after all earlier commits of its partitions have theirs, so a partition's
+ * writes are ordered as they arrived.
  *
  * Example: the round of commit 2 ends first, so commit 2 waits. When the round of commit 1 ends with a highest counter
  * of 7, commit 1 gets counter 8, and then commit 2 gets 9.
@@ -34,10 +35,13 @@ import {
   canUseFastPath,
   FastPathWrite,
 } from './fast-path-write.js';
-import { type Cohort, cohortsOf, refuseWrite } from './group-commit.js';
+import { type Cohort, cohortsOf, partitionsOf, refuseWrite } from './group-commit.js';
 import { responseOf } from './write-outcomes.js';
 import { placeAgain } from './write-placement.js';
 import type { WritePorts } from './write-ports.js';
+
+/** A pause of this process that is longer than this may have made callers repeat their appends on another node. */
+export const LONG_PAUSE_MS = 250;
 
 export class VersionSequencer {
   readonly #ports: WritePorts;
@@ -52,8 +56,11 @@ export class VersionSequencer {
    * makes it negative, which postpones the next one.
    */
   #alone = 0;
-  /** The ID of the last commit that was assigned versions. */
-  #lastVersioned = 0;
+  /** The undecided fast-path write that is slow, which only later commits of its partitions wait for. */
+  #slow: { readonly commit: Commit; readonly partitions: ReadonlySet<string> } | undefined;
+  /** The process's total time in pauses when versions were last due. */
+  #pausedMs = 0;
+  #isResuming = false;
 
   /** `versioned` is called as soon as a commit has its versions. */
   constructor(ports: WritePorts, heads: AssignedHeads, versioned: (commit: Commit) => void) {
@@ -97,11 +104,25 @@ export class VersionSequencer {
 
   /**
    * Handles a slow commit: extends its counter round to all replicas or, if it is an undecided fast-path write, lets
-   * later commits proceed.
+   * later commits of other partitions proceed.
    */
   onSlow(commit: Commit): void {
     if (!commit.isVersioned) this.#queryHeads(commit, true);
-    this.decided(commit);
+    if (this.#undecided !== commit) return;
+    this.#undecided = undefined;
+    this.#slow = { commit, partitions: new Set(partitionsOf(commit.writes)) };
+    this.#giveVersions();
+  }
+
+  /** Handles a commit that has timed out. It will not restart, so a slow one holds up nothing any longer. */
+  onTimeout(commit: Commit): void {
+    if (this.#slow?.commit === commit) this.decided(commit);
+  }
+
+  /** The messages that arrived during a pause of this process have been read. */
+  onResumed(): void {
+    this.#isResuming = false;
+    this.#giveVersions();
   }
 
   /** A peer refused a fast-path write, so the next commits use counter rounds. */
@@ -111,14 +132,10 @@ export class VersionSequencer {
 
   /** Releases the commits waiting behind a fast-path write. */
   decided(commit: Commit): void {
-    if (this.#undecided !== commit) return;
-    this.#undecided = undefined;
+    if (this.#undecided === commit) this.#undecided = undefined;
+    else if (this.#slow?.commit === commit) this.#slow = undefined;
+    else return;
     this.#giveVersions();
-  }
-
-  /** Whether a refuted fast-path write can restart: an outcome is still pending, and no later commit has versions. */
-  canRestart(commit: Commit): boolean {
-    return !hasAllOutcomes(commit) && this.#lastVersioned <= commit.id;
   }
 
   /** Runs a counter round for the commit and reassigns its versions, ahead of later commits. */
@@ -135,6 +152,7 @@ export class VersionSequencer {
     takeVersionsBack(commit);
     this.#unversioned.unshift(commit);
     this.#undecided = undefined;
+    this.#slow = undefined;
     this.#ports.stopTimers(commit.id);
     this.#ports.startTimer(commit.id, 'slow');
     this.#queryHeads(commit);
@@ -168,18 +186,38 @@ export class VersionSequencer {
   #giveVersions(): void {
     for (
       let first = this.#unversioned[0];
-      first?.round.isOver && this.#undecided === undefined;
+      first?.round.isOver && !this.#awaitsVerdict(first) && !this.#awaitsResumption(first);
       first = this.#unversioned[0]
     ) {
       this.#unversioned.shift();
       first.isVersioned = true;
-      this.#lastVersioned = first.id;
       refuseGone(first);
       refuseUnreachable(first, this.#ports);
       giveVersions(first, this.#heads, this.#ports);
       if (first.fastPath !== undefined && first.cohorts.length > 0) this.#undecided = first;
       this.#versioned(first);
     }
+  }
+
+  #awaitsVerdict({ writes }: Commit): boolean {
+    if (this.#undecided !== undefined) return true;
+    const slow = this.#slow;
+    if (slow === undefined || hasAllOutcomes(slow.commit)) return false;
+    return writes.some(({ group, isRefused }) => !isRefused && slow.partitions.has(group.partition));
+  }
+
+  /**
+   * Holds back versions after a pause, until the cancellations that arrived meanwhile have been read. An append that
+   * was repeated on another node would otherwise be stored here too, and a tail would deliver both attempts.
+   */
+  #awaitsResumption(commit: Commit): boolean {
+    const pausedMs = this.#ports.pausedMs?.() ?? 0;
+    if (pausedMs - this.#pausedMs > LONG_PAUSE_MS && !this.#isResuming) {
+      this.#isResuming = true;
+      this.#ports.startTimer(commit.id, 'resumed');
+    }
+    this.#pausedMs = pausedMs;
+    return this.#isResuming;
   }
 }
 

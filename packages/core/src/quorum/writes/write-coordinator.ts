@@ -320,7 +320,13 @@ export class WriteCoordinator {
       cohort.quorum.timeUp();
       settleCohort(cohort);
     }
+    this.#sequencer.onTimeout(commit);
     this.#checkOver(commit);
+  }
+
+  /** The messages that arrived during a pause of this process have been read. */
+  onResumed(): void {
+    this.#sequencer.onResumed();
   }
 
   /** Rejects queued and future writes. Writes in flight run to completion. */
@@ -370,15 +376,9 @@ export class WriteCoordinator {
     const { verdict } = fastPath;
     if (verdict === 'open') return;
     if (verdict === 'unknown') this.#leaveInDoubt(commit, fastPath);
-    else if (this.#sequencer.canRestart(commit)) this.#sequencer.restart(commit);
-    else this.#refuseFastPath(commit);
+    else if (!hasAllOutcomes(commit)) this.#sequencer.restart(commit);
+    else this.#endFastPath(commit, 'refused', undefined);
     this.#sequencer.decided(commit);
-  }
-
-  /** Rejects a refuted fast-path write that cannot restart, because a later commit has versions or it has timed out. */
-  #refuseFastPath(commit: Commit): void {
-    const why = 'replicas have higher counters and later writes overtook this one: nothing was written';
-    this.#endFastPath(commit, 'refused', new MendlogError('UNAVAILABLE', why));
   }
 
   /**

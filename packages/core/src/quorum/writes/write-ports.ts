@@ -28,8 +28,11 @@ export interface WritePorts extends ReplicaPorts {
 
   /** Calls `pump` at the end of this event-loop iteration. */
   schedule(): void;
-  /** Calls `onSlow` after a short delay, or `onTimeout` after the write timeout. `stopTimers` cancels both. */
-  startTimer(commit: number, what: 'slow' | 'time-up'): void;
+  /**
+   * Calls `onSlow` after a short delay, `onTimeout` after the write timeout, or `onResumed` once the messages that have
+   * arrived so far were read. `stopTimers` cancels them.
+   */
+  startTimer(commit: number, what: 'slow' | 'time-up' | 'resumed'): void;
   stopTimers(commit: number): void;
   /**
    * Requests a peer's highest counters (see `reportHeads`). Always calls `onHeads` or `onHeadsFailure`.

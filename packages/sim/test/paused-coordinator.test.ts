@@ -34,5 +34,25 @@ test.each([
     }
   };
   await world.scheduler.drive(script(), 5_000_000);
-  expect(tailed.map((value) => value.slice(0, 5)).sort()).toEqual(appended.map((value) => value.slice(0, 5)).sort());
+  expect(tailed.map((value) => value.slice(0, 5)).sort()).toEqual(
+    appended.map((value) => value.slice(0, 5)).sort(),
+  );
+});
+
+test('paused coordinator: a stored append keeps its version if only the client suspects the node', async () => {
+  const world = new World(1, false);
+  const script = async (): Promise<void> => {
+    const s = await ScriptedCluster.start(world, 'abc', { partitions: [] });
+    const log = s.connect('writer').partition<string>(PARTITION);
+    const first = await log.append('first');
+    const responses = s.hold('a', 'responses', 'batches.write');
+    const forwarded = s.hold('a', 'requests', 'peer.write');
+    const appending = log.append('second');
+    await s.until('the append is stored', () => responses.count > 0);
+    s.cluster.network.stall(['writer=>a']);
+    await s.until('the append is retried', () => forwarded.count > 0, 1000).catch(() => {});
+    expect(forwarded.count).toBe(0);
+    expect(await appending).toMatchObject({ id: first.id + 1 });
+  };
+  await world.scheduler.drive(script(), 5_000_000);
 });

@@ -273,25 +273,40 @@ describe('fast-path writes', () => {
   });
 
   test.each([
-    { end: 'refusal', stored: [['p', 6, 'x'], ['p', 7, 'y']] },
-    { end: 'acceptance', stored: [['p', 1, 'x'], ['p', 2, 'y']] },
+    {
+      end: 'refusal',
+      stored: [
+        ['p', 6, 'x'],
+        ['p', 7, 'y'],
+      ],
+    },
+    {
+      end: 'acceptance',
+      stored: [
+        ['p', 1, 'x'],
+        ['p', 2, 'y'],
+      ],
+    },
     { end: 'timeout', stored: [['p', 2, 'y']] },
-  ])('fast-path write: later writes of its partition wait for a slow one, until its $end', ({ end, stored }) => {
-    const { events, write, sent } = setUpAlone();
-    const here = () => sent().flatMap(([node, , records]) => (node === 'a' ? (records as unknown[]) : []));
-    write([groupOf('p', 'x')]);
-    write([groupOf('p', 'y')], { order: 'causal' });
-    events.refuseProposal('b');
-    events.fire('slow');
-    expect(here()).toEqual([]);
-    if (end === 'timeout') events.fire('time-up');
-    else if (end === 'acceptance') events.store('c');
-    else {
-      events.refuseProposal('c');
-      events.tell('b', 5);
-    }
-    expect(here()).toEqual(stored);
-  });
+  ])(
+    'fast-path write: later writes of its partition wait for a slow one, until its $end',
+    ({ end, stored }) => {
+      const { events, write, sent } = setUpAlone();
+      const here = () => sent().flatMap(([node, , records]) => (node === 'a' ? (records as unknown[]) : []));
+      write([groupOf('p', 'x')]);
+      write([groupOf('p', 'y')], { order: 'causal' });
+      events.refuseProposal('b');
+      events.fire('slow');
+      expect(here()).toEqual([]);
+      if (end === 'timeout') events.fire('time-up');
+      else if (end === 'acceptance') events.store('c');
+      else {
+        events.refuseProposal('c');
+        events.tell('b', 5);
+      }
+      expect(here()).toEqual(stored);
+    },
+  );
 
   test('fast-path write: after a pause, a write is not sent if its cancellation was waiting to be read', () => {
     const { writes, ports, events, write, sent } = setUpAlone();

@@ -4,9 +4,12 @@
  */
 
 import {
+  frameHasKey,
+  frameKeyAt,
   MendlogError,
   ORIGIN_HIGHEST,
   ORIGIN_LOWEST,
+  type PackedGroup,
   type RecordId,
   type VersionRange,
   withoutErasers,
@@ -56,7 +59,7 @@ export function nodeRecords(options: NodeRecordsOptions): Omit<RecordService, 'a
       routeWrites(groups, {
         runtime: options.runtime,
         peers,
-        coordinatorOf: (partition) => coordinatorOfWrite(options, partition, how),
+        coordinatorOf: (partition) => coordinatorOfWrite(options, partition, how, groups),
         send: (nodeId, part) => send(nodeId, part, how, caller),
       }),
 
@@ -88,6 +91,10 @@ export function nodeRecords(options: NodeRecordsOptions): Omit<RecordService, 'a
   };
 }
 
+function isFirstRetry({ bytes }: PackedGroup): boolean {
+  return frameHasKey(bytes) && frameKeyAt(bytes, 0).attempt === 1;
+}
+
 function rangeOfId(id: RecordId): VersionRange {
   const { counter, origin } = id;
   return {
@@ -101,6 +108,7 @@ function coordinatorOfWrite(
   options: NodeRecordsOptions,
   partition: string,
   { level, slowNode }: WriteOptions,
+  groups: readonly PackedGroup[],
 ): string {
   const { peers, placement } = options;
   peers.view.expectMember();
@@ -109,6 +117,9 @@ function coordinatorOfWrite(
     level === 'ANY'
       ? (coordinatorAmong(peers, placement.replicaSet(partition)) ?? peers.self)
       : coordinatorOf(options, partition);
-  if (chosen !== slowNode || peers.conditions.aside !== undefined) return chosen;
+  // The caller may have noticed a silent coordinator before this node has. If the first retry of an append went there
+  // too, the next one would rewrite a record that tails have already delivered.
+  const isAvoided = chosen === slowNode || (chosen !== peers.self && groups.every(isFirstRetry));
+  if (!isAvoided || peers.conditions.aside !== undefined) return chosen;
   return placement.replicaSet(partition).includes(peers.self) ? peers.self : chosen;
 }

@@ -22,13 +22,13 @@ test.each([
     const calls: Promise<unknown>[] = [];
     for (let round = 0; round < 4; round++) {
       // The large values fill the send window, and the pause begins before the first request arrives.
-      process.suspend();
+      process?.suspend();
       for (let i = 0; i < 100; i++) {
         appended.push(`${round} ${i} `.padEnd(i === 0 ? 0 : 2000, '.'));
         calls.push(log.append(appended.at(-1) as string));
         await s.sleep(10);
       }
-      process.resume();
+      process?.resume();
       await Promise.all(calls);
       await s.sleep(4000);
     }

@@ -38,10 +38,15 @@ async function writeWorker(): Promise<string[]> {
 /** Checks that `replace` gives each node a new process, and fails no append, put or get. */
 async function expectNoFailedCall(nodes: string[], replace: () => Promise<unknown>): Promise<void> {
   const owners = () => [0, 1, 2].map((n) => project.read(`data/node${n}/LOCK`).split(' ')[0]);
-  await using client = createClient({ nodes });
   const untilAllAnswer = () =>
-    eventually('all nodes', () => client.partition('probe').put('up', 1, { consistency: 'ALL' }));
+    eventually('all nodes', async () => {
+      for (const url of nodes) expect((await fetch(`${url}/readyz?synced=true`)).status).toBe(200);
+      return true;
+    });
   await untilAllAnswer();
+  // A client that is older than the nodes may, for its first second, be connected to only one of them.
+  await using client = createClient({ nodes });
+  await client.partition('probe').put('up', 1, { consistency: 'ALL' });
   const before = owners();
   const failures: string[] = [];
   let isReplaced = false;

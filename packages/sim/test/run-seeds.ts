@@ -7,42 +7,37 @@ import { runOnThreads } from '../src/seed-threads.js';
 /** With fewer, warming up another thread costs more than it saves. */
 const SEEDS_PER_THREAD_MIN = 200;
 
-/** How often these events happened in an average run. */
+const SAMPLES_MAX = 3;
+
+/** How often these events have happened, divided by the size of one sample. The event `run` counts the runs. */
 type PerRun = (...names: string[]) => number;
 
-/** Expects the seeds to be clean, and returns how often each event happened. */
-async function runSeeds(simulation: Simulation, seeds: number[]) {
-  const totals = new Map<string, number>();
-  const threads = Math.min(availableParallelism(), Math.ceil(seeds.length / SEEDS_PER_THREAD_MIN));
-  await runOnThreads(seeds, { threads, simulation }, ({ seed, violations, counts }) => {
-    const replay = `npm run sim -- --simulation ${simulation} --first-seed ${seed} --seeds 1`;
-    expect(violations, replay).toEqual([]);
-    for (const [name, count] of Object.entries(counts)) totals.set(name, (totals.get(name) ?? 0) + count);
-  });
-  return totals;
-}
-
 /**
- * Expects a sample of seeds to be clean, and to have exercised what `expectCoverage` asks for. Its limits were set for
- * the seeds from 1, and another sample can miss one by chance. Then those seeds decide. A violation fails at once.
+ * Expects a sample of seeds to be clean, and to have exercised what `expectCoverage` asks for. A sample can have too few
+ * of a rare event by chance. Further samples then add theirs, so every sweep checks at least that many such events.
  */
 export async function sweep(
   simulation: Simulation,
   usualSeeds: number,
   expectCoverage: (perRun: PerRun) => void,
 ) {
-  const perRun = await sample(simulation, SEED, scaled(usualSeeds));
-  try {
-    expectCoverage(perRun);
-  } catch {
-    expectCoverage(await sample(simulation, 1, usualSeeds));
+  const size = scaled(usualSeeds);
+  const threads = Math.min(availableParallelism(), Math.ceil(size / SEEDS_PER_THREAD_MIN));
+  const totals = new Map<string, number>();
+  for (let sample = 0; ; sample++) {
+    const seeds = Array.from({ length: size }, (_, i) => SEED + sample * size + i);
+    await runOnThreads(seeds, { threads, simulation }, ({ seed, violations, counts }) => {
+      const replay = `npm run sim -- --simulation ${simulation} --first-seed ${seed} --seeds 1`;
+      expect(violations, replay).toEqual([]);
+      for (const [name, count] of Object.entries({ ...counts, run: 1 }))
+        totals.set(name, (totals.get(name) ?? 0) + count);
+    });
+    try {
+      return expectCoverage(
+        (...names) => names.reduce((sum, name) => sum + (totals.get(name) ?? 0), 0) / size,
+      );
+    } catch (error) {
+      if (sample + 1 === SAMPLES_MAX) throw error;
+    }
   }
-}
-
-async function sample(simulation: Simulation, first: number, size: number): Promise<PerRun> {
-  const totals = await runSeeds(
-    simulation,
-    Array.from({ length: size }, (_, i) => first + i),
-  );
-  return (...names) => names.reduce((sum, name) => sum + (totals.get(name) ?? 0), 0) / size;
 }

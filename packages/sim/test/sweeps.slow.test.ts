@@ -38,14 +38,14 @@ describe('simulator', { timeout: 1_200_000 }, () => {
       for (const name of [...LASTING_FAULTS, 'healed during the fault', 'peer is down', 'short pause'])
         expect(perRun(name), name).toBeGreaterThan(0.05);
       for (const op of ['append', 'put', 'get', 'scan']) expect(perRun(`${op} ok`), op).toBeGreaterThan(20);
-      expect(perRun('returned as coordinator')).toBe(1);
+      expect(perRun('returned as coordinator')).toBe(perRun('run'));
     });
   });
 
   test('simulator: workers share partitions, and a deploy repeats nothing (I29)', async () => {
     await sweep('groups', 12, (perRun) => {
       expect(perRun('record consumed')).toBeGreaterThan(40);
-      expect(perRun('deploy')).toBe(1);
+      expect(perRun('deploy')).toBe(perRun('run'));
     });
   });
 
@@ -202,17 +202,17 @@ describe('simulator', { timeout: 1_200_000 }, () => {
   });
 
   test('simulator: a store that was replaced recovers when it returns', async () => {
-    await sweep('rollbacks', 5, (perRun) => expect(perRun('old store returns')).toBe(1));
+    await sweep('rollbacks', 5, (perRun) => expect(perRun('old store returns')).toBe(perRun('run')));
   });
 
   test('simulator: nodes and clients work five seconds after the network is right again (I28)', async () => {
     await sweep('reconnection', 8, (perRun) => {
-      expect(perRun('reconnection')).toBe(1);
+      expect(perRun('reconnection')).toBe(perRun('run'));
       expect(perRun('delivered after close')).toBeGreaterThan(0);
     });
   });
 
   test('simulator: a repair job that outlasts a move does not refill a former replica', async () => {
-    await sweep('late-jobs', 5, (perRun) => expect(perRun('late job')).toBe(1));
+    await sweep('late-jobs', 5, (perRun) => expect(perRun('late job')).toBe(perRun('run')));
   });
 });

@@ -45,24 +45,24 @@ const LAYERS = {
     'repair',
     'quorum',
     'cluster',
-    'logs',
     'replica',
     'storage',
     'backup',
     'api',
+    'extensions',
     'process',
   ],
   'node/src/repair': [
     'history',
-    'transfer',
+    'copying',
     'hints',
     'anti-entropy',
     'recovery',
     'loss',
-    'proof',
+    'verification',
     'merkle-view',
   ],
-  'node/src/api': ['access', 'overload', 'metrics', 'ingest', 'calls', 'http'],
+  'node/src/api': ['access', 'overload', 'metrics', 'calls', 'http'],
   'storage/src': [
     'bytes',
     'formats',
@@ -93,7 +93,7 @@ const LAYERS = {
 };
 
 /** The production side of a port, which the simulator does not run. */
-const SCAN_THREAD = '^packages/node/src/logs/search/scan-thread';
+const SCAN_THREAD = '^packages/node/src/extensions/search/scan-thread';
 
 const words = { npm, 'node:*': '^node:|^[a-z0-9_/]+$' };
 
@@ -134,6 +134,30 @@ module.exports = {
     },
     ...Object.entries(LAYERS).flatMap(([parent, folders]) => layers(`packages/${parent}`, folders)),
     {
+      name: 'only-process-imports-extensions',
+      comment: 'The replica and the API work without any extension.',
+      severity: 'error',
+      from: { path: '^packages/node/src/(?!process/|extensions/)[^/]+/' },
+      to: { path: '^packages/node/src/extensions/' },
+    },
+    {
+      name: 'extensions-take-only-types-from-each-other',
+      comment: 'An extension that needs another receives it as an argument, in process/extensions.ts.',
+      severity: 'error',
+      from: { path: '^packages/node/src/extensions/([^/]+)/' },
+      to: {
+        path: '^packages/node/src/extensions/',
+        pathNot: '^packages/node/src/extensions/$1/',
+        dependencyTypesNot: ['type-only'],
+      },
+    },
+    {
+      name: 'extensions-use-the-replica-through-its-host',
+      severity: 'error',
+      from: { path: '^packages/node/src/extensions/' },
+      to: { path: '^packages/node/src/replica/(?!extension-host)' },
+    },
+    {
       name: 'engine-uses-only-ports',
       comment: 'The simulator runs this code, so only engine/system reaches files, LMDB and the clock.',
       severity: 'error',
@@ -147,8 +171,9 @@ module.exports = {
       comment: 'The simulator runs this code, so it reaches the outside world only through its ports.',
       severity: 'error',
       from: {
-        path: '^packages/node/src/(protocol|ports|peers|repair|quorum|cluster|logs|replica)/',
-        pathNot: SCAN_THREAD,
+        path: '^packages/node/src/(protocol|ports|peers|repair|quorum|cluster|replica|extensions)/',
+        // Ingest is only HTTP, which the simulator does not run.
+        pathNot: [SCAN_THREAD, '^packages/node/src/extensions/ingest/'],
       },
       to: {
         path: [

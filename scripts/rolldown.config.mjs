@@ -35,7 +35,7 @@ const SEPARATE = {
 const PROGRAMS = {
   'cli/main': 'cli/dist/main',
   'node/chunks/worker-main': 'node/dist/process/worker/worker-main',
-  'logs/search/scan-thread-main': 'node/dist/logs/search/scan-thread-main',
+  'extensions/search/scan-thread-main': 'node/dist/extensions/search/scan-thread-main',
   'compression/thread-main': 'storage/dist/compression/thread-main',
 };
 const ASSETS = {

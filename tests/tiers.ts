@@ -30,7 +30,7 @@ export const GATE = slow(
   'packages/node/test/quorum/keyed-view',
   'packages/node/test/cluster/catalog/partitions',
   'packages/node/test/cluster/moves/membership',
-  'packages/node/test/logs/search/query',
+  'packages/node/test/extensions/search/query',
   // Acknowledged records survive crashes, upgrades and restores.
   'packages/storage/test/store-model',
   'packages/storage/test/store-crash',

@@ -70,7 +70,7 @@ export function compareStores(kernel: DigestKernel, here: Store, there: Store): 
         break;
       }
       case 'transfer':
-        step = session.onTransferred(0);
+        step = session.onCopied(0);
         break;
       default:
         throw new Error(`these stores should need no ${step.need}`);

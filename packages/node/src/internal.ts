@@ -3,11 +3,12 @@
  */
 
 export type { Lineage } from '@mendlog/core';
-export type { NodeHandlers } from './api/calls/handler-table.js';
 export { binaryEndpoint } from './api/http/binary-dispatch.js';
 export { type GuardedRequest, RequestGuard } from './api/http/request-guard.js';
 export { coordinatorAmong } from './peers/choose-coordinator.js';
 export type { CatalogChangeObserver, ReplicationObserver } from './ports/observer.js';
+export { API } from './process/all-calls.js';
+export type { NodeHandlers } from './process/all-handlers.js';
 export { NodeHealingHistory } from './process/lifecycle/node-history.js';
 export { type NodeServer, type RunningNode, startNode } from './process/lifecycle/node-lifecycle.js';
 export { NO_DISK } from './process/lifecycle/node-store.js';

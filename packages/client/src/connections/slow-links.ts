@@ -3,7 +3,7 @@
  * bottleneck is the client's own, the other link fails the comparison, and nothing moves.
  */
 import { toMendlogError } from '@mendlog/core';
-import { HoldDown } from '@mendlog/core/cluster';
+import { FlapDamper } from '@mendlog/core/cluster';
 import type { NodeCalls } from '@mendlog/node';
 import type { Connection } from '@mendlog/transport/connection';
 import type { Clock } from '@mendlog/transport/runtime';
@@ -24,9 +24,9 @@ export class SlowLinks {
   readonly #clock: Clock;
   /** How long a request may queue, or a ping stay unanswered. */
   readonly waitMs: number;
-  readonly #slow = new WeakMap<NodeConnection, HoldDown>();
+  readonly #slow = new WeakMap<NodeConnection, FlapDamper>();
   readonly #checking = new WeakSet<NodeConnection>();
-  readonly #pause = new HoldDown(PAUSE_MS);
+  readonly #pause = new FlapDamper(PAUSE_MS);
   #latest: NodeConnection | undefined;
 
   constructor(clock: Clock, waitMs: number) {
@@ -67,7 +67,7 @@ export class SlowLinks {
   }
 
   #avoid(connection: NodeConnection): void {
-    const hold = this.#slow.get(connection) ?? new HoldDown(AVOIDED_MS);
+    const hold = this.#slow.get(connection) ?? new FlapDamper(AVOIDED_MS);
     hold.observe(true, this.#clock.now());
     this.#slow.set(connection, hold);
     this.#latest = connection;

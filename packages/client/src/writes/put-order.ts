@@ -23,7 +23,7 @@ interface Flight {
   readonly isDirect: boolean;
 }
 
-interface Hold {
+interface WaitingRuns {
   readonly runs: WriteRun[];
   /** The earlier runs that they wait for. */
   readonly blockers: Set<WriteRun>;
@@ -41,7 +41,7 @@ export class PutOrder {
   readonly #clock: Clock;
   /** Each partition's runs of puts that have no outcome yet, in call order, with their flight if they are sent. */
   readonly #unsettled = new Map<string, Map<WriteRun, Flight | undefined>>();
-  readonly #holds = new Map<string, Hold>();
+  readonly #holds = new Map<string, WaitingRuns>();
   /** The partitions whose held runs may be free to go. */
   readonly #due = new Set<string>();
   #heldRecords = 0;

@@ -49,8 +49,8 @@ export {
   chooseCoordinator,
 } from './conditions/coordinator-choice.js';
 export { CutLinks } from './conditions/cut-links.js';
+export { FlapDamper } from './conditions/flap-damper.js';
 export { FlushTimes } from './conditions/flush-times.js';
-export { HoldDown } from './conditions/hold-down.js';
 export { type Blame, blameForLinks, isAtFault } from './conditions/link-blame.js';
 export { LinkJudge, RECONNECT_MS } from './conditions/link-judge.js';
 export { isLate, LOSS_WINDOW_MS } from './conditions/loss-detector.js';

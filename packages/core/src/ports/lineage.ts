@@ -1,6 +1,6 @@
 /** A store's identity and history, with which a node detects a rolled-back directory or one from another cluster. */
 import type { ClusterIdentity } from '../repair/recovery/cluster-identity.js';
-import type { SeenPositions, StorePosition } from '../repair/recovery/store-history.js';
+import type { SeenPositions, StorePosition } from '../repair/recovery/store-lineage.js';
 
 export interface Lineage {
   readonly storeId: string;

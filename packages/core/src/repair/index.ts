@@ -83,6 +83,19 @@ export {
   UnverifiedPartitions,
   VERIFIED_MAX,
 } from './anti-entropy/unverified-partitions.js';
+export { HealingRate, type RateOverride } from './copying/healing-rate.js';
+export { missingVersions } from './copying/held-versions.js';
+export { PageSize } from './copying/page-size.js';
+export {
+  bytesOfGroups,
+  firstPage,
+  framesByPartition,
+  frameVersions,
+  type PartitionFrame,
+  packFrames,
+  partitionFrames,
+} from './copying/partition-frames.js';
+export { counterSpan, RangeReservations, type ReservedRanges } from './copying/range-reservations.js';
 export {
   HINT_POLICY_DEFAULT,
   type HintPolicy,
@@ -134,25 +147,13 @@ export {
   withLossEntry,
 } from './loss/loss-entry.js';
 export { corruptionId, isDescribedBy, isLeftOver } from './loss/loss-ids.js';
-export { branchesAt, treeShape } from './proof/digest-tree.js';
-export {
-  type CompleteListing,
-  countersOfGaps,
-  type Gap,
-  gapsBetween,
-  partOfGap,
-  recordsInGaps,
-  remainingGaps,
-  versionsInGap,
-} from './proof/gaps.js';
-export { type Matched, MatchTimes } from './proof/match-times.js';
 export { COMPARED_PAGE_MAX, type ComparedPage } from './recovery/catch-up.js';
 export {
-  type ClusterClaim,
   type ClusterIdentity,
   type ClusterRelation,
   clusterRelation,
   FOUNDERS_MAX,
+  type IdentityReport,
   isSameIdentity,
   mergeIdentities,
   UNDONE_MAX,
@@ -165,17 +166,16 @@ export {
   type SeenPositions,
   type StorePosition,
   type StoreRun,
-} from './recovery/store-history.js';
-export { HealingRate, type RateOverride } from './transfer/healing-rate.js';
-export { missingVersions } from './transfer/held-versions.js';
-export { PageSize } from './transfer/page-size.js';
+} from './recovery/store-lineage.js';
+export { branchesAt, treeShape } from './verification/digest-tree.js';
 export {
-  bytesOfGroups,
-  firstPage,
-  framesByPartition,
-  frameVersions,
-  type PartitionFrame,
-  packFrames,
-  partitionFrames,
-} from './transfer/partition-frames.js';
-export { type ClaimedRanges, counterSpan, RangeClaims } from './transfer/range-claims.js';
+  type CompleteListing,
+  countersOfGaps,
+  type Gap,
+  gapsBetween,
+  partOfGap,
+  recordsInGaps,
+  remainingGaps,
+  versionsInGap,
+} from './verification/gaps.js';
+export { type Matched, MatchTimes } from './verification/match-times.js';

@@ -18,11 +18,11 @@ class Clocks {
   /** How much of the time that has passed stood still on all nodes. */
   #suspendedMs = 0;
 
-  constructor(aheadMs: readonly number[], sureMs?: number) {
+  constructor(aheadMs: readonly number[], trustedMs?: number) {
     this.aheadMs = [...aheadMs];
     this.isDown = aheadMs.map(() => false);
     const nodes = aheadMs.map((_, i) => `n${i + 1}`);
-    this.clocks = nodes.map((self, i) => new ClusterClock({ self, nodes, sureMs }, this.reading(i)));
+    this.clocks = nodes.map((self, i) => new ClusterClock({ self, nodes, trustedMs }, this.reading(i)));
     this.beat();
   }
 
@@ -45,9 +45,9 @@ class Clocks {
 
   /** A restarted node knows only its last trusted time. */
   startAgain(i: number): void {
-    const sureMs = this.clocks[i]?.ownTrustedMs(this.reading(i));
+    const trustedMs = this.clocks[i]?.ownTrustedMs(this.reading(i));
     const nodes = this.clocks.map((_, j) => `n${j + 1}`);
-    this.clocks[i] = new ClusterClock({ self: `n${i + 1}`, nodes, sureMs }, this.reading(i));
+    this.clocks[i] = new ClusterClock({ self: `n${i + 1}`, nodes, trustedMs }, this.reading(i));
   }
 
   /** The reports exchanged between two beats. */
@@ -55,7 +55,7 @@ class Clocks {
     for (const [i, from] of this.clocks.entries()) {
       if (this.isDown[i]) continue;
       const reading = this.reading(i);
-      const note = { timeMs: reading.wallMs, sureMs: from.ownTrustedMs(reading) };
+      const note = { timeMs: reading.wallMs, trustedMs: from.ownTrustedMs(reading) };
       for (const [j, to] of this.clocks.entries())
         if (j !== i && !this.isDown[j]) to.observe(`n${i + 1}`, note, this.reading(j).elapsedMs);
     }
@@ -76,8 +76,8 @@ class Clocks {
   /** The error of each node's trusted time. */
   sure(): (number | undefined)[] {
     return this.clocks.map((clock, i) => {
-      const sureMs = clock.sureMs(this.reading(i));
-      return sureMs === undefined ? undefined : sureMs - this.trueMs;
+      const trustedMs = clock.trustedMs(this.reading(i));
+      return trustedMs === undefined ? undefined : trustedMs - this.trueMs;
     });
   }
 
@@ -184,10 +184,10 @@ describe('cluster clock', () => {
     const clocks = new Clocks([0, 0, 0], START - HOUR);
     expect(clocks.sure()).toEqual([-HOUR, -HOUR, -HOUR]);
     const nodes = ['n1', 'n2', 'n3'];
-    const again = new ClusterClock({ self: 'n1', nodes, sureMs: START - DAY }, clocks.reading(0));
+    const again = new ClusterClock({ self: 'n1', nodes, trustedMs: START - DAY }, clocks.reading(0));
     const { wallMs: timeMs, elapsedMs } = clocks.reading(1);
-    again.observe('n2', { timeMs, sureMs: timeMs }, elapsedMs);
-    again.observe('n3', { timeMs, sureMs: timeMs }, elapsedMs);
+    again.observe('n2', { timeMs, trustedMs: timeMs }, elapsedMs);
+    again.observe('n3', { timeMs, trustedMs: timeMs }, elapsedMs);
     again.beat(clocks.reading(0));
     expect(again.ownTrustedMs(clocks.reading(0))).toBe(START);
   });
@@ -266,7 +266,7 @@ test.each([-DAY, DAY])(
   (aheadMs) => {
     const reading = { wallMs: START + aheadMs, elapsedMs: 0 };
     const clock = new ClusterClock({ self: '', nodes: ['a', 'b', 'c'] }, reading);
-    for (const node of ['a', 'b']) clock.observe(node, { timeMs: START, sureMs: START }, 0);
+    for (const node of ['a', 'b']) clock.observe(node, { timeMs: START, trustedMs: START }, 0);
     expect(clock.stampMs(reading)).toBe(START);
   },
 );

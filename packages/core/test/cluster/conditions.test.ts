@@ -5,8 +5,8 @@ import {
   blameForLinks,
   CutLinks,
   chooseCoordinator,
+  FlapDamper,
   FlushTimes,
-  HoldDown,
   type LinkCondition,
   LinkJudge,
   type NodeCondition,
@@ -131,7 +131,7 @@ test('coordinator: a suspected replica is chosen only if there is no other', () 
 });
 
 test('hold-down: doubles up to 30 s while the fault keeps returning, and starts over after a quiet time', () => {
-  const hold = new HoldDown(2000);
+  const hold = new FlapDamper(2000);
   let nowMs = 0;
   const heldSeconds = () => {
     const fromMs = nowMs;

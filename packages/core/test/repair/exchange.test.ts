@@ -78,7 +78,7 @@ async function run(
             return {
               here: side,
               there: whole.side,
-              isTransferred: hasAllRecords(whole) && taken[i] === true,
+              isCopied: hasAllRecords(whole) && taken[i] === true,
             };
           }),
         );
@@ -93,7 +93,7 @@ async function run(
             return {
               here: whole.side,
               there: side,
-              isTransferred: hasAllRecords(whole) && taken[i] === true,
+              isCopied: hasAllRecords(whole) && taken[i] === true,
             };
           }),
         );
@@ -181,7 +181,7 @@ describe('exchange', () => {
     expect(exchange.onSummaries([replicaSummary(empty, 'p')], [there]).need).toBe('pull');
     const damaged = { records: packItems('p', frames(1, 2)), side: there };
     expect(hasAllRecords(damaged)).toBe(false);
-    const step = exchange.onPulled([{ here: there, there, isTransferred: hasAllRecords(damaged) }]);
+    const step = exchange.onPulled([{ here: there, there, isCopied: hasAllRecords(damaged) }]);
     expect(step).toEqual({ need: 'nothing', outcome: { equal: new Map(), left: ['p'] } });
   });
 

@@ -430,7 +430,7 @@ describe('session: malicious responses', () => {
     if (first === undefined || second === undefined) throw new Error('two segments differ');
     // Only what both sides listed was compared.
     expect(session.onListings([first, second], [listing([])])).toMatchObject({ need: 'transfer' });
-    expect(session.onTransferred(0)).toEqual({ need: 'roots' });
+    expect(session.onCopied(0)).toEqual({ need: 'roots' });
     expect(session.onRoots(here.root(), here.root())).toMatchObject({
       need: 'nothing',
       outcome: { missingThere: 1, recordsCompared: 1 },

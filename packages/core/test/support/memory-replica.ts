@@ -249,7 +249,7 @@ export function runSession(here: MemoryReplica, there: Peer, { onlyCounts = fals
       case 'transfer': {
         const vanished = onlyCounts ? 0 : move(step.pull, there, here, pulled);
         if (!onlyCounts) move(step.push, here, there, pushed);
-        step = session.onTransferred(vanished);
+        step = session.onCopied(vanished);
         break;
       }
       case 'nothing':

@@ -1,23 +1,18 @@
 /**
  * Compares this node's clock with those that peers report in heartbeats. Core derives two times from them:
  *
- *   trusted time   A time that a majority of the nodes has reached. Retention uses it. The code calls it `sureMs`.
+ *   trusted time   A time that a majority of the nodes has reached. Retention uses it.
  *   common time    The median of the nodes' clocks. It dates the healing history, verifications and scrubs.
  *
  * This class reads the clocks, logs each skew once, and persists the trusted time for the next start.
  */
 
 import { toMendlogError } from '@mendlog/core';
-import {
-  type ClockReading,
-  type ClockReport,
-  type ClocksApart,
-  ClusterClock,
-  CommonTime,
-} from '@mendlog/core/cluster';
+import { type ClockReading, type ClocksApart, ClusterClock, CommonTime } from '@mendlog/core/cluster';
 import type { Runtime } from '@mendlog/transport/runtime';
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
 import type { Log } from '../common/log.js';
+import type { ClockNote } from '../protocol/heartbeat-messages.js';
 import type { MembershipView } from './membership-view.js';
 import type { Peers } from './peers.js';
 
@@ -28,9 +23,9 @@ export interface ClocksOptions {
   readonly view?: Pick<MembershipView, 'onChange'>;
   readonly log: Log;
   /** The last trusted time of this node, if known. */
-  readonly sureMs?: number | undefined;
+  readonly trustedMs?: number | undefined;
   /** Persists the trusted time. */
-  readonly keep?: (sureMs: number) => Promise<void>;
+  readonly keep?: (trustedMs: number) => Promise<void>;
 }
 
 const BEAT_MS = 250;
@@ -53,11 +48,11 @@ export class Clocks {
   #hasLoggedBehind = false;
 
   constructor(options: ClocksOptions) {
-    const { peers, sureMs } = options;
+    const { peers, trustedMs } = options;
     this.#options = options;
     this.#runtime = options.runtime;
     this.#persistedAtMs = this.#runtime.now();
-    this.#clock = new ClusterClock({ self: peers.self, nodes: peers.voters, sureMs }, this.#reading());
+    this.#clock = new ClusterClock({ self: peers.self, nodes: peers.voters, trustedMs }, this.#reading());
     this.#common = new CommonTime(peers.self, peers.voters);
     options.view?.onChange(() => {
       this.#clock.setNodes(peers.voters);
@@ -68,7 +63,11 @@ export class Clocks {
       // Assume the peer read its clock halfway. A long round trip, as in a process pause, is too imprecise.
       const isKnown = receivedMs - sentMs <= ROUND_TRIP_MAX_MS;
       if (isKnown && peers.voters.includes(nodeId))
-        this.#clock.observe(nodeId, clock, (sentMs + receivedMs) / 2);
+        this.#clock.observe(
+          nodeId,
+          { timeMs: clock.timeMs, trustedMs: clock.sureMs },
+          (sentMs + receivedMs) / 2,
+        );
       this.#common.observe(nodeId, { ...clock, sentMs }, this.#reading());
     });
     this.#beats = tasksOf(this.#runtime)
@@ -76,8 +75,8 @@ export class Clocks {
       .withoutBackoff();
   }
 
-  /** The clock readings sent to peers. `sureMs` is the trusted time. */
-  get note(): ClockReport {
+  /** The clock readings sent to peers.  */
+  get note(): ClockNote {
     const now = this.#reading();
     const correctionMs = this.#correctionAt(now);
     return {
@@ -119,7 +118,7 @@ export class Clocks {
 
   /** The trusted time that this node saved before it started. */
   get savedTrustedMs(): number | undefined {
-    return this.#options.sureMs;
+    return this.#options.trustedMs;
   }
 
   /** The time for record timestamps. */
@@ -128,8 +127,8 @@ export class Clocks {
   }
 
   /** The trusted time: one that a majority of the nodes has reached. Undefined without a majority. */
-  sureMs(): number | undefined {
-    return this.#clock.sureMs(this.#reading());
+  trustedMs(): number | undefined {
+    return this.#clock.trustedMs(this.#reading());
   }
 
   /** This node's own trusted time, which is available even while it is isolated. */
@@ -140,7 +139,7 @@ export class Clocks {
   /** How far the trusted time is behind this node's clock. */
   get behindMs(): number {
     const now = this.#reading();
-    return Math.max(0, now.wallMs - (this.#clock.sureMs(now) ?? this.#clock.ownTrustedMs(now)));
+    return Math.max(0, now.wallMs - (this.#clock.trustedMs(now) ?? this.#clock.ownTrustedMs(now)));
   }
 
   /** How far a node's clock is ahead of the others; 0 if it is not skewed, or if that is unknown. */
@@ -202,9 +201,9 @@ export class Clocks {
   #persist(): Promise<void> {
     const { keep, log } = this.#options;
     this.#persistedAtMs = this.#runtime.now();
-    const sureMs = this.ownTrustedMs();
+    const trustedMs = this.ownTrustedMs();
     this.#persisting = this.#persisting
-      .then(() => keep?.(sureMs))
+      .then(() => keep?.(trustedMs))
       .catch((thrown: unknown) => {
         // The previously stored time is still safe: it only makes retention keep records longer.
         log.debug('could not persist the trusted time', { error: toMendlogError(thrown).message });

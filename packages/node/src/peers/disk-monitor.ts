@@ -17,7 +17,7 @@
  */
 
 import { type CompleteStore, MendlogError } from '@mendlog/core';
-import { type AsideReason, type DiskCondition, FlushTimes, HoldDown } from '@mendlog/core/cluster';
+import { type AsideReason, type DiskCondition, FlapDamper, FlushTimes } from '@mendlog/core/cluster';
 import type { Runtime } from '@mendlog/transport/runtime';
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
 import type { ThreadPool } from '../ports/thread-pool.js';
@@ -54,7 +54,7 @@ export class DiskMonitor {
   readonly #pool: ThreadPool | undefined;
   readonly #checkMs: number;
   readonly #times = new FlushTimes();
-  readonly #hold = new HoldDown(SETTLE_MS);
+  readonly #hold = new FlapDamper(SETTLE_MS);
   #task: Task | undefined;
   #pending = 0;
   /** The shortest write since the last check. */

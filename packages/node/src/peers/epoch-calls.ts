@@ -3,9 +3,11 @@
  * the caller's epoch, so a quorum never mixes two epochs. Whichever side is behind catches up first, and a coordinator
  * then restarts its requests.
  */
+
 import { toMendlogError } from '@mendlog/core';
 import type { CallOptions } from '@mendlog/transport/calls';
-import { EPOCH_CALLS } from '../protocol/peer-procedures.js';
+import type { PeerCallTable } from '../protocol/peer-procedures.js';
+import { epochCalls } from '../protocol/peer-procedures.js';
 import type { MembershipView } from './membership-view.js';
 
 type Send = (input: object, options?: CallOptions) => Promise<unknown>;
@@ -15,6 +17,7 @@ type Handler = (input: { readonly epoch?: number }, caller: never) => unknown;
 export function callsInEpoch<Calls extends { readonly peer: object }>(
   call: Calls,
   view: MembershipView,
+  extensionCalls: PeerCallTable = {},
 ): Calls {
   const { epoch } = view;
   const bound =
@@ -29,7 +32,7 @@ export function callsInEpoch<Calls extends { readonly peer: object }>(
       }
     };
   const peer: object = Object.create(call.peer);
-  for (const name of EPOCH_CALLS) {
+  for (const name of epochCalls(extensionCalls)) {
     const { query, mutate }: { query: Send; mutate: Send } = Reflect.get(call.peer, name);
     Object.defineProperty(peer, name, { value: { query: bound(query), mutate: bound(mutate) } });
   }
@@ -40,7 +43,11 @@ export function callsInEpoch<Calls extends { readonly peer: object }>(
  * Wraps the handlers so that they reject calls from other epochs. Also tracks the calls in progress, so that a
  * membership change can wait for them (MembershipView.drained()).
  */
-export function handlersInEpoch<Handlers extends object>(handlers: Handlers, view: MembershipView): Handlers {
+export function handlersInEpoch<Handlers extends object>(
+  handlers: Handlers,
+  view: MembershipView,
+  extensionCalls: PeerCallTable,
+): Handlers {
   const guarded =
     (handler: Handler): Handler =>
     (input, caller) => {
@@ -58,6 +65,8 @@ export function handlersInEpoch<Handlers extends object>(handlers: Handlers, vie
     };
   return {
     ...handlers,
-    ...Object.fromEntries(EPOCH_CALLS.map((name) => [name, guarded(Reflect.get(handlers, name) as Handler)])),
+    ...Object.fromEntries(
+      epochCalls(extensionCalls).map((name) => [name, guarded(Reflect.get(handlers, name) as Handler)]),
+    ),
   };
 }

@@ -1,4 +1,5 @@
 /** Knows which features (protocol/features.ts) each peer has announced in its last heartbeat response. */
+import type { CompleteStore } from '@mendlog/core';
 import { MendlogError } from '@mendlog/core';
 import { announces, type Feature } from '../protocol/features.js';
 import type { Heartbeat } from '../protocol/heartbeat-messages.js';
@@ -36,4 +37,14 @@ export class PeerFeatures {
     const why = `${what} needs every node to run this release, which is not known of ${missing.join(', ')}: start or upgrade them`;
     throw new MendlogError('UNAVAILABLE', why, { details: { missing } });
   }
+}
+
+/** Throws UNAVAILABLE unless every node can store erasers. A gateway has no store. */
+export function expectErasers(features: PeerFeatures, store?: Pick<CompleteStore, 'storesErasers'>): void {
+  features.expect('hasWipes', 'erasing');
+  if (store?.storesErasers === false || features.isLacking('hasErasers'))
+    throw new MendlogError(
+      'UNAVAILABLE',
+      'a node has a storage engine that cannot erase: it lacks storesErasers',
+    );
 }

@@ -29,7 +29,7 @@ import { PEER_LANES } from '../protocol/call-routing.js';
 import { expectSupportedRelease } from '../protocol/features.js';
 import type { CallsOf } from '../protocol/handler-types.js';
 import type { Heartbeat, HeartbeatRequest } from '../protocol/heartbeat-messages.js';
-import type { peer as peerProcedures } from '../protocol/peer-procedures.js';
+import type { PeerCallTable, peer as peerProcedures } from '../protocol/peer-procedures.js';
 import { Conditions } from './conditions.js';
 import type { DiskMonitor } from './disk-monitor.js';
 import { callsInEpoch } from './epoch-calls.js';
@@ -44,6 +44,8 @@ export interface PeersOptions extends NetworkPorts, Partial<FailureTimeouts> {
   readonly nodes: ReadonlyMap<string, string>;
   /** The membership view. Defaults to one in epoch 0 whose members are `nodes`. */
   readonly view?: MembershipView;
+  /** The peer calls of the extensions. */
+  readonly extensionCalls?: PeerCallTable;
   readonly token: string;
   /** The pre-shared key for connections to non-loopback peers. */
   readonly psk: Uint8Array;
@@ -68,6 +70,8 @@ const GATEWAY = '';
 const SECRETS_DIFFER = 'a peer rejected this node: their cluster secrets differ';
 
 export type PeerCalls = CallsOf<{ peer: typeof peerProcedures }> & { readonly batches: TailCalls };
+/** The connections to the peers, as an extension with peer calls of its own sees them. */
+export type PeersWith<Calls> = Peers<PeerCalls & CallsOf<{ peer: Calls }>>;
 export type PeerConnection<Calls extends PeerCalls = PeerCalls> = Pick<Connection<Calls>, 'call'>;
 
 /** How long the connection to a removed node stays open, so that the calls forwarded to it can finish. */
@@ -215,7 +219,9 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
     const peer = this.#peers.get(nodeId);
     if (peer?.alive) {
       peer.bound ??=
-        this.view.epoch === 0 ? peer.connection : { call: callsInEpoch(peer.connection.call, this.view) };
+        this.view.epoch === 0
+          ? peer.connection
+          : { call: callsInEpoch(peer.connection.call, this.view, this.#options.extensionCalls) };
       return peer.bound;
     }
     throw new MendlogError('UNREACHABLE', `node ${nodeId} is not alive`, { details: { node: nodeId } });

@@ -2,12 +2,10 @@
 
 import type { DigestKernel, Lineage, NodeNotes, Store } from '@mendlog/core';
 import type { LossStorage } from '@mendlog/core/repair';
-import type { Matcher } from '@mendlog/query';
 import type { NetworkPorts } from '@mendlog/transport/socket';
 import type { Log } from '../common/log.js';
 import type { ReplicationMetrics } from './metrics.js';
 import type { ReplicationObserver } from './observer.js';
-import type { ScanHelper } from './scan-helper.js';
 
 export interface StoragePorts {
   readonly store: Store;
@@ -22,8 +20,6 @@ export interface StoragePorts {
 
 export interface ReplicationPorts extends NetworkPorts, StoragePorts {
   readonly kernel: DigestKernel;
-  readonly matcher: Matcher;
-  readonly scanHelper?: ScanHelper | undefined;
   readonly log: Log;
   readonly metrics: ReplicationMetrics;
   readonly observer?: ReplicationObserver | undefined;

@@ -3,6 +3,7 @@
 import { MendlogError } from '@mendlog/core';
 import { lazyModule } from '@mendlog/transport/file-descriptors';
 import { handlerFactory } from '../api/http/mounted-handler.js';
+import { API } from './all-calls.js';
 import { checkNodeOptions } from './config/check-node-options.js';
 import type { LoneNodeOptions, NodeOptions } from './config/node-options.js';
 import type { HostedNode, MendlogNode } from './lifecycle/mendlog-node.js';
@@ -30,7 +31,7 @@ export async function createNode(given: NodeOptions | LoneNodeOptions): Promise<
     connect,
     close,
     [Symbol.asyncDispose]: close,
-    handler: handlerFactory(node.requests, options.access !== 'tokens'),
+    handler: handlerFactory(API.rest, node.requests, options.access !== 'tokens'),
     ready: (readyOptions) => nodeReady(node, readyOptions),
     health: (healthOptions) => nodeHealth(node, healthOptions),
     async backup(folder, backupOptions) {

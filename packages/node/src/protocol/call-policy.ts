@@ -12,9 +12,9 @@ export type CallType = 'query' | 'mutation' | 'subscription';
  *   local       In the process that receives it, so a gateway has a handler of its own.
  *   partition   On a node. A gateway prefers a replica of the partition that the input names.
  *   any node    On a node.
- *   consumers   On the node that holds the consumers' leases. Other nodes forward it too.
+ *   { coordinatorOf }   On the coordinator of that partition. Other nodes forward it too.
  */
-export type Route = 'local' | 'partition' | 'any node' | 'consumers';
+export type Route = 'local' | 'partition' | 'any node' | { readonly coordinatorOf: string };
 
 /**
  * How a call is restricted for a token that has the permission (calls/authorization/).

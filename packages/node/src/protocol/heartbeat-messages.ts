@@ -3,9 +3,9 @@
 import type { ApplyResult } from '@mendlog/core';
 import type { ClockReport, ClusterLayout, NodeCondition } from '@mendlog/core/cluster';
 import type {
-  ClusterClaim,
   HandshakeRequest,
   HandshakeResponse,
+  IdentityReport,
   PartitionHold,
   RateOverride,
   StorePosition,
@@ -17,8 +17,8 @@ import type { EpochResponse } from './membership-messages.js';
  * The heartbeat fields that reveal a store that belongs to another cluster or was rolled back. Missing from nodes
  * with a custom storage engine.
  */
-export interface HistoryFields {
-  readonly cluster?: ClusterClaim | undefined;
+export interface LineageFields {
+  readonly cluster?: IdentityReport | undefined;
   readonly position?: StorePosition | undefined;
   /** The last position that the sender saw of the receiver's store. */
   readonly seen?: StorePosition | undefined;
@@ -33,7 +33,7 @@ export interface Acknowledgement extends ApplyResult {
 }
 
 /** The sender's description of itself in a heartbeat request. */
-export interface HeartbeatRequest extends HandshakeRequest, HistoryFields {
+export interface HeartbeatRequest extends HandshakeRequest, LineageFields {
   readonly node: string;
   /** A random process ID, different after each start. */
   readonly process?: string | undefined;
@@ -53,12 +53,12 @@ export interface ClusterPause {
 }
 
 /** The response to a heartbeat. */
-export interface Heartbeat extends HandshakeResponse, HistoryFields, FeatureFlags {
+export interface Heartbeat extends HandshakeResponse, LineageFields, FeatureFlags {
   readonly node: string;
   /** The digest of the responder's catalog, one row of 24 bytes. */
   readonly catalog: Uint8Array;
-  /** The responder's wall clock and trusted time (`sureMs`). */
-  readonly clock: ClockReport;
+  /** The responder's wall clock and trusted time. */
+  readonly clock: ClockNote;
   /** The responder's disk and links. Missing from earlier releases. */
   readonly condition?: NodeCondition;
   /** The digest of the responder's access tokens. */
@@ -98,3 +98,6 @@ export interface Heartbeat extends HandshakeResponse, HistoryFields, FeatureFlag
    */
   readonly sealedSecret?: readonly string[] | undefined;
 }
+
+/** A ClockReport as it is sent, with the trusted time under the name `sureMs`. */
+export type ClockNote = Omit<ClockReport, 'trustedMs'> & { readonly sureMs: number };

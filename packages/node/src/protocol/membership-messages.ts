@@ -88,7 +88,7 @@ export interface MemberReport {
 }
 
 /** The partitions and bytes that a membership change would copy to one node. */
-export interface Transfer {
+export interface PlannedCopy {
   readonly node: string;
   readonly partitions: number;
   readonly bytes: number;

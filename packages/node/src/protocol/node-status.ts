@@ -103,7 +103,7 @@ export interface HeldChanges {
   readonly partitions: readonly Held[];
 }
 
-export interface HistoryPoint {
+export interface ActivityPoint {
   /** Records acknowledged in this step. */
   readonly records: number;
   /** Ranges and keys read. */
@@ -117,10 +117,10 @@ export interface HistoryPoint {
   readonly readP99Ms: number;
 }
 
-export interface History {
+export interface Activity {
   readonly stepMs: number;
   /** One point per step, oldest first. The last point ended less than one step ago. */
-  readonly points: readonly HistoryPoint[];
+  readonly points: readonly ActivityPoint[];
 }
 
 /** The disk space of a node's data directory. All fields are absent if the node has none. */
@@ -131,7 +131,7 @@ export interface DiskSpace {
   readonly diskDaysLeft?: number | undefined;
 }
 
-export interface NodeHistory extends History, DiskSpace {
+export interface NodeActivity extends Activity, DiskSpace {
   readonly node: string;
   readonly version: string;
   readonly startedAt: string;

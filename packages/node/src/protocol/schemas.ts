@@ -1,7 +1,7 @@
 /** Schemas shared by several groups of RPCs. */
 
 import { LIMITS, ORIGIN_PATTERN, PARTITION_NAME_PATTERN } from '@mendlog/core';
-import { LOG_FORMAT_LENGTHS_MAX } from '@mendlog/core/cluster';
+import { isPartitionPattern, LOG_FORMAT_LENGTHS_MAX } from '@mendlog/core/cluster';
 import { CONSUMER_NAME_PATTERN, CONSUMER_NAME_RULE, IDEMPOTENCY_KEY_LENGTH_MAX } from '@mendlog/core/logs';
 import { CONSISTENCY_LEVELS, WRITE_LEVELS, WRITE_ORDERS } from '@mendlog/core/quorum';
 import { z } from 'zod';
@@ -181,4 +181,25 @@ export const SettingsPatchShape = z.strictObject({
       textFields: textFields.nullable(),
     })
     .nullish(),
+});
+
+/** A position in the order in which records arrived at one store. */
+export const ArrivalShape = z.object({
+  storeId: z.string().min(1).max(100),
+  arrival: Counter,
+  ordinal: z.int().min(0).max(0xffff),
+});
+
+export const RulePattern = z
+  .string()
+  .refine(isPartitionPattern, { error: 'expected a partition name, or a prefix followed by *, such as app*' })
+  .meta({ pattern: '^(\\*|[A-Za-z0-9._-]{1,200}\\*?)$', examples: ['app*'] });
+
+/** A retention rule, as the catalog stores it. */
+export const RuleShape = z.strictObject({
+  pattern: RulePattern,
+  /** Records that were written longer ago than this are trimmed. */
+  maxAgeMs: z.int().min(1).optional(),
+  /** The limit on the compressed size of all the rule's partitions together, counting one replica of each. */
+  maxTotalBytes: z.int().min(1).optional(),
 });

@@ -7,7 +7,7 @@ import { LIMITS, MendlogError } from '@mendlog/core';
 import type { Outline, OutlineRequest } from '@mendlog/query';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { Peers } from '../peers/peers.js';
-import type { OutlineOutcome } from '../protocol/peer-calls/search-calls.js';
+import type { OutlineOutcome } from '../protocol/peer-calls/read-calls.js';
 import { SharedCalls } from './shared-calls.js';
 
 interface OutlineSources {

@@ -16,8 +16,6 @@ import {
 } from '@mendlog/core';
 import type { WriteOptions } from '@mendlog/core/quorum';
 import type { Catalog } from '../cluster/catalog/catalog.js';
-import { scanVisible } from '../logs/erasure/scan-visible.js';
-import { createTails, type TailsOptions } from '../logs/tails/tails.js';
 import { coordinatorAmong, coordinatorOf } from '../peers/choose-coordinator.js';
 import { KEYS_BYTES_MAX, unpackOutcomes } from '../protocol/packed-outcomes.js';
 import { packWrite } from '../protocol/packed-writes.js';
@@ -29,13 +27,16 @@ import type { PartitionSurvey } from '../quorum/partition-survey.js';
 import type { RangeCoordinator } from '../quorum/range-coordinator.js';
 import { routeWrites } from '../quorum/route-writes.js';
 import { scanTime } from '../quorum/scan-time.js';
+import { scanVisible } from '../quorum/scan-visible.js';
 import { forwardedWrite, sharingCalls } from '../quorum/shared-writes.js';
+import { createTails, type TailsOptions } from './tails/tails.js';
 
 export interface NodeRecordsOptions extends TailsOptions {
   readonly catalog: Catalog;
   readonly coordinator: NodeCoordinator;
   readonly ranges: RangeCoordinator;
   readonly survey: PartitionSurvey;
+  readonly appendOnce: RecordService['appendOnce'];
 }
 
 /**
@@ -44,7 +45,7 @@ export interface NodeRecordsOptions extends TailsOptions {
  */
 const SAME_COUNTER_MAX = 64;
 
-export function nodeRecords(options: NodeRecordsOptions): Omit<RecordService, 'appendOnce'> {
+export function nodeRecords(options: NodeRecordsOptions): RecordService {
   const { peers, catalog, coordinator, ranges, survey } = options;
   const send = sharingCalls(async (nodeId, part, how, caller) => {
     if (nodeId === peers.self) return await coordinator.write(part, how, caller);
@@ -62,6 +63,8 @@ export function nodeRecords(options: NodeRecordsOptions): Omit<RecordService, 'a
         coordinatorOf: (partition) => coordinatorOfWrite(options, partition, how, groups),
         send: (nodeId, part) => send(nodeId, part, how, caller),
       }),
+
+    appendOnce: options.appendOnce,
 
     readKeys: (queries, level, caller) =>
       coordinator.readKeys(queries, level, { caller, bytesMax: KEYS_BYTES_MAX }),

@@ -6,7 +6,7 @@ import type { ReplicationMetrics } from '../ports/metrics.js';
 import type { Handlers } from '../protocol/handler-types.js';
 import type { peer } from '../protocol/peer-procedures.js';
 import type { RequestCaller } from '../protocol/request-caller.js';
-import type { HealingPacer } from '../repair/transfer/healing-pacer.js';
+import type { HealingPacer } from '../repair/copying/healing-pacer.js';
 
 /**
  * Wraps the metrics so that the pacer learns of the calls that this node coordinates, and the searches that it serves.

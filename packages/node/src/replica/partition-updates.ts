@@ -5,11 +5,15 @@ import type { HeldChanges, HeldCursor } from '../protocol/node-status.js';
 import type { ChangedPartitions } from '../repair/anti-entropy/changed-partitions.js';
 
 export function partitionUpdates(
-  { store, ledger, incarnation: process }: { store: Store; ledger: ChangedPartitions; incarnation: string },
+  {
+    store,
+    changedPartitions,
+    incarnation: process,
+  }: { store: Store; changedPartitions: ChangedPartitions; incarnation: string },
   after: HeldCursor | undefined,
 ): HeldChanges {
   const since = after?.process === process ? after.revision : 0;
-  const { revision, partitions } = ledger.changedSince(since);
+  const { revision, partitions } = changedPartitions.changedSince(since);
   const held = partitions.map((partitionId) => {
     const summary = store.summary(partitionId);
     return {

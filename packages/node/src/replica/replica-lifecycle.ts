@@ -9,6 +9,7 @@ import type { ReplicationContext } from './assembly/config.js';
 import { type MoveParts, startMoveParts } from './assembly/move-parts.js';
 import { type RepairParts, startRepairParts } from './assembly/repair-parts.js';
 import { type ServingParts, startServingParts } from './assembly/serving-parts.js';
+import type { ExtensionHost } from './extension-host.js';
 import { observedMetrics } from './observed-calls.js';
 
 export type Replica<Calls extends PeerCalls = PeerCalls> = ReplicationContext &
@@ -39,9 +40,26 @@ export async function startReplica<Calls extends PeerCalls>(
   if (membership === undefined && context.seeds.length === 0) await checkLayout(context, context.layout);
   const cluster = { ...context, ...startClusterParts<Calls>(context) };
   const repair = { ...cluster, ...startRepairParts(cluster) };
-  const metrics = observedMetrics(context.metrics, repair.transfers.intake.pacer);
-  const serving = { ...repair, ...startServingParts({ ...repair, metrics }) };
+  const serving = { ...repair, ...startServingParts(repair) };
   return { ...serving, ...startMoveParts(serving) };
+}
+
+/** Returns the view of a replica that its extensions get. */
+export function extensionHostOf<Calls extends PeerCalls>(replica: Replica<Calls>): ExtensionHost<Calls> {
+  const { runtime, log, kernel, observer, incarnation, consistency, readTimeoutMs } = replica;
+  const { store, lineage, recovery, load, diskMonitor } = replica;
+  const { peers, placement, clocks, catalog, entries, changes } = replica;
+  const { records, coordinator, ranges, survey, levelOf } = replica;
+  const { antiEntropy, hints, verifier, purger, losses, recorder } = replica;
+  const metrics = observedMetrics(replica.metrics, replica.copier.intake.pacer);
+  return {
+    process: { runtime, log, kernel, metrics, observer, incarnation, consistency, readTimeoutMs },
+    local: { store, lineage, recovery, load, diskMonitor },
+    cluster: { peers, placement, clocks, catalog, entries, changes },
+    quorum: { records, coordinator, ranges, survey, levelOf },
+    repair: { antiEntropy, hints, verifier, purger, losses, recorder },
+    hooks: replica.hooks,
+  };
 }
 
 /** Fetches catalog, watermarks and tokens from live peers before serving. Rejects with BAD_CONFIG. */
@@ -85,7 +103,7 @@ export async function drainWrites({ coordinator, peers }: Replica): Promise<void
 
 /** Stops all components, and resolves when nothing uses the store any more. Call it after the server has closed. */
 export async function stopReplica(replica: Replica): Promise<void> {
-  const { recovery, catalogSync, tokenSync, watermarkSync, layoutRecorder, clocks, peers, historyChecks } =
+  const { recovery, catalogSync, tokenSync, watermarkSync, layoutRecorder, clocks, peers, lineageChecks } =
     replica;
   await Promise.all([recovery.close(), replica.closeMoves()]);
   await Promise.all([replica.closeRepair(), replica.closeTasks()]);
@@ -97,5 +115,5 @@ export async function stopReplica(replica: Replica): Promise<void> {
     clocks.close(),
   ]);
   peers.close();
-  await historyChecks?.rollback.close();
+  await lineageChecks?.rollback.close();
 }

@@ -2,7 +2,7 @@ import { completeStore, MemoryStore } from '@mendlog/core';
 import { loadKernel } from '@mendlog/merkle';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { DiskMonitor } from '../../src/peers/disk-monitor.js';
-import { fakedRuntime } from '../support/transfers.js';
+import { fakedRuntime } from '../support/record-copier.js';
 
 test.each([
   ['a few large writes are not a slow disk', 1, [undefined]],

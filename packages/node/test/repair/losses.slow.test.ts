@@ -11,7 +11,7 @@ import { loseSegments, segmentPaths, spoilIndex } from '@mendlog/test-support/sp
 import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { expect, test } from 'vitest';
 import { silentLog } from '../../src/common/log.js';
-import { SCANS_RUNNING_MAX } from '../../src/repair/proof/deep-scans.js';
+import { SCANS_RUNNING_MAX } from '../../src/repair/verification/deep-scans.js';
 
 const PATIENCE = { timeout: 30_000 };
 const QUIET = { log: silentLog };

@@ -4,7 +4,13 @@
  */
 import { MendlogError } from '@mendlog/core';
 import type { ApiServerOptions } from '@mendlog/node';
-import { binaryEndpoint, type GuardedRequest, type NodeServer, RequestGuard } from '@mendlog/node/internal';
+import {
+  API,
+  binaryEndpoint,
+  type GuardedRequest,
+  type NodeServer,
+  RequestGuard,
+} from '@mendlog/node/internal';
 import { ConnectionFaults } from '@mendlog/transport/connection-faults';
 import { latestCommon, PEER_PROTOCOLS, PROTOCOLS } from '@mendlog/transport/protocol';
 import {
@@ -27,7 +33,7 @@ export function createServer(
   const { gate, log } = options;
   const faults = new ConnectionFaults({ warn: log.warn, nowMs: () => process.now() });
   const guard = new RequestGuard(options, process);
-  const endpoint = binaryEndpoint(guard, { clock: process, gate, log });
+  const endpoint = binaryEndpoint(API.declarations, guard, { clock: process, gate, log });
   const served = new ServedConnections(process, {
     ...endpoint,
     ...limits,

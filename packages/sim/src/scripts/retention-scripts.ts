@@ -33,7 +33,7 @@ export const RETENTION_SCRIPTS: Scripts = {
     await s.start('a', 0);
     // The append arrives after the peers' clock reports, and before the first periodic comparison with them.
     const { clocks } = s.node('a').replica;
-    await s.until('a has heard a peer', () => clocks.sureMs() !== undefined);
+    await s.until('a has heard a peer', () => clocks.trustedMs() !== undefined);
     recordOf(await s.client('a', KEPT).append());
     await s.sleep(PASSES_MS);
     await s.checkAll();
@@ -43,7 +43,7 @@ export const RETENTION_SCRIPTS: Scripts = {
     const s = await start(world, 'rules');
     await s.connect('operator').retention.set(KEPT, { maxAgeMs: 300 });
     hideChangesFromLeader(s);
-    await s.node('b').replica.rules.change({ pattern: KEPT, maxAgeMs: HOUR_MS });
+    await s.node('b').extensions.retention.rules.change({ pattern: KEPT, maxAgeMs: HOUR_MS });
     recordOf(await s.client('a', KEPT).append());
     const { catalog } = s.node('a').replica;
     await s.until('a trims or learns', () => isTrimmed(s) || catalog.rules[0]?.maxAgeMs === HOUR_MS);

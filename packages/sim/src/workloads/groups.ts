@@ -164,7 +164,10 @@ export class GroupsWorkload implements Workload {
     const { world, machines } = this.#context.cluster;
     const granted = await Promise.all(
       machines.map(({ id, node }) =>
-        node?.replica.consumers.renew({ partitionId: 'contested', name: 'deliver', owner: id }, LOCAL_CALLER),
+        node?.extensions.consumers.registry.renew(
+          { partitionId: 'contested', name: 'deliver', owner: id },
+          LOCAL_CALLER,
+        ),
       ),
     );
     const owners = granted.filter((progress) => progress !== undefined).length;
@@ -177,7 +180,7 @@ export class GroupsWorkload implements Workload {
     const replicas = machines[0]?.node?.replica.placement.replicaSet(CONSUMERS_PARTITION) ?? [];
     const [first, second] = machines
       .filter(({ id }) => replicas.includes(id))
-      .map(({ node }) => node?.replica.consumers);
+      .map(({ node }) => node?.extensions.consumers.registry);
     if (first === undefined || second === undefined) return;
     const named = { partitionId: 'renewed', name: 'deliver' };
     for (let asks = 0; asks < 10; asks++) {

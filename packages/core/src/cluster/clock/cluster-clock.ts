@@ -15,7 +15,7 @@ import { type ClockReading, type TrustedTime, trustedTimeAfter } from './trusted
 /** The times that a node reports to its peers, in milliseconds since the Unix epoch. */
 export interface ClockReport {
   readonly timeMs: number;
-  readonly sureMs: number;
+  readonly trustedMs: number;
   /** What the node adds to `timeMs` to get the common time (common-time.ts), once it knows. */
   readonly correctionMs?: number;
 }
@@ -54,16 +54,16 @@ export class ClusterClock {
   /** The last time that a majority agreed on since this node started. */
   #agreed: (Stamp & { readonly elapsedMs: number }) | undefined;
 
-  /** `sureMs` is the node's last trusted time before it stopped. It defaults to the wall clock. */
+  /** `trustedMs` is the node's last trusted time before it stopped. It defaults to the wall clock. */
   constructor(
-    { self, nodes, sureMs }: { self: string; nodes: readonly string[]; sureMs?: number | undefined },
+    { self, nodes, trustedMs }: { self: string; nodes: readonly string[]; trustedMs?: number | undefined },
     reading: ClockReading,
   ) {
     const { wallMs, elapsedMs } = reading;
     this.#self = self;
     this.setNodes(nodes);
     this.#last = reading;
-    this.#trusted = { sureMs: Math.min(wallMs, sureMs ?? wallMs), elapsedMs };
+    this.#trusted = { trustedMs: Math.min(wallMs, trustedMs ?? wallMs), elapsedMs };
     this.#stamp = { timeMs: wallMs, isOfOthers: false };
   }
 
@@ -76,8 +76,8 @@ export class ClusterClock {
   }
 
   /** Records a peer's report, received at local monotonic time `elapsedMs`. */
-  observe(node: string, { timeMs, sureMs }: ClockReport, elapsedMs: number): void {
-    this.#reports.set(node, { timeMs, sureMs, elapsedMs });
+  observe(node: string, { timeMs, trustedMs }: ClockReport, elapsedMs: number): void {
+    this.#reports.set(node, { timeMs, trustedMs, elapsedMs });
   }
 
   /** Compares all clocks. Call it several times a second. */
@@ -86,16 +86,16 @@ export class ClusterClock {
     // The clock jumped or the process was suspended, so the peers' reports may be older than they seem.
     const jumpMs = wallMs - this.#last.wallMs - (elapsedMs - this.#last.elapsedMs);
     if (jumpMs > CLOCKS_APART_MS) this.#reports.clear();
-    const { sureMs } = trustedTimeAfter(this.#trusted, reading);
-    const common = this.sureMs(reading) ?? sureMs;
-    this.#trusted = { sureMs: Math.max(sureMs, Math.min(wallMs, common)), elapsedMs };
+    const { trustedMs } = trustedTimeAfter(this.#trusted, reading);
+    const common = this.trustedMs(reading) ?? trustedMs;
+    this.#trusted = { trustedMs: Math.max(trustedMs, Math.min(wallMs, common)), elapsedMs };
     this.#compare(reading);
     this.#last = reading;
   }
 
   /** The latest time that a majority of the nodes trusts; undefined if too few have reported. */
-  sureMs(reading: ClockReading): number | undefined {
-    const trusted = this.#heard(reading, ({ sureMs }) => sureMs);
+  trustedMs(reading: ClockReading): number | undefined {
+    const trusted = this.#heard(reading, ({ trustedMs }) => trustedMs);
     if (this.#isNode) trusted.set(this.#self, this.ownTrustedMs(reading));
     // @mutation latest-clock-believed
     return [...trusted.values()].sort((a, b) => b - a)[this.#majority - 1];
@@ -103,7 +103,7 @@ export class ClusterClock {
 
   /** This node's trusted time, from its own clock and the peers' reports. */
   ownTrustedMs(reading: ClockReading): number {
-    return trustedTimeAfter(this.#trusted, reading).sureMs;
+    return trustedTimeAfter(this.#trusted, reading).trustedMs;
   }
 
   /** The timestamp for new records: the local wall clock, or the others' time if it is skewed. */
@@ -180,12 +180,12 @@ export class ClusterClock {
       const isOfOthers = isAhead || wallMs < timeMs - CLOCKS_APART_MS;
       return { timeMs: isOfOthers ? timeMs : wallMs, isOfOthers };
     }
-    const reported = this.#heard(reading, ({ sureMs }) => sureMs);
-    const sureMs = Math.max(
+    const reported = this.#heard(reading, ({ trustedMs }) => trustedMs);
+    const trustedMs = Math.max(
       this.ownTrustedMs(reading),
       ...(reported.size < this.#peers ? reported.values() : []),
     );
-    const isOfOthers = wallMs < sureMs - CLOCKS_APART_MS;
-    return { timeMs: isOfOthers ? sureMs : wallMs, isOfOthers };
+    const isOfOthers = wallMs < trustedMs - CLOCKS_APART_MS;
+    return { timeMs: isOfOthers ? trustedMs : wallMs, isOfOthers };
   }
 }

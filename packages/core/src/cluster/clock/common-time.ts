@@ -38,7 +38,7 @@ export class CommonTime {
   /** Takes a peer's response to a request that was sent at the monotonic time `sentMs`. */
   observe(
     node: string,
-    report: Omit<ClockReport, 'sureMs'> & { sentMs: number },
+    report: Omit<ClockReport, 'trustedMs'> & { sentMs: number },
     reading: ClockReading,
   ): void {
     if (!this.#nodes.includes(node)) return;

@@ -19,8 +19,8 @@ export interface ClockReading {
 }
 
 export interface TrustedTime {
-  readonly sureMs: number;
-  /** The monotonic time at which `sureMs` was computed. */
+  readonly trustedMs: number;
+  /** The monotonic time at which `trustedMs` was computed. */
   readonly elapsedMs: number;
 }
 
@@ -33,5 +33,5 @@ export const TRUSTED_PACE = 4;
  */
 export function trustedTimeAfter(before: TrustedTime, { wallMs, elapsedMs }: ClockReading): TrustedTime {
   const passedMs = Math.max(0, elapsedMs - before.elapsedMs);
-  return { sureMs: Math.min(wallMs, before.sureMs + TRUSTED_PACE * passedMs), elapsedMs };
+  return { trustedMs: Math.min(wallMs, before.trustedMs + TRUSTED_PACE * passedMs), elapsedMs };
 }

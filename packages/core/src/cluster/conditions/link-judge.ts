@@ -1,5 +1,5 @@
 /** Turns the observations of one link into its condition, which changes rarely enough to choose coordinators by. */
-import { HoldDown } from './hold-down.js';
+import { FlapDamper } from './flap-damper.js';
 import { LossDetector } from './loss-detector.js';
 import type { LinkCondition, LinkState } from './node-condition.js';
 
@@ -40,13 +40,13 @@ export interface LinkObservation {
 export class LinkJudge {
   readonly loss = new LossDetector();
   readonly #to: string;
-  readonly #silence = new HoldDown(2000);
+  readonly #silence = new FlapDamper(2000);
   /**
    * Keeps a slow link avoided. It holds longer than the other faults, because a slow link looks fine once it is
    * avoided.
    */
-  readonly #slowness = new HoldDown(5000);
-  readonly #distance = new HoldDown(2000);
+  readonly #slowness = new FlapDamper(5000);
+  readonly #distance = new FlapDamper(2000);
   #roundTrips: number[] = [];
   #sampledMs = Number.NEGATIVE_INFINITY;
   #latencyMs = 0;

@@ -50,7 +50,7 @@ export interface MovedPartition {
   readonly here: ReplicaSummary;
   readonly there: ReplicaSummary;
   /** Whether the snapshot had all of the sender's records, and the receiver accepted them all. */
-  readonly isTransferred: boolean;
+  readonly isCopied: boolean;
 }
 
 interface ExchangedPartition {
@@ -143,13 +143,13 @@ export class Exchange {
 
   /** Takes the results of a pull, for a prefix of the requested partitions. */
   onPulled(moved: readonly MovedPartition[]): ExchangeStep {
-    for (const [partition, { here, there, isTransferred }] of this.#takeTransferred(this.#pull, moved)) {
+    for (const [partition, { here, there, isCopied }] of this.#takeCopied(this.#pull, moved)) {
       const open = this.#stateOf(partition);
       open.missingHere += gained(open.here, here);
       open.recordsCompared += recordsOf(there);
       open.here = here;
       open.there = there;
-      if (!isTransferred) this.#leaveToSession(partition);
+      if (!isCopied) this.#leaveToSession(partition);
       else if (summariesAreEqual(here, there)) this.#markEqual(partition, open);
       else this.#push.push(partition);
     }
@@ -158,11 +158,11 @@ export class Exchange {
 
   /** Takes the results of a push, for a prefix of the requested partitions. */
   onPushed(moved: readonly MovedPartition[]): ExchangeStep {
-    for (const [partition, { here, there, isTransferred }] of this.#takeTransferred(this.#push, moved)) {
+    for (const [partition, { here, there, isCopied }] of this.#takeCopied(this.#push, moved)) {
       const open = this.#stateOf(partition);
       open.missingThere += gained(open.there, there);
       open.recordsCompared += recordsOf(here);
-      if (!isTransferred) this.#leaveToSession(partition);
+      if (!isCopied) this.#leaveToSession(partition);
       else if (summariesAreEqual(here, there)) this.#markEqual(partition, open);
     }
     return this.#next();
@@ -197,7 +197,7 @@ export class Exchange {
    * Removes the transferred partitions from the front of `list`, and pairs each name with its result. Throws MALFORMED
    * if there are too many results, or none: every transfer must make progress.
    */
-  #takeTransferred(list: string[], moved: readonly MovedPartition[]): (readonly [string, MovedPartition])[] {
+  #takeCopied(list: string[], moved: readonly MovedPartition[]): (readonly [string, MovedPartition])[] {
     if (moved.length === 0 || moved.length > list.length)
       throw new MendlogError('MALFORMED', 'the transfer does not match the requested partitions');
     const names = list.splice(0, moved.length);

@@ -10,7 +10,7 @@ import { LISTING_ENTRY_BYTES } from '../../protocol/listing.js';
 import { hasPrefix, type RecordItem } from '../../protocol/record-items.js';
 import { framesOf, type RangeStore } from '../../quorum/range-reads/serve-range-request.js';
 import { readCounter, readVersion, VERSION_BYTES, type Version } from '../../record/version.js';
-import { entriesNear } from '../transfer/held-versions.js';
+import { entriesNear } from '../copying/held-versions.js';
 
 export interface ItemsResponse {
   readonly frames: readonly Uint8Array[];

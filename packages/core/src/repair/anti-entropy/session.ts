@@ -249,7 +249,7 @@ export class AntiEntropySession {
   }
 
   /** Ends a transfer. `missing` counts records that could not be pulled, which make the round incomplete. */
-  onTransferred(missing: number): SessionStep {
+  onCopied(missing: number): SessionStep {
     if (missing > 0) this.#isRoundComplete = false;
     return this.#followRound(this.#round.next());
   }

@@ -21,7 +21,7 @@ export interface ClusterIdentity {
 }
 
 /** What a node reports to its peers about the history of its store. */
-export interface ClusterClaim {
+export interface IdentityReport {
   /** The identity of the store's cluster. Undefined until the store has founded or joined one. */
   readonly identity?: ClusterIdentity | undefined;
   /** The short hash of the store's id. */
@@ -50,7 +50,7 @@ export type ClusterRelation =
 export const FOUNDERS_MAX = 1024;
 export const UNDONE_MAX = 16;
 
-export function clusterRelation(own: ClusterClaim, peer: ClusterClaim): ClusterRelation {
+export function clusterRelation(own: IdentityReport, peer: IdentityReport): ClusterRelation {
   if (isUndoneBy(own, peer) || isUndoneBy(peer, own)) return isRelated(own, peer) ? 'undone' : 'foreign';
   if (isRelated(own, peer) || (own.isBlank && peer.isBlank)) return 'same';
   if (own.isBlank) return 'join';
@@ -85,8 +85,8 @@ export function isSameIdentity(a: ClusterIdentity, b: ClusterIdentity): boolean 
 }
 
 function isRelated(
-  { identity: a, store: storeOfA }: ClusterClaim,
-  { identity: b, store: storeOfB }: ClusterClaim,
+  { identity: a, store: storeOfA }: IdentityReport,
+  { identity: b, store: storeOfB }: IdentityReport,
 ): boolean {
   if (a === undefined || b === undefined) return true;
   if (a.founders.length > 0 && a.founders[0] === b.founders[0]) return true;
@@ -100,9 +100,9 @@ function isRelated(
  * Whether the data of `restored` is from a period that `other` lists as undone. False if `restored` lists that period
  * too: it then took part in the restore, whatever the clocks say.
  */
-function isUndoneBy(restored: ClusterClaim, other: ClusterClaim): boolean {
+function isUndoneBy(restored: IdentityReport, other: IdentityReport): boolean {
   const { stateMs = 0 } = restored;
-  const hasUndone = ({ identity }: ClusterClaim) =>
+  const hasUndone = ({ identity }: IdentityReport) =>
     identity?.undone.some(({ fromMs, toMs }) => fromMs < stateMs && stateMs < toMs) ?? false;
   return hasUndone(other) && !hasUndone(restored);
 }

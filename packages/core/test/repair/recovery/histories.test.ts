@@ -8,7 +8,7 @@ import {
   mergeIdentities,
   UNDONE_MAX,
 } from '../../../src/repair/recovery/cluster-identity.js';
-import { hasPassed, RUNS_MAX } from '../../../src/repair/recovery/store-history.js';
+import { hasPassed, RUNS_MAX } from '../../../src/repair/recovery/store-lineage.js';
 
 test('store history: a position is valid up to the end of the run it belongs to', () => {
   const runs = [

@@ -143,7 +143,7 @@ export async function handleAdmitted(
   let inputBytes = 0;
   try {
     const given = readInput === undefined ? input : await readInput();
-    if (!identity.isPeer) inputBytes = holdInput(gate, given);
+    if (!identity.isPeer) inputBytes = chargeInput(gate, given);
     const header = declared.takesIdempotencyKey ? ctx.idempotencyHeader : undefined;
     const valid = validateInput(declared.input, header === undefined ? given : withHeaderKey(given, header));
     if (declared.takesSlot) {
@@ -158,7 +158,7 @@ export async function handleAdmitted(
       const responseBytes = jsonBytesOf(response);
       // A mutation has taken effect, so its response is always sent.
       if (isQuery) responses.expectRoom(responseBytes);
-      responses.hold(responseBytes);
+      responses.charge(responseBytes);
     }
     return declared.output === undefined ? response : validateResponse(declared.output, response);
   } catch (thrown) {
@@ -183,14 +183,14 @@ export async function handleAdmitted(
  * Charges the heap size of a call's input to admission control, and returns that size. Throws BAD_REQUEST if the input
  * has too many values, and OVERLOADED. Call it before validation, which allocates an issue for each bad value.
  */
-function holdInput(gate: CallGate, input: unknown): number {
+function chargeInput(gate: CallGate, input: unknown): number {
   const inputBytes = heapBytesOf(input, LIMITS.inputValuesMax);
   if (inputBytes === undefined)
     throw new MendlogError(
       'BAD_REQUEST',
       `the input has more than ${LIMITS.inputValuesMax} values; a call takes at most ${LIMITS.batchRecordsMax} records`,
     );
-  gate.holdInput(inputBytes);
+  gate.chargeInput(inputBytes);
   return inputBytes;
 }
 

@@ -5,7 +5,7 @@ import { coordinatorAmong } from '../../peers/choose-coordinator.js';
 import type { Peers } from '../../peers/peers.js';
 import type { Placement } from '../../peers/placement.js';
 import { missesLiveReplicas, rerouted, reroutedRead } from '../../quorum/reroute.js';
-import type { NodeCalls } from './all-calls.js';
+import type { ReplicaCalls } from './replica-calls.js';
 
 export interface AllResponses<Result> {
   /** The responses, in the order of `peers.nodeIds`. */
@@ -14,11 +14,12 @@ export interface AllResponses<Result> {
   readonly unreachable?: string[];
 }
 
-export class Nodes {
-  readonly peers: Peers<NodeCalls>;
+/** `More` are the calls of the extensions that the user of this class makes. */
+export class Nodes<More = unknown> {
+  readonly peers: Peers<ReplicaCalls & More>;
   readonly #placement: Placement;
 
-  constructor(peers: Peers<NodeCalls>, placement: Placement) {
+  constructor(peers: Peers<ReplicaCalls & More>, placement: Placement) {
     this.peers = peers;
     this.#placement = placement;
   }
@@ -34,7 +35,7 @@ export class Nodes {
   }
 
   /** Calls the partition's coordinator, or the next if that one is shutting down. */
-  forward<Result>(partition: string, send: (call: NodeCalls) => Promise<Result>): Promise<Result> {
+  forward<Result>(partition: string, send: (call: ReplicaCalls & More) => Promise<Result>): Promise<Result> {
     return rerouted(() => send(this.callTo(this.coordinatorOf(partition))));
   }
 
@@ -44,7 +45,7 @@ export class Nodes {
    */
   forwardRead<Result>(
     partition: string,
-    send: (call: NodeCalls, nodeId: string) => Promise<Result>,
+    send: (call: ReplicaCalls & More, nodeId: string) => Promise<Result>,
     errorsIn: (result: Result) => readonly ErrorShape[] = () => [],
   ): Promise<Result> {
     const { peers } = this;
@@ -74,12 +75,12 @@ export class Nodes {
       : missesLiveReplicas(error, this.peers);
   }
 
-  callTo(nodeId: string): NodeCalls {
+  callTo(nodeId: string): ReplicaCalls & More {
     return this.peers.connectionTo(nodeId).call;
   }
 
   /** Sends a call to every node and collects the responses. Rejects with UNAVAILABLE if no node responds. */
-  async callAll<Result>(send: (call: NodeCalls) => Promise<Result>): Promise<AllResponses<Result>> {
+  async callAll<Result>(send: (call: ReplicaCalls & More) => Promise<Result>): Promise<AllResponses<Result>> {
     const unreachable: string[] = [];
     const results = await Promise.all(
       this.peers.nodeIds.map(async (nodeId) => {

@@ -1,32 +1,47 @@
-/** The handlers of a process, indexed for dispatch. */
+/** The declarations and handlers of a process, indexed for dispatch. */
 
 import type { Handlers, HandlersWith } from '../../protocol/handler-types.js';
 import type { RequestCaller } from '../../protocol/request-caller.js';
-import { binaryCalls } from './all-calls.js';
 import type { Declaration, HandlerTable } from './call-pipeline.js';
+import type { ReplicaBinaryCalls, ReplicaJsonCalls } from './replica-calls.js';
 
-export type NodeHandlers = {
-  readonly [Subject in keyof typeof binaryCalls]: Handlers<(typeof binaryCalls)[Subject]>;
-};
+/** Declared calls, grouped by subject. */
+export type CallTable<Declared = Declaration> = Readonly<
+  Record<string, Readonly<Record<string, { readonly declared: Declared }>>>
+>;
 
-/** The handlers of a gateway. It holds no replica, so it serves no `peer` calls. */
-export type GatewayHandlers = Omit<NodeHandlers, 'peer'>;
+/** A handler for each call of a table. */
+export type HandlersOf<Calls> = { readonly [Subject in keyof Calls]: Handlers<Calls[Subject]> };
 
-type ClientCalls = Omit<typeof binaryCalls, 'peer'>;
-
-/** The handlers of the clients' calls whose declarations match `Policy`. */
-export type SomeHandlers<Policy> = {
-  readonly [Subject in keyof ClientCalls as keyof HandlersWith<ClientCalls[Subject], Policy> extends never
+/** The handlers of those calls of a table whose declarations match `Policy`. */
+export type SomeHandlers<Calls, Policy> = {
+  readonly [Subject in keyof Calls as keyof HandlersWith<Calls[Subject], Policy> extends never
     ? never
-    : Subject]: HandlersWith<ClientCalls[Subject], Policy>;
+    : Subject]: HandlersWith<Calls[Subject], Policy>;
 };
+
+/** The replica's calls for clients. A gateway holds no replica, so it serves only these, and no `peer` calls. */
+export type ClientCalls = ReplicaJsonCalls & Omit<ReplicaBinaryCalls, 'peer'>;
+
+export type ReplicaHandlers = HandlersOf<ClientCalls>;
 
 export type Handler = (input: unknown, caller: RequestCaller) => unknown;
 
-export interface NamedCall {
+export interface NamedCall<Declared = Declaration> {
   readonly subject: string;
   readonly name: string;
-  readonly declared: Declaration;
+  readonly declared: Declared;
+}
+
+export function callsIn<Declared>(table: CallTable<Declared>): NamedCall<Declared>[] {
+  return Object.entries(table).flatMap(([subject, calls]) =>
+    Object.entries(calls).map(([name, { declared }]) => ({ subject, name, declared })),
+  );
+}
+
+/** Returns the declarations by path, such as `hints.stats`. */
+export function declarationsOf(table: CallTable): ReadonlyMap<string, Declaration> {
+  return new Map(callsIn(table).map(({ subject, name, declared }) => [`${subject}.${name}`, declared]));
 }
 
 /** Finds a call in a table that is grouped by subject. */
@@ -34,13 +49,13 @@ export function entryOf<Entry = Handler>(table: object, { subject, name }: Named
   return Reflect.get(Reflect.get(table, subject), name);
 }
 
-/** Returns the `given` handlers together with those that `derive` returns for the clients' calls. */
-export function withDerivedHandlers(
+/** Returns handlers for a table of calls: those that `derive` returns, and otherwise the `given` ones. */
+export function withDerivedHandlers<Calls extends CallTable>(
+  table: Calls,
   given: object,
   derive: (call: NamedCall) => Handler | undefined,
-): GatewayHandlers {
-  const { peer: _, ...clientCalls } = binaryCalls;
-  const subjects = Object.entries(clientCalls).map(([subject, calls]) => {
+): HandlersOf<Calls> {
+  const subjects = Object.entries(table).map(([subject, calls]) => {
     const handlers: Record<string, Handler | undefined> = { ...Reflect.get(given, subject) };
     for (const [name, { declared }] of Object.entries(calls))
       handlers[name] = derive({ subject, name, declared }) ?? handlers[name];
@@ -49,7 +64,7 @@ export function withDerivedHandlers(
   return Object.fromEntries(subjects);
 }
 
-export function handlerTableOf(handlers: NodeHandlers | GatewayHandlers): HandlerTable {
+export function handlerTableOf(handlers: ReplicaHandlers): HandlerTable {
   const table = new Map<string, Handler>();
   // The input is validated against the call's declaration before the handler runs.
   for (const [subject, calls] of Object.entries(handlers))

@@ -63,7 +63,7 @@ async function* paced<Data>(events: Events<Data>, { ctx, signal, take }: Subscri
       throw new MendlogError('OVERLOADED', `too many subscriptions (limit ${LIMITS.jsonSubscriptionsMax})`);
     for await (const { id, data } of events) {
       const bytes = jsonBytesOf(data);
-      ctx.responses?.hold(bytes);
+      ctx.responses?.charge(bytes);
       yield tracked(id, take(data));
       if (bytes > LARGE_EVENT_BYTES) yield tracked(id, data);
       while (!signal.aborted && isRateLimited(ctx)) await systemRuntime.pause(RATE_LIMITED_MS, signal);

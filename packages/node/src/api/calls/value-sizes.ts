@@ -1,10 +1,12 @@
 /** Measures inputs and responses without serializing them. */
-import { RECORD_OVERHEAD_BYTES } from '../ingest/limits.js';
 
 /** Matches the control characters that JSON escapes with up to six characters each. */
 const CONTROL = /[^\t\n\r -\uffff]/;
 /** The estimated JSON overhead of one value: a field name, a number and punctuation. */
 const VALUE_BYTES = 16;
+
+/** The approximate memory of a record in flight, apart from the copies of its value. */
+export const RECORD_OVERHEAD_BYTES = 400;
 
 /** The approximate length of a response as JSON. */
 export function jsonBytesOf(value: unknown): number {

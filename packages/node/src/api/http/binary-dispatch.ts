@@ -4,7 +4,7 @@ import { MendlogError } from '@mendlog/core';
 import type { ServedConnectionsOptions } from '@mendlog/transport/served-connections';
 import type { CallType } from '../../protocol/call-policy.js';
 import type { TailPacing } from '../../protocol/request-caller.js';
-import { declaredCalls } from '../calls/all-calls.js';
+import type { Declaration } from '../calls/call-pipeline.js';
 import { admit, type CallContext, type CallRequest, handleAdmitted } from '../calls/call-pipeline.js';
 import { errorShapeOf } from '../calls/error-shape.js';
 import { callContext, type ServerContext } from './call-context.js';
@@ -17,6 +17,7 @@ export interface IncomingCall extends CallRequest {
 
 /** Returns the callbacks that admit binary connections and serve their calls, independent of the network transport. */
 export function binaryEndpoint<Request extends GuardedRequest>(
+  declarations: ReadonlyMap<string, Declaration>,
   guard: RequestGuard,
   server: ServerContext,
   pacingOf?: (request: Request) => TailPacing,
@@ -32,6 +33,7 @@ export function binaryEndpoint<Request extends GuardedRequest>(
       return (call) => {
         check?.(call);
         return dispatchCall(
+          declarations,
           callContext(server, caller, call.type === 'subscription' ? { ...call, paced } : call),
           call,
         );
@@ -46,9 +48,13 @@ export function binaryEndpoint<Request extends GuardedRequest>(
 }
 
 /** Resolves to the response or subscription items. Throws NOT_FOUND; see also admit(), handleAdmitted(). */
-export async function dispatchCall(ctx: CallContext, call: IncomingCall): Promise<unknown> {
+export async function dispatchCall(
+  declarations: ReadonlyMap<string, Declaration>,
+  ctx: CallContext,
+  call: IncomingCall,
+): Promise<unknown> {
   const { type, path } = call;
-  const declared = declaredCalls.get(path);
+  const declared = declarations.get(path);
   if (declared?.type !== type) throw new MendlogError('NOT_FOUND', `unknown ${type} ${path}`);
   if (declared.scope === 'peers' && !ctx.identity.isPeer)
     throw new MendlogError('UNAUTHORIZED', 'peer procedures require the cluster secret');

@@ -2,9 +2,12 @@
 
 import { createGunzip, createInflate, createInflateRaw, gunzipSync } from 'node:zlib';
 import { compressionOf, MendlogError, messageOf } from '@mendlog/core';
-import { loadZstd } from '../ingest/lazy-modules.js';
+import { lazyModule } from '@mendlog/transport/file-descriptors';
 import type { BodyAccount } from '../overload/body-budget.js';
 import { collect, unsupported } from './request-body.js';
+
+/** The decoder is slow to load, so the first request that needs it loads it. */
+const loadZstd = lazyModule(() => import('./zstd.js'));
 
 type Encoding = 'gzip' | 'deflate' | 'zstd';
 

@@ -1,7 +1,7 @@
 /** Finds the REST route of a request, and the parameters in its path. */
 
 import { MendlogError } from '@mendlog/core';
-import { ROUTES, type Route } from './routes.js';
+import type { Route, Subtree } from './routes.js';
 
 interface FoundRoute {
   readonly route: Route;
@@ -17,34 +17,50 @@ interface RoutePattern {
 
 const PARAMETER = /:(\w+)/g;
 
-const PATTERNS: readonly RoutePattern[] = ROUTES.map((route) => ({
-  route,
-  pattern: new RegExp(`^${route.path.replaceAll('.', '\\.').replace(PARAMETER, '([^/]*)')}$`),
-  names: [...route.path.matchAll(PARAMETER)].map(([, name]) => name as string),
-}));
+export class RouteTable {
+  readonly routes: readonly Route[];
+  readonly #subtrees: readonly Subtree[];
+  readonly #patterns: readonly RoutePattern[];
+  readonly #withParameters: readonly RoutePattern[];
+  /** The routes without parameters, by path, so that most writes need only one lookup. */
+  readonly #fixed = new Map<string, FoundRoute[]>();
 
-/** The routes without parameters, by path, so that most writes need only one lookup. */
-const FIXED = new Map<string, FoundRoute[]>();
-for (const { route, names } of PATTERNS)
-  if (names.length === 0)
-    FIXED.set(route.path, [...(FIXED.get(route.path) ?? []), { route, parameters: {} }]);
-const WITH_PARAMETERS = PATTERNS.filter(({ names }) => names.length > 0);
-
-/** Throws NOT_FOUND, METHOD_NOT_ALLOWED or BAD_REQUEST. */
-export function findRoute(method: string, path: string): FoundRoute {
-  const fixed = FIXED.get(path)?.find(({ route }) => route.method === method);
-  if (fixed !== undefined) return fixed;
-  for (const { route, pattern, names } of WITH_PARAMETERS) {
-    const match = route.method === method ? pattern.exec(path) : null;
-    if (match === null) continue;
-    const parameters: Record<string, string> = {};
-    for (const [i, name] of names.entries()) parameters[name] = decodeSegment(match[i + 1] ?? '');
-    return { route, parameters };
+  constructor(routes: readonly Route[], subtrees: readonly Subtree[]) {
+    this.routes = routes;
+    this.#subtrees = subtrees;
+    this.#patterns = routes.map((route) => ({
+      route,
+      pattern: new RegExp(`^${route.path.replaceAll('.', '\\.').replace(PARAMETER, '([^/]*)')}$`),
+      names: [...route.path.matchAll(PARAMETER)].map(([, name]) => name as string),
+    }));
+    this.#withParameters = this.#patterns.filter(({ names }) => names.length > 0);
+    for (const { route, names } of this.#patterns)
+      if (names.length === 0)
+        this.#fixed.set(route.path, [...(this.#fixed.get(route.path) ?? []), { route, parameters: {} }]);
   }
-  const methods = PATTERNS.filter(({ pattern }) => pattern.test(path)).map(({ route }) => route.method);
-  if (methods.length > 0) throw methodNotAllowed(path, methods);
-  const remedy = path.endsWith('/_bulk') ? 'the bulk API is under /elasticsearch' : 'see /openapi.json';
-  throw new MendlogError('NOT_FOUND', `unknown path ${path}: ${remedy}`);
+
+  subtreeOf(path: string): Subtree | undefined {
+    return this.#subtrees.find((subtree) => subtree.path.test(path));
+  }
+
+  /** Throws NOT_FOUND, METHOD_NOT_ALLOWED or BAD_REQUEST. */
+  find(method: string, path: string): FoundRoute {
+    const fixed = this.#fixed.get(path)?.find(({ route }) => route.method === method);
+    if (fixed !== undefined) return fixed;
+    for (const { route, pattern, names } of this.#withParameters) {
+      const match = route.method === method ? pattern.exec(path) : null;
+      if (match === null) continue;
+      const parameters: Record<string, string> = {};
+      for (const [i, name] of names.entries()) parameters[name] = decodeSegment(match[i + 1] ?? '');
+      return { route, parameters };
+    }
+    const methods = this.#patterns
+      .filter(({ pattern }) => pattern.test(path))
+      .map(({ route }) => route.method);
+    if (methods.length > 0) throw methodNotAllowed(path, methods);
+    const remedy = path.endsWith('/_bulk') ? 'the bulk API is under /elasticsearch' : 'see /openapi.json';
+    throw new MendlogError('NOT_FOUND', `unknown path ${path}: ${remedy}`);
+  }
 }
 
 export function methodNotAllowed(path: string, methods: readonly string[]): MendlogError {

@@ -34,10 +34,10 @@ export class HttpResponseAccounts {
     });
     return {
       expectRoom: (bytes) => account.expectRoom(bytes * copies),
-      hold(bytes) {
+      charge(bytes) {
         if (isClosed) return;
         heldBytes += bytes * copies;
-        account.hold(bytes * copies);
+        account.charge(bytes * copies);
       },
     };
   }

@@ -48,7 +48,7 @@ export class JsonSocketCalls {
         gate.enter(call, bytes);
         this.#calls++;
       },
-      holdInput: (inputBytes) => gate.holdInput(inputBytes),
+      chargeInput: (inputBytes) => gate.chargeInput(inputBytes),
       leave: (bytes, inputBytes) => {
         gate.leave(bytes, inputBytes);
         this.#calls--;

@@ -9,9 +9,9 @@ import { LIMITS } from '@mendlog/core';
 import type { ConnectionFaults } from '@mendlog/transport/connection-faults';
 import type { Runtime } from '@mendlog/transport/runtime';
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
+import type { AnyTRPCRouter } from '@trpc/server';
 import { applyWSSHandler, type CreateWSSContextFnOptions } from '@trpc/server/adapters/ws';
 import { WebSocket, WebSocketServer } from 'ws';
-import { router } from '../calls/all-calls.js';
 import type { CallContext } from '../calls/call-pipeline.js';
 import type { CallOutput } from './call-context.js';
 import { JsonSocketCalls } from './json-socket-calls.js';
@@ -20,6 +20,7 @@ import { offHeap } from './off-heap.js';
 
 export interface JsonSocketsOptions {
   readonly runtime: Runtime;
+  readonly router: AnyTRPCRouter;
   readonly createContext: (options: CreateWSSContextFnOptions) => CallContext | Promise<CallContext>;
   readonly faults: ConnectionFaults;
   readonly outputOf: (socket: Duplex) => CallOutput;
@@ -60,7 +61,7 @@ export class JsonSockets {
     this.#options = options;
     applyWSSHandler({
       wss: this.#server,
-      router,
+      router: options.router,
       createContext: async (given) => {
         const context = await options.createContext(given);
         return this.#calls.get(given.res)?.contextFor(context) ?? context;

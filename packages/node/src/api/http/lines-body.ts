@@ -1,9 +1,10 @@
 /** Reads a body of lines, as log shippers send them. The lines are not parsed. */
+
 import { isUtf8 } from 'node:buffer';
 import { LIMITS } from '@mendlog/core';
-import { RECORD_OVERHEAD_BYTES } from '../ingest/limits.js';
-import { linesOf } from '../ingest/lines.js';
+import { RECORD_OVERHEAD_BYTES } from '../calls/value-sizes.js';
 import type { BodyAccount } from '../overload/body-budget.js';
+import { linesOf } from './lines.js';
 import { asText, type Exchange, readLogBody } from './log-body.js';
 
 type Line = string | { readonly messageBase64: string };

@@ -3,14 +3,12 @@ import { isUtf8 } from 'node:buffer';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { compressionOf, isUtf16Log, textOf } from '@mendlog/core';
 import type { CallContext } from '../calls/call-pipeline.js';
-import type { RejectionLog } from '../ingest/rejection-log.js';
 import type { BodyAccount } from '../overload/body-budget.js';
 import { declaredEncoding, decompress, detectedEncoding, ENCODINGS_HINT } from './content-encodings.js';
 import { type BodyLimits, mediaTypeOf, readBody, unsupported } from './request-body.js';
 
 /** The state for reading request bodies that all requests of one process share. */
 export interface Intake extends BodyLimits {
-  readonly rejections: RejectionLog;
   readonly charge: (caller: CallContext, bytes: number) => void;
 }
 

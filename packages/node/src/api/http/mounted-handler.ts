@@ -1,8 +1,10 @@
 /** Mounts a node's API under a path prefix of an existing HTTP server. */
+
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { MendlogError } from '@mendlog/core';
 import { isPreflight } from './cors-headers.js';
+import type { RouteTable } from './find-route.js';
 import { checkHandlerOptions, type HandlerOptions } from './handler-options.js';
 import { type GatedExchange, LoginGate } from './login-gate.js';
 import { refuseSocket } from './malformed-request.js';
@@ -24,12 +26,12 @@ export interface NodeHandler {
 type Requests = Pick<RequestRouter, 'answer' | 'upgrade'>;
 
 /** Returns `node.handler()`. `isOpen` says that the node serves callers who have no token. */
-export function handlerFactory(requests: Requests, isOpen: boolean) {
+export function handlerFactory(table: RouteTable, requests: Requests, isOpen: boolean) {
   let shouldWarn = isOpen;
   return (path: string, options: HandlerOptions = {}): NodeHandler => {
     checkHandlerOptions(options);
     const { authorize, open } = options;
-    const handler = mountedHandler(path, requests, authorize && new LoginGate(authorize, options));
+    const handler = mountedHandler(path, { table, requests }, authorize && new LoginGate(authorize, options));
     if (shouldWarn && authorize === undefined && !open) {
       shouldWarn = false;
       process.emitWarning(
@@ -42,7 +44,11 @@ export function handlerFactory(requests: Requests, isOpen: boolean) {
 }
 
 /** Throws BAD_CONFIG. */
-function mountedHandler(path: string, requests: Requests, gate: LoginGate | undefined): NodeHandler {
+function mountedHandler(
+  path: string,
+  { table, requests }: { table: RouteTable; requests: Requests },
+  gate: LoginGate | undefined,
+): NodeHandler {
   if (typeof path !== 'string' || !/^(\/[\w.~-]+)*\/?$/.test(path))
     throw new MendlogError('BAD_CONFIG', `invalid handler path "${path}": expected a path like /mendlog`);
   const prefix = path.replace(/\/$/, '');
@@ -67,7 +73,7 @@ function mountedHandler(path: string, requests: Requests, gate: LoginGate | unde
       admit(request, {
         output: response,
         serve: (login) => requests.answer(Object.assign(request, { url }), response, login),
-        refuse: (error) => void refuseInProtocol(Object.assign(request, { url }), response, error),
+        refuse: (error) => void refuseInProtocol(table, Object.assign(request, { url }), response, error),
       });
     } else if (next !== undefined) next();
     else response.writeHead(404).end();

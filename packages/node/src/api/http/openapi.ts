@@ -2,11 +2,8 @@
 
 import { RELEASE_VERSION } from '@mendlog/core';
 import { z } from 'zod';
-import { PartitionId } from '../../protocol/schemas.js';
-import { PARTITION_HEADER, PROTOBUF_CONTENT } from './ingest-protocols.js';
 import { codesByStatus, PROBLEM_TYPE, ProblemOutput } from './problem-details.js';
-import { QUERY_CALL } from './query-request.js';
-import { ROUTES, type Route } from './routes.js';
+import type { Route } from './routes.js';
 
 type JsonSchema = Record<string, unknown>;
 
@@ -16,17 +13,11 @@ interface ObjectSchema {
   readonly oneOf?: readonly unknown[];
 }
 
-const TEXT_CONTENT = { 'text/plain': { schema: { type: 'string' } } };
+export const TEXT_CONTENT = { 'text/plain': { schema: { type: 'string' } } };
 
-/** OTLP reports an error as a `google.rpc.Status`, in the encoding of the request. */
-const STATUS_CONTENT = {
-  'application/json': { schema: { type: 'object', properties: { message: { type: 'string' } } } },
-  ...PROTOBUF_CONTENT,
-};
-
-export function openApiDocument(): JsonSchema {
+export function openApiDocument(routes: readonly Route[]): JsonSchema {
   const paths: Record<string, Record<string, JsonSchema>> = {};
-  for (const route of ROUTES) {
+  for (const route of routes) {
     const path = route.path.replace(/:([A-Za-z]+)/g, '{$1}');
     paths[path] = { ...paths[path], [route.method.toLowerCase()]: operation(route) };
   }
@@ -58,8 +49,8 @@ function operation(route: Route): JsonSchema {
   const names = Object.keys(input.properties ?? {});
   const inPath = names.filter((name) => route.path.includes(`:${name}`));
   const hasBody = carriesBody(route);
-  const { linesAs, protocol } = route;
-  const isBodyOnly = hasBody && linesAs === undefined && protocol === undefined;
+  const { linesAs, format } = route;
+  const isBodyOnly = hasBody && linesAs === undefined && format === undefined;
   const inQuery = isBodyOnly ? [] : names.filter((name) => !inPath.includes(name) && name !== linesAs);
   const parameters: JsonSchema[] = [...inPath, ...inQuery].map((name) => ({
     name,
@@ -67,15 +58,14 @@ function operation(route: Route): JsonSchema {
     required: inPath.includes(name) || (input.required?.includes(name) ?? false),
     schema: input.properties?.[name] ?? {},
   }));
-  if (protocol !== undefined && inPath.length === 0)
-    parameters.push({ name: PARTITION_HEADER, in: 'header', schema: jsonSchema(PartitionId, 'input') });
+  for (const [name, schema] of Object.entries(format?.headers ?? {}))
+    parameters.push({ name, in: 'header', schema: jsonSchema(schema, 'input') });
   const content =
     route.output === undefined
       ? TEXT_CONTENT
       : {
           'application/json': { schema: jsonSchema(route.output, 'output') },
-          ...(protocol?.sendError && PROTOBUF_CONTENT),
-          ...(route.call === QUERY_CALL && TEXT_CONTENT),
+          ...route.otherContent,
         };
   const inBody = withoutProperties(input, inPath);
   const body =
@@ -84,11 +74,11 @@ function operation(route: Route): JsonSchema {
           requestBody: {
             required:
               route.method !== 'POST' ||
-              protocol?.isBodyRequired === true ||
+              format?.isBodyRequired === true ||
               (inBody.required ?? []).length > 0 ||
               inBody.oneOf !== undefined,
             content:
-              protocol?.content ??
+              format?.content ??
               (linesAs === undefined
                 ? { 'application/json': { schema: inBody } }
                 : { 'text/plain': { schema: { type: 'string', minLength: 1 } } }),
@@ -107,7 +97,7 @@ function operation(route: Route): JsonSchema {
     ...body,
     responses: {
       [route.status]: { description: route.summary, content },
-      ...(protocol?.hasEmptyResponse && { 204: { description: 'All entries were stored' } }),
+      ...(format?.hasEmptyResponse && { 204: { description: 'All entries were stored' } }),
       ...problemResponses(route, content),
     },
   };
@@ -142,7 +132,7 @@ function problemResponses(route: Route, successContent: JsonSchema): JsonSchema 
       description: codes.join(', '),
       content: {
         ...(status === 503 && route.statusOf !== undefined ? successContent : {}),
-        ...(route.protocol?.sendError && STATUS_CONTENT),
+        ...route.format?.errorContent,
         [PROBLEM_TYPE]: { schema },
       },
     };

@@ -12,20 +12,20 @@ import type { LimitOptions } from '../../settings/server-settings.js';
 import type { Authenticator } from '../access/authentication.js';
 import type { Login } from '../access/login.js';
 import type { CallContext, HandlerTable } from '../calls/call-pipeline.js';
-import { type GatewayHandlers, handlerTableOf, type NodeHandlers } from '../calls/handler-table.js';
+import { handlerTableOf, type ReplicaHandlers } from '../calls/handler-table.js';
 import { rateLimitAddress } from '../overload/rate-limit-address.js';
 import { RateLimiter } from '../overload/rate-limiter.js';
 import type { TrustedProxies } from './trusted-proxies.js';
 
 export interface RequestGuardOptions {
-  readonly answers: NodeHandlers | GatewayHandlers;
+  readonly answers: ReplicaHandlers;
   /** The bearer token that other nodes present. */
   readonly token: string;
   readonly plaintext?: PlaintextFrom | undefined;
   /** Access control. If omitted, every caller has full access. */
   readonly access?: Authenticator | undefined;
   /** Returns the handlers restricted to an identity's permissions. */
-  readonly answersFor?: ((identity: Identity) => NodeHandlers | GatewayHandlers) | undefined;
+  readonly answersFor?: ((identity: Identity) => ReplicaHandlers) | undefined;
   readonly limits?: LimitOptions | undefined;
   readonly proxies?: TrustedProxies | undefined;
 }

@@ -21,17 +21,15 @@ import type { Runtime } from '@mendlog/transport/runtime';
 import type { ConnectionKind } from '@mendlog/transport/served-connections';
 import { tasksOf } from '@mendlog/transport/tasks';
 import { traceContextOf } from '@mendlog/transport/tracing';
+import type { AnyTRPCRouter } from '@trpc/server';
 import { createHTTPHandler } from '@trpc/server/adapters/standalone';
 import type { Log } from '../../common/log.js';
 import { NOBODY } from '../../protocol/identity.js';
 import { abandonmentOf, type CallerAbandonment } from '../../protocol/request-caller.js';
 import type { Login } from '../access/login.js';
-import { router } from '../calls/all-calls.js';
-import type { CallContext } from '../calls/call-pipeline.js';
-import type { GatewayHandlers, NodeHandlers } from '../calls/handler-table.js';
+import type { CallContext, Declaration } from '../calls/call-pipeline.js';
+import type { ReplicaHandlers } from '../calls/handler-table.js';
 import { trpcErrorOf } from '../calls/json-call.js';
-import { decodeScheduler } from '../ingest/decode-scheduler.js';
-import { RejectionLog } from '../ingest/rejection-log.js';
 import type { AdmissionControl } from '../overload/admission-control.js';
 import { BodyBudget } from '../overload/body-budget.js';
 import { type ResponseAccount, ResponseBudget } from '../overload/response-budget.js';
@@ -40,6 +38,8 @@ import { binaryEndpoint } from './binary-dispatch.js';
 import { type CallOutput, callContext, withIdempotencyHeader } from './call-context.js';
 import { serveConsole } from './console-page.js';
 import { letRead, protectReader, servePreflight } from './cors-headers.js';
+import { decodeScheduler } from './decode-scheduler.js';
+import type { RouteTable } from './find-route.js';
 import type { Drainable } from './graceful-shutdown.js';
 import { HttpResponseAccounts } from './http-response-accounts.js';
 import { JsonSockets } from './json-sockets.js';
@@ -53,11 +53,21 @@ import { RequestGuard, type RequestGuardOptions } from './request-guard.js';
 import { eventStreamSink, socketSink } from './response-sinks.js';
 import { serveRest } from './rest.js';
 import { refuse } from './rest-responses.js';
+import type { Procedures } from './trpc-request.js';
 import { parseTrpcRequest, retryHeaderOf, serveTrpc, TRPC_PATH } from './trpc-request.js';
+
+/** What a server serves: the calls of each kind of connection, and the REST routes. */
+export interface Api {
+  /** The calls on binary connections, by path. */
+  readonly declarations: ReadonlyMap<string, Declaration>;
+  readonly procedures: Procedures;
+  readonly router: AnyTRPCRouter;
+  readonly rest: RouteTable;
+}
 
 export interface RouterOptions extends RequestGuardOptions {
   readonly runtime: Runtime;
-  readonly answers: NodeHandlers | GatewayHandlers;
+  readonly answers: ReplicaHandlers;
   readonly gate: AdmissionControl;
   readonly sites: OriginGuard;
   readonly log: Log;
@@ -86,16 +96,10 @@ const TOKEN_CHECK_MS = 500;
 /** A tRPC response is in memory twice: as the results of its batch, and as their JSON text. */
 const TRPC_RESPONSE_COPIES = 2;
 
-export function createRequestRouter({
-  runtime,
-  gate,
-  sites,
-  log,
-  readiness,
-  nodeId,
-  hasNotice,
-  ...rest
-}: RouterOptions): RequestRouter {
+export function createRequestRouter(
+  api: Api,
+  { runtime, gate, sites, log, readiness, nodeId, hasNotice, ...rest }: RouterOptions,
+): RequestRouter {
   const guard = new RequestGuard(rest, runtime);
   const server = { clock: runtime, gate, log };
   const budget = new ResponseBudget(runtime);
@@ -124,7 +128,6 @@ export function createRequestRouter({
   const intake: Intake = {
     budget: new BodyBudget(runtime),
     nextSlice: decodeScheduler(runtime),
-    rejections: new RejectionLog(runtime, log),
     charge: (caller, bytes) => guard.charge(caller, bytes),
   };
   const responses = new OpenResponses();
@@ -157,7 +160,7 @@ export function createRequestRouter({
     return lateRequests.has(request) ? { ...context, refusal: drainingError() } : context;
   };
   const trpcHttp = createHTTPHandler({
-    router,
+    router: api.router,
     basePath: TRPC_PATH,
     maxBodySize: LIMITS.jsonBodyBytesMax,
     async createContext({ req, res, info }) {
@@ -178,11 +181,17 @@ export function createRequestRouter({
     runtime,
     nodeId,
     hasNotice,
-    ...binaryEndpoint(guard, server, ({ socket }: IncomingMessage) => socketOutput(socket, 'binary').paced),
+    ...binaryEndpoint(
+      api.declarations,
+      guard,
+      server,
+      ({ socket }: IncomingMessage) => socketOutput(socket, 'binary').paced,
+    ),
     faults,
     otherClients: () => json.connections,
   });
   const json: JsonSockets = new JsonSockets({
+    router: api.router,
     runtime,
     // tRPC does not signal the cancellation of a single call here, only the loss of the connection.
     async createContext({ req, info }) {
@@ -233,12 +242,12 @@ export function createRequestRouter({
       guard.afterLookup(request, () => {
         if (request.socket.destroyed) return;
         const isTrpc = request.url?.startsWith(TRPC_PATH) === true;
-        const calls = isTrpc ? parseTrpcRequest(request) : undefined;
+        const calls = isTrpc ? parseTrpcRequest(api.procedures, request) : undefined;
         if (isTrpc && calls === undefined) return trpcHttp(request, response);
         const output = { responses: accounts.sinkOf(response, isTrpc ? TRPC_RESPONSE_COPIES : 1) };
         const context = httpContextOf(request, disconnection(response), output);
         const exchange = { request, response, intake, context };
-        if (calls === undefined) tasksOf(runtime).watch('rest-requests', serveRest(exchange));
+        if (calls === undefined) tasksOf(runtime).watch('rest-requests', serveRest(api.rest, exchange));
         else tasksOf(runtime).watch('trpc-requests', serveTrpc(exchange, calls));
       });
     },

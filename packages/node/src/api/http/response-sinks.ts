@@ -38,8 +38,8 @@ function sinkOf(account: ResponseAccount, whenSent: WhenSent): ResponseSink {
   };
   return {
     expectRoom: account.expectRoom,
-    hold(bytes) {
-      account.hold(bytes);
+    charge(bytes) {
+      account.charge(bytes);
       if (newBytes === 0) systemRuntime.setImmediate(releaseWhenSent);
       newBytes += bytes;
     },

@@ -3,21 +3,18 @@
 import { MendlogError } from '@mendlog/core';
 import { admitRequest, handleAdmitted } from '../calls/call-pipeline.js';
 import { withIdempotencyHeader } from './call-context.js';
-import { ELASTICSEARCH_PATH, serveElasticsearch } from './elasticsearch.js';
-import { decodeSegment, findRoute, methodNotAllowed } from './find-route.js';
-import { serveIngest } from './ingest-request.js';
+import { decodeSegment, methodNotAllowed, type RouteTable } from './find-route.js';
 import { hasBody, readJsonBody } from './json-body.js';
 import { readLines } from './lines-body.js';
 import { type Exchange, withBodyAccount } from './log-body.js';
 import { openApiDocument } from './openapi.js';
-import { QUERY_CALL, serveQuery } from './query-request.js';
 import { refuse, sendJson, sendText } from './rest-responses.js';
 import type { Route } from './routes.js';
 
 const DOCUMENT_PATH = '/openapi.json';
 
 /** Routes and serves a REST request. Always sends a response, and never throws. */
-export async function serveRest(exchange: Exchange): Promise<void> {
+export async function serveRest(table: RouteTable, exchange: Exchange): Promise<void> {
   const { request, response } = exchange;
   const context = withIdempotencyHeader(exchange.context, request);
   try {
@@ -26,24 +23,25 @@ export async function serveRest(exchange: Exchange): Promise<void> {
     const method = request.method === 'HEAD' ? 'GET' : (request.method ?? 'GET');
     if (path === DOCUMENT_PATH) {
       if (method !== 'GET') throw methodNotAllowed(path, ['GET']);
-      sendJson(response, 200, openApiDocument());
+      sendJson(response, 200, openApiDocument(table.routes));
       return;
     }
-    if (ELASTICSEARCH_PATH.test(path)) {
+    const subtree = table.subtreeOf(path);
+    if (subtree !== undefined) {
       const segments = path.split('/').slice(2).filter(Boolean).map(decodeSegment);
-      return await serveElasticsearch(exchange, { method, segments, query });
+      return await subtree.serve(exchange, { method, segments, query });
     }
-    const { route, parameters } = findRoute(method, path);
+    const { route, parameters } = table.find(method, path);
     const inputOf = (given: Record<string, unknown>) => {
       checkNotContradicted(parameters, given);
       return Object.assign(given, parameters);
     };
-    if (route.protocol !== undefined) return await serveIngest(exchange, route.protocol, inputOf(query));
+    if (route.format !== undefined) return await route.format.serve(exchange, inputOf(query));
     await admitRequest(context, route.call, route.declared);
     const execute = (given: Record<string, unknown>) =>
       handleAdmitted(context, { path: route.call, input: inputOf(given) }, route.declared);
-    if (route.call === QUERY_CALL)
-      return await serveQuery(exchange, await readInput(exchange, query, route), execute);
+    if (route.respond !== undefined)
+      return await route.respond(exchange, await readInput(exchange, query, route), execute);
     const { linesAs } = route;
     const result = await (linesAs === undefined
       ? execute(await readInput(exchange, query, route))

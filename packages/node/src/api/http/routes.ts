@@ -1,15 +1,14 @@
 /** The REST route table, derived from the call declarations. */
 
-import type { ErrorCode } from '@mendlog/core';
-import { z } from 'zod';
-import { policyOf } from '../../protocol/call-policy.js';
+import type { ServerResponse } from 'node:http';
+import type { ErrorCode, ErrorShape } from '@mendlog/core';
+import type { z } from 'zod';
 import { NoInput } from '../../protocol/schemas.js';
-import { jsonCalls } from '../calls/all-calls.js';
 import type { Declaration } from '../calls/call-pipeline.js';
+import type { CallTable } from '../calls/handler-table.js';
+import { callsIn } from '../calls/handler-table.js';
 import { type JsonDeclaration, type Place, Text } from '../calls/json-call.js';
-import { WRITE_ERRORS } from '../calls/records/procedures.js';
-import { INGEST_PROTOCOLS, type IngestProtocol } from './ingest-protocols.js';
-import { QUERY_CALL, QueryParameters } from './query-request.js';
+import type { Exchange } from './log-body.js';
 
 export interface Route {
   readonly method: string;
@@ -21,8 +20,16 @@ export interface Route {
   readonly summary: string;
   /** The input field that receives the lines of a plain-text body. */
   readonly linesAs?: string;
-  /** Set on the routes that take logs in a sender's own format. `input` then describes the path and query. */
-  readonly protocol?: IngestProtocol;
+  /** Set if the body has a format of its own. `input` then describes the path and query. */
+  readonly format?: BodyFormat;
+  /** Executes the call and responds, in place of the usual JSON response. */
+  readonly respond?: (
+    exchange: Exchange,
+    input: Record<string, unknown>,
+    execute: (input: Record<string, unknown>) => Promise<unknown>,
+  ) => Promise<void>;
+  /** The media types of a successful response other than JSON, as an OpenAPI `content` object. */
+  readonly otherContent?: object;
   readonly input?: z.ZodType;
   /** The schema of the JSON response. Absent if the response is plain text. */
   readonly output?: z.ZodType;
@@ -31,37 +38,52 @@ export interface Route {
   readonly statusOf?: (response: unknown) => number;
 }
 
-/** The call behind all log ingest routes. It accepts any input, because each log format has a parser of its own. */
-export const INGEST: Pick<Route, 'call' | 'declared'> = {
-  call: 'records.ingest',
-  declared: {
-    ...policyOf('mutation', { needs: 'append', route: 'local', scope: 'custom' }),
-    input: z.custom(),
-  },
-};
+export type SendError = (response: ServerResponse, error: ErrorShape) => void;
 
-const CALL_ROUTES = Object.entries(jsonCalls).flatMap(([subject, calls]) =>
-  Object.entries<{ readonly declared: JsonDeclaration }>(calls).flatMap(([name, { declared }]) =>
+/** How a route with its own body format is served, and what the OpenAPI document says of it. */
+export interface BodyFormat {
+  /** Admits and serves the request. Always sends a response, and never throws. */
+  serve(exchange: Exchange, input: unknown): Promise<void>;
+  /** Returns a function that sends an error in the format. Absent if errors are problem details. */
+  sendError?(mediaType: string): Promise<SendError>;
+  /** The media types of the request and of an error in the format, as OpenAPI `content` objects. */
+  readonly content: object;
+  readonly errorContent?: object;
+  readonly headers?: Readonly<Record<string, z.ZodType>>;
+  readonly isBodyRequired?: true;
+  /** Whether full success is reported with 204. */
+  readonly hasEmptyResponse?: true;
+}
+
+/** The paths below one prefix, which imitate the API of another product and are not in the OpenAPI document. */
+export interface Subtree {
+  readonly path: RegExp;
+  serve(
+    exchange: Exchange,
+    target: { method: string; segments: string[]; query: Record<string, string> },
+  ): Promise<void>;
+  readonly sendError: SendError;
+}
+
+/** What extensions add to REST, beyond the routes of their JSON calls. */
+export interface RestAdditions {
+  readonly routes: readonly Route[];
+  readonly subtrees: readonly Subtree[];
+  /** Changes to the routes of JSON calls, by procedure path. */
+  readonly overrides: Readonly<Record<string, (route: Route) => Route>>;
+}
+
+export function restRoutes(
+  jsonCalls: CallTable<JsonDeclaration>,
+  { routes, overrides }: RestAdditions,
+): Route[] {
+  const ofCalls = callsIn(jsonCalls).flatMap(({ subject, name, declared }) =>
     [declared.at, declared.alsoAt].flatMap((place) =>
       place === undefined ? [] : routeAt(place, `${subject}.${name}`, declared),
     ),
-  ),
-);
-
-export const ROUTES: readonly Route[] = [
-  ...CALL_ROUTES,
-  ...INGEST_PROTOCOLS.map((protocol) => ({
-    method: 'POST',
-    path: protocol.path,
-    ...INGEST,
-    summary: protocol.summary,
-    protocol,
-    input: protocol.input,
-    output: protocol.output,
-    status: 200,
-    errors: WRITE_ERRORS,
-  })),
-];
+  );
+  return [...ofCalls.map((route) => overrides[route.call]?.(route) ?? route), ...routes];
+}
 
 function routeAt(place: Place, call: string, declared: JsonDeclaration): Route {
   const [method = '', path = ''] = place.split(' ');
@@ -78,6 +100,5 @@ function routeAt(place: Place, call: string, declared: JsonDeclaration): Route {
     status,
     errors,
     ...(statusOf === undefined ? {} : { statusOf }),
-    ...(call === QUERY_CALL && { input: QueryParameters, errors: [...errors, 'NOT_FOUND'] }),
   };
 }

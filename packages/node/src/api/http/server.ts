@@ -15,6 +15,7 @@ import { bind } from './bind.js';
 import type { Drainable } from './graceful-shutdown.js';
 import { LocalConnections } from './local-connections.js';
 import { refuseRequest } from './malformed-request.js';
+import type { Api } from './request-router.js';
 import { addressOf, createRequestRouter, type RequestRouter, type RouterOptions } from './request-router.js';
 import type { CertificateFiles } from './tls-certificates.js';
 import { type FirstBytes, serveTlsToo } from './tls-detection.js';
@@ -60,9 +61,9 @@ export interface ApiServer extends Drainable {
 
 const TIMEOUTS_DEFAULT: HttpTimeouts = { headersMs: 10_000, requestMs: 30_000 };
 
-export function createApiServer({ psk, certificates, ...rest }: ApiServerOptions): ApiServer {
+export function createHttpServer(api: Api, { psk, certificates, ...rest }: ApiServerOptions): ApiServer {
   const timeouts = withDefaults(TIMEOUTS_DEFAULT, rest.timeouts);
-  const requests = createRequestRouter(rest);
+  const requests = createRequestRouter(api, rest);
   const { faults } = requests;
   const local = new LocalConnections(requests);
   const listeners: { readonly server: Server; readonly firstBytes: FirstBytes }[] = [];

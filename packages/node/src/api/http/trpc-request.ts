@@ -4,13 +4,16 @@
  * much as the rest of the call. The adapter serves everything else: subscriptions, streamed batches, and unusual or
  * malformed requests. trpc-request.test.ts checks that the two give the same responses.
  */
+
 import type { IncomingMessage } from 'node:http';
 import { LIMITS, toMendlogError } from '@mendlog/core';
 import { getTRPCErrorShape, TRPCError } from '@trpc/server';
 import { getHTTPStatusCode } from '@trpc/server/http';
-import { jsonCalls, router } from '../calls/all-calls.js';
 import type { Declaration } from '../calls/call-pipeline.js';
+import { t } from '../calls/call-pipeline.js';
 import { errorShapeOf } from '../calls/error-shape.js';
+import type { CallTable } from '../calls/handler-table.js';
+import { declarationsOf } from '../calls/handler-table.js';
 import { type TrpcCall, trpcErrorOf, trpcHandler } from '../calls/json-call.js';
 import { withIdempotencyHeader } from './call-context.js';
 import { isObject } from './json-body.js';
@@ -37,15 +40,6 @@ export interface TrpcRequest {
 /** The inputs of a request's calls, by their index in the batch. */
 type Inputs = Readonly<Record<number, unknown>>;
 
-const PROCEDURES: ReadonlyMap<string, Procedure> = new Map(
-  Object.entries(jsonCalls).flatMap(([subject, calls]) =>
-    Object.entries<{ readonly declared: Declaration }>(calls).map(([name, { declared }]) => {
-      const path = `${subject}.${name}`;
-      return [path, { path, type: declared.type, execute: trpcHandler(declared) }] as const;
-    }),
-  ),
-);
-
 /** Matches the procedure paths, and a query string of printable ASCII without a fragment. */
 const TARGET = /^\/trpc\/([\w.,]+)(\?[!"$-~]*)?$/;
 const NO_PARAMETERS = new URLSearchParams();
@@ -53,15 +47,27 @@ const NO_PARAMETERS = new URLSearchParams();
 const NO_ACCOUNT = { take: () => undefined };
 const utf8 = new TextDecoder();
 
+/** The JSON calls by path, such as `hints.stats`. */
+export type Procedures = ReadonlyMap<string, Procedure>;
+
+export function trpcProcedures(jsonCalls: CallTable): Procedures {
+  return new Map(
+    [...declarationsOf(jsonCalls)].map(([path, declared]) => [
+      path,
+      { path, type: declared.type, execute: trpcHandler(declared) },
+    ]),
+  );
+}
+
 /** Returns the calls of an ordinary request, or undefined if the request is for tRPC's adapter. */
-export function parseTrpcRequest(request: IncomingMessage): TrpcRequest | undefined {
+export function parseTrpcRequest(known: Procedures, request: IncomingMessage): TrpcRequest | undefined {
   const [, paths, query] = TARGET.exec(request.url ?? '') ?? [];
   const type = callTypeOf(request);
   if (paths === undefined || type === undefined || !isUnstreamed(request)) return undefined;
   const parameters = query === undefined ? NO_PARAMETERS : new URLSearchParams(query);
   if (parameters.has('connectionParams')) return undefined;
   const isBatch = parameters.get('batch') === '1';
-  const procedures = (isBatch ? paths.split(',') : [paths]).map((path) => PROCEDURES.get(path));
+  const procedures = (isBatch ? paths.split(',') : [paths]).map((path) => known.get(path));
   if (!procedures.every((one): one is Procedure => one?.type === type)) return undefined;
   return { procedures, isBatch, input: type === 'query' ? (parameters.get('input') ?? '') : undefined };
 }
@@ -98,7 +104,7 @@ export async function serveTrpc({ request, response, context }: Exchange, calls:
       } catch (thrown) {
         const error = trpcErrorOf(thrown);
         errors[i] = error;
-        const config = router._def._config;
+        const config = t._config;
         return { error: getTRPCErrorShape({ config, error, type, path, input: undefined, ctx }) };
       }
     }),

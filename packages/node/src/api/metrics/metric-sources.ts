@@ -10,7 +10,6 @@ import type { NodeTotals } from '../../protocol/node-status.js';
 import { mergeLosses } from '../../repair/loss/merge-losses.js';
 import type { Replica } from '../../replica/replica-lifecycle.js';
 import type { AdmissionControl } from '../overload/admission-control.js';
-import { coordinatedConsumers } from './coordinated-consumers.js';
 import type { DiskForecast } from './disk-forecast.js';
 import type { MetricSources } from './state-gauges.js';
 
@@ -26,11 +25,12 @@ interface NodeState {
   readonly log: MetricSources['log'];
   readonly gate: AdmissionControl;
   readonly faults: ConnectionFaults;
+  readonly extensionGauges: MetricSources['extensionGauges'];
 }
 
 export function metricSourcesOf(
   replica: Replica,
-  { totals, disk, forecast, gate, refusals, log, faults }: NodeState,
+  { totals, disk, forecast, gate, refusals, log, faults, extensionGauges }: NodeState,
 ): MetricSources {
   const {
     self,
@@ -75,9 +75,7 @@ export function metricSourcesOf(
     unverifiedMs: () => detector?.unverifiedMs ?? 0,
     oldestProofMs: (kind) => replica.proofs.oldestAgeMs(kind),
     cachedTrees: () => trees.cachedTrees,
-    heldPartitions: () => replica.retention.heldBack?.count ?? 0,
-    keyHeldPartitions: () => replica.retention.heldByKeys?.count ?? 0,
-    consumers: () => coordinatedConsumers(replica),
+    extensionGauges,
     damagedRecords: () => recordsIn(replica.losses.damaged()),
     losses: () => mergeLosses([[self, replica.losses.open()]]),
     scrub: () => scrubber.counts,
@@ -85,7 +83,7 @@ export function metricSourcesOf(
     clock: () => ({ aheadMs: clocks.aheadMs(self), behindMs: clocks.behindMs }),
     peers: () => peers.nodeIds.filter((id) => id !== self).map((id) => ({ id, alive: peers.isAlive(id) })),
     links: () => peers.conditions.own.links,
-    traffic: (peer) => replica.transfers.linkTo(peer).traffic,
+    traffic: (peer) => replica.copier.linkTo(peer).traffic,
     steppedAside: () =>
       replica.diskMonitor.blamesPoolFor(peers.conditions.aside) ? 'thread pool' : peers.conditions.aside,
   };

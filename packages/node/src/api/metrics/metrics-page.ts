@@ -1,7 +1,6 @@
 /** Renders a node's metrics. This is loaded by the first scrape, because prom-client is slow to load. */
 
 import { AggregatorRegistry, collectDefaultMetrics, type PrometheusContentType, Registry } from 'prom-client';
-import { registerConsumerGauges } from './consumer-gauges.js';
 import { registerLinkCounters } from './link-counters.js';
 import { logMetricsText } from './log-metrics.js';
 import { type MetricSources, registerStateGauges } from './state-gauges.js';
@@ -37,7 +36,6 @@ export async function metricsPage(
   if (sources !== undefined) {
     registerStateGauges(own, sources);
     registerLinkCounters(own, node, sources);
-    registerConsumerGauges(own, sources.consumers);
   }
   const all = Registry.merge([own, processRegistry()]);
   all.setDefaultLabels({ node });

@@ -14,8 +14,8 @@ import {
   SEARCH_SOURCES,
   WRITE_OUTCOMES,
 } from '../../ports/metrics.js';
-import type { History } from '../../protocol/node-status.js';
-import { RecentHistory } from './history.js';
+import type { Activity } from '../../protocol/node-status.js';
+import { RecentActivity } from './recent-activity.js';
 import type { MetricSources } from './state-gauges.js';
 import { Counter, Histogram, type Tally } from './tallies.js';
 
@@ -117,7 +117,7 @@ export class Metrics implements ReplicationMetrics {
     ['kind'],
   );
 
-  readonly #recent = new RecentHistory();
+  readonly #recent = new RecentActivity();
 
   constructor(nodeId: string) {
     this.#nodeId = nodeId;
@@ -208,8 +208,8 @@ export class Metrics implements ReplicationMetrics {
     this.#purges.add(1, { outcome });
   }
 
-  get history(): History {
-    return this.#recent.history;
+  get activity(): Activity {
+    return this.#recent.activity;
   }
 
   /** Renders all metrics in the Prometheus text format. */

@@ -9,11 +9,18 @@ import { recordsIn } from '@mendlog/core/repair';
 import type { TaskSupervisor } from '@mendlog/transport/tasks';
 import { Counter, Gauge, type Registry } from 'prom-client';
 import type { CountingLog } from '../../common/log.js';
-import type { ConsumerState } from '../../protocol/consumer-messages.js';
 import type { LinkTraffic } from '../../protocol/history-messages.js';
 import type { DiskSpace, RecoveryStatus } from '../../protocol/node-status.js';
 import type { HintSummary } from '../../repair/hints/hint-counts.js';
 import type { ScrubCounts } from '../../repair/scrubber.js';
+
+/** A gauge of an extension. Its samples are read on each scrape. */
+export interface ExtensionGauge {
+  readonly name: string;
+  readonly help: string;
+  readonly labelNames?: readonly string[];
+  samples(): Promise<readonly { readonly labels?: Record<string, string>; readonly value: number }[]>;
+}
 
 export interface MetricSources {
   readonly kernel: string;
@@ -51,10 +58,7 @@ export interface MetricSources {
   losses(): readonly { readonly records: number }[];
   cachedTrees(): number;
   /** Partitions in which retention is waiting for a consumer. */
-  heldPartitions(): number;
-  keyHeldPartitions(): number;
-  /** Lists all consumers, or none unless this node coordinates them. Never rejects. */
-  consumers(): Promise<readonly ConsumerState[]>;
+  readonly extensionGauges: readonly ExtensionGauge[];
   scrub(): ScrubCounts;
   /** Connections closed because of a fault since startup, by reason. */
   connectionFaults(): ReadonlyMap<string, number>;
@@ -262,14 +266,16 @@ export function registerStateGauges(registry: Registry, sources: MetricSources):
     'How far trusted time, which retention uses, lags the clock of this node',
     () => sources.clock().behindMs / 1000,
   );
-  gauge('mendlog_retention_held_partitions', 'Partitions in which retention is waiting for a consumer', () =>
-    sources.heldPartitions(),
-  );
-  gauge(
-    'mendlog_retention_key_held_partitions',
-    'Partitions in which a retention rule has stopped at a live key',
-    () => sources.keyHeldPartitions(),
-  );
+  for (const { samples, ...description } of sources.extensionGauges)
+    new Gauge({
+      ...description,
+      registers: [registry],
+      collect: async function () {
+        const current = await samples();
+        this.reset();
+        for (const { labels = {}, value } of current) this.set(labels, value);
+      },
+    });
   gaugeBy('peer', 'mendlog_peer_up', '1 while a peer is alive', () =>
     sources.peers().map(({ id, alive }) => [id, alive ? 1 : 0]),
   );

@@ -33,7 +33,7 @@ const SMALL_INPUT_BYTES = 4096;
 const overloadedError = tooMany('calls');
 
 /** The admission control checks that a call must pass before it is executed. */
-export type CallGate = Pick<AdmissionControl, 'expectServed' | 'enter' | 'holdInput' | 'leave' | 'queries'>;
+export type CallGate = Pick<AdmissionControl, 'expectServed' | 'enter' | 'chargeInput' | 'leave' | 'queries'>;
 
 export class AdmissionControl {
   readonly queries = new QuerySlots();
@@ -79,7 +79,7 @@ export class AdmissionControl {
    * Charges the heap memory of an admitted call's input, or throws OVERLOADED. After success, pass the same
    * `inputBytes` to `leave`.
    */
-  holdInput(inputBytes: number): void {
+  chargeInput(inputBytes: number): void {
     if (inputBytes > SMALL_INPUT_BYTES && this.#inputBytes >= this.#inputBytesMax) this.#refuse();
     this.#inputBytes += inputBytes;
   }

@@ -12,7 +12,7 @@ export interface ResponseAccount {
   expectRoom(bytes: number): void;
   /** Whether a tail may send a page of this size now. */
   hasRoomForEvent(bytes: number): boolean;
-  hold(bytes: number): void;
+  charge(bytes: number): void;
   /** Releases held bytes that have been sent, which counts as progress of the connection. */
   release(bytes: number): void;
   /** Like `release`, for bytes that were not sent. */
@@ -22,9 +22,9 @@ export interface ResponseAccount {
 }
 
 /** The part of a connection's account that a call uses to charge its response. */
-export type ResponseSink = Pick<ResponseAccount, 'expectRoom' | 'hold'>;
+export type ResponseSink = Pick<ResponseAccount, 'expectRoom' | 'charge'>;
 
-interface Holder {
+interface Backlog {
   bytes: number;
   progressMs: number;
   isClosed: boolean;
@@ -41,7 +41,7 @@ const STALLED_MS = 5000;
 export class ResponseBudget {
   readonly #clock: Clock;
   readonly #bytesMax: number;
-  readonly #holders = new Set<Holder>();
+  readonly #backlogs = new Set<Backlog>();
   #bytes = 0;
 
   constructor(clock: Clock, bytesMax: number = LIMITS.jsonResponseBytesMax) {
@@ -50,18 +50,18 @@ export class ResponseBudget {
   }
 
   open(disconnect: () => void, onRelease = () => {}): ResponseAccount {
-    const holder: Holder = { bytes: 0, progressMs: 0, isClosed: false, disconnect };
+    const backlog: Backlog = { bytes: 0, progressMs: 0, isClosed: false, disconnect };
     return {
-      expectRoom: (bytes) => this.#expectRoom(holder, bytes),
-      hold: (bytes) => this.#change(holder, bytes),
-      hasRoomForEvent: (bytes) => this.#hasRoomForEvent(holder, bytes),
+      expectRoom: (bytes) => this.#expectRoom(backlog, bytes),
+      charge: (bytes) => this.#change(backlog, bytes),
+      hasRoomForEvent: (bytes) => this.#hasRoomForEvent(backlog, bytes),
       release: (bytes) => {
-        holder.progressMs = this.#clock.now();
-        this.#change(holder, -bytes);
+        backlog.progressMs = this.#clock.now();
+        this.#change(backlog, -bytes);
         onRelease();
       },
-      cancel: (bytes) => this.#change(holder, -bytes),
-      close: () => this.#close(holder),
+      cancel: (bytes) => this.#change(backlog, -bytes),
+      close: () => this.#close(backlog),
     };
   }
 
@@ -69,41 +69,41 @@ export class ResponseBudget {
    * Throws OVERLOADED if the budget, or this connection's half of it, is used up. The limits apply to the bytes already
    * held, excluding the new response, so that a response of any size can pass when memory is free.
    */
-  #expectRoom(holder: Holder, bytes: number): void {
-    if (holder.bytes + bytes <= GUARANTEED_BYTES) return;
+  #expectRoom(backlog: Backlog, bytes: number): void {
+    if (backlog.bytes + bytes <= GUARANTEED_BYTES) return;
     if (this.#bytes >= this.#bytesMax) this.#closeStalled();
-    if (this.#bytes < this.#bytesMax && holder.bytes < this.#bytesMax / 2) return;
+    if (this.#bytes < this.#bytesMax && backlog.bytes < this.#bytesMax / 2) return;
     throw new MendlogError('OVERLOADED', 'too many responses are waiting to be sent; request less at once');
   }
 
   /** Whether a tail may send a page now. Tails leave half of the budget to queries, which cannot wait. */
-  #hasRoomForEvent(holder: Holder, bytes: number): boolean {
-    if (holder.isClosed || holder.bytes >= EVENT_BACKLOG_BYTES) return false;
-    if (holder.bytes + bytes <= GUARANTEED_BYTES) return true;
+  #hasRoomForEvent(backlog: Backlog, bytes: number): boolean {
+    if (backlog.isClosed || backlog.bytes >= EVENT_BACKLOG_BYTES) return false;
+    if (backlog.bytes + bytes <= GUARANTEED_BYTES) return true;
     if (this.#bytes >= this.#bytesMax / 2) this.#closeStalled();
     return this.#bytes < this.#bytesMax / 2;
   }
 
-  #change(holder: Holder, bytes: number): void {
-    if (holder.isClosed) return;
-    if (holder.bytes === 0) holder.progressMs = this.#clock.now();
-    holder.bytes += bytes;
+  #change(backlog: Backlog, bytes: number): void {
+    if (backlog.isClosed) return;
+    if (backlog.bytes === 0) backlog.progressMs = this.#clock.now();
+    backlog.bytes += bytes;
     this.#bytes += bytes;
-    if (holder.bytes > GUARANTEED_BYTES) this.#holders.add(holder);
-    else this.#holders.delete(holder);
+    if (backlog.bytes > GUARANTEED_BYTES) this.#backlogs.add(backlog);
+    else this.#backlogs.delete(backlog);
   }
 
-  #close(holder: Holder): void {
-    this.#change(holder, -holder.bytes);
-    holder.isClosed = true;
+  #close(backlog: Backlog): void {
+    this.#change(backlog, -backlog.bytes);
+    backlog.isClosed = true;
   }
 
   #closeStalled(): void {
     const nowMs = this.#clock.now();
-    for (const holder of this.#holders) {
-      if (nowMs - holder.progressMs < STALLED_MS) continue;
-      this.#close(holder);
-      holder.disconnect();
+    for (const backlog of this.#backlogs) {
+      if (nowMs - backlog.progressMs < STALLED_MS) continue;
+      this.#close(backlog);
+      backlog.disconnect();
     }
   }
 }

@@ -51,7 +51,7 @@ export class SendQueue {
       this.#iterationBytes += bytes;
       this.#schedule();
       heldBytes = bytes;
-      account.hold(bytes);
+      account.charge(bytes);
       return true;
     };
     const end = (): void => {

@@ -17,7 +17,7 @@ import { SendQueue } from './send-queue.js';
 export interface Subscriber {
   readonly account: ResponseAccount;
   /** Charges the account until the connection has sent what is written next. */
-  readonly sink: Pick<ResponseSink, 'hold'>;
+  readonly sink: Pick<ResponseSink, 'charge'>;
   readonly format: 'json' | 'binary';
 }
 
@@ -138,7 +138,7 @@ export class TailPacer {
           this.#hold(source, bytes > SMALL_BYTES ? COPIES * bytes : 0);
           if (bytes > 0) {
             turn.end();
-            sink.hold(bytes);
+            sink.charge(bytes);
           }
           // Clear the page's bytes after use, because suspended generators downstream retain the last page too. A
           // binary subscriber encodes the page at once and then waits for flow-control credit, so clear it without

@@ -6,12 +6,12 @@ import { majorityOf } from '@mendlog/core/quorum';
 import type { MembershipView } from '../../peers/membership-view.js';
 import type { Peers } from '../../peers/peers.js';
 import type { BallotResponse } from '../../protocol/membership-messages.js';
-import type { MembershipLedger } from './membership-ledger.js';
+import type { StoredMembership } from './stored-membership.js';
 
 interface EpochProposerOptions {
   readonly view: MembershipView;
   readonly peers: Peers;
-  readonly membershipLedger: MembershipLedger;
+  readonly storedMembership: StoredMembership;
   readonly incarnation: string;
 }
 
@@ -66,9 +66,9 @@ export class EpochProposer {
    * that has missed some rounds learns the current ballot only from a refusal.
    */
   async #prepare(epoch: number): Promise<{ ballot: Version; promises: BallotResponse[] | undefined }> {
-    const { membershipLedger: ledger, incarnation } = this.#options;
+    const { storedMembership, incarnation } = this.#options;
     for (let attempt = 1; ; attempt++) {
-      this.#counter = Math.max(this.#counter, ledger.ballots.promised?.counter ?? 0) + 1;
+      this.#counter = Math.max(this.#counter, storedMembership.ballots.promised?.counter ?? 0) + 1;
       const ballot = { counter: this.#counter, origin: incarnation };
       const promises = await this.#majority(epoch, ballot, undefined);
       if (promises !== undefined || attempt >= PREPARES_MAX) return { ballot, promises };
@@ -84,14 +84,14 @@ export class EpochProposer {
     ballot: Version,
     value: Membership | undefined,
   ): Promise<BallotResponse[] | undefined> {
-    const { view, peers, membershipLedger: ledger } = this.#options;
+    const { view, peers, storedMembership } = this.#options;
     const { voters, self } = peers;
     const granted = new Map<string, BallotResponse>();
     return new Promise((resolve) => {
       const calls = voters.map(async (nodeId) => {
         view.expect(epoch);
         const response = await (nodeId === self
-          ? ledger.respond(epoch, ballot, value)
+          ? storedMembership.respond(epoch, ballot, value)
           : peers.connectionTo(nodeId).call.peer.ballot.mutate({ ballot, value }, CALL_OPTIONS));
         this.#counter = Math.max(this.#counter, response.promised?.counter ?? 0);
         if (response.isGranted) granted.set(nodeId, response);

@@ -23,7 +23,7 @@ import type { MembershipView } from '../../peers/membership-view.js';
 import type { PeerCalls, Peers } from '../../peers/peers.js';
 import { announces, expectSupportedRelease } from '../../protocol/features.js';
 import type { Heartbeat } from '../../protocol/heartbeat-messages.js';
-import type { MemberReport, Transfer } from '../../protocol/membership-messages.js';
+import type { MemberReport, PlannedCopy } from '../../protocol/membership-messages.js';
 import type { EpochProposer } from './epoch-proposer.js';
 import { summed } from './move-sources.js';
 
@@ -34,14 +34,14 @@ interface MembershipAdminOptions extends NetworkPorts {
   readonly proposer: EpochProposer;
   readonly catalog: { existing(): CatalogEntry[] };
   readonly ownReport: () => MemberReport;
-  readonly ownTransfers: (move: Pick<Move, 'to' | 'gone'>) => Transfer[];
+  readonly ownPlannedCopies: (move: Pick<Move, 'to' | 'gone'>) => PlannedCopy[];
 }
 
 export interface PlannedMove {
   /** The first epoch of the move. */
   readonly id: number;
   readonly move: Move;
-  readonly transfers: readonly Transfer[];
+  readonly transfers: readonly PlannedCopy[];
 }
 
 const CALL_OPTIONS = { timeoutMs: 1000 };
@@ -72,7 +72,7 @@ export class MembershipAdmin {
    * OVERLOADED during another move.
    */
   async plan(change: MembershipChange): Promise<PlannedMove> {
-    const { view, peers, catalog, ownTransfers } = this.#options;
+    const { view, peers, catalog, ownPlannedCopies } = this.#options;
     const { current } = view;
     if (current.move !== undefined) throw inProgress();
     const reports = [...(await this.reportsOf(peers.voters)).values()];
@@ -89,7 +89,7 @@ export class MembershipAdmin {
     const sources = peers.voters.filter((nodeId) => !planned.gone.includes(nodeId));
     const parts = sources.map(async (nodeId) =>
       nodeId === peers.self
-        ? ownTransfers(planned)
+        ? ownPlannedCopies(planned)
         : peers.connectionTo(nodeId).call.peer.transfers.query(planned),
     );
     const transfers = summed((await Promise.all(parts)).flat());

@@ -14,13 +14,13 @@ import type { Peers } from '../../peers/peers.js';
 import { Comparisons, type ComparisonsOptions, needsListing } from '../../repair/anti-entropy/comparisons.js';
 import { streamRanges } from '../../repair/anti-entropy/range-streaming.js';
 import { summariesOf } from '../../repair/anti-entropy/watermark-sync.js';
-import { Transfers } from '../../repair/transfer/transfers.js';
+import { RecordCopier } from '../../repair/copying/record-copier.js';
 import type { CatalogSync } from '../catalog/catalog-sync.js';
 import type { TokenSync } from '../tokens/token-sync.js';
 import { CopyPacer } from './copy-pacer.js';
 
 export interface MoveCopierOptions
-  extends Omit<ComparisonsOptions, 'sessionBegins' | 'leads' | 'brings' | 'transfers'> {
+  extends Omit<ComparisonsOptions, 'sessionBegins' | 'leads' | 'brings' | 'copier'> {
   readonly store: CompleteStore;
   readonly view: MembershipView;
   readonly peers: Peers;
@@ -51,10 +51,10 @@ export class MoveCopier {
       connectionTo: (nodeId) => this.#pacer.connectionTo(nodeId),
     };
     // CopyPacer throttles a move, so its transfers do not count against the limits of ordinary repair.
-    const transfers = new Transfers({ ...options, bytesPerSecondMax: 0, isClosed });
+    const copier = new RecordCopier({ ...options, bytesPerSecondMax: 0, isClosed });
     this.#comparisons = new Comparisons({
       ...options,
-      transfers,
+      copier,
       peers: paced,
       sessionBegins: () => () => {},
       leads: () => false,

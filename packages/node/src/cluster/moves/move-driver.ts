@@ -12,14 +12,14 @@ import type { MembershipView } from '../../peers/membership-view.js';
 import type { Peers } from '../../peers/peers.js';
 import type { MemberReport } from '../../protocol/membership-messages.js';
 import type { EpochProposer } from './epoch-proposer.js';
-import type { MembershipLedger } from './membership-ledger.js';
+import type { StoredMembership } from './stored-membership.js';
 
 interface MoveDriverOptions {
   readonly runtime: Runtime;
   readonly view: MembershipView;
   readonly peers: Peers;
   readonly clocks: Pick<Clocks, 'stampMs'>;
-  readonly membershipLedger: MembershipLedger;
+  readonly storedMembership: StoredMembership;
   readonly proposer: EpochProposer;
   readonly isNodeInSync: (nodeId: string) => boolean;
   /** The reports of the nodes that respond. */
@@ -50,10 +50,10 @@ export class MoveDriver {
   }
 
   async step(): Promise<void> {
-    const { runtime, view, peers, membershipLedger, proposer, isNodeInSync } = this.#options;
+    const { runtime, view, peers, storedMembership, proposer, isNodeInSync } = this.#options;
     const { current } = view;
     if (!peers.voters.includes(peers.self) || !isNodeInSync(peers.self)) return;
-    if (membershipLedger.ballots.accepted !== undefined) {
+    if (storedMembership.ballots.accepted !== undefined) {
       this.#undecidedSinceMs ??= runtime.now() + runtime.random() * ABANDONED_MS;
       if (runtime.now() >= this.#undecidedSinceMs + ABANDONED_MS) {
         this.#undecidedSinceMs = undefined;

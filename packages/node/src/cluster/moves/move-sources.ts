@@ -11,7 +11,7 @@ import {
 } from '@mendlog/core';
 import type { Membership, Roster } from '@mendlog/core/cluster';
 import { PAGE_BYTES_MAX } from '@mendlog/core/quorum';
-import type { Transfer } from '../../protocol/membership-messages.js';
+import type { PlannedCopy } from '../../protocol/membership-messages.js';
 import { adoptTrim } from '../../repair/anti-entropy/adopt-trim.js';
 import type { Catalog } from '../catalog/catalog.js';
 
@@ -62,7 +62,7 @@ async function cleanedUpTo(store: CompleteStore, partition: string, counter: num
  * Estimates how much a move would copy to each node. Counts only the partitions whose first remaining replica is this
  * node, so that the estimates of all nodes add up. Throws UNAVAILABLE.
  */
-export function transfersFrom(
+export function plannedCopiesFrom(
   {
     self,
     store,
@@ -70,11 +70,11 @@ export function transfersFrom(
   }: { readonly self: string; readonly store: CompleteStore; readonly catalog: Catalog },
   { roster }: Membership,
   { to, gone }: { readonly to: Roster; readonly gone: readonly string[] },
-): Transfer[] {
+): PlannedCopy[] {
   const blocked = catalog.blockedWithout(gone);
   // @mutation needed-lost-node-removed
   if (blocked !== undefined) throw new MendlogError('UNAVAILABLE', blocked, { details: { missing: gone } });
-  const transfers: Transfer[] = [];
+  const transfers: PlannedCopy[] = [];
   for (const { partition, records, bytes } of store.partitions()) {
     const { replicationFactor: own } = catalog.optionsOf(partition);
     const replicasIn = ({ members, replicationFactor }: Roster) =>
@@ -88,8 +88,8 @@ export function transfersFrom(
 }
 
 /** Sums the transfers by destination node, and sorts them by node ID. */
-export function summed(transfers: readonly Transfer[]): Transfer[] {
-  const sums = new Map<string, Transfer>();
+export function summed(transfers: readonly PlannedCopy[]): PlannedCopy[] {
+  const sums = new Map<string, PlannedCopy>();
   for (const { node, partitions, bytes } of transfers) {
     const sum = sums.get(node) ?? { partitions: 0, bytes: 0 };
     sums.set(node, { node, partitions: sum.partitions + partitions, bytes: sum.bytes + bytes });

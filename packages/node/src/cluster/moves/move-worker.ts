@@ -15,11 +15,11 @@ import { adoptTrim } from '../../repair/anti-entropy/adopt-trim.js';
 import type { AntiEntropy } from '../../repair/anti-entropy/anti-entropy.js';
 import type { HintedHandoff } from '../../repair/hints/hinted-handoff.js';
 import type { Catalog } from '../catalog/catalog.js';
-import type { MembershipLedger } from './membership-ledger.js';
 import { MoveCopier, type MoveCopierOptions } from './move-copier.js';
+import type { StoredMembership } from './stored-membership.js';
 
 export interface MoveWorkerOptions extends MoveCopierOptions {
-  readonly membershipLedger: MembershipLedger;
+  readonly storedMembership: StoredMembership;
   readonly catalog: Catalog;
   readonly antiEntropy: Pick<AntiEntropy, 'openPartitions'>;
   readonly hints: Pick<HintedHandoff, 'hasPayloads'>;
@@ -64,11 +64,11 @@ export class MoveWorker {
 
   /** Does any work that the current epoch still requires. Never rejects: a later call retries after a failure. */
   async step(): Promise<void> {
-    const { runtime, view, membershipLedger, log } = this.#options;
+    const { runtime, view, storedMembership, log } = this.#options;
     const [task, { current }] = [this.#task, view];
     if (this.#failure !== undefined && runtime.now() < this.#failure.atMs + RETRY_MS) return;
     try {
-      await membershipLedger.flush();
+      await storedMembership.flush();
       if (task === this.#done || current.epoch === 0 || view.standing !== 'member') return;
       if (await this.#work(current)) this.#done = task;
       this.#failure = undefined;
@@ -94,14 +94,14 @@ export class MoveWorker {
 
   /** Does the epoch's work. Resolves to true when it is done, or to false if it has to wait and be called again. */
   async #work(current: Membership): Promise<boolean> {
-    const { view, peers, membershipLedger, hints, isInSync } = this.#options;
+    const { view, peers, storedMembership, hints, isInSync } = this.#options;
     const { epoch, base, move } = current;
-    await membershipLedger.barrier();
+    await storedMembership.barrier();
     const sweptTo = move === undefined ? base : base + 1;
-    if (membershipLedger.sweptTo < sweptTo) {
+    if (storedMembership.sweptTo < sweptTo) {
       if (this.#hasStrays) return false;
       await this.#sweep(epoch);
-      await membershipLedger.putSweptTo(sweptTo);
+      await storedMembership.putSweptTo(sweptTo);
     }
     view.expect(epoch);
     if (move === undefined || move.phase === 'settling') return true;

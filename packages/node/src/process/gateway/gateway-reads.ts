@@ -10,9 +10,9 @@ import {
 } from '@mendlog/core';
 import { type KeyOutcome, levelText } from '@mendlog/core/quorum';
 import type { Runtime } from '@mendlog/transport/runtime';
-import type { NodeCalls } from '../../api/calls/all-calls.js';
 import type { IdReads, ReadRecords } from '../../api/calls/batches/procedures.js';
 import type { Nodes } from '../../api/calls/cluster-nodes.js';
+import type { ReplicaCalls } from '../../api/calls/replica-calls.js';
 import { unpackKeyOutcomes } from '../../protocol/packed-outcomes.js';
 import type { RecordService, RequestedLevel } from '../../protocol/record-service.js';
 import { forwardedFor, LOCAL_CALLER, type RequestCaller } from '../../protocol/request-caller.js';
@@ -43,7 +43,7 @@ export function idReads(runtime: Runtime, nodes: Nodes): RecordService['read'] {
   };
 }
 
-function idCalls({ batches }: NodeCalls): ReadCalls<IdReads, IdsOutcome> {
+function idCalls({ batches }: ReplicaCalls): ReadCalls<IdReads, IdsOutcome> {
   return {
     alone: (read, caller) => batches.read.query(read, forwardedFor(caller)),
     async together(reads, caller) {
@@ -70,7 +70,7 @@ export function keyReads(runtime: Runtime, nodes: Nodes): RecordService['readKey
     });
 }
 
-function keyCalls({ batches }: NodeCalls, consistency: RequestedLevel): ReadCalls<Keys, KeyOutcome[]> {
+function keyCalls({ batches }: ReplicaCalls, consistency: RequestedLevel): ReadCalls<Keys, KeyOutcome[]> {
   const alone = async (keys: Keys, caller: RequestCaller): Promise<KeyOutcome[]> => {
     const input = { packed: encodePacked(keys), consistency };
     return unpackKeyOutcomes(await batches.get.query(input, forwardedFor(caller)));

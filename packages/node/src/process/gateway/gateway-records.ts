@@ -4,8 +4,6 @@ import { decodeItems } from '@mendlog/core';
 import { unlessKeysUnknown } from '@mendlog/core/logs';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { Nodes } from '../../api/calls/cluster-nodes.js';
-import { tailNodesOf } from '../../logs/tails/tail-nodes.js';
-import { notReplica } from '../../logs/tails/tails.js';
 import type { Placement } from '../../peers/placement.js';
 import { unpackOutcomes } from '../../protocol/packed-outcomes.js';
 import { packWrite } from '../../protocol/packed-writes.js';
@@ -13,6 +11,8 @@ import type { RecordService } from '../../protocol/record-service.js';
 import { forwardedFor, LOCAL_CALLER } from '../../protocol/request-caller.js';
 import { routeWrites } from '../../quorum/route-writes.js';
 import { forwardedWrite, sharingCalls } from '../../quorum/shared-writes.js';
+import { tailNodesOf } from '../../replica/tails/tail-nodes.js';
+import { notReplica } from '../../replica/tails/tails.js';
 import { idReads, keyReads } from './gateway-reads.js';
 
 export function gatewayRecords(runtime: Runtime, nodes: Nodes, placement: Placement): RecordService {

@@ -8,13 +8,9 @@ import { systemNetwork } from '@mendlog/transport/websocket';
 import { Authenticator, accessMode } from '../../api/access/authentication.js';
 import { credentialsOf } from '../../api/access/credentials.js';
 import { TokenRefusals } from '../../api/access/token-refusals.js';
-import type { NodeCalls } from '../../api/calls/all-calls.js';
-import { authorizedHandlers } from '../../api/calls/authorization/authorized-handlers.js';
 import { batchHandlers } from '../../api/calls/batches/handlers.js';
 import { clusterOnGateway } from '../../api/calls/cluster/handlers.js';
 import { Nodes } from '../../api/calls/cluster-nodes.js';
-import { erasureOnGateway } from '../../api/calls/erasure/handlers.js';
-import { routedOnGateway } from '../../api/calls/forwarding.js';
 import { clusterHistory } from '../../api/calls/healing/gather-history.js';
 import { hintsOnGateway } from '../../api/calls/hints/handlers.js';
 import { clusterJobs } from '../../api/calls/jobs/cluster-jobs.js';
@@ -24,14 +20,12 @@ import { merkleOnGateway } from '../../api/calls/merkle/handlers.js';
 import { partitionsOnGateway } from '../../api/calls/partitions/handlers.js';
 import { processHandlers, type Supervisor } from '../../api/calls/processes/handlers.js';
 import { proofOnGateway } from '../../api/calls/proof/handlers.js';
-import { recordHandlers } from '../../api/calls/records/handlers.js';
 import { relayHandlers } from '../../api/calls/relay/handlers.js';
-import { searchOnGateway } from '../../api/calls/search/gateway-handlers.js';
 import { tokenHandlers } from '../../api/calls/tokens/handlers.js';
 import { drainServer } from '../../api/http/graceful-shutdown.js';
 import { readinessOf } from '../../api/http/livez-readyz.js';
 import { OriginGuard } from '../../api/http/origin-guard.js';
-import { createApiServer, type HttpTimeouts } from '../../api/http/server.js';
+import type { HttpTimeouts } from '../../api/http/server.js';
 import type { CertificateFiles } from '../../api/http/tls-certificates.js';
 import { TrustedProxies } from '../../api/http/trusted-proxies.js';
 import { logMetricsText } from '../../api/metrics/log-metrics.js';
@@ -56,6 +50,10 @@ import {
   type ServerOptions,
 } from '../../settings/server-settings.js';
 import { checkedOption } from '../../settings/setting.js';
+import type { NodeCalls } from '../all-calls.js';
+import { createApiServer } from '../all-calls.js';
+import { authorizedHandlers, gatewayHandlers } from '../all-handlers.js';
+import { binaryCalls as extensionBinaryCalls, recordsWithIngest } from '../extensions.js';
 import { chooseGatewaySecrets } from '../startup/choose-secret.js';
 import { followReplacement } from './follow-replacement.js';
 import { gatewayRecords } from './gateway-records.js';
@@ -134,6 +132,7 @@ export async function startGateway(options: GatewayOptions): Promise<Gateway> {
     nodes,
     view,
     ...key,
+    extensionCalls: extensionBinaryCalls.peer,
     otherKeys,
     log,
     suspectAfterMs,
@@ -142,7 +141,7 @@ export async function startGateway(options: GatewayOptions): Promise<Gateway> {
   });
   const clocks = new Clocks({ runtime, peers, view, log });
   warnOfOtherLayouts(peers, layout, log);
-  const clusterNodes = new Nodes(peers, placement);
+  const clusterNodes = new Nodes<NodeCalls>(peers, placement);
   const records = gatewayRecords(runtime, clusterNodes, placement);
   const tokens = new TokenStore({ clocks });
   const tokenSync = new TokenSync({ runtime, peers, tokens, log });
@@ -150,8 +149,8 @@ export async function startGateway(options: GatewayOptions): Promise<Gateway> {
   followHashSecret(peers, accepted, appendKeys);
   const refusals = new TokenRefusals(runtime, log);
   const jobs = clusterJobs(runtime, peers);
-  const handlers = routedOnGateway(clusterNodes, {
-    records: recordHandlers(runtime, records),
+  const handlers = gatewayHandlers(clusterNodes, {
+    records: recordsWithIngest(runtime, records),
     batches: batchHandlers(records),
     relay: relayHandlers(peers),
     partitions: partitionsOnGateway(clusterNodes),
@@ -162,8 +161,6 @@ export async function startGateway(options: GatewayOptions): Promise<Gateway> {
     ),
     membership: membershipHandlers({ peers, hasSecret: options.secret !== undefined }),
     healing: clusterHistory({ peers, clocks }),
-    search: searchOnGateway(clusterNodes),
-    erasure: erasureOnGateway(clusterNodes),
     proof: proofOnGateway(clusterNodes),
     merkle: merkleOnGateway(clusterNodes),
     hints: hintsOnGateway(clusterNodes),
@@ -186,7 +183,7 @@ export async function startGateway(options: GatewayOptions): Promise<Gateway> {
     readiness: () =>
       readinessOf({ phase: closing === undefined ? 'running' : 'shutting down' }, peers, access),
     answers: handlers,
-    answersFor: (identity) => authorizedHandlers(identity, { runtime, handlers, records, appendKeys }),
+    answersFor: (identity) => authorizedHandlers(identity, handlers, { runtime, records, appendKeys }),
     access,
     limits: options.limits,
     certificates: options.tls,

@@ -7,7 +7,7 @@ import type { HandlerOptions } from '../../api/http/handler-options.js';
 import type { Readiness } from '../../api/http/livez-readyz.js';
 import type { NodeHandler } from '../../api/http/mounted-handler.js';
 import type { RequestRouter } from '../../api/http/request-router.js';
-import type { Service } from '../../api/in-process-api.js';
+import type { Service } from '../in-process-api.js';
 
 /** What a node's `ready()` and `health()` require. */
 export interface ReadinessOptions {

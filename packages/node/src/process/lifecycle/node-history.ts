@@ -65,13 +65,22 @@ export class NodeHealingHistory {
   }
 
   watch(replica: Replica, disk: { readonly diskTrouble: DiskTrouble | undefined }): void {
-    const { runtime, self, peers, placement, log } = replica;
+    const { runtime, self, peers, placement, log, recovery, antiEntropy, losses, hints } = replica;
     const { recorder, deliveries } = this.parts;
     recorder.useClocks(replica.clocks);
     this.#uptime = this.#openFile && new UptimeFile(this.#openFile, replica);
     if (peers.view.standing === 'member') this.#uptime?.recordDowntime(recorder);
     void this.#save();
-    const states = new StateWatcher({ ...replica, disk, recorder, deliveries });
+    const states = new StateWatcher({
+      recovery,
+      antiEntropy,
+      losses,
+      peers,
+      hints,
+      disk,
+      recorder,
+      deliveries,
+    });
     const copies = new HistoryCopies(peers, recorder);
     const guarded = (task: string, step: () => void) => (): void => {
       try {

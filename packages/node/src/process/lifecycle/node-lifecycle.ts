@@ -1,79 +1,60 @@
-/** Starts and stops a node: storage, then replication, then the API. The simulator runs it on fake ports. */
+/** Starts and stops a node: storage, then the replica, its extensions and the API. The simulator runs it on fake ports. */
 
-import { completeStore, type DigestKernel, RELEASE_VERSION } from '@mendlog/core';
+import { RELEASE_VERSION } from '@mendlog/core';
 import type { Matcher } from '@mendlog/query';
-import { secretCheckText } from '@mendlog/storage/formats';
 import { isLoopback } from '@mendlog/transport/psk';
-import type { NetworkPorts } from '@mendlog/transport/socket';
-import { supervise, tasksOf } from '@mendlog/transport/tasks';
+import { tasksOf } from '@mendlog/transport/tasks';
 import { Authenticator, accessMode } from '../../api/access/authentication.js';
-import { credentialsOf } from '../../api/access/credentials.js';
 import { TokenRefusals } from '../../api/access/token-refusals.js';
-import type { NodeCalls } from '../../api/calls/all-calls.js';
-import { authorizedHandlers } from '../../api/calls/authorization/authorized-handlers.js';
 import { withFailingTasks } from '../../api/calls/cluster/failing-tasks.js';
 import { expectServed } from '../../api/calls/member-calls.js';
-import { nodeHandlers } from '../../api/calls/node-handlers.js';
-import { scheduleWarmUp } from '../../api/calls/search/warm-up.js';
 import { drainServer } from '../../api/http/graceful-shutdown.js';
 import { type ProcessPhase, type Readiness, readinessOf } from '../../api/http/livez-readyz.js';
 import { OriginGuard } from '../../api/http/origin-guard.js';
 import type { ApiServer, ApiServerOptions } from '../../api/http/server.js';
 import { TrustedProxies } from '../../api/http/trusted-proxies.js';
-import { type Service, serviceOf } from '../../api/in-process-api.js';
 import { DiskForecast, diskSpaceOf } from '../../api/metrics/disk-forecast.js';
 import { machineLoad } from '../../api/metrics/machine-load.js';
 import { metricSourcesOf } from '../../api/metrics/metric-sources.js';
-import { Metrics } from '../../api/metrics/metrics.js';
 import { AdmissionControl } from '../../api/overload/admission-control.js';
 import { expiringTokens } from '../../cluster/tokens/expiring-tokens.js';
-import { clusterSecrets, previousSecrets } from '../../common/cluster-secret.js';
-import { neverThrowing } from '../../common/log.js';
 import { parseListen } from '../../common/parse-listen.js';
+import type { ScanHelper } from '../../extensions/search/scan-helper.js';
 import { AwaitedPeers } from '../../peers/awaited-peers.js';
-import { DiskMonitor } from '../../peers/disk-monitor.js';
 import { unappliedZone } from '../../peers/unapplied-zone.js';
-import type { ReplicationObserver } from '../../ports/observer.js';
-import type { ScanHelper } from '../../ports/scan-helper.js';
-import type { ThreadPool } from '../../ports/thread-pool.js';
 import { lossTotals } from '../../repair/loss/loss-totals.js';
 import {
   drainWrites,
+  extensionHostOf,
   joinCluster,
   type Replica,
-  startReplica,
   stopReplica,
   syncMetadata,
 } from '../../replica/replica-lifecycle.js';
+import type { NodeCalls } from '../all-calls.js';
+import type { NodeHandlers } from '../all-handlers.js';
+import { authorizedHandlers, nodeHandlers } from '../all-handlers.js';
 import type { NodeOptions } from '../config/node-options.js';
-import { replicationConfigOf } from '../config/replication-config.js';
-import { openHoldsFile } from './holds-file.js';
-import type { HistoryContext, NodeHealingHistory } from './node-history.js';
-import type { NodeStore, StorageContext } from './node-store.js';
-import type { OpenSideFile } from './side-files.js';
+import * as extensions from '../extensions.js';
+import { type Service, serviceOf } from '../in-process-api.js';
+import type { NodeHealingHistory } from './node-history.js';
+import type { NodeStore } from './node-store.js';
+import type { ReplicaPorts } from './open-replica.js';
+import { openReplica } from './open-replica.js';
 
 export type NodeServer = Pick<ApiServer, 'listen' | 'drain' | 'close' | 'faults' | 'notify' | 'announce'>;
 
-export interface NodePorts<Server extends NodeServer> extends NetworkPorts {
-  /** Whether an unexpected error in background work is thrown again, to fail a test or a simulation. */
-  readonly isStrict: boolean;
-  readonly hostname: string;
-  readonly kernel: DigestKernel;
+export interface NodePorts<Server extends NodeServer> extends ReplicaPorts {
   readonly matcher: Matcher;
   readonly scanHelper?: ScanHelper | undefined;
-  readonly threadPool?: ThreadPool;
-  readonly observer?: ReplicationObserver;
-  openStorage(context: StorageContext): Promise<NodeStore>;
-  readonly openSideFile?: OpenSideFile | undefined;
   startProofTask?(replica: Replica): { close(): Promise<void> };
-  /** Opens the healing history. If omitted, the node keeps none. */
-  openHistory?(context: HistoryContext): NodeHealingHistory;
-  createServer(options: ApiServerOptions): Server;
+  createServer(options: ApiServerOptions & { readonly answers: NodeHandlers }): Server;
 }
 
 export interface RunningNode<Server extends NodeServer = NodeServer> {
   readonly url: string;
   readonly replica: Replica;
+  readonly extensions: extensions.RunningExtensions;
   readonly service: Service;
   readonly server: Server;
   readonly storage: NodeStore;
@@ -89,68 +70,30 @@ export async function startNode<Server extends NodeServer>(
   options: NodeOptions,
   ports: NodePorts<Server>,
 ): Promise<RunningNode<Server>> {
-  const { kernel, isStrict } = ports;
-  const log = neverThrowing(options.log);
-  const runtime = supervise(ports.runtime, { log, isStrict });
-  const tasks = tasksOf(runtime);
   const listen = parseListen(options.listen);
-  const secrets = clusterSecrets(options.secret, listen.host);
   const mode = accessMode(options.access, options.secret);
   const isOpen = mode === 'open' && !isLoopback(listen.host);
-  const config = replicationConfigOf(options, ports.hostname);
-  const nodes = new Map(config.nodes);
-  const peerUrls = [...nodes].flatMap(([id, url]) => (id === options.id ? [] : url));
-  const address = nodes.get(options.id) || (listen.port > 0 ? options.listen : undefined);
-
-  const previous = previousSecrets(options);
-  const storage = await ports.openStorage({
-    runtime,
-    kernel,
-    secrets,
-    previous,
-    peerUrls,
-    seeds: config.seeds,
-    address,
-    log,
-  });
+  const opened = await openReplica<NodeCalls>(options, ports, extensions.binaryCalls.peer);
+  const { replica, log, storage, nodes, credentials, metrics, healing } = opened;
+  const { runtime, settings, diskMonitor, secret: hashSecret } = replica;
   const { disk } = storage;
-  const { hashSecret, accepted, sealed } = storage.secrets;
-  const credentials = credentialsOf(kernel, accepted);
-  const metrics = new Metrics(options.id);
-  const diskMonitor = new DiskMonitor({
-    runtime,
-    store: completeStore(storage.store),
-    diskStallMs: config.settings.diskStallMs,
-    threadPool: ports.threadPool,
-  });
-  const healing = ports.openHistory?.({ runtime, self: options.id, store: diskMonitor.store, metrics, log });
-  const replica = await startReplica<NodeCalls>({
-    ...config,
-    ...ports,
-    ...storage,
-    runtime,
-    store: diskMonitor.store,
-    ...healing?.parts,
-    holdsFile: openHoldsFile(ports.openSideFile, log),
-    diskMonitor,
-    secret: hashSecret,
-    secretCheck: secretCheckText(kernel, hashSecret),
-    sealedSecret: sealed.length === 0 ? undefined : sealed,
-    keys: credentials.keys,
-    nodes,
-    log,
-    metrics,
-  }).catch(async (cause: unknown) => {
-    tasks.close();
-    await storage.close();
-    throw cause;
+  const tasks = tasksOf(runtime);
+  const running = extensions.start(extensionHostOf(replica), {
+    settings,
+    matcher: ports.matcher,
+    scanHelper: ports.scanHelper,
+    diskTrouble: () => disk.diskTrouble,
+    bytesNow: () => ({
+      compressed: disk.storedBytes.compressed ?? 0,
+      written: replica.copier.intake.pacer.writtenBytes,
+    }),
   });
 
   const { records, tokens, tokenSync, appendKeys, view } = replica;
   const { conditions } = replica.peers;
   const awaitedPeers = new AwaitedPeers(replica.peers, runtime, log);
   const totals = withFailingTasks(tasks, () => ({
-    ...replica.ledger.totals(),
+    ...replica.changedPartitions.totals(),
     withoutVote: replica.recovery.withoutVote(),
     ...replica.repairPause.status,
     disk: disk.diskTrouble,
@@ -158,8 +101,7 @@ export async function startNode<Server extends NodeServer>(
     ...(diskMonitor.poolProblem && { threadPool: diskMonitor.poolProblem }),
     steppedAside: diskMonitor.blamesPoolFor(conditions.aside) ? undefined : conditions.aside,
     ...lossTotals(replica),
-    heldBack: replica.retention.heldBack,
-    heldByKeys: replica.retention.heldByKeys,
+    ...running.status(),
     isIndexCorrupt: disk.isIndexCorrupt || undefined,
     ...(options.zone !== undefined && { unappliedZone: unappliedZone(view.current, options) }),
     ...awaitedPeers.status,
@@ -169,18 +111,18 @@ export async function startNode<Server extends NodeServer>(
   const startedAt = new Date(runtime.wallMs()).toISOString();
   const load = machineLoad();
   const forecast = new DiskForecast(runtime, () => diskSpaceOf(options.dataDir));
-  const history = () => ({
+  const activity = () => ({
     node: options.id,
     version: RELEASE_VERSION,
     startedAt,
     ...load(),
     ...forecast.current,
-    ...metrics.history,
+    ...metrics.activity,
   });
-  const handlers = nodeHandlers(replica, {
+  const handlers = nodeHandlers(replica, running, {
     metrics,
     totals,
-    history,
+    activity,
     hasSecret: options.secret !== undefined,
     access: mode,
   });
@@ -215,7 +157,7 @@ export async function startNode<Server extends NodeServer>(
     runtime,
     readiness,
     answers: handlers,
-    answersFor: (identity) => authorizedHandlers(identity, { runtime, handlers, records, appendKeys }),
+    answersFor: (identity) => authorizedHandlers(identity, handlers, { runtime, records, appendKeys }),
     access,
     limits: options.limits,
     certificates: options.tls,
@@ -241,13 +183,18 @@ export async function startNode<Server extends NodeServer>(
   conditions.onChange(announce);
   announce();
   metrics.observe(
-    metricSourcesOf(replica, { totals, disk, forecast, gate, refusals, log, faults: server.faults }),
+    metricSourcesOf(replica, {
+      totals,
+      disk,
+      forecast,
+      gate,
+      refusals,
+      log,
+      faults: server.faults,
+      extensionGauges: running.gauges,
+    }),
   );
 
-  const warmUp = scheduleWarmUp(replica, () => ({
-    compressed: disk.storedBytes.compressed ?? 0,
-    written: replica.transfers.intake.pacer.writtenBytes,
-  }));
   const proofTask = ports.startProofTask?.(replica);
   const unwatchPool = ports.threadPool?.watch((isFull) => {
     if (isFull)
@@ -262,11 +209,9 @@ export async function startNode<Server extends NodeServer>(
     forecast.close();
     if (diskMonitor.problem === 'stalled')
       log.warn('the shutdown waits for a stalled disk; killing the process loses no acknowledged write');
-    closing ??= Promise.all([
-      drainServer(runtime, server, shutdown),
-      warmUp.close(),
-      proofTask?.close(),
-    ]).then(() => shutDown({ replica, server, storage }, healing));
+    closing ??= Promise.all([drainServer(runtime, server, shutdown), proofTask?.close()]).then(() =>
+      shutDown({ replica, server, storage }, healing),
+    );
     unwatchPool?.();
     return closing;
   };
@@ -286,7 +231,16 @@ export async function startNode<Server extends NodeServer>(
       log.warn(
         'access is open: anyone who can reach this node can read and change all data: see docs/access.md',
       );
-    return { url, replica, service: serviceOf(records, handlers), server, storage, readiness, close };
+    return {
+      url,
+      replica,
+      extensions: running,
+      service: serviceOf(records, handlers),
+      server,
+      storage,
+      readiness,
+      close,
+    };
   } catch (error) {
     await close();
     throw error;

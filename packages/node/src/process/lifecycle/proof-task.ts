@@ -1,5 +1,5 @@
 /**
- * Keeps a node's proof ledger (when each partition's replicas were last verified as equal) up to date, and saves it
+ * Keeps a node's verified times (when each partition's replicas were last found equal) up to date, and saves them
  * together with the scrub's position. After a crash, the saved times are older but still true.
  */
 
@@ -7,8 +7,8 @@ import { messageOf } from '@mendlog/core';
 import { tasksOf } from '@mendlog/transport/tasks';
 import { z } from 'zod';
 import { reportUnlessCoded } from '../../common/task-errors.js';
-import type { SavedProofs } from '../../repair/proof/proof-ledger.js';
 import type { ScrubPosition } from '../../repair/scrubber.js';
+import type { SavedProofs } from '../../repair/verification/verified-times.js';
 import type { Replica } from '../../replica/replica-lifecycle.js';
 import type { OpenSideFile } from './side-files.js';
 
@@ -54,7 +54,7 @@ export function startProofTask(
 
   const current = (): Content => {
     const { partitions, scrubs } = proofs.saved;
-    // The ledger learns of this node's last scrub only with the next poll.
+    // The verified times learn of this node's last scrub only with the next poll.
     const own = scrubber.scrubbedAtMs === undefined ? [] : [[replica.self, scrubber.scrubbedAtMs] as const];
     return {
       format: 1,

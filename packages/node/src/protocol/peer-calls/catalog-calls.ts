@@ -6,13 +6,13 @@ import { z } from 'zod';
 import type { CatalogResponse } from '../catalog-messages.js';
 import type { PartitionDetails } from '../partition-details.js';
 import { mutation, query } from '../peer-call.js';
-import { RuleShape } from '../retention-messages.js';
 import {
   Counter,
   NodeId,
   PartitionId,
   partitionSettings,
   ReplicationFactor,
+  RuleShape,
   SettingsPatchShape,
   VersionShape,
 } from '../schemas.js';

@@ -9,8 +9,8 @@ import {
   MembershipShape,
   NodeIds,
   NodeUrl,
+  type PlannedCopy,
   RosterShape,
-  type Transfer,
   Zone,
 } from '../membership-messages.js';
 import { mutation, query } from '../peer-call.js';
@@ -31,7 +31,7 @@ export const membershipCalls = {
     { inAnyEpoch: true },
   ).returns<void>(),
   report: query(z.object({})).returns<MemberReport>(),
-  transfers: query(z.object({ to: RosterShape, gone: NodeIds })).returns<Transfer[]>(),
+  transfers: query(z.object({ to: RosterShape, gone: NodeIds })).returns<PlannedCopy[]>(),
   /** A Paxos request for the next epoch: an accept request if it has a `value`, and otherwise a prepare request. */
   ballot: mutation(
     z.object({ epoch: Counter.optional(), ballot: VersionShape, value: MembershipShape.optional() }),

@@ -5,6 +5,7 @@
 
 import { type ErrorShape, LIMITS, type Listing, type RecordKey, type TimeRanges } from '@mendlog/core';
 import type { FramesResponse, RangeDigest } from '@mendlog/core/quorum';
+import type { Outline } from '@mendlog/query';
 import { z } from 'zod';
 import type { PackedKeyResponses } from '../key-lookup.js';
 import type { PackedPages } from '../packed-pages.js';
@@ -20,6 +21,22 @@ const Ranges = z.object({
 
 export type DigestsRequest = z.input<typeof Ranges>;
 export type DigestsOutcome = { readonly digests: readonly RangeDigest[] } | { readonly error: ErrorShape };
+
+const OutlineInput = z.object({
+  partition: PartitionId,
+  /** The replica count that the caller assumes; 0 for all nodes. */
+  replicas: z.int().min(0),
+  level: z.int().min(0).max(1),
+  range: z.object({ from: Counter, to: Counter }),
+  wantsEntry: z.boolean().optional(),
+  wantsCleanedTo: z.boolean().optional(),
+});
+
+const OutlinesInput = z.object({
+  requests: z.array(OutlineInput).min(1).max(LIMITS.searchOutlinesMax),
+});
+
+export type OutlineOutcome = Outline | { readonly error: ErrorShape };
 
 export const readCalls = {
   /** Looks up the current version of each key and, if requested, its record. */
@@ -79,4 +96,9 @@ export const readCalls = {
       limit: z.int().min(1).max(LIMITS.rangesMax),
     }),
   ).returns<TimeRanges & { readonly isKnown: boolean }>(),
+  /**
+   * Returns outlines: this replica's digests for parts of partitions, which searches and backups compare across a quorum. Serves as
+   * many requests, from the first, as fit in a response; at least one. An outcome is NO_VOTE while recovering.
+   */
+  outlines: query(OutlinesInput).returns<OutlineOutcome[]>(),
 };

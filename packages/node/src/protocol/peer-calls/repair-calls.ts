@@ -37,15 +37,15 @@ const ReplicaSummaryShape = z.object({
 const Segment = z.int().min(0).max(allRows(0).to);
 
 export const PROOFS_PER_PAGE = 10_000;
-export const ABANDONED_CLAIMS_MAX = 256;
+export const ABANDONED_RESERVATIONS_MAX = 256;
 
-/** Identifies a claim: a receiver's reservation of offered records for one sender, so that each is sent only once. */
-const ClaimId = z.string().max(100);
+/** The ID (`claim`) under which a receiver reserves offered records for one sender, so that each is sent once. */
+const ReservationId = z.string().max(100);
 
 const OfferShape = z.object({
-  claim: ClaimId,
-  /** The sender's earlier claims whose records it will not send after all. */
-  abandoned: z.array(ClaimId).max(ABANDONED_CLAIMS_MAX),
+  claim: ReservationId,
+  /** The sender's earlier reservations whose records it will not send after all. */
+  abandoned: z.array(ReservationId).max(ABANDONED_RESERVATIONS_MAX),
   groups: z
     .array(z.object({ partition: PartitionId, versions: Bytes }))
     .max(LIMITS.batchGroupsMax)
@@ -68,8 +68,8 @@ export interface OfferResponse {
 
 export const repairCalls = {
   /**
-   * Offers records by version, to learn which the replica lacks and claim those. The `replay` or `fill` that then sends
-   * them releases the claim. See repair/transfer/intake.ts.
+   * Offers records by version, to learn which the replica lacks and reserve those. The `replay` or `fill` that then sends
+   * them ends the reservation. See repair/copying/intake.ts.
    */
   offer: mutation(OfferShape).returns<OfferResponse>(),
   /**
@@ -77,9 +77,12 @@ export const repairCalls = {
    * partition is placed on this node, because the records may have been acknowledged. It yields to client requests
    * unless it is urgent.
    */
-  replay: mutation(RecordsToStore.extend({ claim: ClaimId.optional(), isUrgent: z.boolean().optional() }), {
-    priority: 'replay',
-  }).returns<ApplyResult>(),
+  replay: mutation(
+    RecordsToStore.extend({ claim: ReservationId.optional(), isUrgent: z.boolean().optional() }),
+    {
+      priority: 'replay',
+    },
+  ).returns<ApplyResult>(),
   /**
    * Returns this replica's summary of each partition (`sides`), and the partitions that it will soon fetch from the
    * node `from` by itself (`brought`).
@@ -95,7 +98,7 @@ export const repairCalls = {
     z.object({
       packed: Bytes,
       sides: z.array(ReplicaSummaryShape).max(LIMITS.batchGroupsMax).readonly(),
-      claim: ClaimId.optional(),
+      claim: ReservationId.optional(),
     }),
   ).returns<{
     readonly sides: readonly ReplicaSummary[];

@@ -2,7 +2,7 @@ import { ClusterIdentityShape } from '@mendlog/storage/formats';
 import { z } from 'zod';
 import type { Heartbeat } from '../heartbeat-messages.js';
 import { EpochRequest } from '../membership-messages.js';
-import type { HeldChanges, NodeHistory, NodeTotals } from '../node-status.js';
+import type { HeldChanges, NodeActivity, NodeTotals } from '../node-status.js';
 import { query } from '../peer-call.js';
 import { Counter, NodeId, NoInput, ReplicationFactor } from '../schemas.js';
 
@@ -55,7 +55,7 @@ export const statusCalls = {
     { inAnyEpoch: true, priority: 'heartbeat' },
   ).returns<Heartbeat>(),
   totals: query(NoInput, { inAnyEpoch: true }).returns<NodeTotals>(),
-  history: query(NoInput, { inAnyEpoch: true }).returns<NodeHistory>(),
+  history: query(NoInput, { inAnyEpoch: true }).returns<NodeActivity>(),
   held: query(z.object({ after: z.object({ process: z.string().max(100), revision: Counter }).optional() }), {
     inAnyEpoch: true,
   }).returns<HeldChanges>(),

@@ -2,9 +2,15 @@ import { z } from 'zod';
 import type { Acknowledgement } from '../heartbeat-messages.js';
 import type { PackedOutcomes } from '../packed-outcomes.js';
 import { mutation, query } from '../peer-call.js';
-import type { KeyedResult } from '../record-service.js';
-import { BatchWriteInput, Bytes, KeyedAppendInput } from '../schemas.js';
-import { FORWARDED, Partitions, RecordsToStore, ReplicaCounts } from './shapes.js';
+import { BatchWriteInput, Bytes } from '../schemas.js';
+import {
+  FORWARDED,
+  PartitionAndCounter,
+  PartitionOnly,
+  Partitions,
+  RecordsToStore,
+  ReplicaCounts,
+} from './shapes.js';
 
 export const writeCalls = {
   /** The highest counter of each partition, or NO_VOTE if this replica is not in sync on it. */
@@ -13,8 +19,6 @@ export const writeCalls = {
   }>(),
   /** Forwarded writes for this node to coordinate. */
   write: mutation(BatchWriteInput, FORWARDED).returns<PackedOutcomes>(),
-  /** A forwarded append with an idempotency key. */
-  appendOnce: mutation(KeyedAppendInput, FORWARDED).returns<KeyedResult>(),
   /**
    * Stores versioned records on this replica, and responds when they are flushed. Writes are refused as FENCED if the
    * partition is placed on other nodes, or its placement is still being decided.
@@ -24,4 +28,8 @@ export const writeCalls = {
   propose: mutation(z.object({ packed: Bytes, replicas: ReplicaCounts })).returns<{
     readonly stored: Acknowledgement | undefined;
   }>(),
+  /** Trims this replica up to a counter. See Store.trim(). */
+  trim: mutation(PartitionAndCounter.extend({ retried: Bytes.optional() })).returns<void>(),
+  /** Returns the keys, attempts and versions of the trimmed appends that were retries. See Store.retriedAppends(). */
+  retriedAppends: query(PartitionOnly).returns<{ readonly packed: Uint8Array }>(),
 };

@@ -8,7 +8,7 @@
 import { MendlogError } from '@mendlog/core';
 import type { Job, JobPace, JobReason, JobStatus, PartitionHold } from '@mendlog/core/repair';
 import { coordinatorAmong } from '../../peers/choose-coordinator.js';
-import { stoppedByOperator } from '../transfer/interruption.js';
+import { stoppedByOperator } from '../copying/interruption.js';
 import { Comparisons, type ComparisonsOptions } from './comparisons.js';
 import { JobControl } from './job-control.js';
 import type { JobOptions } from './job-options.js';
@@ -54,10 +54,11 @@ export class AntiEntropy {
     this.#queue = new JobQueue({ ...options, visits }, () => this.#runner.runNext());
     this.#comparisons = new Comparisons({ ...options, leads: (partition) => this.#leads(partition) });
     this.#running = new RunningJobs(options.runtime, this.#queue);
-    const parts = { ...options, queue: this.#queue, running: this.#running };
-    this.holds = new PartitionHolds(options, this.#queue, (hold) => this.stopTransfers(hold));
-    this.control = new JobControl({ ...parts, holds: this.holds });
-    this.#runner = new JobRunner({ ...parts, visits, comparisons: this.#comparisons });
+    const { runtime, store, peers, placement } = options;
+    const [queue, running] = [this.#queue, this.#running];
+    this.holds = new PartitionHolds(options, queue, (hold) => this.stopCopying(hold));
+    this.control = new JobControl({ runtime, store, peers, placement, queue, running, holds: this.holds });
+    this.#runner = new JobRunner({ ...options, queue, running, visits, comparisons: this.#comparisons });
     this.#schedule = new JobSchedule(
       { ...options, isPaused: () => this.isPaused },
       this.#queue,
@@ -66,7 +67,7 @@ export class AntiEntropy {
   }
 
   /** Whether a job or a session is running, and so may have read records that it has yet to send. */
-  get isTransferring(): boolean {
+  get isCopying(): boolean {
     return this.#sessions.size > 0 || this.countByStatus().RUNNING > 0;
   }
 
@@ -84,7 +85,7 @@ export class AntiEntropy {
    * Aborts the running jobs, purges and sessions of a partition that an operator has paused or cancelled, or of all
    * partitions if `hold` is omitted. A cancellation spares manual jobs.
    */
-  stopTransfers(hold?: PartitionHold): void {
+  stopCopying(hold?: PartitionHold): void {
     const covers = (partition: string): boolean => hold === undefined || hold.partition === partition;
     this.#running.stop(
       ({ partition, reason }) => covers(partition) && (reason !== 'manual' || hold?.state !== 'cancelled'),

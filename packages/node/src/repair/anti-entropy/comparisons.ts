@@ -18,8 +18,8 @@ import type { Peers } from '../../peers/peers.js';
 import type { Placement } from '../../peers/placement.js';
 import type { ReplicationMetrics } from '../../ports/metrics.js';
 import { bulkCalls } from '../../protocol/peer-calls/repair-calls.js';
-import { abortablePeer } from '../transfer/abortable-peer.js';
-import type { Transfers } from '../transfer/transfers.js';
+import { abortablePeer } from '../copying/abortable-peer.js';
+import type { RecordCopier } from '../copying/record-copier.js';
 import type { CorruptionRepair } from './corruption-repair.js';
 import { copyByListing } from './listing-copy.js';
 import type { PurgeAdoption } from './purge-adoption.js';
@@ -35,7 +35,7 @@ export interface ComparisonsOptions {
   readonly kernel: DigestKernel;
   readonly peers: Pick<Peers, 'self' | 'connectionTo'>;
   readonly placement: Placement;
-  readonly transfers: Transfers;
+  readonly copier: RecordCopier;
   readonly purges: PurgeAdoption;
   readonly corruptRecords: CorruptionRepair;
   readonly metrics: ReplicationMetrics;
@@ -69,7 +69,7 @@ export class Comparisons {
    * UNREACHABLE.
    */
   with(peerId: string, { onProgress, signal } = UNSUPERVISED): RepairPeers {
-    const { runtime, kernel, store, purges, peers, transfers } = this.#options;
+    const { runtime, kernel, store, purges, peers, copier } = this.#options;
     const peer = peers.connectionTo(peerId);
     return {
       runtime,
@@ -83,7 +83,7 @@ export class Comparisons {
       },
       peer: signal === undefined ? peer : abortablePeer(peer, signal),
       signal,
-      link: transfers.linkTo(peerId),
+      link: copier.linkTo(peerId),
       onProgress,
     };
   }

@@ -31,7 +31,7 @@ export interface DivergenceDetectorOptions {
   readonly store: Store;
   readonly fingerprints: FingerprintSource;
   readonly peers: Peers;
-  readonly ledger: ChangedPartitions;
+  readonly changedPartitions: ChangedPartitions;
   readonly placement: Placement;
   readonly log: Log;
   /** What this node's heartbeats report. */
@@ -103,9 +103,9 @@ export class DivergenceDetector {
   };
 
   async #round(): Promise<void> {
-    const { ledger, peers, isPaused, repair } = this.#options;
+    const { changedPartitions, peers, isPaused, repair } = this.#options;
     this.#updateView();
-    const { revision, partitions } = ledger.changedSince(this.#revision);
+    const { revision, partitions } = changedPartitions.changedSince(this.#revision);
     this.#revision = revision;
     const beganMs = this.#runtime.now();
     this.#unverified.advance(partitions, beganMs);

@@ -20,7 +20,7 @@ import type { Runtime } from '@mendlog/transport/runtime';
 import type { Log } from '../../common/log.js';
 import type { Peers } from '../../peers/peers.js';
 import type { ReplicationMetrics } from '../../ports/metrics.js';
-import { isInterruption } from '../transfer/interruption.js';
+import { isInterruption } from '../copying/interruption.js';
 import { BatchComparison } from './batch-comparison.js';
 import type { Comparisons, Supervision } from './comparisons.js';
 import type { JobQueue } from './job-queue.js';

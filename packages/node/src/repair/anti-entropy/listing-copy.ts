@@ -19,7 +19,7 @@ import {
 import { mergeListings } from '@mendlog/core/quorum';
 import { counterSpan, missingVersions, type ProgressReport } from '@mendlog/core/repair';
 import type { PeerConnection } from '../../peers/peers.js';
-import type { HealingLink } from '../transfer/healing-link.js';
+import type { HealingLink } from '../copying/healing-link.js';
 import { adoptTrim } from './adopt-trim.js';
 import type { CorruptionRepair } from './corruption-repair.js';
 import { framePage } from './frame-pages.js';
@@ -114,7 +114,7 @@ async function fetchVersions(
   const total = { found: 0, added: 0 };
   for (const rest = [...wanted]; rest.length > 0; ) {
     const next = rest.splice(0, LIMITS.fillPageRecords);
-    const claim = await link.intake.claim(new Map([[partition, counterSpan(next)]]), signal);
+    const reservation = await link.intake.reserve(new Map([[partition, counterSpan(next)]]), signal);
     try {
       const versions = [...missingVersions(store, partition, next)];
       total.found += next.length - versions.length;
@@ -135,7 +135,7 @@ async function fetchVersions(
       total.added += added + unread.length;
       onProgress?.({ recordsRepaired: added + unread.length, bytesReceived: bytesOf(frames) });
     } finally {
-      claim.release();
+      reservation.release();
     }
   }
   return total;

@@ -46,12 +46,12 @@ const SPREAD = { timeoutMs: 1000 };
 export class PartitionHolds {
   readonly #options: PartitionHoldsOptions;
   readonly #queue: JobQueue;
-  readonly #stopTransfers: (hold: PartitionHold) => void;
+  readonly #stopCopying: (hold: PartitionHold) => void;
 
-  constructor(options: PartitionHoldsOptions, queue: JobQueue, stopTransfers: (hold: PartitionHold) => void) {
+  constructor(options: PartitionHoldsOptions, queue: JobQueue, stopCopying: (hold: PartitionHold) => void) {
     this.#options = options;
     this.#queue = queue;
-    this.#stopTransfers = stopTransfers;
+    this.#stopCopying = stopCopying;
     this.#restore();
     options.catalog.onCommitted((partition) => this.#endIfDropped(partition));
   }
@@ -119,7 +119,7 @@ export class PartitionHolds {
 
   #obey(hold: PartitionHold): void {
     const { partition, state } = hold;
-    if (isHolding(hold)) this.#stopTransfers(hold);
+    if (isHolding(hold)) this.#stopCopying(hold);
     if (state !== 'paused')
       for (const job of this.#queue.jobs.openOf(partition).filter(({ isPaused }) => isPaused))
         this.#queue.updateAndStore(jobResumed(job));

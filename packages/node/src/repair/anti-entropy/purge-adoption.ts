@@ -15,16 +15,16 @@
 import { APPEND_NAMESPACE, frameKey, MendlogError, type Store, type Version } from '@mendlog/core';
 import type { Peers } from '../../peers/peers.js';
 import type { Placement } from '../../peers/placement.js';
-import { abortablePeer } from '../transfer/abortable-peer.js';
-import { stoppedByOperator } from '../transfer/interruption.js';
-import type { Transfers } from '../transfer/transfers.js';
+import { abortablePeer } from '../copying/abortable-peer.js';
+import { stoppedByOperator } from '../copying/interruption.js';
+import type { RecordCopier } from '../copying/record-copier.js';
 import type { CorruptionRepair } from './corruption-repair.js';
 import { type CopySource, copyByListing } from './listing-copy.js';
 
 export interface PurgeAdoptionOptions {
   readonly store: Store;
   readonly peers: Peers;
-  readonly transfers: Transfers;
+  readonly copier: RecordCopier;
   readonly placement: Pick<Placement, 'replicaSet'>;
   readonly corruptRecords: CorruptionRepair;
   /**
@@ -114,14 +114,14 @@ export class PurgeAdoption {
   }
 
   async #sourceOf(partition: string, counter: number, signal: AbortSignal): Promise<CopySource> {
-    const { store, peers, placement, corruptRecords, transfers } = this.#options;
+    const { store, peers, placement, corruptRecords, copier } = this.#options;
     for (const nodeId of placement.replicaSet(partition)) {
       if (nodeId === peers.self || !peers.isAlive(nodeId)) continue;
       const peer = abortablePeer(peers.connectionTo(nodeId), signal);
       const { purgedTo } = await peer.call.peer.root.query({ partition });
       if (purgedTo < counter) continue;
 
-      return { store, partition, peer, purgedTo, corruptRecords, signal, link: transfers.linkTo(nodeId) };
+      return { store, partition, peer, purgedTo, corruptRecords, signal, link: copier.linkTo(nodeId) };
     }
     throw noSource(partition, counter);
   }

@@ -8,7 +8,7 @@ import { decodePacked, encodePacked, type IndexRange, MendlogError, type Store }
 import { firstGap, missingByRows, missingRanges, RANGE_ROWS, streamedPage } from '@mendlog/core/repair';
 import type { PackedRange } from '../../protocol/packed-snapshots.js';
 import { bulkCalls } from '../../protocol/peer-calls/repair-calls.js';
-import { packedBytes } from '../transfer/healing-link.js';
+import { packedBytes } from '../copying/healing-link.js';
 import { adoptTrim } from './adopt-trim.js';
 import type { RepairPeers } from './session-peers.js';
 
@@ -77,15 +77,15 @@ async function streamRange(replicas: RepairPeers, partition: string, range: Inde
   let emptyGaps = 0;
   try {
     for (let { from } = range; from <= to && emptyGaps < EMPTY_GAPS_MAX; ) {
-      const claim = await link.intake.claim(new Map([[partition, { from, to }]]), signal);
+      const reservation = await link.intake.reserve(new Map([[partition, { from, to }]]), signal);
       try {
         const { gap, next } = firstGap(store, partition, { from, to });
-        if (gap !== undefined) claim.narrow(new Map([[partition, gap]]));
+        if (gap !== undefined) reservation.narrow(new Map([[partition, gap]]));
         const page = gap && (await fetchPage(replicas, { partition, ...gap }));
         const end = page?.next ?? next;
-        claim.narrow(new Map([[partition, { from, to: end - 1 }]]));
+        reservation.narrow(new Map([[partition, { from, to: end - 1 }]]));
         from = end;
-        const backoffMs = claim.backoffMs();
+        const backoffMs = reservation.backoffMs();
         await storing;
         storing = (
           page === undefined
@@ -93,12 +93,12 @@ async function streamRange(replicas: RepairPeers, partition: string, range: Inde
             : storePage(replicas, partition, page).then((added) => {
                 if (added === 0) emptyGaps++;
               })
-        ).finally(claim.release);
+        ).finally(reservation.release);
         // Avoid an unhandled rejection: `storing` is awaited only after the next page has arrived.
         storing.catch(() => undefined);
         if (backoffMs > 0) await runtime.pause(backoffMs);
       } catch (thrown) {
-        claim.release();
+        reservation.release();
         throw thrown;
       }
     }

@@ -69,7 +69,7 @@ export class RepairPause {
     const { antiEntropy, log } = this.#options;
     if (isPaused !== antiEntropy.isPaused) log.info(isPaused ? 'repair is paused' : 'repair is resumed');
     antiEntropy.setPaused(isPaused);
-    if (isPaused) antiEntropy.stopTransfers();
+    if (isPaused) antiEntropy.stopCopying();
   }
 }
 

@@ -21,7 +21,7 @@ import {
 } from '@mendlog/core/repair';
 import { packSnapshots, unpackSnapshots } from '../../protocol/packed-snapshots.js';
 import { bulkCalls } from '../../protocol/peer-calls/repair-calls.js';
-import { packedBytes } from '../transfer/healing-link.js';
+import { packedBytes } from '../copying/healing-link.js';
 import { adoptTrim } from './adopt-trim.js';
 import type { RepairPeers } from './session-peers.js';
 import { storeSnapshots } from './store-snapshots.js';
@@ -64,7 +64,7 @@ export async function runExchange(
         step = exchange.onWatermarksRaised();
         break;
       case 'pull': {
-        const claim = await link.intake.claim(
+        const reservation = await link.intake.reserve(
           new Map(step.partitions.map((partition) => [partition, ALL_COUNTERS])),
           signal,
         );
@@ -72,9 +72,9 @@ export async function runExchange(
         try {
           step = exchange.onRechecked(localSummaries(step.partitions));
           if (step.need === 'pull') step = exchange.onPulled(await pull(replicas, [...step.partitions]));
-          backoffMs = claim.backoffMs();
+          backoffMs = reservation.backoffMs();
         } finally {
-          claim.release();
+          reservation.release();
         }
         if (backoffMs > 0) await runtime.pause(backoffMs);
         break;
@@ -108,7 +108,7 @@ async function pull(
     return {
       here: replicaSummary(store, partition),
       there: snapshot.side,
-      isTransferred: hasAllRecords(snapshot) && taken[i] === true,
+      isCopied: hasAllRecords(snapshot) && taken[i] === true,
     };
   });
 }
@@ -150,7 +150,7 @@ async function push(
     return {
       here: snapshot.side,
       there: there(partition),
-      isTransferred: hasAllRecords(snapshot) && !refused.has(partition),
+      isCopied: hasAllRecords(snapshot) && !refused.has(partition),
     };
   });
 }

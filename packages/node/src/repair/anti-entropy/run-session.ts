@@ -17,7 +17,7 @@ import {
 } from '@mendlog/core/repair';
 import { runCooperatively } from '../../common/run-cooperatively.js';
 import { adoptTrim } from './adopt-trim.js';
-import { blamePeer, pullItems, pushItems } from './item-transfer.js';
+import { blamePeer, pullItems, pushItems } from './item-copy.js';
 import type { RepairPeers } from './session-peers.js';
 
 /**
@@ -108,7 +108,7 @@ export async function runSession(
         const pulled = await pullItems(replicas, { partition, items: step.pull, purgedTo });
         unread += pulled.unread + (await pushItems(replicas, { partition, items: step.push, purgedTo }));
         // Unreadable records fail the session only at the end, after all others are transferred.
-        step = session.onTransferred((options.ignoresReplaced ? 0 : pulled.vanished) + pulled.unread);
+        step = session.onCopied((options.ignoresReplaced ? 0 : pulled.vanished) + pulled.unread);
         break;
       }
       case 'nothing':

@@ -5,7 +5,7 @@
  */
 import { type Job, JobMeter, type JobPace, type ProgressReport } from '@mendlog/core/repair';
 import type { Clock } from '@mendlog/transport/runtime';
-import { stoppedByOperator } from '../transfer/interruption.js';
+import { stoppedByOperator } from '../copying/interruption.js';
 import type { JobQueue } from './job-queue.js';
 
 export class RunningJobs {

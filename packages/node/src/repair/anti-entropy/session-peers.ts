@@ -2,7 +2,7 @@ import type { DigestKernel, Store } from '@mendlog/core';
 import type { ProgressReport } from '@mendlog/core/repair';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { PeerConnection } from '../../peers/peers.js';
-import type { HealingLink } from '../transfer/healing-link.js';
+import type { HealingLink } from '../copying/healing-link.js';
 
 /** The two replicas of an anti-entropy session: this node's store, and a connection to its peer. */
 export interface RepairPeers {
@@ -13,7 +13,7 @@ export interface RepairPeers {
   /** Called after each page, so that a transfer that fails later is counted too. Only new records count as repaired. */
   readonly onProgress: (partition: string, more: ProgressReport) => void;
   readonly link: HealingLink;
-  /** Aborts the transfer while it waits for a claim or the rate limit. Calls through `peer` must abort on it too. */
+  /** Aborts the transfer while it waits for a reservation or the rate limit. Calls through `peer` must abort on it too. */
   readonly signal?: AbortSignal | undefined;
   /** Raises the local purge watermark, after fetching a peer's records if necessary. See PurgeAdoption. */
   readonly purges: {

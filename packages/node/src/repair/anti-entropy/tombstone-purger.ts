@@ -42,7 +42,7 @@ export interface TombstonePurgerOptions {
 /**
  * Resolves to the highest counter in the range up to which tombstones may be removed, as consumers may still need them.
  */
-type PurgeLimit = (partition: string, counters: { from: number; to: number }) => Promise<number>;
+export type PurgeLimit = (partition: string, counters: { from: number; to: number }) => Promise<number>;
 
 export class TombstonePurger {
   readonly #options: TombstonePurgerOptions;

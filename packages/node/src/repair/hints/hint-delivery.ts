@@ -1,7 +1,7 @@
 import { encodePacked } from '@mendlog/core';
 import type { PartitionFrame } from '@mendlog/core/repair';
 import type { Peers } from '../../peers/peers.js';
-import type { Transfers } from '../transfer/transfers.js';
+import type { RecordCopier } from '../copying/record-copier.js';
 
 /**
  * Stores hinted records on a live target. Resolves to the partitions in which the target rejected some, because they
@@ -13,11 +13,11 @@ export type HintDelivery = (
   options: { readonly isUrgent: boolean; readonly checkOpen: () => void },
 ) => Promise<readonly string[]>;
 
-export function hintDelivery(peers: Pick<Peers, 'connectionTo'>, transfers: Transfers): HintDelivery {
+export function hintDelivery(peers: Pick<Peers, 'connectionTo'>, copier: RecordCopier): HintDelivery {
   return async (target, records, { isUrgent, checkOpen }) => {
     const peer = peers.connectionTo(target);
     const partitions = new Set<string>();
-    await transfers.linkTo(target).push(records, {
+    await copier.linkTo(target).push(records, {
       peer,
       checkOpen,
       isUrgent,

@@ -43,9 +43,9 @@ import {
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { Log } from '../../common/log.js';
 import type { Peers } from '../../peers/peers.js';
-import { recordsIn, TYPICAL_RECORD_BYTES } from '../transfer/healing-pacer.js';
-import { isInterruption } from '../transfer/interruption.js';
-import type { Transfers } from '../transfer/transfers.js';
+import { recordsIn, TYPICAL_RECORD_BYTES } from '../copying/healing-pacer.js';
+import { isInterruption } from '../copying/interruption.js';
+import type { RecordCopier } from '../copying/record-copier.js';
 import { DueHints } from './due-hints.js';
 import type { HintCounts, HintEnding } from './hint-counts.js';
 import type { HintDelivery } from './hint-delivery.js';
@@ -56,7 +56,7 @@ export interface HintReplayOptions {
   readonly runtime: Runtime;
   readonly store: Store;
   readonly peers: Pick<Peers, 'canStore'>;
-  readonly transfers: Transfers;
+  readonly copier: RecordCopier;
   readonly give: HintDelivery;
   /** Redirects hints whose target is no longer a replica. Without it, the replicas never change. */
   readonly redirect?: Pick<HintRedirect, 'isObsolete' | 'deliver'>;
@@ -107,12 +107,8 @@ export class HintReplay {
    * corrupt hints, and redirects obsolete ones.
    */
   async #collect({ target, isUrgent, isOver }: Round): Promise<DueHints> {
-    const { store, peers, policy, nowMs, redirect, transfers } = this.#options;
-    const all = new DueHints(
-      store,
-      transfers.intake.pacer.begin(isUrgent),
-      transfers.linkTo(target).pushBytesMax,
-    );
+    const { store, peers, policy, nowMs, redirect, copier } = this.#options;
+    const all = new DueHints(store, copier.intake.pacer.begin(isUrgent), copier.linkTo(target).pushBytesMax);
     for (const page of hintPages(store, target)) {
       const obsolete = page.filter((hint) => redirect?.isObsolete(hint));
       if (isOver() || (obsolete.length > 0 && !(await this.#redirect(obsolete)))) break;
@@ -191,8 +187,8 @@ export class HintReplay {
     as: HintEnding,
     { toRepair, isUrgent = false }: { readonly toRepair: readonly string[]; readonly isUrgent?: boolean },
   ): Promise<void> {
-    const { store, transfers, requestRepair } = this.#options;
-    const slices = transfers.intake.pacer.begin(isUrgent);
+    const { store, copier, requestRepair } = this.#options;
+    const slices = copier.intake.pacer.begin(isUrgent);
     try {
       for (const rest = [...hints]; rest.length > 0; ) {
         const slice = rest.splice(0, recordsIn(slices.bytesMax()));

@@ -19,7 +19,7 @@ import { HintReplay, type HintReplayOptions } from './hint-replay.js';
 
 export interface HintedHandoffOptions extends HintReplayOptions {
   readonly peers: Pick<Peers, 'self' | 'canStore' | 'onAlive'>;
-  readonly recorder?: HealingRecorder;
+  readonly recorder?: HealingRecorder | undefined;
 }
 
 const TICK_MS = 500;

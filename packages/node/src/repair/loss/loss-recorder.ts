@@ -22,7 +22,7 @@ import {
 import { DATA_LOSS_WARNING, type Log } from '../../common/log.js';
 import type { Peers } from '../../peers/peers.js';
 import type { HeartbeatRequest } from '../../protocol/heartbeat-messages.js';
-import type { LossWitness } from '../recovery/history-checks.js';
+import type { LossWitness } from '../recovery/lineage-checks.js';
 import { lossOfGroup, withFirstPartitions } from './merge-losses.js';
 import { type RecoveredParts, recoveredStore } from './recovered-store.js';
 

@@ -11,10 +11,10 @@ import {
 import type { Caller } from '@mendlog/core/quorum';
 import { countersOfGaps, type Gap, versionsInGap } from '@mendlog/core/repair';
 import type { MerkleComparison, TreeView } from '../../protocol/merkle-messages.js';
-import { gapsOf } from '../proof/find-gaps.js';
-import { PartitionCheck } from '../proof/partition-check.js';
-import { type ReaderParts, ReplicaReaders } from '../proof/replica-readers.js';
-import { BRIEF_PAUSES_MS, SEGMENTS_MAX } from '../proof/verifier.js';
+import { gapsOf } from '../verification/find-gaps.js';
+import { PartitionCheck } from '../verification/partition-check.js';
+import { type ReaderParts, ReplicaReaders } from '../verification/replica-readers.js';
+import { BRIEF_PAUSES_MS, SEGMENTS_MAX } from '../verification/verifier.js';
 import type { MerkleTrees } from './merkle-trees.js';
 import { type DifferingRecord, firstRecords } from './tree-pair.js';
 

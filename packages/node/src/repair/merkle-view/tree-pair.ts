@@ -16,10 +16,10 @@ import {
 import type { Caller } from '@mendlog/core/quorum';
 import { branchesAt, type Gap, treeShape, versionsInGap } from '@mendlog/core/repair';
 import type { MerkleTreePair } from '../../protocol/proof-messages.js';
-import { gapsOf } from '../proof/find-gaps.js';
-import { PartitionCheck } from '../proof/partition-check.js';
-import { type ReaderParts, ReplicaReaders } from '../proof/replica-readers.js';
-import { BRIEF_PAUSES_MS } from '../proof/verifier.js';
+import { gapsOf } from '../verification/find-gaps.js';
+import { PartitionCheck } from '../verification/partition-check.js';
+import { type ReaderParts, ReplicaReaders } from '../verification/replica-readers.js';
+import { BRIEF_PAUSES_MS } from '../verification/verifier.js';
 
 export interface TreePairParts extends ReaderParts {
   readonly kernel: DigestKernel;

@@ -4,11 +4,11 @@ import { createHash } from 'node:crypto';
 import type { Lineage } from '@mendlog/core';
 import { MendlogError, type Store } from '@mendlog/core';
 import {
-  type ClusterClaim,
   type ClusterIdentity,
   type ClusterRelation,
   clusterRelation,
   FOUNDERS_MAX,
+  type IdentityReport,
   isSameIdentity,
   mergeIdentities,
   type VoteNote,
@@ -34,13 +34,13 @@ export interface ClusterGuardOptions {
   readonly recover: () => void;
 }
 
-type PeerClaim = Pick<HeartbeatRequest, 'node' | 'votes' | 'cluster'>;
+type PeerIdentity = Pick<HeartbeatRequest, 'node' | 'votes' | 'cluster'>;
 
 export class ClusterGuard {
   readonly #options: ClusterGuardOptions;
-  /** The last claim of each admitted peer. */
-  readonly #claims = new Map<string, PeerClaim>();
-  /** How recent the store's data was when it started or began to recover. Reported as ClusterClaim.stateMs. */
+  /** The last identity of each admitted peer. */
+  readonly #identities = new Map<string, PeerIdentity>();
+  /** How recent the store's data was when it started or began to recover. Reported as IdentityReport.stateMs. */
   #stateMs: number | undefined;
   /** The cached hash of the store ID, which every heartbeat needs several times. */
   #hashed: { readonly storeId: string; readonly hash: string } | undefined;
@@ -76,7 +76,7 @@ export class ClusterGuard {
     return cluster !== undefined && !cluster.founders.includes(storeHash(storeId));
   }
 
-  get claim(): ClusterClaim {
+  get identity(): IdentityReport {
     const { lineage, isInSync, isUnused } = this.#options;
     const isBlank = !lineage.hasData && isUnused() && (isInSync() || !this.hasJoined);
     const { storeId } = lineage;
@@ -93,11 +93,11 @@ export class ClusterGuard {
   /**
    * Checks that a peer's heartbeat is from this cluster, and merges its identity. Throws BAD_CONFIG if it is not.
    * Returns false for a request from a peer that must abandon its empty cluster for this one. Such a request is not
-   * refused, so that the peer can read this node's claim in the response.
+   * refused, so that the peer can read this node's identity in the response.
    */
-  admit(peer: PeerClaim, as: 'request' | 'response'): boolean {
+  admit(peer: PeerIdentity, as: 'request' | 'response'): boolean {
     const { lineage, peers, log, recover } = this.#options;
-    const relation = peer.cluster === undefined ? 'same' : clusterRelation(this.claim, peer.cluster);
+    const relation = peer.cluster === undefined ? 'same' : clusterRelation(this.identity, peer.cluster);
     if (relation === 'absorb' && as === 'request') return false;
     const identity = peer.cluster?.identity;
     if (relation === 'join' && identity !== undefined) {
@@ -107,14 +107,14 @@ export class ClusterGuard {
       recover();
       this.#persist(identity);
     } else if (relation !== 'same') {
-      this.#claims.delete(peer.node);
+      this.#identities.delete(peer.node);
       throw as === 'request'
         ? clusterMismatch(peer.node, peers.self, relation)
         : clusterMismatch(peers.self, peer.node, relation);
     } else if (identity !== undefined) this.#persist(mergeIdentities(lineage.cluster ?? identity, identity));
     if (peer.votes && peer.cluster?.isBlank !== true) lineage.markHasData();
     if (!peers.nodeIds.includes(peer.node)) return true;
-    this.#claims.set(peer.node, peer);
+    this.#identities.set(peer.node, peer);
     this.#noteFullRestore(peer.node);
     return true;
   }
@@ -133,7 +133,7 @@ export class ClusterGuard {
   }
 
   get #hasOlderPeer(): boolean {
-    return [...this.#claims.values()].some(({ cluster }) => cluster === undefined);
+    return [...this.#identities.values()].some(({ cluster }) => cluster === undefined);
   }
 
   #timeOfState(): number {
@@ -151,7 +151,7 @@ export class ClusterGuard {
       peers,
     } = this.#options;
     if (this.#hasUndone || this.#stateMs === undefined || cluster === undefined) return;
-    const recovering = [...this.#claims.values()].filter(
+    const recovering = [...this.#identities.values()].filter(
       ({ node, votes }) => !votes && (node === admitted || peers.isAlive(node)),
     );
     const times = [this.#stateMs, ...recovering.flatMap((peer) => peer.cluster?.stateMs ?? [])];

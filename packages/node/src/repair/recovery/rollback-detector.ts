@@ -10,7 +10,7 @@ import type { StorePosition } from '@mendlog/core/repair';
 import type { Runtime } from '@mendlog/transport/runtime';
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
 import type { Log } from '../../common/log.js';
-import type { HistoryFields, RunPosition } from '../../protocol/heartbeat-messages.js';
+import type { LineageFields, RunPosition } from '../../protocol/heartbeat-messages.js';
 
 export interface RollbackDetectorOptions {
   readonly runtime: Runtime;
@@ -45,7 +45,7 @@ export class RollbackDetector {
   }
 
   /** What a heartbeat to this peer carries, in either direction. */
-  fieldsFor(nodeId: string): HistoryFields {
+  fieldsFor(nodeId: string): LineageFields {
     const { position, storeId } = this.#options.lineage;
     return {
       position: position && { storeId, generation: this.#generation, ...position },
@@ -65,12 +65,12 @@ export class RollbackDetector {
     );
   }
 
-  onRequest(nodeId: string, { position, seen }: HistoryFields): void {
+  onRequest(nodeId: string, { position, seen }: LineageFields): void {
     this.#check(nodeId, seen);
     this.advance(nodeId, position);
   }
 
-  onResponse(nodeId: string, { position, seen }: HistoryFields): void {
+  onResponse(nodeId: string, { position, seen }: LineageFields): void {
     this.#check(nodeId, seen);
     const known = this.#seen.get(nodeId);
     if (

@@ -4,7 +4,7 @@ import { originFromBits } from '@mendlog/core';
 import type { Level, WriteLevel } from '@mendlog/core/quorum';
 import { Catalog } from '../../cluster/catalog/catalog.js';
 import { CatalogSync } from '../../cluster/catalog/catalog-sync.js';
-import { MembershipLedger } from '../../cluster/moves/membership-ledger.js';
+import { StoredMembership } from '../../cluster/moves/stored-membership.js';
 import { AppendKeyBinding } from '../../cluster/tokens/append-key-binding.js';
 import { TokenStore, tokenDiskOf } from '../../cluster/tokens/token-store.js';
 import { TokenSync } from '../../cluster/tokens/token-sync.js';
@@ -17,7 +17,7 @@ import { type PeerCalls, Peers } from '../../peers/peers.js';
 import { Placement } from '../../peers/placement.js';
 import { ForegroundLoad } from '../../quorum/foreground-load.js';
 import { PartitionSurvey } from '../../quorum/partition-survey.js';
-import { HistoryChecks } from '../../repair/recovery/history-checks.js';
+import { LineageChecks } from '../../repair/recovery/lineage-checks.js';
 import { RejoinGuard } from '../../repair/recovery/rejoin-guard.js';
 import { ReplicaRecovery } from '../../repair/recovery/replica-recovery.js';
 import type { ReplicationContext } from './config.js';
@@ -28,7 +28,7 @@ export interface ClusterParts<Calls extends PeerCalls = PeerCalls> {
    */
   readonly incarnation: string;
   readonly view: MembershipView;
-  readonly membershipLedger: MembershipLedger;
+  readonly storedMembership: StoredMembership;
   readonly peers: Peers<Calls>;
   readonly admission: PeerAdmission;
   readonly placement: Placement;
@@ -38,7 +38,7 @@ export interface ClusterParts<Calls extends PeerCalls = PeerCalls> {
   readonly tokens: TokenStore;
   readonly tokenSync: TokenSync;
   readonly appendKeys: AppendKeyBinding;
-  readonly historyChecks: HistoryChecks | undefined;
+  readonly lineageChecks: LineageChecks | undefined;
   readonly rejoinGuard: RejoinGuard;
   readonly recovery: ReplicaRecovery;
   readonly layoutRecorder: LayoutRecorder;
@@ -52,9 +52,10 @@ export interface ClusterParts<Calls extends PeerCalls = PeerCalls> {
 }
 
 export function startClusterParts<Calls extends PeerCalls>(context: ReplicationContext): ClusterParts<Calls> {
-  const { runtime, self, layout, store, notes, lineage } = context;
+  const { runtime, dial, log, kernel, self, nodes, layout, secret, secretCheck, extensionCalls } = context;
+  const { readTimeoutMs, store, notes, lineage, diskMonitor } = context;
   // These reads can throw, so they come before anything is started.
-  const sureMs = notes.sureMs() ?? newestRecordMs(store);
+  const trustedMs = notes.sureMs() ?? newestRecordMs(store);
   const tokenDisk = tokenDiskOf(notes);
 
   // @mutation incarnation-kept
@@ -62,13 +63,15 @@ export function startClusterParts<Calls extends PeerCalls>(context: ReplicationC
   const load = new ForegroundLoad();
   const isInSync = (): boolean => recovery.greeting.votes;
   const view = new MembershipView({
-    ...context,
+    runtime,
+    self,
+    nodes,
     replicationFactor: layout.replicationFactor,
     stored: notes.membership?.(),
     joins: context.seeds.length > 0,
     hasRecords: () => store.partitions().some(({ records }) => records > 0),
   });
-  const membershipLedger = new MembershipLedger({
+  const storedMembership = new StoredMembership({
     view,
     notes,
     isInSync,
@@ -79,11 +82,24 @@ export function startClusterParts<Calls extends PeerCalls>(context: ReplicationC
     layout.replicationFactor,
     (partition) => catalog.optionsOf(partition).replicationFactor,
   ).follow(view);
-  const catalog: Catalog = new Catalog({ ...context, view, placement, isInSync });
-  const rejoinGuard = new RejoinGuard({ ...context, view, isAlive: (nodeId) => peers.isAlive(nodeId) });
+  const catalog: Catalog = new Catalog({ self, store, kernel, secret, view, placement, isInSync });
+  const rejoinGuard = new RejoinGuard({
+    runtime,
+    self,
+    store,
+    lineage,
+    view,
+    isAlive: (nodeId) => peers.isAlive(nodeId),
+  });
   const [key, ...otherKeys] = context.keys;
   const peers: Peers<Calls> = new Peers({
-    ...context,
+    self,
+    nodes,
+    extensionCalls,
+    log,
+    diskMonitor,
+    runtime,
+    dial,
     ...key,
     otherKeys,
     suspectAfterMs: context.settings.suspectAfterMs,
@@ -94,22 +110,26 @@ export function startClusterParts<Calls extends PeerCalls>(context: ReplicationC
       process: incarnation,
       at: context.address,
       hasEpochs: true,
-      secretCheck: context.secretCheck,
+      secretCheck: secretCheck,
       layout,
       ...recovery.greeting,
-      ...historyChecks?.fieldsFor(nodeId),
+      ...lineageChecks?.fieldsFor(nodeId),
     }),
-    admit: (heartbeat) => historyChecks?.onResponse(heartbeat),
+    admit: (heartbeat) => lineageChecks?.onResponse(heartbeat),
     admitEpoch(heartbeat, membership) {
-      historyChecks?.cluster.admit(heartbeat, 'response');
+      lineageChecks?.cluster.admit(heartbeat, 'response');
       rejoinGuard.admit(heartbeat, membership);
     },
   });
-  const shared = { ...context, view, peers, placement, catalog, incarnation, isInSync };
-  const historyChecks: HistoryChecks | undefined =
+  const lineageChecks: LineageChecks | undefined =
     lineage &&
-    new HistoryChecks({
-      ...shared,
+    new LineageChecks({
+      store,
+      runtime,
+      peers,
+      log,
+      incarnation,
+      isInSync,
       lineage,
       isUnused: () => catalog.size === 0 && load.isIdle(),
       onRenewed() {
@@ -117,34 +137,44 @@ export function startClusterParts<Calls extends PeerCalls>(context: ReplicationC
         tokenSync.restart();
       },
     });
-  const admission = new PeerAdmission({ ...shared, process: incarnation });
-  const clocks = new Clocks({ ...shared, sureMs, keep: (timeMs) => notes.putSureMs(timeMs) });
-  const catalogSync = new CatalogSync(shared);
+  const admission = new PeerAdmission({ peers, layout, secretCheck, log, process: incarnation });
+  const clocks = new Clocks({
+    runtime,
+    peers,
+    view,
+    log,
+    trustedMs,
+    keep: (timeMs) => notes.putSureMs(timeMs),
+  });
+  const catalogSync = new CatalogSync({ catalog, peers, log });
   const tokens = new TokenStore({ clocks, disk: tokenDisk });
-  const tokenSync: TokenSync = new TokenSync({ ...shared, tokens });
+  const tokenSync: TokenSync = new TokenSync({ runtime, peers, log, isInSync, tokens });
   if (lineage?.backupMs !== undefined && tokenDisk.tokens.some(({ revoked }) => !revoked))
-    context.log.warn(
-      'tokens were restored from a backup; later revocations are lost unless another node has them',
-      {
-        backupAt: new Date(lineage.backupMs).toISOString(),
-      },
-    );
+    log.warn('tokens were restored from a backup; later revocations are lost unless another node has them', {
+      backupAt: new Date(lineage.backupMs).toISOString(),
+    });
   const recovery: ReplicaRecovery = new ReplicaRecovery({
-    ...shared,
+    runtime,
+    store,
+    peers,
+    view,
+    placement,
+    log,
+    lineage,
     fetchCatalog: (nodeId) => catalogSync.fetch(nodeId),
-    inheritCatalog: (nodeId) => catalogSync.inherit(nodeId, (ballots) => membershipLedger.inherit(ballots)),
+    inheritCatalog: (nodeId) => catalogSync.inherit(nodeId, (ballots) => storedMembership.inherit(ballots)),
     inheritTokens: (nodeId) => tokenSync.inherit(nodeId),
-    cluster: historyChecks?.cluster,
+    cluster: lineageChecks?.cluster,
     isPlacedHere: (partition, counted) => catalog.isPlacedHere(partition, counted),
   });
-  const layoutRecorder = new LayoutRecorder(shared);
+  const layoutRecorder = new LayoutRecorder({ notes, layout, peers, isInSync, log });
   const levelOf: ClusterParts['levelOf'] = (partition, level) =>
     level ?? catalog.optionsOf(partition).consistency ?? context.consistency;
-  const survey = new PartitionSurvey({ ...shared, recovery, levelOf });
+  const survey = new PartitionSurvey({ runtime, store, peers, placement, readTimeoutMs, recovery, levelOf });
   return {
     incarnation,
     view,
-    membershipLedger,
+    storedMembership,
     peers,
     admission,
     placement,
@@ -153,8 +183,8 @@ export function startClusterParts<Calls extends PeerCalls>(context: ReplicationC
     clocks,
     tokens,
     tokenSync,
-    appendKeys: new AppendKeyBinding(shared),
-    historyChecks,
+    appendKeys: new AppendKeyBinding({ runtime, peers, kernel, secret }),
+    lineageChecks,
     rejoinGuard,
     recovery,
     layoutRecorder,

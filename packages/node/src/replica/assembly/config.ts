@@ -5,6 +5,7 @@ import type { ClusterLayout } from '@mendlog/core/cluster';
 import type { PeerKey } from '../../common/cluster-secret.js';
 import type { DiskMonitor } from '../../peers/disk-monitor.js';
 import type { ReplicationPorts } from '../../ports/ports.js';
+import type { PeerCallTable } from '../../protocol/peer-procedures.js';
 import type { HoldsFile } from '../../repair/anti-entropy/partition-holds.js';
 import type { DeliveryCounter } from '../../repair/history/delivery-counter.js';
 import type { HealingRecorder } from '../../repair/history/healing-recorder.js';
@@ -25,6 +26,8 @@ export interface ReplicationConfig extends RequestSettings {
 
 export interface ReplicationContext extends ReplicationConfig, ReplicationPorts {
   readonly store: CompleteStore;
+  /** The peer calls of the extensions. */
+  readonly extensionCalls: PeerCallTable;
   /** Times the writes to `store`. */
   readonly diskMonitor: DiskMonitor;
   /** Records the healing history. Undefined if the node keeps none. */

@@ -9,7 +9,7 @@ import { type Task, tasksOf } from '@mendlog/transport/tasks';
 import { EpochProposer } from '../../cluster/moves/epoch-proposer.js';
 import { MembershipAdmin } from '../../cluster/moves/membership-admin.js';
 import { MoveDriver } from '../../cluster/moves/move-driver.js';
-import { transfersFrom } from '../../cluster/moves/move-sources.js';
+import { plannedCopiesFrom } from '../../cluster/moves/move-sources.js';
 import { MoveWorker } from '../../cluster/moves/move-worker.js';
 import { Announcer, WaitingNodes } from '../../cluster/moves/waiting-nodes.js';
 import { reportUnlessCoded } from '../../common/task-errors.js';
@@ -43,13 +43,36 @@ const ANNOUNCE_MS = 250;
 export function startMoveParts(
   parts: ReplicationContext & ClusterParts & RepairParts & ServingParts,
 ): MoveParts {
-  const { runtime, self, store, notes, view, peers, catalog, recovery, membershipLedger, log } = parts;
+  const { runtime, dial, log, kernel, metrics, self, seeds, keys, store, notes, incarnation } = parts;
+  const { view, peers, placement, catalog, clocks, recovery, storedMembership, antiEntropy } = parts;
+  const { hints, catalogSync, tokenSync, purges, corruptRecords } = parts;
   const isInSync = (): boolean => recovery.greeting.votes;
   let isClosed = false;
   const waiting = new WaitingNodes(runtime);
-  const proposer = new EpochProposer(parts);
+  const proposer = new EpochProposer({ view, peers, storedMembership, incarnation });
   recovery.onStoreReplaced(() => proposer.storeReplaced());
-  const worker = new MoveWorker({ ...parts, isInSync }, () => isClosed);
+  const worker = new MoveWorker(
+    {
+      storedMembership,
+      catalog,
+      antiEntropy,
+      hints,
+      store,
+      view,
+      peers,
+      catalogSync,
+      tokenSync,
+      runtime,
+      log,
+      kernel,
+      placement,
+      purges,
+      corruptRecords,
+      metrics,
+      isInSync,
+    },
+    () => isClosed,
+  );
 
   const obstacleOf = (): string | undefined => {
     if (!store.supports.handover || notes.putMembership === undefined)
@@ -76,13 +99,23 @@ export function startMoveParts(
     return { facts: ownFacts(), waiting: waiting.all, layout, catalog: catalog.digest, ...worker.state };
   };
   const membershipAdmin = new MembershipAdmin({
-    ...parts,
+    view,
+    peers,
+    keys,
+    catalog,
+    runtime,
+    dial,
     proposer,
     ownReport,
-    ownTransfers: (move) => transfersFrom(parts, view.current, move),
+    ownPlannedCopies: (move) => plannedCopiesFrom({ self, store, catalog }, view.current, move),
   });
   const driver = new MoveDriver({
-    ...parts,
+    runtime,
+    view,
+    peers,
+    clocks,
+    storedMembership,
+    log,
     proposer,
     isNodeInSync: (nodeId) => (nodeId === self ? isInSync() : recovery.isInSyncOn('', nodeId)),
     reportsOf: (nodeIds) => membershipAdmin.reportsOf(nodeIds),
@@ -108,7 +141,7 @@ export function startMoveParts(
     await announcements?.close();
   };
   const warnWithoutSeeds = (): void => {
-    if (view.isServing && peers.nodeIds.length > 1 && parts.seeds.length === 0 && parts.nodes.size === 1)
+    if (view.isServing && peers.nodeIds.length > 1 && seeds.length === 0 && parts.nodes.size === 1)
       log.warn(
         'add --join with the URL of another member to the options of this node, to find the cluster after a disk loss',
       );
@@ -126,11 +159,11 @@ export function startMoveParts(
       });
     if (move === undefined) warnWithoutSeeds();
     // A failed flush is ignored here: the move worker tries again, and reports the error then.
-    membershipLedger.flush().catch(() => {});
+    storedMembership.flush().catch(() => {});
     void stopAnnouncing();
     watchMoves();
   });
-  if (view.epoch > 0 || membershipLedger.ballots.accepted !== undefined) watchMoves();
+  if (view.epoch > 0 || storedMembership.ballots.accepted !== undefined) watchMoves();
 
   return {
     membershipAdmin,
@@ -148,7 +181,7 @@ export function startMoveParts(
     },
     async announce() {
       if (view.standing !== 'waiting') return;
-      const started = new Announcer(parts);
+      const started = new Announcer({ seeds, keys, log, runtime, dial });
       announcer = started;
       announcements = tasksOf(runtime).every('join-announcement', ANNOUNCE_MS, () =>
         started.announce(ownFacts()),
@@ -158,7 +191,7 @@ export function startMoveParts(
     async closeMoves() {
       isClosed = true;
       await Promise.all([stopAnnouncing(), ...tasks.map((task) => task.close())]);
-      await membershipLedger.settled();
+      await storedMembership.settled();
     },
   };
 }

@@ -11,6 +11,7 @@ import { RepairPause } from '../../repair/anti-entropy/repair-pause.js';
 import { SummaryFingerprints } from '../../repair/anti-entropy/summary-fingerprints.js';
 import { TombstonePurger } from '../../repair/anti-entropy/tombstone-purger.js';
 import { WatermarkSync } from '../../repair/anti-entropy/watermark-sync.js';
+import { RecordCopier } from '../../repair/copying/record-copier.js';
 import { hintDelivery } from '../../repair/hints/hint-delivery.js';
 import { HintRedirect } from '../../repair/hints/hint-redirect.js';
 import { HintedHandoff } from '../../repair/hints/hinted-handoff.js';
@@ -19,22 +20,21 @@ import { followPeerLosses } from '../../repair/loss/follow-peer-losses.js';
 import { LossRecorder } from '../../repair/loss/loss-recorder.js';
 import { createMerkleService, type MerkleService } from '../../repair/merkle-view/merkle-service.js';
 import { MerkleTrees } from '../../repair/merkle-view/merkle-trees.js';
-import { DeepScans } from '../../repair/proof/deep-scans.js';
-import { ProofExchange } from '../../repair/proof/proof-exchange.js';
-import { ProofLedger } from '../../repair/proof/proof-ledger.js';
-import { Verifier } from '../../repair/proof/verifier.js';
 import { Scrubber } from '../../repair/scrubber.js';
-import { Transfers } from '../../repair/transfer/transfers.js';
+import { DeepScans } from '../../repair/verification/deep-scans.js';
+import { ProofExchange } from '../../repair/verification/proof-exchange.js';
+import { VerifiedTimes } from '../../repair/verification/verified-times.js';
+import { Verifier } from '../../repair/verification/verifier.js';
 import type { ClusterParts } from './cluster-parts.js';
 import type { ReplicationContext } from './config.js';
 
 export interface RepairParts {
-  readonly transfers: Transfers;
+  readonly copier: RecordCopier;
   readonly integrity: StoreIntegrity;
   /** The partition fingerprints that the divergence detector compares. Undefined if this node does not run it. */
   readonly fingerprints: FingerprintSource | undefined;
   readonly detector: DivergenceDetector | undefined;
-  readonly ledger: ChangedPartitions;
+  readonly changedPartitions: ChangedPartitions;
   readonly watermarkSync: WatermarkSync;
   readonly corruptRecords: CorruptionRepair;
   readonly losses: LossRecorder;
@@ -45,7 +45,7 @@ export interface RepairParts {
   readonly repairPause: RepairPause;
   readonly hints: HintedHandoff;
   readonly scrubber: Scrubber;
-  readonly proofs: ProofLedger;
+  readonly proofs: VerifiedTimes;
   readonly proofExchange: ProofExchange;
   readonly verifier: Verifier;
   readonly trees: MerkleTrees;
@@ -54,36 +54,67 @@ export interface RepairParts {
 }
 
 export function startRepairParts(parts: ReplicationContext & ClusterParts): RepairParts {
-  const { store, peers, catalog, recovery, survey, clocks, lineage, metrics, settings } = parts;
+  const { runtime, log, kernel, metrics, recorder, self, settings, secret, writeTimeoutMs, store } = parts;
+  const { lineage, lossStorage, holdsFile, diskMonitor, incarnation, view, peers, placement } = parts;
+  const { catalog, clocks, recovery, survey } = parts;
   const { integrity, changeTracking } = store;
   let isClosed = false;
-  const transfers = new Transfers({ ...parts, ...settings.healing, isClosed: () => isClosed });
-  peers.onHeartbeat((_, { healingRate }) => healingRate && transfers.intake.rate.adopt(healingRate));
-  const watermarkSync = new WatermarkSync(parts);
-  const ledger = new ChangedPartitions(store, () => changeTracking.takeChanged());
+  const copier = new RecordCopier({ runtime, store, peers, ...settings.healing, isClosed: () => isClosed });
+  peers.onHeartbeat((_, { healingRate }) => healingRate && copier.intake.rate.adopt(healingRate));
+  const watermarkSync = new WatermarkSync({ store, peers, log });
+  const changedPartitions = new ChangedPartitions(store, () => changeTracking.takeChanged());
   const corruptRecords: CorruptionRepair = new CorruptionRepair({
-    ...parts,
+    runtime,
+    store,
+    peers,
+    placement,
+    log,
     integrity,
-    rate: transfers.intake.rate,
+    rate: copier.intake.rate,
     checkSuspects: () => scrubber.checkSuspects(),
     onPass: () => losses.update(),
   });
-  const losses = new LossRecorder({ ...parts, corruptRecords });
-  if (parts.historyChecks !== undefined) parts.historyChecks.witness = losses;
-  followPeerLosses(parts, losses);
+  const losses = new LossRecorder({
+    incarnation,
+    peers,
+    recovery,
+    lossStorage,
+    log,
+    self,
+    clocks,
+    store,
+    kernel,
+    placement,
+    catalog,
+    lineage,
+    corruptRecords,
+  });
+  if (parts.lineageChecks !== undefined) parts.lineageChecks.witness = losses;
+  followPeerLosses({ peers, log }, losses);
   const purges = new PurgeAdoption({
-    ...parts,
-    transfers,
+    store,
+    peers,
+    placement,
+    copier,
     corruptRecords,
     recoveryOrigins: () => lineage?.recoveryOrigins ?? [],
   });
   const antiEntropy: AntiEntropy = new AntiEntropy({
-    ...parts,
-    transfers,
+    store,
+    runtime,
+    log,
+    kernel,
+    placement,
+    metrics,
+    peers,
+    clocks,
+    holdsFile,
+    catalog,
+    copier,
     purges,
     corruptRecords,
     intervalMs: settings.reconciliation.intervalMs,
-    hasLeftovers: () => parts.membershipLedger.sweptTo < peers.view.current.base,
+    hasLeftovers: () => parts.storedMembership.sweptTo < peers.view.current.base,
     isVerified: (nodeId) => detector?.isVerified(nodeId) ?? false,
     isKnown: async (partition) => catalog.exists(partition) || (await survey.isKnown(partition)),
     sessionBegins: () => recovery.sessionBegins(),
@@ -91,15 +122,19 @@ export function startRepairParts(parts: ReplicationContext & ClusterParts): Repa
   });
   recovery.repairWith((partition, nodes) => antiEntropy.queue(partition, 'new-store', { nodes }));
   const hints = new HintedHandoff({
-    ...parts,
-    transfers,
+    peers,
+    recorder,
+    runtime,
+    store,
+    log,
+    copier,
     policy: settings.hints,
-    redirect: new HintRedirect(parts),
-    give: hintDelivery(peers, transfers),
+    redirect: new HintRedirect({ store, peers, placement }),
+    give: hintDelivery(peers, copier),
     nowMs: () => clocks.ownTrustedMs(),
     requestRepair: (target, partitions) => antiEntropy.repairSoon(partitions, 'hint-lost', { target }),
-    onCorruptRecords: (hint) => recordCorruptHint({ ...parts, losses }, hint),
-    onUnreadable: () => tasksOf(parts.runtime).watch('scheduled-comparison', antiEntropy.compareAll()),
+    onCorruptRecords: (hint) => recordCorruptHint({ store, peers, placement, losses }, hint),
+    onUnreadable: () => tasksOf(runtime).watch('scheduled-comparison', antiEntropy.compareAll()),
   });
   parts.peers.conditions.hasHintsFor = (nodeId) => hints.hasPendingFor(nodeId);
   const fingerprints =
@@ -109,56 +144,110 @@ export function startRepairParts(parts: ReplicationContext & ClusterParts): Repa
   const detector =
     fingerprints &&
     new DivergenceDetector({
-      ...parts,
+      runtime,
+      store,
+      peers,
+      placement,
+      log,
       fingerprints,
-      ledger,
+      changedPartitions,
       status: () => ({ votes: recovery.greeting.votes, hintsFor: hints.targets, hasFingerprints: true }),
       // In the joint phase of a membership change, new replicas are expected to differ, and copy records by themselves.
       isPaused: () => antiEntropy.isPaused || peers.view.isJoint,
       repair(partition, differing) {
-        parts.recorder?.differenceFound(partition, differing);
+        recorder?.differenceFound(partition, differing);
         return antiEntropy.diverged(partition, differing);
       },
     });
   const purger = new TombstonePurger({
-    ...parts,
+    runtime,
+    store,
+    kernel,
+    peers,
+    placement,
+    log,
+    writeTimeoutMs,
     purges,
     intervalMs: settings.tombstones.purgeIntervalMs,
     compare: async (partition, nodeId) => void (await antiEntropy.compareNow(partition, nodeId)),
     ended: (outcome) => metrics.purgeEnded(outcome),
   });
   const scrubber = new Scrubber({
-    ...parts,
+    runtime,
+    clocks,
+    log,
     ...settings.scrub,
     store: integrity,
   });
-  const proofs = new ProofLedger({ ...parts, ledger });
-  const proofExchange = new ProofExchange({ ...parts, proofs, detector, scrubber, losses });
-  const verifier = new Verifier({ ...parts, proofExchange });
-  const trees = new MerkleTrees({ ...parts, options: settings.merkle });
-  const merkle = createMerkleService({ ...parts, trees, exists: (partition) => catalog.exists(partition) });
+  const proofs = new VerifiedTimes({
+    self,
+    runtime,
+    clocks,
+    store,
+    placement,
+    catalog,
+    view,
+    changedPartitions,
+  });
+  const proofExchange = new ProofExchange({
+    clocks,
+    placement,
+    store,
+    diskMonitor,
+    recovery,
+    runtime,
+    peers,
+    log,
+    proofs,
+    detector,
+    scrubber,
+    losses,
+  });
+  const verifier = new Verifier({
+    clocks,
+    placement,
+    catalog,
+    metrics,
+    writeTimeoutMs,
+    runtime,
+    store,
+    peers,
+    log,
+    proofExchange,
+  });
+  const trees = new MerkleTrees({ store, kernel, secret, options: settings.merkle });
+  const merkle = createMerkleService({
+    kernel,
+    metrics,
+    runtime,
+    store,
+    peers,
+    log,
+    trees,
+    exists: (partition) => catalog.exists(partition),
+  });
   const closeRepair = async (): Promise<void> => {
     isClosed = true;
     scrubber.close();
     losses.close();
     if (fingerprints instanceof SummaryFingerprints) fingerprints.close();
     await Promise.all([purger.close(), purges.settled(), detector?.close()]);
-    await Promise.all([hints.close(), antiEntropy.close(), corruptRecords.close(), parts.holdsFile?.close()]);
+    await Promise.all([hints.close(), antiEntropy.close(), corruptRecords.close(), holdsFile?.close()]);
   };
   return {
-    transfers,
+    copier,
     integrity,
     fingerprints,
     detector,
-    ledger,
+    changedPartitions,
     watermarkSync,
     corruptRecords,
     losses,
-    deepScans: new DeepScans({ ...parts, scrubber, corruptRecords }),
+    deepScans: new DeepScans({ self, runtime, store, diskMonitor, scrubber, corruptRecords }),
     purges,
     purger,
     antiEntropy,
-    repairPause: new RepairPause({ ...parts, antiEntropy }),
+    repairPause: new RepairPause({ peers, log, antiEntropy }),
     hints,
     scrubber,
     proofs,

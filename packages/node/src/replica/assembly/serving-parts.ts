@@ -1,32 +1,19 @@
 /** The third stage of a replica's startup: the components that coordinate reads, writes and partition changes. */
 
+import { MendlogError } from '@mendlog/core';
 import { NO_VOTE } from '@mendlog/core/quorum';
+import type { Task } from '@mendlog/transport/tasks';
 import { tasksOf } from '@mendlog/transport/tasks';
 import { CatalogCleaner } from '../../cluster/catalog/catalog-cleaner.js';
 import { CatalogProposer } from '../../cluster/catalog/catalog-proposer.js';
 import { CatalogSettler } from '../../cluster/catalog/catalog-settler.js';
 import { PartitionChanges } from '../../cluster/catalog/partition-changes.js';
-import { ConsumerHold } from '../../logs/consumers/consumer-hold.js';
-import { ConsumerRegistry } from '../../logs/consumers/consumer-registry.js';
-import { ImportNotices } from '../../logs/consumers/import-notices.js';
-import { LocalWipes } from '../../logs/erasure/local-wipes.js';
-import { DropHistory } from '../../logs/idempotency/drop-history.js';
-import { KeyedAppends } from '../../logs/idempotency/keyed-appends.js';
-import { registerStore } from '../../logs/idempotency/register-store.js';
-import { routeKeyedAppend } from '../../logs/idempotency/route-keyed-append.js';
-import { ReplicaUsage } from '../../logs/retention/replica-usage.js';
-import { RetentionWorker } from '../../logs/retention/retention-worker.js';
-import { RuleEnforcer } from '../../logs/retention/rule-enforcer.js';
-import { RuleRegistry } from '../../logs/retention/rule-registry.js';
-import { UsageSurvey } from '../../logs/retention/usage-survey.js';
-import { ReplicaFilter } from '../../logs/search/replica-filter.js';
-import { SearchCoordinator } from '../../logs/search/search-coordinator.js';
 import type { RecordService } from '../../protocol/record-service.js';
-import { LOCAL_CALLER } from '../../protocol/request-caller.js';
-import { GroupWriter } from '../../quorum/group-writer.js';
 import { NodeCoordinator } from '../../quorum/node-coordinator.js';
 import { RangeCoordinator } from '../../quorum/range-coordinator.js';
+import type { DropListener, ReplicaHooks } from '../extension-host.js';
 import { nodeRecords } from '../node-records.js';
+import { observedMetrics } from '../observed-calls.js';
 import type { ClusterParts } from './cluster-parts.js';
 import type { ReplicationContext } from './config.js';
 import type { RepairParts } from './repair-parts.js';
@@ -35,31 +22,56 @@ export interface ServingParts {
   readonly coordinator: NodeCoordinator;
   readonly changes: PartitionChanges;
   readonly records: RecordService;
-  readonly keyedAppends: KeyedAppends;
-  readonly consumers: ConsumerRegistry;
-  readonly retention: RetentionWorker;
-  readonly rules: RuleRegistry;
-  readonly usage: ReplicaUsage;
-  readonly usageSurvey: UsageSurvey;
-  readonly hold: ConsumerHold;
-  readonly replicaFilter: ReplicaFilter;
-  readonly searches: SearchCoordinator;
-  readonly wipes: LocalWipes;
+  readonly ranges: RangeCoordinator;
+  readonly entries: CatalogProposer;
+  readonly hooks: ReplicaHooks;
   closeTasks(): Promise<unknown>;
 }
 
 export function startServingParts(parts: ReplicationContext & ClusterParts & RepairParts): ServingParts {
-  const { store, catalog, clocks, recovery, historyChecks, antiEntropy, ledger, load, log } = parts;
+  const { runtime, log, kernel, observer, readRepair, readRepairChance, readTimeoutMs } = parts;
+  const { writeTimeoutMs, store, incarnation, peers, placement, catalog, clocks, recovery } = parts;
+  const { lineageChecks, antiEntropy, changedPartitions, load, levelOf, hints, survey, integrity } = parts;
+  const { corruptRecords, fingerprints } = parts;
+  const metrics = observedMetrics(parts.metrics, parts.copier.intake.pacer);
   const coordinator = new NodeCoordinator({
-    ...parts,
+    placement,
+    recovery,
+    metrics,
+    levelOf,
+    readRepair,
+    readRepairChance,
+    writeTimeoutMs,
+    store,
+    hints,
+    runtime,
+    peers,
+    log,
+    incarnation,
+    readTimeoutMs,
     placedWrites: catalog.writes,
     nowMs: () => clocks.stampMs(),
-    onAcknowledged: (nodeId, position) => historyChecks?.rollback.advance(nodeId, position),
+    onAcknowledged: (nodeId, position) => lineageChecks?.rollback.advance(nodeId, position),
     mayDiffer: (partitions) => antiEntropy.repairSoon(partitions, 'divergence'),
   });
   load.follow(coordinator);
-  const ranges = new RangeCoordinator({ ...parts, isBusy: load.isBusy, keys: coordinator.keyReads });
-  const entries = new CatalogProposer(parts);
+  const ranges = new RangeCoordinator({
+    metrics,
+    levelOf,
+    readRepair,
+    runtime,
+    store,
+    kernel,
+    peers,
+    placement,
+    recovery,
+    log,
+    readRepairChance,
+    readTimeoutMs,
+    isBusy: load.isBusy,
+    keys: coordinator.keyReads,
+  });
+  const entries = new CatalogProposer({ runtime, catalog, peers, placement, incarnation, log, observer });
   recovery.onStoreReplaced((nodeId) => {
     for (const part of [entries, coordinator, ranges]) part.storeReplaced(nodeId);
   });
@@ -67,14 +79,14 @@ export function startServingParts(parts: ReplicationContext & ClusterParts & Rep
     coordinator.epochChanged();
     ranges.epochChanged();
     try {
-      ledger.touch(store.partitions().map(({ partition }) => partition));
+      changedPartitions.touch(store.partitions().map(({ partition }) => partition));
     } catch (thrown) {
       // The remaining listeners still have to switch to the epoch, and save it.
-      tasksOf(parts.runtime).report('epoch-change', thrown);
+      tasksOf(runtime).report('epoch-change', thrown);
     }
   });
   catalog.onLearned(({ moved }) => {
-    ledger.touch(moved);
+    changedPartitions.touch(moved);
     for (const partition of moved) {
       coordinator.moved(partition);
       // Records that only this node holds must reach the new replicas.
@@ -84,57 +96,51 @@ export function startServingParts(parts: ReplicationContext & ClusterParts & Rep
       });
     }
   });
-  const unkeyed = nodeRecords({ ...parts, coordinator, ranges });
-  const writer = new GroupWriter(parts.runtime, unkeyed);
-  const registers = registerStore({ ...parts, writer, coordinator, records: unkeyed });
-  const drops = new DropHistory({ ...parts, entries, writer, registers });
-  const keyedAppends = new KeyedAppends({ ...parts, writer, registers, drops, records: unkeyed });
-  const routes = { ...parts, keyedAppends };
-  const appendOnce: RecordService['appendOnce'] = (append, caller = LOCAL_CALLER) =>
-    routeKeyedAppend(routes, append, caller);
-  const records = Object.assign(unkeyed, { appendOnce });
-  const consumers = new ConsumerRegistry({ ...parts, records });
-  const hold = new ConsumerHold({ ...parts, stored: consumers.stored });
-  parts.purger.limitWith((partition, counters) => hold.handledTo(partition, counters));
+  let appendOnce: RecordService['appendOnce'] = () =>
+    Promise.reject(new MendlogError('UNAVAILABLE', 'this replica keeps no idempotency keys'));
+  const records = nodeRecords({
+    catalog,
+    survey,
+    runtime,
+    store,
+    integrity,
+    corruptRecords,
+    fingerprints,
+    placement,
+    peers,
+    recovery,
+    clocks,
+    writeTimeoutMs,
+    hints,
+    coordinator,
+    ranges,
+    appendOnce: (append, caller) => appendOnce(append, caller),
+  });
   const changes = new PartitionChanges({
-    ...parts,
+    store,
+    catalog,
+    peers,
+    placement,
+    survey,
     entries,
     reportHead: (partition) => coordinator.reportHeads([partition])[0] ?? NO_VOTE,
   });
-  const tasks = [
-    new CatalogSettler({ ...parts, changes }),
-    new CatalogCleaner({ ...parts, beforeForgetting: (partitions) => drops.keep(partitions) }),
-    new ImportNotices({ ...parts, stored: consumers.stored }),
+  const dropListeners: DropListener[] = [];
+  const beforeForgetting: DropListener = async (partitions) => {
+    for (const listener of dropListeners) await listener(partitions);
+  };
+  const tasks: Pick<Task, 'close'>[] = [
+    new CatalogSettler({ runtime, catalog, peers, log, changes }),
+    new CatalogCleaner({ runtime, catalog, peers, incarnation, log, beforeForgetting }),
   ];
-  const usage = new ReplicaUsage(parts);
-  const ruleParts = {
-    rules: new RuleRegistry({ catalog, entries }),
-    usage,
-    usageSurvey: new UsageSurvey({ ...parts, usage }),
-    hold,
+  const hooks: ReplicaHooks = {
+    limitPurges: (limit) => parts.purger.limitWith(limit),
+    beforeForgettingDrops: (listener) => void dropListeners.push(listener),
+    serveKeyedAppends(serve) {
+      appendOnce = serve;
+    },
+    closeOnStop: (task) => void tasks.push(task),
   };
-  const compare = (partition: string, nodeId: string): Promise<boolean> =>
-    antiEntropy.compareNow(partition, nodeId);
-  const retention = new RetentionWorker({
-    ...parts,
-    changes,
-    ...parts.settings.retention,
-    compare,
-    enforcer: new RuleEnforcer({ ...parts, ...ruleParts, changes, compare }),
-    trimLimit: (partition) => hold.trimLimit(partition),
-  });
-  const replicaFilter = new ReplicaFilter(parts);
-  return {
-    wipes: new LocalWipes(parts),
-    replicaFilter,
-    searches: new SearchCoordinator({ ...parts, ranges, replicaFilter }),
-    coordinator,
-    changes,
-    records,
-    keyedAppends,
-    consumers,
-    retention,
-    ...ruleParts,
-    closeTasks: () => Promise.all([...tasks, retention].map((task) => task.close())),
-  };
+  const closeTasks = () => Promise.all(tasks.map((task) => task.close()));
+  return { coordinator, ranges, entries, changes, records, hooks, closeTasks };
 }

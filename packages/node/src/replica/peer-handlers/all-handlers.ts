@@ -6,32 +6,32 @@ import type { peer } from '../../protocol/peer-procedures.js';
 import { observedHandlers } from '../observed-calls.js';
 import type { Replica } from '../replica-lifecycle.js';
 import { catalogHandlers } from './catalog-handlers.js';
-import { erasureHandlers } from './erasure-handlers.js';
 import { historyHandlers } from './history-handlers.js';
 import { jobHandlers } from './job-handlers.js';
 import { membershipHandlers } from './membership-handlers.js';
 import { readHandlers } from './read-handlers.js';
 import { repairHandlers } from './repair-handlers.js';
-import { retentionHandlers } from './retention-handlers.js';
-import { searchHandlers } from './search-handlers.js';
 import { type NodeReports, statusHandlers } from './status-handlers.js';
 import { tokenHandlers } from './token-handlers.js';
 import { writeHandlers } from './write-handlers.js';
 
-export function peerHandlers(replica: Replica & NodeReports): Handlers<typeof peer> {
+/** Returns the replica's peer handlers, together with those of the extensions. */
+export function peerHandlers<More extends object>(
+  replica: Replica,
+  reports: NodeReports,
+  ofExtensions: More,
+): Handlers<typeof peer> & More {
   const handlers: Handlers<typeof peer> = {
-    ...statusHandlers(replica),
+    ...statusHandlers(replica, reports),
     ...writeHandlers(replica),
     ...readHandlers(replica),
-    ...searchHandlers(replica),
-    ...retentionHandlers(replica),
     ...repairHandlers(replica),
     ...historyHandlers(replica),
     ...catalogHandlers(replica),
     ...tokenHandlers(replica),
     ...jobHandlers(replica),
-    ...erasureHandlers(replica),
     ...membershipHandlers(replica),
   };
-  return handlersInEpoch(observedHandlers(handlers, replica.transfers.intake.pacer), replica.view);
+  const observed = observedHandlers(handlers, replica.copier.intake.pacer);
+  return handlersInEpoch({ ...observed, ...ofExtensions }, replica.view, replica.extensionCalls);
 }

@@ -7,7 +7,7 @@ import type { Replica } from '../replica-lifecycle.js';
 export function catalogHandlers({
   catalog,
   changes,
-  membershipLedger,
+  storedMembership,
 }: Replica): Handlers<typeof catalogCalls> {
   return {
     catalog: ({ after, limit }) => ({
@@ -15,7 +15,7 @@ export function catalogHandlers({
       forgottenTo: catalog.forgottenTo,
     }),
     async ballots({ after, limit }) {
-      const [ballots, epochs] = await Promise.all([catalog.ballots(after, limit), membershipLedger.shared()]);
+      const [ballots, epochs] = await Promise.all([catalog.ballots(after, limit), storedMembership.shared()]);
       return epochs === undefined ? ballots : { ...ballots, epochs };
     },
     mergeCatalog: (request) => catalog.answer(request),

@@ -11,7 +11,7 @@ export interface HistoryHandlers {
   healingLinks(): { readonly links: readonly LinkReport[] };
 }
 
-export function historyHandlers({ recorder, losses, peers, hints, transfers }: Replica): HistoryHandlers {
+export function historyHandlers({ recorder, losses, peers, hints, copier }: Replica): HistoryHandlers {
   const { conditions } = peers;
   return {
     healingEntries: () => ({ entries: [], problems: [], ...recorder?.held(), losses: losses.list() }),
@@ -25,7 +25,7 @@ export function historyHandlers({ recorder, losses, peers, hints, transfers }: R
           state: shownStateOf(linkTo(conditions.own, to)),
           latencyMs: conditions.roundTripTo(to) ?? null,
           pendingHints: hints.pendingFor(to),
-          ...transfers.linkTo(to).traffic,
+          ...copier.linkTo(to).traffic,
         })),
     }),
   };

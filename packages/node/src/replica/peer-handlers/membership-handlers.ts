@@ -1,13 +1,13 @@
 /** Serves the peer calls for membership changes, and the moves that follow them. */
 
 import { MendlogError, toMendlogError } from '@mendlog/core';
-import { arrivalsOf, transfersFrom, trimmedKeysOf } from '../../cluster/moves/move-sources.js';
+import { arrivalsOf, plannedCopiesFrom, trimmedKeysOf } from '../../cluster/moves/move-sources.js';
 import type { Handlers } from '../../protocol/handler-types.js';
 import type { membershipCalls } from '../../protocol/peer-calls/membership-calls.js';
 import type { Replica } from '../replica-lifecycle.js';
 
 export function membershipHandlers(replica: Replica): Handlers<typeof membershipCalls> {
-  const { self: nodeId, store, view, recovery, membershipLedger } = replica;
+  const { self: nodeId, store, view, recovery, storedMembership } = replica;
   /**
    * Rethrows an error with this node's ID in its message, because the status of a membership change would otherwise
    * attribute it to the calling node.
@@ -19,13 +19,13 @@ export function membershipHandlers(replica: Replica): Handlers<typeof membership
   return {
     announce: replica.onAnnounced,
     report: replica.ownReport,
-    transfers: (move) => transfersFrom(replica, view.current, move),
+    transfers: (move) => plannedCopiesFrom(replica, view.current, move),
     ballot({ epoch = 0, ballot, value }) {
       replica.watchMoves();
-      return membershipLedger.respond(epoch, ballot, value);
+      return storedMembership.respond(epoch, ballot, value);
     },
     async barrier() {
-      await membershipLedger.barrier().catch(withNodeId);
+      await storedMembership.barrier().catch(withNodeId);
       if (recovery.greeting.votes) return store.storeId;
       throw new MendlogError('NO_VOTE', `${nodeId} is still recovering`);
     },

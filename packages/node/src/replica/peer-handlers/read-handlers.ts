@@ -1,17 +1,33 @@
 /** Serves the peer calls for quorum reads of keys and ranges. */
 
-import { decodePacked, encodeItems, type Listing, toMendlogError, type VersionRange } from '@mendlog/core';
+import {
+  decodePacked,
+  encodeItems,
+  LIMITS,
+  type Listing,
+  toMendlogError,
+  type VersionRange,
+} from '@mendlog/core';
 import { framesOf } from '@mendlog/core/quorum';
+import type { Outline, OutlineRequest } from '@mendlog/query';
+import { outlineOf } from '@mendlog/query';
 import type { Handlers } from '../../protocol/handler-types.js';
 import { hasPrefixes, lookUpKeys } from '../../protocol/key-lookup.js';
 import { packPages } from '../../protocol/packed-pages.js';
-import type { DigestsRequest, readCalls } from '../../protocol/peer-calls/read-calls.js';
+import type { DigestsRequest, OutlineOutcome, readCalls } from '../../protocol/peer-calls/read-calls.js';
 import { serveRanges } from '../../protocol/range-server.js';
 import { timeRangesOf } from '../../quorum/time-ranges.js';
 import type { Replica } from '../replica-lifecycle.js';
 
 export function readHandlers(replica: Replica): Handlers<typeof readCalls> {
-  const { store, recovery } = replica;
+  const { store, recovery, catalog } = replica;
+  const outline = (request: OutlineRequest & { readonly replicas: number }): Outline => {
+    recovery.expectInSync(request.partition, request.replicas);
+    return {
+      ...outlineOf(store, request),
+      ...(request.wantsEntry && { entry: catalog.entry(request.partition) }),
+    };
+  };
   const digests = async ({ partition, ranges, replicas }: DigestsRequest) => {
     const check = () => recovery.expectInSync(partition, replicas);
     return { digests: (await serveRanges(replica, { ask: 'digests', partition, ranges }, check)).digests };
@@ -64,6 +80,21 @@ export function readHandlers(replica: Replica): Handlers<typeof readCalls> {
           ? await serveRanges(replica, { ask: 'frames', partition, versions })
           : framesOf(store, partition, versions, bytesMax);
       return { packed: encodeItems(partition, frames), unread, reached };
+    },
+    outlines({ requests }) {
+      const outcomes: OutlineOutcome[] = [];
+      let bytes = 0;
+      for (const request of requests) {
+        try {
+          const outcome = outline(request);
+          outcomes.push(outcome);
+          bytes += outcome.rows.length;
+        } catch (thrown) {
+          outcomes.push({ error: toMendlogError(thrown).toShape() });
+        }
+        if (bytes >= LIMITS.searchOutlineBytesMax) break;
+      }
+      return outcomes;
     },
     timeRanges({ partition, replicas, fromMs, toMs, from, limit }) {
       recovery.expectInSync(partition, replicas);

@@ -18,7 +18,7 @@ export function repairHandlers(replica: Replica): Handlers<typeof repairCalls> {
   const { runtime, self: nodeId, store, kernel, catalog, recovery, antiEntropy } = replica;
   const { purges, integrity, fingerprints, trees, merkle } = replica;
   const roots = new RootPages(store);
-  const { intake } = replica.transfers;
+  const { intake } = replica.copier;
   /**
    * Reads a page, and delays the response while client requests are being served. That slows the whole transfer,
    * because the caller requests no further page until it has this one.

@@ -6,17 +6,20 @@ import { epochResponseTo } from '../../peers/epoch-gossip.js';
 import { OWN_FEATURES } from '../../protocol/features.js';
 import type { Handlers } from '../../protocol/handler-types.js';
 import type { HeartbeatRequest } from '../../protocol/heartbeat-messages.js';
-import type { NodeHistory, NodeTotals } from '../../protocol/node-status.js';
+import type { NodeActivity, NodeTotals } from '../../protocol/node-status.js';
 import type { statusCalls } from '../../protocol/peer-calls/status-calls.js';
 import { partitionUpdates } from '../partition-updates.js';
 import type { Replica } from '../replica-lifecycle.js';
 
 export interface NodeReports {
   readonly totals: () => NodeTotals;
-  readonly history: () => NodeHistory;
+  readonly activity: () => NodeActivity;
 }
 
-export function statusHandlers(replica: Replica & NodeReports): Handlers<typeof statusCalls> {
+export function statusHandlers(
+  replica: Replica,
+  { totals, activity }: NodeReports,
+): Handlers<typeof statusCalls> {
   const {
     self: nodeId,
     incarnation: process,
@@ -24,12 +27,12 @@ export function statusHandlers(replica: Replica & NodeReports): Handlers<typeof 
     peers,
     view,
     admission,
-    historyChecks,
+    lineageChecks,
     recovery,
   } = replica;
   const { catalog, clocks, tokens, tokenSync, fingerprints, hints, sealedSecret } = replica;
-  const { totals, history, repairPause } = replica;
-  const { rate } = replica.transfers.intake;
+  const { repairPause } = replica;
+  const { rate } = replica.copier.intake;
   /**
    * Adopts a later epoch from a heartbeat request, after checking that the sender belongs to this cluster. Throws
    * BAD_CONFIG if it does not.
@@ -38,7 +41,7 @@ export function statusHandlers(replica: Replica & NodeReports): Handlers<typeof 
     try {
       admission.expectCompatible(sender);
       if (state === undefined || !view.isNews(state)) return;
-      if (historyChecks?.cluster.admit(sender, 'request') === false) return;
+      if (lineageChecks?.cluster.admit(sender, 'request') === false) return;
       replica.rejoinGuard.admit(sender, state);
       view.adopt(state);
     } catch (thrown) {
@@ -63,7 +66,7 @@ export function statusHandlers(replica: Replica & NodeReports): Handlers<typeof 
       // A request without `to` may have been meant for another node, so what it says about this store needs confirming
       // by a heartbeat from this node. An unlisted sender gets no heartbeats, so its request is taken as it is.
       if (request !== undefined)
-        historyChecks?.onRequest(request, {
+        lineageChecks?.onRequest(request, {
           mayBeMisdirected: to === undefined && peers.nodeIds.includes(request.node),
         });
       const response =
@@ -93,12 +96,12 @@ export function statusHandlers(replica: Replica & NodeReports): Handlers<typeof 
           membership: epochResponseTo(peers, membership),
         }),
         ...(sender === undefined && sealedSecret !== undefined && { sealedSecret }),
-        ...historyChecks?.fieldsFor(request?.node),
+        ...lineageChecks?.fieldsFor(request?.node),
         ...response,
       };
     },
     totals,
-    history,
+    history: activity,
     held: ({ after }) => partitionUpdates(replica, after),
   };
 }

@@ -1,4 +1,4 @@
-/** Serves the peer calls for quorum writes. */
+/** Serves the peer calls for quorum writes and trims. */
 
 import { type ApplyResult, decodePacked } from '@mendlog/core';
 import type { Handlers } from '../../protocol/handler-types.js';
@@ -6,21 +6,21 @@ import type { Acknowledgement } from '../../protocol/heartbeat-messages.js';
 import { packOutcomes } from '../../protocol/packed-outcomes.js';
 import { groupsOfWrite } from '../../protocol/packed-writes.js';
 import type { writeCalls } from '../../protocol/peer-calls/write-calls.js';
+import { adoptTrim } from '../../repair/anti-entropy/adopt-trim.js';
 import type { Replica } from '../replica-lifecycle.js';
 
 export function writeHandlers({
   coordinator,
-  keyedAppends,
   catalog,
   store,
-  historyChecks,
+  lineageChecks,
 }: Replica): Handlers<typeof writeCalls> {
   const acknowledged = ({ added, trimmed, fenced, purged }: ApplyResult): Acknowledgement => ({
     added,
     trimmed,
     fenced,
     purged,
-    position: historyChecks?.position,
+    position: lineageChecks?.position,
   });
   return {
     heads: ({ partitions }) => ({ heads: coordinator.reportHeads(partitions) }),
@@ -28,7 +28,8 @@ export function writeHandlers({
       packOutcomes(
         await coordinator.write(groupsOfWrite(write), { level: consistency, order, byToken }, caller),
       ),
-    appendOnce: (append, caller) => keyedAppends.execute(append, caller),
+    trim: (trim) => adoptTrim(store, trim),
+    retriedAppends: ({ partition }) => ({ packed: store.retriedAppends(partition) }),
     // @mutation acknowledged-before-flush
     store: ({ packed, source, replicas }) =>
       source === undefined

@@ -15,8 +15,7 @@ import { Connection } from '@mendlog/transport/connection';
 import { ownerProof } from '@mendlog/transport/psk';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { WebSocket } from 'ws';
-import { binaryCalls } from '../../../src/api/calls/all-calls.js';
-import { ROUTES } from '../../../src/api/http/routes.js';
+import { API, binaryCalls } from '../../../src/process/all-calls.js';
 
 const secret = 'a secret for the tests of access';
 const OWNER = ownerProof(Buffer.from(secret));
@@ -255,7 +254,7 @@ describe('access', () => {
       const url = doors[door] ?? '';
       for (const who of [...OPERATIONS, 'nobody'] as const) {
         const token = who === 'nobody' ? undefined : (await makeToken(url, grantOf(who, '*'))).token;
-        for (const { method, path, call } of ROUTES) {
+        for (const { method, path, call } of API.rest.routes) {
           const allowed = ALLOWED[call === 'records.ingest' ? 'records.appendMany' : call] ?? [];
           const isAllowed = allowed.includes(who) || (who !== 'nobody' && allowed.includes('any'));
           const asked = path.replace(':id', '1').replaceAll(/:[A-Za-z]+/g, 'nowhere');

@@ -4,13 +4,15 @@ import { MendlogError } from '@mendlog/core';
 import { deferred } from '@mendlog/test-support/deferred';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { beforeEach, describe, expect, test } from 'vitest';
-import { router } from '../../../src/api/calls/all-calls.js';
 import type { CallContext, HandlerTable } from '../../../src/api/calls/call-pipeline.js';
 import { errorShapeOf } from '../../../src/api/calls/error-shape.js';
-import { dispatchCall, type IncomingCall } from '../../../src/api/http/binary-dispatch.js';
+import { dispatchCall as dispatchIn, type IncomingCall } from '../../../src/api/http/binary-dispatch.js';
 import { AdmissionControl } from '../../../src/api/overload/admission-control.js';
+import { API, router } from '../../../src/process/all-calls.js';
 import { ANYONE, PEER } from '../../../src/protocol/identity.js';
 import { abandonmentOf } from '../../../src/protocol/request-caller.js';
+
+const dispatchCall = dispatchIn.bind(undefined, API.declarations);
 
 interface Way {
   readonly how: string;

@@ -1,12 +1,12 @@
 // Admission control: limits on work in flight, and the order in which calls are shed.
 
 import { describe, expect, test } from 'vitest';
-import { declaredCalls } from '../../../src/api/calls/all-calls.js';
 import { AdmissionControl } from '../../../src/api/overload/admission-control.js';
+import { API } from '../../../src/process/all-calls.js';
 
 const OVERLOADED = expect.objectContaining({ code: 'OVERLOADED', details: { retryAfterMs: 50 } });
 
-const declarationOf = (path: string) => declaredCalls.get(path) ?? expect.unreachable(path);
+const declarationOf = (path: string) => API.declarations.get(path) ?? expect.unreachable(path);
 
 function gateOf() {
   return new AdmissionControl({ callsMax: 8, bytesMax: 800 });

@@ -1,8 +1,8 @@
 // The memory and the event-loop time that log bodies share.
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { expect, test } from 'vitest';
+import { decodeScheduler } from '../../../src/api/http/decode-scheduler.js';
 import { withJsonAccount } from '../../../src/api/http/request-body.js';
-import { decodeScheduler } from '../../../src/api/ingest/decode-scheduler.js';
 import { BODY_BUDGET, BodyBudget } from '../../../src/api/overload/body-budget.js';
 
 const { poolBytes, smallBytesMax } = BODY_BUDGET;

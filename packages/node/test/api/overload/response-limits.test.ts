@@ -8,7 +8,7 @@ const MB = 1_000_000;
 test('response budget: a connection may use half the budget, which is released when its responses are sent', () => {
   const budget = new ResponseBudget({ now: () => 0 }, 10 * MB);
   const [greedy, other] = [budget.open(() => {}), budget.open(() => {})];
-  greedy.hold(5 * MB);
+  greedy.charge(5 * MB);
   expect(() => greedy.expectRoom(1)).toThrow('too many responses');
   other.expectRoom(20 * MB);
   greedy.release(MB);
@@ -21,8 +21,8 @@ test('response budget: when it is used up, small responses pass and stalled conn
   const closed: string[] = [];
   const open = (name: string) => budget.open(() => closed.push(name));
   const [stalled, slow, next] = [open('stalled'), open('slow'), open('next')];
-  stalled.hold(5 * MB);
-  slow.hold(6 * MB);
+  stalled.charge(5 * MB);
+  slow.charge(6 * MB);
   next.expectRoom(1000);
   expect(() => next.expectRoom(MB)).toThrow('too many responses');
   nowMs = 5000;

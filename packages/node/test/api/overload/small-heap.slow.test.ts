@@ -7,7 +7,7 @@ import { soon } from '@mendlog/test-support/eventually';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { WebSocket } from 'ws';
-import { jsonCalls } from '../../../src/api/calls/all-calls.js';
+import { jsonCalls } from '../../../src/process/all-calls.js';
 
 const ENTRY = new URL('../../../dist/index.js', import.meta.url).href;
 const folder = temporaryFolder();

@@ -34,7 +34,7 @@ function server() {
     const account = budget.open(disconnect, () => pacer.wake());
     const hold = (bytes: number) => {
       state.sentPages++;
-      account.hold(bytes);
+      account.charge(bytes);
       if (isReading) setImmediate(() => account.release(bytes));
     };
     const paced = pacer.pacingOf({ account, sink: { hold }, format: 'binary' });

@@ -11,16 +11,16 @@ import { partitionUpdates } from '../../../src/replica/partition-updates.js';
 test('ledger: returns only changes, and everything for a cursor from an earlier start', async () => {
   await using opened = new TestStore();
   const store = opened.store as LmdbStore;
-  const ledger = new ChangedPartitions(store, () => store.changeTracking.takeChanged());
+  const changedPartitions = new ChangedPartitions(store, () => store.changeTracking.takeChanged());
   const changesSince = (after: HeldCursor | undefined, process = 'first') =>
-    partitionUpdates({ store, ledger, incarnation: process }, after);
+    partitionUpdates({ store, changedPartitions, incarnation: process }, after);
   await store.apply([groupOf('p', [frame(1), frame(2)]), groupOf('q', [frame(1)])], []);
   await store.cleaned();
   const { cursor } = changesSince(undefined);
-  expect(ledger.totals()).toEqual({ partitions: 2, records: 3 });
+  expect(changedPartitions.totals()).toEqual({ partitions: 2, records: 3 });
   expect(changesSince(cursor).partitions).toEqual([]);
   await store.trim('q', 1);
-  expect(ledger.totals()).toEqual({ partitions: 1, records: 2 });
+  expect(changedPartitions.totals()).toEqual({ partitions: 1, records: 2 });
   expect(changesSince(cursor)).toMatchObject({
     isAll: false,
     partitions: [{ partitionId: 'q', records: 0 }],

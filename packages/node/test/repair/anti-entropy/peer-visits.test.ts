@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { PeerVisits } from '../../../src/repair/anti-entropy/peer-visits.js';
-import { fakedRuntime } from '../../support/transfers.js';
+import { fakedRuntime } from '../../support/record-copier.js';
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());

@@ -8,7 +8,7 @@ import { kernel, tagKeyOf } from '@mendlog/test-support/test-store';
 import { expect, test } from 'vitest';
 import { runSession } from '../../../src/repair/anti-entropy/run-session.js';
 import type { RepairPeers } from '../../../src/repair/anti-entropy/session-peers.js';
-import { transfersOf } from '../../support/transfers.js';
+import { transfersOf } from '../../support/record-copier.js';
 
 const RECORDS = 2000;
 /** In eight segments. */

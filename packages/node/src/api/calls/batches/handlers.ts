@@ -2,12 +2,12 @@
 
 import { decodePacked, encodeItems, itemsOf, LIMITS, MendlogError, parseRecordId } from '@mendlog/core';
 import { PAGE_BYTES_MAX } from '@mendlog/core/quorum';
-import { tailItems } from '../../../logs/tails/tail-nodes.js';
 import type { Handlers } from '../../../protocol/handler-types.js';
 import { packKeyOutcomes, packOutcomes } from '../../../protocol/packed-outcomes.js';
 import { groupsOfWrite } from '../../../protocol/packed-writes.js';
 import type { ReadOutcome, RecordService } from '../../../protocol/record-service.js';
 import type { RequestCaller } from '../../../protocol/request-caller.js';
+import { tailItems } from '../../../replica/tails/tail-nodes.js';
 import { errorShapeOf } from '../error-shape.js';
 import type { batches, IdReads, ReadRecords } from './procedures.js';
 

@@ -5,11 +5,11 @@ import { LIMITS, type Version } from '@mendlog/core';
 import type { TailEnd, TailItem } from '@mendlog/transport/tail';
 import { z } from 'zod';
 import { mutation, query, subscription } from '../../../protocol/binary-call.js';
-import { ArrivalShape } from '../../../protocol/consumer-messages.js';
 import type { PackedKeyOutcomes, PackedOutcomes } from '../../../protocol/packed-outcomes.js';
 import type { KeyedResult } from '../../../protocol/record-service.js';
 import {
   AnyLevel,
+  ArrivalShape,
   BatchWriteInput,
   Bytes,
   Counter,

@@ -7,40 +7,47 @@ import { partitionKey } from '@mendlog/merkle';
 import type { Runtime } from '@mendlog/transport/runtime';
 import { tasksOf } from '@mendlog/transport/tasks';
 import { heldPartitions } from '../../../common/held-partitions.js';
-import type { UsageSurvey } from '../../../logs/retention/usage-survey.js';
 import type { Peers } from '../../../peers/peers.js';
 import type { Placement } from '../../../peers/placement.js';
 import type { Handlers, LocalHandlers } from '../../../protocol/handler-types.js';
-import type { NodeHistory } from '../../../protocol/node-status.js';
+import type { NodeActivity } from '../../../protocol/node-status.js';
 import { loadMetricsPage } from '../../metrics/lazy-modules.js';
 import { mergeMetricsTexts } from '../../metrics/merge-text.js';
 import type { Metrics } from '../../metrics/metrics.js';
 import { taskMetricsText } from '../../metrics/task-metrics.js';
-import type { NodeCalls } from '../all-calls.js';
 import type { Nodes } from '../cluster-nodes.js';
+import type { ReplicaCalls } from '../replica-calls.js';
 import { type HealthSources, healthOf } from './health.js';
-import type { ClusterHistory, cluster, Disks, Layout, Summary } from './procedures.js';
+import type { ClusterActivity, cluster, Disks, Layout, Summary } from './procedures.js';
 import { type ReplicaSources, replicaComparison } from './replicas.js';
 
-const HISTORY_TIMEOUT_MS = 1000;
+const ACTIVITY_TIMEOUT_MS = 1000;
 
 export interface ClusterSources extends HealthSources, Pick<ReplicaSources, 'ownChanges'> {
   readonly runtime: Runtime;
   readonly store: Store;
   readonly kernel: DigestKernel;
   readonly secret: Uint8Array;
-  readonly peers: Peers<NodeCalls>;
+  readonly peers: Peers<ReplicaCalls>;
   readonly placement: Placement;
-  readonly usageSurvey: UsageSurvey;
+  /** Returns a page of the partitions' sizes on all nodes, in name order. */
+  readonly partitionSizes: (
+    after: string,
+    limit: number,
+  ) => Promise<{
+    readonly partitions: readonly { readonly partition: string; readonly storedBytes: number }[];
+    readonly next?: string | undefined;
+    readonly unreachable: string[];
+  }>;
   readonly metrics: Metrics;
-  readonly ownHistory: () => NodeHistory;
+  readonly ownActivity: () => NodeActivity;
 }
 
 export function clusterOnNode(parts: ClusterSources): Handlers<typeof cluster> {
   return {
     layout: () => layoutOf(parts),
     health: () => healthOf(parts),
-    history: () => historyOf(parts.peers, parts.ownHistory),
+    history: () => activityOf(parts.peers, parts.ownActivity),
     disks: ({ cursor = '', limit }) => disksOf(parts, cursor, limit),
     replicas: replicaComparison(parts),
     summary: () => [summaryOf(parts)],
@@ -69,7 +76,7 @@ export function clusterOnGateway(
         failingGatewayTasks: failing,
       };
     },
-    history: () => historyOf(peers),
+    history: () => activityOf(peers),
     replicas: replicaComparison({ runtime, peers, placement }),
     summary: async () =>
       (await nodes.callAll((call) => call.cluster.summary.query())).responses
@@ -88,14 +95,14 @@ export function clusterOnGateway(
 }
 
 /** Collects the history of all nodes, on a node or a gateway. */
-async function historyOf(peers: Peers<NodeCalls>, own?: () => NodeHistory): Promise<ClusterHistory> {
+async function activityOf(peers: Peers<ReplicaCalls>, own?: () => NodeActivity): Promise<ClusterActivity> {
   const unreachable: string[] = [];
   const nodes = await Promise.all(
     peers.nodeIds.map(async (id) => {
       if (id === peers.self && own !== undefined) return [own()];
       try {
         return [
-          await peers.connectionTo(id).call.peer.history.query(undefined, { timeoutMs: HISTORY_TIMEOUT_MS }),
+          await peers.connectionTo(id).call.peer.history.query(undefined, { timeoutMs: ACTIVITY_TIMEOUT_MS }),
         ];
       } catch {
         unreachable.push(id);
@@ -107,13 +114,13 @@ async function historyOf(peers: Peers<NodeCalls>, own?: () => NodeHistory): Prom
 }
 
 async function disksOf(
-  { peers, usageSurvey, ownHistory }: ClusterSources,
+  { peers, partitionSizes, ownActivity }: ClusterSources,
   after: string,
   limit: number,
 ): Promise<Disks> {
   const [{ nodes }, { partitions, next, unreachable }] = await Promise.all([
-    historyOf(peers, ownHistory),
-    usageSurvey.page({ patterns: ['*'], after, limit, checkpoints: false }),
+    activityOf(peers, ownActivity),
+    partitionSizes(after, limit),
   ]);
   return {
     nodes: nodes.map(({ node, diskFreeBytes, diskTotalBytes, diskDaysLeft }) => ({

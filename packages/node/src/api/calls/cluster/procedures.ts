@@ -145,7 +145,7 @@ const DisksShape = z.object({
 });
 export type Disks = z.infer<typeof DisksShape>;
 
-const HistoryPointShape = z.object({
+const ActivityPointShape = z.object({
   /** Records acknowledged in this interval of `stepMs`. */
   records: z.int(),
   /** Ranges and keys read. */
@@ -169,12 +169,12 @@ const HistoryShape = z.object({
       ...diskSpace,
       stepMs: z.int(),
       /** One point per interval of `stepMs`, oldest first. */
-      points: z.array(HistoryPointShape).readonly(),
+      points: z.array(ActivityPointShape).readonly(),
     }),
   ),
   unreachable: Unreachable,
 });
-export type ClusterHistory = z.infer<typeof HistoryShape>;
+export type ClusterActivity = z.infer<typeof HistoryShape>;
 
 const LayoutNode = z.object({ id: NodeId, url: z.string(), zone: z.string().optional() });
 const LayoutShape = z.object({

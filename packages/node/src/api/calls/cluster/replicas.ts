@@ -4,12 +4,12 @@ import type { Runtime } from '@mendlog/transport/runtime';
 import type { Peers } from '../../../peers/peers.js';
 import type { Placement } from '../../../peers/placement.js';
 import type { HeldChanges, HeldCursor } from '../../../protocol/node-status.js';
-import type { NodeCalls } from '../all-calls.js';
+import type { ReplicaCalls } from '../replica-calls.js';
 import { type ComparedReplicas, ReplicaTable } from './replica-table.js';
 
 export interface ReplicaSources {
   readonly runtime: Runtime;
-  readonly peers: Peers<NodeCalls>;
+  readonly peers: Peers<ReplicaCalls>;
   readonly placement: Placement;
   /** Returns this node's partitions that have changed since the cursor. Absent on a gateway. */
   readonly ownChanges?: (after: HeldCursor | undefined) => HeldChanges;

@@ -8,8 +8,8 @@ const SPREAD_TIMEOUT_MS = 2000;
 const SPREAD_POLL_MS = 25;
 
 export function healingOnNode(replica: Replica): Handlers<typeof healing> {
-  const { runtime, transfers } = replica;
-  const { rate } = transfers.intake;
+  const { runtime, copier } = replica;
+  const { rate } = copier.intake;
   const limit = (): HealingLimit => ({
     bytesPerSecondMax: rate.bytesPerSecondMax,
     source: typeof rate.override?.bytesPerSecondMax === 'number' ? 'override' : 'setting',
@@ -29,8 +29,8 @@ export function healingOnNode(replica: Replica): Handlers<typeof healing> {
  * Waits briefly for the working peers to adopt this node's override of the healing rate limit. The override is held
  * only in memory, so a restart of this node loses it until a peer has it.
  */
-async function untilOverrideSpread({ runtime, peers, transfers }: Replica): Promise<void> {
-  const revision = transfers.intake.rate.override?.revision ?? 0;
+async function untilOverrideSpread({ runtime, peers, copier }: Replica): Promise<void> {
+  const revision = copier.intake.rate.override?.revision ?? 0;
   const deadlineMs = runtime.now() + SPREAD_TIMEOUT_MS;
   const others = peers.nodeIds.filter((id) => id !== peers.self);
   // A peer that fails here learns of the override from a later heartbeat.

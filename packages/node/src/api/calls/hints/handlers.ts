@@ -5,14 +5,14 @@ import { hintedVersions } from '@mendlog/core/repair';
 import type { Peers } from '../../../peers/peers.js';
 import type { Handlers, LocalHandlers } from '../../../protocol/handler-types.js';
 import type { HintedHandoff } from '../../../repair/hints/hinted-handoff.js';
-import type { NodeCalls } from '../all-calls.js';
 import type { Nodes } from '../cluster-nodes.js';
+import type { ReplicaCalls } from '../replica-calls.js';
 import type { hints as declared, HintStats, HintsPage } from './procedures.js';
 
 type HintEntry = HintsPage['hints'][number];
 
 export interface HintParts {
-  readonly peers: Peers<NodeCalls>;
+  readonly peers: Peers<ReplicaCalls>;
   readonly hints: HintedHandoff;
 }
 
@@ -143,7 +143,10 @@ function notFound(thrown: unknown): MendlogError {
  * Parses a gateway's hint cursor: a node ID, a slash and that node's own cursor. The node ID may contain slashes.
  * Throws BAD_REQUEST.
  */
-function nodeAndCursor(peers: Peers<NodeCalls>, cursor: string | undefined): [from: string, inner: string] {
+function nodeAndCursor(
+  peers: Peers<ReplicaCalls>,
+  cursor: string | undefined,
+): [from: string, inner: string] {
   if (cursor === undefined) return ['', ''];
   const from = peers.nodeIds.find((nodeId) => cursor.startsWith(`${nodeId}/`));
   if (from !== undefined) return [from, cursor.slice(from.length + 1)];

@@ -1,13 +1,14 @@
 /** Lists and controls the jobs of all nodes, from a node or a gateway. A hung node delays only the response. */
+
 import { MendlogError, toMendlogError } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { Peers } from '../../../peers/peers.js';
 import type { Handlers } from '../../../protocol/handler-types.js';
 import type { ClusterPause } from '../../../protocol/heartbeat-messages.js';
-import { isInterruption } from '../../../repair/transfer/interruption.js';
+import { isInterruption } from '../../../repair/copying/interruption.js';
 import type { Replica } from '../../../replica/replica-lifecycle.js';
-import type { NodeCalls } from '../all-calls.js';
 import type { AllResponses } from '../cluster-nodes.js';
+import type { ReplicaCalls } from '../replica-calls.js';
 import { jobsPage, mergedPages } from './job-pages.js';
 import type { Jobs, JobsQuery, jobs, PauseResult } from './procedures.js';
 
@@ -24,7 +25,7 @@ const PROMPTLY = { timeoutMs: 2000 };
 /** Returns the handlers that list and control repair jobs across the cluster. `replica` is undefined on a gateway. */
 export function clusterJobs(
   runtime: Runtime,
-  peers: Peers<NodeCalls>,
+  peers: Peers<ReplicaCalls>,
   replica?: Replica,
 ): Handlers<typeof jobs> {
   const jobsOf = (nodeId: string): NodeJobs =>
@@ -107,7 +108,7 @@ function ownJobs({ antiEntropy, repairPause }: Replica): NodeJobs {
 }
 
 /** Returns the job operations of another node. Throws UNREACHABLE if there is no connection to it. */
-function peerJobs(peers: Peers<NodeCalls>, nodeId: string): NodeJobs {
+function peerJobs(peers: Peers<ReplicaCalls>, nodeId: string): NodeJobs {
   const { antiEntropy, peer } = peers.connectionTo(nodeId).call;
   return {
     list: (query) => antiEntropy.jobs.query(query, PROMPTLY),

@@ -11,11 +11,11 @@ import type { Handlers } from '../../../protocol/handler-types.js';
 import { OWNER } from '../../../protocol/identity.js';
 import { forwardedFor, type RequestCaller } from '../../../protocol/request-caller.js';
 import { rerouted } from '../../../quorum/reroute.js';
-import type { NodeCalls } from '../all-calls.js';
+import type { ReplicaCalls } from '../replica-calls.js';
 import type { MembershipStatus, membership } from './procedures.js';
 
 interface MembershipSources {
-  readonly peers: Peers<NodeCalls>;
+  readonly peers: Peers<ReplicaCalls>;
   /** Absent on a gateway. */
   readonly membershipAdmin?: MembershipAdmin;
   readonly hasSecret: boolean;
@@ -27,7 +27,7 @@ export function membershipHandlers({
   hasSecret,
 }: MembershipSources): Handlers<typeof membership> {
   const voter = () => (peers.voters.includes(peers.self) ? membershipAdmin : undefined);
-  const forward = <Result>(send: (calls: NodeCalls['membership']) => Promise<Result>): Promise<Result> =>
+  const forward = <Result>(send: (calls: ReplicaCalls['membership']) => Promise<Result>): Promise<Result> =>
     rerouted(async () => {
       const nodeId = peers.firstAlive(peers.voters);
       if (nodeId !== undefined) return await send(peers.connectionTo(nodeId).call.membership);
@@ -79,7 +79,7 @@ export function membershipHandlers({
  * node is not a member, for example because that change has removed it.
  */
 async function statusOf(
-  { view, nodeIds }: Peers<NodeCalls>,
+  { view, nodeIds }: Peers<ReplicaCalls>,
   admin: MembershipAdmin,
 ): Promise<MembershipStatus> {
   view.expectMember();

@@ -4,18 +4,22 @@ import { MendlogError } from '@mendlog/core';
 import type { Peers } from '../../../peers/peers.js';
 import type { Handlers, LocalHandlers } from '../../../protocol/handler-types.js';
 import type { MerkleService } from '../../../repair/merkle-view/merkle-service.js';
-import type { NodeCalls } from '../all-calls.js';
 import type { Nodes } from '../cluster-nodes.js';
+import type { ReplicaCalls } from '../replica-calls.js';
 import { nodeIdOf } from './node-url.js';
 import type { merkle as declared } from './procedures.js';
 
 export interface MerkleParts {
-  readonly peers: Peers<NodeCalls>;
+  readonly peers: Peers<ReplicaCalls>;
   readonly merkle: MerkleService;
 }
 
 /** Resolves two node IDs or URLs to node IDs. Throws NOT_FOUND, or BAD_REQUEST if both name the same node. */
-export function twoNodes(peers: Peers<NodeCalls>, node1: string, node2: string): readonly [string, string] {
+export function twoNodes(
+  peers: Peers<ReplicaCalls>,
+  node1: string,
+  node2: string,
+): readonly [string, string] {
   const [first, second] = [nodeIdOf(peers, node1), nodeIdOf(peers, node2)];
   if (first === second)
     throw new MendlogError('BAD_REQUEST', `both nodes are ${first}: specify two different nodes`);

@@ -13,13 +13,13 @@ import type { Placement } from '../../../peers/placement.js';
 import type { Handlers, LocalHandlers } from '../../../protocol/handler-types.js';
 import type { PartitionChange, PartitionDetails } from '../../../protocol/partition-details.js';
 import { rerouted } from '../../../quorum/reroute.js';
-import type { NodeCalls } from '../all-calls.js';
 import type { Nodes } from '../cluster-nodes.js';
+import type { ReplicaCalls } from '../replica-calls.js';
 import type { partitions } from './procedures.js';
 
 export interface PartitionParts {
   readonly store: Store;
-  readonly peers: Peers<NodeCalls>;
+  readonly peers: Peers<ReplicaCalls>;
   readonly placement: Placement;
   readonly catalog: Catalog;
   readonly changes: PartitionChanges;

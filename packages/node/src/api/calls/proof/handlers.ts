@@ -1,23 +1,24 @@
 /** Handlers for the replica verification (`proof`) calls. A gateway forwards them to a node whose release has them. */
+
 import { LIMITS, MendlogError } from '@mendlog/core';
 import { INTERNAL_PARTITIONS } from '@mendlog/core/logs';
 import { coordinatorAmong } from '../../../peers/choose-coordinator.js';
 import type { Handlers, LocalHandlers } from '../../../protocol/handler-types.js';
 import { forwardedFor, type RequestCaller } from '../../../protocol/request-caller.js';
 import { treePair } from '../../../repair/merkle-view/tree-pair.js';
-import { partitionFilter } from '../../../repair/proof/partition-filter.js';
-import { verifyDeeply } from '../../../repair/proof/verify-deeply.js';
+import { partitionFilter } from '../../../repair/verification/partition-filter.js';
+import { verifyDeeply } from '../../../repair/verification/verify-deeply.js';
 import type { Replica } from '../../../replica/replica-lifecycle.js';
-import type { NodeCalls } from '../all-calls.js';
 import type { Nodes } from '../cluster-nodes.js';
 import { twoNodes } from '../merkle/handlers.js';
+import type { ReplicaCalls } from '../replica-calls.js';
 import type { proof } from './procedures.js';
 import { statusPage } from './status-page.js';
 
 const FORWARD_TIMEOUT_MS = 120_000;
 
-export function proofOnNode(replica: Replica<NodeCalls>): Handlers<typeof proof> {
-  const { store, peers, placement, catalog, verifier, proofExchange } = replica;
+export function proofOnNode(replica: Replica<ReplicaCalls>): Handlers<typeof proof> {
+  const { runtime, log, kernel, store, peers, placement, catalog, verifier, proofExchange } = replica;
   const replicasOf = (partition: string) => placement.oldReplicas(partition);
   const exists = (partition: string) => catalog.exists(partition);
   const bytesOn = async (node: string, partition: string): Promise<number> => {
@@ -65,14 +66,18 @@ export function proofOnNode(replica: Replica<NodeCalls>): Handlers<typeof proof>
           'BAD_REQUEST',
           `${other} is not a replica: choose among ${replicas.join(', ')}`,
         );
-      return treePair({ ...replica, exists, bytesOn }, { ...input, node1, node2 }, caller);
+      return treePair(
+        { kernel, runtime, store, peers, log, exists, bytesOn },
+        { ...input, node1, node2 },
+        caller,
+      );
     },
   };
 }
 
 export function proofOnGateway(nodes: Nodes): LocalHandlers<typeof proof> {
   const { peers } = nodes;
-  const calls = (): NodeCalls['proof'] => {
+  const calls = (): ReplicaCalls['proof'] => {
     const able = peers.nodeIds.filter((node) => peers.isAlive(node));
     // Prefer nodes that report data losses. A node of an earlier release would omit them from its response.
     const latest = able.filter((node) => peers.features.has(node, 'hasLosses'));

@@ -22,17 +22,11 @@ import type { Scan, TailNode } from '@mendlog/transport/tail';
 import type { Handlers } from '../../../protocol/handler-types.js';
 import type { RecordService, WrittenGroup } from '../../../protocol/record-service.js';
 import type { RequestCaller } from '../../../protocol/request-caller.js';
-import { GroupWriter } from '../../../quorum/group-writer.js';
+import type { GroupWriter } from '../../../quorum/group-writer.js';
 import { type CoalescingKey, RequestCoalescer } from '../../../quorum/request-coalescer.js';
-import { type IngestInput, type IngestReport, storeEvents } from '../../ingest/store-events.js';
 import { type RecordJson, recordJson, valueBytes } from './message.js';
 import type { records } from './procedures.js';
 import { tailEvents } from './tail-events.js';
-
-/** The handlers of the record calls, plus `ingest`, which is not an RPC: only http/ingest-request.ts calls it. */
-type RecordHandlers = Handlers<typeof records> & {
-  ingest(input: IngestInput, caller: RequestCaller): Promise<IngestReport>;
-};
 
 interface WriteInput {
   readonly partitionId: string;
@@ -42,8 +36,11 @@ interface WriteInput {
 
 type Written = ReturnType<typeof writtenJson>;
 
-export function recordHandlers(runtime: Runtime, service: RecordService): RecordHandlers {
-  const writer = new GroupWriter(runtime, service);
+export function recordHandlers(
+  runtime: Runtime,
+  service: RecordService,
+  writer: GroupWriter,
+): Handlers<typeof records> {
   const writes = new RequestCoalescer<WriteLevel, Draft, Written>({
     runtime,
     // Only appends are retried, so they do not share a group with puts and deletes.
@@ -112,14 +109,6 @@ export function recordHandlers(runtime: Runtime, service: RecordService): Record
         : appendOnce(input, values, caller));
       return { ...writtenJson(partitionId, written, 0), records: values.length };
     },
-
-    ingest: ({ consistency: level, body }, caller) =>
-      storeEvents(body, {
-        runtime,
-        caller,
-        append: (partition, values) =>
-          writer.appendBatch(values, { partition, level, caller, waitsForCapacity: true }),
-      }),
 
     put: (input, caller) => write(input, draftOf({ key: input.key, value: valueBytes(input) }), caller),
     delete: (input, caller) =>

@@ -6,8 +6,8 @@ import type { TailItem, TailQuery } from '@mendlog/transport/tail';
 import type { Peers } from '../../../peers/peers.js';
 import type { Handlers } from '../../../protocol/handler-types.js';
 import { forwardedFor, type OpenPages, type RequestCaller } from '../../../protocol/request-caller.js';
-import type { NodeCalls } from '../all-calls.js';
-import type { NodeHandlers } from '../handler-table.js';
+import type { ReplicaHandlers } from '../handler-table.js';
+import type { ReplicaCalls } from '../replica-calls.js';
 import type { relay } from './procedures.js';
 
 /** The flow-control window of a relayed tail: a replica may send two pages ahead of what has been consumed. */
@@ -17,13 +17,13 @@ const WINDOW_BYTES = 256 * 1024;
  * Returns the relay handlers. `own` serves the calls that are addressed to this node, and is undefined on a gateway.
  */
 export function relayHandlers(
-  peers: Peers<NodeCalls>,
-  own?: Pick<NodeHandlers, 'batches' | 'partitions'> & {
+  peers: Peers<ReplicaCalls>,
+  own?: Pick<ReplicaHandlers, 'batches' | 'partitions'> & {
     readonly headOf: (partition: string) => number | null;
   },
 ): Handlers<typeof relay> {
   const ownIf = (node: string): typeof own => (node === peers.self ? own : undefined);
-  const callTo = (node: string): NodeCalls => peers.connectionTo(node).call;
+  const callTo = (node: string): ReplicaCalls => peers.connectionTo(node).call;
   let tails = 0;
 
   async function* relayedTail(

@@ -6,7 +6,7 @@ import { CLOCKS_APART_MS } from '@mendlog/core/cluster';
 import type { Level } from '@mendlog/core/quorum';
 import { compareOutlines } from '@mendlog/query';
 import { addToken } from '../../../cluster/tokens/create-revoke.js';
-import { expectErasers } from '../../../logs/erasure/erase-records.js';
+import { expectErasers } from '../../../peers/peer-features.js';
 import type { Handlers } from '../../../protocol/handler-types.js';
 import type { RequestCaller } from '../../../protocol/request-caller.js';
 import { findLost } from '../../../quorum/find-lost.js';
@@ -18,7 +18,8 @@ import type { Segment, transfer } from './procedures.js';
 const WINDOW_SEGMENTS = 1024;
 
 export function transferOnNode(replica: Replica): Handlers<typeof transfer> {
-  const { survey, catalog, changes, clocks, tokens, tokenSync, writeTimeoutMs } = replica;
+  const { store, peers, placement, survey, catalog, changes, clocks, tokens, tokenSync, writeTimeoutMs } =
+    replica;
   const outlines = async (
     { partition, consistency }: { partition: string; consistency: Level },
     rows: { level: number; range: { from: number; to: number } },
@@ -71,9 +72,9 @@ export function transferOnNode(replica: Replica): Handlers<typeof transfer> {
 
     async load({ partition, packed, trimTo = 0 }) {
       const frames = decodeItems(packed);
-      if (frames.some((frame) => frameIsEraser(frame))) expectErasers(replica);
+      if (frames.some((frame) => frameIsEraser(frame))) expectErasers(replica.peers.features, replica.store);
       if (trimTo > 0) await changes.trimReplicas(partition, trimTo);
-      return await loadFrames({ ...replica, placedWrites: catalog.writes }, partition, frames);
+      return await loadFrames({ store, peers, placement, placedWrites: catalog.writes }, partition, frames);
     },
 
     async tokens({ after }) {

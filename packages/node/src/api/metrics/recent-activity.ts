@@ -1,0 +1,83 @@
+/**
+ * A node's activity over the last few minutes, in steps of a few seconds, for monitoring without Prometheus.
+ * Each request is recorded once, regardless of its size.
+ */
+
+import { LatencyHistogram } from '@mendlog/core';
+import { systemRuntime } from '@mendlog/transport/system-runtime';
+import type { Activity, ActivityPoint } from '../../protocol/node-status.js';
+
+const STEP_MS = 5000;
+const STEPS_MAX = 120;
+const NOTHING: ActivityPoint = {
+  records: 0,
+  reads: 0,
+  failed: 0,
+  readRepairs: 0,
+  writeP99Ms: 0,
+  readP99Ms: 0,
+};
+
+export class RecentActivity {
+  readonly #nowMs: () => number;
+  readonly #points: ActivityPoint[] = [];
+  readonly #writes = new LatencyHistogram();
+  readonly #readLatencies = new LatencyHistogram();
+  #beganMs: number;
+  #records = 0;
+  #reads = 0;
+  #failed = 0;
+  #readRepairs = 0;
+
+  constructor(nowMs = () => systemRuntime.now()) {
+    this.#nowMs = nowMs;
+    this.#beganMs = nowMs();
+  }
+
+  wrote(records: number, failed: number, seconds: number): void {
+    this.#advance();
+    this.#records += records;
+    this.#failed += failed;
+    if (records > 0) this.#writes.record(seconds * 1000);
+  }
+
+  read(reads: number, failed: number, seconds: number): void {
+    this.#advance();
+    this.#reads += reads;
+    this.#failed += failed;
+    if (reads > 0) this.#readLatencies.record(seconds * 1000);
+  }
+
+  readRepair(): void {
+    this.#advance();
+    this.#readRepairs++;
+  }
+
+  get activity(): Activity {
+    this.#advance();
+    return { stepMs: STEP_MS, points: [...this.#points] };
+  }
+
+  /** Closes the elapsed steps lazily, so that an idle node needs no timer. */
+  #advance(): void {
+    const steps = Math.floor((this.#nowMs() - this.#beganMs) / STEP_MS);
+    if (steps === 0) return;
+    this.#beganMs += steps * STEP_MS;
+    this.#points.push({
+      records: this.#records,
+      reads: this.#reads,
+      failed: this.#failed,
+      readRepairs: this.#readRepairs,
+      writeP99Ms: this.#writes.quantileMs(0.99),
+      readP99Ms: this.#readLatencies.quantileMs(0.99),
+    });
+    for (let idle = Math.min(steps - 1, STEPS_MAX); idle > 0; idle--) this.#points.push(NOTHING);
+    this.#points.splice(0, this.#points.length - STEPS_MAX);
+    this.#writes.clear();
+    this.#readLatencies.clear();
+    this.#records = 0;
+    this.#reads = 0;
+    this.#failed = 0;
+    this.#readRepairs = 0;
+  }
+}

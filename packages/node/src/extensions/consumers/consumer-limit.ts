@@ -1,0 +1,102 @@
+/**
+ * Keeps retention and purges from removing what a partition's `waitFor` consumer has not handled.
+ *
+ * A trim first needs a proof that all replicas are fenced at a counter (they refuse new writes up to it) and are
+ * identical up to it. Each replica then holds every record up to that counter that was or will be acknowledged. So it
+ * is enough to ask the replica that serves the consumer whether all those records arrived before the consumer's
+ * committed position.
+ */
+
+import type { CompleteStore } from '@mendlog/core';
+import { handledRecords } from '@mendlog/core/logs';
+import type { Runtime } from '@mendlog/transport/runtime';
+import type { Catalog } from '../../cluster/catalog/catalog.js';
+import { runCooperatively } from '../../common/run-cooperatively.js';
+import type { Placement } from '../../peers/placement.js';
+import type { TombstonePurger } from '../../repair/anti-entropy/tombstone-purger.js';
+import type { ReplicaRecovery } from '../../repair/recovery/replica-recovery.js';
+import { type ConsumerStore, consumerId } from './consumer-store.js';
+import type { ConsumerPeers } from './peer-calls.js';
+
+/** Resolves to how far a partition may be trimmed, up to the given counter. */
+export type TrimLimit = (counter: number) => Promise<number>;
+
+export interface ConsumerLimitOptions {
+  readonly runtime: Runtime;
+  readonly store: CompleteStore;
+  readonly peers: ConsumerPeers;
+  readonly placement: Placement;
+  readonly catalog: Catalog;
+  readonly recovery: Pick<ReplicaRecovery, 'expectInSync'>;
+  readonly purger: Pick<TombstonePurger, 'prove'>;
+  readonly stored: ConsumerStore;
+}
+
+/** How far below the partition's head the counter of a write in flight may be. */
+const IN_FLIGHT_MAX = 10_000;
+
+export class ConsumerLimit {
+  readonly #options: ConsumerLimitOptions;
+
+  constructor(options: ConsumerLimitOptions) {
+    this.#options = options;
+  }
+
+  /** Returns the function that limits the trims of one retention pass to what the consumer has handled. */
+  trimLimit(partition: string): TrimLimit {
+    const { store, catalog, peers, purger } = this.#options;
+    let proven = { to: 0, epoch: -1 };
+    return async (counter) => {
+      if (catalog.optionsOf(partition).waitFor === undefined) return counter;
+      const from = store.trimmedTo(partition) + 1;
+      const { epoch } = peers.view;
+      if (counter > proven.to || epoch !== proven.epoch) {
+        // Prove the replicas identical up to halfway to the head, so that one proof serves many pages of the pass, and
+        // its fence refuses no write in flight.
+        const to = counter + Math.floor(Math.max(0, store.head(partition) - counter - IN_FLIGHT_MAX) / 2);
+        // @mutation hold-without-proof
+        if (!(await purger.prove(partition, to))) return from - 1;
+        proven = { to, epoch };
+      }
+      return await this.handledTo(partition, { from, to: counter });
+    };
+  }
+
+  /**
+   * Estimates handledTo() by bisection, without proof that the replicas are identical. The estimate misses records that
+   * arrived late, so it must not be used for a trim.
+   */
+  async estimateHandledTo(partition: string, { from, to }: { from: number; to: number }): Promise<number> {
+    let [handled, unhandled] = [from - 1, to + 1];
+    for (let probe = to; unhandled - handled > 1; probe = Math.floor((handled + unhandled) / 2))
+      if ((await this.handledTo(partition, { from: probe, to: probe })) === probe) handled = probe;
+      else unhandled = probe;
+    return handled;
+  }
+
+  /**
+   * Returns the highest counter in the range up to which the consumer has handled every record, or `from - 1` if there
+   * is none. The replicas must be proven identical up to `to`. Rejects like a read.
+   */
+  async handledTo(partition: string, { from, to }: { from: number; to: number }): Promise<number> {
+    const { runtime, store, peers, placement, catalog, recovery, stored } = this.#options;
+    const { waitFor } = catalog.optionsOf(partition);
+    if (waitFor === undefined) return to;
+    const { epoch } = peers.view;
+    const [consumer] = await stored.read([consumerId(partition, waitFor)]);
+    let handled = { to: from - 1, mayContinue: true };
+    if (consumer?.cursor === undefined) return handled.to;
+    const { node, storeId, arrival, ordinal } = consumer.cursor;
+    if (!placement.replicaSet(partition).includes(node)) return handled.to;
+    while (handled.mayContinue && handled.to < to) {
+      const request = { partition, place: { storeId, arrival, ordinal }, from: handled.to + 1, to };
+      if (node === peers.self) recovery.expectInSync(partition, undefined);
+      handled = await (node === peers.self
+        ? runCooperatively(runtime, handledRecords(store, request))
+        : peers.connectionTo(node).call.peer.handled.query(request));
+      await runtime.nextIteration();
+      peers.view.expect(epoch);
+    }
+    return catalog.optionsOf(partition).waitFor === waitFor ? handled.to : from - 1;
+  }
+}

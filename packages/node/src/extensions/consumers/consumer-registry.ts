@@ -1,0 +1,370 @@
+/**
+ * Serves consumers: their leases, commits, resets and listing. The coordinator of the consumers' partition does
+ * this, one call at a time per consumer.
+ */
+
+import { LIMITS, MendlogError, parseRecordId } from '@mendlog/core';
+import { CONSUMER_LEASE_MS, CONSUMERS_PARTITION, ConsumerLeases } from '@mendlog/core/logs';
+import type { Runtime } from '@mendlog/transport/runtime';
+import { counterBefore, endCursor, type TailCursor } from '@mendlog/transport/tail';
+import type { Catalog } from '../../cluster/catalog/catalog.js';
+import { KeyedMutex } from '../../common/keyed-mutex.js';
+import { callerTokenOf, type ForwardedToken } from '../../protocol/identity.js';
+import type { RecordService } from '../../protocol/record-service.js';
+import { LOCAL_CALLER, type RequestCaller } from '../../protocol/request-caller.js';
+import type { PartitionSurvey } from '../../quorum/partition-survey.js';
+import {
+  ConsumerStore,
+  consumerId,
+  type Progress,
+  READ_CONSUMERS_MAX,
+  type StoredConsumer,
+} from './consumer-store.js';
+import { LeaseElection } from './lease-election.js';
+import { LeasePolls } from './lease-polls.js';
+import type { ConsumerState } from './messages.js';
+import { type HeadSources, partitionHeads } from './partition-heads.js';
+import type { ConsumerPeers } from './peer-calls.js';
+
+export interface ConsumerRegistryOptions extends HeadSources {
+  readonly runtime: Runtime;
+  readonly peers: ConsumerPeers;
+  readonly records: RecordService;
+  readonly catalog: Catalog;
+  readonly survey: Pick<PartitionSurvey, 'isKnown'>;
+}
+
+interface Named {
+  readonly partitionId: string;
+  readonly name: string;
+}
+
+interface Commit {
+  readonly cursor: TailCursor;
+  readonly position: number;
+  readonly hasUsedLowWater?: boolean | undefined;
+}
+
+export interface Renewal extends Named, ForwardedToken {
+  readonly owner: string;
+  readonly leaseMs?: number | undefined;
+  /**
+   * The generation (a random ID that each reset changes) under which the caller is consuming. Absent if the caller asks
+   * to become the owner.
+   */
+  readonly generation?: string | undefined;
+  readonly commit?: Commit | undefined;
+  /** The write time from which the consumer reads, if this call creates it. */
+  readonly sinceMs?: number | undefined;
+  readonly release?: boolean | undefined;
+  /** If set, the caller does not want the lease if the consumer has already seen every record up to this counter. */
+  readonly unlessSeenTo?: number | undefined;
+}
+
+interface ListRequest {
+  /** Lists only the consumers whose ID, `PARTITION/NAME`, begins with this text. */
+  readonly prefix: string;
+  readonly after?: string | undefined;
+  readonly limit: number;
+}
+
+/** The batch size for removing consumers of dropped partitions. A cleanup stops once it has removed this many. */
+const RECLAIMED_MAX = 256;
+
+export class ConsumerRegistry {
+  readonly stored: ConsumerStore;
+  readonly polls: LeasePolls;
+  readonly election: LeaseElection;
+  readonly #options: ConsumerRegistryOptions;
+  readonly #leases = new ConsumerLeases();
+  readonly #mutex = new KeyedMutex();
+  #makingRoom: Promise<boolean> | undefined;
+
+  constructor(options: ConsumerRegistryOptions) {
+    this.#options = options;
+    this.stored = new ConsumerStore(options.records);
+    this.polls = new LeasePolls({ ...options, stored: this.stored, leases: this.#leases });
+    this.election = new LeaseElection({ ...options, leases: this.#leases });
+  }
+
+  /**
+   * Acquires, renews or releases a consumer's lease, and stores any commit. Creates the consumer if necessary. Resolves
+   * to its progress, or to undefined if the caller does not get the lease.
+   */
+  renew(renewal: Renewal, caller: RequestCaller): Promise<Progress | undefined> {
+    const {
+      owner,
+      leaseMs,
+      generation,
+      commit,
+      release,
+      sinceMs,
+      unlessSeenTo = Number.POSITIVE_INFINITY,
+    } = renewal;
+    return this.#with(renewal, caller, async (id, found) => {
+      await this.#expectAllowed(id, renewal, caller);
+      if ((found?.cursor?.seenTo ?? 0) >= unlessSeenTo) return undefined;
+      const isOwner = found?.owner === owner;
+      if (generation !== undefined) {
+        if (found?.generation !== generation) return undefined;
+        // Refuse a commit whose cursor may have skipped imported records because of its low-water mark. An import is
+        // recorded before it stores anything, so this check cannot miss one.
+        if (commit?.hasUsedLowWater && (await this.ignoresLowWater(renewal, found, caller))) return undefined;
+        // Accept a former owner's commit too, or two processes with slow handlers would repeat one batch for ever.
+        if (!isOwner && commit !== undefined && isAhead(commit, found))
+          await this.stored.write('progress', id, { ...found, ...commit }, caller);
+        if (!isOwner) return undefined;
+      }
+      if (!isOwner && !(await this.#mayGrant(id, found))) return undefined;
+      const lease = { leaseMs, owner: release === true ? undefined : owner };
+      // A new consumer is stored with its owner, or another coordinator could find its lease free.
+      const before = found ?? (await this.#create(renewal, { position: 0, sinceMs, ...lease }, caller));
+      const after = { ...before, ...commit, ...lease };
+      if (commit !== undefined || after.owner !== before.owner)
+        await this.stored.write('progress', id, after, caller);
+      this.#leases.renew(id, this.#options.runtime.now());
+      return after;
+    });
+  }
+
+  /** Whether the lease is free or has expired, and no other coordinator is granting it at the same time. */
+  async #mayGrant(id: string, found: StoredConsumer | undefined): Promise<boolean> {
+    const nowMs = this.#options.runtime.now();
+    const owned = found?.owner === undefined ? undefined : found;
+    const leaseMs = owned && (owned.leaseMs ?? CONSUMER_LEASE_MS);
+    if (owned && !this.#leases.hasExpired(id, owned.version, nowMs, leaseMs)) return false;
+    const counter = found === undefined ? 0 : parseRecordId(found.version).counter;
+    // @mutation lease-without-vote
+    const isWon = await this.election.isWon({ consumer: id, counter, leaseMs });
+    if (!isWon || !owned) return isWon;
+    // The vote may have waited for a slow replica. A commit of the owner during that time must not be overwritten.
+    const [current] = await this.stored.read([id]);
+    return current?.version === owned.version;
+  }
+
+  /**
+   * Returns whether the consumer must read a replica from its start if its cursor has no position in that replica.
+   * Otherwise it skips ahead by the cursor's low-water mark, which would miss imported records with an old counter and
+   * time. Always true for a consumer that retention waits for.
+   */
+  async ignoresLowWater(
+    { partitionId, name }: Named,
+    { cursor }: Progress,
+    caller: RequestCaller,
+  ): Promise<boolean> {
+    if (this.#options.catalog.optionsOf(partitionId).waitFor === name) return true;
+    return (await this.stored.importedUntilMs(partitionId, caller)) > (cursor?.lowWaterMs ?? 0);
+  }
+
+  /**
+   * Moves a consumer to the partition's start, its end or a time in milliseconds, and creates it if necessary. A
+   * process that is consuming follows at its next lease renewal.
+   */
+  async reset(named: Named, to: 'start' | 'end' | number, caller: RequestCaller): Promise<ConsumerState> {
+    const { partitionId } = named;
+    const end =
+      to === 'end'
+        ? await endCursor(partitionId, this.#options.records.tailNodes(partitionId), caller.signal)
+        : undefined;
+    const sinceMs = typeof to === 'number' ? to : undefined;
+    const start = { sinceMs, cursor: end && { ...end, partition: undefined }, position: end?.seenTo ?? 0 };
+    const progress = await this.#with(named, caller, (_, found) =>
+      found === undefined ? this.#create(named, start, caller) : this.#start(named, start, caller),
+    );
+    const [state] = await this.#states([[consumerId(partitionId, named.name), progress]], caller);
+    return state as ConsumerState;
+  }
+
+  /**
+   * Restricts a consumer to the tokens with these IDs; null lifts the restriction. Rejects with TOO_LARGE if
+   * the partition has too many restricted consumers.
+   */
+  restrict(named: Named, tokens: readonly string[] | null, caller: RequestCaller): Promise<void> {
+    const { partitionConsumersMax: most } = LIMITS;
+    return this.#with(named, caller, async (id, found) => {
+      if (tokens === null) return await this.stored.restrict(id, null, caller);
+      const restricted = await this.stored.restricted(consumerId(named.partitionId, ''), most, caller);
+      if (restricted.length >= most && !restricted.includes(id))
+        throw new MendlogError('TOO_LARGE', `a partition can have ${most} restricted consumers`);
+      await this.stored.restrict(id, tokens, caller);
+      // Revoke the lease: the owner's token may be excluded now, and its lease can last for an hour.
+      if (found?.owner !== undefined)
+        await this.stored.write('progress', id, { ...found, owner: undefined }, caller);
+    });
+  }
+
+  async #expectAllowed(id: string, renewal: Renewal, caller: RequestCaller): Promise<void> {
+    const token = callerTokenOf(caller.identity, renewal);
+    if (token === null) return;
+    const [allowed] = await this.stored.restrictions([id], caller);
+    if (allowed === undefined || allowed.some((one) => one === token)) return;
+    const why =
+      token === undefined
+        ? 'the gateway that has forwarded this call does not say which it was: upgrade it'
+        : `${token} is not one of them`;
+    throw new MendlogError(
+      'FORBIDDEN',
+      `the consumer ${renewal.name} is restricted to certain tokens, and ${why}`,
+    );
+  }
+
+  /** Deletes a consumer. Rejects with NOT_FOUND, or with BAD_REQUEST while a process is consuming. */
+  remove(named: Named, caller: RequestCaller): Promise<void> {
+    const { name } = named;
+    return this.#with(named, caller, async (id, found) => {
+      if (found === undefined) throw new MendlogError('NOT_FOUND', `the partition has no consumer ${name}`);
+      if (this.#isActive(id, found))
+        throw new MendlogError('BAD_REQUEST', `the consumer ${name} is active: stop its processes first`, {
+          details: { isActive: true },
+        });
+      await this.stored.delete(id, caller);
+    });
+  }
+
+  /** A page of consumers, in order of `PARTITION/NAME`. */
+  async list(
+    request: ListRequest,
+    caller: RequestCaller,
+  ): Promise<{ readonly consumers: ConsumerState[]; readonly next: string | undefined }> {
+    const limit = Math.min(request.limit, READ_CONSUMERS_MAX);
+    const { ids, next } = await this.stored.ids({ ...request, limit }, caller);
+    const all = ids.length === 0 ? [] : await this.stored.read(ids, caller);
+    const found = all.flatMap((one, i) => (one === undefined ? [] : [[ids[i] as string, one] as const]));
+    return { consumers: await this.#states(found, caller), next };
+  }
+
+  async #states(
+    found: readonly (readonly [string, Progress])[],
+    caller: RequestCaller,
+  ): Promise<ConsumerState[]> {
+    const restrictions = await this.stored.restrictions(
+      found.map(([id]) => id),
+      caller,
+    );
+    const named = found.map(([id, progress], i) => {
+      const tokens = restrictions[i];
+      const [partitionId = '', name = ''] = id.split('/');
+      return {
+        partitionId,
+        name,
+        isActive: this.#isActive(id, progress),
+        position: progress.position,
+        ...(tokens && { tokens }),
+      };
+    });
+    const partitions = [...new Set(named.map(({ partitionId }) => partitionId))];
+    const heads = await partitionHeads(this.#options, partitions, caller);
+    return named.map((state) => {
+      const known = heads.get(state.partitionId);
+      return { ...state, lag: known && Math.max(0, known.head - Math.max(state.position, known.trimmedTo)) };
+    });
+  }
+
+  #isActive(id: string, { owner, leaseMs }: Progress): boolean {
+    return owner !== undefined && this.#leases.isRenewed(id, this.#options.runtime.now(), leaseMs);
+  }
+
+  #with<Result>(
+    { partitionId, name }: Named,
+    caller: RequestCaller,
+    work: (id: string, found: StoredConsumer | undefined) => Promise<Result>,
+  ): Promise<Result> {
+    const id = consumerId(partitionId, name);
+    return this.#mutex.run(id, async () => {
+      const [found] = await this.stored.read([id], caller);
+      return await work(id, found).finally(() => this.polls.invalidate(id));
+    });
+  }
+
+  /** Creates a consumer. Rejects with TOO_LARGE if there are too many consumers. */
+  async #create(named: Named, start: Omit<Progress, 'generation'>, caller: RequestCaller): Promise<Progress> {
+    const { consumersMax, partitionConsumersMax } = LIMITS;
+    const prefix = consumerId(named.partitionId, '');
+    const { ids } = await this.stored.ids({ prefix, limit: LIMITS.rangesMax }, caller);
+    if (ids.length >= partitionConsumersMax || !(await this.#hasRoom()))
+      throw new MendlogError(
+        'TOO_LARGE',
+        `a partition can have ${partitionConsumersMax} consumers, and a cluster ${consumersMax}: remove those that are unused`,
+      );
+    return await this.#start(named, start, caller);
+  }
+
+  /**
+   * Returns whether the cluster may have another consumer. The record count is only an upper bound: a consumer takes
+   * two records, but so does a removed one until its tombstones are purged.
+   */
+  async #hasRoom(): Promise<boolean> {
+    const { records = 0 } = this.#options.store.summary(CONSUMERS_PARTITION) ?? {};
+    if (records < 2 * LIMITS.consumersMax) return true;
+    this.#makingRoom ??= this.#makeRoom().finally(() => {
+      this.#makingRoom = undefined;
+    });
+    return await this.#makingRoom;
+  }
+
+  /** At the limit, removes stopped consumers of dropped partitions. Resolves to whether another may be created. */
+  async #makeRoom(): Promise<boolean> {
+    const ids: string[] = [];
+    let after: string | undefined;
+    do {
+      const page = await this.stored.ids({ prefix: '', after, limit: LIMITS.rangesMax });
+      ids.push(...page.ids);
+      after = page.next;
+    } while (after !== undefined);
+    if (ids.length < LIMITS.consumersMax) return true;
+    let removed = 0;
+    for (let at = 0; at < ids.length && removed < RECLAIMED_MAX; at += RECLAIMED_MAX)
+      removed += await this.#removeDropped(ids.slice(at, at + RECLAIMED_MAX));
+    return ids.length - removed < LIMITS.consumersMax;
+  }
+
+  /**
+   * Removes those of the given consumers that are inactive and whose partition was dropped. Resolves to their number.
+   */
+  async #removeDropped(ids: readonly string[]): Promise<number> {
+    const { catalog, survey } = this.#options;
+    const partitions = ids.map((id) => id.slice(0, id.indexOf('/')));
+    const heads = await partitionHeads(this.#options, [...new Set(partitions)], LOCAL_CALLER);
+    const removals = ids.map(async (id, i) => {
+      const partition = partitions[i] as string;
+      const { head = 0, trimmedTo = 0 } = heads.get(partition) ?? {};
+      // A consumer may be waiting for a partition that has never existed.
+      if (head === 0 || head > trimmedTo || catalog.exists(partition)) return false;
+      // Do not take the consumer's mutex: its holder may be waiting for this cleanup. If a consumer is removed just as
+      // it gets an owner, the owner acquires its lease again.
+      const [found] = await this.stored.read([id]);
+      if (found === undefined || this.#isActive(id, found) || (await survey.isKnown(partition))) return false;
+      await this.stored.delete(id).finally(() => this.polls.invalidate(id));
+      return true;
+    });
+    return (await Promise.all(removals)).filter(Boolean).length;
+  }
+
+  async #start(
+    { partitionId, name }: Named,
+    start: Omit<Progress, 'generation'>,
+    caller: RequestCaller,
+  ): Promise<Progress> {
+    const { records, runtime } = this.#options;
+    const position =
+      start.sinceMs === undefined
+        ? start.position
+        : await counterBefore(start.sinceMs, (range) => records.scan(partitionId, range, 'QUORUM', caller));
+    const heads =
+      start.cursor === undefined ? await partitionHeads(this.#options, [partitionId], caller) : undefined;
+    // If no replica responds, assume that nothing was trimmed: reporting a false gap is better than missing a real one.
+    const startsAfter = heads && Math.max(position, heads.get(partitionId)?.trimmedTo ?? 0);
+    const progress = { ...start, position, startsAfter, generation: runtime.randomUUID() };
+    await this.stored.write('consumer', consumerId(partitionId, name), progress, caller);
+    return progress;
+  }
+}
+
+/**
+ * Whether a commit advances the stored progress. Compares arrival positions if both cursors are from the same store,
+ * and otherwise their highest counters.
+ */
+function isAhead({ cursor, position }: Commit, stored: Progress): boolean {
+  if (stored.cursor?.storeId !== cursor.storeId) return position >= stored.position;
+  return (cursor.arrival - stored.cursor.arrival || cursor.ordinal - stored.cursor.ordinal) > 0;
+}

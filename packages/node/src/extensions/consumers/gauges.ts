@@ -1,0 +1,69 @@
+/** Gauges of the consumers. Only the node that coordinates them exports these, so each consumer has one series. */
+
+import { CONSUMERS_PARTITION } from '@mendlog/core/logs';
+import type { Runtime } from '@mendlog/transport/runtime';
+import type { ExtensionGauge } from '../../api/metrics/state-gauges.js';
+import { coordinatorAmong } from '../../peers/choose-coordinator.js';
+import { RequestCaller } from '../../protocol/request-caller.js';
+import type { ConsumerRegistry } from './consumer-registry.js';
+import type { ConsumerState } from './messages.js';
+import type { HeadSources } from './partition-heads.js';
+
+const GAUGES: readonly (readonly [string, string, (consumer: ConsumerState) => number | undefined])[] = [
+  ['mendlog_consumer_lag_records', 'Records that a consumer has yet to handle, at most', ({ lag }) => lag],
+  [
+    'mendlog_consumer_position',
+    'The highest counter that a consumer has handled',
+    ({ position }) => position,
+  ],
+  ['mendlog_consumer_active', '1 while a process is consuming', ({ isActive }) => Number(isActive)],
+];
+
+const SCRAPE_MS_MAX = 2000;
+
+interface GaugeSources extends HeadSources {
+  readonly runtime: Runtime;
+  readonly registry: ConsumerRegistry;
+}
+
+export function consumerGauges(sources: GaugeSources): ExtensionGauge[] {
+  // The gauges of one scrape share a listing.
+  let listing: Promise<readonly ConsumerState[]> | undefined;
+  const listed = () => {
+    listing ??= coordinatedConsumers(sources).finally(() => {
+      listing = undefined;
+    });
+    return listing;
+  };
+  return GAUGES.map(([name, help, sampleOf]) => ({
+    name,
+    help,
+    labelNames: ['partition', 'consumer'],
+    samples: async () =>
+      (await listed()).flatMap((consumer) => {
+        const value = sampleOf(consumer);
+        return value === undefined
+          ? []
+          : { labels: { partition: consumer.partitionId, consumer: consumer.name }, value };
+      }),
+  }));
+}
+
+/**
+ * Lists all consumers, or none if another node coordinates them. If a read fails, for example without a quorum, it
+ * returns those listed so far, because a scrape must not fail.
+ */
+async function coordinatedConsumers(sources: GaugeSources): Promise<ConsumerState[]> {
+  const { runtime, store, peers, placement, registry } = sources;
+  const all: ConsumerState[] = [];
+  const coordinator = coordinatorAmong(peers, placement.replicaSet(CONSUMERS_PARTITION));
+  if (coordinator !== peers.self || store.head(CONSUMERS_PARTITION) === 0) return all;
+  const caller = new RequestCaller(undefined, runtime.now() + SCRAPE_MS_MAX, { clock: runtime });
+  let after: string | undefined;
+  do {
+    const page = await registry.list({ prefix: '', after, limit: 1000 }, caller).catch(() => undefined);
+    all.push(...(page?.consumers ?? []));
+    after = page?.next;
+  } while (after !== undefined);
+  return all;
+}

@@ -1,0 +1,43 @@
+/** What consumers and nodes send each other. */
+
+import { LIMITS } from '@mendlog/core';
+import { z } from 'zod';
+import { ArrivalShape, Counter, NodeId, VersionShape } from '../../protocol/schemas.js';
+
+const Place = ArrivalShape.extend({ node: NodeId });
+const PLACES_MAX = 1000;
+
+/** The schema of a tail cursor. It omits the partition, whose name depends on the prefix of the caller's token. */
+export const TailCursorShape = Place.extend({
+  lowWater: Counter,
+  lowWaterMs: z.int().optional(),
+  seenTo: Counter.optional(),
+  trimmedTo: Counter.optional(),
+  purgedTo: Counter.optional(),
+  others: z.array(Place).max(PLACES_MAX).readonly(),
+  delivered: z
+    .array(z.object({ origin: VersionShape.shape.origin, from: Counter, to: Counter }))
+    .max(LIMITS.deliveredRunsMax)
+    .readonly()
+    .optional(),
+});
+
+/** A lease that its owner renews. */
+export type HeldLease = readonly [partition: string, name: string, owner: string, generation: string];
+/** A lease that a process would acquire. */
+export type WantedLease = readonly [partition: string, name: string];
+/** Whether a lease can be acquired, and the counter up to which its consumer is known to have missed no record. */
+export type LeaseState = readonly [isFree: boolean, seenTo: number];
+
+export interface ConsumerState {
+  readonly partitionId: string;
+  readonly name: string;
+  /** Whether a process is running the consumer. */
+  readonly isActive: boolean;
+  /** The highest counter that the consumer has handled. */
+  readonly position: number;
+  /** An upper bound on the number of records after `position`. Absent while no replica responds. */
+  readonly lag?: number | undefined;
+  /** The IDs of the only tokens that may run the consumer. Absent if any reader may. */
+  readonly tokens?: readonly string[] | undefined;
+}

@@ -1,0 +1,49 @@
+/** Consumers: named readers whose position the cluster stores, and of which one process at a time is running. */
+
+import { handledRecords } from '@mendlog/core/logs';
+import type { ExtensionGauge } from '../../api/metrics/state-gauges.js';
+import { runCooperatively } from '../../common/run-cooperatively.js';
+import type { Handlers } from '../../protocol/handler-types.js';
+import type { HostWith } from '../../replica/extension-host.js';
+import { ConsumerLimit } from './consumer-limit.js';
+import { ConsumerRegistry } from './consumer-registry.js';
+import { consumerGauges } from './gauges.js';
+import type { ConsumerHandlers } from './handlers.js';
+import { consumersOnNode } from './handlers.js';
+import { ImportNotices } from './import-notices.js';
+import type { consumerCalls } from './peer-calls.js';
+
+export interface Consumers {
+  readonly registry: ConsumerRegistry;
+  /** How far retention may trim a partition that waits for a consumer. */
+  readonly limit: ConsumerLimit;
+  readonly handlers: ConsumerHandlers;
+  readonly peerHandlers: Handlers<typeof consumerCalls>;
+  readonly gauges: readonly ExtensionGauge[];
+}
+
+export function startConsumers(host: HostWith<typeof consumerCalls>): Consumers {
+  const { runtime, log } = host.process;
+  const { store, lineage, recovery } = host.local;
+  const { peers, placement, clocks, catalog } = host.cluster;
+  const { records, survey } = host.quorum;
+  const { purger } = host.repair;
+  const registry = new ConsumerRegistry({ runtime, store, peers, placement, records, catalog, survey });
+  const { stored } = registry;
+  const limit = new ConsumerLimit({ runtime, store, peers, placement, catalog, recovery, purger, stored });
+  host.hooks.limitPurges((partition, counters) => limit.handledTo(partition, counters));
+  host.hooks.closeOnStop(new ImportNotices({ runtime, lineage, stored, clocks, log }));
+  return {
+    registry,
+    limit,
+    handlers: consumersOnNode(registry),
+    peerHandlers: {
+      handled(request, caller) {
+        recovery.expectInSync(request.partition, undefined);
+        return runCooperatively(runtime, handledRecords(store, request), caller);
+      },
+      leaseVote: (request) => registry.election.vote(request),
+    },
+    gauges: consumerGauges({ runtime, store, peers, placement, registry }),
+  };
+}

@@ -1,0 +1,73 @@
+/** Handlers for erasing and wiping, on nodes and gateways. */
+
+import { MendlogError } from '@mendlog/core';
+import { fullName } from '../../api/calls/authorization/tenant-names.js';
+import type { Nodes } from '../../api/calls/cluster-nodes.js';
+import { coordinatorOf } from '../../peers/choose-coordinator.js';
+import { expectErasers } from '../../peers/peer-features.js';
+import type { CallsOf, Handlers, LocalHandlers, TokenHandlers } from '../../protocol/handler-types.js';
+import type { Identity } from '../../protocol/identity.js';
+import { expectPartition } from '../../protocol/identity.js';
+import { forwardedFor, type RequestCaller } from '../../protocol/request-caller.js';
+import type { ErasingParts } from './erase-records.js';
+import { eraseRecords } from './erase-records.js';
+import type { erasureCalls } from './peer-calls.js';
+import type { erasure } from './procedures.js';
+import type { WipingParts } from './wipe-cluster.js';
+import { advanceWipe } from './wipe-cluster.js';
+
+const FORWARD_TIMEOUT_MS = 120_000;
+
+const optionsOf = (caller: RequestCaller) => ({ timeoutMs: FORWARD_TIMEOUT_MS, ...forwardedFor(caller) });
+
+export function erasureOnNode(erasing: ErasingParts, wiping: WipingParts): Handlers<typeof erasure> {
+  const { peers } = erasing;
+  return {
+    erase(input, caller) {
+      expectErasers(peers.features, erasing.store);
+      const [node, request] = [
+        coordinatorOf(erasing, input.partitionId),
+        { ...input, by: caller.identity.name },
+      ];
+      return node === peers.self
+        ? eraseRecords(erasing, request, caller)
+        : peers.connectionTo(node).call.peer.erase.mutate(request, optionsOf(caller));
+    },
+    wipe: ({ cursor }, caller) => advanceWipe(wiping, cursor, caller),
+  };
+}
+
+export function erasureOnGateway(
+  nodes: Nodes<CallsOf<{ erasure: typeof erasure; peer: typeof erasureCalls }>>,
+): LocalHandlers<typeof erasure> {
+  const { peers } = nodes;
+  return {
+    erase(input, caller) {
+      // Refuse here if a node is known to be unable to erase. Otherwise the coordinator checks, since it may know the
+      // features of a node that has been down since before this gateway started.
+      if (peers.features.isLacking('hasErasers')) expectErasers(peers.features);
+      return nodes.forward(input.partitionId, ({ peer }) =>
+        peer.erase.mutate({ ...input, by: caller.identity.name }, optionsOf(caller)),
+      );
+    },
+    wipe(input, caller) {
+      const node = peers.firstAlive(peers.nodeIds.filter((one) => peers.features.has(one, 'hasWipes')));
+      if (node === undefined) throw new MendlogError('UNAVAILABLE', 'no node of this release can be reached');
+      return nodes.callTo(node).erasure.wipe.mutate(input, optionsOf(caller));
+    },
+  };
+}
+
+/** Erasing needs `administer`, and also `read`, because its result names keys. */
+export function authorizedErasure(
+  identity: Identity,
+  handlers: Handlers<typeof erasure>,
+): TokenHandlers<typeof erasure> {
+  return {
+    erase(input, caller) {
+      for (const operation of ['administer', 'read'] as const)
+        expectPartition(identity, operation, input.partitionId);
+      return handlers.erase({ ...input, partitionId: fullName(identity, input.partitionId) }, caller);
+    },
+  };
+}

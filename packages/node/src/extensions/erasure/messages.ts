@@ -1,0 +1,90 @@
+/**
+ * The requests and results of erasing (removing single records) and wiping (clearing removed values from all files).
+ */
+import { LIMITS, WIPE_STEPS } from '@mendlog/core';
+import { z } from 'zod';
+import { NodeId, PartitionId, VersionText } from '../../protocol/schemas.js';
+
+export const EraseInput = z.strictObject({
+  partitionId: PartitionId,
+  /**
+   * The full versions of the records to erase. A counter alone is not accepted, as it may stand for several records.
+   */
+  versions: z
+    .array(
+      z
+        .string()
+        .regex(
+          /^[1-9][0-9]{0,14}-[0-9a-f][0-9a-hjkmnp-tv-z]{12}$/,
+          'expected a full version, such as 1042-0k3v9x2m7q1ab',
+        ),
+    )
+    .max(LIMITS.erasedVersionsMax)
+    .meta({ examples: [['1042-0k3v9x2m7q1ab']] }),
+  /** Only reports what would be erased. */
+  dryRun: z.boolean().optional(),
+});
+
+export const ErasureShape = z.object({
+  /** The records that this call has erased. */
+  erased: z.array(z.object({ version: VersionText, appendKey: z.string() })),
+  /** The keys of the requested records that are puts. Puts are not erased: delete their keys instead. */
+  keys: z.array(z.string()),
+  /** The versions that no responding replica holds. They were erased or trimmed before, or never existed. */
+  notFound: z.array(VersionText),
+  /**
+   * Whether all requested records are gone. False if there are `keys`, or if a replica that did not respond may hold a
+   * version in `notFound`.
+   */
+  isComplete: z.boolean(),
+});
+/** The result of erasing records of one partition by their versions. */
+export type Erasure = z.infer<typeof ErasureShape>;
+
+const NodeWipeShape = z.object({
+  node: NodeId,
+  state: z.enum(['waiting', 'wiping', 'wiped', 'failed']),
+  /** The node's current step, and how many items of that step are left. Present while the node is wiping. */
+  progress: z.object({ step: z.enum(WIPE_STEPS), left: z.int() }).optional(),
+  /** Why the wipe has failed on this node. */
+  error: z.string().optional(),
+});
+export type NodeWipe = z.infer<typeof NodeWipeShape>;
+
+export const WipeShape = z.object({
+  /** Whether the wipe is complete: no file of any member holds a value that was removed before the wipe began. */
+  isComplete: z.boolean(),
+  /** The nodes, in the order in which they are wiped. */
+  nodes: z.array(NodeWipeShape),
+  /** Human-readable reasons why the wipe cannot complete yet. */
+  obstacles: z.array(z.string()),
+  /** The `cursor` with which to continue the wipe. Absent once the wipe has completed or failed. */
+  next: z.string().optional(),
+});
+/** How far a wipe of the cluster has come. */
+export type WipeStatus = z.infer<typeof WipeShape>;
+
+/** A node's readiness for a wipe, which needs all nodes to have the same catalog, and no hints or repairs pending. */
+export interface WipeState {
+  /** A random ID that changes with each start of the node. */
+  readonly process: string;
+  /** The digest of the node's catalog, which records the dropped partitions. */
+  readonly catalog: string;
+  /**
+   * Whether the node has pending hints. Hints may contain removed values, and a hint replay or a repair may be about to
+   * send some.
+   */
+  readonly hasHints: boolean;
+  readonly isRepairing: boolean;
+  /** Why the node's disk refuses writes, if it does. */
+  readonly disk?: string;
+}
+
+/**
+ * What a replica holds under a version that is to be erased. For an append, this is the key and value of the eraser
+ * record that would remove it. For a put, it is the key. Null if the replica holds neither.
+ */
+export type Victim =
+  | { readonly id: Uint8Array; readonly value: Uint8Array }
+  | { readonly key: string }
+  | null;

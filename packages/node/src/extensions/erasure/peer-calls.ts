@@ -1,0 +1,25 @@
+/** The peer calls for erasing and wiping. They need the features `hasErasers` and `hasWipes`. */
+
+import { LIMITS } from '@mendlog/core';
+import { z } from 'zod';
+import type { PeersWith } from '../../peers/peers.js';
+import { mutation, query } from '../../protocol/peer-call.js';
+import { PartitionId, VersionShape } from '../../protocol/schemas.js';
+import { EraseInput, type Erasure, type NodeWipe, type Victim, type WipeState } from './messages.js';
+
+export const erasureCalls = {
+  /** Asks the partition's coordinator to erase records. `by` names the caller, for the healing history. */
+  erase: mutation(EraseInput.extend({ by: z.string() }), { inAnyEpoch: true }).returns<Erasure>(),
+
+  /** Returns what this replica holds under each version to be erased. Throws NO_VOTE while it is recovering. */
+  victims: query(
+    z.object({ partition: PartitionId, versions: z.array(VersionShape).max(LIMITS.erasedVersionsMax) }),
+  ).returns<Victim[]>(),
+
+  wipeState: query(z.object({})).returns<WipeState>(),
+
+  /** Starts this node's part of a wipe unless it has already begun, and returns its progress. */
+  wipe: mutation(z.object({ id: z.string().max(200) }), { inAnyEpoch: true }).returns<NodeWipe>(),
+};
+
+export type ErasurePeers = PeersWith<typeof erasureCalls>;

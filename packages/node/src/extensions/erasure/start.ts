@@ -1,0 +1,45 @@
+/** Erasure: removes single appended records, and wipes removed values from all files. */
+
+import type { Handlers } from '../../protocol/handler-types.js';
+import type { HostWith } from '../../replica/extension-host.js';
+import { eraseRecords, victimsHere } from './erase-records.js';
+import { erasureOnNode } from './handlers.js';
+import { LocalWipes } from './local-wipes.js';
+import type { erasureCalls } from './peer-calls.js';
+import type { erasure } from './procedures.js';
+import type { WipingParts } from './wipe-cluster.js';
+import { wipeStateOf } from './wipe-cluster.js';
+
+export function startErasure(
+  host: HostWith<typeof erasureCalls>,
+  diskTrouble: WipingParts['diskTrouble'],
+): { readonly handlers: Handlers<typeof erasure>; readonly peerHandlers: Handlers<typeof erasureCalls> } {
+  const { runtime, log, incarnation } = host.process;
+  const { store, recovery, diskMonitor } = host.local;
+  const { peers, placement, catalog } = host.cluster;
+  const { coordinator, survey } = host.quorum;
+  const { antiEntropy, hints, verifier, recorder } = host.repair;
+  const wipes = new LocalWipes({ self: peers.self, runtime, store });
+  const shared = { runtime, store, peers, placement, catalog };
+  const erasing = { ...shared, recovery, survey, coordinator, recorder };
+  const wiping = {
+    ...shared,
+    log,
+    incarnation,
+    verifier,
+    antiEntropy,
+    hints,
+    diskMonitor,
+    diskTrouble,
+    wipes,
+  };
+  return {
+    handlers: erasureOnNode(erasing, wiping),
+    peerHandlers: {
+      erase: (request, caller) => eraseRecords(erasing, request, caller),
+      victims: ({ partition, versions }) => victimsHere(erasing, partition, versions),
+      wipeState: () => wipeStateOf(wiping),
+      wipe: ({ id }) => wipes.advance(id),
+    },
+  };
+}

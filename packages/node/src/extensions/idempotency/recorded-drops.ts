@@ -1,0 +1,53 @@
+/**
+ * Remembers partition drops, because a drop frees a partition's idempotency keys and a trim does not. The catalog has a
+ * drop's floor (the highest counter that it removed) only until the catalog is cleaned up. The floor is then stored in
+ * the partition of the idempotency keys, so it expires later than the keys that it frees.
+ */
+import { draftOf, LIMITS, readFrame } from '@mendlog/core';
+import { IDEMPOTENCY_PARTITION } from '@mendlog/core/logs';
+import { asBuffer } from '@mendlog/transport/as-buffer';
+import type { Catalog } from '../../cluster/catalog/catalog.js';
+import type { CatalogProposer } from '../../cluster/catalog/catalog-proposer.js';
+import { LOCAL_CALLER } from '../../protocol/request-caller.js';
+import type { GroupWriter } from '../../quorum/group-writer.js';
+import type { PartitionSurvey } from '../../quorum/partition-survey.js';
+import type { RegisterStore } from './key-register.js';
+
+interface RecordedDropsParts {
+  readonly catalog: Pick<Catalog, 'entry'>;
+  readonly entries: Pick<CatalogProposer, 'refresh'>;
+  readonly survey: Pick<PartitionSurvey, 'isKnown'>;
+  readonly writer: Pick<GroupWriter, 'write'>;
+  readonly registers: Pick<RegisterStore, 'get'>;
+}
+
+const keyOf = (partition: string): string => `dropped:${partition}`;
+
+export class RecordedDrops {
+  readonly #parts: RecordedDropsParts;
+
+  constructor(parts: RecordedDropsParts) {
+    this.#parts = parts;
+  }
+
+  /** The highest counter that a drop has removed, or 0. */
+  async droppedTo(partition: string): Promise<number> {
+    const { catalog, entries, registers } = this.#parts;
+    await entries.refresh([partition]);
+    const floor = catalog.entry(partition)?.floor ?? 0;
+    const kept = await registers.get(keyOf(partition));
+    return Math.max(floor, kept === undefined ? 0 : Number(asBuffer(readFrame(kept).value).toString()));
+  }
+
+  /** Stores the floors of these dropped partitions. Call before the catalog removes their entries. */
+  async keep(partitions: readonly string[]): Promise<void> {
+    const { catalog, survey, writer } = this.#parts;
+    const drafts = partitions.flatMap((partition) => {
+      const floor = catalog.entry(partition)?.floor ?? 0;
+      return floor === 0 ? [] : draftOf({ key: keyOf(partition), value: Buffer.from(String(floor)) });
+    });
+    if (drafts.length === 0 || !(await survey.isKnown(IDEMPOTENCY_PARTITION))) return;
+    const how = { partition: IDEMPOTENCY_PARTITION, level: 'QUORUM', caller: LOCAL_CALLER } as const;
+    while (drafts.length > 0) await writer.write(drafts.splice(0, LIMITS.rangesMax), how);
+  }
+}

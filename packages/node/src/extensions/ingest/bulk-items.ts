@@ -1,0 +1,112 @@
+/** Parses the body of Elasticsearch's `_bulk`: each action is a line, and all but `delete` have a document on the next. */
+
+import { type ErrorShape, LIMITS, MendlogError } from '@mendlog/core';
+import { RECORD_OVERHEAD_BYTES } from '../../api/calls/value-sizes.js';
+import { lineEndBefore, lineEndingOf, nextLineStart } from '../../api/http/lines.js';
+import type { BodyAccount } from '../../api/overload/body-budget.js';
+import { malformedBody, partitionFrom } from './events.js';
+import { skipSpace } from './json-spans.js';
+import { fieldOf } from './json-text.js';
+import { INGEST_LIMITS } from './limits.js';
+
+const ACTIONS = ['index', 'create', 'update', 'delete'] as const;
+/**
+ * The number of items after which the parser yields to the event loop. It yields earlier once it has parsed
+ * `batchBytesTarget` bytes.
+ */
+const SLICE_ITEMS = 2048;
+
+interface Target {
+  readonly action: (typeof ACTIONS)[number];
+  readonly partition: string;
+}
+
+export interface BulkItem extends Target {
+  /** The document as it was sent. */
+  readonly value: Uint8Array;
+  /** Why the item is rejected, or undefined if it is to be stored. */
+  readonly refusal: ErrorShape | undefined;
+}
+
+interface BulkOptions {
+  /** The default index, for actions that name none. */
+  readonly index: string | undefined;
+  readonly account: Pick<BodyAccount, 'take'>;
+  readonly nextSlice: () => Promise<void>;
+}
+
+const NO_DOCUMENT = Buffer.alloc(0);
+const REFUSALS = {
+  action: { code: 'BAD_REQUEST', message: 'records can only be appended; use the action index or create' },
+  empty: { code: 'BAD_REQUEST', message: 'the line after the action has no document' },
+  long: {
+    code: 'TOO_LARGE',
+    message: `the document exceeds the limit of ${LIMITS.valueBytesMax} bytes per record`,
+  },
+} as const satisfies Record<string, ErrorShape>;
+
+/**
+ * Splits a bulk body into its items. An invalid action line fails the whole body with BAD_REQUEST, because actions and
+ * documents cannot be told apart after it. Also throws TOO_LARGE and OVERLOADED.
+ */
+export async function parseBulk(
+  body: Buffer,
+  { index, account, nextSlice }: BulkOptions,
+): Promise<BulkItem[]> {
+  const { bulkItemsMax, batchBytesTarget } = INGEST_LIMITS;
+  const ending = lineEndingOf(body);
+  const items: BulkItem[] = [];
+  let at = skipSpace(body, 0);
+  const nextLine = (): Buffer => {
+    const start = at;
+    at = nextLineStart(body, start, ending);
+    return body.subarray(start, lineEndBefore(body, start, at));
+  };
+  let last: { readonly line: Buffer; readonly target: Target } | undefined;
+  for (let sliceStart = 0; at < body.length; at = skipSpace(body, at)) {
+    if (items.length === bulkItemsMax)
+      throw new MendlogError(
+        'TOO_LARGE',
+        `the body exceeds the limit of ${bulkItemsMax} actions; send smaller batches`,
+      );
+    const line = nextLine();
+    // Most senders repeat one action.
+    if (!last?.line.equals(line)) last = { line, target: targetOf(line, index, items.length + 1) };
+    const { action, partition } = last.target;
+    const value = action === 'delete' ? NO_DOCUMENT : nextLine();
+    items.push({ action, partition, value, refusal: refusalOf(action, value) });
+    const waiting = account.take(RECORD_OVERHEAD_BYTES + partition.length);
+    if (waiting === undefined && items.length % SLICE_ITEMS > 0 && at - sliceStart < batchBytesTarget)
+      continue;
+    await waiting;
+    await nextSlice();
+    sliceStart = at;
+  }
+  return items;
+}
+
+function targetOf(line: Buffer, index: string | undefined, position: number): Target {
+  const { bulkActionBytesMax } = INGEST_LIMITS;
+  const parsed = line.length > bulkActionBytesMax ? undefined : jsonIn(line);
+  const action = ACTIONS.find((name) => typeof fieldOf(parsed, name) === 'object');
+  if (action === undefined || Object.keys(parsed ?? {}).length > 1)
+    throw malformedBody(
+      `action ${position} must be a line such as {"index":{"_index":"app"}}, of at most ${bulkActionBytesMax} bytes, and each document must be one line`,
+    );
+  const named = fieldOf(fieldOf(parsed, action), '_index');
+  return { action, partition: partitionFrom([typeof named === 'number' ? String(named) : named, index]) };
+}
+
+function jsonIn(line: Buffer): unknown {
+  try {
+    return JSON.parse(line.toString());
+  } catch {
+    return undefined;
+  }
+}
+
+function refusalOf(action: Target['action'], document: Buffer): ErrorShape | undefined {
+  if (action !== 'index' && action !== 'create') return REFUSALS.action;
+  if (document.length === 0) return REFUSALS.empty;
+  return document.length > LIMITS.valueBytesMax ? REFUSALS.long : undefined;
+}

@@ -1,0 +1,95 @@
+/** Serves a request to one of the routes that take logs in a sender's own format. */
+
+import type { WriteLevel } from '@mendlog/core/quorum';
+import { z } from 'zod';
+import { admitRequest, handleAdmitted } from '../../api/calls/call-pipeline.js';
+import { valid } from '../../api/calls/error-shape.js';
+import { type Exchange, readLogBody, withBodyAccount } from '../../api/http/log-body.js';
+import { mediaTypeOf } from '../../api/http/request-body.js';
+import { refuse } from '../../api/http/rest-responses.js';
+import type { Route } from '../../api/http/routes.js';
+import type { BodyAccount } from '../../api/overload/body-budget.js';
+import { policyOf } from '../../protocol/call-policy.js';
+import { PartitionId } from '../../protocol/schemas.js';
+import type { EventSource } from './events.js';
+import { type IngestProtocol, PARTITION_HEADER } from './ingest-protocols.js';
+import { INGEST_LIMITS } from './limits.js';
+import { rejectionLogOf } from './rejection-log.js';
+import { type IngestInput, IngestReport } from './store-events.js';
+
+/**
+ * Bodies up to this size are decoded at once, without waiting for an event-loop iteration of their own, so that those
+ * that arrive together share a group commit.
+ */
+const SMALL_BODY_BYTES = 16 * 1024;
+/** The call behind all log ingest routes. It accepts any input, because each log format has a parser of its own. */
+export const INGEST: Pick<Route, 'call' | 'declared'> = {
+  call: 'records.ingest',
+  declared: {
+    ...policyOf('mutation', { needs: 'append', route: 'local', scope: 'custom' }),
+    input: z.custom(),
+  },
+};
+
+const Headers = z.object({ [PARTITION_HEADER]: PartitionId.optional() });
+
+/**
+ * Serves an ingest request in the given protocol. `input` holds the path and query parameters. Always sends a response,
+ * and never throws.
+ */
+export async function serveIngest(
+  exchange: Exchange,
+  protocol: IngestProtocol,
+  input: unknown,
+): Promise<void> {
+  const { request, response, context } = exchange;
+  const type = mediaTypeOf(request);
+  try {
+    await admitRequest(context, INGEST.call, INGEST.declared);
+    const { partitionId, consistency } = valid(protocol.input, input);
+    const partition = partitionId ?? valid(Headers, request.headers)[PARTITION_HEADER];
+    const report = await ingestBody(exchange, {
+      consistency,
+      ownEncoding: protocol.ownEncoding,
+      decode: (body, account) => protocol.decode(body, { type, partition, account }),
+    });
+    rejectionLogOf(exchange).note(report, { route: protocol.path, address: context.address });
+    await protocol.sendReport(response, report, type);
+  } catch (thrown) {
+    // If the protocol's encoder cannot be loaded, the error is sent as JSON.
+    refuse(request, response, thrown, await protocol.sendError?.(type).catch(() => undefined));
+  }
+}
+
+interface BodyOptions {
+  readonly consistency: WriteLevel | undefined;
+  readonly ownEncoding?: string | undefined;
+  readonly decode: (body: Buffer, account: BodyAccount) => Promise<EventSource>;
+}
+
+/** Reads, decodes and stores the body of a request that has been admitted. */
+export async function ingestBody(
+  exchange: Exchange,
+  { consistency, ownEncoding, decode }: BodyOptions,
+): Promise<IngestReport> {
+  const { context, intake } = exchange;
+  const { call, declared } = INGEST;
+  const result = await withBodyAccount(exchange, (account) => {
+    const readInput = async (): Promise<IngestInput> => {
+      const bytes = await readLogBody(exchange, {
+        bytesMax: INGEST_LIMITS.bodyBytesMax,
+        account,
+        ownEncoding,
+      });
+      const { nextSlice } = intake;
+      if (bytes.length > SMALL_BODY_BYTES) await nextSlice();
+      const source = await decode(bytes, account);
+      const onDecoded = (recordBytes: number) => intake.charge(context, recordBytes - bytes.length);
+      return { consistency, body: { ...source, account, nextSlice, onDecoded } };
+    };
+    // Pass 0 bytes to admission control, because the body's account already bounds its memory. A Content-Length that is
+    // declared but not yet sent must not take capacity from other calls.
+    return handleAdmitted({ ...context, bytes: 0 }, { path: call, input: undefined, readInput }, declared);
+  });
+  return IngestReport.parse(result);
+}

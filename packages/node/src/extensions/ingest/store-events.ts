@@ -1,0 +1,220 @@
+/**
+ * Stores the events of one body in order, a batch at a time. An event that cannot be stored is counted and
+ * skipped. A body is not atomic: if a batch fails, the error says how many records precede it.
+ */
+
+import { LIMITS, MendlogError, toMendlogError } from '@mendlog/core';
+import { requestAbandoned, type WriteLevel } from '@mendlog/core/quorum';
+import type { Runtime } from '@mendlog/transport/runtime';
+import { z } from 'zod';
+import { RECORD_OVERHEAD_BYTES } from '../../api/calls/value-sizes.js';
+import type { BodyAccount } from '../../api/overload/body-budget.js';
+import type { RequestCaller } from '../../protocol/request-caller.js';
+import { type EventSource, type Events, type LogEvent, TOO_LONG } from './events.js';
+import { INGEST_LIMITS } from './limits.js';
+
+export const IngestReport = z.object({
+  /** Events that were stored. */
+  records: z.int(),
+  rejected: z.int(),
+  /** The reasons for the first rejections. */
+  errors: z.array(z.string()).optional(),
+  /** What was ignored or invalid in the rest of the body. */
+  warnings: z.array(z.string()).optional(),
+});
+export type IngestReport = z.infer<typeof IngestReport>;
+
+interface Body extends EventSource {
+  readonly account: Pick<BodyAccount, 'take'>;
+  /** Resolves when decoding may continue. */
+  readonly nextSlice: () => Promise<void>;
+  /** Receives the total size of the decoded records before any is stored. Called only if `isEnvelope` is set. */
+  readonly onDecoded: (recordBytes: number) => void;
+}
+
+export interface IngestInput {
+  readonly consistency: WriteLevel | undefined;
+  readonly body: Body;
+}
+
+interface Ports {
+  readonly runtime: Pick<Runtime, 'now'>;
+  readonly caller: Pick<RequestCaller, 'isCancelled'>;
+  readonly append: (partition: string, values: Uint8Array[]) => Promise<unknown>;
+}
+
+/** How long decoding may hold the event loop. */
+const SLICE_MS = 5;
+const QUICK_BYTES_MAX = 4096;
+const CLOCK_EVENTS = 32;
+/**
+ * The copies of a value that are in memory during a write: the original, one in its packed group, and one in the
+ * message to other nodes.
+ */
+const COPIES = 3;
+/** What a record counts towards `recordBytesMax` beyond its value, so that empty ones are bounded too. */
+const STORED_OVERHEAD_BYTES = 128;
+
+export function storeEvents(body: Body, ports: Ports): Promise<IngestReport> {
+  return new BodyWriter(body, ports).run();
+}
+
+/**
+ * Returns a value as bytes, or undefined if it exceeds the record size limit. Text whose length alone exceeds the limit
+ * is not encoded.
+ */
+function valueBytesOf(value: Uint8Array | string): Uint8Array | undefined {
+  if (value.length > LIMITS.valueBytesMax) return undefined;
+  const bytes = typeof value === 'string' ? Buffer.from(value) : value;
+  return bytes.length > LIMITS.valueBytesMax ? undefined : bytes;
+}
+
+class BodyWriter {
+  readonly #body: Body;
+  readonly #ports: Ports;
+  readonly #batch = new Map<string, Uint8Array[]>();
+  readonly #errors: string[] = [];
+  readonly #warnings = new Set<string>();
+  #batchBytes = 0;
+  #batchRecords = 0;
+  #reservedBytes = 0;
+  #position = 0;
+  #stored = 0;
+  #rejected = 0;
+  /** Why a partition refused its records. */
+  #refusal: MendlogError | undefined;
+
+  constructor(body: Body, ports: Ports) {
+    this.#body = body;
+    this.#ports = ports;
+  }
+
+  async run(): Promise<IngestReport> {
+    const body = this.#body;
+    const events = body.isEnvelope ? await this.#checked() : body.events();
+    try {
+      await this.#forEach(events, (event) => this.#add(event));
+      await this.#flush();
+    } catch (thrown) {
+      if (this.#stored === 0) throw thrown;
+      const { code, message, details } = toMendlogError(thrown);
+      const partly = `${this.#stored} records of this body are stored, and sending it again repeats them`;
+      throw new MendlogError(code, `${partly}; the next batch failed: ${message}`, {
+        details: { ...details, records: this.#stored },
+        cause: thrown,
+      });
+    }
+    if (this.#stored === 0 && this.#refusal !== undefined) throw this.#refusal;
+    return {
+      records: this.#stored,
+      rejected: this.#rejected,
+      ...(this.#rejected > 0 && { errors: this.#errors }),
+      ...(this.#warnings.size > 0 && { warnings: [...this.#warnings] }),
+    };
+  }
+
+  /** Decodes the whole body before any of it is stored. The events of a large one are then decoded again. */
+  async #checked(): Promise<Events> {
+    const { recordBytesMax, batchBytesTarget } = INGEST_LIMITS;
+    let kept: LogEvent[] | undefined = [];
+    let [bytes, count] = [0, 0];
+    await this.#forEach(this.#body.events(), (event) => {
+      if ('value' in event && event.value.length <= LIMITS.valueBytesMax) bytes += event.value.length;
+      const cost = bytes + ++count * STORED_OVERHEAD_BYTES;
+      if (cost > recordBytesMax) {
+        const why = `with their resources or labels, the records exceed the limit of ${recordBytesMax} bytes`;
+        throw new MendlogError('TOO_LARGE', `${why}; send smaller batches`);
+      }
+      if (cost > 2 * batchBytesTarget) kept = undefined;
+      kept?.push('value' in event && event.value.length > LIMITS.valueBytesMax ? TOO_LONG : event);
+      return kept && this.#reserve(bytes, count);
+    });
+    this.#body.onDecoded(bytes);
+    return kept ?? this.#body.events();
+  }
+
+  async #forEach(events: Events, visit: (event: LogEvent) => Promise<void> | undefined): Promise<void> {
+    const { runtime, caller } = this.#ports;
+    let sliceEndMs = runtime.now() + SLICE_MS;
+    let count = 0;
+    for (const event of events) {
+      const waiting = event && visit(event);
+      // For short plain lines, read the clock only every CLOCK_EVENTS events, since that costs as much as handling a
+      // line.
+      const isQuick =
+        !this.#body.isEnvelope &&
+        event !== undefined &&
+        'value' in event &&
+        event.value.length < QUICK_BYTES_MAX &&
+        ++count % CLOCK_EVENTS > 0;
+      if (waiting === undefined && (isQuick || runtime.now() < sliceEndMs)) continue;
+      await waiting;
+      await this.#body.nextSlice();
+      if (caller.isCancelled) throw requestAbandoned();
+      sliceEndMs = runtime.now() + SLICE_MS;
+    }
+  }
+
+  #add(event: LogEvent): Promise<void> | undefined {
+    if ('reason' in event) return this.#reject(1, `event ${++this.#position}: ${event.reason}`);
+    if (event.warning !== undefined && this.#warnings.size < INGEST_LIMITS.errorsMax)
+      this.#warnings.add(event.warning);
+    if (!('value' in event)) return undefined;
+    this.#position++;
+    const value = valueBytesOf(event.value);
+    if (value === undefined) return this.#reject(1, `event ${this.#position}: ${TOO_LONG.reason}`);
+    const values = this.#batch.get(event.partition);
+    if (values === undefined) this.#batch.set(event.partition, [value]);
+    else values.push(value);
+    this.#batchBytes += value.length;
+    const isFull =
+      ++this.#batchRecords === LIMITS.batchRecordsMax ||
+      this.#batchBytes >= INGEST_LIMITS.batchBytesTarget ||
+      this.#batch.size === INGEST_LIMITS.batchPartitionsMax;
+    return isFull ? this.#flush() : this.#reserve(this.#batchBytes, this.#batchRecords);
+  }
+
+  /** Reserves memory for a batch of this size. The reservation only grows, so it covers the largest batch so far. */
+  #reserve(bytes: number, records: number): Promise<void> | undefined {
+    const more = COPIES * bytes + records * RECORD_OVERHEAD_BYTES - this.#reservedBytes;
+    if (more <= 0) return undefined;
+    this.#reservedBytes += more;
+    return this.#body.account.take(more);
+  }
+
+  async #flush(): Promise<void> {
+    await this.#reserve(this.#batchBytes, this.#batchRecords);
+    const groups = [...this.#batch];
+    this.#batch.clear();
+    [this.#batchBytes, this.#batchRecords] = [0, 0];
+    const failures = await Promise.all(groups.map(([partition, values]) => this.#append(partition, values)));
+    const failure = failures.find((error) => error !== undefined);
+    if (failure !== undefined) throw failure;
+  }
+
+  /**
+   * Appends one partition's records, and returns the error that fails the request, if any. With `isEnvelope`, FORBIDDEN
+   * and BAD_REQUEST reject only that partition's events, and the rest of the body is still stored.
+   */
+  async #append(partition: string, values: Uint8Array[]): Promise<MendlogError | undefined> {
+    try {
+      await this.#ports.append(partition, values);
+      this.#stored += values.length;
+      this.#body.onAppended?.(partition, values.length);
+      return undefined;
+    } catch (thrown) {
+      const error = toMendlogError(thrown);
+      this.#body.onAppended?.(partition, values.length, error);
+      if (!this.#body.isEnvelope || (error.code !== 'FORBIDDEN' && error.code !== 'BAD_REQUEST'))
+        return error;
+      this.#refusal = error;
+      return this.#reject(values.length, error.message);
+    }
+  }
+
+  #reject(count: number, reason: string): undefined {
+    this.#rejected += count;
+    if (this.#errors.length < INGEST_LIMITS.errorsMax && !this.#errors.includes(reason))
+      this.#errors.push(reason);
+  }
+}

@@ -1,0 +1,40 @@
+/** Handlers for retention rules. */
+
+import type { RetentionRule } from '@mendlog/core/logs';
+import type { Handlers } from '../../protocol/handler-types.js';
+import type { Deletion } from './messages.js';
+import { PREVIEWED_MAX, type retention } from './procedures.js';
+import type { PreviewParts } from './rule-preview.js';
+import { previewChange } from './rule-preview.js';
+
+export function retentionOnNode(parts: PreviewParts): Handlers<typeof retention> {
+  const change = async (rule: RetentionRule): Promise<RetentionRule> => {
+    await parts.rules.change(rule);
+    return rule;
+  };
+  return {
+    list: async () => ({ rules: (await parts.rules.current()).map((rule) => ({ ...rule })) }),
+    set: change,
+    remove: ({ pattern }) => change({ pattern }),
+    async preview({ within = ['*'], ...rule }) {
+      const { partitions, unreachable } = await previewChange(parts, rule, within);
+      const sum = (field: Exclude<keyof Deletion, 'partitionId'>): number =>
+        partitions.reduce((total, one) => total + one[field], 0);
+      partitions.sort(
+        (a, b) => b.deletedRecords - a.deletedRecords || (a.partitionId < b.partitionId ? -1 : 1),
+      );
+      return {
+        total: {
+          partitions: partitions.length,
+          records: sum('records'),
+          storedBytes: sum('storedBytes'),
+          deletedRecords: sum('deletedRecords'),
+          deletedBytes: sum('deletedBytes'),
+          heldBackRecords: sum('heldBackRecords'),
+        },
+        partitions: partitions.slice(0, PREVIEWED_MAX),
+        ...(unreachable.length > 0 && { unreachable }),
+      };
+    },
+  };
+}

@@ -1,0 +1,28 @@
+/** The peer calls for retention rules. */
+
+import { z } from 'zod';
+import type { PeersWith } from '../../peers/peers.js';
+import { mutation, query } from '../../protocol/peer-call.js';
+import {
+  type Clearance,
+  ClearanceRequest,
+  type Deletion,
+  Expiry,
+  type ReplicaSize,
+  type ReplicaSlices,
+  SizesRequest,
+  SlicesRequest,
+  SURVEYED_MAX,
+} from './messages.js';
+
+export const retentionCalls = {
+  /**
+   * Returns partition sizes for retention rules. ReplicaUsage serves this call, `slices`, `clearance` and `deletions`.
+   */
+  sizes: query(SizesRequest).returns<ReplicaSize[]>(),
+  slices: query(SlicesRequest).returns<ReplicaSlices[]>(),
+  clearance: mutation(ClearanceRequest).returns<Clearance>(),
+  deletions: query(z.object({ expiries: z.array(Expiry).max(SURVEYED_MAX) })).returns<Deletion[]>(),
+};
+
+export type RetentionPeers = PeersWith<typeof retentionCalls>;

@@ -1,0 +1,85 @@
+/** Retention: trims partitions by their own age and size limits, and by rules that cover many partitions. */
+
+import type { ExtensionGauge } from '../../api/metrics/state-gauges.js';
+import type { Handlers } from '../../protocol/handler-types.js';
+import type { NodeTotals } from '../../protocol/node-status.js';
+import type { HostWith } from '../../replica/extension-host.js';
+import type { NodeSettings } from '../../settings/node-settings.js';
+import type { ConsumerLimit } from '../consumers/consumer-limit.js';
+import { retentionOnNode } from './handlers.js';
+import type { retentionCalls } from './peer-calls.js';
+import type { retention } from './procedures.js';
+import { ReplicaUsage } from './replica-usage.js';
+import { RetentionWorker } from './retention-worker.js';
+import { RuleEnforcer } from './rule-enforcer.js';
+import { RuleRegistry } from './rule-registry.js';
+import { UsageSurvey } from './usage-survey.js';
+
+export interface Retention {
+  readonly rules: RuleRegistry;
+  /** Measures the partitions on all nodes. */
+  readonly usageSurvey: UsageSurvey;
+  readonly handlers: Handlers<typeof retention>;
+  readonly peerHandlers: Handlers<typeof retentionCalls>;
+  /** The partitions that retention cannot trim as far as it should, for the node's health. */
+  status(): Pick<NodeTotals, 'heldBack' | 'heldByKeys'>;
+  readonly gauges: readonly ExtensionGauge[];
+}
+
+export function startRetention(
+  host: HostWith<typeof retentionCalls>,
+  { intervalMs, idempotencyKeysMs }: NodeSettings['retention'],
+  consumerLimit: ConsumerLimit,
+): Retention {
+  const { runtime, log, kernel, observer } = host.process;
+  const { store, recovery } = host.local;
+  const { peers, placement, clocks, catalog, entries, changes } = host.cluster;
+  const compare = (partition: string, nodeId: string) =>
+    host.repair.antiEntropy.compareNow(partition, nodeId);
+  const usage = new ReplicaUsage({ runtime, store, kernel, recovery });
+  const rules = new RuleRegistry({ catalog, entries });
+  const usageSurvey = new UsageSurvey({ peers, placement, usage });
+  const planning = { rules, usageSurvey, consumerLimit, peers, placement, catalog, clocks, usage };
+  const worker = new RetentionWorker({
+    runtime,
+    store,
+    catalog,
+    changes,
+    peers,
+    clocks,
+    placement,
+    recovery,
+    compare,
+    log,
+    observer,
+    intervalMs,
+    idempotencyKeysMs,
+    enforcer: new RuleEnforcer({ ...planning, changes, compare, log, observer }),
+    trimLimit: (partition) => consumerLimit.trimLimit(partition),
+  });
+  host.hooks.closeOnStop(worker);
+  return {
+    rules,
+    usageSurvey,
+    handlers: retentionOnNode(planning),
+    peerHandlers: {
+      sizes: (request) => usage.sizes(request),
+      slices: (request) => usage.slices(request),
+      clearance: (request) => usage.clearance(request),
+      deletions: ({ expiries }) => usage.deletions(expiries),
+    },
+    status: () => ({ heldBack: worker.heldBack, heldByKeys: worker.heldByKeys }),
+    gauges: [
+      {
+        name: 'mendlog_retention_held_partitions',
+        help: 'Partitions in which retention is waiting for a consumer',
+        samples: async () => [{ value: worker.heldBack?.count ?? 0 }],
+      },
+      {
+        name: 'mendlog_retention_key_held_partitions',
+        help: 'Partitions in which a retention rule has stopped at a live key',
+        samples: async () => [{ value: worker.heldByKeys?.count ?? 0 }],
+      },
+    ],
+  };
+}

@@ -1,0 +1,133 @@
+/** Asks all nodes for the sizes of their partitions. A node that does not respond counts as holding nothing. */
+
+import { reachedBy, type Slice, type SlicedPartition } from '@mendlog/core/logs';
+import { majorityOf } from '@mendlog/core/quorum';
+import type { Placement } from '../../peers/placement.js';
+import {
+  type ReplicaSize,
+  SIZES_PAGE_MAX,
+  type SizesRequest,
+  type SlicesRequest,
+  SURVEYED_MAX,
+} from './messages.js';
+import type { RetentionPeers } from './peer-calls.js';
+import type { ReplicaUsage } from './replica-usage.js';
+
+interface UsageSurveyOptions {
+  readonly peers: RetentionPeers;
+  readonly placement: Placement;
+  readonly usage: ReplicaUsage;
+}
+
+/**
+ * A partition's size across its replicas: the highest of each counter, and the largest size that a majority of the
+ * responding replicas reaches.
+ */
+export interface PartitionSize extends ReplicaSize {
+  /** The replica with the most recent records. */
+  readonly nodeId: string;
+}
+
+export interface Sizes {
+  readonly partitions: PartitionSize[];
+  readonly unreachable: string[];
+}
+
+/** The number of slices (counter ranges with a known size) to divide among all surveyed partitions. */
+const SLICES_IN_ALL = 4096;
+const SLICES_PER_PARTITION = { min: 4, max: 32 };
+
+export class UsageSurvey {
+  readonly #options: UsageSurveyOptions;
+
+  constructor(options: UsageSurveyOptions) {
+    this.#options = options;
+  }
+
+  async page(request: SizesRequest): Promise<Sizes & { readonly next?: string | undefined }> {
+    const { peers, placement, usage } = this.#options;
+    const copies = new Map<string, PartitionSize[]>();
+    const unreachable = await this.#onEveryNode(async (nodeId) => {
+      const sizes = await (nodeId === peers.self
+        ? usage.sizes(request)
+        : peers.connectionTo(nodeId).call.peer.sizes.query(request));
+      for (const size of sizes)
+        copies.set(size.partition, [...(copies.get(size.partition) ?? []), { ...size, nodeId }]);
+    });
+    const names = [...copies.keys()].sort().slice(0, request.limit);
+    const partitions = names.flatMap((name) => {
+      const replicas = placement.oldReplicas(name);
+      const held = copies.get(name)?.filter(({ nodeId }) => replicas.includes(nodeId)) ?? [];
+      const [newest] = held.sort((a, b) => b.head - a.head || b.storedBytes - a.storedBytes);
+      if (newest === undefined) return [];
+      const storedBytes = reachedBy(
+        majorityOf(held.length),
+        held.map((copy) => copy.storedBytes),
+      );
+      return { ...newest, storedBytes, trimmedTo: Math.max(...held.map((copy) => copy.trimmedTo)) };
+    });
+    return { partitions, unreachable, next: names[request.limit - 1] };
+  }
+
+  async all({ patterns, checkpoints }: Pick<SizesRequest, 'patterns' | 'checkpoints'>): Promise<Sizes> {
+    const partitions: PartitionSize[] = [];
+    const unreachable = new Set<string>();
+    for (let after: string | undefined = ''; after !== undefined; ) {
+      const page = await this.page({
+        patterns,
+        after,
+        limit: SIZES_PAGE_MAX,
+        checkpoints: checkpoints && after === '',
+      });
+      partitions.push(...page.partitions);
+      for (const nodeId of page.unreachable) unreachable.add(nodeId);
+      after = page.next;
+    }
+    return { partitions, unreachable: [...unreachable] };
+  }
+
+  async slices(
+    ranges: SlicesRequest['ranges'],
+    limitBytes: number,
+  ): Promise<(SlicedPartition & { readonly isHeldByKey: boolean })[]> {
+    const { peers, placement, usage } = this.#options;
+    const { min, max } = SLICES_PER_PARTITION;
+    const slicesMin = Math.max(min, Math.min(max, Math.floor(SLICES_IN_ALL / ranges.length)));
+    const surveyed = ranges.map((range) => {
+      const nodeIds = placement.oldReplicas(range.partition);
+      const replicas: Slice[][] = [];
+      return {
+        range,
+        nodeIds,
+        partition: range.partition,
+        majority: majorityOf(nodeIds.length),
+        replicas,
+        isHeldByKey: false,
+      };
+    });
+    await this.#onEveryNode(async (nodeId) => {
+      const left = surveyed.filter(({ nodeIds }) => nodeIds.includes(nodeId));
+      while (left.length > 0) {
+        const batch = left.splice(0, SURVEYED_MAX);
+        const request = { ranges: batch.map(({ range }) => range), limitBytes, slicesMin };
+        const responses = await (nodeId === peers.self
+          ? usage.slices(request)
+          : peers.connectionTo(nodeId).call.peer.slices.query(request));
+        for (const [i, one] of batch.entries()) {
+          one.replicas.push(responses[i]?.slices ?? []);
+          one.isHeldByKey ||= responses[i]?.isHeldByKey === true;
+        }
+      }
+    });
+    return surveyed;
+  }
+
+  /** Runs `call` for each live node. Resolves to the nodes that are down or for which it failed. */
+  async #onEveryNode(call: (nodeId: string) => Promise<void>): Promise<string[]> {
+    const { peers } = this.#options;
+    const missing = new Set(peers.nodeIds);
+    const live = peers.worthWaitingFor(peers.nodeIds);
+    await Promise.allSettled(live.map((nodeId) => call(nodeId).then(() => missing.delete(nodeId))));
+    return [...missing].sort();
+  }
+}

@@ -1,0 +1,90 @@
+/** The slow path of a search: range reads, which merge and repair the replicas' records, filtered on this node. */
+
+import {
+  forEachConcurrently,
+  packItems,
+  rangeOfCounters,
+  toMendlogError,
+  type VersionRange,
+} from '@mendlog/core';
+import type { CompiledQuery, Extent } from '@mendlog/query';
+import type { ReadOutcome } from '../../../protocol/record-service.js';
+import { SCANS_MAX, type SearchParts } from './search-parts.js';
+import type { SearchRequest } from './search-request.js';
+
+interface Scan {
+  readonly extent: Extent;
+  /** What is still to be read. */
+  range: VersionRange | undefined;
+}
+
+const PAGE_RECORDS = 250;
+/**
+ * The maximum number of attempts per read. A long search makes many reads, and one that times out must not discard the
+ * work of the others.
+ */
+const ATTEMPTS_MAX = 3;
+
+export class MergedReads {
+  /** The partitions that a read has found to exist. */
+  readonly known = new Set<string>();
+  readonly #parts: SearchParts;
+  readonly #request: SearchRequest;
+  readonly #compiledFor: (partition: string) => CompiledQuery;
+  /** Set once many concurrent reads have overloaded a link or a replica. The search then makes fewer at a time. */
+  #isCongested = false;
+
+  constructor(parts: SearchParts, request: SearchRequest, compiledFor: (partition: string) => CompiledQuery) {
+    this.#parts = parts;
+    this.#request = request;
+    this.#compiledFor = compiledFor;
+  }
+
+  /** Collects the matches in the extents. Rejects like a range read. */
+  async search(extents: readonly Extent[]): Promise<void> {
+    const scans = extents.map((extent): Scan => {
+      return {
+        extent,
+        range: { ...rangeOfCounters(extent.counters), limit: PAGE_RECORDS, descending: true },
+      };
+    });
+    const partitions = new Set(extents.map(({ partition }) => partition)).size;
+    if (partitions > SCANS_MAX && !this.#isCongested)
+      try {
+        const concurrency = Math.min(partitions, this.#parts.requestsMax());
+        return await forEachConcurrently(scans, concurrency, (scan) => this.#finish(scan, 1));
+      } catch (thrown) {
+        if (!['READ_TIMEOUT', 'OVERLOADED'].includes(toMendlogError(thrown).code)) throw thrown;
+        this.#isCongested = true;
+      }
+    await forEachConcurrently(scans, SCANS_MAX, (scan) => this.#finish(scan, ATTEMPTS_MAX));
+  }
+
+  async read(partition: string, range: VersionRange, attemptsMax = ATTEMPTS_MAX): Promise<ReadOutcome[]> {
+    const { level, caller } = this.#request;
+    for (let attempts = 1; ; attempts++) {
+      try {
+        return await this.#parts.ranges.read(partition, [range], level, caller);
+      } catch (thrown) {
+        if (attempts >= attemptsMax || toMendlogError(thrown).code !== 'READ_TIMEOUT') throw thrown;
+      }
+    }
+  }
+
+  async #finish(scan: Scan, attemptsMax: number): Promise<void> {
+    const { collector, caller } = this.#request;
+    const { replicaFilter, metrics } = this.#parts;
+    const { partition } = scan.extent;
+    while (scan.range !== undefined) {
+      await replicaFilter.turn(caller);
+      const [outcome] = await this.read(partition, scan.range, attemptsMax);
+      const { frames = [], next, isKnown = false } = outcome ?? {};
+      if (isKnown) this.known.add(partition);
+      await replicaFilter.turn(caller);
+      const packed = packItems(partition, frames);
+      collector.add(packed, this.#compiledFor(partition).match(packed, { window: collector.goal.window }));
+      metrics.filtered('merged', packed.bytes.length);
+      scan.range = next && { ...scan.range, to: next };
+    }
+  }
+}

@@ -1,0 +1,40 @@
+/**
+ * Holds each partition's `timeZone` and `logFormat` for one query. They are fixed at their first use, so that a
+ * concurrent change cannot produce a result that mixes old and new settings.
+ */
+
+import { type CatalogEntry, mergeEntries } from '@mendlog/core/cluster';
+import { type Reading, type ReadingOptions, readingOf } from '@mendlog/query';
+import type { Catalog } from '../../../cluster/catalog/catalog.js';
+
+export class PartitionReadings {
+  readonly #catalog: Pick<Catalog, 'entry'>;
+  readonly #readings = new Map<string, ReadingOptions>();
+  readonly #compiled = new Map<string, Reading>();
+
+  constructor(catalog: Pick<Catalog, 'entry'>) {
+    this.#catalog = catalog;
+  }
+
+  /**
+   * Fixes a partition's settings, unless they are fixed already. Takes the newest of this node's catalog entry and the
+   * replicas' entries, since this node may have missed a change.
+   */
+  fix(partition: string, ofReplicas: readonly (CatalogEntry | undefined)[]): void {
+    if (this.#readings.has(partition)) return;
+    const entries = [this.#catalog.entry(partition), ...ofReplicas].filter((entry) => entry !== undefined);
+    this.#readings.set(partition, entries.length === 0 ? {} : entries.reduce(mergeEntries).options);
+  }
+
+  of(partition: string): ReadingOptions {
+    this.fix(partition, []);
+    return this.#readings.get(partition) ?? {};
+  }
+
+  /** Returns the partition's compiled time zone and log format. Throws BAD_REQUEST if they are invalid. */
+  compiled(partition: string): Reading {
+    const reading = this.#compiled.get(partition) ?? readingOf(this.of(partition));
+    this.#compiled.set(partition, reading);
+    return reading;
+  }
+}

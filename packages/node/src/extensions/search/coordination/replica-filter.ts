@@ -1,0 +1,198 @@
+/** Runs this node's share of all searches in short time slices, one per iteration of the event loop. */
+
+import { type CompressedRange, LIMITS, MendlogError, type Store, type VersionRange } from '@mendlog/core';
+import { type Caller, requestAbandoned } from '@mendlog/core/quorum';
+import {
+  type ColumnScanner,
+  type FilterRequest,
+  type FilterResponse,
+  filterCompressed,
+  filterSegments,
+  type Matcher,
+  type PartitionSearch,
+  SEARCH_RULES,
+  type SearchDefinition,
+  type SearchSteps,
+  scanColumns,
+  splitBlocks,
+  withTimesOf,
+} from '@mendlog/query';
+import type { Runtime } from '@mendlog/transport/runtime';
+import type { ReplicationMetrics } from '../../../ports/metrics.js';
+import type { ForegroundLoad } from '../../../quorum/foreground-load.js';
+import type { ScanHelper, ScanResult } from '../scan-helper.js';
+
+export interface ReplicaFilterOptions {
+  readonly runtime: Runtime;
+  readonly store: Store;
+  readonly matcher: Matcher;
+  readonly readTimeoutMs: number;
+  readonly scanHelper?: ScanHelper | undefined;
+  readonly load: Pick<ForegroundLoad, 'isIdle'>;
+  readonly metrics: Pick<ReplicationMetrics, 'filtered'>;
+}
+
+type SearchText = Pick<SearchDefinition, 'query' | 'detection'>;
+
+/**
+ * The time after which a local filter request starts no further segment. The next request can then skip the segments
+ * that hits from other requests have ruled out.
+ */
+const LOCAL_REQUEST_MS = 50;
+/** Like LOCAL_REQUEST_MS, for a request from a peer. It is longer because each further request costs a round trip. */
+export const PEER_REQUEST_MS = 200;
+/**
+ * The bounds of a time slice. Within them, a slice lasts as long as the search has just waited for other work, so
+ * writes cannot starve a search.
+ */
+const SLICE_MS_MIN = 1;
+const SLICE_MS_MAX = 20;
+/** While writes are in flight, slices are this far apart, which leaves the CPU to the writes. */
+const PAUSE_MS = 1;
+/** The pauses continue this long after a write, because its writer is likely to send the next. */
+const AFTER_WRITE_MS = 5;
+
+export class ReplicaFilter {
+  readonly #options: ReplicaFilterOptions;
+  #lastTurn = Promise.resolve();
+  #sliceEndMs = 0;
+  /** When the last step of search work ended. */
+  #workedMs = 0;
+  #pausesUntilMs = 0;
+
+  constructor(options: ReplicaFilterOptions) {
+    this.#options = options;
+  }
+
+  /** Reads a range from this replica alone, so the records may be stale. */
+  readLocally(partition: string, range: VersionRange): readonly Uint8Array[] {
+    return this.#options.store.readRange(partition, range, LIMITS.batchBytesTarget).frames;
+  }
+
+  withMetrics(metrics: ReplicaFilterOptions['metrics']): ReplicaFilter {
+    return new ReplicaFilter({ ...this.#options, metrics });
+  }
+
+  /** Resolves when the caller may do one slice of work. Rejects with REQUEST_TIMEOUT if it has cancelled. */
+  async turn(caller: Caller): Promise<void> {
+    const { runtime, load } = this.#options;
+    this.#lastTurn = this.#lastTurn.then(async () => {
+      const askedMs = runtime.now();
+      if (!load.isIdle()) this.#pausesUntilMs = runtime.now() + AFTER_WRITE_MS;
+      await (askedMs < this.#pausesUntilMs && this.#isSliceOver
+        ? runtime.pause(PAUSE_MS)
+        : runtime.nextIteration());
+      const waitedMs = runtime.now() - Math.max(askedMs, this.#workedMs);
+      if (this.#isSliceOver)
+        this.#sliceEndMs = runtime.now() + Math.min(SLICE_MS_MAX, Math.max(SLICE_MS_MIN, waitedMs));
+    });
+    await this.#lastTurn;
+
+    if (caller.isCancelled) throw requestAbandoned();
+  }
+
+  /** Like turn(), but continues at once while the current slice lasts. */
+  pace(caller: Caller): Promise<void> | undefined {
+    this.#workedMs = this.#options.runtime.now();
+    return this.#isSliceOver ? this.turn(caller) : undefined;
+  }
+
+  /**
+   * Filters the requested segments in this node's store, starting no further one after `durationMs`. Rejects with
+   * BAD_REQUEST, TOO_LARGE or REQUEST_TIMEOUT.
+   */
+  filter(request: FilterRequest, caller: Caller, durationMs = LOCAL_REQUEST_MS): Promise<FilterResponse> {
+    const { runtime, store, matcher } = this.#options;
+    const endMs = runtime.now() + durationMs;
+    const work = filterSegments(
+      {
+        store,
+        matcher,
+        scannerFor: (text) => this.#scannerFor(text),
+        isTimeUp: () => runtime.now() >= endMs,
+      },
+      request,
+    );
+    return this.#run(work, caller);
+  }
+
+  filterForPeer(
+    request: FilterRequest & { readonly rules?: number | undefined },
+    caller: Caller,
+  ): Promise<FilterResponse> {
+    const durationMs = Math.min(PEER_REQUEST_MS, this.#options.readTimeoutMs / 4);
+    if (request.rules === SEARCH_RULES) return this.filter(request, caller, durationMs);
+    throw new MendlogError('UNAVAILABLE', 'this node searches by the rules of another release');
+  }
+
+  /** Returns the compressed ranges of a span, or none unless this node's records match the span's digest. */
+  rangesOf(
+    { partition, compiled }: PartitionSearch,
+    span: { index: number; digest: Uint8Array },
+  ): CompressedRange[] {
+    return withTimesOf(
+      compiled,
+      this.#options.store.compressedRanges?.(partition, { level: 1, ...span }, compiled.requiredTokens()),
+    );
+  }
+
+  /** Filters the ranges in order, and resolves to those that could be read. Rejects like filter(). */
+  async filterRanges(
+    search: PartitionSearch & SearchText,
+    ranges: readonly CompressedRange[],
+    caller: Caller,
+  ): Promise<readonly CompressedRange[]> {
+    if (!this.#isSliceOver && ranges.every(({ blocks }) => blocks.length === 0)) return ranges;
+    const scanner = this.#scannerFor(search);
+    function* work(): SearchSteps<CompressedRange[]> {
+      const done: CompressedRange[] = [];
+      for (const range of ranges) if (yield* filterCompressed(search, range, scanner)) done.push(range);
+      return done;
+    }
+    return await this.#run(work(), caller);
+  }
+
+  get #isSliceOver(): boolean {
+    return this.#options.runtime.now() >= this.#sliceEndMs;
+  }
+
+  /**
+   * Returns a scanner that shares column blocks with the helper thread. While writes are in flight, the helper gets all
+   * of them.
+   */
+  #scannerFor({ query, detection }: SearchText): ColumnScanner {
+    const { runtime, scanHelper } = this.#options;
+    const isBusy = (): boolean => runtime.now() < this.#pausesUntilMs;
+    return function* (search, blocks) {
+      const { partition, collector } = search;
+      // A search for a page of hits is not split between the threads, because its first hits rule out the other blocks.
+      const sharesHalf = scanHelper?.isIdle && !isBusy() && collector.goal.kind !== 'hits';
+      const [offered, kept] = splitBlocks(blocks, sharesHalf ? blocks.ends.length >> 1 : 0);
+      const bytes = offered.bytes.length;
+      const helping = scanHelper?.offer(
+        { definition: { partition, query, detection, goal: collector.goal }, blocks: offered },
+        isBusy(),
+      );
+      if (helping === undefined) return yield* scanColumns(search, blocks);
+      // Avoid an unhandled rejection: `helping` is awaited below, unless this thread's share fails first.
+      helping.catch(() => {});
+      const wanted = yield* scanColumns(search, kept);
+      const result: ScanResult | undefined = yield helping;
+      if (result !== undefined) collector.merge(result.collected);
+      yield bytes;
+      return wanted && result?.wanted?.concat(wanted);
+    };
+  }
+
+  async #run<Result>(work: SearchSteps<Result>, caller: Caller): Promise<Result> {
+    await this.turn(caller);
+    for (let awaited: unknown; ; ) {
+      const step = work.next(awaited);
+      this.#workedMs = this.#options.runtime.now();
+      if (step.done === true) return step.value;
+      if (typeof step.value === 'number') this.#options.metrics.filtered('replica', step.value);
+      else awaited = await step.value;
+      if (this.#isSliceOver || caller.isCancelled) await this.turn(caller);
+    }
+  }
+}

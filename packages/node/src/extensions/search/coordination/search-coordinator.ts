@@ -1,0 +1,121 @@
+/**
+ * Coordinates searches. Between calls it caches only the event times of record ranges, which let later searches skip
+ * ranges.
+ */
+
+import {
+  forEachConcurrently,
+  LIMITS,
+  type PackedGroup,
+  packItems,
+  VERSION_HIGHEST,
+  VERSION_LOWEST,
+} from '@mendlog/core';
+import { EventTimeCache } from '@mendlog/query';
+import type { RequestedLevel } from '../../../protocol/record-service.js';
+import type { RequestCaller } from '../../../protocol/request-caller.js';
+import { type NeighbourRequest, type Neighbours, readNeighbours } from './neighbours.js';
+import { SCANS_MAX, type SearchParts } from './search-parts.js';
+import type { SearchRequest } from './search-request.js';
+import { SearchRun } from './search-run.js';
+import { namingPartitions } from './unread-range.js';
+
+const NEWEST = { from: VERSION_LOWEST, to: VERSION_HIGHEST, limit: 16, descending: true };
+
+export class SearchCoordinator {
+  readonly #parts: SearchParts;
+  #running = 0;
+  #hasSearched = false;
+
+  constructor(options: Omit<SearchParts, 'spanTimes' | 'segmentTimes' | 'requestsMax'>) {
+    // Use two caches, so that one pass over many segments does not evict the spans' times.
+    const spanTimes = new EventTimeCache(LIMITS.searchTimesCachedMax);
+    const segmentTimes = new EventTimeCache(LIMITS.searchTimesCachedMax);
+    const requestsMax = () => Math.ceil((SCANS_MAX * LIMITS.searchesMax) / this.#running);
+    this.#parts = {
+      ...options,
+      ranges: namingPartitions(options.ranges),
+      spanTimes,
+      segmentTimes,
+      requestsMax,
+    };
+  }
+
+  get hasSearched(): boolean {
+    return this.#hasSearched;
+  }
+
+  /**
+   * Returns a coordinator for warm-up searches, whose results are discarded. It updates no metrics, and skips the
+   * records that need a range read.
+   */
+  forWarmUp(): SearchCoordinator {
+    const metrics = { searched() {}, filtered() {} };
+    const replicaFilter = this.#parts.replicaFilter.withMetrics(metrics);
+    return new SearchCoordinator({
+      ...this.#parts,
+      metrics,
+      replicaFilter,
+      ranges: { read: async () => [] },
+    });
+  }
+
+  pace(caller: RequestCaller): Promise<void> | undefined {
+    return this.#parts.replicaFilter.pace(caller);
+  }
+
+  /**
+   * Calls `visit` with the newest records of each partition, read from any one replica. A partition whose read fails is
+   * visited with no records.
+   */
+  async sample(
+    partitions: readonly string[],
+    caller: RequestCaller,
+    visit: (sample: PackedGroup) => void,
+  ): Promise<void> {
+    const { replicaFilter, requestsMax } = this.#parts;
+    this.#running++;
+    await forEachConcurrently(partitions, requestsMax(), async (partition) => {
+      await replicaFilter.turn(caller);
+      visit(packItems(partition, await this.#newest(partition, caller).catch(() => [])));
+    }).finally(() => this.#running--);
+  }
+
+  /** Reads the records before or after a version. Rejects like a range read. */
+  neighbours(request: NeighbourRequest, level: RequestedLevel, caller: RequestCaller): Promise<Neighbours> {
+    const { ranges, replicaFilter } = this.#parts;
+    return readNeighbours(request, async (range) => {
+      await replicaFilter.turn(caller);
+      return (await ranges.read(request.partition, [range], level, caller))[0];
+    });
+  }
+
+  async #newest(partition: string, caller: RequestCaller): Promise<readonly Uint8Array[]> {
+    const own = this.#parts.replicaFilter.readLocally(partition, NEWEST);
+    if (own.length > 0) return own;
+    const [outcome] = await this.#parts.ranges.read(partition, [NEWEST], 'ONE', caller);
+    return outcome?.frames ?? [];
+  }
+
+  /**
+   * Passes the matches in the partitions to the request's collector, and resolves to those partitions that
+   * exist. Rejects like a range read, and with BAD_REQUEST for an invalid query.
+   */
+  async search(request: SearchRequest, partitionsOf: () => Promise<readonly string[]>): Promise<string[]> {
+    const { runtime, metrics } = this.#parts;
+    const startedMs = runtime.now();
+    this.#hasSearched = true;
+    this.#running++;
+    try {
+      const run = new SearchRun(this.#parts, request);
+      const existing = await run.search(await partitionsOf());
+      metrics.searched('answered', (runtime.now() - startedMs) / 1000);
+      return existing;
+    } catch (thrown) {
+      if (!request.caller.isCancelled) metrics.searched('failed', 0);
+      throw thrown;
+    } finally {
+      this.#running--;
+    }
+  }
+}

@@ -1,0 +1,47 @@
+/** A search request as its coordinator sees it, and the compilation of its query for each partition. */
+
+import {
+  type Collector,
+  type CompiledQuery,
+  compileSearch,
+  type Detection,
+  type Matcher,
+  type PlanOptions,
+  planQuery,
+} from '@mendlog/query';
+import type { RequestedLevel } from '../../../protocol/record-service.js';
+import type { RequestCaller } from '../../../protocol/request-caller.js';
+import type { PartitionReadings } from './partition-readings.js';
+
+export interface SearchRequest {
+  readonly query: string;
+  readonly collector: Collector;
+  readonly level: RequestedLevel;
+  readonly caller: RequestCaller;
+  /** The settings for detecting the fields and event times of log lines. Set only for the `query` call. */
+  readonly detection?: QueryContext;
+}
+
+interface QueryContext {
+  readonly options: PlanOptions;
+  readonly readings: PartitionReadings;
+  readonly shownName: (partition: string) => string;
+}
+
+export function detectionOn(partition: string, { options, readings, shownName }: QueryContext): Detection {
+  const { timeZone, logFormat } = readings.of(partition);
+  return { name: shownName(partition), partitionZone: timeZone, ...(logFormat && { logFormat }), ...options };
+}
+
+/** Compiles the request's query, and returns a function that specializes it for a partition. Throws BAD_REQUEST. */
+export function compilerOf(
+  matcher: Matcher,
+  { query, collector, detection }: SearchRequest,
+): (partition: string) => CompiledQuery {
+  if (detection === undefined) {
+    const compiled = compileSearch(matcher, query, collector.goal);
+    return () => compiled;
+  }
+  const plan = matcher.compilePlan(planQuery(query, detection.options));
+  return (partition) => plan.on(detection.shownName(partition), detection.readings.compiled(partition));
+}

@@ -1,0 +1,90 @@
+/**
+ * Expands `prefix*` patterns. A node knows only the partitions that it holds and those in the catalog, so
+ * the list is complete only if every possible replica set has a read quorum among the nodes that respond.
+ * It waits for no more nodes than that.
+ */
+
+import { LIMITS, MendlogError } from '@mendlog/core';
+import { type ConsistencyLevel, responsesNeeded } from '@mendlog/core/quorum';
+import type { Runtime } from '@mendlog/transport/runtime';
+import type { Placement } from '../../peers/placement.js';
+import type { RequestedLevel } from '../../protocol/record-service.js';
+import { forwardedFor, type RequestCaller } from '../../protocol/request-caller.js';
+import { callHedged, METADATA_LATE_MS } from '../../quorum/hedged-calls.js';
+import { type LocalNameSources, localNames } from './coordination/local-names.js';
+import type { NodeNames, SearchPeers } from './peer-calls.js';
+
+export interface NameSources extends LocalNameSources {
+  readonly runtime: Runtime;
+  readonly peers: SearchPeers;
+  readonly placement: Pick<Placement, 'replicationFactor'>;
+  readonly consistency: ConsistencyLevel;
+  readonly readTimeoutMs: number;
+}
+
+export interface NamesRequest {
+  readonly level: RequestedLevel;
+  readonly caller: RequestCaller;
+}
+
+/** Returns the sorted names of the partitions that match the patterns. Rejects with UNAVAILABLE or TOO_LARGE. */
+export function partitionsMatching(
+  sources: NameSources,
+  patterns: readonly string[],
+  how: NamesRequest,
+): Promise<string[]> {
+  return sources.peers.view.retried(() => matchingIn(sources, patterns, how));
+}
+
+async function matchingIn(
+  sources: NameSources,
+  patterns: readonly string[],
+  { level, caller }: NamesRequest,
+): Promise<string[]> {
+  const wildcards = patterns.filter((pattern) => pattern.endsWith('*'));
+  if (wildcards.length === 0) return patterns.toSorted();
+  const { runtime, peers } = sources;
+  const { voters } = peers;
+  const { epoch } = peers.view;
+  const { replicationFactor } = sources.placement;
+  const needed = responsesNeeded(level ?? sources.consistency, replicationFactor);
+  const spare = replicationFactor - needed;
+  const ranked = peers.nearestFirst(voters);
+  const names = new Set(patterns.filter((pattern) => !pattern.endsWith('*')));
+  const responses = await callHedged(runtime, {
+    lateMs: METADATA_LATE_MS,
+    choose: (failures) => ({
+      nodes: ranked.filter((node) => !failures.has(node)),
+      needed: voters.length - spare,
+    }),
+    async send(node) {
+      const response = await namesOn(sources, node, { wildcards, caller });
+      for (const name of response.names) names.add(name);
+      if (!response.isInSync) throw new MendlogError('NO_VOTE', `${node} is recovering`);
+    },
+  });
+  peers.view.expect(epoch);
+  const missing = voters.filter((node) => !responses.has(node));
+  if (missing.length > spare)
+    throw new MendlogError(
+      'UNAVAILABLE',
+      `the partitions that match a pattern cannot be listed: ${missing.join(', ')} cannot be reached or are still recovering`,
+      { details: { needed, missing } },
+    );
+  if (names.size <= LIMITS.searchPartitionsMax) return [...names].sort();
+  throw new MendlogError(
+    'TOO_LARGE',
+    `more than ${LIMITS.searchPartitionsMax} partitions match; use a longer prefix`,
+  );
+}
+
+async function namesOn(
+  sources: NameSources,
+  node: string,
+  { wildcards, caller }: { readonly wildcards: string[]; readonly caller: RequestCaller },
+): Promise<NodeNames> {
+  const { peers, readTimeoutMs } = sources;
+  if (node === peers.self) return localNames(sources, wildcards);
+  const options = { ...forwardedFor(caller), timeoutMs: readTimeoutMs };
+  return await peers.connectionTo(node).call.peer.names.query({ wildcards }, options);
+}

@@ -1,0 +1,28 @@
+/** The entry point of the thread that scans column blocks. */
+import { parentPort } from 'node:worker_threads';
+import { LIMITS, LruCache } from '@mendlog/core';
+import { loadMatcher } from '@mendlog/merkle';
+import { ALL_RECORDS, prepareSearch, scanColumns } from '@mendlog/query';
+import { ThreadCalls } from '@mendlog/transport/threads';
+import type { ScanJob, ScanResult } from './scan-helper.js';
+
+const matcher = loadMatcher();
+const prepared = new LruCache<string, ReturnType<typeof prepareSearch>>(LIMITS.searchesMax);
+
+function start(): void {
+  matcher.compile(ALL_RECORDS);
+}
+
+function scan({ definition, blocks }: ScanJob): ScanResult {
+  const { partition, query, detection, goal } = definition;
+  const key = JSON.stringify([partition, query, detection, goal.kind === 'count' && goal.by]);
+  const searchFor = prepared.get(key) ?? prepareSearch(matcher, definition);
+  prepared.set(key, searchFor, 1);
+  const search = searchFor(goal);
+  for (const steps = scanColumns(search, blocks); ; ) {
+    const step = steps.next();
+    if (step.done === true) return { wanted: step.value, collected: search.collector.collected };
+  }
+}
+
+if (parentPort !== null) new ThreadCalls(parentPort, { start, scan });

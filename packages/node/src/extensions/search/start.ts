@@ -1,0 +1,50 @@
+/** Search: queries over the logs of many partitions, which each replica filters where it stores them. */
+
+import type { Matcher } from '@mendlog/query';
+import type { Handlers } from '../../protocol/handler-types.js';
+import type { HostWith } from '../../replica/extension-host.js';
+import { localNames } from './coordination/local-names.js';
+import { ReplicaFilter } from './coordination/replica-filter.js';
+import { SearchCoordinator } from './coordination/search-coordinator.js';
+import { searchOnNode } from './handlers.js';
+import type { searchCalls } from './peer-calls.js';
+import type { search } from './procedures.js';
+import type { ScanHelper } from './scan-helper.js';
+import { scheduleWarmUp } from './warm-up.js';
+
+export interface SearchPorts {
+  readonly matcher: Matcher;
+  readonly scanHelper?: ScanHelper | undefined;
+  /** The size of the node's compressed blocks, and the bytes that calls have written. They time the warm-up. */
+  readonly bytesNow: () => Record<'compressed' | 'written', number>;
+}
+
+export function startSearch(
+  host: HostWith<typeof searchCalls>,
+  { matcher, scanHelper, bytesNow }: SearchPorts,
+): { readonly handlers: Handlers<typeof search>; readonly peerHandlers: Handlers<typeof searchCalls> } {
+  const { runtime, log, kernel, metrics, consistency, readTimeoutMs } = host.process;
+  const { store, recovery, load } = host.local;
+  const { peers, placement, catalog } = host.cluster;
+  const { ranges, survey } = host.quorum;
+  const replicaFilter = new ReplicaFilter({
+    runtime,
+    store,
+    matcher,
+    readTimeoutMs,
+    scanHelper,
+    load,
+    metrics,
+  });
+  const shared = { runtime, matcher, peers, placement, catalog, survey, readTimeoutMs };
+  const searches = new SearchCoordinator({ ...shared, kernel, ranges, replicaFilter, metrics, log });
+  const sources = { ...shared, searches, store, recovery, consistency, losses: host.repair.losses };
+  host.hooks.closeOnStop(scheduleWarmUp(sources, bytesNow));
+  return {
+    handlers: searchOnNode(sources),
+    peerHandlers: {
+      names: ({ wildcards }) => localNames({ store, catalog, recovery }, wildcards),
+      filterParts: (request, caller) => replicaFilter.filterForPeer(request, caller),
+    },
+  };
+}

@@ -1,0 +1,83 @@
+/**
+ * Runs a few queries once a node holds logs, so that V8 has compiled their code before a user asks. They read only this
+ * node's partitions, count in no metric, and end as soon as a real search starts. They wait while many writes arrive.
+ */
+
+import { INTERNAL_PARTITIONS } from '@mendlog/core/logs';
+import { type QueryRow, quotedName } from '@mendlog/query';
+import { type Task, tasksOf } from '@mendlog/transport/tasks';
+import { heldPartitions } from '../../common/held-partitions.js';
+import { RequestCaller } from '../../protocol/request-caller.js';
+import { type SearchSources, searchOnNode } from './handlers.js';
+
+/** The compressed size of logs below which no warm-up runs, because even unoptimized code searches them quickly. */
+const LOG_BYTES_MIN = 1024 * 1024;
+const CHECK_MS = 1000;
+/** A node is busy if calls write this much between two checks, or during the warm-up. */
+const BUSY_BYTES = 128 * 1024;
+const ATTEMPTS_MAX = 3;
+const TOTAL_MS_MAX = 3000;
+const QUERY_MS_MAX = 500;
+const PARTITIONS_MAX = 8;
+const ROUNDS = 3;
+const COUNT = 'stats count()';
+
+export function scheduleWarmUp(
+  parts: SearchSources,
+  bytesNow: () => Record<'compressed' | 'written', number>,
+): Task {
+  let [bytes, attempts] = [bytesNow(), 0];
+  const isBusy = (): boolean => bytesNow().written - bytes.written >= BUSY_BYTES;
+  const task = tasksOf(parts.runtime).every('search-warm-up', CHECK_MS, async () => {
+    const isLoading = isBusy() || bytesNow().compressed > bytes.compressed;
+    bytes = bytesNow();
+    if (isLoading || bytes.compressed < LOG_BYTES_MIN || parts.recovery.greeting.votes !== true) return;
+    // Ignore errors: a failed warm-up only makes the first real query slower.
+    await warmUp(parts, () => task.isClosed || parts.searches.hasSearched || isBusy()).catch(() => {});
+    if (!isBusy() || ++attempts === ATTEMPTS_MAX) task.stop();
+  });
+  return task.unref();
+}
+
+async function warmUp(parts: SearchSources, isUnwanted: () => boolean): Promise<void> {
+  const { runtime: clock } = parts;
+  const search = searchOnNode({ ...parts, searches: parts.searches.forWarmUp() });
+  const [partition, endMs] = [largestPartitions(parts), clock.now() + TOTAL_MS_MAX];
+  const abandonment = {
+    signal: undefined,
+    get aborted() {
+      return isUnwanted();
+    },
+  };
+  const run = async (q: string): Promise<readonly QueryRow[]> => {
+    const caller = new RequestCaller(abandonment, Math.min(endMs, clock.now() + QUERY_MS_MAX), { clock });
+    if (caller.isCancelled) return [];
+    const [outcome] = await Promise.allSettled([search.rows({ partition, q, consistency: 'ONE' }, caller)]);
+    return outcome.status === 'fulfilled' ? outcome.value.rows : [];
+  };
+  await run('"absentword"');
+  const queries = queriesLike(await run('* | limit 3'));
+  for (let round = 0; round < ROUNDS; round++) for (const query of queries) await run(query);
+}
+
+function largestPartitions({ store }: SearchSources): string[] {
+  return heldPartitions(store)
+    .filter(({ partition }) => !INTERNAL_PARTITIONS.includes(partition))
+    .sort((a, b) => b.bytes - a.bytes)
+    .slice(0, PARTITIONS_MAX)
+    .map(({ partition }) => partition);
+}
+
+/** One query of each common kind, on the fields of these rows. */
+function queriesLike(rows: readonly QueryRow[]): string[] {
+  const fields = rows.flatMap(Object.entries).filter(([name]) => !name.startsWith('_'));
+  const number = quotedName(fields.findLast(([, value]) => typeof value === 'number')?.[0] ?? '_level');
+  const [name, text] = fields.findLast(([, value]) => /^[\w-]{8,64}$/.test(value)) ?? ['_level', 'info'];
+  return [
+    '* | stats by (_time:10m, _level) count()',
+    `${quotedName(name)}:"${text}"`,
+    `${number}:>100 | ${COUNT}`,
+    `error | ${COUNT}`,
+    `* | top 5 by (${number})`,
+  ];
+}

@@ -1,0 +1,144 @@
+/**
+ * The only list of extensions. Each has a folder in `extensions/`, and uses the replica only through
+ * replica/extension-host.ts. An extension that needs another receives it here, as an argument.
+ */
+
+import type { Runtime } from '@mendlog/transport/runtime';
+import type { Nodes } from '../api/calls/cluster-nodes.js';
+import type { HandlersOf, ReplicaHandlers, SomeHandlers } from '../api/calls/handler-table.js';
+import { recordHandlers } from '../api/calls/records/handlers.js';
+import type { RestAdditions } from '../api/http/routes.js';
+import type { ExtensionGauge } from '../api/metrics/state-gauges.js';
+import { authorizedConsumers } from '../extensions/consumers/authorized-consumers.js';
+import { authorizedLeases } from '../extensions/consumers/authorized-leases.js';
+import { consumerCalls } from '../extensions/consumers/peer-calls.js';
+import { consumers, leases } from '../extensions/consumers/procedures.js';
+import type { Consumers } from '../extensions/consumers/start.js';
+import { startConsumers } from '../extensions/consumers/start.js';
+import { authorizedErasure, erasureOnGateway } from '../extensions/erasure/handlers.js';
+import { erasureCalls } from '../extensions/erasure/peer-calls.js';
+import { erasure } from '../extensions/erasure/procedures.js';
+import { startErasure } from '../extensions/erasure/start.js';
+import { idempotencyCalls } from '../extensions/idempotency/peer-calls.js';
+import { startIdempotency } from '../extensions/idempotency/start.js';
+import { ingestHandlers } from '../extensions/ingest/handlers.js';
+import { ELASTICSEARCH_API, INGEST_ROUTES } from '../extensions/ingest/routes.js';
+import { authorizedRetention } from '../extensions/retention/authorization.js';
+import { retentionCalls } from '../extensions/retention/peer-calls.js';
+import { retention } from '../extensions/retention/procedures.js';
+import type { Retention } from '../extensions/retention/start.js';
+import { startRetention } from '../extensions/retention/start.js';
+import { authorizedSearch } from '../extensions/search/authorization.js';
+import { searchOnGateway } from '../extensions/search/gateway-handlers.js';
+import { searchCalls } from '../extensions/search/peer-calls.js';
+import { search } from '../extensions/search/procedures.js';
+import { QUERY_ROUTE } from '../extensions/search/query-request.js';
+import type { SearchPorts } from '../extensions/search/start.js';
+import { startSearch } from '../extensions/search/start.js';
+import type { CallsOf, Handlers } from '../protocol/handler-types.js';
+import type { Identity } from '../protocol/identity.js';
+import type { NodeTotals } from '../protocol/node-status.js';
+import type { RecordService } from '../protocol/record-service.js';
+import { GroupWriter } from '../quorum/group-writer.js';
+import type { HostWith } from '../replica/extension-host.js';
+import type { NodeSettings } from '../settings/node-settings.js';
+
+export const jsonCalls: JsonCalls = { search, retention, erasure, consumers };
+
+export type JsonCalls = {
+  readonly search: typeof search;
+  readonly retention: typeof retention;
+  readonly erasure: typeof erasure;
+  readonly consumers: typeof consumers;
+};
+
+export const binaryCalls: BinaryCalls = {
+  leases,
+  peer: { ...idempotencyCalls, ...consumerCalls, ...retentionCalls, ...searchCalls, ...erasureCalls },
+};
+
+export type BinaryCalls = { readonly leases: typeof leases; readonly peer: PeerCalls };
+
+type PeerCalls = typeof idempotencyCalls &
+  typeof consumerCalls &
+  typeof retentionCalls &
+  typeof searchCalls &
+  typeof erasureCalls;
+
+type ClientCalls = JsonCalls & Omit<BinaryCalls, 'peer'>;
+
+export const rest: RestAdditions = {
+  routes: INGEST_ROUTES,
+  subtrees: [ELASTICSEARCH_API],
+  overrides: QUERY_ROUTE,
+};
+
+export interface RunningExtensions {
+  readonly consumers: Consumers;
+  readonly retention: Retention;
+  readonly handlers: HandlersOf<ClientCalls>;
+  readonly peerHandlers: Handlers<PeerCalls>;
+  readonly gauges: readonly ExtensionGauge[];
+  /** The extensions' part of the node's health. */
+  status(): Partial<NodeTotals>;
+}
+
+interface ExtensionPorts extends SearchPorts {
+  readonly settings: NodeSettings;
+  readonly diskTrouble: () => NodeTotals['disk'];
+}
+
+/** Starts the extensions of a node. They stop with its replica. */
+export function start(host: HostWith<PeerCalls>, ports: ExtensionPorts): RunningExtensions {
+  const idempotency = startIdempotency(host);
+  const consumers = startConsumers(host);
+  const retention = startRetention(host, ports.settings.retention, consumers.limit);
+  const search = startSearch(host, ports);
+  const erasure = startErasure(host, ports.diskTrouble);
+  return {
+    consumers,
+    retention,
+    handlers: {
+      ...consumers.handlers,
+      retention: retention.handlers,
+      search: search.handlers,
+      erasure: erasure.handlers,
+    },
+    peerHandlers: {
+      ...idempotency.peerHandlers,
+      ...consumers.peerHandlers,
+      ...retention.peerHandlers,
+      ...search.peerHandlers,
+      ...erasure.peerHandlers,
+    },
+    gauges: [...retention.gauges, ...consumers.gauges],
+    status: retention.status,
+  };
+}
+
+/** Returns the handlers of `records` on a record service: that of a node, a gateway or a token. */
+export function recordsWithIngest(runtime: Runtime, service: RecordService): ReplicaHandlers['records'] {
+  const writer = new GroupWriter(runtime, service);
+  return { ...recordHandlers(runtime, service, writer), ...ingestHandlers(runtime, writer) };
+}
+
+/** Returns a gateway's handlers for the calls that it does not simply forward. */
+export function onGateway(
+  nodes: Nodes<CallsOf<JsonCalls & BinaryCalls>>,
+): SomeHandlers<ClientCalls, { route: 'local' }> {
+  return { search: searchOnGateway(nodes), erasure: erasureOnGateway(nodes) };
+}
+
+/** Returns a token's handlers for the calls with a `custom` scope. */
+export function forToken(
+  identity: Identity,
+  handlers: HandlersOf<ClientCalls>,
+): SomeHandlers<ClientCalls, { scope: 'custom' }> {
+  return {
+    consumers: authorizedConsumers(identity, handlers.consumers),
+    leases: authorizedLeases(identity, handlers.leases),
+    retention: authorizedRetention(identity, handlers.retention),
+    search: authorizedSearch(identity, handlers.search),
+    erasure: authorizedErasure(identity, handlers.erasure),
+  };
+}

@@ -1,0 +1,114 @@
+/** Opens a node's storage, and starts its replica on it. */
+
+import type { DigestKernel } from '@mendlog/core';
+import { completeStore } from '@mendlog/core';
+import { secretCheckText } from '@mendlog/storage/formats';
+import type { NetworkPorts } from '@mendlog/transport/socket';
+import { supervise, tasksOf } from '@mendlog/transport/tasks';
+import { credentialsOf } from '../../api/access/credentials.js';
+import { Metrics } from '../../api/metrics/metrics.js';
+import { clusterSecrets, previousSecrets } from '../../common/cluster-secret.js';
+import type { CountingLog } from '../../common/log.js';
+import { neverThrowing } from '../../common/log.js';
+import { parseListen } from '../../common/parse-listen.js';
+import { DiskMonitor } from '../../peers/disk-monitor.js';
+import type { PeerCalls } from '../../peers/peers.js';
+import type { ReplicationObserver } from '../../ports/observer.js';
+import type { ThreadPool } from '../../ports/thread-pool.js';
+import type { PeerCallTable } from '../../protocol/peer-procedures.js';
+import type { Replica } from '../../replica/replica-lifecycle.js';
+import { startReplica } from '../../replica/replica-lifecycle.js';
+import type { NodeOptions } from '../config/node-options.js';
+import { replicationConfigOf } from '../config/replication-config.js';
+import { openHoldsFile } from './holds-file.js';
+import type { HistoryContext, NodeHealingHistory } from './node-history.js';
+import type { NodeStore, StorageContext } from './node-store.js';
+import type { OpenSideFile } from './side-files.js';
+
+export interface ReplicaPorts extends NetworkPorts {
+  /** Whether an unexpected error in background work is thrown again, to fail a test or a simulation. */
+  readonly isStrict: boolean;
+  readonly hostname: string;
+  readonly kernel: DigestKernel;
+  readonly threadPool?: ThreadPool;
+  readonly observer?: ReplicationObserver;
+  openStorage(context: StorageContext): Promise<NodeStore>;
+  readonly openSideFile?: OpenSideFile | undefined;
+  /** Opens the healing history. If omitted, the node keeps none. */
+  openHistory?(context: HistoryContext): NodeHealingHistory;
+}
+
+export interface OpenedReplica<Calls extends PeerCalls> {
+  readonly replica: Replica<Calls>;
+  readonly log: CountingLog;
+  readonly storage: NodeStore;
+  /** The replica's URLs by node ID. Its own is empty until it listens, if the port was left to the system. */
+  readonly nodes: Map<string, string>;
+  readonly credentials: ReturnType<typeof credentialsOf>;
+  readonly metrics: Metrics;
+  readonly healing: NodeHealingHistory | undefined;
+}
+
+/** `extensionCalls` are the peer calls that the node has beside the replica's. Leaves nothing running if it rejects. */
+export async function openReplica<Calls extends PeerCalls>(
+  options: NodeOptions,
+  ports: ReplicaPorts,
+  extensionCalls: PeerCallTable,
+): Promise<OpenedReplica<Calls>> {
+  const { kernel, isStrict } = ports;
+  const log = neverThrowing(options.log);
+  const runtime = supervise(ports.runtime, { log, isStrict });
+  const tasks = tasksOf(runtime);
+  const listen = parseListen(options.listen);
+  const secrets = clusterSecrets(options.secret, listen.host);
+  const config = replicationConfigOf(options, ports.hostname);
+  const nodes = new Map(config.nodes);
+  const peerUrls = [...nodes].flatMap(([id, url]) => (id === options.id ? [] : url));
+  const address = nodes.get(options.id) || (listen.port > 0 ? options.listen : undefined);
+
+  const previous = previousSecrets(options);
+  const storage = await ports.openStorage({
+    runtime,
+    kernel,
+    secrets,
+    previous,
+    peerUrls,
+    seeds: config.seeds,
+    address,
+    log,
+  });
+  const { hashSecret, accepted, sealed } = storage.secrets;
+  const credentials = credentialsOf(kernel, accepted);
+  const metrics = new Metrics(options.id);
+  const diskMonitor = new DiskMonitor({
+    runtime,
+    store: completeStore(storage.store),
+    diskStallMs: config.settings.diskStallMs,
+    threadPool: ports.threadPool,
+  });
+  const healing = ports.openHistory?.({ runtime, self: options.id, store: diskMonitor.store, metrics, log });
+  const replica = await startReplica<Calls>({
+    ...config,
+    ...ports,
+    ...storage,
+    runtime,
+    store: diskMonitor.store,
+    ...healing?.parts,
+    holdsFile: openHoldsFile(ports.openSideFile, log),
+    diskMonitor,
+    extensionCalls,
+    secret: hashSecret,
+    secretCheck: secretCheckText(kernel, hashSecret),
+    sealedSecret: sealed.length === 0 ? undefined : sealed,
+    keys: credentials.keys,
+    nodes,
+    log,
+    metrics,
+  }).catch(async (cause: unknown) => {
+    tasks.close();
+    await storage.close();
+    throw cause;
+  });
+
+  return { replica, log, storage, nodes, credentials, metrics, healing };
+}

@@ -1,0 +1,27 @@
+/**
+ * Scans a range without returning erasers (the records that replace erased ones). Erasers come in long runs, so the
+ * scan reads on with larger pages; otherwise a caller with a small limit would get many empty pages.
+ */
+import { frameVersion, LIMITS, type VersionRange, withoutErasers } from '@mendlog/core';
+import type { ReadOutcome } from '../protocol/record-service.js';
+
+const READS_MAX = 8;
+
+export async function scanVisible(
+  range: VersionRange,
+  read: (range: VersionRange) => Promise<ReadOutcome>,
+): Promise<ReadOutcome> {
+  let page = await read(range);
+  for (let reads = 1; ; reads++) {
+    const [frames, { next }] = [withoutErasers(page.frames), page];
+    const hasOnlyErasers = frames.length === 0 && page.frames.length > 0;
+    if (!hasOnlyErasers || next === undefined || reads === READS_MAX) {
+      const beyond = frames[range.limit];
+      return beyond === undefined
+        ? { ...page, frames }
+        : { ...page, frames: frames.slice(0, range.limit), next: frameVersion(beyond) };
+    }
+    const limit = Math.min(LIMITS.batchRecordsMax, range.limit * 16 ** reads);
+    page = await read({ ...range, ...(range.descending === true ? { to: next } : { from: next }), limit });
+  }
+}

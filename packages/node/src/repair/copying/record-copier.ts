@@ -1,0 +1,52 @@
+/** What all copying of records by a node shares: its intake, with the rate limit and the pacer, and a link to each peer. */
+import type { Store } from '@mendlog/core';
+import { HealingRate } from '@mendlog/core/repair';
+import type { Runtime } from '@mendlog/transport/runtime';
+import type { Peers } from '../../peers/peers.js';
+import { HealingLink } from './healing-link.js';
+import { HealingPacer } from './healing-pacer.js';
+import { Intake } from './intake.js';
+
+interface RecordCopierOptions {
+  readonly runtime: Runtime;
+  readonly store: Store;
+  readonly peers: {
+    readonly view: Pick<Peers['view'], 'epoch' | 'expect'>;
+    readonly conditions: Pick<Peers['conditions'], 'latencyTo'>;
+    readonly nodeIds: readonly string[];
+  };
+  /** The configured limit on incoming healing traffic. 0 is no limit. */
+  readonly bytesPerSecondMax: number;
+  readonly isClosed: () => boolean;
+}
+
+export class RecordCopier {
+  readonly intake: Intake;
+  readonly #options: RecordCopierOptions;
+  readonly #links = new Map<string, HealingLink>();
+
+  constructor(options: RecordCopierOptions) {
+    const { runtime, peers, bytesPerSecondMax } = options;
+    this.#options = options;
+    this.intake = new Intake({
+      ...options,
+      view: peers.view,
+      rate: new HealingRate(bytesPerSecondMax),
+      pacer: new HealingPacer(runtime),
+    });
+  }
+
+  linkTo(nodeId: string): HealingLink {
+    const { runtime, peers } = this.#options;
+    const known = this.#links.get(nodeId);
+    if (known !== undefined) return known;
+    for (const id of this.#links.keys()) if (!peers.nodeIds.includes(id)) this.#links.delete(id);
+    const link = new HealingLink({
+      runtime,
+      intake: this.intake,
+      latencyMs: () => peers.conditions.latencyTo(nodeId),
+    });
+    this.#links.set(nodeId, link);
+    return link;
+  }
+}

@@ -1,0 +1,81 @@
+/** Heartbeat checks that a store belongs to this cluster and was not rolled back. */
+
+import { type Lineage, MendlogError } from '@mendlog/core';
+import type {
+  Heartbeat,
+  HeartbeatRequest,
+  LineageFields,
+  RunPosition,
+} from '../../protocol/heartbeat-messages.js';
+import { ClusterGuard, type ClusterGuardOptions } from './cluster-guard.js';
+import { RollbackDetector, type RollbackDetectorOptions } from './rollback-detector.js';
+
+interface LineageChecksOptions extends Omit<ClusterGuardOptions, 'recover'> {
+  /** Called when the store has taken a new ID, and so must recover. */
+  readonly onRenewed: () => void;
+}
+
+/** Receives the evidence of missing writes that heartbeats reveal. */
+export interface LossWitness extends Pick<RollbackDetectorOptions, 'onMissingWrites'> {
+  onPeerState(peer: Pick<HeartbeatRequest, 'node' | 'votes' | 'cluster'>): void;
+}
+
+export class LineageChecks {
+  /** The loss recorder. It starts later, so this is undefined until then. */
+  witness: LossWitness | undefined;
+  readonly cluster: ClusterGuard;
+  readonly rollback: RollbackDetector;
+  readonly #lineage: Lineage;
+
+  constructor(options: LineageChecksOptions) {
+    const { lineage, log, onRenewed } = options;
+    const recover = (): void => {
+      try {
+        lineage.renew();
+      } catch (error) {
+        // Peers remember the new id, so the old one is recognised as rolled back after a restart.
+        log.warn('the new store id could not be stored', { error });
+      }
+      this.cluster.beginRecovery();
+      onRenewed();
+    };
+    this.#lineage = lineage;
+    this.cluster = new ClusterGuard({ ...options, recover });
+    this.rollback = new RollbackDetector({
+      ...options,
+      recover,
+      onMissingWrites: (cause) => this.witness?.onMissingWrites(cause),
+    });
+  }
+
+  /** The store's position in its current run, which acknowledgements carry. */
+  get position(): RunPosition | undefined {
+    return this.#lineage.position;
+  }
+
+  fieldsFor(nodeId: string | undefined): LineageFields {
+    return { cluster: this.cluster.identity, ...(nodeId !== undefined && this.rollback.fieldsFor(nodeId)) };
+  }
+
+  /**
+   * Checks an incoming heartbeat request. Throws BAD_CONFIG if the sender belongs to another cluster.
+   *
+   * Throws UNAVAILABLE if the request names no addressee and remembers a different store than this one, since it may be
+   * meant for another node. If it is meant for this node, the response to this node's own heartbeat brings the same
+   * evidence, and later requests pass.
+   */
+  onRequest(request: HeartbeatRequest, { mayBeMisdirected }: { readonly mayBeMisdirected: boolean }): void {
+    this.cluster.admit(request, 'request');
+    if (mayBeMisdirected && this.rollback.isRival(request.seen))
+      throw new MendlogError('UNAVAILABLE', 'this heartbeat may be meant for another node');
+    this.rollback.onRequest(request.node, request);
+    this.witness?.onPeerState(request);
+  }
+
+  /** Checks a peer's heartbeat response. Throws BAD_CONFIG if the peer belongs to another cluster. */
+  onResponse(heartbeat: Heartbeat): void {
+    this.cluster.admit(heartbeat, 'response');
+    this.rollback.onResponse(heartbeat.node, heartbeat);
+    this.witness?.onPeerState(heartbeat);
+  }
+}

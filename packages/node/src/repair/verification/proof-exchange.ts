@@ -1,0 +1,161 @@
+/**
+ * Exchanges replica reports and verification results between the nodes, which record when each partition
+ * was last verified and scrubbed (verified-times.ts).
+ */
+
+import { type CompleteStore, chunksOf, LIMITS } from '@mendlog/core';
+import type { Caller } from '@mendlog/core/quorum';
+import type { Clocks } from '../../peers/clocks.js';
+import type { DiskMonitor } from '../../peers/disk-monitor.js';
+import type { Placement } from '../../peers/placement.js';
+import { PROOFS_PER_PAGE } from '../../protocol/peer-calls/repair-calls.js';
+import type { PartitionProof, ProofReport, ReplicaProblem } from '../../protocol/proof-messages.js';
+import { LOCAL_CALLER } from '../../protocol/request-caller.js';
+import type { DivergenceDetector } from '../anti-entropy/divergence-detector.js';
+import type { LossRecorder } from '../loss/loss-recorder.js';
+import { type ReaderParts, ReplicaReaders } from './replica-readers.js';
+import { pastOrNever, type VerifiedTimes } from './verified-times.js';
+
+export interface ProofExchangeParts extends ReaderParts {
+  readonly clocks: Clocks;
+  readonly placement: Placement;
+  readonly proofs: VerifiedTimes;
+  readonly detector: DivergenceDetector | undefined;
+  readonly scrubber: {
+    readonly scrubbedAtMs: number | undefined;
+    readonly isIndexCorrupt: boolean;
+  };
+  readonly losses: LossRecorder;
+  readonly store: CompleteStore;
+  readonly diskMonitor: DiskMonitor;
+  readonly recovery: { readonly isInSync: boolean };
+}
+
+interface Verified {
+  /** The monotonic time as of which the replicas were equal. */
+  readonly equalMs: number;
+  readonly equal: readonly string[];
+  readonly doubted: readonly string[];
+}
+
+/** With this many corrupt partitions, the whole node counts as corrupt. */
+const CORRUPT_MAX = 1000;
+
+export class ProofExchange {
+  readonly #parts: ProofExchangeParts;
+
+  constructor(parts: ProofExchangeParts) {
+    this.#parts = parts;
+  }
+
+  ownReport(): ProofReport {
+    const { peers, proofs, detector, scrubber, store, diskMonitor, recovery } = this.#parts;
+    const losses = this.#parts.losses.recent();
+    const corrupt = [
+      ...new Set([
+        ...this.#parts.losses.damaged().map(({ partition }) => partition),
+        ...(store.integrity.suspectPartitions?.() ?? []),
+        ...losses
+          .filter(({ status }) => status === 'lost')
+          .flatMap(({ partitions }) => partitions.map(({ partitionId }) => partitionId)),
+      ]),
+    ];
+    return {
+      problem: problemOf({
+        isStalled: diskMonitor.problem === 'stalled',
+        isRecovering: !recovery.isInSync,
+        isCorrupt: corrupt.length >= CORRUPT_MAX || scrubber.isIndexCorrupt,
+      }),
+      corrupt: corrupt.slice(0, CORRUPT_MAX),
+      ...(losses.length > 0 && { losses }),
+      matched: detector?.matched,
+      scrubbedAtMs: store.supports.integrity ? (scrubber.scrubbedAtMs ?? proofs.lastScrubOn(peers.self)) : 0,
+    };
+  }
+
+  reports(readers: ReplicaReaders, nodes: Iterable<string>): Promise<Map<string, ProofReport>> {
+    return readers.fromEach(nodes, async (node) => {
+      const remote = readers.remote(node);
+      return remote === undefined ? this.ownReport() : await remote.proofReport.query({});
+    });
+  }
+
+  /** Updates this node's verified times with what the background comparisons and scrubs of all replicas have found. */
+  async poll(): Promise<void> {
+    const { runtime, peers, proofs } = this.#parts;
+    proofs.refresh();
+    const nodes = [...proofs.nodes()].filter((node) => peers.isAlive(node));
+    const askedMs = runtime.now();
+    proofs.learn(await this.reports(new ReplicaReaders(this.#parts, LOCAL_CALLER), nodes), askedMs);
+  }
+
+  /** Tells the replicas what a verification has found. */
+  async publish(readers: ReplicaReaders, { equalMs, equal, doubted }: Verified): Promise<void> {
+    const { runtime, clocks, peers, placement, proofs } = this.#parts;
+    await readers.fromEach(peers.nodeIds, async (node) => {
+      for (const names of [equal, doubted]) {
+        const held = names.filter((name) => placement.oldReplicas(name).includes(node));
+        for (const partitions of chunksOf(held, LIMITS.batchGroupsMax)) {
+          const result = {
+            partitions,
+            isEqual: names === equal,
+            ageMs: runtime.now() - equalMs,
+            sentAtMs: clocks.commonMs() + clocks.reportsAheadMs(node),
+          };
+          if (node === peers.self) proofs.verified(result);
+          else await readers.remote(node)?.verified.mutate(result);
+        }
+      }
+    });
+  }
+
+  /** Fetches the verification and scrub times from the nodes, for one partition or for all. */
+  async collect(
+    partition: string | undefined,
+    caller: Caller,
+  ): Promise<{ proofs: PartitionProof[]; unreachable: string[] }> {
+    const { clocks, peers, placement } = this.#parts;
+    const readers = new ReplicaReaders(this.#parts, caller);
+    const nodes = partition === undefined ? peers.nodeIds : placement.oldReplicas(partition);
+    const byNode = await readers.fromEach(nodes, (node) => this.#entriesOn(readers, node, partition));
+    const nowMs = clocks.commonMs();
+    const corrected = (node: string, timeMs: number): number =>
+      timeMs && pastOrNever(timeMs - clocks.reportsAheadMs(node), nowMs);
+    const proofs = [...byNode]
+      .flatMap(([node, entries]) =>
+        entries.map((one) => ({
+          ...one,
+          verifiedAtMs: corrected(node, one.verifiedAtMs),
+          scrubbedAtMs: corrected(node, one.scrubbedAtMs),
+        })),
+      )
+      .filter((one) => one.partition === (partition ?? one.partition));
+    return { proofs, unreachable: [...readers.failed.keys()].sort() };
+  }
+
+  async #entriesOn(
+    readers: ReplicaReaders,
+    node: string,
+    only: string | undefined,
+  ): Promise<PartitionProof[]> {
+    const found: PartitionProof[] = [];
+    // Consecutive pages share one entry.
+    for (let from = only ?? ''; ; ) {
+      const request = { from, limit: only === undefined ? PROOFS_PER_PAGE : 1 };
+      const page =
+        (await readers.remote(node)?.proofs.query(request))?.proofs ?? this.#parts.proofs.page(request);
+      found.push(...page);
+      const last = page[PROOFS_PER_PAGE - 1]?.partition;
+      if (last === undefined || last <= from) return found;
+      from = last;
+    }
+  }
+}
+
+function problemOf(
+  node: Record<'isStalled' | 'isRecovering' | 'isCorrupt', boolean>,
+): ReplicaProblem | undefined {
+  if (node.isStalled) return 'disk stalled';
+  if (node.isRecovering) return 'recovering';
+  return node.isCorrupt ? 'corrupt' : undefined;
+}

@@ -1,0 +1,274 @@
+/** Compares all replicas of some or all partitions on request, from any node, without repairing them. */
+import { compareVersions, forEachConcurrently, formatVersion, MendlogError, rowCount } from '@mendlog/core';
+import { INTERNAL_PARTITIONS } from '@mendlog/core/logs';
+import type { Caller } from '@mendlog/core/quorum';
+import { versionsInGap } from '@mendlog/core/repair';
+import type { Clocks } from '../../peers/clocks.js';
+import type { Placement } from '../../peers/placement.js';
+import type { ReplicationMetrics } from '../../ports/metrics.js';
+import type { Loss } from '../../protocol/loss-messages.js';
+import type { ReplicaProblem, Verification } from '../../protocol/proof-messages.js';
+import { lossWithin, unacknowledgedLosses } from '../loss/merge-losses.js';
+import { type Effort, findGaps, summariesFor } from './find-gaps.js';
+import { OutdatedRecords } from './outdated-records.js';
+import { PartitionCheck } from './partition-check.js';
+import type { ProofExchange } from './proof-exchange.js';
+import { type ReaderParts, ReplicaReaders } from './replica-readers.js';
+import type { ProofCatalog } from './verified-times.js';
+
+export interface VerifierParts extends ReaderParts {
+  readonly clocks: Clocks;
+  readonly placement: Placement;
+  readonly catalog: ProofCatalog;
+  readonly metrics: ReplicationMetrics;
+  readonly proofExchange: ProofExchange;
+  readonly writeTimeoutMs: number;
+}
+
+export interface Selection {
+  /** The one partition to verify. By default, all partitions that `includes` accepts are verified. */
+  readonly partitionId?: string | undefined;
+  readonly includes: (partition: string) => boolean;
+  /** The nodes that have failed to read their bytes for a deep verification. */
+  readonly unread?: readonly string[];
+}
+
+export interface MissingRecords {
+  readonly partitionId: string;
+  readonly node: string;
+  readonly peer: string;
+  readonly missingOnNode: number;
+  readonly missingOnPeer: number;
+}
+
+type Finding = Verification['partitions'][number];
+
+interface Pass {
+  readonly losses: Loss[];
+  readonly findings: Finding[];
+  readonly equal: readonly string[];
+  readonly problemOf: (node: string) => ReplicaProblem | undefined;
+}
+
+/**
+ * The longest pass that needs no second pass to confirm it. Anything that a replica misses during so short a pass
+ * counts as a write in flight.
+ */
+const BRIEF_PASS_MS = 500;
+/** The most differing segments per partition in which missing records are counted exactly. */
+export const SEGMENTS_MAX = 4096;
+const LOOKUPS_MAX = 16;
+const RUNNING_MAX = 4;
+const LAST_PAUSE_MS_MAX = 4000;
+/**
+ * Short pauses between comparisons, for views that are refreshed. A slow write may show up there as a difference for
+ * a moment.
+ */
+export const BRIEF_PAUSES_MS = [20, 80, 200];
+
+export class Verifier {
+  readonly #parts: VerifierParts;
+  #running = 0;
+
+  constructor(parts: VerifierParts) {
+    this.#parts = parts;
+  }
+
+  /**
+   * Compares all replicas of the selected partitions, and records the result in their verified times. Rejects with NOT_FOUND
+   * for an unknown partition, or with OVERLOADED.
+   */
+  async verify(selection: Selection & { readonly limit: number }, caller: Caller): Promise<Verification> {
+    if (this.#running >= RUNNING_MAX)
+      throw new MendlogError('OVERLOADED', `${RUNNING_MAX} verifications are running: wait for one to end`);
+    this.#running++;
+    try {
+      return await this.#parts.peers.view.retried((epoch) => this.#verify(selection, caller, epoch));
+    } finally {
+      this.#running--;
+    }
+  }
+
+  /**
+   * Counts, for each partition and responding peer, the records that only this node holds and those that only the peer
+   * holds.
+   */
+  async pairs(partitionId: string | undefined, caller: Caller): Promise<MissingRecords[]> {
+    const { peers, placement } = this.#parts;
+    const node = peers.self;
+    const readers = new ReplicaReaders(this.#parts, caller);
+    const includes = (partition: string) => placement.oldReplicas(partition).includes(node);
+    const checks = await this.#checksOf(readers, { partitionId, includes });
+    const pairs: MissingRecords[] = [];
+    for await (const check of this.#compared(readers, checks, BRIEF_PAUSES_MS))
+      for (const peer of check.replicas.filter((other) => other !== node && !readers.failed.has(other)))
+        pairs.push({
+          partitionId: check.partition,
+          node,
+          peer,
+          missingOnNode: check.missingOn(node, [peer]),
+          missingOnPeer: check.missingOn(peer, [node]),
+        });
+    const [silent] = [...readers.failed].find(([, problem]) => problem === 'unresponsive') ?? [];
+    if (silent !== undefined) throw new MendlogError('READ_TIMEOUT', `${silent} did not respond in time`);
+    return pairs;
+  }
+
+  async #verify(
+    selection: Selection & { readonly limit: number },
+    caller: Caller,
+    epoch: number,
+  ): Promise<Verification> {
+    const { runtime, clocks, peers, proofExchange } = this.#parts;
+    const [startedMs, startedAt] = [runtime.now(), new Date(clocks.commonMs()).toISOString()];
+    const readers = new ReplicaReaders(this.#parts, caller);
+    const nodeIds = this.nodesOf(selection);
+    const { findings, equal, problemOf, losses, equalMs } = await this.#datedPass(readers, selection);
+    peers.view.expect(epoch);
+    if (selection.partitionId !== undefined && equal.length + findings.length + losses.length === 0)
+      throw new MendlogError('NOT_FOUND', `there is no partition ${selection.partitionId}`);
+    const nodes = nodeIds.flatMap((node) => {
+      const problem = problemOf(node);
+      return problem === undefined ? [] : { node, problem };
+    });
+    await proofExchange.publish(readers, {
+      equalMs,
+      equal,
+      doubted: findings.map((one) => one.partitionId),
+    });
+    findings.sort((a, b) => missingIn(b) - missingIn(a) || (a.partitionId < b.partitionId ? -1 : 1));
+    return {
+      // A node that does not respond may hold partitions that no other node knows.
+      isEqual: findings.length + nodes.length + losses.length === 0,
+      total: findings.length + equal.filter((name) => !INTERNAL_PARTITIONS.includes(name)).length,
+      differing: findings.filter((finding) => missingIn(finding) > 0).length,
+      uncompared: findings.filter(isUncompared).length,
+      startedAt,
+      durationMs: Math.round(runtime.now() - startedMs),
+      nodes,
+      ...(losses.length > 0 && { losses }),
+      partitions: findings.slice(0, selection.limit),
+    };
+  }
+
+  /**
+   * Compares the replicas, and adds the time as of which they were equal. That is the end of the pass, since a repair
+   * may have finished during it. A long pass does not cover what was written meanwhile, so a second one confirms it.
+   */
+  async #datedPass(readers: ReplicaReaders, selection: Selection): Promise<Pass & { equalMs: number }> {
+    const { runtime } = this.#parts;
+    const startedMs = runtime.now();
+    const first = await this.#pass(readers, selection);
+    const equalMs = runtime.now();
+    if (equalMs - startedMs <= BRIEF_PASS_MS || first.equal.length === 0) return { ...first, equalMs };
+    const equal = new Set(first.equal);
+    const second = await this.#pass(readers, { ...selection, includes: (name) => equal.has(name) });
+    return { ...second, losses: first.losses, findings: first.findings.concat(second.findings), equalMs };
+  }
+
+  async #pass(readers: ReplicaReaders, selection: Selection): Promise<Pass> {
+    const { catalog, proofExchange, writeTimeoutMs } = this.#parts;
+    const [checks, reports] = await Promise.all([
+      this.#checksOf(readers, selection),
+      proofExchange.reports(readers, this.nodesOf(selection)),
+    ]);
+    const corrupt = new Map([...reports].map(([node, report]) => [node, new Set(report.corrupt)]));
+    const problemOf = (node: string) =>
+      readers.failed.get(node) ??
+      reports.get(node)?.problem ??
+      (selection.unread?.includes(node) ? 'unresponsive' : undefined);
+    const losses = unacknowledgedLosses([...reports].map(([node, report]) => [node, report.losses])).flatMap(
+      (loss) => lossWithin(loss, (name) => (selection.includes(name) ? name : undefined)) ?? [],
+    );
+
+    const findings: Finding[] = [];
+    const equal: string[] = [];
+    const pausesMs = [20, 80, 400, Math.min(writeTimeoutMs, LAST_PAUSE_MS_MAX)];
+    for await (const check of this.#compared(readers, checks, pausesMs)) {
+      const finding = findingOf(
+        check,
+        (node) => problemOf(node) ?? (corrupt.get(node)?.has(check.partition) ? 'corrupt' : undefined),
+      );
+      if (missingIn(finding) > 0 || isUncompared(finding)) findings.push(finding);
+      else if (catalog.exists(check.partition) || finding.replicas.some(({ records }) => records !== 0))
+        equal.push(check.partition);
+    }
+    return { findings, equal, problemOf, losses };
+  }
+
+  /**
+   * Returns the nodes to compare. During a membership change these are the old replicas, which must hold every record.
+   */
+  nodesOf({ partitionId }: Selection): readonly string[] {
+    const { peers, placement } = this.#parts;
+    if (partitionId !== undefined) return placement.oldReplicas(partitionId);
+    return peers.view.current.roster.members.map(({ id }) => id);
+  }
+
+  async #checksOf(readers: ReplicaReaders, selection: Selection): Promise<PartitionCheck[]> {
+    const { catalog, placement } = this.#parts;
+    const { partitionId, includes } = selection;
+    const byNode = await readers.fromEach(this.nodesOf(selection), (node) =>
+      partitionId === undefined ? readers.allSummaries(node) : readers.summaries(node, [partitionId]),
+    );
+    const names = new Set(catalog.existing().map(({ partition }) => partition));
+    for (const summaries of byNode.values())
+      for (const [partition, { root }] of summaries) if (rowCount(root) > 0) names.add(partition);
+    return (partitionId === undefined ? [...names] : [partitionId]).filter(includes).map((partition) => {
+      const check = new PartitionCheck(partition, placement.oldReplicas(partition));
+      check.update(summariesFor(check, byNode));
+      return check;
+    });
+  }
+
+  /** Yields each check once it has ended, and then releases its gaps. */
+  async *#compared(
+    readers: ReplicaReaders,
+    checks: readonly PartitionCheck[],
+    pausesMs: Effort['pausesMs'],
+  ): AsyncGenerator<PartitionCheck> {
+    const { runtime, metrics } = this.#parts;
+    metrics.compared(checks.length);
+    yield* checks.filter(({ hasEqualRoots }) => hasEqualRoots);
+    const others = checks.filter(({ hasEqualRoots }) => !hasEqualRoots);
+    const outdated = new OutdatedRecords(readers);
+    for await (const batch of findGaps({ runtime, readers }, others, {
+      pausesMs,
+      segmentsMax: SEGMENTS_MAX,
+    })) {
+      await forEachConcurrently(batch, LOOKUPS_MAX, (check) => outdated.reassign(check));
+      yield* batch;
+      for (const check of batch) check.gaps = [];
+    }
+  }
+}
+
+function findingOf(check: PartitionCheck, problemOf: (node: string) => ReplicaProblem | undefined): Finding {
+  const replicas = check.replicas.map((node) => {
+    const problem = problemOf(node) ?? (check.isUndecided ? 'too busy' : undefined);
+    const [first] = check.gaps
+      .flat()
+      .flatMap((gap) => (gap.missingOn === node ? versionsInGap(gap, 1) : []))
+      .sort(compareVersions);
+    return {
+      node,
+      records: check.recordsOn(node) ?? null,
+      missing: check.missingOn(node),
+      ...(first && { firstMissing: formatVersion(first) }),
+      ...(problem && { problem }),
+    };
+  });
+  return {
+    partitionId: check.partition,
+    isExact: check.unlistedFrom === undefined && !check.mayCountOutdated,
+    replicas,
+  };
+}
+
+function missingIn({ replicas }: Finding): number {
+  return replicas.reduce((sum, { missing }) => sum + missing, 0);
+}
+
+function isUncompared({ replicas }: Finding): boolean {
+  return replicas.some(({ problem }) => problem !== undefined);
+}

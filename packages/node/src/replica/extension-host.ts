@@ -1,0 +1,108 @@
+/**
+ * All that an extension may use of its replica, and the hooks through which it affects the replica. The replica imports
+ * no extension, and works without any. process/extensions.ts lists them.
+ */
+
+import type { CompleteStore, DigestKernel, Lineage } from '@mendlog/core';
+import type { Runtime } from '@mendlog/transport/runtime';
+import type { Task } from '@mendlog/transport/tasks';
+import type { Catalog } from '../cluster/catalog/catalog.js';
+import type { CatalogProposer } from '../cluster/catalog/catalog-proposer.js';
+import type { PartitionChanges } from '../cluster/catalog/partition-changes.js';
+import type { Log } from '../common/log.js';
+import type { Clocks } from '../peers/clocks.js';
+import type { DiskMonitor } from '../peers/disk-monitor.js';
+import type { PeerCalls, Peers } from '../peers/peers.js';
+import type { Placement } from '../peers/placement.js';
+import type { ReplicationMetrics } from '../ports/metrics.js';
+import type { ReplicationObserver } from '../ports/observer.js';
+import type { CallsOf } from '../protocol/handler-types.js';
+import type { RecordService } from '../protocol/record-service.js';
+import type { ForegroundLoad } from '../quorum/foreground-load.js';
+import type { NodeCoordinator } from '../quorum/node-coordinator.js';
+import type { PartitionSurvey } from '../quorum/partition-survey.js';
+import type { RangeCoordinator } from '../quorum/range-coordinator.js';
+import type { AntiEntropy } from '../repair/anti-entropy/anti-entropy.js';
+import type { PurgeLimit, TombstonePurger } from '../repair/anti-entropy/tombstone-purger.js';
+import type { HintedHandoff } from '../repair/hints/hinted-handoff.js';
+import type { HealingRecorder } from '../repair/history/healing-recorder.js';
+import type { LossRecorder } from '../repair/loss/loss-recorder.js';
+import type { ReplicaRecovery } from '../repair/recovery/replica-recovery.js';
+import type { Verifier } from '../repair/verification/verifier.js';
+import type { RequestSettings } from '../settings/node-settings.js';
+import type { ClusterParts } from './assembly/cluster-parts.js';
+
+export interface ExtensionHost<Calls extends PeerCalls = PeerCalls> {
+  readonly process: ProcessAccess;
+  readonly local: LocalAccess;
+  readonly cluster: ClusterAccess<Calls>;
+  readonly quorum: QuorumAccess;
+  readonly repair: RepairAccess;
+  readonly hooks: ReplicaHooks;
+}
+
+/** The host of an extension that has peer calls of its own. */
+export type HostWith<Calls> = ExtensionHost<PeerCalls & CallsOf<{ peer: Calls }>>;
+
+/** The process: its clock and timers, its outputs and its settings. */
+interface ProcessAccess extends Pick<RequestSettings, 'consistency' | 'readTimeoutMs'> {
+  readonly runtime: Runtime;
+  readonly log: Log;
+  readonly kernel: DigestKernel;
+  readonly metrics: Pick<ReplicationMetrics, 'searched' | 'filtered'>;
+  readonly observer?: ReplicationObserver | undefined;
+  /** A random ID that is new at each start. */
+  readonly incarnation: string;
+}
+
+/** This replica's own copy. A record that it lacks is absent only if `recovery` says that the replica is in sync. */
+interface LocalAccess {
+  readonly store: CompleteStore;
+  readonly lineage?: Lineage | undefined;
+  readonly recovery: Pick<ReplicaRecovery, 'expectInSync' | 'isInSyncOn' | 'greeting'>;
+  readonly load: Pick<ForegroundLoad, 'isIdle'>;
+  readonly diskMonitor: Pick<DiskMonitor, 'problem'>;
+}
+
+/** The other nodes, the time that they share, and the catalog of partitions. */
+interface ClusterAccess<Calls extends PeerCalls> {
+  readonly peers: Peers<Calls>;
+  readonly placement: Placement;
+  readonly clocks: Pick<Clocks, 'stampMs' | 'trustedMs'>;
+  readonly catalog: Catalog;
+  readonly entries: CatalogProposer;
+  readonly changes: PartitionChanges;
+}
+
+/** Replicated reads and writes. `records` routes a write to its partition's coordinator, and `coordinator` does not. */
+interface QuorumAccess {
+  readonly records: RecordService;
+  readonly coordinator: Pick<NodeCoordinator, 'write' | 'readKeys'>;
+  readonly ranges: Pick<RangeCoordinator, 'read'>;
+  readonly survey: PartitionSurvey;
+  readonly levelOf: ClusterParts['levelOf'];
+}
+
+/** What repair has found and has yet to do, and the ways to ask it for a comparison. */
+export interface RepairAccess {
+  readonly antiEntropy: Pick<AntiEntropy, 'compareNow' | 'repairSoon' | 'isPaused' | 'isCopying'>;
+  readonly hints: Pick<HintedHandoff, 'targets' | 'hasPayloads'>;
+  readonly verifier: Pick<Verifier, 'verify'>;
+  readonly purger: Pick<TombstonePurger, 'prove'>;
+  readonly losses: Pick<LossRecorder, 'list'>;
+  readonly recorder?: Pick<HealingRecorder, 'event'> | undefined;
+}
+
+export type DropListener = (partitions: readonly string[]) => Promise<void>;
+
+/** The only ways in which the replica calls an extension. An extension sets them when it starts. */
+export interface ReplicaHooks {
+  /** Keeps tombstones above the counter that `limit` returns from being purged. Only one extension may call it. */
+  limitPurges(limit: PurgeLimit): void;
+  /** Calls back before the catalog forgets dropped partitions. A rejection postpones that. */
+  beforeForgettingDrops(listener: DropListener): void;
+  /** Supplies `records.appendOnce`, which otherwise rejects. */
+  serveKeyedAppends(serve: RecordService['appendOnce']): void;
+  /** Closes the task when the replica stops: after the server, together with repair, and before the store. */
+  closeOnStop(task: Pick<Task, 'close'>): void;
+}

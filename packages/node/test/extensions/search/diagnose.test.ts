@@ -1,0 +1,28 @@
+import { MendlogError } from '@mendlog/core';
+import { loadMatcher } from '@mendlog/merkle';
+import { ALL_TIME, readingOf } from '@mendlog/query';
+import { expect, test } from 'vitest';
+import { diagnose } from '../../../src/extensions/search/diagnosis/diagnose.js';
+import { Findings } from '../../../src/extensions/search/diagnosis/findings.js';
+import type { QueryScope } from '../../../src/extensions/search/query-scope.js';
+
+test('a result says so when the replicas fail before its warnings are found', async () => {
+  const fail = () => Promise.reject(new MendlogError('UNAVAILABLE', 'no quorum'));
+  const scope: QueryScope = {
+    prefix: '',
+    findings: new Findings(performance),
+    confirmations: () => ({ confirmed: 2, total: 3 }),
+    neighbours: fail,
+    matcher: loadMatcher(),
+    window: ALL_TIME,
+    nowMs: 0,
+    shownName: (name) => name,
+    readingOf: () => readingOf(),
+    pace: () => undefined,
+    sample: async () => {},
+    search: fail,
+  };
+  expect(
+    await diagnose(scope, { q: 'staus:500' }, { rows: [], partitions: ['web'], records: { hits: [] } }),
+  ).toEqual(['the result is complete, but warnings about it may be missing: no quorum']);
+});

@@ -1,0 +1,60 @@
+import { loadMatcher } from '@mendlog/merkle';
+import { ALL_TIME, packColumnParts } from '@mendlog/query';
+import { lineFrame } from '@mendlog/test-support/log-lines';
+import { counters, groupOf } from '@mendlog/test-support/records';
+import { expect, test } from 'vitest';
+import { ScanThread } from '../../../src/extensions/search/scan-thread.js';
+
+const LINES = 12_000;
+const { bytes = Buffer.of(), headBytes } =
+  loadMatcher().summarize(
+    groupOf(
+      'p',
+      counters(1, LINES).map((n) => lineFrame(n)),
+    ),
+    { wantsColumns: true },
+  ).columns ?? {};
+
+function jobOf(query: string, by?: string) {
+  const block = {
+    head: bytes.subarray(0, headBytes),
+    places: [0, LINES],
+    body: [{ offset: 0, bytes: bytes.subarray(headBytes) }],
+  };
+  return {
+    definition: { partition: 'p', query, goal: { kind: 'count', window: ALL_TIME, by } as const },
+    blocks: packColumnParts([block]),
+  };
+}
+
+async function started(main: URL) {
+  const thread = new ScanThread(main);
+  const offer = async () => {
+    const helping = thread.offer(jobOf(''), false);
+    await helping;
+    return helping !== undefined;
+  };
+  expect(await offer()).toBe(false);
+  await expect.poll(offer, { timeout: 20_000, interval: 5 }).toBe(true);
+  return thread;
+}
+
+test('scan thread: starts on demand, and accepts only jobs that it can start soon unless the caller is busy', async () => {
+  const thread = await started(
+    new URL('../../../dist/extensions/search/scan-thread-main.js', import.meta.url),
+  );
+  const results = await Promise.all(
+    [false, false, false, false, true].map((isBusy) => thread.offer(jobOf('err:timeout'), isBusy)),
+  );
+  const counted = { wanted: [[]], collected: { total: LINES / 150 } };
+  expect(results).toMatchObject([counted, counted, counted, undefined, counted]);
+  await expect(thread.offer(jobOf('', 'request'), false)).rejects.toMatchObject({ code: 'TOO_LARGE' });
+});
+
+test('scan thread: if it dies, its job has no result and later jobs run on the calling thread', async () => {
+  const source = `import { parentPort as port } from 'node:worker_threads';
+    port.on('message', ({ id, input }) => (input?.definition.query ? process.exit(1) : port.postMessage({ id, output: 1 })));`;
+  const thread = await started(new URL(`data:text/javascript,${encodeURIComponent(source)}`));
+  await expect(thread.offer(jobOf('fatal'), false)).resolves.toBeUndefined();
+  expect(thread.offer(jobOf(''), true)).toBeUndefined();
+});

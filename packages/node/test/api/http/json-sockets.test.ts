@@ -7,6 +7,7 @@ import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { expect, test } from 'vitest';
 import { WebSocket } from 'ws';
 import { JsonSockets, type JsonSocketsOptions } from '../../../src/api/http/json-sockets.js';
+import { router } from '../../../src/process/all-calls.js';
 
 interface Served extends AsyncDisposable {
   readonly sockets: JsonSockets;
@@ -20,6 +21,7 @@ async function serve(options: Partial<JsonSocketsOptions>): Promise<Served> {
     throw new Error('no connection of these tests sends its parameters');
   };
   const sockets = new JsonSockets({
+    router,
     runtime: systemRuntime,
     createContext,
     outputOf: () => ({}),

@@ -37,7 +37,7 @@ function server() {
       account.charge(bytes);
       if (isReading) setImmediate(() => account.release(bytes));
     };
-    const paced = pacer.pacingOf({ account, sink: { hold }, format: 'binary' });
+    const paced = pacer.pacingOf({ account, sink: { charge: hold }, format: 'binary' });
     const received: number[] = [];
     for await (const page of paced(
       ({ after }) => pagesAfter(after?.arrival ?? 0),

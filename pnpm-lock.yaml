@@ -373,9 +373,6 @@ importers:
       '@mendlog/core':
         specifier: workspace:*
         version: link:../core
-      '@mendlog/query':
-        specifier: workspace:*
-        version: link:../query
     devDependencies:
       blake3-wasm:
         specifier: 'catalog:'
@@ -474,6 +471,9 @@ importers:
       '@mendlog/core':
         specifier: workspace:*
         version: link:../core
+      '@mendlog/merkle':
+        specifier: workspace:*
+        version: link:../merkle
     devDependencies:
       fast-check:
         specifier: 'catalog:'
@@ -496,6 +496,9 @@ importers:
       '@mendlog/node':
         specifier: workspace:*
         version: link:../node
+      '@mendlog/query':
+        specifier: workspace:*
+        version: link:../query
       '@mendlog/storage':
         specifier: workspace:*
         version: link:../storage

@@ -6,8 +6,8 @@ import {
   type TailRange,
   unpackIndexedRows,
 } from '@mendlog/core';
-import { loadMatcher } from '@mendlog/merkle';
 import { parseQuery } from '@mendlog/query';
+import { loadMatcher } from '@mendlog/query/matcher';
 import { counters, groupOf, version } from './records.js';
 import { hex, UNBOUNDED } from './store-digests.js';
 

@@ -1,6 +1,6 @@
 // The matchers of this process, and frames to run them on.
 import { encodeFrame, type LogRecord } from '@mendlog/core';
-import { loadMatcher } from '@mendlog/merkle';
+import { loadMatcher } from '@mendlog/query/matcher';
 import { nativeBuild } from './native-build.js';
 
 export const ARRIVAL_MS = 1_700_000_000_123;

@@ -13,8 +13,8 @@ import {
   type Store,
   unpackIndexedRows,
 } from '@mendlog/core';
-import { loadMatcher } from '@mendlog/merkle';
 import { parseQuery } from '@mendlog/query';
+import { loadMatcher } from '@mendlog/query/matcher';
 import type { LmdbStore } from '@mendlog/storage';
 
 export interface TrialOptions {

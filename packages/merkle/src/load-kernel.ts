@@ -6,10 +6,10 @@
 
 import { crc32 } from 'node:zlib';
 import { type DigestKernel, MendlogError } from '@mendlog/core';
-import type { Matcher } from '@mendlog/query';
-import { matcherOf } from '@mendlog/query/matcher';
-import { loadNativeCrc32, loadNativeKernel, loadNativeSearch } from './native-kernel.js';
-import { loadWasmKernel, loadWasmMatcher } from './wasm-kernel.js';
+import { loadAddon, loadNativeKernel } from './native-kernel.js';
+import { loadWasmKernel } from './wasm-kernel.js';
+
+type Crc32 = (bytes: Uint8Array, seed: number) => number;
 
 export interface LoadKernelOptions {
   /** Forces a kernel. Defaults to the MENDLOG_KERNEL environment variable, then to the fastest available. */
@@ -34,19 +34,11 @@ export function loadKernel(options: LoadKernelOptions = {}): DigestKernel {
 }
 
 /**
- * Returns a matcher of the same kind as loadKernel() selects. Nothing is loaded before its first `compile()`,
- * which then throws like loadKernel().
- */
-export function loadMatcher(options: LoadKernelOptions = {}): Matcher {
-  return matcherOf(() => (loadKernel(options).kind === 'native' ? loadNativeSearch() : loadWasmMatcher()));
-}
-
-/**
  * Returns a function for zlib's CRC-32: the native addon's if loadKernel() selects the addon, otherwise that of
  * Node.js. Throws like loadKernel().
  */
-export function loadCrc32(options: LoadKernelOptions = {}): (bytes: Uint8Array, seed: number) => number {
-  return loadKernel(options).kind === 'native' ? loadNativeCrc32() : crc32;
+export function loadCrc32(options: LoadKernelOptions = {}): Crc32 {
+  return loadKernel(options).kind === 'native' ? loadAddon<{ crc32: Crc32 }>().crc32 : crc32;
 }
 
 function kindOfEnvironment(): 'wasm' | 'native' | undefined {

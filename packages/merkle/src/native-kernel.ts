@@ -9,12 +9,9 @@
 
 import { createRequire } from 'node:module';
 import { type DigestKernel, MendlogError } from '@mendlog/core';
-import type { Search } from '@mendlog/query/matcher';
 import { type KernelModule, kernelOf } from './kernel-module.js';
 
-type Crc32 = (bytes: Uint8Array, seed: number) => number;
-type Addon = KernelModule & Search & { readonly crc32: Crc32 };
-
+/** The functions of the addon: those of the digest kernel, those of crates/search, and a checksum. */
 const CALLS = [
   'deriveKey',
   'tags',
@@ -40,7 +37,9 @@ const CALLS = [
   'scanColumns',
   'seedHashes',
   'crc32',
-] as const satisfies readonly (keyof Addon)[];
+] as const;
+
+type Addon = Partial<Record<(typeof CALLS)[number], unknown>>;
 
 /** Candidate targets per platform. On Linux, the libc is determined by which addon loads. */
 const TRIPLES: Readonly<Record<string, readonly string[]>> = {
@@ -55,28 +54,19 @@ let loaded: DigestKernel | undefined;
 
 /** Returns the shared native kernel. Throws a MendlogError `KERNEL_UNAVAILABLE` if no addon can be loaded. */
 export function loadNativeKernel(): DigestKernel {
-  loaded ??= kernelOf('native', requireModule());
+  loaded ??= kernelOf('native', loadAddon<KernelModule>());
   return loaded;
 }
 
-/** Returns the addon's search functions. Throws like loadNativeKernel(). */
-export function loadNativeSearch(): Search {
-  return requireModule();
-}
-
-/** Returns the addon's CRC-32 function. Throws like loadNativeKernel(). */
-export function loadNativeCrc32(): Crc32 {
-  return requireModule().crc32;
-}
-
-function requireModule(): Addon {
+/** Returns the addon, typed as the functions that the caller uses. Throws like loadNativeKernel(). */
+export function loadAddon<Functions extends Addon>(): Functions {
   const require = createRequire(import.meta.url);
   const platform = `${process.platform}-${process.arch}`;
   const causes: unknown[] = [];
   for (const triple of TRIPLES[platform] ?? []) {
     for (const id of [`../native/mendlog-merkle.${triple}.node`, `@mendlog/merkle-${triple}`]) {
       try {
-        return checkedModule(require(id));
+        return checkedModule<Functions>(require(id));
       } catch (cause) {
         causes.push(cause);
       }
@@ -93,7 +83,7 @@ function requireModule(): Addon {
 /**
  * Throws a TypeError unless the addon has every required function. An addon from an older version may lack functions.
  */
-function checkedModule(module: Addon): Addon {
+function checkedModule<Functions extends Addon>(module: Functions): Functions {
   const missing = CALLS.filter((call) => typeof module[call] !== 'function');
   if (missing.length > 0)
     throw new TypeError(`the addon lacks ${missing.join(', ')}: it was built for a different version`);

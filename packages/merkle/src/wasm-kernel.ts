@@ -1,12 +1,11 @@
 /**
- * The digest kernel and the matcher in WebAssembly, for Node.js: built by scripts/build-wasm.sh.
+ * The digest kernel in WebAssembly, for Node.js: built by scripts/build-wasm.sh.
  *
- * Each module is read and compiled on first use, not on import.
+ * The module is read and compiled on first use, not on import.
  */
 
 import { readFileSync } from 'node:fs';
 import { codeOf, type DigestKernel, MendlogError, messageOf } from '@mendlog/core';
-import { loadWasmSearch, type Search } from '@mendlog/query/matcher';
 import * as glue from '../wasm/kernel.js';
 import { kernelOf } from './kernel-module.js';
 import { BUNDLE_REMEDY, WASM_FILE } from './wasm-file.js';
@@ -16,15 +15,10 @@ let loaded: DigestKernel | undefined;
 /** Returns the shared WASM kernel. Throws a MendlogError `KERNEL_UNAVAILABLE` if the module cannot be loaded. */
 export function loadWasmKernel(): DigestKernel {
   if (loaded === undefined) {
-    instantiate('digest kernel', () => glue.initSync({ module: readFileSync(WASM_FILE) }));
+    instantiateWasm('digest kernel', () => glue.initSync({ module: readFileSync(WASM_FILE) }));
     loaded = kernelOf('wasm', glue);
   }
   return loaded;
-}
-
-/** Loads the search functions in WebAssembly. Throws like loadWasmKernel(). */
-export function loadWasmMatcher(): Search {
-  return instantiate('matcher', loadWasmSearch);
 }
 
 /** Bytes of the module's linear memory, which grows to its largest batch and never shrinks. */
@@ -33,9 +27,10 @@ export function wasmMemoryBytes(): number {
   return glue.memoryBytes();
 }
 
-function instantiate<Module>(name: string, load: () => Module): Module {
+/** Runs `load`, which instantiates a module. If that fails, throws KERNEL_UNAVAILABLE with the likely remedy. */
+export function instantiateWasm(name: string, load: () => void): void {
   try {
-    return load();
+    load();
   } catch (cause) {
     const message = `the WASM ${name} failed to load (${messageOf(cause)})${remedyFor(cause)}`;
     throw new MendlogError('KERNEL_UNAVAILABLE', message, { cause });

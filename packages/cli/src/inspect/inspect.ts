@@ -2,8 +2,8 @@
 import { statSync } from 'node:fs';
 import { MendlogError, PARTITION_NAME_PATTERN, toMendlogError } from '@mendlog/core';
 import type { LogFormat } from '@mendlog/core/cluster';
-import { loadMatcher } from '@mendlog/merkle';
 import { type ReadingOptions, readingOf } from '@mendlog/query';
+import { loadMatcher } from '@mendlog/query/matcher';
 import { formatFlags, formatOf } from '../common/log-format.js';
 import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
 import { requirePartition } from '../connection/require-partition.js';

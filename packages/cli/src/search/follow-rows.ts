@@ -1,8 +1,8 @@
 /** `mendlog query -f`: evaluates the query on each new record in this process, as a replica would. */
 
 import type { Client } from '@mendlog/client';
-import { loadMatcher } from '@mendlog/merkle';
 import { planQuery, type QueryRow, type Reading, readingOf } from '@mendlog/query';
+import { loadMatcher } from '@mendlog/query/matcher';
 import { type FollowOptions, follow } from './follow.js';
 
 /** How long a partition's `timeZone` and `logFormat` are cached, and so how soon a change takes effect. */

@@ -3,8 +3,8 @@
 import { bytesCodec, type Client, type SearchOptions } from '@mendlog/client';
 import { MendlogError } from '@mendlog/core';
 import type { ConsistencyLevel } from '@mendlog/core/quorum';
-import { loadMatcher } from '@mendlog/merkle';
 import { noMatchHint, parseQuery, queryWarnings } from '@mendlog/query';
+import { loadMatcher } from '@mendlog/query/matcher';
 import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
 import { type PrintedRecord, type RecordFormat, RecordPrinter } from '../records/print-records.js';
 import { warn } from '../terminal/standard-error.js';

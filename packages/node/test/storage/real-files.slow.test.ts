@@ -3,9 +3,10 @@
 import { cpSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { allRows, MendlogError, putKey, type Store, unpackIndexedRows } from '@mendlog/core';
-import { loadKernel, loadMatcher, partitionKey } from '@mendlog/merkle';
+import { loadKernel, partitionKey } from '@mendlog/merkle';
 import { clusterSecret, createNode } from '@mendlog/node';
 import { parseQuery } from '@mendlog/query';
+import { loadMatcher } from '@mendlog/query/matcher';
 import { BlockDisk } from '@mendlog/test-support/block-store';
 import { soon } from '@mendlog/test-support/eventually';
 import { counters, frame, frameOf, groupOf, version } from '@mendlog/test-support/records';

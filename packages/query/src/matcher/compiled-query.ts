@@ -1,5 +1,5 @@
 /**
- * The interface that filters stored frames by a query. It is implemented in Rust, and loaded by @mendlog/merkle.
+ * The interface that filters stored frames by a query. It is implemented in Rust, and loaded by load-matcher.ts.
  */
 import type { DetectedTimes, PackedGroup, RequiredTokens, TimeWindow } from '@mendlog/core';
 import type { Query } from '../filters/query.js';

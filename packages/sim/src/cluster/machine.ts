@@ -5,7 +5,6 @@
 
 import { inspect } from 'node:util';
 import { toMendlogError } from '@mendlog/core';
-import { loadMatcher } from '@mendlog/merkle';
 import type { Log, NodeOptions } from '@mendlog/node';
 import {
   NO_DISK,
@@ -16,6 +15,7 @@ import {
   startNode,
   startProofTask,
 } from '@mendlog/node/internal';
+import { loadMatcher } from '@mendlog/query/matcher';
 import type { BlockStore } from '@mendlog/storage/engine';
 import { BlockVolume } from '../storage/block-volume.js';
 import type { Network } from '../world/network.js';

@@ -1,8 +1,8 @@
 /** The entry point of the thread that scans column blocks. */
 import { parentPort } from 'node:worker_threads';
 import { LIMITS, LruCache } from '@mendlog/core';
-import { loadMatcher } from '@mendlog/merkle';
 import { ALL_RECORDS, prepareSearch, scanColumns } from '@mendlog/query';
+import { loadMatcher } from '@mendlog/query/matcher';
 import { ThreadCalls } from '@mendlog/transport/threads';
 import type { ScanJob, ScanResult } from './scan-helper.js';
 

@@ -1,7 +1,8 @@
 /** Runs a node in this thread, on the production ports (LMDB, HTTP, WebSockets and the system clock). */
 
 import { hostname } from 'node:os';
-import { loadKernel, loadMatcher } from '@mendlog/merkle';
+import { loadKernel } from '@mendlog/merkle';
+import { loadMatcher } from '@mendlog/query/matcher';
 import { fileThreads, threadPool } from '@mendlog/storage';
 import { isStrictByEnvironment } from '@mendlog/transport/tasks';
 import { systemNetwork } from '@mendlog/transport/websocket';

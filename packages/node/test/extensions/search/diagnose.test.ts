@@ -1,6 +1,6 @@
 import { MendlogError } from '@mendlog/core';
-import { loadMatcher } from '@mendlog/merkle';
 import { ALL_TIME, readingOf } from '@mendlog/query';
+import { loadMatcher } from '@mendlog/query/matcher';
 import { expect, test } from 'vitest';
 import { diagnose } from '../../../src/extensions/search/diagnosis/diagnose.js';
 import { Findings } from '../../../src/extensions/search/diagnosis/findings.js';

@@ -1,5 +1,5 @@
-import { loadMatcher } from '@mendlog/merkle';
 import { ALL_TIME, packColumnParts } from '@mendlog/query';
+import { loadMatcher } from '@mendlog/query/matcher';
 import { lineFrame } from '@mendlog/test-support/log-lines';
 import { counters, groupOf } from '@mendlog/test-support/records';
 import { expect, test } from 'vitest';

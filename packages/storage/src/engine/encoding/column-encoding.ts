@@ -1,5 +1,5 @@
 import { DIGEST_LAYOUT, itemAt } from '@mendlog/core';
-import { loadMatcher } from '@mendlog/merkle';
+import { loadMatcher } from '@mendlog/query/matcher';
 import { type BlockContents, type BlockEncoding, type BlockSize, UNREADABLE } from './block-encoding.js';
 import type { Frames } from './frames.js';
 

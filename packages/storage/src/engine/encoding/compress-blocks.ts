@@ -1,7 +1,7 @@
 /** Chooses the encoding of each block, and summarizes it for searches. */
 import { crc32 } from 'node:zlib';
 import { frameAppendKeyAt, frameHasKey } from '@mendlog/core';
-import { loadMatcher } from '@mendlog/merkle';
+import { loadMatcher } from '@mendlog/query/matcher';
 import { distinctBytes } from '../../bytes/distinct-bytes.js';
 import type { EncodedBlock } from './block-encoding.js';
 import { BROTLI_ENCODING, encodeBrotli } from './brotli-encoding.js';

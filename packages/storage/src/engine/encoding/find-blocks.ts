@@ -5,7 +5,7 @@
 
 import { brotliDecompressSync } from 'node:zlib';
 import { codeOf, FRAME_HEADER_BYTES } from '@mendlog/core';
-import { loadMatcher } from '@mendlog/merkle';
+import { loadMatcher } from '@mendlog/query/matcher';
 import { checkFrames, type Frames } from './frames.js';
 import { joinHeadersOfAnySize } from './header-prediction.js';
 import { directoryBytes, RAW_ENCODING } from './raw-encoding.js';

@@ -1,8 +1,8 @@
 /** The JSON tail subscription. The process follows the partition as a client would, on the subscriber's behalf. */
 
 import { MendlogError, packItems } from '@mendlog/core';
-import { loadMatcher } from '@mendlog/merkle';
 import { parseQuery } from '@mendlog/query';
+import { loadMatcher } from '@mendlog/query/matcher';
 import type { LostRecord } from '@mendlog/transport/tail';
 import {
   type Scan,

@@ -4,7 +4,6 @@ import { BufferViews } from '../protocol/buffer-views.js';
 import type { PackedGroup } from '../protocol/packed.js';
 import { KeyReadCoordinator } from './key-reads/key-read-coordinator.js';
 import type { KeyReadPorts } from './key-reads/key-read-ports.js';
-import type { KeyOutcome, KeyReadRequest } from './key-reads/key-read-request.js';
 import { AppendDeduplication, type RetriedGroup, retriedGroup } from './writes/append-deduplication.js';
 import { joinGroups } from './writes/join-groups.js';
 import { WriteCoordinator } from './writes/write-coordinator.js';
@@ -21,11 +20,6 @@ export class Coordinator {
     this.writes = new WriteCoordinator(ports.writes);
     this.reads = new KeyReadCoordinator(ports.reads);
     this.#earlier = new AppendDeduplication(this.reads, (partition) => ports.writes.replicaSet(partition));
-  }
-
-  /** Reads keys from a quorum. Calls `respond` once, with an outcome for each key in order. */
-  readKeys(request: KeyReadRequest, respond: (outcomes: KeyOutcome[]) => void): void {
-    this.reads.submit(request, respond);
   }
 
   /**

@@ -236,7 +236,7 @@ describe('coordinator: groups of one request', () => {
     coordinator.write({ groups: [], levelOf: () => 'ONE' }, (outcomes) => {
       answered += 1 + outcomes.length;
     });
-    coordinator.readKeys({ questions: [], levelOf: () => 'ONE', repair: 'off' }, (outcomes) => {
+    coordinator.reads.submit({ questions: [], levelOf: () => 'ONE', repair: 'off' }, (outcomes) => {
       answered += 1 + outcomes.length;
     });
     expect(answered).toBe(2);

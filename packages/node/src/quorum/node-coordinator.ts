@@ -33,6 +33,10 @@ export interface NodeCoordinatorOptions
 }
 
 export class NodeCoordinator {
+  /** The state of the write coordinator, which answers the counter rounds and fast-path writes of peers. */
+  readonly writes: Pick<Coordinator['writes'], 'accepts' | 'reportHeads' | 'queuedBytes'>;
+  /** The key read coordinator, which range reads also use. */
+  readonly keyReads: Coordinator['reads'];
   readonly #options: NodeCoordinatorOptions;
   readonly #core: Coordinator;
   readonly #traced: TracedWork;
@@ -48,25 +52,10 @@ export class NodeCoordinator {
         () => this.#core.writes,
         () => this.#checkIdle(),
       ),
-      reads: keyReadPorts(adapted, () => this.#core.reads),
+      reads: keyReadPorts(adapted, () => this.keyReads),
     });
-  }
-
-  /** The key read coordinator, which range reads also use. */
-  get keyReads(): Coordinator['reads'] {
-    return this.#core.reads;
-  }
-
-  get queuedBytes(): number {
-    return this.#core.writes.queuedBytes;
-  }
-
-  get speculativeReads(): number {
-    return this.#core.reads.speculative;
-  }
-
-  get queuedReads(): number {
-    return this.#core.reads.queued;
+    this.writes = this.#core.writes;
+    this.keyReads = this.#core.reads;
   }
 
   get isIdle(): boolean {
@@ -75,35 +64,20 @@ export class NodeCoordinator {
 
   /** Requests arrive faster than they complete, so background work should wait. */
   get isBusy(): boolean {
-    return this.#core.writes.isOverloaded || this.#core.reads.isOverloaded;
-  }
-
-  /** The highest counter this node knows of: stored, or assigned to a write in flight. */
-  head(partition: string): number {
-    return this.#core.writes.head(partition);
-  }
-
-  /** This node's response in a counter round: its highest counter for each partition, or NO_VOTE. */
-  reportHeads(partitions: readonly string[]): number[] {
-    return this.#core.writes.reportHeads(partitions);
-  }
-
-  /** Whether a fast-path write may be stored: this node is in sync, and knows only lower counters. */
-  accepts(groups: readonly PackedGroup[]): boolean {
-    return this.#core.writes.accepts(groups);
+    return this.#core.writes.isOverloaded || this.keyReads.isOverloaded;
   }
 
   /** A peer's store was replaced, so responses from the old store no longer count. */
   storeReplaced(nodeId: string): void {
     this.#core.writes.onStoreReplaced(nodeId);
-    this.#core.reads.onStoreReplaced(nodeId);
+    this.keyReads.onStoreReplaced(nodeId);
     this.#checkIdle();
   }
 
   /** Restarts the requests in flight on the replicas of the new membership epoch. */
   epochChanged(): void {
     this.#core.writes.onEpochChanged();
-    this.#core.reads.onEpochChanged();
+    this.keyReads.onEpochChanged();
     this.#checkIdle();
   }
 
@@ -165,7 +139,7 @@ export class NodeCoordinator {
     this.#traced.note(questions, caller?.traceparent);
     if (this.#options.runtime.random() < readRepairChance && !this.isBusy) this.#repairAll(questions);
     return new Promise((resolve) => {
-      this.#core.readKeys({ questions, levelOf, repair, caller, bytesMax }, (outcomes) => {
+      this.keyReads.submit({ questions, levelOf, repair, caller, bytesMax }, (outcomes) => {
         metrics.read(
           countReads(questions, outcomes, levelOf),
           (this.#options.runtime.now() - startedMs) / 1000,
@@ -196,6 +170,6 @@ export class NodeCoordinator {
       return { r: Math.max(1, alive), w: 1 };
     };
     // Failures here are left to anti-entropy.
-    this.#core.readKeys({ questions, levelOf, repair: 'blocking' }, () => {});
+    this.keyReads.submit({ questions, levelOf, repair: 'blocking' }, () => {});
   }
 }

@@ -7,8 +7,9 @@ import {
   LIMITS,
   MendlogError,
   type PackedGroup,
+  toMendlogError,
 } from '@mendlog/core';
-import { type KeyOutcome, levelText } from '@mendlog/core/quorum';
+import { type KeyOutcome, levelText, packKeyQueries } from '@mendlog/core/quorum';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { IdReads, ReadRecords } from '../../api/calls/batches/procedures.js';
 import type { Nodes } from '../../api/calls/cluster-nodes.js';
@@ -16,7 +17,7 @@ import type { ReplicaCalls } from '../../api/calls/replica-calls.js';
 import { unpackKeyOutcomes } from '../../protocol/packed-outcomes.js';
 import type { RecordService, RequestedLevel } from '../../protocol/record-service.js';
 import { forwardedFor, LOCAL_CALLER, type RequestCaller } from '../../protocol/request-caller.js';
-import { readKeysByNode } from '../../quorum/route-key-reads.js';
+import { splitByNode } from '../../quorum/split-by-node.js';
 import { type ReadCalls, SharedReads } from './shared-reads.js';
 
 type IdsOutcome = ReadRecords | { readonly error: ErrorShape };
@@ -56,18 +57,32 @@ function idCalls({ batches }: ReplicaCalls): ReadCalls<IdReads, IdsOutcome> {
 export function keyReads(runtime: Runtime, nodes: Nodes): RecordService['readKeys'] {
   const shared = new SharedReads<Keys, KeyOutcome[]>(runtime, (keys) => countOf(keys) / LIMITS.rangesMax);
   return (requests, level, caller = LOCAL_CALLER) =>
-    readKeysByNode(requests, {
-      nodeOf: (partition) => nodes.coordinatorOf(partition),
+    splitByNode(requests, {
+      nodeOf: ({ partition }) => nodes.coordinatorOf(partition),
       // The groups share a coordinator, and any other node can take its place. Failover is outside the shared call, so
       // that one read's error does not send the others to another node.
-      ask: (_nodeId, read) =>
-        nodes.forwardRead(
+      send(_nodeId, queries) {
+        const read = packKeyQueries(queries);
+        return nodes.forwardRead(
           read[0]?.partition ?? '',
           (call, nodeId) =>
             shared.read(`${level && levelText(level)} ${nodeId}`, { read, caller }, keyCalls(call, level)),
           (outcomes) => outcomes.flatMap((outcome) => (outcome.ok ? [] : outcome.error)),
-        ),
+        );
+      },
+      unrouted: failureOf,
+      failed: failureOf,
+      leftOut: NO_OUTCOME,
     });
+}
+
+const NO_OUTCOME: KeyOutcome = {
+  ok: false,
+  error: new MendlogError('INTERNAL', 'the response has no outcome for this key').toShape(),
+};
+
+function failureOf(thrown: unknown): KeyOutcome {
+  return { ok: false, error: toMendlogError(thrown).toShape() };
 }
 
 function keyCalls({ batches }: ReplicaCalls, consistency: RequestedLevel): ReadCalls<Keys, KeyOutcome[]> {

@@ -123,7 +123,7 @@ export function startServingParts(parts: ReplicationContext & ClusterParts & Rep
     placement,
     survey,
     entries,
-    reportHead: (partition) => coordinator.reportHeads([partition])[0] ?? NO_VOTE,
+    reportHead: (partition) => coordinator.writes.reportHeads([partition])[0] ?? NO_VOTE,
   });
   const dropListeners: DropListener[] = [];
   const beforeForgetting: DropListener = async (partitions) => {

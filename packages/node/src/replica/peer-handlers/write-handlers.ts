@@ -23,7 +23,7 @@ export function writeHandlers({
     position: lineageChecks?.position,
   });
   return {
-    heads: ({ partitions }) => ({ heads: coordinator.reportHeads(partitions) }),
+    heads: ({ partitions }) => ({ heads: coordinator.writes.reportHeads(partitions) }),
     write: async ({ consistency, order, byToken, ...write }, caller) =>
       packOutcomes(
         await coordinator.write(groupsOfWrite(write), { level: consistency, order, byToken }, caller),
@@ -37,7 +37,7 @@ export function writeHandlers({
         : store.apply(decodePacked(packed), [], source),
     async propose({ packed, replicas }) {
       const groups = decodePacked(packed);
-      if (!coordinator.accepts(groups)) return { stored: undefined };
+      if (!coordinator.writes.accepts(groups)) return { stored: undefined };
       return { stored: acknowledged(await catalog.writes.apply(groups, [], replicas)) };
     },
   };

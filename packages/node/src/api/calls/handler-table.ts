@@ -68,7 +68,6 @@ export function handlerTableOf(handlers: ReplicaHandlers): HandlerTable {
   const table = new Map<string, Handler>();
   // The input is validated against the call's declaration before the handler runs.
   for (const [subject, calls] of Object.entries(handlers))
-    for (const [name, handler] of Object.entries<(...args: never[]) => unknown>(calls))
-      table.set(`${subject}.${name}`, (input, caller) => Reflect.apply(handler, undefined, [input, caller]));
+    for (const name of Object.keys(calls)) table.set(`${subject}.${name}`, Reflect.get(calls, name));
   return table;
 }

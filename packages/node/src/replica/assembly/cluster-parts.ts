@@ -82,7 +82,16 @@ export function startClusterParts<Calls extends PeerCalls>(context: ReplicationC
     layout.replicationFactor,
     (partition) => catalog.optionsOf(partition).replicationFactor,
   ).follow(view);
-  const catalog: Catalog = new Catalog({ self, store, kernel, secret, view, placement, isInSync });
+  // The catalog stores writes and never repairs, so it bypasses the delivery counter's wrapper of the store.
+  const catalog: Catalog = new Catalog({
+    self,
+    store: diskMonitor.store,
+    kernel,
+    secret,
+    view,
+    placement,
+    isInSync,
+  });
   const rejoinGuard = new RejoinGuard({
     runtime,
     self,

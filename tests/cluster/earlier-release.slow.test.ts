@@ -6,6 +6,7 @@ import { createClient } from '@mendlog/client';
 import { loadKernel } from '@mendlog/merkle';
 import { clusterSecret, createGateway, createNode } from '@mendlog/node';
 import { downgradeStore, readMeta } from '@mendlog/storage';
+import { BareCluster, type Create } from '@mendlog/test-support/bare-cluster';
 import { allValues } from '@mendlog/test-support/collect';
 import { runMendlog } from '@mendlog/test-support/command';
 import { copyAsCrashed } from '@mendlog/test-support/crash-image';
@@ -16,7 +17,6 @@ import { groupOf, version } from '@mendlog/test-support/records';
 import { loadRelease, type Release } from '@mendlog/test-support/releases';
 import { spoilFrame } from '@mendlog/test-support/spoil-frame';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
-import { type Create, TestCluster } from '@mendlog/test-support/test-cluster';
 import { statusOf } from '@mendlog/test-support/token-requests';
 import { expect, test } from 'vitest';
 
@@ -69,7 +69,7 @@ test.each([
   { nodes: 'two of three', old: ['n1', 'n2'] },
 ])('previous release: old and new nodes and clients work together ($nodes are old)', async ({ old }) => {
   const start: Create = (options) => (old.includes(options.id) ? previous : today).createNode(options);
-  await using cluster = await TestCluster.start(3, { reconciliation: { intervalMs: 60_000 } }, start);
+  await using cluster = await BareCluster.start(3, { reconciliation: { intervalMs: 60_000 } }, start);
   for (const id of cluster.ids) {
     await everyCall(today, cluster.urlOf(id), `of-today-by-${id}`);
     await everyCall(previous, cluster.urlOf(id), `earlier-by-${id}`);
@@ -117,7 +117,7 @@ test.each([
   ['c4149db', previous],
 ])('release %s: a rolling upgrade and downgrade under writes lose nothing', async (_, old) => {
   let release: Release = old;
-  await using cluster = await TestCluster.start(3, { reconciliation: { intervalMs: 60_000 } }, (options) =>
+  await using cluster = await BareCluster.start(3, { reconciliation: { intervalMs: 60_000 } }, (options) =>
     release.createNode(options),
   );
   await using client = createClient({ nodes: Object.values(cluster.urls) });
@@ -187,7 +187,7 @@ test.each([
   'release %s: its nodes are refused, its clients work, and an upgrade and downgrade lose nothing',
   async (_, old) => {
     let release: Release = old;
-    await using cluster = await TestCluster.start(3, { reconciliation: {} }, (options) =>
+    await using cluster = await BareCluster.start(3, { reconciliation: {} }, (options) =>
       release.createNode(options),
     );
     await everyCall(today, cluster.urlOf('n1'), 'of-today');
@@ -233,7 +233,7 @@ test.each([
 
 test('joining: 86f51dd can be added, and an older node neither joins nor is joined', async () => {
   const releases: Record<string, Release> = { old: format11, supported: format12 };
-  await using cluster = await TestCluster.start(1, {}, (options) =>
+  await using cluster = await BareCluster.start(1, {}, (options) =>
     (releases[options.id] ?? today).createNode(options),
   );
   const client = cluster.client('n1');
@@ -242,7 +242,7 @@ test('joining: 86f51dd can be added, and an older node neither joins nor is join
   await cluster.start('old', { join: [cluster.urlOf('n1')] });
   await expect(client.cluster.change({ add: ['old'] })).rejects.toThrow(UPGRADE_ADVICE);
 
-  await using older = await TestCluster.start(1, {}, (options) =>
+  await using older = await BareCluster.start(1, {}, (options) =>
     (options.id === 'n1' ? format11 : today).createNode(options),
   );
   const { log, advice } = recordedWarnings();
@@ -254,7 +254,7 @@ test('joining: 86f51dd can be added, and an older node neither joins nor is join
 test('release c4149db: a record erased through either release stays erased, and both open format 13', async () => {
   const old = new Set(['n1']);
   const start: Create = (options) => (old.has(options.id) ? previous : today).createNode(options);
-  await using cluster = await TestCluster.start(2, {}, start);
+  await using cluster = await BareCluster.start(2, {}, start);
   for (const [id, release] of [
     ['n1', previous],
     ['n2', today],
@@ -278,7 +278,7 @@ test.each(['complete', 'half-filled'])(
   'release 84d24d0: its backups can be restored, and only a complete backup counts as proof of a deletion (%s)',
   async (third) => {
     let release: Release = format9;
-    await using cluster = await TestCluster.start(3, {}, (options) => release.createNode(options));
+    await using cluster = await BareCluster.start(3, {}, (options) => release.createNode(options));
     await cluster.withClient((client) =>
       client.partition('kv').putMany(
         [
@@ -352,7 +352,7 @@ test('earlier release: a downgrade is refused until the retention rules are remo
 
 test('release 4378b67: a downgrade works after a membership change, a secret rotation and the use of waitFor', async () => {
   let release = today;
-  await using cluster = await TestCluster.start(1, {}, (options) => release.createNode(options));
+  await using cluster = await BareCluster.start(1, {}, (options) => release.createNode(options));
   const client = cluster.client('n1');
   await client.createPartition('log', { retention: { maxRecords: 1 }, waitFor: 'archive' });
   await client.partition('log').appendMany(['a', 'b']);
@@ -410,7 +410,7 @@ test.each(['newest', 'overwritten'])(
 
 test('release 4378b67: queries and searches return correct results on migrated blocks', async () => {
   let release: Release = format10;
-  await using cluster = await TestCluster.start(3, {}, (options) => release.createNode(options));
+  await using cluster = await BareCluster.start(3, {}, (options) => release.createNode(options));
   const copies = 40;
   const frames = LOG_FORMATS.flatMap(({ line }, i) =>
     Array.from({ length: copies }, (_, n) =>
@@ -453,7 +453,7 @@ test('release 4378b67: queries and searches return correct results on migrated b
 
 test('release bd029b3: its block summaries hide no level or time that it did not detect', async () => {
   let release: Release = format11;
-  await using cluster = await TestCluster.start(1, {}, (options) => release.createNode(options));
+  await using cluster = await BareCluster.start(1, {}, (options) => release.createNode(options));
   const timereported = new Date(WRITTEN_MS).toISOString();
   const events = Array.from({ length: 20_000 }, (_, n) => ({
     message: `order ${n}`,
@@ -475,7 +475,7 @@ test('release bd029b3: its block summaries hide no level or time that it did not
 });
 
 test('earlier release: a downgrade is refused while a partition has a log format', async () => {
-  await using cluster = await TestCluster.start(1);
+  await using cluster = await BareCluster.start(1);
   await cluster.client('n1').createPartition('a', { logFormat: { pattern: '<till>·<_level>' } });
   await cluster.stopAll();
   expect((await runMendlog(['downgrade', '--data', cluster.dataDirOf('n1')])).stderr).toContain(

@@ -2,13 +2,13 @@
 import { createClient } from '@mendlog/client';
 import { poolOf } from '@mendlog/client/internal';
 import { createGateway } from '@mendlog/node';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { expect, onTestFinished, test, vi } from 'vitest';
 
 const PATIENT = { timeout: 10_000 };
 
 test('rolling restart: when a node shuts down, clients and gateways redial the others at once', async () => {
-  await using cluster = await TestCluster.start(3);
+  await using cluster = await BareCluster.start(3);
   await using gateway = await createGateway({ listen: ['127.0.0.1:0'], nodes: cluster.urls });
   await using client = createClient({ nodes: Object.values(cluster.urls) });
   const opened = () =>

@@ -2,12 +2,12 @@
 // problem must then be gone, and every record that was intact must still be there.
 import { mkdirSync, readdirSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { all } from '@mendlog/test-support/collect';
 import { mendlog, runBash } from '@mendlog/test-support/command';
 import { frame, groupOf } from '@mendlog/test-support/records';
 import { loadRelease } from '@mendlog/test-support/releases';
 import { loseSegments, segmentPaths, spoilBlock } from '@mendlog/test-support/spoil-frame';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { expect, test } from 'vitest';
 
 const earlier = await loadRelease('4378b67');
@@ -16,13 +16,13 @@ const SOON = { timeout: 30_000 };
 const TIMEOUT_MS = 120_000;
 
 /** Runs a script in the cluster's folder. Its commands use the cluster, unless they name a data directory. */
-async function run(cluster: TestCluster, script: string) {
+async function run(cluster: BareCluster, script: string) {
   const env = script.includes('--data') ? {} : { MENDLOG_CLUSTER: cluster.running[0]?.url };
   const { status, stdout, stderr } = await runBash(script, { cwd: cluster.dataDirOf('.'), env });
   return { status, text: stdout + stderr };
 }
 
-async function succeed(cluster: TestCluster, script: string): Promise<string> {
+async function succeed(cluster: BareCluster, script: string): Promise<string> {
   const { status, text } = await run(cluster, script);
   expect(status, `${script}\n${text}`).toBe(0);
   return text;
@@ -32,10 +32,10 @@ async function succeed(cluster: TestCluster, script: string): Promise<string> {
 const commandsIn = (message: string) =>
   [...message.matchAll(/"(mendlog [^"]+)"/g)].map(([, text = '']) => text);
 
-const obstacleOf = (cluster: TestCluster) =>
+const obstacleOf = (cluster: BareCluster) =>
   cluster.withClient((client) => client.cluster.wipe({ waitMs: 0 }).then(() => 'none', String));
 
-async function awaitObstacle(cluster: TestCluster, pattern: RegExp): Promise<string> {
+async function awaitObstacle(cluster: BareCluster, pattern: RegExp): Promise<string> {
   let obstacle = '';
   const next = async () => {
     obstacle = await obstacleOf(cluster);
@@ -46,7 +46,7 @@ async function awaitObstacle(cluster: TestCluster, pattern: RegExp): Promise<str
 }
 
 /** Writes lines that fill several blocks, and has them compressed. */
-async function writeBlocks(cluster: TestCluster, count = 6000): Promise<void> {
+async function writeBlocks(cluster: BareCluster, count = 6000): Promise<void> {
   await cluster.withClient(async (client) => {
     for (let from = 0; from < count; from += 1000) {
       const lines = Array.from({ length: 1000 }, (_, i) => `line ${from + i} ${'x'.repeat(500)}`);
@@ -57,7 +57,7 @@ async function writeBlocks(cluster: TestCluster, count = 6000): Promise<void> {
 }
 
 /** Makes the store of a stopped node unusable, so that the node sets it aside. */
-const spoilStore = (cluster: TestCluster) => {
+const spoilStore = (cluster: BareCluster) => {
   const path = join(cluster.dataDirOf('n1'), 'log/data.mdb');
   writeFileSync(path, Buffer.alloc(8192), { flag: 'r+' });
 };
@@ -65,7 +65,7 @@ const spoilStore = (cluster: TestCluster) => {
 test(
   'advice: a wipe after a loss that lost nothing needs only an acknowledgement',
   async () => {
-    await using cluster = await TestCluster.start(3, QUIET);
+    await using cluster = await BareCluster.start(3, QUIET);
     await cluster.client('n1').partition('app').appendAll(['a', 'b'], { consistency: 'ALL' });
     for (const id of ['n2', 'n3']) await cluster.stop(id);
     for (const id of ['n2', 'n3']) cluster.wipe(id);
@@ -83,7 +83,7 @@ test(
 test(
   'advice: a wipe gets past paused repair, a corrupt replica and a lost node',
   async () => {
-    await using cluster = await TestCluster.start(3, QUIET);
+    await using cluster = await BareCluster.start(3, QUIET);
     await writeBlocks(cluster);
     await cluster.stop('n3');
     spoilBlock(cluster.dataDirOf('n3'));
@@ -117,7 +117,7 @@ test.each([
 ])(
   'advice: a wipe gives up only the records without an intact copy (nodes=$nodes, $spoil.name)',
   async ({ nodes, spoil }) => {
-    await using cluster = await TestCluster.start(nodes, QUIET);
+    await using cluster = await BareCluster.start(nodes, QUIET);
     await cluster.client('n1').partition('other').append('kept', { consistency: 'ALL' });
     await writeBlocks(cluster);
     let client = cluster.client('n1');
@@ -160,7 +160,7 @@ test.each([
 test(
   'advice: lost records that directly follow an erased one can be given up',
   async () => {
-    await using cluster = await TestCluster.start(1, QUIET);
+    await using cluster = await BareCluster.start(1, QUIET);
     await writeBlocks(cluster);
     const app = cluster.client('n1').partition('app');
     await app.erase([(await app.read(1))?.version ?? '']);
@@ -177,7 +177,7 @@ test(
 test(
   'advice: what erase and delete leave can be removed as they say',
   async () => {
-    await using cluster = await TestCluster.start(1);
+    await using cluster = await BareCluster.start(1);
     const app = cluster.client('n1').partition('app');
     const [{ version } = { version: '' }] = await app.appendAll(['mistake', 'secret', 'kept']);
     await app.put('key', 'secret');
@@ -210,7 +210,7 @@ test(
 test(
   'advice: stores that were set aside are salvaged before they are removed, also when there are too many',
   async () => {
-    await using cluster = await TestCluster.start(1, QUIET);
+    await using cluster = await BareCluster.start(1, QUIET);
     const aside = join(cluster.dataDirOf('n1'), 'set-aside');
     for (const value of ['1', '2', '3', '4']) {
       if (value !== '1') await cluster.start('n1');
@@ -250,7 +250,7 @@ test(
 test(
   'advice: check has corrupt records replaced from a backup, without losing later writes',
   async () => {
-    await using cluster = await TestCluster.start(1, QUIET);
+    await using cluster = await BareCluster.start(1, QUIET);
     await writeBlocks(cluster);
     await cluster.backUp('n1', 'backup');
     await cluster.withClient((client) => client.partition('app').append('later'));
@@ -274,7 +274,7 @@ test(
 test(
   'advice: an interrupted export is deleted and repeated',
   async () => {
-    await using cluster = await TestCluster.start(1);
+    await using cluster = await BareCluster.start(1);
     await writeBlocks(cluster, 30_000);
     const file = cluster.dataDirOf('app.jsonl');
     const args = ['export', '--cluster', cluster.urlOf('n1'), '--partition', 'app', '--to', file];
@@ -291,7 +291,7 @@ test(
 test(
   'advice: the directory that a migration has copied can be removed',
   async () => {
-    await using cluster = await TestCluster.start(1, QUIET, earlier.createNode);
+    await using cluster = await BareCluster.start(1, QUIET, earlier.createNode);
     await cluster.withClient((client) => client.partition('app').append('kept'));
     await cluster.stopAll();
     await succeed(
@@ -311,7 +311,7 @@ test(
 test(
   'advice: the writes of a node that was rolled back are imported after it has rejoined',
   async () => {
-    await using cluster = TestCluster.empty();
+    await using cluster = BareCluster.empty();
     const warnings: string[] = [];
     const log = {
       debug() {},
@@ -346,7 +346,7 @@ test(
 test(
   'advice: nodes that may hold the only copies are restored before one of them is removed',
   async () => {
-    await using cluster = TestCluster.empty();
+    await using cluster = BareCluster.empty();
     const client = await cluster.form(['a', 'b', 'c'], { replicationFactor: 1 });
     const names = Array.from({ length: 20 }, (_, i) => `p${i}`);
     await Promise.all(names.map((name) => client.partition(name).append(name)));
@@ -370,7 +370,7 @@ test(
 test(
   'advice: a node starts once its many sets of files are moved out, and its records can be salvaged',
   async () => {
-    await using cluster = await TestCluster.start(1, QUIET);
+    await using cluster = await BareCluster.start(1, QUIET);
     await writeBlocks(cluster, 1000);
     await cluster.stopAll();
     const dataDir = cluster.dataDirOf('n1');
@@ -391,7 +391,7 @@ test(
 test(
   'advice: a node that has records of its own, or was in an aborted change, is added with an empty directory',
   async () => {
-    await using cluster = TestCluster.empty();
+    await using cluster = BareCluster.empty();
     await cluster.start('d');
     await cluster.withClient((own) => own.partition('own').append('alone'));
     await cluster.stopAll();

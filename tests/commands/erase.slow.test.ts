@@ -1,17 +1,17 @@
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { MAIN, runBash } from '@mendlog/test-support/command';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { expect, test } from 'vitest';
 
-function run(cluster: TestCluster, script = '', cwd = cluster.dataDirOf('.')) {
+function run(cluster: BareCluster, script = '', cwd = cluster.dataDirOf('.')) {
   return runBash(script, { cwd, env: { MENDLOG_CLUSTER: cluster.urlOf('n1') } });
 }
 
 test('erase: the samples of docs/erase.md run', async () => {
   using folder = temporaryFolder();
-  await using cluster = await TestCluster.start(3);
+  await using cluster = await BareCluster.start(3);
   const page = readFileSync(new URL('../../docs/erase.md', import.meta.url), 'utf8');
   const [secret, program = '', tenant] = [...page.matchAll(/```\w+\n([^`]+)```/g)].map(([, text]) => text);
   expect(await run(cluster, secret, folder.path)).toMatchObject({
@@ -32,7 +32,7 @@ test('erase: the samples of docs/erase.md run', async () => {
 }, 120_000);
 
 test('erase: the command changes nothing unless it is sure, and fails if anything is left', async () => {
-  await using cluster = await TestCluster.start(3);
+  await using cluster = await BareCluster.start(3);
   const app = cluster.client('n1').partition('app');
   const [first] = await app.appendAll(['one', 'two']);
   await app.put('key', 'two');
@@ -69,7 +69,7 @@ test('erase: the command changes nothing unless it is sure, and fails if anythin
 }, 120_000);
 
 test('erase: an import into a node that missed the erasure warns, and applies the receipts in --backups', async () => {
-  await using cluster = await TestCluster.start(3);
+  await using cluster = await BareCluster.start(3);
   await cluster.client('n1').partition('app').appendAll(['kept', 'secret'], { consistency: 'ALL' });
   await run(cluster, 'mendlog export --cluster $MENDLOG_CLUSTER --partition app > app.jsonl');
   await cluster.stop('n3');
@@ -89,7 +89,7 @@ test('erase: an import into a node that missed the erasure warns, and applies th
 }, 120_000);
 
 test('erase: neither a salvage nor a downgrade brings a record back', async () => {
-  await using cluster = await TestCluster.start(1);
+  await using cluster = await BareCluster.start(1);
   const lines = Array.from({ length: 2000 }, (_, i) => (i === 7 ? 'secret' : `line ${i}`));
   for (const idempotent of [true, false])
     await cluster.client('n1').partition('app').appendAll(lines, { idempotent });

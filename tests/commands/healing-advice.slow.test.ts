@@ -1,10 +1,10 @@
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { mendlog } from '@mendlog/test-support/command';
 import { frame, groupOf } from '@mendlog/test-support/records';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { expect, test } from 'vitest';
 
 test('healing commands: a misspelt partition, a pause and a shortened list are reported', async () => {
-  await using cluster = await TestCluster.start(3, { writeTimeoutMs: 2000 });
+  await using cluster = await BareCluster.start(3, { writeTimeoutMs: 2000 });
   const run = (line: string) => mendlog([...line.split(' '), '--cluster', cluster.urlOf('n1')]).ended;
   const client = cluster.client('n1');
   for (const name of ['orders', 'audit']) await client.partition(name).append('x', { consistency: 'ALL' });

@@ -5,12 +5,12 @@ import { cpSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path';
 import type { Loss } from '@mendlog/client';
 import { encodeFrame, originFromBits, packItems } from '@mendlog/core';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { allValues } from '@mendlog/test-support/collect';
 import { runMendlog } from '@mendlog/test-support/command';
 import { lineOf } from '@mendlog/test-support/log-lines';
 import { counters } from '@mendlog/test-support/records';
 import { segmentPaths, spoilIndex } from '@mendlog/test-support/spoil-frame';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { findUnreadable } from '@mendlog/transfer';
 import { expect, test } from 'vitest';
 import { unreadableIn } from '../../packages/cli/src/operating/erase-targets.js';
@@ -21,12 +21,12 @@ const ALL = { consistency: 'ALL' } as const;
 const SECOND = 'log/0000000002.segment';
 
 const linesOf = (from: number, to: number) => counters(from, to).map(lineOf).sort();
-const healthOf = (cluster: TestCluster) => cluster.node('n1').service.health();
+const healthOf = (cluster: BareCluster) => cluster.node('n1').service.health();
 
-const append = (cluster: TestCluster, from: number, to: number) =>
+const append = (cluster: BareCluster, from: number, to: number) =>
   cluster.withClient((client) => client.partition('app').appendAll(counters(from, to).map(lineOf), ALL));
 
-async function restart(cluster: TestCluster, change: (dataDir: string) => void = () => {}): Promise<void> {
+async function restart(cluster: BareCluster, change: (dataDir: string) => void = () => {}): Promise<void> {
   await cluster.stopAll();
   for (const id of cluster.ids) change(cluster.dataDirOf(id));
   await cluster.startAll();
@@ -34,7 +34,7 @@ async function restart(cluster: TestCluster, change: (dataDir: string) => void =
 }
 
 /** Runs a command that must succeed, and resolves to its output. */
-async function run(cluster: TestCluster, ...args: string[]): Promise<string> {
+async function run(cluster: BareCluster, ...args: string[]): Promise<string> {
   const env = args.includes('--data') ? {} : { MENDLOG_CLUSTER: cluster.urlOf('n1') };
   const { status, stdout, stderr } = await runMendlog(args, { cwd: cluster.dataDirOf(''), env });
   expect(status, `${args.join(' ')}: ${stderr}`).toBe(0);
@@ -42,7 +42,7 @@ async function run(cluster: TestCluster, ...args: string[]): Promise<string> {
 }
 
 /** Runs a command that the advice quotes, with its placeholders filled in. */
-function follow(cluster: TestCluster, { advice }: Loss, command: string, ...more: string[]): Promise<string> {
+function follow(cluster: BareCluster, { advice }: Loss, command: string, ...more: string[]): Promise<string> {
   const [, quoted] = new RegExp(`"mendlog (${command}[^"]*)"`).exec(advice) ?? expect.unreachable(advice);
   const values: Record<string, string> = {
     LOCATION: 'backups',
@@ -55,21 +55,21 @@ function follow(cluster: TestCluster, { advice }: Loss, command: string, ...more
   return run(cluster, ...(quoted ?? '').split(' ').map((word) => values[word] ?? word), ...more);
 }
 
-const backUp = (cluster: TestCluster) =>
+const backUp = (cluster: BareCluster) =>
   run(cluster, 'backup', '--cluster', cluster.urlOf('n1'), '--to', 'backups');
 
-async function lossOn(cluster: TestCluster, nodes = cluster.ids): Promise<Loss> {
+async function lossOn(cluster: BareCluster, nodes = cluster.ids): Promise<Loss> {
   await expect.poll(() => healthOf(cluster), PATIENCE).toMatchObject({ losses: [{ nodes }] });
   return (await healthOf(cluster)).losses?.[0] ?? expect.unreachable();
 }
 
-async function expectHealthy(cluster: TestCluster): Promise<void> {
+async function expectHealthy(cluster: BareCluster): Promise<void> {
   await expect.poll(() => healthOf(cluster), PATIENCE).toMatchObject({ status: 'UP' });
 }
 
 /** Starts a cluster whose nodes have three segment files, and a backup of the first two. */
-async function withThreeFiles(nodes: number): Promise<TestCluster> {
-  const cluster = await TestCluster.start(nodes, QUIET);
+async function withThreeFiles(nodes: number): Promise<BareCluster> {
+  const cluster = await BareCluster.start(nodes, QUIET);
   for (const from of [1, 1001, 2001]) {
     await append(cluster, from, from + 999);
     if (from === 1001) await backUp(cluster);
@@ -133,7 +133,7 @@ test.each([1, 3])(
 );
 
 test('advice: writing the unreadable keys again ends the loss, and newer values stay', async () => {
-  await using cluster = await TestCluster.start(3, QUIET);
+  await using cluster = await BareCluster.start(3, QUIET);
   const values = new Map(counters(1, 200).map((i) => [`k${i}`, lineOf(i)]));
   await cluster.withClient((client) => client.partition('app').putMany([...values], ALL));
   await backUp(cluster);
@@ -154,7 +154,7 @@ test('advice: writing the unreadable keys again ends the loss, and newer values 
 });
 
 test('advice: the import mends keys and appends together, and newer values and deletes stay', async () => {
-  await using cluster = await TestCluster.start(3, QUIET);
+  await using cluster = await BareCluster.start(3, QUIET);
   const values = new Map(counters(1, 200).map((i) => [`k${i}`, lineOf(i)]));
   await cluster.withClient((client) => client.partition('app').putMany([...values], ALL));
   await append(cluster, 1001, 1200);
@@ -187,7 +187,7 @@ test('advice: the import mends keys and appends together, and newer values and d
 });
 
 test('advice: a key is not called unreadable because one replica has missed its new value', async () => {
-  await using cluster = await TestCluster.start(3, QUIET);
+  await using cluster = await BareCluster.start(3, QUIET);
   await cluster.withClient((client) => client.partition('app').put('k', 'old', ALL));
   await append(cluster, 1, 1000);
   await restart(cluster, (dataDir) => writeFileSync(segmentPaths(dataDir)[0] ?? '', ''));
@@ -259,7 +259,7 @@ test.each([
 ])(
   'advice: a backup and salvage each bring back the records, and later writes stay (%s, %s)',
   async (cause, end) => {
-    await using cluster = await TestCluster.start(1, QUIET);
+    await using cluster = await BareCluster.start(1, QUIET);
     const [database, older] = [join(cluster.dataDirOf('n1'), 'log/data.mdb'), cluster.dataDirOf('older.mdb')];
     await restart(cluster, () => cpSync(database, older));
     await append(cluster, 1, 1000);
@@ -300,7 +300,7 @@ test.each([
 );
 
 test('advice: after two of three disks are replaced, restoring and acknowledging keep what the third had', async () => {
-  await using cluster = await TestCluster.start(3, QUIET);
+  await using cluster = await BareCluster.start(3, QUIET);
   await append(cluster, 1, 100);
   await backUp(cluster);
   await append(cluster, 101, 110);

@@ -1,21 +1,21 @@
 import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { MAIN, runMendlog, startCommand } from '@mendlog/test-support/command';
 import { copyAsCrashed } from '@mendlog/test-support/crash-image';
 import { lineOf } from '@mendlog/test-support/log-lines';
 import { counters } from '@mendlog/test-support/records';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { expect, test } from 'vitest';
 
 const QUIET = { log: { debug() {}, info() {}, warn() {} } };
 
-function salvage(cluster: TestCluster) {
+function salvage(cluster: BareCluster) {
   const data = join(cluster.dataDirOf('n1'), 'set-aside/files-1');
   return runMendlog(['salvage', '--data', data, '--to', cluster.dataDirOf('salvaged')]);
 }
 
 test('losses: the samples of docs/recovery.md run after data.mdb was replaced, and salvage has the records', async () => {
-  await using cluster = await TestCluster.start(1, QUIET);
+  await using cluster = await BareCluster.start(1, QUIET);
   const run = async (script = '', env = {}) => {
     await using command = startCommand(
       'bash',
@@ -57,7 +57,7 @@ test('losses: the samples of docs/recovery.md run after data.mdb was replaced, a
 });
 
 test('losses: check keeps failing after a damaged journal, and salvage has the commits after the damage', async () => {
-  await using cluster = await TestCluster.start(1, QUIET);
+  await using cluster = await BareCluster.start(1, QUIET);
   for (const value of ['before', 'in the middle', 'after'])
     await cluster.withClient((client) => client.partition('app').append(value));
   copyAsCrashed(cluster.dataDirOf('n1'), cluster.dataDirOf('crashed'));

@@ -1,11 +1,11 @@
 // Commands that could lose something say so.
 
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { runMendlog } from '@mendlog/test-support/command';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { expect, test } from 'vitest';
 
 test('partitions: update changes only the given options, and configure reports the options that it removes', async () => {
-  await using cluster = await TestCluster.start(3);
+  await using cluster = await BareCluster.start(3);
   const run = (line: string) =>
     runMendlog(['partitions', ...line.split(' '), '--cluster', cluster.urlOf('n1')]);
   const client = cluster.client('n1');
@@ -34,7 +34,7 @@ test('partitions: update changes only the given options, and configure reports t
 });
 
 test('import: fails if a purge fence excludes records, but not if it excludes only a purged tombstone', async () => {
-  await using cluster = await TestCluster.start(1);
+  await using cluster = await BareCluster.start(1);
   const run = (...args: string[]) => runMendlog([...args, '--cluster', cluster.urlOf('n1')]);
   const [client, file] = [cluster.client('n1'), cluster.dataDirOf('export')];
   await client.partition('api').append('line');
@@ -50,7 +50,7 @@ test('import: fails if a purge fence excludes records, but not if it excludes on
 });
 
 test('consumers: restrict accepts a token name, and warns about unknown token IDs and consumers', async () => {
-  await using cluster = await TestCluster.start(1);
+  await using cluster = await BareCluster.start(1);
   const restrict = (...tokens: string[]) =>
     runMendlog(['consumers', 'restrict', 'api', 'archive', ...tokens, '--cluster', cluster.urlOf('n1')]);
   const { id } = await cluster.client('n1').createToken('mirror', { read: ['api'] });

@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { runBash } from '@mendlog/test-support/command';
 import { frame, groupOf } from '@mendlog/test-support/records';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { expect, test } from 'vitest';
 
 test('verify: the samples of docs/healing.md run, and a difference or a stopped node fails the command', async () => {
-  await using cluster = await TestCluster.start(3, { writeTimeoutMs: 2000 });
+  await using cluster = await BareCluster.start(3, { writeTimeoutMs: 2000 });
   const run = (script = '') => runBash(script, { env: { MENDLOG_CLUSTER: cluster.urlOf('n1') } });
   const page = readFileSync(new URL('../../docs/healing.md', import.meta.url), 'utf8');
   const section = page.slice(page.indexOf('## Verifying the replicas'));

@@ -4,10 +4,10 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { freeBasePort } from '@mendlog/test-support/ports';
 import { SEED } from '@mendlog/test-support/seed';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { expect, onTestFinished, test } from 'vitest';
 import { install } from '../../bench/src/comparison/kits.js';
 import { answerOf, victoriaLogs } from '../../bench/src/logs/stores.js';
@@ -196,7 +196,7 @@ test(`500 queries agree with VictoriaLogs (replay with MENDLOG_TEST_SEED=${SEED}
       .filter(Boolean)
       .map((line) => JSON.parse(line));
   };
-  await using cluster = await TestCluster.start();
+  await using cluster = await BareCluster.start();
   const client = cluster.client('n1');
   const body = EVENTS.map((event) => `${JSON.stringify(event)}\n`).join('');
   await expect.poll(() => theirs('*'), { timeout: 30_000 }).toEqual([]);

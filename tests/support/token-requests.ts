@@ -1,17 +1,17 @@
 // Clusters that require tokens, and requests to them.
 import { type Client, createClient } from '@mendlog/client';
 import { createGateway, type Gateway, type GatewayOptions, type NodeOptions } from '@mendlog/node';
-import type { TestCluster } from './test-cluster.js';
+import type { BareCluster } from './bare-cluster.js';
 
 const secret = 'a secret for the tests of tokens';
 export const CLOSED: Partial<NodeOptions> = { access: 'tokens', secret };
 
-export function ownerOf(cluster: TestCluster): Client {
+export function ownerOf(cluster: BareCluster): Client {
   return createClient({ nodes: cluster.running.map(({ url }) => url), secret });
 }
 
 export async function gatewayOf(
-  { urls: nodes }: TestCluster,
+  { urls: nodes }: BareCluster,
   options: Partial<GatewayOptions> = {},
 ): Promise<Gateway & { readonly url: string }> {
   const gateway = await createGateway({

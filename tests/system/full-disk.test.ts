@@ -5,12 +5,12 @@ import { join } from 'node:path';
 import { bytesCodec, createClient } from '@mendlog/client';
 import { createNode } from '@mendlog/node';
 import { expectNothingRuns, expectOneSentence } from '@mendlog/test-support/account';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { type Command, mendlog, runMendlog } from '@mendlog/test-support/command';
 import { eventually } from '@mendlog/test-support/eventually';
 import { awkwardLog } from '@mendlog/test-support/logs';
 import { freeBasePort } from '@mendlog/test-support/ports';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { describe, expect, test } from 'vitest';
 import { GatewayApi } from '../../packages/cli/src/local-cluster/gateway-api.js';
 import { type SmallDisk, smallDisk } from './support/small-disk.js';
@@ -23,7 +23,7 @@ const APPENDS_MAX = 2000;
 describe('full disk', () => {
   test('full disk: a lagging node with a full disk does not block the recovery of a peer, and can be replaced', async () => {
     using disk = smallDisk(8 * MIB);
-    await using cluster = await TestCluster.start(3, {}, (options) =>
+    await using cluster = await BareCluster.start(3, {}, (options) =>
       createNode(options.id === 'n3' ? { ...options, dataDir: join(disk.path, 'data') } : options),
     );
     const client = cluster.client('n1');
@@ -53,7 +53,7 @@ describe('full disk', () => {
 
   test('full disk: a read whose repair no replica can store names the cause', async () => {
     using disk = smallDisk(16 * MIB);
-    await using cluster = await TestCluster.start(3, {}, (options) =>
+    await using cluster = await BareCluster.start(3, {}, (options) =>
       createNode(options.id === 'n1' ? options : { ...options, dataDir: join(disk.path, options.id) }),
     );
     const blobs = cluster.client('n1').partition('blobs', { codec: bytesCodec });

@@ -1,7 +1,7 @@
 // A put or delete that reaches a real cluster after its client has given up, and has written the key again.
 import { draftOf, LIMITS, MendlogError } from '@mendlog/core';
 import { createGateway } from '@mendlog/node';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { afterAll, expect, onTestFinished, test, vi } from 'vitest';
 import { poolOf } from '../src/client.js';
 import { type ClientOptions, createClient } from '../src/index.js';
@@ -10,7 +10,7 @@ import { LIMIT_REFUSALS_MAX } from '../src/writes/head-limits.js';
 import { SeenCounters } from '../src/writes/seen-counters.js';
 import { WriteRun } from '../src/writes/write-run.js';
 
-const cluster = await TestCluster.start();
+const cluster = await BareCluster.start();
 const gateway = await createGateway({ listen: ['127.0.0.1:0'], nodes: cluster.urls });
 afterAll(async () => {
   await gateway.close();

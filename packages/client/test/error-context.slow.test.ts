@@ -1,6 +1,7 @@
 // The errors of calls name the call, the partition and the caller, whichever way the call fails.
+
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { freeBasePort } from '@mendlog/test-support/ports';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { expect, test } from 'vitest';
 import { type Client, createClient, MendlogError, type Partition } from '../src/index.js';
 
@@ -39,7 +40,7 @@ async function expectNamedErrors(client: Client): Promise<void> {
 }
 
 test('errors: name the call without a quorum, without a node, and after the client has closed', async () => {
-  await using cluster = await TestCluster.start(3);
+  await using cluster = await BareCluster.start(3);
   await using client = createClient({ nodes: [cluster.urlOf('n1')], timeoutMs: 1000 });
   await client.partition('baskets').put('key', 0);
   await Promise.all([cluster.stop('n2'), cluster.stop('n3')]);
@@ -56,7 +57,7 @@ test('errors: name the call before any node was reached', async () => {
 });
 
 test('errors: the reason of an abort stays as it is, even if it is a MendlogError', async () => {
-  await using cluster = await TestCluster.start(1);
+  await using cluster = await BareCluster.start(1);
   await using client = createClient({ nodes: [cluster.urlOf('n1')] });
   const reason = new MendlogError('CLOSED', 'the application is stopping');
   for (const [, call] of CALLS) {

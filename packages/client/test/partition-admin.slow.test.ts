@@ -1,17 +1,17 @@
 // Partition administration through a client: a change on one node applies to all.
 import { connect, createServer } from 'node:net';
 import { createGateway } from '@mendlog/node';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { soon } from '@mendlog/test-support/eventually';
 import { listenLocally } from '@mendlog/test-support/listen';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { type Client, createClient } from '../src/index.js';
 
-let cluster: TestCluster;
+let cluster: BareCluster;
 let client: Client;
 
 beforeAll(async () => {
-  cluster = await TestCluster.start(4);
+  cluster = await BareCluster.start(4);
   client = createClient({ nodes: [cluster.urlOf('n1')] });
 });
 

@@ -1,6 +1,6 @@
 // The pino transport against real nodes, over a link that loses responses.
 import { MendlogError } from '@mendlog/core';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import pinoTransport from '../src/pino/index.js';
 import { WriteBatcher } from '../src/writes/write-batcher.js';
@@ -30,14 +30,14 @@ async function log(options: Parameters<typeof pinoTransport>[0]): Promise<void> 
 }
 
 test('pino transport: each line is stored once, although more responses are lost than append() tolerates (I9)', async () => {
-  await using cluster = await TestCluster.start(3);
+  await using cluster = await BareCluster.start(3);
   loseResponses(5 * LINES.length);
   await log({ nodes: Object.values(cluster.urls) });
   expect(await cluster.contents('logs', 'ALL')).toEqual(['a', 'b', 'c']);
 });
 
 test('pino transport: at ONE, a retry succeeds on the last replica', async () => {
-  await using cluster = await TestCluster.start(3);
+  await using cluster = await BareCluster.start(3);
   await cluster.client('n1').partition('logs').append('first');
   await cluster.stop('n2');
   await cluster.stop('n3');

@@ -1,7 +1,7 @@
 // A caller that repeats a failing call without a pause must leave the event loop running, or the fault never ends.
 
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { soon } from '@mendlog/test-support/eventually';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { expect, test } from 'vitest';
 import { type Client, createClient } from '../src/index.js';
 
@@ -54,7 +54,7 @@ function letsEventLoopRun(call: () => Promise<unknown>): Promise<boolean> {
 }
 
 test('retry loops: no call blocks the event loop while all nodes are unreachable', async () => {
-  await using cluster = await TestCluster.start(1);
+  await using cluster = await BareCluster.start(1);
   await using client = createClient({ nodes: Object.values(cluster.urls) });
   await client.count('p', '*');
   await cluster.stopAll();
@@ -69,7 +69,7 @@ test('retry loops: no call blocks the event loop while all nodes are unreachable
 });
 
 test.each(Object.entries(QUEUED))('retry loops: a full queue can drain (%s)', async (_, call) => {
-  await using cluster = await TestCluster.start(1);
+  await using cluster = await BareCluster.start(1);
   await using client = createClient({ nodes: Object.values(cluster.urls) });
   await client.ready();
   const stop = new AbortController();

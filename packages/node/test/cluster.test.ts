@@ -14,9 +14,9 @@ import {
 } from '@mendlog/core';
 import type { ConsistencyLevel, WriteOutcome } from '@mendlog/core/quorum';
 import type { Jobs, NodeCalls, Service } from '@mendlog/node';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { eventually, soon } from '@mendlog/test-support/eventually';
 import { counters, draftsOf, frame, groupOf } from '@mendlog/test-support/records';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { Connection } from '@mendlog/transport/connection';
 import { expect, test } from 'vitest';
 
@@ -67,7 +67,7 @@ async function pendingHints(services: readonly Service[]): Promise<number> {
 }
 
 /** Hints are gone a moment before they are counted. */
-async function replayed(cluster: TestCluster, records: number): Promise<void> {
+async function replayed(cluster: BareCluster, records: number): Promise<void> {
   await soon(
     'hints to be replayed',
     () => Promise.all(cluster.services.map((service) => service.hintStats())),
@@ -78,7 +78,7 @@ async function replayed(cluster: TestCluster, records: number): Promise<void> {
 }
 
 /** Triggers anti-entropy of a partition, and resolves to the jobs once all of them have completed. */
-async function repaired(cluster: TestCluster, partition: string): Promise<Jobs['jobs']> {
+async function repaired(cluster: BareCluster, partition: string): Promise<Jobs['jobs']> {
   const { services } = cluster;
   const triggered = await Promise.all(services.map((service) => service.trigger({ partitionId: partition })));
   const ids = new Set(triggered.flat());
@@ -97,7 +97,7 @@ async function repaired(cluster: TestCluster, partition: string): Promise<Jobs['
 }
 
 test('cluster: a fresh partition begins at 1, and every node reads what any node wrote (n=3, w=2, r=2)', async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await BareCluster.start();
   for (const [i, writer] of cluster.running.entries()) {
     const outcome = await append(writer.service, 'orders', [`by ${writer.id}`]);
     expect(outcome).toMatchObject({ firstCounter: i + 1 });
@@ -114,7 +114,7 @@ test('cluster: a fresh partition begins at 1, and every node reads what any node
 });
 
 test('cluster: an append to several partitions returns one result per partition, in order', async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await BareCluster.start();
   const partitions = Array.from({ length: 12 }, (_, i) => `p${i}`);
   const groups = partitions.map((name, i) =>
     draftsOf(
@@ -132,7 +132,7 @@ test('cluster: an append to several partitions returns one result per partition,
 });
 
 test('cluster: writes continue with one node down, and hints are replayed when it returns (n=3, w=2)', async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await BareCluster.start();
   await append(cluster.node('n1').service, 'orders', ['before']);
   await cluster.stop('n3');
   for (const [i, service] of cluster.services.entries()) await append(service, 'orders', [`during ${i}`]);
@@ -153,7 +153,7 @@ test('cluster: writes continue with one node down, and hints are replayed when i
 });
 
 test('cluster: hints are replayed even if they have more records than fit in one message', async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await BareCluster.start();
   await cluster.stop('n3');
   const perAppend = 1000;
   const appends = Math.ceil((LIMITS.batchRecordsMax * 2) / perAppend);
@@ -167,7 +167,7 @@ test('cluster: hints are replayed even if they have more records than fit in one
 });
 
 test('cluster: hints are replayed even if their combined size exceeds one message', async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await BareCluster.start();
   await cluster.stop('n3');
   const { service } = cluster.node('n1');
   const largest = [...Array(7).fill(LIMITS.valueBytesMax), 980_000];
@@ -184,7 +184,7 @@ test('cluster: hints are replayed even if their combined size exceeds one messag
 });
 
 test('cluster: hints survive a restart of their coordinator', async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await BareCluster.start();
   await cluster.stop('n3');
   await append(cluster.node('n1').service, 'orders', ['a', 'b']);
   for (const id of ['n1', 'n2']) {
@@ -199,7 +199,7 @@ test('cluster: hints survive a restart of their coordinator', async () => {
 });
 
 test('cluster: a manually triggered job repairs the records whose hints were dropped', async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await BareCluster.start();
   await append(cluster.node('n1').service, 'orders', ['kept']);
   await cluster.stop('n3');
   await append(cluster.node('n1').service, 'orders', ['lost 1', 'lost 2', 'lost 3', 'lost 4']);
@@ -221,7 +221,7 @@ test('cluster: a manually triggered job repairs the records whose hints were dro
 });
 
 test('cluster: a preview reports the records missing on each replica without transferring any', async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await BareCluster.start();
   await append(cluster.node('n1').service, 'orders', ['everywhere'], 'ALL');
   await cluster.storeOnlyOn('n2', [groupOf('orders', [frame(500, 'a'), frame(501, 'b')])]);
   await cluster.storeOnlyOn('n3', [groupOf('orders', [frame(501, 'b')])]);
@@ -236,7 +236,7 @@ test('cluster: a preview reports the records missing on each replica without tra
 });
 
 test('cluster: anti-entropy copies records from one replica to all, even when origins share counters', async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await BareCluster.start();
   // Together more records in the segments of one step than one message may hold.
   const per = 3000;
   const made = (origin: number) => counters(1, per).map((counter) => frame(counter, '', origin));
@@ -250,7 +250,7 @@ test('cluster: anti-entropy copies records from one replica to all, even when or
 }, 40_000);
 
 test('cluster: a read repairs stale replicas before it returns (r=3)', async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await BareCluster.start();
   await append(cluster.node('n1').service, 'orders', ['everywhere'], 'ALL');
   await cluster.storeOnlyOn('n2', [groupOf('orders', [frame(2, 'only on n2'), frame(3, 'this too')])]);
   const [outcome] = await cluster.node('n1').service.read('orders', [{ counter: 2 }], 'ALL');
@@ -268,7 +268,7 @@ test('cluster: a read repairs stale replicas before it returns (r=3)', async () 
 });
 
 test('cluster: after a record with a much higher version is stored, new versions exceed it (w=2)', async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await BareCluster.start();
   await cluster.storeOnlyOn('n1', [groupOf('orders', [frame(1000)])]);
   await cluster.storeOnlyOn('n2', [groupOf('orders', [frame(1000)])]);
   for (const [i, service] of cluster.services.entries()) {
@@ -277,7 +277,7 @@ test('cluster: after a record with a much higher version is stored, new versions
 });
 
 test('cluster: with two of three nodes down, QUORUM fails with UNAVAILABLE and writes nothing, but ONE succeeds', async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await BareCluster.start();
   await append(cluster.node('n1').service, 'orders', ['first']);
   await cluster.stop('n2');
   await cluster.stop('n3');
@@ -299,7 +299,7 @@ test('cluster: with two of three nodes down, QUORUM fails with UNAVAILABLE and w
 });
 
 test('cluster: a single node rejects only the consistency levels that need more replicas (n=1)', async () => {
-  await using cluster = await TestCluster.start(1);
+  await using cluster = await BareCluster.start(1);
   const { service } = cluster.node('n1');
   const group = () => draftsOf('orders', [Buffer.from('x')]);
   expect(await service.write([group()], { level: 'TWO' })).toMatchObject([
@@ -318,7 +318,7 @@ function oneByteMore({ partition, bytes }: PackedGroup): PackedGroup {
 }
 
 test('cluster: a write that no replica could store is rejected up front', async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await BareCluster.start();
   const { service } = cluster.node('n1');
   const items = (count: number, bytes: number) => draftsOf('orders', Array(count).fill(Buffer.alloc(bytes)));
   const most = Math.floor((LIMITS.messageBytesMax - 64 * 1024) / (LIMITS.valueBytesMax + FRAME_HEADER_BYTES));
@@ -340,7 +340,7 @@ test('cluster: a write that no replica could store is rejected up front', async 
 });
 
 test('cluster: concurrent appends through all nodes get unique versions', async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await BareCluster.start();
   const outcomes = await Promise.all(
     cluster.running.flatMap(({ id, service }) =>
       counters(1, 40).map(async (i) => {
@@ -361,7 +361,7 @@ test('cluster: concurrent appends through all nodes get unique versions', async 
 });
 
 test('cluster: pipelined appends keep their order', async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await BareCluster.start();
   for (const { id, service } of cluster.running) {
     const partition = `of-${id}`;
     // Rounds of different sizes, so that group commits overlap.
@@ -378,7 +378,7 @@ test('cluster: pipelined appends keep their order', async () => {
 });
 
 test('cluster: an append after an acknowledged one has the higher version, whichever nodes coordinate', async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await BareCluster.start();
   let highest = 0;
   for (const id of ['n1', 'n2', 'n3']) {
     // With a node away, the partition has another coordinator.
@@ -394,7 +394,7 @@ test('cluster: an append after an acknowledged one has the higher version, which
 });
 
 test('cluster: a closing node settles every append in flight, and loses none that it acknowledged', async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await BareCluster.start();
   const { service } = cluster.node('n1');
   const outcomes = counters(1, 50).map(async (i) => ({
     value: `${i}`,
@@ -411,7 +411,7 @@ test('cluster: a closing node settles every append in flight, and loses none tha
 });
 
 test('cluster: the peer procedures need the cluster secret', async () => {
-  await using cluster = await TestCluster.start(1);
+  await using cluster = await BareCluster.start(1);
   const answer = await fetch(`${cluster.urlOf('n1')}/api/health`);
   expect(answer.status).toBe(200);
   const without = new Connection<NodeCalls>({ url: cluster.urlOf('n1') });

@@ -6,11 +6,11 @@ import { MemoryStore } from '@mendlog/core';
 import type { KnownLayout } from '@mendlog/core/cluster';
 import { loadKernel, partitionKey } from '@mendlog/merkle';
 import { clusterSecret, createNode, type NodeNotes } from '@mendlog/node';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { soon } from '@mendlog/test-support/eventually';
 import { recordingLog } from '@mendlog/test-support/recording-log';
 import { draftsOf, frame, groupOf } from '@mendlog/test-support/records';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { expect, test } from 'vitest';
 
 const kernel = loadKernel();
@@ -26,7 +26,7 @@ function newStore(secret = clusterSecret(undefined, '127.0.0.1')): MemoryStore {
 const alone = { id: 'n1', listen: '127.0.0.1:0' };
 const badConfig = (message: RegExp) => ({ code: 'BAD_CONFIG', message: expect.stringMatching(message) });
 
-async function write(node: { service: TestCluster['services'][number] }, ...values: string[]): Promise<void> {
+async function write(node: { service: BareCluster['services'][number] }, ...values: string[]): Promise<void> {
   const drafts = draftsOf(
     'orders',
     values.map((value) => Buffer.from(value)),
@@ -42,7 +42,7 @@ test('custom stores: a cluster accepts writes and repairs a node that rejoins (e
   const cwd = process.cwd();
   process.chdir(folder.path);
   using _back = { [Symbol.dispose]: () => process.chdir(cwd) };
-  await using cluster = await TestCluster.start(3, {}, ({ dataDir: _, ...options }) => {
+  await using cluster = await BareCluster.start(3, {}, ({ dataDir: _, ...options }) => {
     const store = stores.get(options.id) ?? newStore();
     stores.set(options.id, store);
     return createNode({ ...options, store });

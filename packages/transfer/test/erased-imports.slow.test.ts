@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import type { Client } from '@mendlog/client';
 import { clusterSecret } from '@mendlog/node';
 import { importPartition } from '@mendlog/node/backup';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { all, allValues } from '@mendlog/test-support/collect';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { openStore } from '@mendlog/test-support/test-store';
 import { expect, test } from 'vitest';
 import {
@@ -47,7 +47,7 @@ test.each([
   ['an archive', 'copy', LEFT_OUT],
 ])('import: %s into %s lacks the erased records, with a node down', async (kind, into, warnings) => {
   using folder = temporaryFolder();
-  await using cluster = await TestCluster.start(3);
+  await using cluster = await BareCluster.start(3);
   const client = cluster.client('n1');
   const exported = await fill(client);
   const from = await archive(client, join(folder.path, 'partition=app', 'date=2027-01-01'));
@@ -61,7 +61,7 @@ test.each([
 
 test('import: a copied archive lacks the erased records if its partition is named, and warns if not', async () => {
   using folder = temporaryFolder();
-  await using cluster = await TestCluster.start(1);
+  await using cluster = await BareCluster.start(1);
   const client = cluster.client('n1');
   await fill(client);
   const from = await archive(client, join(folder.path, 'day'));
@@ -75,7 +75,7 @@ test('import: a copied archive lacks the erased records if its partition is name
 
 test('import: an archive named by a relative path lacks the erased records', async () => {
   using folder = temporaryFolder();
-  await using cluster = await TestCluster.start(1);
+  await using cluster = await BareCluster.start(1);
   const client = cluster.client('n1');
   await fill(client);
   const cwd = process.cwd();
@@ -90,10 +90,10 @@ test.each(['app', 'copy'])(
   'import: an export into %s lacks the records that were erased after a load from the archive',
   async (into) => {
     using folder = temporaryFolder();
-    await using lost = await TestCluster.start(1);
+    await using lost = await BareCluster.start(1);
     const exported = await fill(lost.client('n1'));
     const from = await archive(lost.client('n1'), join(folder.path, 'partition=app', 'date=2027-01-01'));
-    await using cluster = await TestCluster.start(1);
+    await using cluster = await BareCluster.start(1);
     const client = cluster.client('n1');
     await importArchive(client, { from });
     await client.erase('app', 'secret');
@@ -111,7 +111,7 @@ test.each([
   'import: what was erased only from a copy of %s stays out when %s is added',
   async (first, second) => {
     using folder = temporaryFolder();
-    await using cluster = await TestCluster.start(1);
+    await using cluster = await BareCluster.start(1);
     const client = cluster.client('n1');
     const exported = await fill(client);
     const from = await archive(client, join(folder.path, 'partition=app', 'date=2027-01-01'));
@@ -131,8 +131,8 @@ test.each(['a trim', 'a drop', 'a restore of fewer records', 'a restore of other
   'import: after %s, a warning asks for the receipts, and they keep the erased records out',
   async (event) => {
     using folder = temporaryFolder();
-    await using cluster = await TestCluster.start(1);
-    await using other = await TestCluster.start(1);
+    await using cluster = await BareCluster.start(1);
+    await using other = await BareCluster.start(1);
     const backups = join(folder.path, 'backups');
     let client = cluster.client('n1');
     await client.createPartition(event === 'a restore of other partitions' ? 'other' : 'app');
@@ -164,7 +164,7 @@ test.each(['a trim', 'a drop', 'a restore of fewer records', 'a restore of other
 
 test('import: a mistyped location of the receipts imports nothing', async () => {
   using folder = temporaryFolder();
-  await using cluster = await TestCluster.start(1);
+  await using cluster = await BareCluster.start(1);
   const client = cluster.client('n1');
   const receipts = savedReceipts({ backups: join(folder.path, 'typo') });
   await expect(importIntoCluster(client, await fill(client), { into: 'copy', receipts })).rejects.toThrow(
@@ -173,7 +173,7 @@ test('import: a mistyped location of the receipts imports nothing', async () => 
 });
 
 test('import: an old export puts no wiped bytes back on disk', async () => {
-  await using cluster = await TestCluster.start(1);
+  await using cluster = await BareCluster.start(1);
   const client = cluster.client('n1');
   await client.partition('app').appendAll(['kept', 'hunter2']);
   const exported = await all(exportFromCluster(client, 'app'));
@@ -189,7 +189,7 @@ test('import: an old export puts no wiped bytes back on disk', async () => {
 });
 
 test('import: a copy in a stopped node lacks the erased records', async () => {
-  await using cluster = await TestCluster.start(1);
+  await using cluster = await BareCluster.start(1);
   const exported = await cluster.withClient(fill);
   await cluster.withClient((client) => client.erase('app', 'secret'));
   await cluster.stop('n1');
@@ -200,7 +200,7 @@ test('import: a copy in a stopped node lacks the erased records', async () => {
 });
 
 test('import: records of another cluster stay, although they have the versions of erased ones', async () => {
-  await using cluster = await TestCluster.start(1);
+  await using cluster = await BareCluster.start(1);
   const client = cluster.client('n1');
   await client.partition('app').append('secret', { idempotent: false });
   const exported = (await all(exportFromCluster(client, 'app'))).join('');
@@ -210,7 +210,7 @@ test('import: records of another cluster stay, although they have the versions o
 });
 
 test('import: it warns if the only replica of the source is down', async () => {
-  await using cluster = await TestCluster.start(3);
+  await using cluster = await BareCluster.start(3);
   const {
     primaries: [replica = ''],
   } = await cluster.withClient((client) => client.createPartition('app', { replicationFactor: 1 }));

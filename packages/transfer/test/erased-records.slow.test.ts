@@ -1,9 +1,9 @@
 import { appendFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Client } from '@mendlog/client';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { all, allValues } from '@mendlog/test-support/collect';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { expect, test, vi } from 'vitest';
 import { PartitionSource } from '../src/cluster/partition-source.js';
 import {
@@ -23,8 +23,8 @@ test.each(['the erase', 'the next backup'])(
   'receipts: no restore or import revives a record if %s has saved them',
   async (saver) => {
     using folder = temporaryFolder();
-    await using source = await TestCluster.start(1);
-    await using target = await TestCluster.start(1);
+    await using source = await BareCluster.start(1);
+    await using target = await BareCluster.start(1);
     const [client, restored, backups] = [source.client('n1'), target.client('n1'), folder.path];
     for (const idempotent of [true, false])
       await client.partition('app').appendAll(['kept', 'secret'], { idempotent });
@@ -72,7 +72,7 @@ test.each(['the erase', 'the next backup'])(
 
 test('receipts: a corrupt one does not keep the others from being reapplied', async () => {
   using folder = temporaryFolder();
-  await using cluster = await TestCluster.start(1);
+  await using cluster = await BareCluster.start(1);
   const [client, backups] = [cluster.client('n1'), folder.path];
   await client.partition('app').append('kept');
   const { version } = await client.partition('app').append('secret');
@@ -88,8 +88,8 @@ test.each(['before', 'after'])(
   'receipts: after a restore, an idempotency key repeats its first result (backup %s the erase)',
   async (when) => {
     using folder = temporaryFolder();
-    await using source = await TestCluster.start(1);
-    await using target = await TestCluster.start(1);
+    await using source = await BareCluster.start(1);
+    await using target = await BareCluster.start(1);
     const [client, restored, backups] = [source.client('n1'), target.client('n1'), folder.path];
     const send = (to: Client) => to.partition('app').append('secret', { idempotencyKey: 'order-1' });
     const { version } = await send(client);
@@ -107,8 +107,8 @@ test.each(['before', 'after'])(
 
 test('receipts: a backup saves those that an earlier release has passed over, and then reads nothing again', async () => {
   using folder = temporaryFolder();
-  await using source = await TestCluster.start(1);
-  await using target = await TestCluster.start(1);
+  await using source = await BareCluster.start(1);
+  await using target = await BareCluster.start(1);
   const [client, restored, to] = [source.client('n1'), target.client('n1'), folder.path];
   const kept = Array.from({ length: 600 }, (_, i) => i);
   await client.partition('app').appendAll(['secret', ...kept]);

@@ -1,9 +1,9 @@
 // Retention rules in backups, and in the clusters that backups are restored into.
 import type { Client } from '@mendlog/client';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { eventually } from '@mendlog/test-support/eventually';
 import { loadRelease } from '@mendlog/test-support/releases';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { startCluster } from '@mendlog/testing';
 import { expect, test, vi } from 'vitest';
 import { backupCluster, restoreCluster, restorePartition, saveReceipt } from '../src/index.js';
@@ -88,7 +88,7 @@ test('restore: it refuses a cluster with a matching rule, and sets none without 
 test('backup: a cluster of an earlier release neither provides nor accepts retention rules', async () => {
   using folder = temporaryFolder();
   await backUpWithRules(folder.path);
-  await using cluster = await TestCluster.start(1, {}, earlier.createNode);
+  await using cluster = await BareCluster.start(1, {}, earlier.createNode);
   const client = cluster.client('n1');
   await expect(restoreCluster(client, { from: folder.path })).rejects.toThrow('does not support');
   await restoreCluster(client, { from: folder.path, retention: false });

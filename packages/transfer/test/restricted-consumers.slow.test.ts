@@ -1,8 +1,8 @@
 // Only the named tokens run a restricted consumer, by whichever way they call and whatever else changes.
 import { type Client, createClient } from '@mendlog/client';
 import { createGateway } from '@mendlog/node';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { runMendlog } from '@mendlog/test-support/command';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { expect, test } from 'vitest';
 import { ClusterCalls } from '../src/cluster/cluster-calls.js';
 import { backupCluster, restoreCluster } from '../src/index.js';
@@ -28,7 +28,7 @@ function consume(client: Client) {
 }
 
 test('consumer restriction: enforced by every node and gateway, and persists until it is explicitly removed', async () => {
-  await using cluster = await TestCluster.start(3, CLOSED);
+  await using cluster = await BareCluster.start(3, CLOSED);
   const admin = cluster.client('n1', { secret });
   const [mirror, reader] = [
     await admin.createToken('mirror', { read: ['*'] }),
@@ -60,7 +60,7 @@ test('consumer restriction: enforced by every node and gateway, and persists unt
   });
   await admin.consumers.remove('api', 'archive');
   await backupCluster(admin, { to: cluster.dataDirOf('backups') });
-  await using restored = await TestCluster.start(1, CLOSED);
+  await using restored = await BareCluster.start(1, CLOSED);
   const owner = restored.client('n1', { secret });
   await restoreCluster(owner, { from: cluster.dataDirOf('backups') });
   const as = ({ token }: typeof mirror) => consume(restored.client('n1', { token }));
@@ -74,7 +74,7 @@ test('consumer restriction: enforced by every node and gateway, and persists unt
 });
 
 test('consumer restriction: limited in number, rejects a gateway that sends no token id, and blocks a downgrade', async () => {
-  await using cluster = await TestCluster.start(1);
+  await using cluster = await BareCluster.start(1);
   const names = ['archive', ...Array.from({ length: 99 }, (_, i) => `c${i}`)];
   const { consumers } = cluster.client('n1');
   for (const name of [...names, 'archive']) await consumers.restrict('api', name, { tokens: [] });

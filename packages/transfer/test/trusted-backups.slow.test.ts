@@ -1,10 +1,10 @@
 // The latest backup is a whole one of the same cluster, and a restore says what it will not keep.
 
 import type { Client } from '@mendlog/client';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { allValues } from '@mendlog/test-support/collect';
 import { spoilFrames } from '@mendlog/test-support/spoil-frame';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { describe, expect, test } from 'vitest';
 import { readManifest, writeManifest } from '../src/backup/manifest.js';
 import {
@@ -18,7 +18,7 @@ import { openStore } from '../src/stores/open-store.js';
 import { onFlush } from './records.js';
 
 async function single() {
-  const cluster = await TestCluster.start(1);
+  const cluster = await BareCluster.start(1);
   return Object.assign(cluster, { own: cluster.client('n1') });
 }
 
@@ -77,7 +77,7 @@ test('backup: after newCluster, a location refuses the original and the restored
 describe.each([1, 3])('two records have no intact copy (nodes=%d)', (nodes) => {
   /** Backs up one record, writes four more, and corrupts two of those on every node. */
   async function corrupted(to: string) {
-    const cluster = await TestCluster.start(nodes, { consistency: 'ALL' });
+    const cluster = await BareCluster.start(nodes, { consistency: 'ALL' });
     await cluster.withClient(async (client) => {
       const visits = client.partition('visits');
       await visits.append('first');
@@ -133,7 +133,7 @@ test.each([{ maxAgeMs: 1 }, { maxRecords: 0 }, { maxBytes: 1 }])(
   'restore: warns about records that retention will delete immediately (%o)',
   async (retention) => {
     using folder = temporaryFolder();
-    await using cluster = await TestCluster.start(1, { retention: { intervalMs: 3_600_000 } });
+    await using cluster = await BareCluster.start(1, { retention: { intervalMs: 3_600_000 } });
     const client = cluster.client('n1');
     await client.createPartition('api', { retention });
     await client.partition('api').appendMany([1, 2]);

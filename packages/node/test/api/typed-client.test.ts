@@ -1,16 +1,16 @@
 // What the client tells a program about its values and queries. `npm run check` verifies the types.
 import { AppendAllError, type Client, logsql, type Partition, textCodec } from '@mendlog/client';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { afterAll, beforeAll, expect, expectTypeOf, test } from 'vitest';
 import { z } from 'zod';
 
 const schema = z.object({ item: z.string().min(1), currency: z.string().default('EUR') });
 type Order = z.output<typeof schema>;
-let cluster: TestCluster;
+let cluster: BareCluster;
 let client: Client;
 
 beforeAll(async () => {
-  cluster = await TestCluster.start(1);
+  cluster = await BareCluster.start(1);
   client = cluster.client('n1');
 });
 afterAll(() => cluster[Symbol.asyncDispose]());

@@ -1,9 +1,9 @@
 // Restores one, two or three nodes from backups taken during writes, purges and refills, and compares with a model.
 
 import { Seeded } from '@mendlog/core/conformance';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { counters } from '@mendlog/test-support/records';
 import { SEED, scaled } from '@mendlog/test-support/seed';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { expect, test, vi } from 'vitest';
 
 const ROUNDS = scaled(2);
@@ -37,7 +37,7 @@ class Model {
   }
 }
 
-async function write(cluster: TestCluster, model: Model, random: Seeded): Promise<void> {
+async function write(cluster: BareCluster, model: Model, random: Seeded): Promise<void> {
   const step = model.states.length;
   await cluster.withClient(async (client) => {
     const [keys, log] = [client.partition('keys'), client.partition('log')];
@@ -71,7 +71,7 @@ test.each(counters(SEED, SEED + ROUNDS - 1))(
   async (seed) => {
     const random = new Seeded(seed);
     const model = new Model();
-    await using cluster = await TestCluster.start(3, { reconciliation: { intervalMs: 300 } });
+    await using cluster = await BareCluster.start(3, { reconciliation: { intervalMs: 300 } });
     const backups: { name: string; holdsAll: number; holdsSome: number }[] = [];
     const backUp = async (id: string, step: number) => {
       const name = `backup-${step}-${id}`;

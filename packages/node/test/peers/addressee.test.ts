@@ -1,8 +1,8 @@
 // A heartbeat that reaches the wrong node is no evidence about that node's store, whichever release sends or gets it.
 import { loadKernel } from '@mendlog/merkle';
 import { clusterSecret, peerToken } from '@mendlog/node';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { soon } from '@mendlog/test-support/eventually';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { pskOf } from '@mendlog/transport/psk';
 import { systemNetwork } from '@mendlog/transport/websocket';
 import { expect, onTestFinished, test, vi } from 'vitest';
@@ -16,7 +16,7 @@ test.each([
 ])(
   'addressee: a node keeps its store when a heartbeat remembers that of another (to=%s)',
   async (to, code) => {
-    await using cluster = await TestCluster.start(3);
+    await using cluster = await BareCluster.start(3);
     const stateOf = (id: string) => cluster.ask(id, ({ peer }) => peer.heartbeat.query({}));
     const [n1, n2, n3] = await Promise.all([stateOf('n1'), stateOf('n2'), stateOf('n3')]);
     const seen = { storeId: n3.storeId, generation: 0, run: 'run', number: 1 };
@@ -34,7 +34,7 @@ test.each([
 test.each([true, false])(
   'addressee: the wrong node is told nothing, and is left when the address is right (handshake names it: %s)',
   async (isNamed) => {
-    await using cluster = await TestCluster.start(2);
+    await using cluster = await BareCluster.start(2);
     let url = cluster.urlOf('n1');
     const warn = vi.fn();
     const greeting = vi.fn();

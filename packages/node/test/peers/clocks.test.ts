@@ -1,8 +1,8 @@
 // Nodes whose clock is wrong when they start, or is set right: what goes by the time, and what waits by it.
 
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { soon } from '@mendlog/test-support/eventually';
 import { draftsOf } from '@mendlog/test-support/records';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 
 const HOUR_MS = 3_600_000;
@@ -24,7 +24,7 @@ describe('clocks', () => {
   test('clocks: restarting all nodes with clocks two days ahead does not expire recent records (n=1, 3)', async () => {
     for (const nodes of [1, 3]) {
       aheadMs = 0;
-      await using cluster = await TestCluster.start(nodes, { retention: { intervalMs: 20 } });
+      await using cluster = await BareCluster.start(nodes, { retention: { intervalMs: 20 } });
       const { service } = cluster.node('n1');
       await service.createPartition('orders', { retention: { maxAgeMs: DAY_MS } });
       await service.write([draftsOf('orders', [Buffer.from('x')])], {});
@@ -48,7 +48,7 @@ describe('clocks', () => {
   });
 
   test('clocks: a job queued while the clock was an hour ahead runs after the clock is corrected', async () => {
-    await using cluster = await TestCluster.start(2);
+    await using cluster = await BareCluster.start(2);
     const { service } = cluster.node('n1');
     await service.write([draftsOf('orders', [Buffer.from('x')])], {});
     for (const each of cluster.services) await each.setPaused(true);

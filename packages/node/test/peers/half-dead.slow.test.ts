@@ -3,10 +3,10 @@ import { randomBytes } from 'node:crypto';
 import { bytesCodec } from '@mendlog/client';
 import { MemoryStore, preferenceList } from '@mendlog/core';
 import { createNode } from '@mendlog/node';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { deferred } from '@mendlog/test-support/deferred';
 import { eventually, soon } from '@mendlog/test-support/eventually';
 import { recordingLog } from '@mendlog/test-support/recording-log';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { Link, LinkGate } from '@mendlog/testing/link';
 import { expect, onTestFinished, test } from 'vitest';
 import type { Health } from '../../src/api/calls/cluster/procedures.js';
@@ -37,7 +37,7 @@ class HangingStore extends MemoryStore {
 const newStore = () => new HangingStore(memoryStoreOptions());
 
 function untilHealth(
-  cluster: TestCluster,
+  cluster: BareCluster,
   what: string,
   holds: (n1: Health['nodes'][number], health: Health) => boolean,
 ) {
@@ -49,7 +49,7 @@ function untilHealth(
   );
 }
 
-const untilWell = (cluster: TestCluster, records: number) =>
+const untilWell = (cluster: BareCluster, records: number) =>
   untilHealth(
     cluster,
     'n1 to coordinate, and all to have the records',
@@ -57,11 +57,11 @@ const untilWell = (cluster: TestCluster, records: number) =>
       status === 'UP' && n1.steppedAside === undefined && nodes.every((node) => node.records === records),
   );
 
-const write = async (cluster: TestCluster, id: string) =>
+const write = async (cluster: BareCluster, id: string) =>
   (await fetch(`${cluster.urlOf(id)}/api/write/${LED_BY_N1}`, { method: 'POST', body: 'a line' })).status;
 
 /** Restarts n1 so that its connections to these nodes pass the gate. Resolves to its log. */
-async function dialThrough(cluster: TestCluster, out: LinkGate, targets: string[]): Promise<string[]> {
+async function dialThrough(cluster: BareCluster, out: LinkGate, targets: string[]): Promise<string[]> {
   const peers = { ...cluster.urls };
   for (const id of targets) {
     const link = new Link({ out, back: new LinkGate() });
@@ -77,7 +77,7 @@ async function dialThrough(cluster: TestCluster, out: LinkGate, targets: string[
 
 test.each([1, 3])('hung disk: a wipe names it although nothing else writes (%i nodes)', async (count) => {
   const store = newStore();
-  await using cluster = await TestCluster.start(count, { diskStallMs: 120 }, ({ dataDir: _, ...options }) =>
+  await using cluster = await BareCluster.start(count, { diskStallMs: 120 }, ({ dataDir: _, ...options }) =>
     createNode({ ...options, store: options.id === 'n1' ? store : newStore() }),
   );
   const client = cluster.client(`n${count}`);
@@ -90,7 +90,7 @@ test.each([1, 3])('hung disk: a wipe names it although nothing else writes (%i n
 
 test('hung disk: the node steps aside, says why, refuses to queue records, and returns by itself', async () => {
   const store = newStore();
-  await using cluster = await TestCluster.start(3, { diskStallMs: 120 }, ({ dataDir: _, ...options }) =>
+  await using cluster = await BareCluster.start(3, { diskStallMs: 120 }, ({ dataDir: _, ...options }) =>
     createNode({ ...options, store: options.id === 'n1' ? store : newStore() }),
   );
   const { promise, resolve: resume } = deferred();
@@ -114,7 +114,7 @@ test('hung disk: the node steps aside, says why, refuses to queue records, and r
 
 test('hung disk: partitions are still created, and retention still trims', async () => {
   const store = newStore();
-  await using cluster = await TestCluster.start(
+  await using cluster = await BareCluster.start(
     3,
     { retention: { intervalMs: 100 } },
     ({ dataDir: _, ...options }) =>
@@ -141,7 +141,7 @@ test('hung disk: partitions are still created, and retention still trims', async
 });
 
 test('firewall: a node that cannot dial out does not coordinate, and health shows the direction', async () => {
-  await using cluster = await TestCluster.start(3);
+  await using cluster = await BareCluster.start(3);
   const gate = new LinkGate();
   gate.set('refuse');
   await dialThrough(cluster, gate, ['n2', 'n3']);
@@ -160,7 +160,7 @@ test('firewall: a node that cannot dial out does not coordinate, and health show
 });
 
 test('firewall: a node that cannot dial one peer leaves its writes to the node that reaches both', async () => {
-  await using cluster = await TestCluster.start(3);
+  await using cluster = await BareCluster.start(3);
   const gate = new LinkGate();
   gate.set('refuse');
   await dialThrough(cluster, gate, ['n2']);
@@ -175,7 +175,7 @@ test('firewall: a node that cannot dial one peer leaves its writes to the node t
 });
 
 test('slow link: a record that takes longer than every timeout arrives, and nobody is declared down (1 Mbit/s)', async () => {
-  await using cluster = await TestCluster.start(3);
+  await using cluster = await BareCluster.start(3);
   const gate = new LinkGate();
   const lines = await dialThrough(cluster, gate, ['n3']);
   await untilWell(cluster, 0);
@@ -194,7 +194,7 @@ test('slow link: a record that takes longer than every timeout arrives, and nobo
 });
 
 /** A client that reaches these nodes through one link of 1 Mbit/s, and the others directly. */
-async function clientBehindSlowLink(cluster: TestCluster, ids: string[]) {
+async function clientBehindSlowLink(cluster: BareCluster, ids: string[]) {
   const out = new LinkGate();
   const nodes = [];
   for (const id of cluster.ids) {
@@ -210,7 +210,7 @@ async function clientBehindSlowLink(cluster: TestCluster, ids: string[]) {
 }
 
 test('slow link: a client leaves a node to which its appends would not get within their timeout', async () => {
-  await using cluster = await TestCluster.start(3);
+  await using cluster = await BareCluster.start(3);
   const { partition, first } = await clientBehindSlowLink(cluster, ['n1']);
   const moved = await Promise.all(Array.from({ length: 10 }, () => partition.append(randomBytes(400_000))));
   // The next node does not forward them to n1, whose other links could be slow too.
@@ -220,7 +220,7 @@ test('slow link: a client leaves a node to which its appends would not get withi
 });
 
 test('slow link: a client stays if the link is its own, so its puts keep their outcome', async () => {
-  await using cluster = await TestCluster.start(3);
+  await using cluster = await BareCluster.start(3);
   const { partition } = await clientBehindSlowLink(cluster, [...cluster.ids]);
   await partition.put('key', randomBytes(200_000));
   await untilWell(cluster, 2);

@@ -3,10 +3,10 @@ import { join } from 'node:path';
 import { decodeFrame, encodeDraft, packItems, preferenceList, putKey } from '@mendlog/core';
 import { createGateway, createNode, type Service } from '@mendlog/node';
 import { restoreBackup } from '@mendlog/node/backup';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { soon } from '@mendlog/test-support/eventually';
 import { recordingLog } from '@mendlog/test-support/recording-log';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { describe, expect, test } from 'vitest';
 
 const PARTITION = 'settings';
@@ -25,12 +25,12 @@ async function get(service: Service): Promise<string | undefined> {
 
 const badConfig = (message: RegExp) => ({ code: 'BAD_CONFIG', message: expect.stringMatching(message) });
 
-async function stopAll(cluster: TestCluster): Promise<void> {
+async function stopAll(cluster: BareCluster): Promise<void> {
   for (const { id } of cluster.running) await cluster.stop(id);
 }
 
 test('layout: raising the replication factor is refused if records exist, and the old factor still works (1 to 3)', async () => {
-  await using cluster = await TestCluster.start(3, { replicationFactor: 1 });
+  await using cluster = await BareCluster.start(3, { replicationFactor: 1 });
   const [lead = ''] = preferenceList(PARTITION, cluster.ids, 1).primaries;
   const others = cluster.ids.filter((id) => id !== lead);
   await put(cluster.node(others[0] ?? '').service, 'blue');
@@ -49,7 +49,7 @@ test('layout: raising the replication factor is refused if records exist, and th
 
 test('layout: directories restored from a backup accept a higher replication factor and lose no records (1 to 3)', async () => {
   using folder = temporaryFolder();
-  await using cluster = await TestCluster.start(3, { replicationFactor: 1 });
+  await using cluster = await BareCluster.start(3, { replicationFactor: 1 });
   const [lead = ''] = preferenceList(PARTITION, cluster.ids, 1).primaries;
   await put(cluster.node(lead).service, 'blue');
   const dataDirs = new Map(cluster.ids.map((id) => [id, join(folder.path, id)]));
@@ -67,7 +67,7 @@ test('layout: directories restored from a backup accept a higher replication fac
 });
 
 test('layout: a dead node is replaced, and the next one after the first is in sync (n=3)', async () => {
-  await using cluster = await TestCluster.start(3);
+  await using cluster = await BareCluster.start(3);
   await cluster.stop('n3');
   await put(cluster.node('n1').service, 'on n1 and n2');
   await stopAll(cluster);
@@ -101,7 +101,7 @@ test('layout: a dead node is replaced, and the next one after the first is in sy
 
 test('layout: a node with another replication factor is refused with both layouts', async () => {
   using folder = temporaryFolder();
-  await using cluster = await TestCluster.start(2);
+  await using cluster = await BareCluster.start(2);
   await cluster.stop('n2');
   const options = { id: 'n2', dataDir: folder.path, listen: ANY_PORT, peers: cluster.urls };
   await expect(createNode({ ...options, replicationFactor: 1 })).rejects.toMatchObject(
@@ -111,7 +111,7 @@ test('layout: a node with another replication factor is refused with both layout
 
 test('layout: a node that is not in the peer list logs that', async () => {
   using folder = temporaryFolder();
-  await using cluster = await TestCluster.start(2);
+  await using cluster = await BareCluster.start(2);
   const { log, warnings } = recordingLog();
   const options = { id: 'n3', dataDir: folder.path, listen: ANY_PORT, peers: cluster.urls, log };
   await using _stranger = await createNode(options);
@@ -119,7 +119,7 @@ test('layout: a node that is not in the peer list logs that', async () => {
 });
 
 test('layout: a gateway with another list of nodes logs both lists', async () => {
-  await using cluster = await TestCluster.start(2);
+  await using cluster = await BareCluster.start(2);
   const { log, warnings } = recordingLog();
   await using _gateway = await createGateway({ listen: [ANY_PORT], nodes: { n1: cluster.urlOf('n1') }, log });
   expect(warnings.join('\n')).toMatch(/^n1 was started with n1, n2 .*, but this gateway with n1 with/m);
@@ -127,7 +127,7 @@ test('layout: a gateway with another list of nodes logs both lists', async () =>
 
 describe.each(['an empty folder', 'a copy of the folder'])('duplicate node ID, with %s', (what) => {
   /** Returns the options of a second process that calls itself n2. */
-  async function impostorIn(cluster: TestCluster) {
+  async function impostorIn(cluster: BareCluster) {
     if (what === 'a copy of the folder') {
       await cluster.stop('n2');
       cluster.copy('n2', 'impostor');
@@ -138,7 +138,7 @@ describe.each(['an empty folder', 'a copy of the folder'])('duplicate node ID, w
   }
 
   test('the second process is refused with both addresses, and the others keep running', async () => {
-    await using cluster = await TestCluster.start(2);
+    await using cluster = await BareCluster.start(2);
     const message = `^duplicate node ID n2: it runs at ${cluster.urls.n2} and at 127\\.0\\.0\\.1:0 on .+, and n1 `;
     await expect(createNode(await impostorIn(cluster))).rejects.toMatchObject(badConfig(new RegExp(message)));
     await cluster.allSeen();
@@ -146,7 +146,7 @@ describe.each(['an empty folder', 'a copy of the folder'])('duplicate node ID, w
   });
 
   test('a process that started while the real node was down is cut off when that node returns', async () => {
-    await using cluster = await TestCluster.start(2);
+    await using cluster = await BareCluster.start(2);
     const options = await impostorIn(cluster);
     await put(cluster.node('n1').service, 'x');
     await cluster.stop('n2');

@@ -1,13 +1,13 @@
 // The server's side of refusing old releases. Real nodes of those releases are in earlier-release.slow.test.ts.
 import { loadKernel } from '@mendlog/merkle';
 import { clusterSecret, type NodeCalls, peerToken } from '@mendlog/node';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { Connection } from '@mendlog/transport/connection';
 import { expect, onTestFinished, test, vi } from 'vitest';
 
 test('older peers: only a first empty heartbeat and public calls are served, and the refusal is logged once', async () => {
   const warn = vi.fn();
-  await using cluster = await TestCluster.start(1, { log: { debug() {}, info() {}, warn } });
+  await using cluster = await BareCluster.start(1, { log: { debug() {}, info() {}, warn } });
   const connection = new Connection<NodeCalls>({
     url: cluster.urlOf('n1'),
     token: peerToken(loadKernel(), clusterSecret(undefined, '127.0.0.1')),

@@ -3,9 +3,9 @@
 import { LIMITS } from '@mendlog/core';
 import { loadKernel } from '@mendlog/merkle';
 import { clusterSecret, createGateway, peerToken } from '@mendlog/node';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { soon } from '@mendlog/test-support/eventually';
 import { recordingLog } from '@mendlog/test-support/recording-log';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { Connection } from '@mendlog/transport/connection';
 import { pskOf } from '@mendlog/transport/psk';
 import { systemNetwork } from '@mendlog/transport/websocket';
@@ -15,7 +15,7 @@ import { Peers } from '../../src/peers/peers.js';
 const secret = clusterSecret(undefined, '127.0.0.1');
 
 test('peers: a process that resumes after a pause does not mark its peers as dead (n=1)', async () => {
-  await using cluster = await TestCluster.start(1);
+  await using cluster = await BareCluster.start(1);
   const { log, infos } = recordingLog();
   const peers = new Peers({
     ...systemNetwork,
@@ -47,7 +47,7 @@ test('peers: a process that resumes after a pause does not mark its peers as dea
 test('peers: a restarted node reconnects even when clients have reached the connection limit (limit=1)', async () => {
   const most = LIMITS.connectionsMax;
   Reflect.set(LIMITS, 'connectionsMax', 1);
-  await using cluster = await TestCluster.start(2).finally(() => Reflect.set(LIMITS, 'connectionsMax', most));
+  await using cluster = await BareCluster.start(2).finally(() => Reflect.set(LIMITS, 'connectionsMax', most));
   await cluster.stop('n2');
   const client = new Connection({ url: cluster.urlOf('n1') });
   expect(await client.waitUntilOpen(5000)).toBe(true);
@@ -57,7 +57,7 @@ test('peers: a restarted node reconnects even when clients have reached the conn
 });
 
 test('peers: a gateway tells its clients while it reaches no quorum (n=1)', async () => {
-  await using cluster = await TestCluster.start(1);
+  await using cluster = await BareCluster.start(1);
   await using gateway = await createGateway({ nodes: cluster.urls, listen: ['127.0.0.1:0'] });
   const client = new Connection({ url: gateway.urls[0] ?? '' });
   const told = (expected?: string) =>

@@ -2,7 +2,7 @@
 import { Coordinator, WriteQuorum } from '@mendlog/core/quorum';
 import { AntiEntropySession, Exchange } from '@mendlog/core/repair';
 import { loadKernel } from '@mendlog/merkle';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 
 const VIOLATION = 'an invariant does not hold';
@@ -21,7 +21,7 @@ test.for(['write', 'read'])(
   'failed assertion: a node logs it, keeps serving and closes (in a %s)',
   async (call) => {
     const log = { debug() {}, info() {}, warn: vi.fn() };
-    await using cluster = await TestCluster.start(3, { log, writeTimeoutMs: 2000, readTimeoutMs: 2000 });
+    await using cluster = await BareCluster.start(3, { log, writeTimeoutMs: 2000, readTimeoutMs: 2000 });
     const partition = cluster.client('n1').partition('p');
     const putAndGet = (value: string) => partition.put('k', value).then(() => partition.get('k'));
     // The class that coordinates key reads is not exported, so find it through a running coordinator.
@@ -41,7 +41,7 @@ test.for(['write', 'read'])(
 );
 
 test('failed assertion: a repair job reports it, and a later repair completes', async () => {
-  await using cluster = await TestCluster.start(3);
+  await using cluster = await BareCluster.start(3);
   await cluster.client('n1').partition('p').append('one', { consistency: 'ALL' });
   const api = `${cluster.urlOf('n1')}/api`;
   const repair = () => fetch(`${api}/coordinator/trigger`, { method: 'POST', body: '{"partitionId": "p"}' });

@@ -4,8 +4,8 @@ import type { Client } from '@mendlog/client';
 import { NO_NOTES, type NodeNotes } from '@mendlog/core';
 import { createNode } from '@mendlog/node';
 import { MemoryStore } from '@mendlog/node/engine';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { eventually } from '@mendlog/test-support/eventually';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { memoryStoreOptions } from '../support/memory-store-options.js';
 
@@ -72,7 +72,7 @@ async function startCluster() {
     tombstones: { purgeIntervalMs: 100 },
     hints: { backoffMs: 50, backoffMaxMs: 200 },
   };
-  const cluster = await TestCluster.start(3, options, ({ dataDir: _, ...rest }) =>
+  const cluster = await BareCluster.start(3, options, ({ dataDir: _, ...rest }) =>
     createNode({ ...rest, store: faultyStore(rest.id, fault), notes: memoryNotes() }),
   );
   return { cluster, fault, logged, [Symbol.asyncDispose]: () => cluster[Symbol.asyncDispose]() };
@@ -106,7 +106,7 @@ function callsOf(client: Client, acknowledged: string[]): Promise<unknown>[] {
   ];
 }
 
-const untilUp = (cluster: TestCluster) =>
+const untilUp = (cluster: BareCluster) =>
   eventually(
     'health to be UP',
     () => cluster.node('n1').health(),

@@ -1,7 +1,7 @@
 // Below a majority, only the client knows the versions that an unreachable coordinator has assigned.
 import { createClient } from '@mendlog/client';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { soon } from '@mendlog/test-support/eventually';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { expect, test } from 'vitest';
 
 test.concurrent.each([
@@ -10,7 +10,7 @@ test.concurrent.each([
 ] as const)(
   "order: a client's writes keep their order across a failover at ONE (level of $of)",
   async (level) => {
-    await using cluster = await TestCluster.start(3, level.node);
+    await using cluster = await BareCluster.start(3, level.node);
     await using client = createClient({ nodes: Object.values(cluster.urls) });
     const kv = client.partition('kv');
     await kv.append('first', { consistency: 'ALL' });

@@ -1,12 +1,12 @@
 // Fast-path writes skip the counter round: the coordinator picks versions, and peers accept or reject them.
 import { encodePacked, preferenceList } from '@mendlog/core';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { draftsOf, frame, groupOf } from '@mendlog/test-support/records';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { describe, expect, test } from 'vitest';
 
 const PARTITION = 'proposed';
 
-async function append(cluster: TestCluster, value: string): Promise<number> {
+async function append(cluster: BareCluster, value: string): Promise<number> {
   const [service] = cluster.services;
   const groups = [draftsOf(PARTITION, [Buffer.from(value)])];
   const [outcome] = (await service?.write(groups, { level: 'QUORUM' })) ?? [];
@@ -16,7 +16,7 @@ async function append(cluster: TestCluster, value: string): Promise<number> {
 
 describe('fast-path writes', () => {
   test('fast path: a write that both peers reject gets a version above theirs, and is stored once everywhere (n=3)', async () => {
-    await using cluster = await TestCluster.start();
+    await using cluster = await BareCluster.start();
     const first = [];
     for (let i = 1; i <= 10; i++) first.push(await append(cluster, `lone ${i}`));
     expect(first).toEqual(first.map((_, i) => i + 1));
@@ -32,7 +32,7 @@ describe('fast-path writes', () => {
   });
 
   test('fast path: a replica stores only writes above its head', async () => {
-    await using cluster = await TestCluster.start();
+    await using cluster = await BareCluster.start();
     const propose = (counter: number) => {
       const packed = encodePacked([groupOf(PARTITION, [frame(counter)]), groupOf('another', [frame(7)])]);
       return cluster.ask('n1', (call) => call.peer.propose.mutate({ packed }));

@@ -1,7 +1,7 @@
 // Appends that the receiving process retries, against real replicas behind a link that loses messages.
 import { type ErrorCode, encodePacked, frameKeyAt, itemAt, MendlogError, packItems } from '@mendlog/core';
 import { refusedWrite } from '@mendlog/core/quorum';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { decodeScheduler } from '../../src/api/http/decode-scheduler.js';
@@ -13,11 +13,11 @@ import { GroupWriter, SENDS_MAX } from '../../src/quorum/group-writer.js';
 
 const VALUES = ['"a"', '"b"', '"c"'].map((text) => Buffer.from(text));
 const runtime = { ...systemRuntime, pause: () => systemRuntime.pause(0) };
-let cluster: TestCluster;
+let cluster: BareCluster;
 let partitions = 0;
 
 beforeAll(async () => {
-  cluster = await TestCluster.start(3);
+  cluster = await BareCluster.start(3);
 });
 afterAll(() => cluster[Symbol.asyncDispose]());
 

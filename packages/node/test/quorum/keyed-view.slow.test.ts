@@ -12,9 +12,9 @@ import {
 } from '@mendlog/core';
 import type { KeyOutcome, WriteOutcome } from '@mendlog/core/quorum';
 import type { Service } from '@mendlog/node';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { soon } from '@mendlog/test-support/eventually';
 import { frameOf, groupOf, version } from '@mendlog/test-support/records';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { describe, expect, test } from 'vitest';
 
 type Draft = Omit<LogRecord, 'version' | 'timeMs'>;
@@ -59,7 +59,7 @@ function bytesOf(outcome: KeyOutcome | undefined): number[] | undefined {
 
 describe('keyed view', () => {
   test('keyed view: every node reads the latest put from any node, and no deleted value (n=3, r=2, w=2)', async () => {
-    await using cluster = await TestCluster.start();
+    await using cluster = await BareCluster.start();
     const [first, second, third] = cluster.services as [Service, Service, Service];
     expect(textOf(await get(first, 'colour'))).toBeUndefined();
     for (const [i, writer] of [first, second, third].entries()) {
@@ -78,7 +78,7 @@ describe('keyed view', () => {
   });
 
   test('keyed view: a scan returns only the latest record of each key, whichever replica is behind (one page, several)', async () => {
-    await using cluster = await TestCluster.start(3, { reconciliation: { intervalMs: 3_600_000 } });
+    await using cluster = await BareCluster.start(3, { reconciliation: { intervalMs: 3_600_000 } });
     const [between, after] = [frameOf(6, 'between', {}), frameOf(12, 'after', {})];
     const onBoth = groupOf('settings', [between, after]);
     const behind = groupOf('settings', [
@@ -109,7 +109,7 @@ describe('keyed view', () => {
   });
 
   test('keyed view: a read repairs the queried replicas before it returns (blocking read repair)', async () => {
-    await using cluster = await TestCluster.start(3, { reconciliation: { intervalMs: 3_600_000 } });
+    await using cluster = await BareCluster.start(3, { reconciliation: { intervalMs: 3_600_000 } });
     const newest = frameOf(9, 'newest', { key: 'k' });
     await cluster.storeOnlyOn('n1', [groupOf('settings', [frameOf(5, 'older', { key: 'k' })])]);
     await cluster.storeOnlyOn('n2', [groupOf('settings', [newest])]);
@@ -124,7 +124,7 @@ describe('keyed view', () => {
   });
 
   test('keyed view: a scan omits a record that is superseded on a queried replica (newer record outside the range)', async () => {
-    await using cluster = await TestCluster.start(3, { reconciliation: { intervalMs: 3_600_000 } });
+    await using cluster = await BareCluster.start(3, { reconciliation: { intervalMs: 3_600_000 } });
     await cluster.storeOnlyOn('n1', [groupOf('settings', [frameOf(5, 'older', { key: 'k' })])]);
     for (const id of ['n2', 'n3'])
       await cluster.storeOnlyOn(id, [groupOf('settings', [frameOf(9, 'newer', { key: 'k' })])]);
@@ -142,7 +142,7 @@ describe('keyed view', () => {
   });
 
   test('keyed view: scans during concurrent puts miss no live record and no key', async () => {
-    await using cluster = await TestCluster.start();
+    await using cluster = await BareCluster.start();
     const [first, second] = cluster.services as [Service, Service];
     const lines = Array.from({ length: 50 }, (_, i) => `line ${i}`);
     for (const line of lines) await write(first, { value: Buffer.from(line) });
@@ -164,7 +164,7 @@ describe('keyed view', () => {
   });
 
   test('keyed view: a call with hundreds of keys returns results in order, including absent keys', async () => {
-    await using cluster = await TestCluster.start();
+    await using cluster = await BareCluster.start();
     const [first] = cluster.services as [Service];
     const names = Array.from({ length: 300 }, (_, i) => `key-${i}`);
     await Promise.all(names.filter((_, i) => i % 3 > 0).map((name) => put(first, name, name)));
@@ -179,7 +179,7 @@ describe('keyed view', () => {
   });
 
   test('keyed view: a read of large values from several replicas returns all of them (r=2, 16 values of 1 MB)', async () => {
-    await using cluster = await TestCluster.start(3, { reconciliation: { intervalMs: 3_600_000 } });
+    await using cluster = await BareCluster.start(3, { reconciliation: { intervalMs: 3_600_000 } });
     const names = Array.from({ length: 16 }, (_, i) => `key-${i}`);
     const large = (name: string) => name.padEnd(1_000_000, '.');
     for (const [i, name] of names.entries()) {
@@ -206,7 +206,7 @@ describe('keyed view', () => {
   });
 
   test('keyed view: an invalid key is rejected, and the other keys in the same batch are read', async () => {
-    await using cluster = await TestCluster.start();
+    await using cluster = await BareCluster.start();
     const { service } = cluster.node('n1');
     await put(service, 'k', 'v');
     const noKey = Uint8Array.from({ length: 3000 }, () => 1);
@@ -219,7 +219,7 @@ describe('keyed view', () => {
   });
 
   test('keyed view: with two of three nodes down a get is UNAVAILABLE at QUORUM and answered at ONE', async () => {
-    await using cluster = await TestCluster.start();
+    await using cluster = await BareCluster.start();
     await put(cluster.node('n1').service, 'k', 'v');
     await cluster.converged();
     await cluster.stop('n2');
@@ -242,7 +242,7 @@ describe('retried appends', () => {
   });
 
   test('retried append: the first retry completes an existing record, later ones write again, and one record remains', async () => {
-    await using cluster = await TestCluster.start(3, { reconciliation: { intervalMs: 3_600_000 } });
+    await using cluster = await BareCluster.start(3, { reconciliation: { intervalMs: 3_600_000 } });
     // As if the first attempt had reached one replica before its coordinator died.
     const left = frameOf(4, 'once', { append: { id, attempt: 0 } });
     await cluster.storeOnlyOn('n2', [groupOf('settings', [left])]);
@@ -261,7 +261,7 @@ describe('retried appends', () => {
   });
 
   test('retried append: a first retry that finds nothing writes the record', async () => {
-    await using cluster = await TestCluster.start();
+    await using cluster = await BareCluster.start();
     const { service } = cluster.node('n1');
     expect(await write(service, attempt(1))).toMatchObject({ firstCounter: 1 });
     expect(await write(service, attempt(1))).toMatchObject({ firstCounter: 1 });
@@ -270,7 +270,7 @@ describe('retried appends', () => {
 
 describe('numeric consistency levels', () => {
   test('levels: { r, w } waits for that many replicas, and fails with TOO_FEW_NODES if there are fewer (n=3)', async () => {
-    await using cluster = await TestCluster.start();
+    await using cluster = await BareCluster.start();
     const { service } = cluster.node('n1');
     const group = () => packItems('settings', [encodeDraft({ value: Buffer.from('x') })]);
     expect(await service.write([group()], { level: { r: 1, w: 3 } })).toMatchObject([{ ok: true, acks: 3 }]);

@@ -2,15 +2,15 @@
 
 import { createClient } from '@mendlog/client';
 import { frameVersion, VERSION_HIGHEST, VERSION_LOWEST } from '@mendlog/core';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { frame, groupOf } from '@mendlog/test-support/records';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { describe, expect, test } from 'vitest';
 import { abandonmentOf, RequestCaller } from '../../src/protocol/request-caller.js';
 
 const EVERYTHING = { from: VERSION_LOWEST, to: VERSION_HIGHEST, limit: 4096 };
 
-async function scanned(cluster: TestCluster, id: string, descending: boolean): Promise<number[]> {
+async function scanned(cluster: BareCluster, id: string, descending: boolean): Promise<number[]> {
   const counters: number[] = [];
   let range = { ...EVERYTHING, descending };
   for (let pages = 0; pages < 100; pages++) {
@@ -24,7 +24,7 @@ async function scanned(cluster: TestCluster, id: string, descending: boolean): P
 
 describe('range coordinator', () => {
   test('range coordinator: a cancelled read stops immediately, and other reads continue', async () => {
-    await using cluster = await TestCluster.start(3);
+    await using cluster = await BareCluster.start(3);
     await cluster.storeOnlyOn('n2', [groupOf('orders', [frame(1, 'x')])]);
     const { service } = cluster.node('n1');
     const ids = [{ counter: 1 }];
@@ -59,7 +59,7 @@ describe('range coordinator', () => {
   ])(
     'range coordinator: large records come in pages, in either order, from %s (n=4, rf=3)',
     async (_, id) => {
-      await using cluster = await TestCluster.start(4, { replicationFactor: 3 });
+      await using cluster = await BareCluster.start(4, { replicationFactor: 3 });
       const holders = cluster.ids.filter((one) => one !== 'n4');
       const frames = Array.from({ length: 9 }, (_one, i) => frame(i + 1, 'x'.repeat(700_000)));
       for (const holder of holders) await cluster.storeOnlyOn(holder, [groupOf('orders', frames)]);
@@ -71,7 +71,7 @@ describe('range coordinator', () => {
 });
 
 test('range coordinator: ids in any order, repeated or missing, each get their own record', async () => {
-  await using cluster = await TestCluster.start(1);
+  await using cluster = await BareCluster.start(1);
   await using client = createClient({ nodes: [cluster.urlOf('n1')] });
   const partition = client.partition('numbers');
   await partition.appendMany(Array.from({ length: 200 }, (_, i) => i + 1));
@@ -81,7 +81,7 @@ test('range coordinator: ids in any order, repeated or missing, each get their o
 });
 
 test('range coordinator: a read by IDs that exceeds one response succeeds, and no failure is counted', async () => {
-  await using cluster = await TestCluster.start(1);
+  await using cluster = await BareCluster.start(1);
   await using client = createClient({ nodes: [cluster.urlOf('n1')] });
   const partition = client.partition('large');
   const ids: number[] = [];

@@ -4,12 +4,12 @@ import { join } from 'node:path';
 import type { Client } from '@mendlog/client';
 import { HistoryLog } from '@mendlog/core/repair';
 import type { HealingHistory, HealingIncident } from '@mendlog/node';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { runMendlog } from '@mendlog/test-support/command';
 import { docBlocks } from '@mendlog/test-support/doc-blocks';
 import { eventually, soon } from '@mendlog/test-support/eventually';
 import { counters, frame, groupOf } from '@mendlog/test-support/records';
 import { spoilFrame } from '@mendlog/test-support/spoil-frame';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { CLOSED, gatewayOf, ownerOf } from '@mendlog/test-support/token-requests';
 import { startCluster } from '@mendlog/testing';
 import { expect, test } from 'vitest';
@@ -30,14 +30,14 @@ function untilIncident(
   );
 }
 
-async function dropHints(cluster: TestCluster): Promise<void> {
+async function dropHints(cluster: BareCluster): Promise<void> {
   for (const id of ['n1', 'n2']) await cluster.ask(id, (call) => call.hints.drop.mutate({}));
 }
 
 test(
   'history: an outage reads as documented, also without the node and after a restart of all',
   async () => {
-    await using cluster = await TestCluster.start(3, { reconciliation: {} });
+    await using cluster = await BareCluster.start(3, { reconciliation: {} });
     const client = cluster.client('n1');
     await cluster.stop('n3');
     await client.partition('audit').appendMany(lines(800));
@@ -91,7 +91,7 @@ test(
 );
 
 test('history: a first start, and reads and comparisons that race with writes, record nothing', async () => {
-  await using cluster = await TestCluster.start(3, { reconciliation: { intervalMs: 100 } });
+  await using cluster = await BareCluster.start(3, { reconciliation: { intervalMs: 100 } });
   const client = cluster.client('n1');
   await client.cluster.history();
   for (let i = 0; i < 200; i++)
@@ -109,7 +109,7 @@ test(
   'history: a node that has no quorum is recorded as stepping aside, but not while it starts',
   async () => {
     const startedMs = Date.now();
-    await using cluster = await TestCluster.start(3);
+    await using cluster = await BareCluster.start(3);
     await Promise.all([cluster.stop('n2'), cluster.stop('n3')]);
     const { incidents } = await untilIncident(cluster.client('n1'), ({ kind }) => kind === 'stepped-aside');
     const aside = incidents.flatMap(({ entries }) => entries).find(({ kind }) => kind === 'stepped-aside');
@@ -124,7 +124,7 @@ test(
 test(
   'history: a node gets back more entries than one call carries, and copies them on',
   async () => {
-    await using cluster = await TestCluster.start(3);
+    await using cluster = await BareCluster.start(3);
     await cluster.stop('n3');
     const log = new HistoryLog('n3', 'earlier');
     for (const i of counters(1, 150)) log.event({ kind: 'read-repair', node: 'n3' }, i * 3_600_000);
@@ -141,7 +141,7 @@ test(
 );
 
 test('history: concurrent read repairs count once, and a pause is an incident of its own', async () => {
-  await using cluster = await TestCluster.start(3, { readRepair: 'blocking' });
+  await using cluster = await BareCluster.start(3, { readRepair: 'blocking' });
   const client = cluster.client('n1');
   await client.cluster.pauseRepair();
   await cluster.stop('n3');
@@ -161,7 +161,7 @@ test('history: concurrent read repairs count once, and a pause is an incident of
 test(
   'history: a corrupt record and a replaced disk are told apart',
   async () => {
-    await using cluster = await TestCluster.start(3, { scrub: { bytesPerSecondMax: 1e9, pauseMs: 100 } });
+    await using cluster = await BareCluster.start(3, { scrub: { bytesPerSecondMax: 1e9, pauseMs: 100 } });
     const frameOf = (counter: number) => frame(counter, `the value of record ${counter}`);
     for (const id of cluster.ids)
       await cluster.storeOnlyOn(id, [groupOf('orders', counters(1, 400).map(frameOf))]);
@@ -187,7 +187,7 @@ test(
 test(
   'history: a recovery that cannot copy anything yet is ongoing',
   async () => {
-    await using cluster = await TestCluster.start(3);
+    await using cluster = await BareCluster.start(3);
     const client = cluster.client('n1');
     await client.partition('logs').append('x', { consistency: 'ALL' });
     await client.cluster.pauseRepair();
@@ -204,7 +204,7 @@ test(
 );
 
 test('history: a token sees only its partitions, on nodes and gateways', async () => {
-  await using cluster = await TestCluster.start(3, CLOSED);
+  await using cluster = await BareCluster.start(3, CLOSED);
   await using gateway = await gatewayOf(cluster);
   await using owner = ownerOf(cluster);
   const tenant = await owner.createToken('tenant', { read: ['logs'], prefix: 'acme.' });
@@ -249,7 +249,7 @@ test(
 test(
   'history: adding and removing a node is no incident',
   async () => {
-    await using cluster = await TestCluster.start(3, { reconciliation: {} });
+    await using cluster = await BareCluster.start(3, { reconciliation: {} });
     const client = cluster.client('n1');
     for (const name of 'abcdef') await client.partition(name).appendMany(lines(50), { consistency: 'ALL' });
     await cluster.start('n4');
@@ -263,7 +263,7 @@ test(
 test(
   'history: an observer that loses its disk still ends the incidents that it saw',
   async () => {
-    await using cluster = await TestCluster.start(3);
+    await using cluster = await BareCluster.start(3);
     const client = cluster.client('n1');
     await client.partition('logs').append('x', { consistency: 'ALL' });
     await cluster.stop('n3');
@@ -283,7 +283,7 @@ test(
 );
 
 test('history: a single node has its downtime, but not the time in which an earlier release ran', async () => {
-  await using cluster = await TestCluster.start(1);
+  await using cluster = await BareCluster.start(1);
   const file = join(cluster.dataDirOf('n1'), 'uptime.json');
   const latest = async () => (await cluster.client('n1').cluster.history()).incidents[0];
   await cluster.stop('n1');

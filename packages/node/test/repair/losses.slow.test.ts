@@ -5,10 +5,10 @@ import { readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'no
 import { join } from 'node:path';
 import { preferenceList } from '@mendlog/core';
 import { createGateway } from '@mendlog/node';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { lineOf } from '@mendlog/test-support/log-lines';
 import { counters } from '@mendlog/test-support/records';
 import { loseSegments, segmentPaths, spoilIndex } from '@mendlog/test-support/spoil-frame';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { expect, test } from 'vitest';
 import { silentLog } from '../../src/common/log.js';
 import { SCANS_RUNNING_MAX } from '../../src/repair/verification/deep-scans.js';
@@ -16,21 +16,21 @@ import { SCANS_RUNNING_MAX } from '../../src/repair/verification/deep-scans.js';
 const PATIENCE = { timeout: 30_000 };
 const QUIET = { log: silentLog };
 
-const healthOf = (cluster: TestCluster) => cluster.node('n1').service.health();
-const historyOf = async (cluster: TestCluster) =>
+const healthOf = (cluster: BareCluster) => cluster.node('n1').service.health();
+const historyOf = async (cluster: BareCluster) =>
   (await cluster.withClient((client) => client.cluster.history())).incidents;
 /** Verifies through a client, which follows the cursor. A single call may return only the progress of the scans. */
-const verifyDeeply = (cluster: TestCluster) =>
+const verifyDeeply = (cluster: BareCluster) =>
   cluster.withClient((client) => client.cluster.verify({ deep: true }));
 
-function append(cluster: TestCluster, records: number, name = 'app') {
+function append(cluster: BareCluster, records: number, name = 'app') {
   return cluster.withClient((client) =>
     client.partition(name).appendAll(counters(1, records).map(lineOf), { consistency: 'ALL' }),
   );
 }
 
 async function restart(
-  cluster: TestCluster,
+  cluster: BareCluster,
   damage: (dataDir: string) => void = () => {},
   ids = cluster.ids,
 ) {
@@ -48,7 +48,7 @@ function zeroFirstSegment(dataDir: string): void {
 test.each([1, 3])(
   'loss: is counted once and exactly, and both it and its acknowledgement outlast restarts (nodes=%i)',
   async (nodes) => {
-    await using cluster = await TestCluster.start(nodes, QUIET);
+    await using cluster = await BareCluster.start(nodes, QUIET);
     await append(cluster, 10_000);
     await restart(cluster, loseSegments);
     const loss = {
@@ -94,7 +94,7 @@ test.each([1, 3])(
 test.each([false, true])(
   'loss: an application without a logger gets a process warning (worker=%s)',
   async (worker) => {
-    await using cluster = await TestCluster.start(1, { worker });
+    await using cluster = await BareCluster.start(1, { worker });
     await append(cluster, 3);
     const warning = once(process, 'warning');
     await restart(cluster, (dataDir) => rmSync(join(dataDir, 'log/data.mdb')));
@@ -105,7 +105,7 @@ test.each([false, true])(
 );
 
 test('loss: an emptied disk loses only the partition that had no other replica', async () => {
-  await using cluster = await TestCluster.start(3, QUIET);
+  await using cluster = await BareCluster.start(3, QUIET);
   const client = cluster.client('n1');
   await client.createPartition('debug', { replicationFactor: 1 });
   for (const name of ['app', 'debug']) await append(cluster, 10, name);
@@ -124,7 +124,7 @@ test('loss: an emptied disk loses only the partition that had no other replica',
 test.each(['emptied', 'down'])(
   'loss: stays reported, and can be acknowledged, when the node that found it is %s',
   async (fate) => {
-    await using cluster = await TestCluster.start(3, QUIET);
+    await using cluster = await BareCluster.start(3, QUIET);
     await cluster.stop('n1');
     await cluster.withClient((client) => client.partition('app').append('on two disks'));
     await cluster.stopAll();
@@ -151,7 +151,7 @@ test.each(['emptied', 'down'])(
 test.each(['down', 'emptied', 'back after the acknowledgement'])(
   'loss: the ID under which a replica has shown corrupt records works when that replica is %s',
   async (fate) => {
-    await using cluster = await TestCluster.start(3, QUIET);
+    await using cluster = await BareCluster.start(3, QUIET);
     await append(cluster, 1000);
     await restart(cluster, loseSegments);
     const everywhere = { losses: [{ nodes: cluster.ids, isExact: true }] };
@@ -184,7 +184,7 @@ test.each(['down', 'emptied', 'back after the acknowledgement'])(
 );
 
 test('loss: a write at ANY whose hints are all corrupt is reported', async () => {
-  await using cluster = await TestCluster.start(2, { ...QUIET, replicationFactor: 1 });
+  await using cluster = await BareCluster.start(2, { ...QUIET, replicationFactor: 1 });
   const [owner = ''] = preferenceList('app', cluster.ids, 1).primaries;
   const carriers = cluster.ids.filter((id) => id !== owner);
   await cluster.stop(owner);
@@ -214,7 +214,7 @@ test('loss: a write at ANY whose hints are all corrupt is reported', async () =>
 });
 
 test('damage: a file that compaction has written is kept if the database knows only the one that it replaced', async () => {
-  await using cluster = await TestCluster.start(1, QUIET);
+  await using cluster = await BareCluster.start(1, QUIET);
   await append(cluster, 1000);
   await restart(cluster, (dataDir) =>
     renameSync(segmentPaths(dataDir)[0] ?? '', join(dataDir, 'log/0000000002.segment')),
@@ -228,7 +228,7 @@ test('damage: a file that compaction has written is kept if the database knows o
 });
 
 test('loss: a corrupt record of losses is itself reported', async () => {
-  await using cluster = await TestCluster.start(1, QUIET);
+  await using cluster = await BareCluster.start(1, QUIET);
   await append(cluster, 3);
   await restart(cluster, (dataDir) =>
     writeFileSync(join(dataDir, 'losses.json'), '{"format":1,"entries":[]}'),
@@ -244,7 +244,7 @@ test('loss: a corrupt record of losses is itself reported', async () => {
 });
 
 test('loss: a token sees only its own partitions, and needs `operate` to read bytes or acknowledge', async () => {
-  await using cluster = await TestCluster.start(1, QUIET);
+  await using cluster = await BareCluster.start(1, QUIET);
   for (const name of ['ann.app', 'bob.secret']) await append(cluster, 500, name);
   const { token } = await cluster.withClient((client) =>
     client.createToken('ann', { read: ['*'], prefix: 'ann.' }),
@@ -269,7 +269,7 @@ test('loss: a token sees only its own partitions, and needs `operate` to read by
 });
 
 test('damage: one finding has the whole file repaired without a scrub, and the history counts every record', async () => {
-  await using cluster = await TestCluster.start(3, { scrub: { bytesPerSecondMax: 0 } });
+  await using cluster = await BareCluster.start(3, { scrub: { bytesPerSecondMax: 0 } });
   await append(cluster, 20_000);
   // A starting node reads the last record.
   await restart(cluster, zeroFirstSegment, ['n1']);
@@ -289,7 +289,7 @@ test.each([
     (dataDir: string) => rmSync(join(dataDir, 'log/data.mdb')),
   ],
 ])('damage: the history says that a node "%s", and verification passes', async (words, damage) => {
-  await using cluster = await TestCluster.start(3);
+  await using cluster = await BareCluster.start(3);
   await append(cluster, 10);
   await restart(cluster, damage, ['n1']);
   expect((await historyOf(cluster)).map(({ summary }) => summary).join()).toContain(words);
@@ -297,7 +297,7 @@ test.each([
 });
 
 test('deep verification: finds and repairs what the hashes do not show', async () => {
-  await using cluster = await TestCluster.start(3);
+  await using cluster = await BareCluster.start(3);
   await append(cluster, 1000);
   await restart(cluster);
   await append(cluster, 1000);
@@ -314,7 +314,7 @@ test('deep verification: finds and repairs what the hashes do not show', async (
 });
 
 test('deep verification: keeps to its rate, continues on any node or gateway, and only a few run at a time', async () => {
-  await using cluster = await TestCluster.start(3);
+  await using cluster = await BareCluster.start(3);
   await using gateway = await createGateway({ listen: ['127.0.0.1:0'], nodes: cluster.urls });
   await append(cluster, 2000);
   const urls = [...gateway.urls, ...Object.values(cluster.urls)];
@@ -333,7 +333,7 @@ test('deep verification: keeps to its rate, continues on any node or gateway, an
 });
 
 test('scrub: continues after a restart, without its pause', async () => {
-  await using cluster = await TestCluster.start(1, { compression: 'none' });
+  await using cluster = await BareCluster.start(1, { compression: 'none' });
   await append(cluster, 10_000);
   await cluster.stopAll();
   await cluster.startAll({ scrub: { pauseMs: 0, bytesPerSecondMax: 50_000 } });

@@ -7,16 +7,16 @@ import {
   VERSION_HIGHEST,
   VERSION_LOWEST,
 } from '@mendlog/core';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { soon } from '@mendlog/test-support/eventually';
 import { frame, groupOf, version } from '@mendlog/test-support/records';
 import { spoilFrame } from '@mendlog/test-support/spoil-frame';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { describe, expect, test } from 'vitest';
 
 const EVERYTHING = { from: VERSION_LOWEST, to: VERSION_HIGHEST, limit: 100 };
 
 /** What each node holds by itself. */
-async function heldBy(cluster: TestCluster): Promise<number[]> {
+async function heldBy(cluster: BareCluster): Promise<number[]> {
   return await Promise.all(
     cluster.ids.map(async (id) => {
       const input = { ranges: [{ partition: 'orders', range: EVERYTHING }] };
@@ -26,7 +26,7 @@ async function heldBy(cluster: TestCluster): Promise<number[]> {
   );
 }
 
-async function readAt(cluster: TestCluster, id: string, level: 'ONE' | 'QUORUM' | 'ALL') {
+async function readAt(cluster: BareCluster, id: string, level: 'ONE' | 'QUORUM' | 'ALL') {
   const [outcome] = await cluster.node(id).service.read('orders', [{ counter: 1 }], level);
   return {
     values: (outcome?.frames ?? []).map((bytes) => Buffer.from(decodeFrame(bytes).value).toString()),
@@ -36,7 +36,7 @@ async function readAt(cluster: TestCluster, id: string, level: 'ONE' | 'QUORUM' 
 
 describe('read repair', () => {
   test('read repair: blocking mode repairs every queried replica before returning, including those without the record', async () => {
-    await using cluster = await TestCluster.start(3, { readRepair: 'blocking' });
+    await using cluster = await BareCluster.start(3, { readRepair: 'blocking' });
     await cluster.storeOnlyOn('n2', [groupOf('orders', [frame(1, 'x')])]);
     expect(await readAt(cluster, 'n1', 'ALL')).toEqual({ values: ['x'], repaired: true });
     expect(await heldBy(cluster)).toEqual([1, 1, 1]);
@@ -46,7 +46,7 @@ describe('read repair', () => {
   });
 
   test('read repair: queried replicas converge on the same record when two records share a version', async () => {
-    await using cluster = await TestCluster.start(3, { readRepair: 'blocking' });
+    await using cluster = await BareCluster.start(3, { readRepair: 'blocking' });
     for (const [id, value] of [
       ['n1', 'left'],
       ['n2', 'right'],
@@ -58,7 +58,7 @@ describe('read repair', () => {
   });
 
   test('read repair: async mode returns first and repairs in the background', async () => {
-    await using cluster = await TestCluster.start(3, { readRepair: 'async' });
+    await using cluster = await BareCluster.start(3, { readRepair: 'async' });
     await cluster.storeOnlyOn('n2', [groupOf('orders', [frame(1, 'x')])]);
     expect(await readAt(cluster, 'n1', 'ALL')).toEqual({ values: ['x'], repaired: false });
     await soon(
@@ -70,7 +70,7 @@ describe('read repair', () => {
   });
 
   test('read repair: when disabled, a read returns the newest record and repairs nothing', async () => {
-    await using cluster = await TestCluster.start(3, { readRepair: 'off' });
+    await using cluster = await BareCluster.start(3, { readRepair: 'off' });
     await cluster.storeOnlyOn('n2', [groupOf('orders', [frame(1, 'x')])]);
     for (let i = 0; i < 10; i++) {
       expect(await readAt(cluster, 'n1', 'ALL')).toEqual({ values: ['x'], repaired: false });
@@ -80,7 +80,7 @@ describe('read repair', () => {
   });
 
   test('read repair: probabilistic repair compares the unqueried replicas in the background (chance=1)', async () => {
-    await using cluster = await TestCluster.start(3, { readRepair: 'off', readRepairChance: 1 });
+    await using cluster = await BareCluster.start(3, { readRepair: 'off', readRepairChance: 1 });
     await cluster.storeOnlyOn('n1', [groupOf('orders', [frame(1, 'x')])]);
     expect(await readAt(cluster, 'n1', 'ONE')).toEqual({ values: ['x'], repaired: false });
     await soon(
@@ -94,7 +94,7 @@ describe('read repair', () => {
   test.each(['ONE', 'QUORUM'] as const)(
     'read repair: a record that is corrupt on one replica is read from another, and repaired (level=%s)',
     async (level) => {
-      await using cluster = await TestCluster.start(3, { readRepair: 'blocking' });
+      await using cluster = await BareCluster.start(3, { readRepair: 'blocking' });
       const bytes = frame(1, 'a value that the disk will change');
       for (const id of cluster.ids) await cluster.storeOnlyOn(id, [groupOf('orders', [bytes])]);
       await cluster.stop('n1');

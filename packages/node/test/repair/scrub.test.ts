@@ -1,16 +1,16 @@
 import { decodePacked, itemsOf } from '@mendlog/core';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { soon } from '@mendlog/test-support/eventually';
 import { counters, frame, groupOf, version } from '@mendlog/test-support/records';
 import { spoilFrame, spoilIndex } from '@mendlog/test-support/spoil-frame';
 import { hex } from '@mendlog/test-support/store-digests';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { expect, test } from 'vitest';
 
 const AT_ONCE = { bytesPerSecondMax: 1_000_000_000, pauseMs: 0 };
 const FRAMES = counters(1, 400).map((counter) => frame(counter, `the value of record ${counter}`));
 
 /** The values of samples of one metric, by the whole text of their labels. */
-async function samples(cluster: TestCluster, id: string, name: string): Promise<Record<string, number>> {
+async function samples(cluster: BareCluster, id: string, name: string): Promise<Record<string, number>> {
   const text = await cluster.node(id).service.metrics();
   const lines = text.split('\n').filter((line) => line.startsWith(`${name}{`));
   return Object.fromEntries(
@@ -18,7 +18,7 @@ async function samples(cluster: TestCluster, id: string, name: string): Promise<
   );
 }
 
-async function bytesAt(cluster: TestCluster, id: string, counter: number): Promise<string[]> {
+async function bytesAt(cluster: BareCluster, id: string, counter: number): Promise<string[]> {
   const versions = [version(counter)];
   const { packed } = await cluster.ask(id, (call) =>
     call.peer.frames.query({ partition: 'orders', versions }),
@@ -27,7 +27,7 @@ async function bytesAt(cluster: TestCluster, id: string, counter: number): Promi
 }
 
 test('scrub: corrupt records on one replica are repaired without being read', async () => {
-  await using cluster = await TestCluster.start(3, { scrub: AT_ONCE });
+  await using cluster = await BareCluster.start(3, { scrub: AT_ONCE });
   for (const id of cluster.ids) await cluster.storeOnlyOn(id, [groupOf('orders', FRAMES)]);
   await cluster.stop('n1');
   const spoilt = [17, 18, 250, 399];
@@ -54,7 +54,7 @@ test('scrub: corrupt records on one replica are repaired without being read', as
 });
 
 test('scrub: a corrupt record with no intact copy stays flagged, and scrubbing continues', async () => {
-  await using cluster = await TestCluster.start(3, { scrub: AT_ONCE });
+  await using cluster = await BareCluster.start(3, { scrub: AT_ONCE });
   await cluster.storeOnlyOn('n1', [groupOf('orders', FRAMES)]);
   await cluster.stop('n1');
   spoilFrame(cluster.dataDirOf('n1'), FRAMES[16] as Uint8Array, 40);
@@ -74,9 +74,9 @@ test('scrub: a corrupt record with no intact copy stays flagged, and scrubbing c
 });
 
 test('scrub: a rate of zero bytes per second disables scrubbing', async () => {
-  await using cluster = await TestCluster.start(1, { scrub: { bytesPerSecondMax: 0, pauseMs: 0 } });
+  await using cluster = await BareCluster.start(1, { scrub: { bytesPerSecondMax: 0, pauseMs: 0 } });
   await cluster.storeOnlyOn('n1', [groupOf('orders', FRAMES)]);
-  await using scrubbing = await TestCluster.start(1, { scrub: AT_ONCE });
+  await using scrubbing = await BareCluster.start(1, { scrub: AT_ONCE });
   await soon(
     'two walks of a node that started later',
     () => samples(scrubbing, 'n1', 'mendlog_scrub_walks_total'),

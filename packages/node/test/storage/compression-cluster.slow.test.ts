@@ -4,12 +4,12 @@ import { type Client, type SearchOptions, textCodec } from '@mendlog/client';
 import { loadKernel } from '@mendlog/merkle';
 import { clusterSecret } from '@mendlog/node';
 import { LmdbStore } from '@mendlog/storage';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { allValues } from '@mendlog/test-support/collect';
 import { eventually } from '@mendlog/test-support/eventually';
 import { keyedLineFrame, lineFrame, lineOf, requestOf, START_MS } from '@mendlog/test-support/log-lines';
 import { counters, groupOf, version } from '@mendlog/test-support/records';
 import { spoilBlock } from '@mendlog/test-support/spoil-frame';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { expect, test } from 'vitest';
 
 const LINES = 4500;
@@ -18,8 +18,8 @@ const FIRST = 60_000;
 const numbers = counters(FIRST, FIRST + LINES - 1);
 const errors = numbers.filter((n) => n % 150 === 0).reverse();
 
-async function compressedCluster(): Promise<TestCluster> {
-  const cluster = await TestCluster.start();
+async function compressedCluster(): Promise<BareCluster> {
+  const cluster = await BareCluster.start();
   // Each stop ends a block.
   for (const [i, some] of [numbers.slice(0, 1000), numbers.slice(1000)].entries()) {
     if (i > 0) await cluster.startAll();
@@ -31,7 +31,7 @@ async function compressedCluster(): Promise<TestCluster> {
   return cluster;
 }
 
-const spoil = (cluster: TestCluster, id: string) => spoilBlock(cluster.dataDirOf(id));
+const spoil = (cluster: BareCluster, id: string) => spoilBlock(cluster.dataDirOf(id));
 
 async function found(client: Client, query: string, options: SearchOptions = {}): Promise<number[]> {
   const ids: number[] = [];
@@ -39,14 +39,14 @@ async function found(client: Client, query: string, options: SearchOptions = {})
   return ids;
 }
 
-async function expectAllLines(cluster: TestCluster): Promise<void> {
+async function expectAllLines(cluster: BareCluster): Promise<void> {
   await cluster.withClient(async (client) => {
     const lines = await allValues(client.partition('app', { codec: textCodec }).scan({ consistency: 'ALL' }));
     expect(lines.join()).toBe(numbers.map(lineOf).join());
   });
 }
 
-async function bytesFiltered(cluster: TestCluster): Promise<number> {
+async function bytesFiltered(cluster: BareCluster): Promise<number> {
   const text = (await Promise.all(cluster.services.map((service) => service.metrics()))).join('');
   return [...text.matchAll(/^mendlog_search_bytes_total\S* (\d+)/gm)].reduce(
     (sum, [, n]) => sum + Number(n),

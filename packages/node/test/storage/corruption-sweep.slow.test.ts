@@ -21,10 +21,10 @@ import { join } from 'node:path';
 import { type Client, createClient, type Loss } from '@mendlog/client';
 import { Seeded } from '@mendlog/core/conformance';
 import { createNode } from '@mendlog/node';
+import { BareCluster, contentsOf } from '@mendlog/test-support/bare-cluster';
 import { filesOf } from '@mendlog/test-support/files-of';
 import { chooseDamage, cutPower, inflict, journalOf } from '@mendlog/test-support/random-damage';
 import { replay, SEED, scaled } from '@mendlog/test-support/seed';
-import { contentsOf, TestCluster } from '@mendlog/test-support/test-cluster';
 import { expect, test, vi } from 'vitest';
 import { silentLog } from '../../src/common/log.js';
 import {
@@ -55,7 +55,7 @@ const PATIENCE = { timeout: 30_000, interval: 100 };
 type Sweep = Awaited<ReturnType<typeof prepare>>;
 type Round = ReturnType<typeof damage>;
 
-async function prepare(cluster: TestCluster, factor: number, zones: string) {
+async function prepare(cluster: BareCluster, factor: number, zones: string) {
   // Zones take effect with a membership change.
   if (zones) await cluster.withClient((client) => client.cluster.change({ replicationFactor: factor }));
   const replicas = await build(cluster, factor);
@@ -109,7 +109,7 @@ function journalEndsEarly(intactDir: string, dataDir: string): boolean {
 }
 
 /** A node refuses a damaged meta.json, and changes nothing until it is told to recover. */
-async function start(cluster: TestCluster, id: string, { story, emptied }: Round): Promise<void> {
+async function start(cluster: BareCluster, id: string, { story, emptied }: Round): Promise<void> {
   if (emptied.includes(id)) return void (await cluster.start(id));
   const before = filesOf(cluster.dataDirOf(id));
   await cluster.start(id).catch(async (error) => {
@@ -287,7 +287,7 @@ test.each(LAYOUTS)(
   async ({ nodes, factor, zones, turns }) => {
     const seeds = SEEDS.filter((seed) => turns.includes(seed % 10));
     if (seeds.length === 0) return;
-    await using cluster = await TestCluster.start(
+    await using cluster = await BareCluster.start(
       nodes,
       {
         replicationFactor: factor,

@@ -3,9 +3,9 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Client, textCodec } from '@mendlog/client';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { lineFrame } from '@mendlog/test-support/log-lines';
 import { counters, groupOf } from '@mendlog/test-support/records';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { describe, expect, test } from 'vitest';
 
 const DAY_MS = 86_400_000;
@@ -22,8 +22,8 @@ const linesAt = (timeMs: number, from: number, to: number) =>
     ),
   );
 
-async function withLostBlock(nodes: number, options = {}): Promise<TestCluster> {
-  const cluster = await TestCluster.start(nodes, { retention: { intervalMs: 200 }, ...options });
+async function withLostBlock(nodes: number, options = {}): Promise<BareCluster> {
+  const cluster = await BareCluster.start(nodes, { retention: { intervalMs: 200 }, ...options });
   const [old, recent] = [
     linesAt(Date.now() - 7 * DAY_MS, 1, LOST),
     linesAt(Date.now(), LOST + 1, LOST + KEPT),
@@ -43,7 +43,7 @@ async function countOf(records: AsyncIterable<unknown>): Promise<number> {
   return count;
 }
 
-const healthOf = (cluster: TestCluster) => cluster.node('n1').service.health();
+const healthOf = (cluster: BareCluster) => cluster.node('n1').service.health();
 const appOf = (client: Client) => client.partition('app', { codec: textCodec });
 
 describe.each([1, 3])('on %i nodes', (nodes) => {
@@ -97,7 +97,7 @@ describe.each([1, 3])('on %i nodes', (nodes) => {
   );
 
   test('lost store: health names it across restarts, until it is removed', async () => {
-    await using cluster = await TestCluster.start(nodes);
+    await using cluster = await BareCluster.start(nodes);
     await appOf(cluster.client('n1')).append('line');
     await cluster.stopAll();
     for (const id of cluster.ids) rmSync(join(cluster.dataDirOf(id), 'log/data.mdb'));
@@ -131,7 +131,7 @@ test('lost block: a replica that was filled after the loss answers for other tim
 }, 60_000);
 
 test('lost store: needs no operator if the other replicas have its records', async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await BareCluster.start();
   await appOf(cluster.client('n1')).append('line', { consistency: 'ALL' });
   await cluster.stop('n1');
   rmSync(join(cluster.dataDirOf('n1'), 'log/data.mdb'));

@@ -7,12 +7,12 @@ import { loadKernel, partitionKey } from '@mendlog/merkle';
 import { clusterSecret, createNode } from '@mendlog/node';
 import { parseQuery } from '@mendlog/query';
 import { loadMatcher } from '@mendlog/query/matcher';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { BlockDisk } from '@mendlog/test-support/block-store';
 import { soon } from '@mendlog/test-support/eventually';
 import { counters, frame, frameOf, groupOf, version } from '@mendlog/test-support/records';
 import { seededBytes } from '@mendlog/test-support/seeded-bytes';
 import { EVERYTHING, expectDigestsOf, framesOf, hex } from '@mendlog/test-support/store-digests';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { expect, test, vi } from 'vitest';
 import { BLOCK_ROWS } from '../../../storage/src/engine/blocks/block-rows.js';
 import type { StoredRow } from '../../../storage/src/engine/ports/database.js';
@@ -213,7 +213,7 @@ test('block store: a node whose files are gone gets all its records back from a 
   for (const path of damaged.segments()) rmSync(path);
   const [store, peer] = [damaged.open(), intact.open()];
   expect(scrub(store)).toHaveLength(6000);
-  await using _cluster = await TestCluster.start(
+  await using _cluster = await BareCluster.start(
     2,
     { replicationFactor: 2, reconciliation: { intervalMs: 200 } },
     ({ dataDir: _, ...options }) => createNode({ ...options, store: options.id === 'n1' ? store : peer }),

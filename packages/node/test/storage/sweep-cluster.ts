@@ -13,11 +13,11 @@ import {
   VERSION_LOWEST,
 } from '@mendlog/core';
 import { catalogEntryText } from '@mendlog/core/cluster';
+import { type BareCluster, contentsOf } from '@mendlog/test-support/bare-cluster';
 import { copyAsCrashed } from '@mendlog/test-support/crash-image';
 import { lineOf } from '@mendlog/test-support/log-lines';
 import { counters, frame, frameOf, groupOf } from '@mendlog/test-support/records';
 import { storedBlocks } from '@mendlog/test-support/spoil-frame';
-import { contentsOf, type TestCluster } from '@mendlog/test-support/test-cluster';
 import { expect, vi } from 'vitest';
 
 const ALL = { consistency: 'ALL' } as const;
@@ -49,11 +49,11 @@ export const LATE_PARTITIONS = ['events', 'keys', 'erased'];
 export const OWN_FACTORS = ['solo', 'pair'];
 export const OLDER_IMAGES = ['first', 'second', 'running'];
 
-type Peer = Parameters<Parameters<TestCluster['ask']>[1]>[0]['peer'];
+type Peer = Parameters<Parameters<BareCluster['ask']>[1]>[0]['peer'];
 
 /** Asks one node as a peer does. Calls about records have to state the node's membership epoch. */
 function askInEpoch<Answer>(
-  cluster: TestCluster,
+  cluster: BareCluster,
   id: string,
   question: (peer: Peer, inEpoch: { epoch: number }) => Promise<Answer>,
 ): Promise<Answer> {
@@ -63,7 +63,7 @@ function askInEpoch<Answer>(
   });
 }
 
-function replicasOf(cluster: TestCluster, partition: string): Promise<string[]> {
+function replicasOf(cluster: BareCluster, partition: string): Promise<string[]> {
   return cluster.withClient(
     async (client) => (await client.cluster.proof({ partition })).partitions[0]?.replicas ?? [],
   );
@@ -96,7 +96,7 @@ async function exceedLimits(client: Client): Promise<void> {
  * Leaves the directories of a crash in crashed-ID, of a clean stop in stopped-ID, and of earlier moments under the
  * names of OLDER_IMAGES. Returns the replicas of each partition.
  */
-export async function build(cluster: TestCluster, factor: number): Promise<Map<string, string[]>> {
+export async function build(cluster: BareCluster, factor: number): Promise<Map<string, string[]>> {
   const stopAs = async (image: string) => {
     await cluster.stopAll();
     for (const id of cluster.ids) cluster.copy(id, `${image}-${id}`);
@@ -180,7 +180,7 @@ export async function build(cluster: TestCluster, factor: number): Promise<Map<s
 }
 
 /** The records of a partition that one node can read by itself, by their version and checksum. */
-export function readableOn(cluster: TestCluster, id: string) {
+export function readableOn(cluster: BareCluster, id: string) {
   return askInEpoch(cluster, id, async (peer, inEpoch) => {
     const range = { from: VERSION_LOWEST, to: VERSION_HIGHEST, limit: 1000 };
     const found = new Map<string, Map<string, { id: number; timeMs: number }>>();
@@ -202,7 +202,7 @@ export function readableOn(cluster: TestCluster, id: string) {
   });
 }
 
-export function settingsOn(cluster: TestCluster, id: string) {
+export function settingsOn(cluster: BareCluster, id: string) {
   return askInEpoch(cluster, id, async (peer, inEpoch) => {
     const { entries } = await peer.catalog.query({ after: '', limit: 100, ...inEpoch });
     const { summary = [] } = await peer.tokenSummary.query({ unless: undefined, ...inEpoch });

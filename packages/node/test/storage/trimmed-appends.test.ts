@@ -12,8 +12,8 @@ import {
 } from '@mendlog/core';
 import type { WriteOutcome } from '@mendlog/core/quorum';
 import type { Service } from '@mendlog/node';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { counters, frameOf, groupOf, version } from '@mendlog/test-support/records';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { kernel, TestStore, tagKeyOf } from '@mendlog/test-support/test-store';
 import { afterEach, describe, expect, test } from 'vitest';
 
@@ -35,7 +35,7 @@ describe('trimmed appends: on three nodes', () => {
     (await service.scan('jobs', EVERYTHING, 'QUORUM')).frames.length;
 
   test('trimmed appends: each retry returns the version that was consumed, even after a restart', async () => {
-    await using cluster = await TestCluster.start();
+    await using cluster = await BareCluster.start();
     const [first, second] = cluster.services as [Service, Service];
     const consumed = await write(first, 0);
     expect(consumed).toMatchObject({ ok: true, firstCounter: 1 });
@@ -52,7 +52,7 @@ describe('trimmed appends: on three nodes', () => {
   });
 
   test('trimmed appends: a record that only one replica held was not consumed, and is written again', async () => {
-    await using cluster = await TestCluster.start(3, { reconciliation: { intervalMs: 3_600_000 } });
+    await using cluster = await BareCluster.start(3, { reconciliation: { intervalMs: 3_600_000 } });
     await cluster.storeOnlyOn('n2', [groupOf('jobs', [frameOf(4, 'once', { append: { id, attempt: 0 } })])]);
     const { service } = cluster.node('n1');
     await service.trimPartition('jobs', 4);
@@ -61,7 +61,7 @@ describe('trimmed appends: on three nodes', () => {
   });
 
   test('trimmed appends: the outcome is unknown while the replica that knows it is down', async () => {
-    await using cluster = await TestCluster.start(3, { reconciliation: { intervalMs: 3_600_000 } });
+    await using cluster = await BareCluster.start(3, { reconciliation: { intervalMs: 3_600_000 } });
     await cluster.storeOnlyOn('n2', [groupOf('jobs', [frameOf(4, 'once', { append: { id, attempt: 0 } })])]);
     const { service } = cluster.node('n2');
     await service.trimPartition('jobs', 4);
@@ -71,7 +71,7 @@ describe('trimmed appends: on three nodes', () => {
   });
 
   test('trimmed appends: an attempt stored only on a dead node does not reappear when the node returns', async () => {
-    await using cluster = await TestCluster.start(3, { reconciliation: { intervalMs: 100 } });
+    await using cluster = await BareCluster.start(3, { reconciliation: { intervalMs: 100 } });
     const early = frameOf(9, 'once', { append: { id, attempt: 0 } });
     const others = [7, 8, 10].map((counter) => frameOf(counter, 'other', {}));
     await cluster.storeOnlyOn('n3', [groupOf('jobs', [early, ...others])]);

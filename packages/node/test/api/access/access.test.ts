@@ -9,8 +9,8 @@ import {
   rangeOfCounters,
 } from '@mendlog/core';
 import { createGateway, type NodeCalls, type NodeOptions, type TokenFacts } from '@mendlog/node';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { soon } from '@mendlog/test-support/eventually';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { Connection } from '@mendlog/transport/connection';
 import { ownerProof } from '@mendlog/transport/psk';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -227,11 +227,11 @@ async function codeOf(call: () => unknown): Promise<string> {
 }
 
 describe('access', () => {
-  let cluster: TestCluster;
+  let cluster: BareCluster;
   let gateway: Awaited<ReturnType<typeof createGateway>>;
   let doors: Record<string, string>;
   beforeAll(async () => {
-    cluster = await TestCluster.start(3, CLOSED);
+    cluster = await BareCluster.start(3, CLOSED);
     const nodes = Object.fromEntries(cluster.ids.map((id) => [id, cluster.urlOf(id)]));
     gateway = await createGateway({ listen: ['127.0.0.1:0'], nodes, secret, access: 'tokens' });
     doors = { node: cluster.urlOf('n2'), gateway: gateway.urls[0] ?? '' };
@@ -428,7 +428,7 @@ test('access: a change that the token has no permission for is also recorded in 
       if (message === 'audit') audited.push(facts);
     },
   };
-  await using cluster = await TestCluster.start(1, { ...CLOSED, log });
+  await using cluster = await BareCluster.start(1, { ...CLOSED, log });
   const url = cluster.urlOf('n1');
   const { id, token } = await makeToken(url, { read: ['*'] });
   expect(await ask(url, '/api/partitions/orders', { token, method: 'DELETE' })).toMatchObject({
@@ -441,7 +441,7 @@ test('access: a change that the token has no permission for is also recorded in 
 });
 
 test("access: a token's permissions are enforced even when tokens are optional", async () => {
-  await using cluster = await TestCluster.start(1);
+  await using cluster = await BareCluster.start(1);
   const url = cluster.urlOf('n1');
   const { answer } = await ask(url, '/api/tokens', { method: 'POST', body: { name: 'reader', read: ['*'] } });
   const write = (token?: string) =>
@@ -454,7 +454,7 @@ test("access: a token's permissions are enforced even when tokens are optional",
 });
 
 test('access: the number of tokens derived from one token is limited, so others can still be created', async () => {
-  await using cluster = await TestCluster.start(1, CLOSED);
+  await using cluster = await BareCluster.start(1, CLOSED);
   const url = cluster.urlOf('n1');
   const parent = await makeToken(url, { read: ['*'] });
   const child = await makeToken(url, { read: ['*'] }, parent.token);
@@ -466,7 +466,7 @@ test('access: the number of tokens derived from one token is limited, so others 
 });
 
 test('access: a standard tRPC connection is closed when its token is no longer valid', async () => {
-  await using cluster = await TestCluster.start(1, CLOSED);
+  await using cluster = await BareCluster.start(1, CLOSED);
   const url = cluster.urlOf('n1');
   const { id, token } = await makeToken(url, { read: ['*'] });
   const socket = new WebSocket(`${url.replace('http', 'ws')}/trpc`, {

@@ -3,7 +3,7 @@ import { createClient } from '@mendlog/client';
 import { decodeFrame, draftOf, encodeDraft, encodeDrafts, LIMITS, packItems } from '@mendlog/core';
 import { loadKernel } from '@mendlog/merkle';
 import type { NodeCalls } from '@mendlog/node';
-import { contentsOf, TestCluster } from '@mendlog/test-support/test-cluster';
+import { BareCluster, contentsOf } from '@mendlog/test-support/bare-cluster';
 import { CLOSED, gatewayOf, ownerOf } from '@mendlog/test-support/token-requests';
 import { Connection } from '@mendlog/transport/connection';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
@@ -12,11 +12,11 @@ import { whileServed } from '../../../src/api/calls/authorization/end-with-token
 import { AppendKeyBinding } from '../../../src/cluster/tokens/append-key-binding.js';
 import type { Heartbeat } from '../../../src/protocol/heartbeat-messages.js';
 
-let cluster: TestCluster;
+let cluster: BareCluster;
 let gateway: Awaited<ReturnType<typeof gatewayOf>>;
 let owner: ReturnType<typeof ownerOf>;
 beforeAll(async () => {
-  cluster = await TestCluster.start(2, { ...CLOSED, replicationFactor: 2 });
+  cluster = await BareCluster.start(2, { ...CLOSED, replicationFactor: 2 });
   gateway = await gatewayOf(cluster, { replicationFactor: 2 });
   owner = ownerOf(cluster);
 });

@@ -1,8 +1,8 @@
 // A token that ends between the headers and the body of a request does not execute the call.
 import { once } from 'node:events';
 import { type IncomingMessage, request } from 'node:http';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { soon } from '@mendlog/test-support/eventually';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { CLOSED, gatewayOf, ownerOf, statusOf } from '@mendlog/test-support/token-requests';
 import { expect, test } from 'vitest';
 
@@ -42,7 +42,7 @@ async function begin(urls: readonly string[], token: string): Promise<() => Prom
 }
 
 test('tokens: a body that arrives after revocation, expiry or the end of the lease is refused', async () => {
-  await using cluster = await TestCluster.start(2, { ...CLOSED, replicationFactor: 2, tokenLeaseMs: 1000 });
+  await using cluster = await BareCluster.start(2, { ...CLOSED, replicationFactor: 2, tokenLeaseMs: 1000 });
   await using gateway = await gatewayOf(cluster, { replicationFactor: 2, tokenLeaseMs: 1000 });
   await using owner = ownerOf(cluster);
   await owner.partition('p').append('kept', { consistency: 'ALL' });

@@ -4,8 +4,8 @@ import { once } from 'node:events';
 import { request } from 'node:http';
 import { encodeDraft, encodePacked, packItems, preferenceList } from '@mendlog/core';
 import { type Caller, NO_DEADLINE, refusedWrite, requestAbandoned } from '@mendlog/core/quorum';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { soon } from '@mendlog/test-support/eventually';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { Connection } from '@mendlog/transport/connection';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { createTRPCClient, httpLink } from '@trpc/client';
@@ -19,7 +19,7 @@ import { abandonmentOf, RequestCaller } from '../../../src/protocol/request-call
 import { NodeCoordinator } from '../../../src/quorum/node-coordinator.js';
 
 const LISTEN = '127.0.0.1:0';
-let cluster: TestCluster;
+let cluster: BareCluster;
 /** Coordinates the partition. */
 let node: MendlogNode;
 /** Has no replica of it. */
@@ -34,7 +34,7 @@ const group = () => packItems(partition, [encodeDraft({ value: Buffer.from('x') 
 
 beforeAll(async () => {
   // Of the sources, whose coordinator is held up here.
-  cluster = await TestCluster.start(2, { replicationFactor: 1 }, createNode);
+  cluster = await BareCluster.start(2, { replicationFactor: 1 }, createNode);
   node = cluster.node('n2');
   other = cluster.node('n1');
   gateway = await createGateway({ listen: [LISTEN], nodes: { n2: node.url }, replicationFactor: 1 });

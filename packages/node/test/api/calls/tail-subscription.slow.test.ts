@@ -2,8 +2,8 @@
 import { createClient } from '@mendlog/client';
 import { LIMITS, preferenceList } from '@mendlog/core';
 import { type AppRouter, createGateway, type TailEvent } from '@mendlog/node';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { soon } from '@mendlog/test-support/eventually';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { createTRPCClient, createWSClient, wsLink } from '@trpc/client';
 import { expect, test } from 'vitest';
 import { WebSocket } from 'ws';
@@ -26,13 +26,13 @@ function subscribe(url: string, input: { from?: 'start' | Date; query?: string; 
   };
 }
 
-const append = (cluster: TestCluster, ...values: number[]) =>
+const append = (cluster: BareCluster, ...values: number[]) =>
   cluster.withClient(async (client) => {
     for (const value of values) await client.partition('lines').append(value);
   });
 
 test('a subscriber at a gateway misses nothing when the replica stops, and resumes at a node', async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await BareCluster.start();
   const nodes = Object.fromEntries(cluster.ids.map((id) => [id, cluster.urlOf(id)]));
   await using gateway = await createGateway({ listen: ['127.0.0.1:0'], nodes });
   const [first = '', second = ''] = preferenceList('lines', cluster.ids, 3).primaries;
@@ -50,7 +50,7 @@ test('a subscriber at a gateway misses nothing when the replica stops, and resum
 });
 
 test('a subscriber that started on an empty partition is notified of a gap when it resumes', async () => {
-  await using cluster = await TestCluster.start(1);
+  await using cluster = await BareCluster.start(1);
   const url = cluster.urlOf('n1');
   await using early = subscribe(url, { from: 'start' });
   await soon(
@@ -67,7 +67,7 @@ test('a subscriber that started on an empty partition is notified of a gap when 
 });
 
 test('a subscriber is notified of a gap and of an invalid event ID', async () => {
-  await using cluster = await TestCluster.start(1);
+  await using cluster = await BareCluster.start(1);
   const url = cluster.urlOf('n1');
   await using early = subscribe(url);
   await early.begun();
@@ -84,7 +84,7 @@ test('a subscriber is notified of a gap and of an invalid event ID', async () =>
 });
 
 test('a subscriber with a query receives only the matches, with their event times', async () => {
-  await using cluster = await TestCluster.start(1);
+  await using cluster = await BareCluster.start(1);
   const url = cluster.urlOf('n1');
   const values = [{ level: 50, time: '2020-01-02T03:04:05Z' }, { level: 30 }, { level: 60 }];
   await using tail = subscribe(url, { query: 'level:>=50' });
@@ -102,7 +102,7 @@ test('a subscriber with a query receives only the matches, with their event time
 });
 
 test('a process serves a bounded number of subscriptions, and frees those that end', async () => {
-  await using cluster = await TestCluster.start(1);
+  await using cluster = await BareCluster.start(1);
   const errorsOf = async (count: number) => {
     const socket = new WebSocket(`${cluster.urlOf('n1').replace('http', 'ws')}/trpc`);
     const outcomes: (string | undefined)[] = [];
@@ -131,7 +131,7 @@ test('a process serves a bounded number of subscriptions, and frees those that e
 
 test('server-sent events use the prefix of their token, and end when it is revoked', async () => {
   const secret = 'a secret for this test only';
-  await using cluster = await TestCluster.start(1, { access: 'tokens', secret });
+  await using cluster = await BareCluster.start(1, { access: 'tokens', secret });
   await using owner = createClient({ nodes: [cluster.urlOf('n1')], secret });
   const { id, token } = await owner.createToken('reader', { read: ['*'], prefix: 'shop.' });
   const input = encodeURIComponent(JSON.stringify({ partitionId: 'lines', from: 'start' }));
@@ -153,7 +153,7 @@ test('server-sent events use the prefix of their token, and end when it is revok
 });
 
 test('a subscriber that does not read pauses its subscription', async () => {
-  await using cluster = await TestCluster.start(1);
+  await using cluster = await BareCluster.start(1);
   await using client = createClient({ nodes: [cluster.urlOf('n1')] });
   const lines = client.partition('lines');
   const count = 64;
@@ -179,7 +179,7 @@ test('a subscriber that does not read pauses its subscription', async () => {
 });
 
 test('a subscriber starts at a time, and keeps to it when it resumes from its first event', async () => {
-  await using cluster = await TestCluster.start(1);
+  await using cluster = await BareCluster.start(1);
   await using gateway = await createGateway({ listen: ['127.0.0.1:0'], nodes: { n1: cluster.urlOf('n1') } });
   await append(cluster, 1);
   const { timeMs = 0 } = (await cluster.client('n1').partition('lines').read(1)) ?? {};

@@ -1,9 +1,9 @@
 // One trace from the call of an app to the flush of each replica, by OpenTelemetry's own SDK.
 import { createClient } from '@mendlog/client';
 import { createGateway } from '@mendlog/node';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { soon } from '@mendlog/test-support/eventually';
 import { frameOf, groupOf } from '@mendlog/test-support/records';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { context, trace } from '@opentelemetry/api';
 import { AsyncLocalStorageContextManager } from '@opentelemetry/context-async-hooks';
 import {
@@ -15,14 +15,14 @@ import {
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 
 const exporter = new InMemorySpanExporter();
-let cluster: TestCluster;
+let cluster: BareCluster;
 
 beforeAll(async () => {
   trace.setGlobalTracerProvider(
     new BasicTracerProvider({ spanProcessors: [new SimpleSpanProcessor(exporter)] }),
   );
   context.setGlobalContextManager(new AsyncLocalStorageContextManager().enable());
-  cluster = await TestCluster.start(3, { reconciliation: { intervalMs: 3_600_000 } });
+  cluster = await BareCluster.start(3, { reconciliation: { intervalMs: 3_600_000 } });
 });
 afterAll(async () => {
   await cluster[Symbol.asyncDispose]();

@@ -1,11 +1,11 @@
 // REST responses of a cluster in which one of three nodes is stopped.
-import { TestCluster } from '@mendlog/test-support/test-cluster';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 
-let cluster: TestCluster;
+let cluster: BareCluster;
 
 beforeAll(async () => {
-  cluster = await TestCluster.start(3);
+  cluster = await BareCluster.start(3);
   await cluster.client('n1').partition('p').append('one', { consistency: 'ALL' });
   await cluster.stop('n3');
 });

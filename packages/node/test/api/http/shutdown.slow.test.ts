@@ -3,9 +3,9 @@ import { once } from 'node:events';
 import { request } from 'node:http';
 import { connect } from 'node:net';
 import { createGateway, createNode, type NodeOptions } from '@mendlog/node';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { soon } from '@mendlog/test-support/eventually';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { expect, test } from 'vitest';
 import { WebSocket } from 'ws';
 
@@ -64,7 +64,7 @@ test.each(KINDS)('shutdown: calls are served during the delay (%s, delayMs=500)'
 });
 
 test('shutdown: every stored write of a tRPC WebSocket is answered', async () => {
-  await using cluster = await TestCluster.start(1);
+  await using cluster = await BareCluster.start(1);
   const socket = new WebSocket(`${cluster.urlOf('n1')}/trpc`);
   await once(socket, 'open');
   let id = 0;
@@ -109,7 +109,7 @@ test('shutdown: a stalled socket does not block shutdown (timeoutMs=50)', async 
 });
 
 test('shutdown: forwarded writes and reads survive the restart of each node', async () => {
-  await using cluster = await TestCluster.start(3);
+  await using cluster = await BareCluster.start(3);
   await using gateway = await createGateway({ listen: ['127.0.0.1:0'], nodes: cluster.urls });
   for (const [i, id] of cluster.ids.entries()) {
     const urls = [gateway.urls[0] ?? '', cluster.urlOf(cluster.ids[(i + 1) % 3] ?? '')];
@@ -147,7 +147,7 @@ test('shutdown: forwarded writes and reads survive the restart of each node', as
 });
 
 test('probes: a node without a majority is live, but not ready', async () => {
-  await using cluster = await TestCluster.start(3);
+  await using cluster = await BareCluster.start(3);
   const url = cluster.urlOf('n1');
   await cluster.stop('n2');
   await expect.poll(() => statusOf(`${url}/readyz`), { timeout: 15_000 }).toBe(200);
@@ -158,7 +158,7 @@ test('probes: a node without a majority is live, but not ready', async () => {
 });
 
 test('probes: a restart that waits for /readyz before the next one fails no append', async () => {
-  await using cluster = await TestCluster.start(3);
+  await using cluster = await BareCluster.start(3);
   await cluster.stop('n1');
   for (const [id, next] of [
     ['n1', 'n2'],

@@ -1,6 +1,6 @@
 // Stock tRPC clients over HTTP and WebSocket: the same procedures, typed, with our codes in the errors.
 import { type AppRouter, createGateway } from '@mendlog/node';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import {
   createTRPCClient,
   createWSClient,
@@ -41,7 +41,7 @@ async function expectToWork(trpc: TRPCClient<AppRouter>): Promise<void> {
 
 describe('stock tRPC', () => {
   test('stock tRPC: single and batched calls work over HTTP (node, gateway)', async () => {
-    await using cluster = await TestCluster.start();
+    await using cluster = await BareCluster.start();
     const nodes = Object.fromEntries(cluster.ids.map((id) => [id, cluster.urlOf(id)]));
     await using gateway = await createGateway({ listen: ['127.0.0.1:0'], nodes });
     for (const url of [cluster.urlOf('n2'), gateway.urls[0] ?? '']) {
@@ -59,7 +59,7 @@ describe('stock tRPC', () => {
   });
 
   test('stock tRPC: calls work over WebSocket', async () => {
-    await using cluster = await TestCluster.start();
+    await using cluster = await BareCluster.start();
     const url = `${cluster.urlOf('n3').replace('http', 'ws')}/trpc`;
     // What browsers and newer versions of Node.js have by themselves.
     Object.assign(globalThis, { WebSocket });

@@ -1,6 +1,6 @@
 // /readyz?synced=true, by which a rolling update waits for a recovering node.
 import { createGateway } from '@mendlog/node';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { expect, test } from 'vitest';
 
 const SYNCED = '/readyz?synced=true';
@@ -14,12 +14,12 @@ async function untilOk(url: string): Promise<void> {
   await expect.poll(() => probe(url), { interval: 5, timeout: 30_000 }).toBe('200 ok');
 }
 
-async function append(cluster: TestCluster, value: string): Promise<void> {
+async function append(cluster: BareCluster, value: string): Promise<void> {
   await cluster.withClient((client) => client.partition('a').append(value));
 }
 
 test('synced probe: a node with a lost disk fails it until the next node can be stopped', async () => {
-  await using cluster = await TestCluster.start(3);
+  await using cluster = await BareCluster.start(3);
   await append(cluster, 'before');
   // Recovery needs all other nodes, so it cannot end while n1 is down.
   for (const id of ['n1', 'n3']) await cluster.stop(id);
@@ -39,7 +39,7 @@ test('synced probe: a node with a lost disk fails it until the next node can be 
 });
 
 test('synced probe: at a first start, a majority passes it without the last founder', async () => {
-  await using cluster = await TestCluster.start(3);
+  await using cluster = await BareCluster.start(3);
   await cluster.stopAll();
   for (const id of cluster.ids) cluster.wipe(id);
   await cluster.startAll({}, ['n1', 'n2']);
@@ -50,7 +50,7 @@ test('synced probe: at a first start, a majority passes it without the last foun
 });
 
 test('synced probe: nodes that were all restored pass it once all are up', async () => {
-  await using cluster = await TestCluster.start(3);
+  await using cluster = await BareCluster.start(3);
   await append(cluster, 'saved');
   for (const id of cluster.ids) await cluster.backUp(id, `${id}-backup`);
   await cluster.stopAll();
@@ -64,7 +64,7 @@ test('synced probe: nodes that were all restored pass it once all are up', async
 });
 
 test('synced probe: a gateway passes it, and a value other than true or false is refused', async () => {
-  await using cluster = await TestCluster.start(1);
+  await using cluster = await BareCluster.start(1);
   await using gateway = await createGateway({ listen: ['127.0.0.1:0'], nodes: cluster.urls });
   for (const url of [cluster.urlOf('n1'), ...gateway.urls]) {
     await untilOk(url + SYNCED);

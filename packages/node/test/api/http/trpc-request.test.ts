@@ -6,8 +6,8 @@ import { type AddressInfo, connect } from 'node:net';
 import { buffer } from 'node:stream/consumers';
 import { LIMITS } from '@mendlog/core';
 import type { NodeOptions } from '@mendlog/node';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { replay, SEED, scaled } from '@mendlog/test-support/seed';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { CLOSED, ownerOf } from '@mendlog/test-support/token-requests';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
@@ -21,7 +21,7 @@ interface Request {
 
 /** A node that is mounted on two servers. One gives its requests a `body` property, which selects tRPC's adapter. */
 async function bothWays(options: Partial<NodeOptions> = {}) {
-  const cluster = await TestCluster.start(1, {
+  const cluster = await BareCluster.start(1, {
     http: { allowedOrigins: ['https://app.example'] },
     ...options,
   });

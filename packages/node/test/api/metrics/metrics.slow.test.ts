@@ -3,8 +3,8 @@ import { once } from 'node:events';
 import { request } from 'node:http';
 import { loadKernel } from '@mendlog/merkle';
 import { createNode, type MendlogNode } from '@mendlog/node';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { expect, test } from 'vitest';
 
 /** The value of one sample, its labels in the order that the text has them. */
@@ -55,7 +55,7 @@ test('metrics: an unmet consistency level counts as a refused write or a failed 
 });
 
 test('metrics: key reads are counted and timed by consistency level', async () => {
-  await using cluster = await TestCluster.start(3);
+  await using cluster = await BareCluster.start(3);
   const node = cluster.node('n1');
   const reads = (outcome: string, level: string) =>
     sample(node, `mendlog_reads_total{outcome="${outcome}",consistency="${level}",node="n1"}`);

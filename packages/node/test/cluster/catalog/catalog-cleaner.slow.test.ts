@@ -3,23 +3,23 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { ORIGIN_LOWEST } from '@mendlog/core';
 import type { PartitionOptions } from '@mendlog/core/cluster';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { soon } from '@mendlog/test-support/eventually';
 import { draftsOf } from '@mendlog/test-support/records';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { expect, test } from 'vitest';
 import { restoreBackup } from '../../../src/backup/index.js';
 
 const MANY = 64;
 
-async function append(cluster: TestCluster, partition: string): Promise<number | undefined> {
+async function append(cluster: BareCluster, partition: string): Promise<number | undefined> {
   const [outcome] = await cluster
     .node('n1')
     .service.write([draftsOf(partition, [Buffer.from('a line')])], {});
   return outcome?.ok === true ? outcome.firstCounter : undefined;
 }
 
-async function comeAndGo(cluster: TestCluster): Promise<void> {
+async function comeAndGo(cluster: BareCluster): Promise<void> {
   const { service } = cluster.node('n2');
   const names = Array.from({ length: MANY }, (_, i) => `short-lived-${i}`);
   await Promise.all(names.map((name) => service.createPartition(name, {})));
@@ -27,7 +27,7 @@ async function comeAndGo(cluster: TestCluster): Promise<void> {
 }
 
 /** The names in all catalogs, when these are the same and have forgotten some. */
-async function namesLeft(cluster: TestCluster): Promise<string[]> {
+async function namesLeft(cluster: BareCluster): Promise<string[]> {
   const names = await soon(
     'dropped names to be forgotten on all nodes',
     () =>
@@ -44,7 +44,7 @@ async function namesLeft(cluster: TestCluster): Promise<string[]> {
 }
 
 test('catalog: entries of dropped partitions are removed, and a recreated partition starts above its old counters', async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await BareCluster.start();
   const { service } = cluster.node('n1');
   const options: PartitionOptions = { retention: { maxRecords: 10 } };
   await service.createPartition('stays', options);
@@ -71,7 +71,7 @@ test('catalog: entries of dropped partitions are removed, and a recreated partit
 
 test('catalog: a node restored from a backup removes the partitions dropped since the backup', async () => {
   using folder = temporaryFolder();
-  await using cluster = await TestCluster.start();
+  await using cluster = await BareCluster.start();
   await cluster.node('n1').service.createPartition('dropped-since', { replicationFactor: 1 });
   await cluster.converged();
   const backup = join(folder.path, 'backup');

@@ -1,6 +1,6 @@
 // The outcome reported for a partition change that only some nodes have accepted.
 
-import { TestCluster } from '@mendlog/test-support/test-cluster';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { afterEach, expect, test, vi } from 'vitest';
 import { Catalog } from '../../../src/cluster/catalog/catalog.js';
 import { PartitionChanges } from '../../../src/cluster/catalog/partition-changes.js';
@@ -26,7 +26,7 @@ function acceptOnOneNodeOnly() {
 }
 
 test('catalog: a change that may still be committed is not reported as failed', async () => {
-  await using cluster = await TestCluster.start(3, {}, createNode);
+  await using cluster = await BareCluster.start(3, {}, createNode);
   acceptOnOneNodeOnly();
   const isKnown = vi.spyOn(PartitionChanges.prototype, 'isKnown');
   isKnown.mockResolvedValueOnce(false).mockResolvedValueOnce(true);

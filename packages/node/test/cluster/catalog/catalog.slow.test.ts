@@ -14,9 +14,9 @@ import {
 import { type CatalogEntry, catalogEntryText, type PartitionOptions } from '@mendlog/core/cluster';
 import { packKeyQueries } from '@mendlog/core/quorum';
 import type { Service } from '@mendlog/node';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { soon } from '@mendlog/test-support/eventually';
 import { draftsOf, version } from '@mendlog/test-support/records';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { describe, expect, test } from 'vitest';
 
 const P = 'audit';
@@ -25,7 +25,7 @@ const codeOfCause = (thrown: unknown) => toMendlogError(thrown).code;
 
 /** The state left on these nodes by a coordinator that died before announcing the commit. */
 async function leaveBehind(
-  cluster: TestCluster,
+  cluster: BareCluster,
   ids: readonly string[],
   options: PartitionOptions,
   counter = 1,
@@ -51,7 +51,7 @@ async function recordsOf(service: Service): Promise<number> {
 }
 
 /** Entries of all nodes, when these are the same. */
-async function settled(cluster: TestCluster): Promise<CatalogEntry | undefined> {
+async function settled(cluster: BareCluster): Promise<CatalogEntry | undefined> {
   const entries = await soon(
     'equal catalogs, in which nothing is undecided',
     () =>
@@ -73,7 +73,7 @@ async function settled(cluster: TestCluster): Promise<CatalogEntry | undefined> 
 
 describe('catalog: changes whose coordinator has died', () => {
   test('catalog: a change accepted by one of three nodes never takes effect, and no later write is lost', async () => {
-    await using cluster = await TestCluster.start(3, { retention: { intervalMs: 50 } });
+    await using cluster = await BareCluster.start(3, { retention: { intervalMs: 50 } });
     await leaveBehind(cluster, ['n1'], { replicationFactor: 1, retention: { maxRecords: 1 } });
     for (let i = 0; i < 5; i++) await append(cluster.node('n2').service, `line ${i}`);
     expect((await settled(cluster))?.options).toEqual({});
@@ -86,7 +86,7 @@ describe('catalog: changes whose coordinator has died', () => {
   });
 
   test('catalog: a change accepted by two of three nodes is invisible until committed, then applies on all', async () => {
-    await using cluster = await TestCluster.start();
+    await using cluster = await BareCluster.start();
     const retention = { maxRecords: 100 };
     await leaveBehind(cluster, ['n1', 'n3'], { retention });
     for (const service of cluster.services)
@@ -96,7 +96,7 @@ describe('catalog: changes whose coordinator has died', () => {
   });
 
   test('catalog: a new change first completes any change that a majority may have accepted', async () => {
-    await using cluster = await TestCluster.start();
+    await using cluster = await BareCluster.start();
     await leaveBehind(cluster, ['n1', 'n2'], { consistency: 'ALL' });
     await expect(cluster.node('n3').service.createPartition(P, {})).rejects.toMatchObject({
       code: 'PARTITION_EXISTS',
@@ -105,7 +105,7 @@ describe('catalog: changes whose coordinator has died', () => {
   });
 
   test('catalog: a partition with records rejects a different replication factor', async () => {
-    await using cluster = await TestCluster.start();
+    await using cluster = await BareCluster.start();
     await append(cluster.node('n1').service, 'line');
     await cluster.converged();
     const entry = {
@@ -128,7 +128,7 @@ describe('catalog: changes whose coordinator has died', () => {
 
 describe('catalog: entries of an older build', () => {
   test("catalog: a late entry that would make a partition's records unreachable is overridden by the majority", async () => {
-    await using cluster = await TestCluster.start(4, { retention: { intervalMs: 50 } });
+    await using cluster = await BareCluster.start(4, { retention: { intervalMs: 50 } });
     for (let i = 0; i < 3; i++) await append(cluster.node('n1').service, `line ${i}`);
     const { primaries } = await cluster.node('n1').service.partition(P);
     const other = cluster.ids.find((id) => !primaries.includes(id)) ?? '';
@@ -155,7 +155,7 @@ describe('catalog: entries of an older build', () => {
   });
 
   test('catalog: entries in an older data directory count as committed, and can be changed', async () => {
-    await using cluster = await TestCluster.start();
+    await using cluster = await BareCluster.start();
     const entry = {
       partition: P,
       version: version(3),
@@ -173,7 +173,7 @@ describe('catalog: entries of an older build', () => {
 
 describe('catalog: coordinators that are behind', () => {
   test('catalog: replicas reject reads and writes from a coordinator with an outdated replication factor', async () => {
-    await using cluster = await TestCluster.start(3, { replicationFactor: 1 });
+    await using cluster = await BareCluster.start(3, { replicationFactor: 1 });
     const { service } = cluster.node('n1');
     await service.createPartition(P, { replicationFactor: 3 });
     await append(service, 'line');

@@ -14,9 +14,9 @@ import {
 } from '@mendlog/core';
 import type { Service } from '@mendlog/node';
 import { LmdbStore } from '@mendlog/storage';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { soon } from '@mendlog/test-support/eventually';
 import { counters, draftsOf, frame, groupOf, version } from '@mendlog/test-support/records';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 
 const EVERYTHING = { from: VERSION_LOWEST, to: VERSION_HIGHEST, limit: 1000 };
@@ -38,7 +38,7 @@ const namesOf = async (service: Service) =>
 
 describe('partitions: options', () => {
   test("partitions: every node stores a partition's options, whichever node created it", async () => {
-    await using cluster = await TestCluster.start();
+    await using cluster = await BareCluster.start();
     const retention = { maxRecords: 100 };
     const created = await cluster
       .node('n2')
@@ -66,7 +66,7 @@ describe('partitions: options', () => {
   });
 
   test('partitions: options that were set while a node was down reach it before it serves', async () => {
-    await using cluster = await TestCluster.start();
+    await using cluster = await BareCluster.start();
     await cluster.stop('n3');
     await cluster.node('n1').service.createPartition('orders', { replicationFactor: 2, consistency: 'TWO' });
     const configured = await cluster.node('n2').service.configurePartition('orders', { consistency: 'ONE' });
@@ -84,7 +84,7 @@ describe('partitions: options', () => {
   });
 
   test('partitions: each invalid request is rejected with its error code', async () => {
-    await using cluster = await TestCluster.start();
+    await using cluster = await BareCluster.start();
     const { service } = cluster.node('n1');
     await append(service, 'implicit');
     await service.createPartition('explicit', { consistency: 'ALL' });
@@ -115,7 +115,7 @@ describe('partitions: options', () => {
   });
 
   test('partitions: pagination resumes after the last name', async () => {
-    await using cluster = await TestCluster.start();
+    await using cluster = await BareCluster.start();
     const { service } = cluster.node('n1');
     const names = counters(10, 16).map((n) => `p${n}`);
     for (const name of names) await append(service, name);
@@ -133,7 +133,7 @@ describe('partitions: options', () => {
 
 describe('partitions: drop and trim', () => {
   test('partitions: a dropped partition is gone everywhere, and restarts above its old counters', async () => {
-    await using cluster = await TestCluster.start();
+    await using cluster = await BareCluster.start();
     const { service } = cluster.node('n1');
     await service.createPartition('orders', { consistency: 'ALL' });
     await append(service, 'orders', 5);
@@ -150,7 +150,7 @@ describe('partitions: drop and trim', () => {
   });
 
   test('partitions: a node that missed a drop does not resurrect the partition', async () => {
-    await using cluster = await TestCluster.start();
+    await using cluster = await BareCluster.start();
     const { service } = cluster.node('n1');
     await append(service, 'orders', 5);
     await cluster.stop('n3');
@@ -174,7 +174,7 @@ describe('partitions: drop and trim', () => {
   });
 
   test('partitions: scans skip any number of removed records that a lagging replica still holds (records=3000)', async () => {
-    await using cluster = await TestCluster.start();
+    await using cluster = await BareCluster.start();
     const { service } = cluster.node('n1');
     await cluster.stop('n3');
     for (let i = 0; i < 3; i++) await append(service, 'orders', 1000);
@@ -191,7 +191,7 @@ describe('partitions: drop and trim', () => {
   });
 
   test('partitions: after a trim, an append gets a counter above the trim point, whichever node is down', async () => {
-    await using cluster = await TestCluster.start();
+    await using cluster = await BareCluster.start();
     const { service } = cluster.node('n1');
     await append(service, 'orders', 5);
     await service.trimPartition('orders', 5);
@@ -218,7 +218,7 @@ describe('partitions: a trim between assigning a version and storing the write',
   }
 
   test('partitions: every replica rejects the write as TRIMMED, and a retry gets a higher counter', async () => {
-    await using cluster = await TestCluster.start();
+    await using cluster = await BareCluster.start();
     const { service } = cluster.node('n1');
     await append(service, 'orders', 5);
     trimBetween(cluster.ids.length);
@@ -230,7 +230,7 @@ describe('partitions: a trim between assigning a version and storing the write',
   });
 
   test("partitions: a client's append is retried automatically above the trim point", async () => {
-    await using cluster = await TestCluster.start();
+    await using cluster = await BareCluster.start();
     await append(cluster.node('n1').service, 'orders', 5);
     await using client = createClient({ nodes: [cluster.urlOf('n1')] });
     trimBetween(cluster.ids.length);
@@ -241,7 +241,7 @@ describe('partitions: a trim between assigning a version and storing the write',
 
 describe('partitions: trims that fail', () => {
   test('partitions: a trim that failed on the other replicas removes nothing, now or later', async () => {
-    await using cluster = await TestCluster.start();
+    await using cluster = await BareCluster.start();
     const { service } = cluster.node('n1');
     await append(service, 'orders', 5);
     await cluster.converged();
@@ -265,7 +265,7 @@ describe('partitions: trims that fail', () => {
 
 describe('partitions: replicas that were down', () => {
   test('partitions: a partition recreated with more replicas starts above its old counters', async () => {
-    await using cluster = await TestCluster.start(3, { replicationFactor: 1 });
+    await using cluster = await BareCluster.start(3, { replicationFactor: 1 });
     const { service } = cluster.node('n1');
     await append(service, 'orders', 5);
     const [holder] = (await service.partition('orders')).primaries;
@@ -281,7 +281,7 @@ describe('partitions: replicas that were down', () => {
   });
 
   test('partitions: a replica that missed a drop or trim applies it before serving requests', async () => {
-    await using cluster = await TestCluster.start(3, { reconciliation: { intervalMs: 0 } });
+    await using cluster = await BareCluster.start(3, { reconciliation: { intervalMs: 0 } });
     const away = (await cluster.node('n1').service.createPartition('trimmed', { consistency: 'ONE' }))
       .primaries[0];
     const [other] = cluster.ids.filter((id) => id !== away);
@@ -310,7 +310,7 @@ describe('partitions: replicas that were down', () => {
   });
 
   test('partitions: removed records are hidden immediately, however long the cleanup takes (records=12000)', async () => {
-    await using cluster = await TestCluster.start();
+    await using cluster = await BareCluster.start();
     const { service } = cluster.node('n1');
     for (let i = 0; i < 12; i++) await append(service, 'orders', 1000);
     expect(await service.dropPartition('orders')).toMatchObject({ records: 0, trimmedTo: 12_000 });
@@ -322,7 +322,7 @@ describe('partitions: replicas that were down', () => {
 
 describe('partitions: concurrent changes', () => {
   test('partitions: only one concurrent create succeeds, and all nodes agree after concurrent option changes', async () => {
-    await using cluster = await TestCluster.start();
+    await using cluster = await BareCluster.start();
     const created = await Promise.allSettled(
       counters(1, 9).map((maxRecords) =>
         (cluster.services[maxRecords % 3] ?? cluster.node('n1').service).createPartition('orders', {
@@ -348,7 +348,7 @@ describe('partitions: concurrent changes', () => {
   });
 
   test('partitions: a created partition exists until it is dropped, even without options or records', async () => {
-    await using cluster = await TestCluster.start();
+    await using cluster = await BareCluster.start();
     const { service } = cluster.node('n1');
     await service.createPartition('plain', {});
     await expect(service.createPartition('plain', {})).rejects.toMatchObject({ code: 'PARTITION_EXISTS' });
@@ -365,7 +365,7 @@ describe('partitions: concurrent changes', () => {
   });
 
   test('partitions: a drop that cannot reach a majority changes nothing', async () => {
-    await using cluster = await TestCluster.start(3, { replicationFactor: 1 });
+    await using cluster = await BareCluster.start(3, { replicationFactor: 1 });
     const [holder] = (await cluster.node('n1').service.createPartition('orders', { consistency: 'ONE' }))
       .primaries;
     const left = cluster.node(holder ?? '').service;
@@ -378,7 +378,7 @@ describe('partitions: concurrent changes', () => {
 
 describe('partitions: retention', () => {
   test('partitions: a leader that was down catches up before it trims, and keeps the live records', async () => {
-    await using cluster = await TestCluster.start(3, { retention: { intervalMs: 50 } });
+    await using cluster = await BareCluster.start(3, { retention: { intervalMs: 50 } });
     const partition = 'settings';
     const { primaries } = await cluster
       .node('n1')
@@ -416,7 +416,7 @@ describe('partitions: retention', () => {
   });
 
   test('partitions: retention by count removes the oldest records on every replica and keeps the newest', async () => {
-    await using cluster = await TestCluster.start(3, { retention: { intervalMs: 50 } });
+    await using cluster = await BareCluster.start(3, { retention: { intervalMs: 50 } });
     const { service } = cluster.node('n1');
     await service.createPartition('orders', { retention: { maxRecords: 10 } });
     for (let i = 0; i < 3; i++) await append(service, 'orders', 1200);
@@ -438,7 +438,7 @@ describe('partitions: retention', () => {
     const maxBytes = 2 * 1024 * 1024;
     const value = Buffer.alloc(16 * 1024, 'x');
     const perStep = maxBytes / 2 / value.length;
-    await using cluster = await TestCluster.start(3, { retention: { intervalMs: 20 } });
+    await using cluster = await BareCluster.start(3, { retention: { intervalMs: 20 } });
     const { service } = cluster.node('n1');
     await service.createPartition('orders', { retention: { maxBytes } });
     let frameBytes = 0;
@@ -465,7 +465,7 @@ describe('partitions: retention', () => {
   });
 
   test('partitions: trimmed records awaiting cleanup do not count towards the retention limit (records=30000)', async () => {
-    await using cluster = await TestCluster.start(1, { retention: { intervalMs: 5 } });
+    await using cluster = await BareCluster.start(1, { retention: { intervalMs: 5 } });
     const { service } = cluster.node('n1');
     for (let i = 0; i < 30; i++) await append(service, 'orders', 1000);
     await service.dropPartition('orders');
@@ -481,7 +481,7 @@ describe('partitions: retention', () => {
   });
 
   test("partitions: retention by age uses the writer's timestamps", async () => {
-    await using cluster = await TestCluster.start(3, { retention: { intervalMs: 50 } });
+    await using cluster = await BareCluster.start(3, { retention: { intervalMs: 50 } });
     const { service } = cluster.node('n1');
     // Written long ago, as far as their coordinator's clock tells.
     const old = groupOf(
@@ -502,7 +502,7 @@ describe('partitions: retention', () => {
 
 describe('partitions: scans by time', () => {
   test('partitions: a scan by time returns the records written in the range, in pages', async () => {
-    await using cluster = await TestCluster.start();
+    await using cluster = await BareCluster.start();
     const { service } = cluster.node('n1');
     const at = (counter: number) =>
       encodeFrame({ version: version(counter), timeMs: 1000 + counter * 10, value: Buffer.from('x') });
@@ -529,7 +529,7 @@ describe('partitions: scans by time', () => {
   });
 
   test('partitions: a reverse scan by time starts with the last record in the range', async () => {
-    await using cluster = await TestCluster.start(1);
+    await using cluster = await BareCluster.start(1);
     const { service } = cluster.node('n1');
     // Times fall and rise, so that they lie in several parts of the partition.
     const at = (counter: number) =>
@@ -550,7 +550,7 @@ describe('partitions: scans by time', () => {
   });
 
   test('partitions: a scan by time finds records held by only one queried replica, and repairs the others', async () => {
-    await using cluster = await TestCluster.start();
+    await using cluster = await BareCluster.start();
     const { service } = cluster.node('n1');
     const at = (counter: number, timeMs: number) =>
       encodeFrame({ version: version(counter), timeMs, value: Buffer.from('x') });
@@ -575,6 +575,6 @@ describe('partitions: scans by time', () => {
   });
 });
 
-async function heartbeatOf(cluster: TestCluster, id: string): Promise<{ catalog: Uint8Array }> {
+async function heartbeatOf(cluster: BareCluster, id: string): Promise<{ catalog: Uint8Array }> {
   return await cluster.ask(id, (call) => call.peer.heartbeat.query({}));
 }

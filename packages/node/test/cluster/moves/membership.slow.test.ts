@@ -7,8 +7,8 @@ import { preferenceList } from '@mendlog/core';
 import { createGateway } from '@mendlog/node';
 import { restoreBackup } from '@mendlog/node/backup';
 import { freePorts } from '@mendlog/node/free-ports';
+import { BareCluster, contentsOf } from '@mendlog/test-support/bare-cluster';
 import { soon } from '@mendlog/test-support/eventually';
-import { contentsOf, TestCluster } from '@mendlog/test-support/test-cluster';
 import { describe, expect, test } from 'vitest';
 
 const PARTITIONS = Array.from({ length: 12 }, (_, i) => `p${i}`);
@@ -48,7 +48,7 @@ function startLoad(client: Client) {
 
 describe('membership', { timeout: 180_000 }, () => {
   test('one node grows to five and shrinks to three others, and no call fails', async () => {
-    await using cluster = TestCluster.empty();
+    await using cluster = BareCluster.empty();
     const first = await cluster.start('a');
     const client = cluster.client('a');
     await using gateway = await createGateway({ listen: ['127.0.0.1:0'], nodes: { a: first.url } });
@@ -69,7 +69,7 @@ describe('membership', { timeout: 180_000 }, () => {
   });
 
   test('former replicas free their space, and a restart keeps the members', async () => {
-    await using cluster = TestCluster.empty();
+    await using cluster = BareCluster.empty();
     const client = await cluster.form(['a', 'b', 'c']);
     await fill(client);
     await cluster.start('d');
@@ -90,7 +90,7 @@ describe('membership', { timeout: 180_000 }, () => {
   });
 
   test('a lost node is replaced, and refused when it comes back', async () => {
-    await using cluster = TestCluster.empty();
+    await using cluster = BareCluster.empty();
     const client = await cluster.form(['a', 'b', 'c']);
     await cluster.stop('c');
     await fill(client);
@@ -103,7 +103,7 @@ describe('membership', { timeout: 180_000 }, () => {
   });
 
   test('partition options that conflict with a membership change in progress are refused', async () => {
-    await using cluster = TestCluster.empty();
+    await using cluster = BareCluster.empty();
     const client = await cluster.form(['a', 'b', 'c']);
     await fill(client, 'x'.repeat(100_000));
     await cluster.start('d');
@@ -137,7 +137,7 @@ describe('membership', { timeout: 180_000 }, () => {
   });
 
   test('a client drops a seed that was removed before it connected', async () => {
-    await using cluster = TestCluster.empty();
+    await using cluster = BareCluster.empty();
     const owner = await cluster.form(['a', 'b']);
     await owner.cluster.change({ remove: ['a'], replicationFactor: 1 });
     const client = cluster.client('a');
@@ -156,7 +156,7 @@ describe('membership', { timeout: 180_000 }, () => {
   });
 
   test('a removed node tells a token holder that it was removed, and not that its lease has lapsed', async () => {
-    await using cluster = TestCluster.empty();
+    await using cluster = BareCluster.empty();
     const secret = 'the secret of this cluster';
     const owner = await cluster.form(['a', 'b'], { secret, access: 'tokens', tokenLeaseMs: 500 });
     const { token } = await owner.createToken('reader', { read: ['*'] });
@@ -178,7 +178,7 @@ describe('membership', { timeout: 180_000 }, () => {
   });
 
   test('a throttled change blocks a second change, and can be aborted', async () => {
-    await using cluster = TestCluster.empty();
+    await using cluster = BareCluster.empty();
     await cluster.start('a');
     const client = cluster.client('a');
     for (let i = 0; i < 8; i++) await fill(client, `${i}`.repeat(10_000));
@@ -212,7 +212,7 @@ describe('membership', { timeout: 180_000 }, () => {
   });
 
   test('a member restarts at another address', async () => {
-    await using cluster = TestCluster.empty();
+    await using cluster = BareCluster.empty();
     const client = await cluster.form(['a', 'b', 'c']);
     await fill(client);
     await cluster.stop('c');
@@ -222,7 +222,7 @@ describe('membership', { timeout: 180_000 }, () => {
   });
 
   test('a cluster configured by peer list changes its replication factor over REST, and restarts with its old options', async () => {
-    await using cluster = await TestCluster.start(3, { replicationFactor: 1 });
+    await using cluster = await BareCluster.start(3, { replicationFactor: 1 });
     await cluster.withClient(fill);
     const body = JSON.stringify({ replicationFactor: 3 });
     const response = await fetch(`${cluster.urlOf('n1')}/api/membership/change`, { method: 'POST', body });
@@ -241,7 +241,7 @@ describe('membership', { timeout: 180_000 }, () => {
   });
 
   test('a change needs the secret, and so does a node that joins', async () => {
-    await using cluster = TestCluster.empty();
+    await using cluster = BareCluster.empty();
     const secret = 'the secret of this cluster';
     await cluster.start('a', { secret });
     await expect(cluster.start('b', { secret: 'the secret of another cluster' })).rejects.toThrow(
@@ -257,11 +257,11 @@ describe('membership', { timeout: 180_000 }, () => {
 
 describe('membership after a disk loss', { timeout: 180_000 }, () => {
   const secret = 'the secret of this cluster';
-  const wipe = (cluster: TestCluster, id: string) => rmSync(cluster.dataDirOf(id), { recursive: true });
+  const wipe = (cluster: BareCluster, id: string) => rmSync(cluster.dataDirOf(id), { recursive: true });
   const readinessOf = async (url: string) => (await (await fetch(`${url}/readyz`)).text()).trim();
 
   test('the first node is restored from a backup of when it was alone, and serves nothing stale', async () => {
-    await using cluster = TestCluster.empty();
+    await using cluster = BareCluster.empty();
     const first = await cluster.start('a');
     await fill(cluster.client('a'), 'old');
     await first.backup(cluster.dataDirOf('backup'));
@@ -278,7 +278,7 @@ describe('membership after a disk loss', { timeout: 180_000 }, () => {
   });
 
   test('mixing backups from before and after a change is refused, and a consistent set restores everything', async () => {
-    await using cluster = TestCluster.empty();
+    await using cluster = BareCluster.empty();
     const client = await cluster.form(['a', 'b', 'c'], { replicationFactor: 1 });
     await fill(client);
     await cluster.node('a').backup(cluster.dataDirOf('a-before'));
@@ -308,7 +308,7 @@ describe('membership after a disk loss', { timeout: 180_000 }, () => {
   });
 
   test('two wiped founding nodes that formed a new cluster stop serving when the members contact them', async () => {
-    await using cluster = TestCluster.empty();
+    await using cluster = BareCluster.empty();
     const { peers, start } = await startFounders(cluster);
     for (const id of ['d', 'e']) await cluster.start(id, { join: peers.c });
     await cluster.client('c').cluster.change({ add: ['d', 'e'] });
@@ -326,7 +326,7 @@ describe('membership after a disk loss', { timeout: 180_000 }, () => {
   });
 
   test('the first node cannot guess the hash secret: it stops serving, and rejoins with join', async () => {
-    await using cluster = TestCluster.empty();
+    await using cluster = BareCluster.empty();
     await cluster.start('a');
     await cluster.stop('a');
     const client = await cluster.form(['a', 'b', 'c'], { secret });
@@ -349,7 +349,7 @@ describe('membership after a disk loss', { timeout: 180_000 }, () => {
   });
 
   test('a client ignores a removed first node that runs as a new cluster', async () => {
-    await using cluster = TestCluster.empty();
+    await using cluster = BareCluster.empty();
     const owner = await cluster.form(['a', 'b']);
     await fill(owner);
     await owner.cluster.change({ remove: ['a'], replicationFactor: 1 });
@@ -360,7 +360,7 @@ describe('membership after a disk loss', { timeout: 180_000 }, () => {
   });
 
   test('a cluster formed by two wiped former members does not prevent a member from starting', async () => {
-    await using cluster = TestCluster.empty();
+    await using cluster = BareCluster.empty();
     const { start } = await startFounders(cluster);
     await cluster.client('c').cluster.change({ remove: ['a', 'b'], replicationFactor: 1 });
     for (const id of ['a', 'b', 'c']) await cluster.stop(id);
@@ -373,7 +373,7 @@ describe('membership after a disk loss', { timeout: 180_000 }, () => {
   });
 
   test('a change is aborted although a member recovers and the joining node is lost', async () => {
-    await using cluster = TestCluster.empty();
+    await using cluster = BareCluster.empty();
     const client = await cluster.form(['a', 'b']);
     await fill(client, 'x'.repeat(100_000));
     await cluster.start('c');
@@ -392,7 +392,7 @@ describe('membership after a disk loss', { timeout: 180_000 }, () => {
   });
 
   test('an empty node that has guessed the hash secret does not keep the others from starting', async () => {
-    await using cluster = await TestCluster.start(3);
+    await using cluster = await BareCluster.start(3);
     await cluster.withClient(fill);
     await cluster.stopAll();
     await cluster.startAll({ secret });
@@ -403,7 +403,7 @@ describe('membership after a disk loss', { timeout: 180_000 }, () => {
   });
 
   test('a lost meta.json is rewritten after the first secret is gone', async () => {
-    await using cluster = TestCluster.empty();
+    await using cluster = BareCluster.empty();
     await cluster.start('a', { secret: 'the first secret of this node' });
     await fill(cluster.client('a'));
     for (const options of [{ previousSecret: 'the first secret of this node' }, {}]) {
@@ -418,7 +418,7 @@ describe('membership after a disk loss', { timeout: 180_000 }, () => {
 });
 
 /** Starts and fills a cluster of the peers a, b and c. `start` restarts one of them. */
-async function startFounders(cluster: TestCluster) {
+async function startFounders(cluster: BareCluster) {
   const ports = await freePorts(3);
   const peers = Object.fromEntries(['a', 'b', 'c'].map((id, i) => [id, `http://127.0.0.1:${ports[i]}`]));
   const start = (id: string) =>
@@ -429,7 +429,7 @@ async function startFounders(cluster: TestCluster) {
   return { peers, start };
 }
 
-function allUp(cluster: TestCluster, id: string) {
+function allUp(cluster: BareCluster, id: string) {
   return soon(
     'all members to be up',
     () => cluster.node(id).service.membership(),

@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { createClient } from '@mendlog/client';
 import { toMendlogError } from '@mendlog/core';
 import type { NodeCalls } from '@mendlog/node';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { soon } from '@mendlog/test-support/eventually';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { CLOSED, gatewayOf, ownerOf, statusOf } from '@mendlog/test-support/token-requests';
 import { Connection } from '@mendlog/transport/connection';
 import { expect, test } from 'vitest';
@@ -37,7 +37,7 @@ async function tailOf(url: string, token: string): Promise<{ readonly ended: Pro
 }
 
 test('tokens: a process that starts without a majority accepts no tokens, and is listed in the result of revoke', async () => {
-  await using cluster = await TestCluster.start(3, CLOSED);
+  await using cluster = await BareCluster.start(3, CLOSED);
   await using owner = ownerOf(cluster);
   const [leaked, valid] = [await owner.createToken('leaked', READ), await owner.createToken('valid', READ)];
   const url = cluster.urlOf('n3');
@@ -70,7 +70,7 @@ test('tokens: a process that starts without a majority accepts no tokens, and is
 test.each(['lost disk', 'corrupt file'])(
   'tokens: a node that has lost a revocation does not count towards a majority (%s)',
   async (loss) => {
-    await using cluster = await TestCluster.start(3, CLOSED);
+    await using cluster = await BareCluster.start(3, CLOSED);
     await using owner = ownerOf(cluster);
     const { id, token } = await owner.createToken('leaked', READ);
     expect(await statusOf(cluster.urlOf('n3'), token)).toBe(200);
@@ -91,7 +91,7 @@ test.each(['lost disk', 'corrupt file'])(
 );
 
 test('tokens: tokenLeaseMs ends data calls and tails without a majority, but not monitoring', async () => {
-  await using cluster = await TestCluster.start(3, { ...CLOSED, tokenLeaseMs: 1000 });
+  await using cluster = await BareCluster.start(3, { ...CLOSED, tokenLeaseMs: 1000 });
   await using leased = await gatewayOf(cluster, { tokenLeaseMs: 1000 });
   await using unleased = await gatewayOf(cluster);
   await using owner = ownerOf(cluster);
@@ -117,7 +117,7 @@ test('tokens: tokenLeaseMs ends data calls and tails without a majority, but not
 });
 
 test('tokens: a new token works immediately on any process and transport, and can be revoked there', async () => {
-  await using cluster = await TestCluster.start(3, CLOSED);
+  await using cluster = await BareCluster.start(3, CLOSED);
   await using gateway = await gatewayOf(cluster);
   await using owner = ownerOf(cluster);
   const created = async () => await owner.createToken('new', READ);
@@ -149,7 +149,7 @@ test('tokens: a new token works immediately on any process and transport, and ca
 });
 
 test('tokens: a gateway receives all tokens when they span several pages', async () => {
-  await using cluster = await TestCluster.start(1, CLOSED);
+  await using cluster = await BareCluster.start(1, CLOSED);
   await using owner = ownerOf(cluster);
   const names = Array.from({ length: 100 }, (_, i) => `${i}`.padEnd(200, 'x'));
   const grants = { read: names, append: names, put: names, delete: names, administer: names };
@@ -159,7 +159,7 @@ test('tokens: a gateway receives all tokens when they span several pages', async
 });
 
 test('tokens: a restore keeps the tokens and every known revocation, and gateways agree', async () => {
-  await using cluster = await TestCluster.start(3, CLOSED);
+  await using cluster = await BareCluster.start(3, CLOSED);
   await using owner = ownerOf(cluster);
   await owner.partition('news').append(1, { consistency: 'ALL' });
   const create = () => owner.createToken('shop', READ);

@@ -1,7 +1,7 @@
 // Erasing under size and record limits: it removes no other record, and the erasers do not pile up.
 import type { Client } from '@mendlog/client';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { all } from '@mendlog/test-support/collect';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { expect, test } from 'vitest';
 
 const EAGER = { retention: { intervalMs: 50 } };
@@ -35,7 +35,7 @@ test.each([
 ] as const)(
   'erase: under a full size rule it removes no other record, and the rule still applies (%o)',
   async ({ compression, filter, isMixed }) => {
-    await using cluster = await TestCluster.start(1, { ...EAGER, compression });
+    await using cluster = await BareCluster.start(1, { ...EAGER, compression });
     let client = cluster.client('n1');
     await write(client, 'app.audit', 3000);
     await write(client, 'app.web', 12_000);
@@ -62,7 +62,7 @@ test.each([
 test.each(['tenant:=t1', 'url:*7', 'url:*77', 'NOT tenant:=t1'])(
   'erase: a full size rule removes no other record after the replicas are rebuilt, and still applies (%s)',
   async (filter) => {
-    await using cluster = await TestCluster.start(3, EAGER);
+    await using cluster = await BareCluster.start(3, EAGER);
     const client = cluster.client('n1');
     await write(client, 'app.audit', 3000);
     await write(client, 'app.web', 30_000);
@@ -94,7 +94,7 @@ test.each([
 ] as const)(
   'erase: a partition keeps exactly the newest visible records that fit (%o)',
   async (how) => {
-    await using cluster = await TestCluster.start(1, EAGER);
+    await using cluster = await BareCluster.start(1, EAGER);
     const client = cluster.client('n1');
     const app = client.partition<number>('app');
     let [next, expected] = [10_000, [] as { value: number; version: string }[]];
@@ -126,7 +126,7 @@ test.each([
 test.each(['maxRecords', 'maxBytes', 'maxTotalBytes'] as const)(
   'erase: erasers stay bounded if every record is erased, and the newest remain (%s)',
   async (limit) => {
-    await using cluster = await TestCluster.start(3, EAGER);
+    await using cluster = await BareCluster.start(3, EAGER);
     const client = cluster.client('n1');
     // A rule limits disk space, and these erasers compress to about a byte each.
     if (limit === 'maxTotalBytes') await client.retention.set('app', { maxTotalBytes: 500 });

@@ -6,8 +6,8 @@ import { poolOf } from '@mendlog/client/internal';
 import { draftOf, encodeDrafts } from '@mendlog/core';
 import { readMeta } from '@mendlog/storage/data-dir';
 import { findBlocks } from '@mendlog/storage/engine';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { all, allValues } from '@mendlog/test-support/collect';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { CLOSED, gatewayOf, ownerOf } from '@mendlog/test-support/token-requests';
 import { expect, test } from 'vitest';
 
@@ -16,7 +16,7 @@ const lines = (count: number) =>
   Array.from({ length: count }, (_, n) => ({ n, msg: n % 100 === 7 ? SECRET : 'request completed' }));
 
 /** The files that have the secret, as it is or in a block. */
-function filesWithSecret(cluster: TestCluster): string[] {
+function filesWithSecret(cluster: BareCluster): string[] {
   return cluster.ids
     .flatMap((id) =>
       readdirSync(cluster.dataDirOf(id), { recursive: true, encoding: 'utf8' }).map((name) =>
@@ -40,7 +40,7 @@ test.each([
 ] as const)(
   'erase: no read shows a record or its eraser, and an old disk does not revive it (keys=%s, %s)',
   async (idempotent, compression) => {
-    await using cluster = await TestCluster.start(3, { compression });
+    await using cluster = await BareCluster.start(3, { compression });
     await cluster.withClient((client) =>
       client.partition('app').appendAll(lines(3000), { idempotent, consistency: 'ALL' }),
     );
@@ -78,7 +78,7 @@ test.each([
 );
 
 test('erase: a consumer passes the erasers at the head, and its lag returns to 0', async () => {
-  await using cluster = await TestCluster.start(3);
+  await using cluster = await BareCluster.start(3);
   const client = cluster.client('n1');
   await client.partition('app').appendAll(lines(300), { consistency: 'ALL' });
   await client.erase('app', SECRET);
@@ -96,7 +96,7 @@ test('erase: a consumer passes the erasers at the head, and its lag returns to 0
 }, 60_000);
 
 test('erase: a write cannot forge an eraser, and a record that looks like one stays visible', async () => {
-  await using cluster = await TestCluster.start(1);
+  await using cluster = await BareCluster.start(1);
   const client = cluster.client('n1');
   const app = client.partition('app');
   const { version } = await app.append('kept', { idempotent: false });
@@ -119,7 +119,7 @@ test('erase: a write cannot forge an eraser, and a record that looks like one st
 });
 
 test('erase: it refuses a filter for everything, and reports keys and unknown versions', async () => {
-  await using cluster = await TestCluster.start(1);
+  await using cluster = await BareCluster.start(1);
   const client = cluster.client('n1');
   const app = client.partition('app');
   await app.append('kept');
@@ -150,7 +150,7 @@ test('erase: it refuses a filter for everything, and reports keys and unknown ve
 });
 
 test('erase: through a gateway, a token erases only its own records, and the history has its name but no filter', async () => {
-  await using cluster = await TestCluster.start(1, CLOSED);
+  await using cluster = await BareCluster.start(1, CLOSED);
   await using owner = ownerOf(cluster);
   await using gateway = await gatewayOf(cluster);
   const { version } = await owner.partition('acme.app').append(SECRET);
@@ -181,7 +181,7 @@ test('erase: through a gateway, a token erases only its own records, and the his
 test.each(['delete', 'overwrite', 'trim', 'drop'] as const)(
   'wipe: it waits for a node that has missed a %s, and names files that were set aside',
   async (removal) => {
-    await using cluster = await TestCluster.start(3);
+    await using cluster = await BareCluster.start(3);
     const client = cluster.client('n1');
     const app = client.partition('app');
     await app.put('ann', SECRET, { consistency: 'ALL' });

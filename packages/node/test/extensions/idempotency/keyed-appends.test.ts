@@ -1,16 +1,16 @@
 // Idempotency keys on real nodes. The `idempotency` simulation covers crashes and competing coordinators.
 import { textCodec } from '@mendlog/client';
 import { IDEMPOTENCY_PARTITION } from '@mendlog/core/logs';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { CLOSED, gatewayOf, ownerOf } from '@mendlog/test-support/token-requests';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { Catalog } from '../../../src/cluster/catalog/catalog.js';
 
 const once = { idempotencyKey: 'k' };
-let cluster: TestCluster;
+let cluster: BareCluster;
 
 beforeAll(async () => {
-  cluster = await TestCluster.start(3, { retention: { intervalMs: 100 } });
+  cluster = await BareCluster.start(3, { retention: { intervalMs: 100 } });
 });
 afterAll(() => cluster[Symbol.asyncDispose]());
 
@@ -106,7 +106,7 @@ test('idempotency keys: a key outlives its record and its coordinator', async ()
 });
 
 test('idempotency keys: the disk report shows them, and they expire after the configured time', async () => {
-  await using lone = await TestCluster.start(1);
+  await using lone = await BareCluster.start(1);
   const append = (value: string) =>
     lone.withClient((client) => client.partition('brief').append(value, once));
   const keysOnDisk = async () => {
@@ -126,7 +126,7 @@ test('idempotency keys: the disk report shows them, and they expire after the co
 });
 
 test('idempotency keys: batched calls keep their own outcomes, also from compressed blocks (keys=600)', async () => {
-  await using lone = await TestCluster.start(1);
+  await using lone = await BareCluster.start(1);
   const appendAll = (valueAt: (i: number) => number) =>
     lone.withClient((client) =>
       Promise.all(
@@ -155,7 +155,7 @@ test('idempotency keys: batched calls keep their own outcomes, also from compres
 });
 
 test('idempotency keys: each token has its own, also through a gateway, and cannot see where they are kept', async () => {
-  await using closed = await TestCluster.start(1, CLOSED);
+  await using closed = await BareCluster.start(1, CLOSED);
   await using owner = ownerOf(closed);
   await using gateway = await gatewayOf(closed);
   await owner.partition('audit').append('owner', once);

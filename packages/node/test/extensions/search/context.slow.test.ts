@@ -1,20 +1,20 @@
 // The lines around matches, and relative times, across the pages of a query on three real nodes.
 import { type Client, textCodec } from '@mendlog/client';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { counters } from '@mendlog/test-support/records';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 
 const LINES = counters(1, 1500);
 const MATCHES = [1, 3, 10, 11, 17, 24, 700, 1499];
 
-let cluster: TestCluster;
+let cluster: BareCluster;
 let client: Client;
 
 const write = (name: string, lines: string[]) =>
   client.partition(name, { codec: textCodec }).appendMany(lines, { consistency: 'ALL' });
 
 beforeAll(async () => {
-  cluster = await TestCluster.start();
+  cluster = await BareCluster.start();
   client = cluster.client('n1');
   // The times are not in write order.
   await write(

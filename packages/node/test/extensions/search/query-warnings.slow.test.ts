@@ -1,7 +1,7 @@
 // The warnings of `query`, on three real nodes and a gateway.
 import { type Client, createClient, textCodec } from '@mendlog/client';
 import { createGateway, type Gateway } from '@mendlog/node';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 
 const TIME = '2024-03-04T14:01:02Z';
@@ -28,7 +28,7 @@ const LOGS = {
   events: many((n) => JSON.stringify({ n })),
 };
 
-let cluster: TestCluster;
+let cluster: BareCluster;
 let gateway: Gateway;
 let client: Client;
 
@@ -41,7 +41,7 @@ async function load(prefix: string): Promise<void> {
 }
 
 beforeAll(async () => {
-  cluster = await TestCluster.start();
+  cluster = await BareCluster.start();
   client = createClient({ nodes: Object.values(cluster.urls) });
   await load('columns.');
   await client.close();

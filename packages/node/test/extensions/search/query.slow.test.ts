@@ -1,20 +1,20 @@
 // `query` on three real nodes and a gateway.
 import { type Client, createClient, textCodec } from '@mendlog/client';
 import { createGateway, type Gateway } from '@mendlog/node';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { counters, frame, groupOf, version } from '@mendlog/test-support/records';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 
 const HOUR_MS = 3_600_000;
 const local = (timeMs: number) => new Date(timeMs).toISOString().slice(0, 19).replace('T', ' ');
 const START_MS = Date.parse('2026-01-10T00:00:00Z');
 
-let cluster: TestCluster;
+let cluster: BareCluster;
 let gateway: Gateway;
 let client: Client;
 
 beforeAll(async () => {
-  cluster = await TestCluster.start();
+  cluster = await BareCluster.start();
   const lines = counters(1, 12_000).map((n) =>
     frame(n, `${local(START_MS + n * 60_000)} INFO served n=${n}${n === 5 ? ' rare=1' : ''}`),
   );

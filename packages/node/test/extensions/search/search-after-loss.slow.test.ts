@@ -2,11 +2,11 @@
 
 import { MendlogError } from '@mendlog/core';
 import { Seeded } from '@mendlog/core/conformance';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { lineOf } from '@mendlog/test-support/log-lines';
 import { counters } from '@mendlog/test-support/records';
 import { SEED } from '@mendlog/test-support/seed';
 import { loseSegments, segmentPaths } from '@mendlog/test-support/spoil-frame';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { expect, test } from 'vitest';
 import { silentLog } from '../../../src/common/log.js';
 import { patternsWithout } from '../../../src/extensions/search/explain-loss.js';
@@ -16,7 +16,7 @@ const ALL = { consistency: 'ALL' } as const;
 const COUNT = '/t.m.o|/ | stats count() as n';
 
 async function afterLoss(nodes: number, factor: number, names: Record<'lost' | 'intact', string[]>) {
-  const cluster = await TestCluster.start(nodes, { replicationFactor: factor, log: silentLog });
+  const cluster = await BareCluster.start(nodes, { replicationFactor: factor, log: silentLog });
   const append = (name: string, records: number) =>
     cluster.withClient((client) => client.partition(name).appendAll(counters(1, records).map(lineOf), ALL));
   for (const name of names.lost) await append(name, 1000);

@@ -1,9 +1,9 @@
 // The same answers from records in memory and in compressed blocks.
 import type { Client, SearchOptions } from '@mendlog/client';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { all } from '@mendlog/test-support/collect';
 import { lineFrame } from '@mendlog/test-support/log-lines';
 import { counters, frame, groupOf } from '@mendlog/test-support/records';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { expect, test } from 'vitest';
 
 const APP_LINE = String.raw`{"msg":"no depot\nLookupError"}`;
@@ -32,7 +32,7 @@ async function expectAnswers(client: Client) {
 }
 
 test('search: finds coloured and wrapped words, and orders timestamps within a millisecond', async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await BareCluster.start();
   const groups = Object.entries({ a: [step(3), step(0), step(1), ...LINES], b: [step(4), step(2)] }).map(
     ([name, lines]) => groupOf(name, [...lines.map((line, i) => frame(i + 1, line)), ...filler]),
   );

@@ -1,14 +1,14 @@
 // Search where the coordinator holds no replica, and where a node stops in the middle of a call.
 import { createClient } from '@mendlog/client';
 import { LIMITS, preferenceList } from '@mendlog/core';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { soon } from '@mendlog/test-support/eventually';
 import { frame, groupOf } from '@mendlog/test-support/records';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 
-let cluster: TestCluster;
+let cluster: BareCluster;
 beforeAll(async () => {
-  cluster = await TestCluster.start(4, { shutdown: { timeoutMs: 1 } });
+  cluster = await BareCluster.start(4, { shutdown: { timeoutMs: 1 } });
 });
 afterAll(() => cluster[Symbol.asyncDispose]());
 

@@ -2,10 +2,10 @@
 import { bytesCodec, type Client, createClient } from '@mendlog/client';
 import { LIMITS } from '@mendlog/core';
 import { createGateway, type Gateway } from '@mendlog/node';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { all, allValues } from '@mendlog/test-support/collect';
 import { soon } from '@mendlog/test-support/eventually';
 import { frame, groupOf } from '@mendlog/test-support/records';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 
 const START_MS = 1_798_000_000_000;
@@ -22,12 +22,12 @@ const events = Array.from({ length: RECORDS }, (_, n) => ({
 const frames = events.map((event) => frame(1 + event.n * STRIDE, JSON.stringify(event)));
 const BYTES = frames.reduce((sum, { length }) => sum + length, 0);
 
-let cluster: TestCluster;
+let cluster: BareCluster;
 let gateway: Gateway;
 let client: Client;
 
 beforeAll(async () => {
-  cluster = await TestCluster.start();
+  cluster = await BareCluster.start();
   gateway = await createGateway({ listen: ['127.0.0.1:0'], nodes: cluster.urls });
   client = createClient({ nodes: Object.values(cluster.urls) });
   const groups = [0, 4000, 8000].map((at) => groupOf('app', frames.slice(at, at + 4000)));

@@ -3,10 +3,10 @@
 import { createServer } from 'node:net';
 import { LIMITS, MendlogError } from '@mendlog/core';
 import { createGateway } from '@mendlog/node';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { soon } from '@mendlog/test-support/eventually';
 import { listenLocally } from '@mendlog/test-support/listen';
 import { frame, groupOf } from '@mendlog/test-support/records';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { createTRPCClient, httpBatchLink } from '@trpc/client';
 import { expect, test } from 'vitest';
@@ -17,7 +17,7 @@ import { LOCAL_CALLER, RequestCaller } from '../../../src/protocol/request-calle
 const NAMES = Array.from({ length: 40 }, (_, i) => `p${i}`);
 
 /** The calls of one tRPC batch begin in the same tick, so the gateway shares its calls among them. */
-async function gatewayTo(cluster: TestCluster) {
+async function gatewayTo(cluster: BareCluster) {
   const gateway = await createGateway({ listen: ['127.0.0.1:0'], nodes: cluster.urls });
   const { records } = createTRPCClient<AppRouter>({
     links: [httpBatchLink({ url: `${gateway.urls[0]}/trpc` })],
@@ -34,7 +34,7 @@ const outcomeOf = (read: Promise<{ message?: string | undefined }>) =>
 test.each([10, LIMITS.valueBytesMax / 2])(
   'shared reads: each partition gets its own record or error (values of %d bytes)',
   async (bytes) => {
-    await using cluster = await TestCluster.start(3);
+    await using cluster = await BareCluster.start(3);
     await using gateway = await gatewayTo(cluster);
     const { records } = gateway;
     const names = NAMES.slice(0, 24);
@@ -63,7 +63,7 @@ test.each([10, LIMITS.valueBytesMax / 2])(
 );
 
 test('shared reads: a partition at ALL does not fail the others while only the gateway reaches a node', async () => {
-  await using cluster = await TestCluster.start(3);
+  await using cluster = await BareCluster.start(3);
   const isAtAll = (i: number) => i % 4 === 3;
   const client = cluster.client('n1');
   for (const [i, partitionId] of NAMES.entries()) {
@@ -93,7 +93,7 @@ test('shared reads: a partition at ALL does not fail the others while only the g
 });
 
 test('shared reads: exactly the partitions whose replicas differ are repaired', async () => {
-  await using cluster = await TestCluster.start(3, { readRepairChance: 0 });
+  await using cluster = await BareCluster.start(3, { readRepairChance: 0 });
   const holdersOf = (i: number) => (i % 2 === 0 ? cluster.ids : [`n${1 + (i % 3)}`]);
   for (const [i, name] of NAMES.entries())
     for (const id of holdersOf(i)) await cluster.storeOnlyOn(id, [groupOf(name, [frame(1, name)])]);
@@ -104,7 +104,7 @@ test('shared reads: exactly the partitions whose replicas differ are repaired', 
 });
 
 test('shared reads: a node refuses a shared call with more IDs than the limit', async () => {
-  await using cluster = await TestCluster.start(1);
+  await using cluster = await BareCluster.start(1);
   const read = (count: number) =>
     cluster.ask('n1', ({ batches }) =>
       batches.readEach.query({

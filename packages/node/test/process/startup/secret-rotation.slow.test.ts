@@ -2,14 +2,14 @@
 import { rmSync } from 'node:fs';
 import { loadKernel } from '@mendlog/merkle';
 import { restoreBackup, verifyBackup } from '@mendlog/node/backup';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { soon } from '@mendlog/test-support/eventually';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { describe, expect, test } from 'vitest';
 
 const [OLD, NEW] = ['the first secret of the cluster', 'the second secret of the cluster'];
 const IDS = ['a', 'b', 'c'];
 
-function allUp(cluster: TestCluster) {
+function allUp(cluster: BareCluster) {
   return soon(
     'every node to see all members',
     () => Promise.all(IDS.map((id) => cluster.node(id).service.health())),
@@ -19,7 +19,7 @@ function allUp(cluster: TestCluster) {
 
 describe('secrets', { timeout: 180_000 }, () => {
   test('a data directory accepts its first secret, and requires it from then on', async () => {
-    await using cluster = TestCluster.empty();
+    await using cluster = BareCluster.empty();
     await cluster.start('a');
     await cluster.client('a').partition('settings').put('colour', 'green');
     await cluster.stop('a');
@@ -33,7 +33,7 @@ describe('secrets', { timeout: 180_000 }, () => {
   });
 
   test('records, tokens and backups outlast a rotation, and the old secret does not', async () => {
-    await using cluster = TestCluster.empty();
+    await using cluster = BareCluster.empty();
     const admin = await cluster.form(IDS, { secret: OLD, access: 'tokens' });
     const { token } = await admin.createToken('app', { read: ['*'], append: ['*'], put: ['*'] });
     const settings = cluster.client('a', { token }).partition('settings');
@@ -70,7 +70,7 @@ describe('secrets', { timeout: 180_000 }, () => {
 });
 
 test('secrets: an empty node that started before its peers adopts their hash secret on restart', async () => {
-  await using cluster = await TestCluster.start(3, { secret: OLD });
+  await using cluster = await BareCluster.start(3, { secret: OLD });
   await cluster
     .client('n1', { secret: OLD })
     .partition('settings')

@@ -1,20 +1,20 @@
 import { createClient } from '@mendlog/client';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { eventually, soon } from '@mendlog/test-support/eventually';
 import { counters, frame, groupOf } from '@mendlog/test-support/records';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { expect, test } from 'vitest';
 
 const HOURLY = { reconciliation: { intervalMs: 3_600_000 } };
 const ALL = { consistency: 'ALL' } as const;
 
-async function jobsOf(cluster: TestCluster): Promise<string[]> {
+async function jobsOf(cluster: BareCluster): Promise<string[]> {
   const lists = await Promise.all(cluster.services.map((service) => service.jobs({ limit: 100 })));
   const jobs = lists.flatMap(({ jobs }) => jobs.map(({ partitionId, reason }) => `${reason} ${partitionId}`));
   return [...new Set(jobs)].sort();
 }
 
 test.concurrent('divergence: extra records, lost records and a missed trim are detected on any replica of an idle partition', async () => {
-  await using cluster = await TestCluster.start(3, HOURLY);
+  await using cluster = await BareCluster.start(3, HOURLY);
   for (const id of cluster.ids) {
     const names = [
       'equal',
@@ -46,7 +46,7 @@ test.concurrent('divergence: extra records, lost records and a missed trim are d
 });
 
 test.concurrent('divergence: a loss is found under overwrites and trims, while hints wait for another node', async () => {
-  await using cluster = await TestCluster.start(3, HOURLY);
+  await using cluster = await BareCluster.start(3, HOURLY);
   await cluster.stop('n3');
   await using client = createClient({ nodes: [cluster.urlOf('n1')] });
   await cluster.storeOnlyOn('n1', [groupOf('holed', [frame(10_000, 'lost')])]);
@@ -68,7 +68,7 @@ test.concurrent('divergence: a loss is found under overwrites and trims, while h
 });
 
 test.concurrent('divergence: data loss is detected in a partition under continuous writes', async () => {
-  await using cluster = await TestCluster.start(3, HOURLY);
+  await using cluster = await BareCluster.start(3, HOURLY);
   await using client = createClient({ nodes: Object.values(cluster.urls) });
   for (const id of ['n1', 'n2']) await cluster.storeOnlyOn(id, [groupOf('holed', [frame(1, 'lost')])]);
   await eventually(

@@ -1,9 +1,9 @@
 // Hints and anti-entropy jobs when things go wrong: expiry, failed attempts, restarts, schedule, priorities.
 import { encodePacked, LIMITS, MemoryStore, preferenceList } from '@mendlog/core';
 import { createNode, type Jobs, type Service } from '@mendlog/node';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { eventually, soon } from '@mendlog/test-support/eventually';
 import { counters, draftsOf, frame, groupOf } from '@mendlog/test-support/records';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { describe, expect, test } from 'vitest';
 import { memoryStoreOptions } from '../../support/memory-store-options.js';
 
@@ -26,11 +26,11 @@ async function jobsOf(service: Service, holds: (jobs: Job[]) => boolean): Promis
   return await eventually('the jobs', async () => (await service.jobs({ limit: 100 })).jobs, holds, 30_000);
 }
 
-const statsOf = async (cluster: TestCluster, id: string) => await cluster.node(id).service.hintStats();
+const statsOf = async (cluster: BareCluster, id: string) => await cluster.node(id).service.hintStats();
 
 describe('hints', () => {
   test('hints: an expired hint creates a repair job that waits for the target and delivers the record', async () => {
-    await using cluster = await TestCluster.start(3, { hints: { expiryMs: 200 } });
+    await using cluster = await BareCluster.start(3, { hints: { expiryMs: 200 } });
     const partition = partitionOf('n1');
     await cluster.stop('n3');
     await append(cluster.node('n1').service, partition);
@@ -65,7 +65,7 @@ describe('hints', () => {
   });
 
   test('hints: a batch that a live target refuses is tried three times, then its partition is repaired by a job', async () => {
-    await using cluster = await TestCluster.start(3, { hints: { backoffMs: 20, attemptsMax: 3 } });
+    await using cluster = await BareCluster.start(3, { hints: { backoffMs: 20, attemptsMax: 3 } });
     const partition = partitionOf('n1');
     // So far ahead of what n2 and n3 have seen that they refuse whatever n1 adds.
     await cluster.storeOnlyOn('n1', [groupOf(partition, [frame(LIMITS.counterJumpMax)])]);
@@ -98,7 +98,7 @@ describe('transfers', () => {
   ])(
     'transfers: jobs on all nodes send and count each missing record once (%o)',
     async ({ records, held }) => {
-      await using cluster = await TestCluster.start(3);
+      await using cluster = await BareCluster.start(3);
       for (const service of cluster.services) await service.setPaused(true);
       for (const id of ['n1', 'n2']) await cluster.storeOnlyOn(id, recordsOf('p', counters(1, records)));
       if (held > 0)
@@ -125,7 +125,7 @@ describe('transfers', () => {
   );
 
   test('transfers: a slow peer does not hold up repairs between the others', async () => {
-    await using cluster = await TestCluster.start(3);
+    await using cluster = await BareCluster.start(3);
     await cluster.stop('n3');
     await cluster.start('n3', { healing: { bytesPerSecondMax: 1 } });
     await cluster.allSeen();
@@ -149,7 +149,7 @@ describe('transfers', () => {
   });
 
   test('transfers: a rate limit reaches a node that was down when it was set', async () => {
-    await using cluster = await TestCluster.start(3);
+    await using cluster = await BareCluster.start(3);
     await cluster.stop('n3');
     const admin = cluster.client('n1').cluster;
     await expect(admin.setHealingLimit(-1)).rejects.toMatchObject({ code: 'BAD_REQUEST' });
@@ -165,7 +165,7 @@ describe('transfers', () => {
 describe('anti-entropy', () => {
   test('anti-entropy: scheduled runs find divergent partitions and skip identical ones', async () => {
     // A memory store has no divergence detector, which would race the schedule.
-    await using cluster = await TestCluster.start(
+    await using cluster = await BareCluster.start(
       3,
       { reconciliation: { intervalMs: 100 } },
       ({ dataDir: _, ...options }) =>
@@ -190,7 +190,7 @@ describe('anti-entropy', () => {
   });
 
   test('anti-entropy: jobs survive a restart, and a pending job then completes', async () => {
-    await using cluster = await TestCluster.start(3, { reconciliation: { intervalMs: 0 } });
+    await using cluster = await BareCluster.start(3, { reconciliation: { intervalMs: 0 } });
     const partition = partitionOf('n1');
     await cluster.storeOnlyOn('n2', [groupOf(partition, [frame(1)])]);
     await cluster.node('n1').service.setPaused(true);
@@ -206,7 +206,7 @@ describe('anti-entropy', () => {
   });
 
   test('anti-entropy: the highest-priority pending job runs first, and a cancelled job never runs', async () => {
-    await using cluster = await TestCluster.start(3, { reconciliation: { intervalMs: 0 } });
+    await using cluster = await BareCluster.start(3, { reconciliation: { intervalMs: 0 } });
     const { service } = cluster.node('n1');
     const partitions = ['low', 'high', 'middle', 'cancelled'].map((prefix) => partitionOf('n1', prefix));
     for (const partition of partitions) await cluster.storeOnlyOn('n1', [groupOf(partition, [frame(1)])]);
@@ -232,7 +232,7 @@ describe('anti-entropy', () => {
   });
 
   test('anti-entropy: a node that is down does not block repair of the others, and the job waits only for that node', async () => {
-    await using cluster = await TestCluster.start(3, { reconciliation: { intervalMs: 100 } });
+    await using cluster = await BareCluster.start(3, { reconciliation: { intervalMs: 100 } });
     const partition = partitionOf('n1');
     await cluster.stop('n3');
     // One job is to find all three.
@@ -257,7 +257,7 @@ describe('anti-entropy', () => {
   });
 
   test('anti-entropy: the progress of a failed job is counted, and a job with no peer to compare is rejected', async () => {
-    await using cluster = await TestCluster.start(3, { reconciliation: { intervalMs: 0 } });
+    await using cluster = await BareCluster.start(3, { reconciliation: { intervalMs: 0 } });
     const partition = partitionOf('n1');
     const { service } = cluster.node('n1');
     await cluster.stop('n3');
@@ -281,7 +281,7 @@ describe('anti-entropy', () => {
   }, 40_000);
 
   test('anti-entropy: a manual job for a dead node fails after three attempts and names it', async () => {
-    await using cluster = await TestCluster.start(3, { reconciliation: { intervalMs: 0 } });
+    await using cluster = await BareCluster.start(3, { reconciliation: { intervalMs: 0 } });
     const partition = partitionOf('n1');
     await append(cluster.node('n1').service, partition);
     await cluster.stop('n3');
@@ -298,7 +298,7 @@ describe('anti-entropy', () => {
   }, 40_000);
 
   test('anti-entropy: a wiped node gets many small partitions and a large one back, each record once', async () => {
-    await using cluster = await TestCluster.start(3, { reconciliation: { intervalMs: 0 } });
+    await using cluster = await BareCluster.start(3, { reconciliation: { intervalMs: 0 } });
     const small = Array.from({ length: 200 }, (_, i) =>
       groupOf(`small-${i}`, [frame(1), frame(2), frame(3)]),
     );
@@ -327,7 +327,7 @@ describe('anti-entropy', () => {
   }, 40_000);
 
   test('anti-entropy: jobs are paginated newest first', async () => {
-    await using cluster = await TestCluster.start(1, { reconciliation: { intervalMs: 0 } });
+    await using cluster = await BareCluster.start(1, { reconciliation: { intervalMs: 0 } });
     const { service } = cluster.node('n1');
     await service.setPaused(true);
     for (let i = 0; i < 7; i++) {
@@ -356,7 +356,7 @@ describe('anti-entropy', () => {
 
 describe('merkle', () => {
   test('merkle: a tree has the configured shape and is cached until its partition changes', async () => {
-    await using cluster = await TestCluster.start(3, { merkle: { depth: 6, segmentSize: 500 } });
+    await using cluster = await BareCluster.start(3, { merkle: { depth: 6, segmentSize: 500 } });
     const { service } = cluster.node('n1');
     for (const id of cluster.ids) await cluster.storeOnlyOn(id, [groupOf('orders', [frame(1)])]);
     const built = await service.merkleBuild('orders', 'http://n2:1');
@@ -380,7 +380,7 @@ describe('merkle', () => {
   });
 
   test('merkle: a comparison reports the differing ranges and the counts on both replicas', async () => {
-    await using cluster = await TestCluster.start(3, { reconciliation: { intervalMs: 0 } });
+    await using cluster = await BareCluster.start(3, { reconciliation: { intervalMs: 0 } });
     const { service } = cluster.node('n3');
     for (const id of ['n1', 'n2']) await cluster.storeOnlyOn(id, [groupOf('orders', [frame(1), frame(2)])]);
     expect(await service.merkleCompare('orders', 'n1', 'n2')).toMatchObject({
@@ -404,7 +404,7 @@ describe('merkle', () => {
   });
 
   test('merkle: unknown nodes and partitions are NOT_FOUND, a dead node UNREACHABLE', async () => {
-    await using cluster = await TestCluster.start();
+    await using cluster = await BareCluster.start();
     const { service } = cluster.node('n1');
     await append(service, 'orders');
     const refusals: [() => Promise<unknown>, string][] = [

@@ -3,12 +3,12 @@ import { readFileSync } from 'node:fs';
 import type { ClusterAdmin } from '@mendlog/client';
 import { encodePacked, MemoryStore } from '@mendlog/core';
 import { createGateway, createNode, type Jobs } from '@mendlog/node';
+import { BareCluster, type Create } from '@mendlog/test-support/bare-cluster';
 import { runMendlog } from '@mendlog/test-support/command';
 import { deferred } from '@mendlog/test-support/deferred';
 import { soon } from '@mendlog/test-support/eventually';
 import { counters, frame, groupOf } from '@mendlog/test-support/records';
 import { loadRelease } from '@mendlog/test-support/releases';
-import { type Create, TestCluster } from '@mendlog/test-support/test-cluster';
 import { describe, expect, test } from 'vitest';
 import { memoryStoreOptions } from '../../support/memory-store-options.js';
 
@@ -21,7 +21,7 @@ const PATIENT = { timeout: 20_000 };
 const ALL = counters(1, 5000);
 
 async function store(
-  cluster: TestCluster,
+  cluster: BareCluster,
   ids: readonly string[],
   numbers = ALL,
   partition = 'logs',
@@ -31,7 +31,7 @@ async function store(
     for (const id of ids) await cluster.storeOnlyOn(id, [groupOf(partition, frames.slice(at, at + 2500))]);
 }
 
-async function queueOn(cluster: TestCluster, id: string, partition = 'logs'): Promise<string> {
+async function queueOn(cluster: BareCluster, id: string, partition = 'logs'): Promise<string> {
   return (await cluster.ask(id, ({ peer }) => peer.repair.mutate({ partition, reason: 'manual' }))).jobId;
 }
 
@@ -50,7 +50,7 @@ const completion = (admin: ClusterAdmin, jobId: string) =>
   jobWhere(admin, ({ id, status }) => id === jobId && status === 'COMPLETED');
 
 /** Lifts the limit and repairs a partition of the same size. A job that had not stopped would finish meanwhile. */
-async function repairAnother(cluster: TestCluster, admin: ClusterAdmin, runner: string): Promise<void> {
+async function repairAnother(cluster: BareCluster, admin: ClusterAdmin, runner: string): Promise<void> {
   await admin.setHealingLimit(0);
   await store(cluster, ['n1'], ALL, 'other');
   await completion(admin, await queueOn(cluster, runner, 'other'));
@@ -62,7 +62,7 @@ describe('job control', { timeout: 90_000 }, () => {
     { by: 'pushing a listing', runner: 'n1', held: [] },
     { by: 'a sketch', runner: 'n2', held: ALL.filter((n) => n % 40 > 0) },
   ])('a job that copies by $by shows its progress, and keeps it while paused', async ({ runner, held }) => {
-    await using cluster = await TestCluster.start(2, SLOW);
+    await using cluster = await BareCluster.start(2, SLOW);
     const client = cluster.client('n1');
     const admin = client.cluster;
     await store(cluster, ['n1']);
@@ -96,14 +96,14 @@ describe('job control', { timeout: 90_000 }, () => {
   });
 
   test('a new healing limit outlives the node that acknowledged it', async () => {
-    await using cluster = await TestCluster.start(2, SLOW);
+    await using cluster = await BareCluster.start(2, SLOW);
     await cluster.ask('n2', ({ healing }) => healing.setLimit.mutate({ bytesPerSecondMax: 7000 }));
     await cluster.stop('n2');
     expect(await cluster.client('n1').cluster.healingLimit()).toMatchObject({ bytesPerSecondMax: 7000 });
   });
 
   test('the rest of a batch completes without its cancelled job', async () => {
-    await using cluster = await TestCluster.start(2, SLOW);
+    await using cluster = await BareCluster.start(2, SLOW);
     const admin = cluster.client('n1').cluster;
     await admin.pauseRepair();
     for (const name of 'abcdefgh') {
@@ -132,7 +132,7 @@ describe('job control', { timeout: 90_000 }, () => {
         return await super.apply(...call);
       }
     }
-    await using cluster = await TestCluster.start(2, {}, ({ dataDir: _, ...options }) => {
+    await using cluster = await BareCluster.start(2, {}, ({ dataDir: _, ...options }) => {
       const Store = options.id === 'n2' ? HangingStore : MemoryStore;
       return createNode({ ...options, store: new Store(memoryStoreOptions()) });
     });
@@ -154,7 +154,7 @@ describe('job control', { timeout: 90_000 }, () => {
         return flushed.then(() => super.putJob(...call));
       }
     }
-    await using cluster = await TestCluster.start(2, SLOW, ({ dataDir: _, ...options }) =>
+    await using cluster = await BareCluster.start(2, SLOW, ({ dataDir: _, ...options }) =>
       createNode({ ...options, store: new HangingStore(memoryStoreOptions()) }),
     );
     const admin = cluster.client('n1').cluster;
@@ -172,7 +172,7 @@ describe('job control', { timeout: 90_000 }, () => {
   });
 
   test('detection does not undo a cancellation, and the pause of a gateway reaches a node that restarts', async () => {
-    await using cluster = await TestCluster.start(2, { ...SLOW, reconciliation: {} });
+    await using cluster = await BareCluster.start(2, { ...SLOW, reconciliation: {} });
     await using gateway = await createGateway({
       listen: ['127.0.0.1:0'],
       nodes: cluster.urls,
@@ -203,7 +203,7 @@ describe('job control', { timeout: 90_000 }, () => {
   });
 
   test('a recovery whose job is cancelled stays unfinished, and status names what it waits for', async () => {
-    await using cluster = await TestCluster.start(3, SLOW);
+    await using cluster = await BareCluster.start(3, SLOW);
     await store(cluster, cluster.ids);
     await cluster.restartEmpty('n3');
     const admin = cluster.client('n1').cluster;
@@ -221,7 +221,7 @@ describe('job control', { timeout: 90_000 }, () => {
   });
 
   test('a job is not cancelled if it holds the only copy of records that belong elsewhere', async () => {
-    await using cluster = await TestCluster.start(2, { ...SLOW, replicationFactor: 1 });
+    await using cluster = await BareCluster.start(2, { ...SLOW, replicationFactor: 1 });
     const client = cluster.client('n1');
     await client.createPartition('logs');
     const { primaries } = await cluster.node('n1').service.partition('logs');
@@ -235,7 +235,7 @@ describe('job control', { timeout: 90_000 }, () => {
   });
 
   test('a job is paused and resumed beside a node of an earlier release', async () => {
-    await using cluster = await TestCluster.start(2, {}, (options) =>
+    await using cluster = await BareCluster.start(2, {}, (options) =>
       (options.id === 'n2' ? released.createNode : createNode)(options),
     );
     const { service } = cluster.node('n1');
@@ -254,7 +254,7 @@ describe('job control', { timeout: 90_000 }, () => {
 
   test('a paused job runs after a downgrade, and holds nothing back after the next upgrade', async () => {
     let create: Create = createNode;
-    await using cluster = await TestCluster.start(2, {}, (options) => create(options));
+    await using cluster = await BareCluster.start(2, {}, (options) => create(options));
     const client = cluster.client('n1');
     await store(cluster, ['n1'], [1]);
     await client.cluster.pauseRepair();
@@ -276,7 +276,7 @@ describe('job control', { timeout: 90_000 }, () => {
   });
 
   test('the commands of docs/healing.md work in order', async () => {
-    await using cluster = await TestCluster.start(2, SLOW);
+    await using cluster = await BareCluster.start(2, SLOW);
     await store(cluster, ['n1']);
     const jobId = await queueOn(cluster, 'n2');
     await jobWhere(cluster.client('n1').cluster, isCopying);

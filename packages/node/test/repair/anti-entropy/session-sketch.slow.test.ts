@@ -1,8 +1,8 @@
 // Sessions between nodes that compare segments by sketches: over connections, with what one peer can ask of another.
 import { decodePacked, itemsOf, LIMITS, packRecordItems } from '@mendlog/core';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { eventually } from '@mendlog/test-support/eventually';
 import { counters, frame, frameOf, groupOf } from '@mendlog/test-support/records';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { describe, expect, test } from 'vitest';
 
 const RECORDS = 3000;
@@ -12,7 +12,7 @@ const LISTING_BYTES = RECORDS * 32;
 const without = (lost: readonly number[]) => FRAMES.filter((_, i) => !lost.includes(i + 1));
 
 /** Runs a job of the partition, at the node that leads it, and returns it. */
-async function repaired(cluster: TestCluster) {
+async function repaired(cluster: BareCluster) {
   const ids = await cluster.node('n1').service.trigger({ partitionId: 'orders' });
   return await eventually(
     'the job to end',
@@ -27,7 +27,7 @@ async function repaired(cluster: TestCluster) {
 
 describe('anti-entropy: sketches', () => {
   test('anti-entropy: scattered differences of two nodes are found without listing their segments', async () => {
-    await using cluster = await TestCluster.start(2);
+    await using cluster = await BareCluster.start(2);
     const [lostOnFirst, lostOnSecond] = [
       [17, 300, 1234, 2750],
       [400, 1235, 2001],
@@ -45,7 +45,7 @@ describe('anti-entropy: sketches', () => {
   });
 
   test('anti-entropy: a sketch-based preview counts differences without transferring records', async () => {
-    await using cluster = await TestCluster.start(2);
+    await using cluster = await BareCluster.start(2);
     await cluster.storeOnlyOn('n1', [groupOf('orders', without([17, 300]))]);
     await cluster.storeOnlyOn('n2', [groupOf('orders', FRAMES)]);
     const { pairs } = await cluster.node('n1').service.preview('orders');
@@ -54,7 +54,7 @@ describe('anti-entropy: sketches', () => {
   });
 
   test('anti-entropy: nodes converge even if they receive writes during the comparison', async () => {
-    await using cluster = await TestCluster.start(2);
+    await using cluster = await BareCluster.start(2);
     await cluster.storeOnlyOn('n1', [groupOf('orders', without(counters(1, 200).map((i) => 13 * i)))]);
     await cluster.storeOnlyOn('n2', [groupOf('orders', without(counters(1, 150).map((i) => 17 * i)))]);
     let isWriting = true;
@@ -70,7 +70,7 @@ describe('anti-entropy: sketches', () => {
   });
 
   test('anti-entropy: records superseded before they are fetched do not fail the job (keys=200)', async () => {
-    await using cluster = await TestCluster.start(2);
+    await using cluster = await BareCluster.start(2);
     const put = (counter: number) => frameOf(counter, `value ${counter}`, { key: `key ${counter % 200}` });
     await cluster.storeOnlyOn('n1', [groupOf('orders', [put(1)])]);
     let isWriting = true;
@@ -118,7 +118,7 @@ describe('peer: symbols and items', () => {
     ],
   ];
   test('peer: requests over the limits are rejected, and the next request is served', async () => {
-    await using cluster = await TestCluster.start(1);
+    await using cluster = await BareCluster.start(1);
     await cluster.storeOnlyOn('n1', [groupOf('orders', FRAMES)]);
     for (const [, segments, range] of questions) {
       const asked = cluster.ask('n1', (call) =>
@@ -151,7 +151,7 @@ describe('peer: symbols and items', () => {
   });
 
   test('peer: no symbols are returned for a range over the record limit of a sketch', async () => {
-    await using cluster = await TestCluster.start(1);
+    await using cluster = await BareCluster.start(1);
     const count = LIMITS.sketchRecordsMax + 1;
     const frames = counters(1, count).map((counter) => frame(counter));
     for (let at = 0; at < count; at += LIMITS.batchRecordsMax)

@@ -8,14 +8,14 @@ import {
   VERSION_HIGHEST,
   VERSION_LOWEST,
 } from '@mendlog/core';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { soon } from '@mendlog/test-support/eventually';
 import { frameOf, groupOf } from '@mendlog/test-support/records';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { describe, expect, test } from 'vitest';
 
 const OPTIONS = { tombstones: { purgeIntervalMs: 50 }, writeTimeoutMs: 300 };
 
-async function put(cluster: TestCluster, key: string, value: string | undefined): Promise<number> {
+async function put(cluster: BareCluster, key: string, value: string | undefined): Promise<number> {
   const record = value === undefined ? { tombstone: true as const } : {};
   const draft = encodeDraft({ key, value: Buffer.from(value ?? ''), ...record });
   const [service] = cluster.services;
@@ -25,7 +25,7 @@ async function put(cluster: TestCluster, key: string, value: string | undefined)
 }
 
 /** Up to where each running node has purged. */
-async function purgedTo(cluster: TestCluster): Promise<number[]> {
+async function purgedTo(cluster: BareCluster): Promise<number[]> {
   return await Promise.all(
     cluster.running.map(async ({ id }) => {
       const side = await cluster.ask(id, (call) => call.peer.root.query({ partition: 'settings' }));
@@ -34,7 +34,7 @@ async function purgedTo(cluster: TestCluster): Promise<number[]> {
   );
 }
 
-async function purgedUpTo(cluster: TestCluster, counter: number): Promise<void> {
+async function purgedUpTo(cluster: BareCluster, counter: number): Promise<void> {
   await soon(
     `tombstones to be purged up to ${counter}`,
     () => purgedTo(cluster),
@@ -43,7 +43,7 @@ async function purgedUpTo(cluster: TestCluster, counter: number): Promise<void> 
 }
 
 /** Everything that the replicas hold between them: a put as `key=value`, a tombstone as `key`. */
-async function held(cluster: TestCluster): Promise<string[]> {
+async function held(cluster: BareCluster): Promise<string[]> {
   const range = { from: VERSION_LOWEST, to: VERSION_HIGHEST, limit: 100 };
   const page = await cluster.services[0]?.scan('settings', range, 'ALL');
   return (page?.frames ?? [])
@@ -54,13 +54,13 @@ async function held(cluster: TestCluster): Promise<string[]> {
 
 /** Waits until a node with the same timing, which is free to purge, has purged two later deletes in turn. */
 async function untilPurgesHaveRun(): Promise<void> {
-  await using control = await TestCluster.start(1, OPTIONS);
+  await using control = await BareCluster.start(1, OPTIONS);
   for (const key of ['first', 'second']) await purgedUpTo(control, await put(control, key, undefined));
 }
 
 describe('tombstones', () => {
   test('tombstones: are purged from all replicas, which then reject the deleted records (n=3)', async () => {
-    await using cluster = await TestCluster.start(3, OPTIONS);
+    await using cluster = await BareCluster.start(3, OPTIONS);
     await put(cluster, 'stays', 'here');
     const first = await put(cluster, 'goes', 'away');
     const deleted = await put(cluster, 'goes', undefined);
@@ -84,7 +84,7 @@ describe('tombstones', () => {
   });
 
   test('tombstones: are kept while a replica is down, and purged after it has received them (n=3)', async () => {
-    await using cluster = await TestCluster.start(3, { ...OPTIONS, hints: { expiryMs: 1 } });
+    await using cluster = await BareCluster.start(3, { ...OPTIONS, hints: { expiryMs: 1 } });
     await put(cluster, 'goes', 'away');
     await cluster.converged();
     await cluster.stop('n3');
@@ -103,7 +103,7 @@ describe('tombstones', () => {
   });
 
   test('tombstones: a wiped replica receives the live records and none of the deleted ones (n=3)', async () => {
-    await using cluster = await TestCluster.start(3, OPTIONS);
+    await using cluster = await BareCluster.start(3, OPTIONS);
     await put(cluster, 'stays', 'here');
     const deleted = await put(cluster, 'stays-not', undefined);
     await purgedUpTo(cluster, deleted);
@@ -117,7 +117,7 @@ describe('tombstones', () => {
   test.each([0, 3])(
     'tombstones: the fence and the watermark stop at the last delete (%i puts before it)',
     async (before) => {
-      await using cluster = await TestCluster.start(3, OPTIONS);
+      await using cluster = await BareCluster.start(3, OPTIONS);
       const putAll = async (count: number) => {
         for (let i = 0; i < count; i++) await put(cluster, `k${i}`, 'v');
       };
@@ -134,7 +134,7 @@ describe('tombstones', () => {
   );
 
   test('tombstones: are kept when purging is disabled', async () => {
-    await using cluster = await TestCluster.start(3, { ...OPTIONS, tombstones: { purgeIntervalMs: 0 } });
+    await using cluster = await BareCluster.start(3, { ...OPTIONS, tombstones: { purgeIntervalMs: 0 } });
     await put(cluster, 'goes', undefined);
     await untilPurgesHaveRun();
     expect(await held(cluster)).toEqual(['goes']);

@@ -1,10 +1,10 @@
 // Writes at ANY: while no replica is reachable, the receiving node stores the write and delivers it later.
 import { decodeFrame, LIMITS, preferenceList, VERSION_HIGHEST, VERSION_LOWEST } from '@mendlog/core';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { soon } from '@mendlog/test-support/eventually';
 import { recordingLog } from '@mendlog/test-support/recording-log';
 import { draftsOf } from '@mendlog/test-support/records';
 import { spoilFrame } from '@mendlog/test-support/spoil-frame';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { describe, expect, test } from 'vitest';
 
 const NODES = ['n1', 'n2', 'n3', 'n4'];
@@ -19,7 +19,7 @@ function partitionWithoutN4(prefix = 'orders'): { name: string; primaries: reado
   }
 }
 
-async function append(cluster: TestCluster, partition: string, ...values: string[]) {
+async function append(cluster: BareCluster, partition: string, ...values: string[]) {
   const drafts = draftsOf(
     partition,
     values.map((value) => Buffer.from(value)),
@@ -29,12 +29,12 @@ async function append(cluster: TestCluster, partition: string, ...values: string
   return outcome;
 }
 
-async function valuesAt(cluster: TestCluster, id: string, partition: string): Promise<string[]> {
+async function valuesAt(cluster: BareCluster, id: string, partition: string): Promise<string[]> {
   const { frames } = await cluster.node(id).service.scan(partition, EVERYTHING, 'ALL');
   return frames.map((frame) => Buffer.from(decodeFrame(frame).value).toString());
 }
 
-async function untilReplayed(cluster: TestCluster): Promise<void> {
+async function untilReplayed(cluster: BareCluster): Promise<void> {
   await soon(
     'the hints of n4 to be replayed',
     () => cluster.node('n4').service.hintStats(),
@@ -44,7 +44,7 @@ async function untilReplayed(cluster: TestCluster): Promise<void> {
 
 describe('ANY', () => {
   test('ANY: with all replicas down a write is stored, survives a restart and reaches all of them (n=4, replicas=3)', async () => {
-    await using cluster = await TestCluster.start(4);
+    await using cluster = await BareCluster.start(4);
     const { name, primaries } = partitionWithoutN4();
     for (const id of primaries) await cluster.stop(id);
     expect(await append(cluster, name, 'x', 'y')).toMatchObject({ ok: true, acks: 0, level: 'ANY' });
@@ -64,7 +64,7 @@ describe('ANY', () => {
   });
 
   test('ANY: with a live replica, a write behaves as at ONE on whichever node receives it', async () => {
-    await using cluster = await TestCluster.start(4);
+    await using cluster = await BareCluster.start(4);
     const { name, primaries } = partitionWithoutN4();
     for (const id of primaries.slice(1)) await cluster.stop(id);
     expect(await append(cluster, name, 'x')).toMatchObject({ ok: true, acks: 1, level: 'ANY' });
@@ -72,7 +72,7 @@ describe('ANY', () => {
   });
 
   test("ANY: using ANY for a read or as a partition's level fails with BAD_REQUEST", async () => {
-    await using cluster = await TestCluster.start(1);
+    await using cluster = await BareCluster.start(1);
     const get = await fetch(`${cluster.urlOf('n1')}/api/keys/p/k?consistency=ANY`);
     expect(await get.json()).toMatchObject({ code: 'BAD_REQUEST' });
     const created = await fetch(`${cluster.urlOf('n1')}/api/partitions`, {
@@ -83,7 +83,7 @@ describe('ANY', () => {
   });
 
   test('ANY: manually dropped writes are gone, and the rest are delivered', async () => {
-    await using cluster = await TestCluster.start(4);
+    await using cluster = await BareCluster.start(4);
     const { name, primaries } = partitionWithoutN4();
     for (const id of primaries) await cluster.stop(id);
     await append(cluster, name, 'a', 'b', 'c', 'd');
@@ -100,7 +100,7 @@ describe('ANY', () => {
 
   test('ANY: a corrupt stored write is reported as lost and not delivered, and the others are delivered', async () => {
     const { log, warnings } = recordingLog();
-    await using cluster = await TestCluster.start(4, { log });
+    await using cluster = await BareCluster.start(4, { log });
     const { name, primaries } = partitionWithoutN4();
     for (const id of primaries) await cluster.stop(id);
     for (const value of ['pay 1000 to account 7', 'behind it'])
@@ -117,7 +117,7 @@ describe('ANY', () => {
 
   test('ANY: a node at its hint limit returns OVERLOADED, and accepts writes again below it', async () => {
     const { carriedBytesMax } = LIMITS;
-    await using cluster = await TestCluster.start(4);
+    await using cluster = await BareCluster.start(4);
     const { name, primaries } = partitionWithoutN4();
     for (const id of primaries) await cluster.stop(id);
     try {

@@ -3,21 +3,21 @@
 import { preferenceList } from '@mendlog/core';
 import { LmdbStore } from '@mendlog/storage';
 import { readMeta } from '@mendlog/storage/data-dir';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { copyAsCrashed } from '@mendlog/test-support/crash-image';
 import { soon } from '@mendlog/test-support/eventually';
 import { filesOf } from '@mendlog/test-support/files-of';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { kernel } from '@mendlog/test-support/test-store';
 import { expect, test } from 'vitest';
 import { exportPartition } from '../../../src/backup/export-partition.js';
 import { importPartition } from '../../../src/backup/import-partition.js';
 import { clusterSecret } from '../../../src/common/cluster-secret.js';
 
-const append = (cluster: TestCluster, ...values: string[]) =>
+const append = (cluster: BareCluster, ...values: string[]) =>
   cluster.withClient((client) => client.partition('queue').appendMany(values));
 
 /** n1 and n2 lose their disks, and start before n3. */
-async function refound(cluster: TestCluster): Promise<void> {
+async function refound(cluster: BareCluster): Promise<void> {
   await append(cluster, 'old 1', 'old 2', 'old 3');
   await cluster.withClient((client) => client.partition('queue').trim(2));
   await cluster.converged();
@@ -28,7 +28,7 @@ async function refound(cluster: TestCluster): Promise<void> {
 }
 
 test.concurrent('cluster identity: a node of another cluster is refused with its data unchanged, and its records can be imported', async () => {
-  await using cluster = await TestCluster.start(3, { reconciliation: { intervalMs: 60_000 } });
+  await using cluster = await BareCluster.start(3, { reconciliation: { intervalMs: 60_000 } });
   await refound(cluster);
   await append(cluster, 'new');
   const before = filesOf(cluster.dataDirOf('n3'));
@@ -64,7 +64,7 @@ test.concurrent('cluster identity: a node of another cluster is refused with its
 });
 
 test.concurrent('cluster identity: a foreign node that starts first exchanges no data and does not block other nodes from starting', async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await BareCluster.start();
   await refound(cluster);
   await append(cluster, 'new');
   await cluster.stopAll();
@@ -80,7 +80,7 @@ test.concurrent('cluster identity: a foreign node that starts first exchanges no
 });
 
 test.concurrent('cluster identity: an empty cluster yields to the cluster that has data', async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await BareCluster.start();
   await refound(cluster);
   await cluster.start('n3');
   await cluster.allSeen();
@@ -89,7 +89,7 @@ test.concurrent('cluster identity: an empty cluster yields to the cluster that h
 });
 
 test.concurrent('cluster identity: a node refuses to join a different cluster even if it holds no partition', async () => {
-  await using cluster = await TestCluster.start(3, { replicationFactor: 1 });
+  await using cluster = await BareCluster.start(3, { replicationFactor: 1 });
   await append(cluster, 'old');
   const [holder = '', second = '', idle = ''] = preferenceList('queue', cluster.ids, 3).primaries;
   await soon('a heartbeat', () => readMeta(cluster.dataDirOf(idle)).hasData, Boolean);
@@ -107,7 +107,7 @@ test.concurrent('cluster identity: a node refuses to join a different cluster ev
 test.concurrent.each(['backups', 'snapshots', 'empty nodes first'])(
   'cluster identity: after the whole cluster is rolled back, a node with data from the discarded period is refused (%s)',
   async (how) => {
-    await using cluster = await TestCluster.start();
+    await using cluster = await BareCluster.start();
     await append(cluster, 'monday');
     await cluster.converged();
     await cluster.backUp('n1', 'monday');

@@ -1,13 +1,13 @@
 import { encodePacked, LIMITS } from '@mendlog/core';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { eventually, soon } from '@mendlog/test-support/eventually';
 import { counters, frame, groupOf, version } from '@mendlog/test-support/records';
 import { spoilFrame, spoilIndex } from '@mendlog/test-support/spoil-frame';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { expect, test } from 'vitest';
 
 const ALL = { consistency: 'ALL' } as const;
 
-async function refill(cluster: TestCluster, id: string): Promise<void> {
+async function refill(cluster: BareCluster, id: string): Promise<void> {
   await cluster.restartEmpty(id);
   await cluster.allSeen();
 }
@@ -15,7 +15,7 @@ async function refill(cluster: TestCluster, id: string): Promise<void> {
 test.concurrent.each([false, true])(
   'recovery: a record with no intact copy is reported, and only reads of that record fail (purged=%s)',
   async (isPurged) => {
-    await using cluster = await TestCluster.start();
+    await using cluster = await BareCluster.start();
     await cluster.withClient((client) =>
       client.partition('kv').putMany(
         counters(1, 200).map((i) => [`k${i}`, `value-${i}-end`]),
@@ -90,7 +90,7 @@ test.concurrent.each([false, true])(
 );
 
 test.concurrent('recovery: counters and watermarks may be any distance ahead of an empty store', async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await BareCluster.start();
   const partitions = ['plain', 'trimmed', 'purged', 'dropped'];
   for (const step of counters(1, 4))
     for (const id of cluster.ids)
@@ -109,7 +109,7 @@ test.concurrent('recovery: counters and watermarks may be any distance ahead of 
 });
 
 test('recovery: succeeds when counters are too sparse for digests', async () => {
-  await using cluster = await TestCluster.start(2);
+  await using cluster = await BareCluster.start(2);
   const frames = counters(1, LIMITS.rowsMax + 1).map((i) => frame(i * 2 ** 32));
   await cluster.ask('n1', async ({ peer }) => {
     for (let at = 0; at < frames.length; at += 4096)
@@ -130,7 +130,7 @@ test('recovery: succeeds when counters are too sparse for digests', async () => 
 });
 
 test.concurrent('recovery: a restored replica discards deleted keys for good, and keeps an append that only it has', async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await BareCluster.start();
   await cluster.withClient(async (client) => {
     for (const value of ['older', 'old'])
       await client.partition('kv').putMany(
@@ -156,7 +156,7 @@ test.concurrent('recovery: a restored replica discards deleted keys for good, an
 });
 
 test.concurrent('recovery: a purge that no replica confirms removes nothing', async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await BareCluster.start();
   await cluster.withClient((client) => client.partition('kv').put('k', 1, ALL));
   await expect(
     cluster.ask('n1', ({ peer }) => peer.purge.mutate({ partition: 'kv', counter: 5 })),
@@ -165,7 +165,7 @@ test.concurrent('recovery: a purge that no replica confirms removes nothing', as
 });
 
 test.concurrent('recovery: a backup says whether its store was complete', async () => {
-  await using cluster = await TestCluster.start(2);
+  await using cluster = await BareCluster.start(2);
   expect(await cluster.backUp('n1', 'whole')).toMatchObject({ complete: true });
   await cluster.stopAll();
   await cluster.start('n1', { recover: true });
@@ -173,7 +173,7 @@ test.concurrent('recovery: a backup says whether its store was complete', async 
 });
 
 test.concurrent('recovery: a wiped acceptor recovers its promises and accepted proposals', async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await BareCluster.start();
   const accept = {
     partition: 'p',
     version: version(5),
@@ -204,7 +204,7 @@ test.concurrent('recovery: a wiped acceptor recovers its promises and accepted p
 });
 
 test.concurrent('recovery: nodes restart with their previous peer list, regardless of partitions created since', async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await BareCluster.start();
   await cluster.withClient((client) => client.partition('old').append(1, ALL));
   await cluster.stopAll();
   const two = { peers: { n1: cluster.urlOf('n1'), n2: cluster.urlOf('n2') } };
@@ -223,7 +223,7 @@ test.concurrent('recovery: nodes restart with their previous peer list, regardle
 });
 
 test.concurrent('recovery: a put acknowledged by an isolated new store is not mistaken for a deleted one', async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await BareCluster.start();
   await cluster.withClient((client) => client.partition('kv').put('old', 1, ALL));
   await cluster.purge('kv');
   await cluster.stopAll();

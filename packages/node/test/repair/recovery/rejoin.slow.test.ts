@@ -1,12 +1,12 @@
 // Nodes, clients and gateways that meet a cluster from the other side of a membership change.
 import { createGateway } from '@mendlog/node';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { recordingLog } from '@mendlog/test-support/recording-log';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { expect, test } from 'vitest';
 
 const SOON = { timeout: 30_000 };
 
-async function snapshot(cluster: TestCluster, id: string) {
+async function snapshot(cluster: BareCluster, id: string) {
   await cluster.stop(id);
   cluster.copy(id, `${id}-before`);
   await cluster.start(id);
@@ -15,7 +15,7 @@ async function snapshot(cluster: TestCluster, id: string) {
 test.each([false, true])(
   'rejoin: rolling back all replicas of a partition to before a membership change is detected (recover=%s)',
   async (recover) => {
-    await using cluster = await TestCluster.start(2, { replicationFactor: 2 });
+    await using cluster = await BareCluster.start(2, { replicationFactor: 2 });
     const client = cluster.client('n1');
     const names = Array.from({ length: 30 }, (_, i) => `p${i}`);
     await Promise.all(names.map((name) => client.partition(name).append(name)));
@@ -44,7 +44,7 @@ test.each([false, true])(
 );
 
 test('rejoin: a first node that was rolled back keeps the writes that it accepted on its own', async () => {
-  await using cluster = TestCluster.empty();
+  await using cluster = BareCluster.empty();
   await cluster.start('a');
   const settings = () => cluster.client('a').partition('settings');
   await settings().put('colour', 'red');
@@ -67,7 +67,7 @@ test('rejoin: a first node that was rolled back keeps the writes that it accepte
 });
 
 test('rejoin: a client and a gateway follow a cluster that is replaced at its addresses', async () => {
-  await using cluster = await TestCluster.start(2);
+  await using cluster = await BareCluster.start(2);
   await using gateway = await createGateway({ listen: ['127.0.0.1:0'], nodes: cluster.urls });
   const client = cluster.client('n1');
   await cluster.start('n3');
@@ -84,7 +84,7 @@ test('rejoin: a client and a gateway follow a cluster that is replaced at its ad
 });
 
 test('rejoin: a gateway follows a new cluster that has reached the same epoch with other members', async () => {
-  await using cluster = await TestCluster.start(2);
+  await using cluster = await BareCluster.start(2);
   await using gateway = await createGateway({ listen: ['127.0.0.1:0'], nodes: cluster.urls });
   for (const added of ['n3', 'n4']) {
     await cluster.start(added);

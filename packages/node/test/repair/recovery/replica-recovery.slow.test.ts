@@ -5,9 +5,9 @@ import { join } from 'node:path';
 import { decodeFrame, encodeDraft, packItems, putKey, VERSION_HIGHEST, VERSION_LOWEST } from '@mendlog/core';
 import type { KeyOutcome, Level, WriteOrder, WriteOutcome } from '@mendlog/core/quorum';
 import { restoreBackup } from '@mendlog/node/backup';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { soon } from '@mendlog/test-support/eventually';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { describe, expect, test } from 'vitest';
 
 const EVERYTHING = { from: VERSION_LOWEST, to: VERSION_HIGHEST, limit: 100 };
@@ -19,7 +19,7 @@ interface Put {
 }
 
 async function put(
-  cluster: TestCluster,
+  cluster: BareCluster,
   id: string,
   value: string,
   options: Put = {},
@@ -31,7 +31,7 @@ async function put(
   return outcome;
 }
 
-async function get(cluster: TestCluster, id: string, partition = 'settings'): Promise<string | undefined> {
+async function get(cluster: BareCluster, id: string, partition = 'settings'): Promise<string | undefined> {
   const [outcome] = await cluster.node(id).service.readKeys([{ partition, key: putKey('k') }], 'QUORUM');
   return textOf(outcome);
 }
@@ -42,12 +42,12 @@ function textOf(outcome: KeyOutcome | undefined): string | undefined {
   return outcome.frame && Buffer.from(decodeFrame(outcome.frame).value).toString();
 }
 
-async function withoutVote(cluster: TestCluster, seenBy: string, id: string) {
+async function withoutVote(cluster: BareCluster, seenBy: string, id: string) {
   const { nodes } = await cluster.node(seenBy).service.health();
   return nodes.find((node) => node.id === id)?.withoutVote;
 }
 
-async function untilVotes(cluster: TestCluster, id: string): Promise<void> {
+async function untilVotes(cluster: BareCluster, id: string): Promise<void> {
   await soon(
     `${id} to vote`,
     () => cluster.metric(id, 'mendlog_store_votes'),
@@ -60,7 +60,7 @@ describe('replica recovery', () => {
     'replica recovery: a store that was %s loses no acknowledged write, and rejoins quorums after catching up (n=3)',
     async (what) => {
       using folder = temporaryFolder();
-      await using cluster = await TestCluster.start(3);
+      await using cluster = await BareCluster.start(3);
       expect(await put(cluster, 'n1', 'old')).toMatchObject({ ok: true });
       const backup = join(folder.path, 'backup');
       await cluster.node('n2').backup(backup);
@@ -118,7 +118,7 @@ describe('replica recovery', () => {
   );
 
   test('replica recovery: a lost disk is refilled automatically while the other nodes keep serving', async () => {
-    await using cluster = await TestCluster.start(3);
+    await using cluster = await BareCluster.start(3);
     for (let i = 0; i < 20; i++)
       expect(await put(cluster, 'n1', `${i}`, { partition: `p${i}` })).toMatchObject({ ok: true });
     await cluster.stop('n3');
@@ -139,7 +139,7 @@ describe('replica recovery', () => {
   });
 
   test('replica recovery: in-sync state survives a restart, and two of three new nodes do not wait for the third', async () => {
-    await using cluster = await TestCluster.start(3);
+    await using cluster = await BareCluster.start(3);
     for (const id of cluster.ids) await cluster.stop(id);
     for (const id of cluster.ids) rmSync(cluster.dataDirOf(id), { recursive: true });
     await Promise.all(['n1', 'n2'].map((id) => cluster.start(id)));

@@ -4,21 +4,21 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { preferenceList } from '@mendlog/core';
 import { readMeta } from '@mendlog/storage/data-dir';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { copyAsCrashed } from '@mendlog/test-support/crash-image';
 import { counters, draftsOf } from '@mendlog/test-support/records';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { TestStore } from '@mendlog/test-support/test-store';
 import { expect, test } from 'vitest';
 
 const ALL = { consistency: 'ALL' } as const;
-const storeIdOf = (cluster: TestCluster, id: string) => readMeta(cluster.dataDirOf(id)).storeId;
-const put = (cluster: TestCluster, value: string, level = {}) =>
+const storeIdOf = (cluster: BareCluster, id: string) => readMeta(cluster.dataDirOf(id)).storeId;
+const put = (cluster: BareCluster, value: string, level = {}) =>
   cluster.withClient((client) => client.partition('kv').put('k', value, level));
 
 test.concurrent.each(['a stopped node', 'a running node', 'a store that was replaced since'])(
   'rollback: the node stays out of quorums until it has recovered (snapshot of %s)',
   async (of) => {
-    await using cluster = await TestCluster.start();
+    await using cluster = await BareCluster.start();
     await put(cluster, 'first', ALL);
     if (of !== 'a running node') await cluster.stop('n1');
     copyAsCrashed(cluster.dataDirOf('n1'), cluster.dataDirOf('snapshot'));
@@ -42,7 +42,7 @@ test.concurrent.each(['a stopped node', 'a running node', 'a store that was repl
 );
 
 test.concurrent('rollback: a snapshot from the middle of a recovery does not get its store id back', async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await BareCluster.start();
   await put(cluster, 'first', ALL);
   await cluster.allSeen();
   // With n3 down, the new store of n1 cannot finish its recovery.
@@ -61,7 +61,7 @@ test.concurrent('rollback: a snapshot from the middle of a recovery does not get
   expect(storeIdOf(cluster, 'n1')).not.toBe(storeIdOf(cluster, 'snapshot'));
 });
 
-function ledBy(id: string, { ids }: TestCluster): string {
+function ledBy(id: string, { ids }: BareCluster): string {
   return (
     counters(1, 99)
       .map((i) => `p${i}`)
@@ -72,7 +72,7 @@ function ledBy(id: string, { ids }: TestCluster): string {
 test.concurrent.each([false, true])(
   'rollback: recovery starts with the recover flag, or when a peer that saw the newer state returns (recover=%s)',
   async (recover) => {
-    await using cluster = await TestCluster.start();
+    await using cluster = await BareCluster.start();
     await put(cluster, 'first', ALL);
     await cluster.stopAll();
     cluster.copy('n1', 'snapshot');
@@ -92,7 +92,7 @@ test.concurrent.each([false, true])(
 );
 
 test.concurrent('rollback: a corrupt last journal commit is treated as a rollback, but crashes and restarts are not', async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await BareCluster.start();
   const storeIds = () => cluster.ids.map((id) => storeIdOf(cluster, id));
   const before = storeIds();
   await put(cluster, 'first', ALL);
@@ -118,7 +118,7 @@ test.concurrent('rollback: a cursor beyond the end of a store is refused', async
 });
 
 test.concurrent('recover: a lost meta.json is rewritten, under the right secret only', async () => {
-  await using cluster = await TestCluster.start(1);
+  await using cluster = await BareCluster.start(1);
   await put(cluster, 'kept');
   await cluster.stopAll();
   rmSync(join(cluster.dataDirOf('n1'), 'meta.json'));
@@ -132,7 +132,7 @@ test.concurrent('recover: a lost meta.json is rewritten, under the right secret 
 });
 
 test.concurrent('rollback: the stale state of a rolled-back node does not force a peer into recovery', async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await BareCluster.start();
   await put(cluster, 'first', ALL);
   await cluster.stop('n2');
   cluster.copy('n2', 'snapshot');
@@ -150,7 +150,7 @@ test.concurrent('rollback: the stale state of a rolled-back node does not force 
 });
 
 test.concurrent('recover: the flag does not turn a member into a single-node cluster', async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await BareCluster.start();
   await put(cluster, 'first', ALL);
   await cluster.stopAll();
   for (const recover of [true, false])

@@ -1,6 +1,6 @@
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { eventually } from '@mendlog/test-support/eventually';
 import { frame, groupOf } from '@mendlog/test-support/records';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { expect, test } from 'vitest';
 import { steadyWrites } from '../../support/steady-writes.js';
 
@@ -8,13 +8,13 @@ const BACKGROUND = { reconciliation: { intervalMs: 3_600_000 }, scrub: { pauseMs
 const ALL = { consistency: 'ALL' } as const;
 const TIMEOUT_MS = 120_000;
 
-async function timesOf(cluster: TestCluster, name: string) {
+async function timesOf(cluster: BareCluster, name: string) {
   const { partitions } = await cluster.node('n1').service.proof({ within: name });
   const [{ verifiedAt = null, scrubbedAt = null } = {}] = partitions;
   return { verified: new Date(verifiedAt ?? 0).getTime(), scrubbed: new Date(scrubbedAt ?? 0).getTime() };
 }
 
-function provenAfter(cluster: TestCluster, name: string, timeMs: number) {
+function provenAfter(cluster: BareCluster, name: string, timeMs: number) {
   return eventually(
     `${name} to be verified and scrubbed`,
     () => timesOf(cluster, name),
@@ -26,7 +26,7 @@ function provenAfter(cluster: TestCluster, name: string, timeMs: number) {
 test.concurrent(
   'proof: advances for idle and busy partitions (n=4, 3 replicas)',
   async () => {
-    await using cluster = await TestCluster.start(4, BACKGROUND);
+    await using cluster = await BareCluster.start(4, BACKGROUND);
     const client = cluster.client('n1');
     await client.partition('idle').append('x');
     await client.createPartition('empty');
@@ -41,7 +41,7 @@ test.concurrent(
 test.concurrent(
   'proof: stands still while any replica has an extra record',
   async () => {
-    await using cluster = await TestCluster.start(3, BACKGROUND);
+    await using cluster = await BareCluster.start(3, BACKGROUND);
     for (const name of ['equal', ...cluster.ids]) await cluster.client('n1').partition(name).append('x', ALL);
     for (const name of ['equal', ...cluster.ids]) await provenAfter(cluster, name, 0);
     await Promise.all(cluster.services.map((service) => service.setPaused(true)));
@@ -59,7 +59,7 @@ test.concurrent(
 test.concurrent(
   'proof: survives a restart, and ages while a replica is down',
   async () => {
-    await using cluster = await TestCluster.start(3, BACKGROUND);
+    await using cluster = await BareCluster.start(3, BACKGROUND);
     await cluster.client('n1').partition('orders').append('x', ALL);
     await provenAfter(cluster, 'orders', (await provenAfter(cluster, 'orders', 0)).verified + 2500);
     await cluster.stopAll();
@@ -84,7 +84,7 @@ test.concurrent(
 test.concurrent(
   'proof: a partition that is dropped and written again starts over (n=1)',
   async () => {
-    await using cluster = await TestCluster.start(1, { scrub: BACKGROUND.scrub });
+    await using cluster = await BareCluster.start(1, { scrub: BACKGROUND.scrub });
     const partition = cluster.client('n1').partition('orders');
     await partition.append('x');
     await provenAfter(cluster, 'orders', 0);
@@ -98,7 +98,7 @@ test.concurrent(
 );
 
 test('proof: a result that arrives late keeps the time of its comparison', async () => {
-  await using cluster = await TestCluster.start(3);
+  await using cluster = await BareCluster.start(3);
   await cluster.client('n1').partition('late').append('x', ALL);
   const sentAtMs = Date.now() - 60_000;
   const result = { partitions: ['late'], isEqual: true, ageMs: 500, sentAtMs };

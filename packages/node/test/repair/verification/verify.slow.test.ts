@@ -1,10 +1,10 @@
 import { encodePacked, MemoryStore } from '@mendlog/core';
 import { createGateway, createNode, type Verification } from '@mendlog/node';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { soon } from '@mendlog/test-support/eventually';
 import { counters, frame, frameOf, groupOf } from '@mendlog/test-support/records';
 import { loadRelease } from '@mendlog/test-support/releases';
 import { spoilFrame } from '@mendlog/test-support/spoil-frame';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { expect, test } from 'vitest';
 import { memoryStoreOptions } from '../../support/memory-store-options.js';
 import { steadyWrites } from '../../support/steady-writes.js';
@@ -12,7 +12,7 @@ import { steadyWrites } from '../../support/steady-writes.js';
 const earlier = await loadRelease('86f51dd');
 const QUICK = { writeTimeoutMs: 2000 };
 
-async function store(cluster: TestCluster, ids: readonly string[], name: string, held: number[]) {
+async function store(cluster: BareCluster, ids: readonly string[], name: string, held: number[]) {
   for (const id of ids)
     for (let at = 0; at < held.length; at += 4000)
       await cluster.storeOnlyOn(id, [
@@ -34,7 +34,7 @@ function findings({ partitions }: Verification): string[] {
 }
 
 test.concurrent('verify: counts what each replica lacks, ignores a trim, and repairs nothing', async () => {
-  await using cluster = await TestCluster.start(3, QUICK);
+  await using cluster = await BareCluster.start(3, QUICK);
   const { service } = cluster.node('n1');
   for (const name of ['equal', 'trimmed', 'both']) await store(cluster, cluster.ids, name, counters(1, 600));
   await cluster.ask('n2', ({ peer }) => peer.trim.mutate({ partition: 'trimmed', counter: 300 }));
@@ -64,7 +64,7 @@ test.concurrent('verify: counts what each replica lacks, ignores a trim, and rep
 });
 
 test.concurrent('verify: appends, overwrites and trims in flight are no difference, but a lost record is', async () => {
-  await using cluster = await TestCluster.start(3, QUICK);
+  await using cluster = await BareCluster.start(3, QUICK);
   await store(cluster, cluster.ids, 'busy', [1000]);
   await using writes = steadyWrites(cluster.client('n1'));
   while (writes.rounds < 40)
@@ -74,7 +74,7 @@ test.concurrent('verify: appends, overwrites and trims in flight are no differen
 });
 
 test.concurrent('verify: a replica that is down, recovering or corrupt fails it', async () => {
-  await using cluster = await TestCluster.start(3, { ...QUICK, scrub: { pauseMs: 0 } });
+  await using cluster = await BareCluster.start(3, { ...QUICK, scrub: { pauseMs: 0 } });
   const record = frame(1, 'a value that is long enough to be damaged');
   for (const id of cluster.ids) await cluster.storeOnlyOn(id, [groupOf('orders', [record])]);
   await cluster.stopAll();
@@ -92,7 +92,7 @@ test.concurrent('verify: a replica that is down, recovering or corrupt fails it'
 
 test.concurrent('verify: tokens see only their partitions, also through a gateway (n=4, 2 replicas)', async () => {
   const closed = { secret: 'the secret of a cluster with tokens', access: 'tokens' } as const;
-  await using cluster = await TestCluster.start(4, { ...closed, replicationFactor: 2 });
+  await using cluster = await BareCluster.start(4, { ...closed, replicationFactor: 2 });
   await using gateway = await createGateway({ listen: ['127.0.0.1:0'], nodes: cluster.urls, ...closed });
   const owner = cluster.client('n1', { secret: closed.secret });
   for (const name of ['t-a1', 't-a2', 't-b', 'a3'])
@@ -116,7 +116,7 @@ test.concurrent('verify: tokens see only their partitions, also through a gatewa
 });
 
 test('verify: one upgraded node compares those of an earlier release', async () => {
-  await using cluster = await TestCluster.start(3, QUICK, (options) =>
+  await using cluster = await BareCluster.start(3, QUICK, (options) =>
     options.id === 'n2' ? createNode(options) : earlier.createNode(options),
   );
   await using gateway = await createGateway({ listen: ['127.0.0.1:0'], nodes: cluster.urls });
@@ -139,7 +139,7 @@ test('verify: one upgraded node compares those of an earlier release', async () 
 test.each([60, 6000])(
   'merkle: any node lists the differences, and ignores a trim (%i records)',
   async (size) => {
-    await using cluster = await TestCluster.start(3, QUICK);
+    await using cluster = await BareCluster.start(3, QUICK);
     const all = counters(1, size).map((i) => 10 * i);
     const lacking = { n1: all.filter((_, i) => i % 7 === 0), n2: all.filter((_, i) => i % 140 === 50) };
     for (const [id, lacked] of Object.entries(lacking))
@@ -173,7 +173,7 @@ test.each([60, 6000])(
 );
 
 test('trees: the marked branch leads to the missing record, and is cleared by a repair', async () => {
-  await using cluster = await TestCluster.start(3, QUICK);
+  await using cluster = await BareCluster.start(3, QUICK);
   const { service } = cluster.node('n3');
   const held = counters(1, 20_000).map((i) => i * 70);
   await store(cluster, ['n1', 'n2'], 'orders', held);
@@ -216,7 +216,7 @@ test('trees: the marked branch leads to the missing record, and is cleared by a 
 });
 
 test.concurrent('verify: a missed overwrite or deletion counts once, against the replica that missed it', async () => {
-  await using cluster = await TestCluster.start(3, { writeTimeoutMs: 500 });
+  await using cluster = await BareCluster.start(3, { writeTimeoutMs: 500 });
   const put = async (ids: readonly string[], ...frames: Uint8Array[]) => {
     for (const id of ids) await cluster.storeOnlyOn(id, [groupOf('keys', frames)]);
   };
@@ -239,7 +239,7 @@ test.concurrent('verify: a missed overwrite or deletion counts once, against the
 
 test.concurrent('verify: without a token lease, only a token with observe is served', async () => {
   const closed = { secret: 'the secret of a cluster with tokens', access: 'tokens' } as const;
-  await using cluster = await TestCluster.start(2, { ...closed, replicationFactor: 2, tokenLeaseMs: 500 });
+  await using cluster = await BareCluster.start(2, { ...closed, replicationFactor: 2, tokenLeaseMs: 500 });
   const owner = cluster.client('n1', { secret: closed.secret });
   const reader = await owner.createToken('reader', { read: ['*'] });
   const monitor = await owner.createToken('monitor', { observe: true });
@@ -258,7 +258,7 @@ test.concurrent('verify: without a token lease, only a token with observe is ser
 });
 
 test('verify: it counts more partitions than it lists, and estimates once it has looked up enough keys', async () => {
-  await using cluster = await TestCluster.start(2, { writeTimeoutMs: 500 });
+  await using cluster = await BareCluster.start(2, { writeTimeoutMs: 500 });
   const { service } = cluster.node('n1');
   for (const [i, id] of cluster.ids.entries())
     for (let at = 0; at < 10_200; at += 200) {
@@ -280,7 +280,7 @@ test('verify: a partition that changes in more segments than are listed is too b
       return empty.list(...call);
     }
   }
-  await using cluster = await TestCluster.start(2, QUICK, ({ dataDir: _, ...options }) =>
+  await using cluster = await BareCluster.start(2, QUICK, ({ dataDir: _, ...options }) =>
     createNode({
       ...options,
       store: new BusyStore(memoryStoreOptions()),
@@ -299,7 +299,7 @@ test('verify: a partition that changes in more segments than are listed is too b
 test('verify: one replica lists for those that equal it, and another takes over if it fails', async () => {
   const listers = new Set<string | undefined>();
   let failing: string | undefined;
-  await using cluster = await TestCluster.start(3, QUICK, ({ dataDir: _, ...options }) => {
+  await using cluster = await BareCluster.start(3, QUICK, ({ dataDir: _, ...options }) => {
     class WatchedStore extends MemoryStore {
       override list(...call: Parameters<MemoryStore['list']>) {
         if (call[0] === 'orders') listers.add(options.id);

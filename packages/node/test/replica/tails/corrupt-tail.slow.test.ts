@@ -4,17 +4,17 @@ import { type Client, type ConsumeOptions, textCodec } from '@mendlog/client';
 import { loadKernel } from '@mendlog/merkle';
 import { clusterSecret } from '@mendlog/node';
 import { LmdbStore } from '@mendlog/storage';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { recordingLog } from '@mendlog/test-support/recording-log';
 import { counters, frame, groupOf } from '@mendlog/test-support/records';
 import { loseSegments, spoilFrame } from '@mendlog/test-support/spoil-frame';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { expect, test, vi } from 'vitest';
 
 const lineAt = (n: number) => frame(n, `line ${n}.`);
 
 /** Returns the stopped cluster, and its nodes in the order in which readers prefer them. */
 async function filled(nodes: number, records: number) {
-  const cluster = await TestCluster.start(nodes);
+  const cluster = await BareCluster.start(nodes);
   const frames = counters(1, records).map(lineAt);
   for (let at = 0; at < records; at += 1000)
     await Promise.all(

@@ -15,9 +15,9 @@ import {
 } from '@mendlog/client';
 import { LIMITS, packItems, preferenceList } from '@mendlog/core';
 import type { NodeCalls } from '@mendlog/node';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { soon } from '@mendlog/test-support/eventually';
 import { frame } from '@mendlog/test-support/records';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
 import { Connection } from '@mendlog/transport/connection';
 import { itemsOf } from '@mendlog/transport/items';
 import { describe, expect, test, vi } from 'vitest';
@@ -25,7 +25,7 @@ import { describe, expect, test, vi } from 'vitest';
 const numbers = (from: number, to: number) =>
   Array.from({ length: to - from + 1 }, (_, i) => `line ${from + i}`);
 
-const clientOf = (cluster: TestCluster): Client =>
+const clientOf = (cluster: BareCluster): Client =>
   createClient({ nodes: cluster.ids.map((id) => cluster.urlOf(id)) });
 
 const linesOf = (client: Client): Partition<string> => client.partition('lines', { codec: textCodec });
@@ -85,7 +85,7 @@ async function started(lines: Partition<string>, options: TailOptions = {}) {
 
 describe('tail: one node', () => {
   test('tail: delivers existing records, new records and deletions in order', async () => {
-    await using cluster = await TestCluster.start(1);
+    await using cluster = await BareCluster.start(1);
     await using client = clientOf(cluster);
     const lines = linesOf(client);
     await append(lines, numbers(1, 50));
@@ -102,7 +102,7 @@ describe('tail: one node', () => {
   });
 
   test('tail: starting from "now" delivers only later records', async () => {
-    await using cluster = await TestCluster.start(1);
+    await using cluster = await BareCluster.start(1);
     await using client = clientOf(cluster);
     const lines = linesOf(client);
     await append(lines, numbers(1, 20));
@@ -112,7 +112,7 @@ describe('tail: one node', () => {
   });
 
   test('tail: a cursor resumes after its record following a node restart', async () => {
-    await using cluster = await TestCluster.start(1);
+    await using cluster = await BareCluster.start(1);
     let cursor: TailCursor;
     {
       await using client = clientOf(cluster);
@@ -126,7 +126,7 @@ describe('tail: one node', () => {
   });
 
   test('tail: resumes automatically after a node restart', async () => {
-    await using cluster = await TestCluster.start(1);
+    await using cluster = await BareCluster.start(1);
     await using client = clientOf(cluster);
     const lines = linesOf(client);
     await append(lines, numbers(1, 10));
@@ -145,7 +145,7 @@ describe('tail: one node', () => {
   });
 
   test(`tail: the node releases the listener of every closed tail (tails=${LIMITS.arrivalListenersMax + 50})`, async () => {
-    await using cluster = await TestCluster.start(1);
+    await using cluster = await BareCluster.start(1);
     await using client = clientOf(cluster);
     const lines = linesOf(client);
     await lines.append('line 1');
@@ -155,7 +155,7 @@ describe('tail: one node', () => {
   });
 
   test('tail: throws the abort reason when aborted, even while waiting', async () => {
-    await using cluster = await TestCluster.start(1);
+    await using cluster = await BareCluster.start(1);
     await using client = clientOf(cluster);
     const lines = linesOf(client);
     await lines.append('line 1');
@@ -168,7 +168,7 @@ describe('tail: one node', () => {
   });
 
   test('tail: fails with CLOSED when the client is closed', async () => {
-    await using cluster = await TestCluster.start(1);
+    await using cluster = await BareCluster.start(1);
     await using client = clientOf(cluster);
     const lines = linesOf(client);
     await lines.append('line 1');
@@ -180,7 +180,7 @@ describe('tail: one node', () => {
   });
 
   test('tail: fails with UNAVAILABLE when no node is reachable within patienceMs', async () => {
-    await using cluster = await TestCluster.start(1);
+    await using cluster = await BareCluster.start(1);
     await using client = clientOf(cluster);
     const lines = linesOf(client);
     await lines.append('line 1');
@@ -191,7 +191,7 @@ describe('tail: one node', () => {
   });
 
   test("tail: an earlier release's cursor into a wiped store fails with BAD_REQUEST", async () => {
-    await using cluster = await TestCluster.start(1);
+    await using cluster = await BareCluster.start(1);
     let cursor: TailCursor;
     {
       await using client = clientOf(cluster);
@@ -209,7 +209,7 @@ describe('tail: one node', () => {
   });
 
   test('tail: a cursor survives a restore that uses its counters again', async () => {
-    await using cluster = await TestCluster.start(1, { writeTimeoutMs: 300 });
+    await using cluster = await BareCluster.start(1, { writeTimeoutMs: 300 });
     await using client = clientOf(cluster);
     const lines = linesOf(client);
     await append(lines, numbers(1, 3));
@@ -230,7 +230,7 @@ describe('tail: one node', () => {
   });
 
   test('tail: a trim or purge past a cursor calls onGap, or else warns', async () => {
-    await using cluster = await TestCluster.start(1, { writeTimeoutMs: 300 });
+    await using cluster = await BareCluster.start(1, { writeTimeoutMs: 300 });
     await using client = clientOf(cluster);
     const lines = linesOf(client);
     await append(lines, numbers(1, 3));
@@ -252,7 +252,7 @@ describe('tail: one node', () => {
   });
 
   test('tail: a timeout signal ends it, even after a garbage collection', async () => {
-    await using cluster = await TestCluster.start(1);
+    await using cluster = await BareCluster.start(1);
     await using client = clientOf(cluster);
     setFlagsFromString('--expose-gc');
     const onBegin = () => runInNewContext('gc')();
@@ -264,7 +264,7 @@ describe('tail: one node', () => {
   });
 
   test('tail: a slow consumer pauses the node (records=400, 40000 bytes each)', async () => {
-    await using cluster = await TestCluster.start(1);
+    await using cluster = await BareCluster.start(1);
     await using client = clientOf(cluster);
     const values = client.partition('values', { codec: bytesCodec });
     await Promise.all(Array.from({ length: 400 }, () => values.append(new Uint8Array(40_000))));
@@ -303,14 +303,14 @@ describe('tail: one node', () => {
 });
 
 describe('tail: three nodes', () => {
-  const orderOf = (cluster: TestCluster) => {
+  const orderOf = (cluster: BareCluster) => {
     const [a, b, c] = preferenceList('lines', cluster.ids, 3).primaries;
     if (a === undefined || b === undefined || c === undefined) throw new Error('three nodes');
     return [a, b, c] as const;
   };
 
   test('tail: delivers every acknowledged record when the serving node stops', async () => {
-    await using cluster = await TestCluster.start();
+    await using cluster = await BareCluster.start();
     await using client = clientOf(cluster);
     await using writer = clientOf(cluster);
     const [serving] = orderOf(cluster);
@@ -331,7 +331,7 @@ describe('tail: three nodes', () => {
   test.each(['now', 'start'] as const)(
     'tail: after a failover, delivers a low-version record that only the new node has (from=%s)',
     async (from) => {
-      await using cluster = await TestCluster.start();
+      await using cluster = await BareCluster.start();
       await using client = clientOf(cluster);
       const lines = linesOf(client);
       const [serving, next] = orderOf(cluster);
@@ -347,7 +347,7 @@ describe('tail: three nodes', () => {
   );
 
   test('tail: fails over to a node that was down at the start, and resumes above the low watermark', async () => {
-    await using cluster = await TestCluster.start();
+    await using cluster = await BareCluster.start();
     const [serving, next] = orderOf(cluster);
     await using writer = clientOf(cluster);
     await append(linesOf(writer), numbers(1, 5));
@@ -375,7 +375,7 @@ describe('tail: three nodes', () => {
   });
 
   test('tail: records known to be on all nodes are not repeated after a failover', async () => {
-    await using cluster = await TestCluster.start();
+    await using cluster = await BareCluster.start();
     await using client = clientOf(cluster);
     await using writer = clientOf(cluster);
     const [serving] = orderOf(cluster);
@@ -402,7 +402,7 @@ describe('tail: three nodes', () => {
   });
 
   test('tail: the cursor positions for other nodes advance while keys are continuously overwritten', async () => {
-    await using cluster = await TestCluster.start();
+    await using cluster = await BareCluster.start();
     await using client = clientOf(cluster);
     const lines = linesOf(client);
     let isDone = false;
@@ -417,7 +417,7 @@ describe('tail: three nodes', () => {
   });
 
   test('tail: a cursor resumes on another node when its original node is down', async () => {
-    await using cluster = await TestCluster.start();
+    await using cluster = await BareCluster.start();
     const [serving] = orderOf(cluster);
     let cursor: TailCursor;
     {
@@ -441,7 +441,7 @@ describe('tail: three nodes', () => {
   });
 
   test('tail: a node that is not a replica returns the replica set (n=3, replicas=1)', async () => {
-    await using cluster = await TestCluster.start(3, { replicationFactor: 1 });
+    await using cluster = await BareCluster.start(3, { replicationFactor: 1 });
     await using client = clientOf(cluster);
     const [replica, other] = orderOf(cluster);
     await linesOf(client).append('line 1');

@@ -1,10 +1,10 @@
 // Tails and consumers that begin at a time.
 import type { ConsumeOptions } from '@mendlog/client';
-import { TestCluster } from '@mendlog/test-support/test-cluster';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { expect, test } from 'vitest';
 
 test('start at a time: tails and consumers get the records written since, also after they resume', async () => {
-  await using cluster = await TestCluster.start(1);
+  await using cluster = await BareCluster.start(1);
   const client = cluster.client('n1');
   const partition = client.partition<string>('p');
   const append = async (value: string): Promise<Date> => {

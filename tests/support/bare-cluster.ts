@@ -1,4 +1,5 @@
-// A cluster of nodes in this process, each with a data folder and a fixed port, that can be stopped and started.
+// A cluster of nodes in this process, for tests that reach into nodes and their data folders. Each node has a fixed
+// port, without a proxy, and stops cleanly. To kill, pause or isolate nodes, use startCluster() of @mendlog/testing.
 
 import { cpSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -36,7 +37,7 @@ export async function contentsOf(
 
 export type Create = (options: NodeOptions) => Promise<MendlogNode>;
 
-export class TestCluster implements AsyncDisposable {
+export class BareCluster implements AsyncDisposable {
   /** The nodes of the peer list. */
   readonly ids: readonly string[];
   readonly #folder = temporaryFolder();
@@ -59,9 +60,9 @@ export class TestCluster implements AsyncDisposable {
     count = 3,
     options: Partial<NodeOptions> = {},
     create: Create = createNode,
-  ): Promise<TestCluster> {
+  ): Promise<BareCluster> {
     for (let attempt = 1; ; attempt++) {
-      const cluster = new TestCluster(await freePorts(count), options, create);
+      const cluster = new BareCluster(await freePorts(count), options, create);
       try {
         await Promise.all(cluster.ids.map((id) => cluster.start(id)));
         await cluster.allSeen();
@@ -75,8 +76,8 @@ export class TestCluster implements AsyncDisposable {
   }
 
   /** A cluster without a peer list: the first node that is started founds it, and later ones wait to be added. */
-  static empty(): TestCluster {
-    return new TestCluster(
+  static empty(): BareCluster {
+    return new BareCluster(
       [],
       { writeTimeoutMs: 10_000, readTimeoutMs: 10_000, reconciliation: {} },
       createNode,

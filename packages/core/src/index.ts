@@ -171,7 +171,8 @@ export {
 } from './record/eraser.js';
 export { EraserSet } from './record/eraser-set.js';
 export { expectSameRecord, ImportConflicts } from './record/import-conflict.js';
-export { type KeyPage, type KeyRange, keyRangeOf, mergeKeyPages } from './record/key-pages.js';
+export { type KeyRange, keyRangeOf } from './record/key-pages.js';
+export { endsRun, joinDigests, type KeyScan, type KeyScanPage, type KeySpan, pageOfKeys, RUN_BITS, type TombstoneRun } from './record/key-scan.js';
 export { checkPartitionName, PARTITION_NAME_PATTERN } from './record/partition-name.js';
 export { RecentVersions } from './record/recent-versions.js';
 export {

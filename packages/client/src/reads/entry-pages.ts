@@ -10,7 +10,7 @@ export async function* entryPages(
   { prefix = '', after, limit = Number.POSITIVE_INFINITY, consistency, signal }: EntriesOptions,
 ): AsyncGenerator<Uint8Array[], void, undefined> {
   let [cursor, left] = [after, limit];
-  // Deleted keys count toward the limit of a page, so pages grow while more keys are needed.
+  // Some deleted keys count toward the limit of a page, so pages grow while more keys are needed.
   for (let wanted = limit; left > 0; wanted *= 8) {
     const range = { prefix, after: cursor, limit: Math.min(wanted, LIMITS.rangesMax) };
     const send = ({ call }: NodeConnection) =>

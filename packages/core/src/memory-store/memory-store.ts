@@ -39,11 +39,13 @@ import { itemsOf, type PackedGroup } from '../protocol/packed.js';
 import { checkCounterJump } from '../record/counter-jump.js';
 import { keylessVictimOf, versionKey } from '../record/eraser.js';
 import { compareKeys, isInKeyRange, type KeyRange } from '../record/key-pages.js';
+import type { KeyScan, KeyScanPage } from '../record/key-scan.js';
 import { decodeFrame, ERASER_ATTEMPT, frameKey, frameVersion } from '../record/record.js';
 import { APPEND_NAMESPACE, appendKey, compareClaims, type RecordKey } from '../record/record-key.js';
 import { compareVersions, formatVersion, type RecordId, type Version } from '../record/version.js';
 import type { Job } from '../repair/anti-entropy/job-states.js';
 import type { VoteNote } from '../repair/recovery/recovery-marker.js';
+import { scanKeyedRecords } from './scan-keyed-records.js';
 import { TrimmedAppends } from './trimmed-appends.js';
 
 export interface MemoryStoreOptions {
@@ -390,6 +392,10 @@ export class MemoryStore implements Store {
       .filter((key) => isInKeyRange(key, range))
       .sort(compareKeys)
       .slice(0, range.limit);
+  }
+
+  scanKeys(partition: string, scan: KeyScan): KeyScanPage {
+    return scanKeyedRecords([...(this.#disk.partitions.get(partition)?.records.values() ?? [])], scan);
   }
 
   readRange(partition: string, range: VersionRange, bytesMax: number): Page {

@@ -10,7 +10,7 @@ import type { Store } from './store.js';
 import type { EraserPage, PartitionHandover, StoreIntegrity, StoreUsage } from './store-extensions.js';
 
 /** The optional members that have no default: without them, the caller uses a different algorithm. */
-type Alternatives = 'adoptPurge' | 'arrivalsOf' | 'shipping';
+type Alternatives = 'adoptPurge' | 'arrivalsOf' | 'scanKeys' | 'shipping';
 
 export interface CompleteStore extends Required<Omit<Store, Alternatives>>, Pick<Store, Alternatives> {
   /** Whether the engine implements each of these optional members. Some features cannot work with their defaults. */
@@ -81,6 +81,7 @@ export function completeStore(store: Store): CompleteStore {
       rejecting(() => store.deleteCatalogEntries?.(...args) ?? Promise.resolve()),
     ...(store.adoptPurge && { adoptPurge: store.adoptPurge.bind(store) }),
     ...(store.arrivalsOf && { arrivalsOf: store.arrivalsOf.bind(store) }),
+    ...(store.scanKeys && { scanKeys: store.scanKeys.bind(store) }),
 
     apply: (...args) => rejecting(() => store.apply(...args)),
     trim: (...args) => rejecting(() => store.trim(...args)),

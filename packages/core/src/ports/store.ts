@@ -11,6 +11,7 @@ import type { KeyState } from '../protocol/key-claims.js';
 import type { Listing, VersionRange } from '../protocol/listing.js';
 import type { PackedGroup } from '../protocol/packed.js';
 import type { KeyRange } from '../record/key-pages.js';
+import type { KeyScan, KeyScanPage } from '../record/key-scan.js';
 import type { RecordKey } from '../record/record-key.js';
 import type { RecordId, Version } from '../record/version.js';
 import type { Job } from '../repair/anti-entropy/job-states.js';
@@ -360,6 +361,11 @@ export interface Store {
    * not flushed yet. Without this method, keys cannot be listed and consumers cannot be used.
    */
   listKeys?(partition: string, range: KeyRange): RecordKey[];
+  /**
+   * Like listKeys(), but with runs of tombstones in place of deleted keys. A page may end after any key, to bound its
+   * work. Without this method, a listing reads every deleted key from the replicas.
+   */
+  scanKeys?(partition: string, scan: KeyScan): KeyScanPage;
   /**
    * The frames of a range, in its order, until `bytesMax` is exceeded. At least one, if any exists.
    * A page of compressed records may be truncated earlier.

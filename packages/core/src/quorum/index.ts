@@ -13,6 +13,7 @@ export {
   type WriteLevel,
 } from './consistency-levels.js';
 export { Coordinator } from './coordinator.js';
+export { type FoundKeys, findKeys, type ScanRequest } from './key-reads/find-keys.js';
 export type { KeyQuery, KeyReadPorts, KeyRequest, KeyResponses } from './key-reads/key-read-ports.js';
 export type { KeyOutcome, KeyReadRequest, ReadRepairMode } from './key-reads/key-read-request.js';
 export { packKeyQueries } from './key-reads/pack-key-queries.js';

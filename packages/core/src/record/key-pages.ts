@@ -9,12 +9,6 @@ export interface KeyRange {
   readonly limit: number;
 }
 
-export interface KeyPage {
-  readonly keys: readonly RecordKey[];
-  /** More keys may follow the last one. */
-  readonly hasMore: boolean;
-}
-
 /** Encodes a key range that is given as text. Throws BAD_REQUEST if the prefix or `after` is not valid as a key. */
 export function keyRangeOf(given: { prefix: string; after?: string | undefined; limit: number }): KeyRange {
   const { prefix, after, limit } = given;
@@ -33,11 +27,4 @@ export function compareKeys(a: RecordKey, b: RecordKey): number {
 
 export function isInKeyRange(key: RecordKey, { prefix, after }: KeyRange): boolean {
   return prefix.every((byte, i) => key[i] === byte) && (after === undefined || compareKeys(key, after) > 0);
-}
-
-/** The first `limit` keys of the union of several replicas' pages, each of which had that limit. */
-export function mergeKeyPages(pages: readonly (readonly RecordKey[])[], limit: number): KeyPage {
-  const sorted = pages.flat().sort(compareKeys);
-  const keys = sorted.filter((key, i) => i === 0 || compareKeys(key, sorted[i - 1] as RecordKey) !== 0);
-  return { keys: keys.slice(0, limit), hasMore: keys.length >= limit };
 }

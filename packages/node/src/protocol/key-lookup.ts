@@ -2,16 +2,19 @@
 import {
   type CompleteStore,
   KEY_CLAIM_BYTES,
+  type KeyRange,
+  type KeyScanPage,
   type KeyState,
   LIMITS,
   MendlogError,
   type PackedGroup,
   packKeyStates,
   putKey,
+  type RecordKey,
   type Store,
   unpackKeyStates,
 } from '@mendlog/core';
-import type { KeyQuery, KeyResponses } from '@mendlog/core/quorum';
+import type { KeyQuery, KeyResponses, ScanRequest } from '@mendlog/core/quorum';
 
 /**
  * The wire format of a replica's response to a key read. States and frames are per key, and watermarks are per group of
@@ -83,6 +86,17 @@ export function unpackKeyResponses(queries: readonly KeyQuery[], packed: PackedK
     return frame === undefined || frame.length === 0 ? undefined : frame;
   });
   return { states, trimmedTo, purgedTo, frames };
+}
+
+/** A replica's response to a key listing. It has no `runs` if the replica has not scanned. */
+export type ListedKeys = KeyScanPage | { readonly keys: readonly RecordKey[] };
+
+export function listKeys(
+  store: CompleteStore,
+  { partition, range, scan }: { partition: string; range: KeyRange; scan?: ScanRequest },
+): ListedKeys {
+  const page = scan && store.scanKeys?.(partition, { ...range, ...scan });
+  return page ?? { keys: store.listKeys(partition, range) };
 }
 
 /** For each prefix, whether a put key of the partition begins with it. */

@@ -33,7 +33,7 @@ export interface EntriesRange {
   readonly prefix: string;
   /** The key after which the page begins. */
   readonly after?: string | undefined;
-  /** How many keys to examine, including deleted ones. */
+  /** The most records to return. A page may have fewer, or none, although more follow. */
   readonly limit: number;
   /** Keys that are not read, because they are known to be lost. */
   readonly except?: readonly string[] | undefined;

@@ -1,7 +1,7 @@
 /**
- * Lists live (not deleted) keys with their records: the replicas list the keys that they know, and a key read fetches
- * those. A key that exists throughout the listing appears exactly once, because some replica of every read quorum knows
- * it, and pages follow the key order.
+ * Lists live (not deleted) keys with their records: the replicas list the keys that they know, except for the
+ * tombstones that they agree on (find-keys.ts), and a key read fetches those. A key that exists throughout the listing
+ * appears exactly once, because some replica of every read quorum knows it, and pages follow the key order.
  */
 import {
   frameCounter,
@@ -30,16 +30,17 @@ export async function listEntries(
   partition: string,
   { range, level, caller }: EntriesRequest,
 ): Promise<EntriesPage> {
-  const { keys: listed, hasMore } = await survey.keys(partition, keyRangeOf(range), level, caller);
+  const { keys: listed, last } = await survey.keys(partition, keyRangeOf(range), level, caller);
   const except = new Set(range.except);
   const keys = except.size === 0 ? listed : listed.filter((key) => !except.has(textOf(key)));
-  const rest = hasMore && { next: textOf(listed.at(-1) as RecordKey) };
+  const rest = last && { next: textOf(last) };
   if (keys.length === 0) return { frames: [], ...rest };
   const queries = keys.map((key) => ({ partition, key }));
   const outcomes = await coordinator.readKeys(queries, level, { caller, bytesMax: KEYS_BYTES_MAX });
   const frames: Uint8Array[] = [];
   let [read, bytes] = [0, 0];
   for (const outcome of outcomes) {
+    if (frames.length >= range.limit) break;
     if (bytes >= KEYS_BYTES_MAX || (!outcome.ok && outcome.error.code === 'TOO_LARGE' && read > 0)) break;
     if (!outcome.ok) throw MendlogError.fromShape(outcome.error);
     read++;

@@ -2,24 +2,22 @@
 
 import {
   type CompleteStore,
-  type KeyPage,
   type KeyRange,
   LIMITS,
   type Listing,
   MendlogError,
-  mergeKeyPages,
-  type RecordKey,
+  pageOfKeys,
   type TimeWindow,
   VERSION_HIGHEST,
   VERSION_LOWEST,
   type VersionRange,
 } from '@mendlog/core';
-import { type Level, type ReplicaSet, requestAbandoned, responsesNeeded } from '@mendlog/core/quorum';
+import { type FoundKeys, findKeys, type Level, type ReplicaSet, requestAbandoned, responsesNeeded } from '@mendlog/core/quorum';
 import { type Confirmations, type Outline, type OutlineRequest, outlineOf } from '@mendlog/query';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { PeerCalls, Peers } from '../peers/peers.js';
 import type { Placement } from '../peers/placement.js';
-import { hasPrefixes } from '../protocol/key-lookup.js';
+import { hasPrefixes, type ListedKeys, listKeys } from '../protocol/key-lookup.js';
 import type { RequestedLevel } from '../protocol/record-service.js';
 import { LOCAL_CALLER, type RequestCaller, timeLeftMs } from '../protocol/request-caller.js';
 import type { ReplicaRecovery } from '../repair/recovery/replica-recovery.js';
@@ -115,26 +113,32 @@ export class PartitionSurvey {
   }
 
   /**
-   * Returns the first page of put keys in the range, merged from as many replicas as the level requires. Rejects with
-   * UNAVAILABLE or READ_TIMEOUT.
+   * Returns the first page of put keys in the range, merged from as many replicas as the level requires, without the
+   * deleted keys that they agree on. Rejects with UNAVAILABLE or READ_TIMEOUT.
    */
   async keys(
     partition: string,
     range: KeyRange,
     level: RequestedLevel,
     caller: RequestCaller,
-  ): Promise<KeyPage> {
+  ): Promise<FoundKeys> {
     const { store, levelOf } = this.#options;
     // If the storage engine cannot list keys, throw its error now. Later it would be mistaken for a slow replica.
     if (!store.supports.listKeys) store.listKeys(partition, range);
-    const responses = await this.#collect<readonly RecordKey[]>(partition, {
-      here: () => store.listKeys(partition, range),
-      there: async ({ peer }, replicas, opts) =>
-        (await peer.listKeys.query({ partition, replicas, range }, opts)).keys,
-      needed: (replicas) => responsesNeeded(levelOf(partition, level), replicas),
-      caller,
-    });
-    return mergeKeyPages([...responses.values()], range.limit);
+    const steps = findKeys(range.limit);
+    let step = steps.next();
+    while (!step.done) {
+      const request = { partition, range, scan: step.value };
+      const responses = await this.#collect<ListedKeys>(partition, {
+        here: () => listKeys(store, request),
+        there: ({ peer }, replicas, opts) => peer.listKeys.query({ ...request, replicas }, opts),
+        needed: (replicas) => responsesNeeded(levelOf(partition, level), replicas),
+        caller,
+      });
+      const pages = [...responses.values()].map((one) => ('runs' in one ? one : pageOfKeys(one.keys, range.limit)));
+      step = steps.next(pages);
+    }
+    return step.value;
   }
 
   /**

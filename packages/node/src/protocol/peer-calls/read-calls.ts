@@ -3,11 +3,11 @@
  * writes, so it rejects the calls that count toward a quorum with NO_VOTE.
  */
 
-import { type ErrorShape, LIMITS, type Listing, type RecordKey, type TimeRanges } from '@mendlog/core';
+import { type ErrorShape, LIMITS, type Listing, RUN_BITS, type TimeRanges } from '@mendlog/core';
 import type { FramesResponse, RangeDigest } from '@mendlog/core/quorum';
 import type { Outline } from '@mendlog/query';
 import { z } from 'zod';
-import type { PackedKeyResponses } from '../key-lookup.js';
+import type { ListedKeys, PackedKeyResponses } from '../key-lookup.js';
 import type { PackedPages } from '../packed-pages.js';
 import { query } from '../peer-call.js';
 import { Bytes, Counter, PartitionId, RangeShape } from '../schemas.js';
@@ -48,7 +48,10 @@ export const readCalls = {
     PartitionOnly.extend({ replicas: ReplicaCount, prefixes: z.array(z.string()).max(LIMITS.rangesMax) }),
   ).returns<readonly boolean[]>(),
 
-  /** Returns a page of keys, as Store.listKeys() does. Throws NO_VOTE while recovering. */
+  /**
+   * Returns a page of keys, as Store.listKeys() does, or with `scan` as Store.scanKeys() does. Releases up to c4149db
+   * and engines without that method ignore `scan`. Throws NO_VOTE while recovering.
+   */
   listKeys: query(
     PartitionOnly.extend({
       replicas: ReplicaCount,
@@ -57,8 +60,14 @@ export const readCalls = {
         after: Bytes.optional(),
         limit: z.int().min(1).max(LIMITS.rangesMax),
       }),
+      scan: z
+        .object({
+          runBits: z.int().min(0).max(RUN_BITS.long),
+          spans: z.array(z.object({ first: Bytes, last: Bytes })).max(LIMITS.rangesMax).readonly().optional(),
+        })
+        .optional(),
     }),
-  ).returns<{ readonly keys: readonly RecordKey[] }>(),
+  ).returns<ListedKeys>(),
   list: query(
     z.object({
       ranges: z.array(z.object({ partition: PartitionId, range: RangeShape })).max(LIMITS.rangesMax),

@@ -12,7 +12,7 @@ import { framesOf } from '@mendlog/core/quorum';
 import type { Outline, OutlineRequest } from '@mendlog/query';
 import { outlineOf } from '@mendlog/query';
 import type { Handlers } from '../../protocol/handler-types.js';
-import { hasPrefixes, lookUpKeys } from '../../protocol/key-lookup.js';
+import { hasPrefixes, listKeys, lookUpKeys } from '../../protocol/key-lookup.js';
 import { packPages } from '../../protocol/packed-pages.js';
 import type { DigestsRequest, OutlineOutcome, readCalls } from '../../protocol/peer-calls/read-calls.js';
 import { serveRanges } from '../../protocol/range-server.js';
@@ -43,9 +43,9 @@ export function readHandlers(replica: Replica): Handlers<typeof readCalls> {
       return hasPrefixes(store, partition, prefixes);
     },
 
-    listKeys({ partition, replicas, range }) {
+    listKeys({ partition, replicas, range, scan }) {
       recovery.expectInSync(partition, replicas);
-      return { keys: store.listKeys(partition, range) };
+      return listKeys(store, { partition, range, scan });
     },
     async list({ ranges: requested, asVote, replicas, withFrames }) {
       const listings: Listing[] = [];

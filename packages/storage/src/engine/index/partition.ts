@@ -15,7 +15,8 @@ import { AppendIndex, type TrimmedKeys } from './append-index.js';
 import { CorruptRecordSet } from './corrupt-record-set.js';
 import { type DigestSum, emptySum, unboxedSum } from './digest-sum.js';
 import { DigestTree } from './digest-tree.js';
-import { PUT_ROWS, type PutRow } from './put-rows.js';
+import { PutIndex } from './put-rows.js';
+import type { RunCache } from './run-cache.js';
 
 /** What a checkpoint stores about a partition. PartitionSummary describes the watermarks. */
 export interface PartitionRow {
@@ -103,6 +104,7 @@ export interface PartitionContext {
   readonly tagKeyOf: (partition: string) => Uint8Array;
   /** Collects the partitions in which corrupt records were found. */
   readonly damaged: Set<Partition>;
+  readonly runCache: RunCache;
 }
 
 export class Partition implements BlockOwner {
@@ -116,7 +118,8 @@ export class Partition implements BlockOwner {
   readonly extents = new Map<number, BlockExtent>();
   readonly digests: DigestTree;
   readonly appends: AppendIndex;
-  readonly puts: Rows<string, PutRow>;
+  readonly puts: PutIndex;
+  readonly runCache: RunCache;
   readonly corrupt: CorruptRecordSet;
   /** Segments whose sums have to be recomputed, because the hash of a record is or was unknown. */
   readonly staleSegments = new Set<number>();
@@ -134,7 +137,7 @@ export class Partition implements BlockOwner {
   constructor(
     id: number,
     row: PartitionRow,
-    { tables, storage, settings, kernel, tagKeyOf, damaged }: PartitionContext,
+    { tables, storage, settings, kernel, tagKeyOf, damaged, runCache }: PartitionContext,
   ) {
     this.id = id;
     this.row = row;
@@ -148,7 +151,8 @@ export class Partition implements BlockOwner {
       trimmed: row.trimmedKeys,
       runsMax: settings.bucketRunsMax,
     });
-    this.puts = new Rows(tables, PUT_ROWS, id);
+    this.puts = new PutIndex(tables, id, runCache);
+    this.runCache = runCache;
     this.corrupt = new CorruptRecordSet((block) => {
       damaged.add(this);
       storage.suspectFileOf(block);

@@ -6,8 +6,10 @@
 import { frameKeyAt, readVersion, TAG_BYTES, VERSION_BYTES, type Version, writeVersion } from '@mendlog/core';
 import { textOfKey } from '../../bytes/key-text.js';
 import { TEXT_KEYS } from '../tables/row-format.js';
-import type { RowsFormat } from '../tables/rows.js';
+import { Rows, type RowsFormat } from '../tables/rows.js';
 import { TABLES } from '../tables/schema.js';
+import type { Tables } from '../tables/tables.js';
+import type { RunCache } from './run-cache.js';
 
 export interface PutRow extends Version {
   readonly tag: Uint8Array;
@@ -42,6 +44,29 @@ export const PUT_ROWS: RowsFormat<string, PutRow> = {
     },
   },
 };
+
+/** A partition's rows. Every change drops the cached run of tombstones around its key. */
+export class PutIndex extends Rows<string, PutRow> {
+  readonly #partition: number;
+  readonly #runCache: RunCache;
+
+  constructor(tables: Tables, partition: number, runCache: RunCache) {
+    super(tables, PUT_ROWS, partition);
+    this.#partition = partition;
+    this.#runCache = runCache;
+  }
+
+  override set(key: string, row: PutRow): void {
+    // @mutation cached-run-hides-put
+    this.#runCache.invalidate(this.#partition, key);
+    super.set(key, row);
+  }
+
+  override delete(key: string): void {
+    this.#runCache.invalidate(this.#partition, key);
+    super.delete(key);
+  }
+}
 
 /**
  * Returns the key of the frame at `start`, which must have one, in the string form that the put and append indexes use.

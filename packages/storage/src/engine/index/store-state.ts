@@ -20,6 +20,7 @@ import {
   type PartitionContext,
   type PartitionRow,
 } from './partition.js';
+import { RunCache } from './run-cache.js';
 
 /** The database's copy of these fields of meta.json, which shows that the two belong to the same store. */
 export interface StoreIdentity {
@@ -81,6 +82,7 @@ export class StoreState implements PartitionContext {
   readonly partitions = new Map<string, Partition>();
   readonly partitionsById = new Map<number, Partition>();
   readonly damaged = new Set<Partition>();
+  readonly runCache = new RunCache();
   /** The partitions with trimmed records that await removal. */
   readonly uncleaned = new Set<Partition>();
   /** The partitions that have changed since the last call of ChangeTracking.takeChanged(). */

@@ -1,9 +1,8 @@
 /** Reads by key. */
 
-import { type KeyRange, type KeyState, PUT_NAMESPACE, type RecordKey, TAG_BYTES } from '@mendlog/core';
+import { type KeyState, PUT_NAMESPACE, type RecordKey, TAG_BYTES } from '@mendlog/core';
 import { textOfKey } from '../../bytes/key-text.js';
 import { versionOf } from '../blocks/block.js';
-import { higherKey } from '../index/append-index.js';
 import type { Partition } from '../index/partition.js';
 import { findRecord, frameOf, hashesOf, isMarkedCorrupt } from '../index/records.js';
 
@@ -46,14 +45,6 @@ function readAppend(partition: Partition, name: string): KeyRead {
   const frame = record && frameOf(partition, record, 'point');
   if (record === undefined || frame === undefined) return UNKNOWN;
   return { state: { attempt, version, tag: hashesOf(partition, [record]).tags }, frame };
-}
-
-export function listPutKeys({ puts }: Partition, { prefix, after, limit }: KeyRange): RecordKey[] {
-  const start = textOfKey(prefix, 1, prefix.length);
-  const from = after === undefined ? start : higherKey(start, `${textOfKey(after, 1, after.length)}\0`);
-  return puts
-    .keys(from, limit, 1, (name) => name.startsWith(start))
-    .map((name) => recordKeyOf(PUT_NAMESPACE, name));
 }
 
 export function recordKeyOf(namespace: number, name: string): RecordKey {

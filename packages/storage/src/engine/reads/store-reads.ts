@@ -9,6 +9,8 @@ import {
   itemsOf,
   type KeyHoldings,
   type KeyRange,
+  type KeyScan,
+  type KeyScanPage,
   type KeyState,
   LIMITS,
   type Listing,
@@ -49,7 +51,8 @@ import type { DocumentKind, StoreCounters } from '../journal/commands.js';
 import { digestRows, oldestSegments, rangesOfTime } from './digest-reads.js';
 import { type DumpedBlock, dumpBlocks } from './dump.js';
 import { erasersFrom } from './eraser-reads.js';
-import { ABSENT_KEY, listPutKeys, readKey } from './key-reads.js';
+import { ABSENT_KEY, readKey } from './key-reads.js';
+import { listPutKeys, scanPutKeys } from './key-scans.js';
 import { arrivalsWithin, countTombstones, framesOfVersions, framesWithin, listRange } from './range-reads.js';
 import { rangesWithin, SearchReads } from './search-reads.js';
 import { readTail } from './tail-reads.js';
@@ -197,6 +200,11 @@ export abstract class StoreReads {
   listKeys(name: string, range: KeyRange): RecordKey[] {
     const partition = this.state.partitions.get(name);
     return partition === undefined ? [] : listPutKeys(partition, range);
+  }
+
+  scanKeys(name: string, scan: KeyScan): KeyScanPage {
+    const partition = this.state.partitions.get(name);
+    return partition === undefined ? { keys: [], runs: [] } : scanPutKeys(partition, scan);
   }
 
   tail(range: TailRange): TailPage {

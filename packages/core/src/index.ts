@@ -172,7 +172,16 @@ export {
 export { EraserSet } from './record/eraser-set.js';
 export { expectSameRecord, ImportConflicts } from './record/import-conflict.js';
 export { type KeyRange, keyRangeOf } from './record/key-pages.js';
-export { endsRun, joinDigests, type KeyScan, type KeyScanPage, type KeySpan, pageOfKeys, RUN_BITS, type TombstoneRun } from './record/key-scan.js';
+export {
+  endsRun,
+  joinDigests,
+  type KeyScan,
+  type KeyScanPage,
+  type KeySpan,
+  pageOfKeys,
+  RUN_BITS,
+  type TombstoneRun,
+} from './record/key-scan.js';
 export { checkPartitionName, PARTITION_NAME_PATTERN } from './record/partition-name.js';
 export { RecentVersions } from './record/recent-versions.js';
 export {

@@ -1,6 +1,7 @@
 import { ERASER_CASES } from './eraser-cases.js';
 import { HINT_CASES } from './hint-cases.js';
 import { KEY_CASES } from './key-cases.js';
+import { keyScanCase } from './key-scan-case.js';
 import { METADATA_CASES } from './metadata-cases.js';
 import { PURGE_CASES } from './purge-cases.js';
 import { randomCase } from './random-case.js';
@@ -15,7 +16,7 @@ import { TRIM_CASES } from './trim-cases.js';
 import { TRIMMED_APPEND_CASES } from './trimmed-append-cases.js';
 
 export interface StoreConformanceOptions {
-  /** The seed of the randomised case, shown in its name. Defaults to 1. */
+  /** The seed of the randomised cases, shown in their names. Defaults to 1. */
   readonly seed?: number;
 }
 
@@ -27,6 +28,7 @@ export function storeConformance(
   const cases = [
     ...RECORD_CASES,
     ...KEY_CASES,
+    keyScanCase(seed),
     ...ERASER_CASES,
     ...REFUSAL_CASES,
     ...RANGE_CASES,

@@ -2,7 +2,13 @@
 
 import { LIMITS } from '../common/limits.js';
 import { compareKeys, isInKeyRange } from '../record/key-pages.js';
-import { endsRun, joinDigests, type KeyScan, type KeyScanPage, type TombstoneRun } from '../record/key-scan.js';
+import {
+  endsRun,
+  joinDigests,
+  type KeyScan,
+  type KeyScanPage,
+  type TombstoneRun,
+} from '../record/key-scan.js';
 import { frameKey } from '../record/record.js';
 import type { RecordKey } from '../record/record-key.js';
 
@@ -14,7 +20,8 @@ interface ScannedRecord {
 
 export function scanKeyedRecords(records: readonly ScannedRecord[], scan: KeyScan): KeyScanPage {
   const spanOf = (key: RecordKey): number =>
-    scan.spans?.findIndex(({ first, last }) => compareKeys(key, last) <= 0 && compareKeys(first, key) <= 0) ?? 0;
+    scan.spans?.findIndex(({ first, last }) => compareKeys(key, last) <= 0 && compareKeys(first, key) <= 0) ??
+    0;
   const rows = records
     .flatMap(({ frame, tag, isTombstone }) => {
       const key = frameKey(frame)?.key;

@@ -12,7 +12,14 @@ import {
   VERSION_LOWEST,
   type VersionRange,
 } from '@mendlog/core';
-import { type FoundKeys, findKeys, type Level, type ReplicaSet, requestAbandoned, responsesNeeded } from '@mendlog/core/quorum';
+import {
+  type FoundKeys,
+  findKeys,
+  type Level,
+  type ReplicaSet,
+  requestAbandoned,
+  responsesNeeded,
+} from '@mendlog/core/quorum';
 import { type Confirmations, type Outline, type OutlineRequest, outlineOf } from '@mendlog/query';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { PeerCalls, Peers } from '../peers/peers.js';
@@ -135,7 +142,9 @@ export class PartitionSurvey {
         needed: (replicas) => responsesNeeded(levelOf(partition, level), replicas),
         caller,
       });
-      const pages = [...responses.values()].map((one) => ('runs' in one ? one : pageOfKeys(one.keys, range.limit)));
+      const pages = [...responses.values()].map((one) =>
+        'runs' in one ? one : pageOfKeys(one.keys, range.limit),
+      );
       step = steps.next(pages);
     }
     return step.value;

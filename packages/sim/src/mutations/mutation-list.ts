@@ -557,6 +557,20 @@ export const MUTATIONS: readonly Mutation[] = [
     invariants: ['I21'],
   },
   {
+    name: 'listing-skips-unshared-tombstones',
+    breaks: 'a listing skips a tombstone that only one replica has, without repairing the others',
+    change: { condition: 'false' },
+    script: 'a key that a listing has shown as deleted does not return',
+    invariants: ['I4'],
+  },
+  {
+    name: 'listing-passes-shortest-scan',
+    breaks: 'a page of keys covers keys that a replica has not scanned yet',
+    change: { value: '[]' },
+    script: 'a page of keys ends where the shortest scan of a replica ends',
+    invariants: ['I21'],
+  },
+  {
     name: 'commit-before-handler',
     breaks: 'a consumer that stops commits the batch that it has not handled',
     change: { statement: 'this.#reach(cursor); $&' },

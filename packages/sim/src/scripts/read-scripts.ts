@@ -1,6 +1,14 @@
-/** Scripts of gets whose replicas disagree. */
+/** Scripts of gets and listings whose replicas disagree. */
+import { decodeFrame, type KeyScanPage } from '@mendlog/core';
 import { putAt, startUnhealed, writeOnlyOnA } from './replica-steps.js';
-import { NO_HEALING, recordOf, required, ScriptedCluster, type Scripts } from './scripted-cluster.js';
+import {
+  NO_HEALING,
+  PARTITION,
+  recordOf,
+  required,
+  ScriptedCluster,
+  type Scripts,
+} from './scripted-cluster.js';
 
 export const READ_SCRIPTS: Scripts = {
   async 'a replica whose record is corrupt does not count toward a read quorum'(world) {
@@ -31,4 +39,44 @@ export const READ_SCRIPTS: Scripts = {
     required(second.outcome === 'ok' && (await first).outcome === 'ok', 'a get has failed');
     s.checkHistories();
   },
+
+  async 'a key that a listing has shown as deleted does not return'(world) {
+    const s = await startUnhealed(world);
+    const client = s.client('a');
+    for (const key of ['j', 'l']) await client.delete(key, { consistency: 'ALL' });
+    await s.writeWithout('b', () => client.put('k'));
+    await writeOnlyOnA(s, () => client.delete('k'));
+    // The listing reads a, which has the tombstone, and b, which has never had the key. Only c has its value.
+    const end = s.refuse('c', 'peer.listKeys', 'peer.keys');
+    required((await keysListedBy(s, 'a')) === '', 'the listing has a key');
+    end();
+    s.refuse('a', 'peer.listKeys', 'peer.keys');
+    s.expect('I4', (await keysListedBy(s, 'c')) === '', 'a later listing has the deleted key');
+  },
+
+  async 'a page of keys ends where the shortest scan of a replica ends'(world) {
+    const s = await startUnhealed(world);
+    const client = s.client('a');
+    for (const key of ['d', 'e', 'f', 'g', 'h', 'i']) await client.delete(key, { consistency: 'ALL' });
+    await s.writeWithout('b', () => client.put('j'));
+    await client.put('k', { consistency: 'ALL' });
+    // A store may end a page after any key. This one ends at the first run, while b's own goes on to the end.
+    s.intercept('ac', ['peer.listKeys'], async (serve) => {
+      const page = (await serve()) as Partial<KeyScanPage>;
+      const [run] = page.runs ?? [];
+      return run === undefined ? page : { keys: [], runs: [run], last: run.last };
+    });
+    s.expect('I21', (await keysListedBy(s, 'b')) === 'j,k', 'a listing lacks a key');
+  },
 };
+
+async function keysListedBy(s: ScriptedCluster, id: string): Promise<string> {
+  const keys: string[] = [];
+  let after: string | undefined;
+  do {
+    const page = await s.node(id).service.entries(PARTITION, { prefix: '', after, limit: 10 }, 'QUORUM');
+    keys.push(...page.frames.map((frame) => decodeFrame(frame).key ?? ''));
+    after = page.next;
+  } while (after !== undefined);
+  return keys.join();
+}

@@ -6,11 +6,15 @@ import {
   frameVersion,
   itemsOf,
   type KeyState,
+  keyRangeOf,
+  LIMITS,
   listingEntries,
   type MemoryStore,
   packItems,
   packKeyStates,
+  putKey,
   type RecordKey,
+  RUN_BITS,
   rangeOfCounters,
   type Store,
   unpackIndexedRows,
@@ -32,6 +36,8 @@ const EVERYTHING: VersionRange = {
   to: VERSION_HIGHEST,
   limit: Number.MAX_SAFE_INTEGER,
 };
+/** With a span, the block store puts every tombstone in a run, as the oracle does. */
+const ALL_KEYS = [{ first: putKey('\0'), last: putKey('\u{10ffff}') }];
 const UNBOUNDED = Number.POSITIVE_INFINITY;
 
 type Pair = readonly [what: string, actual: unknown, expected: unknown];
@@ -99,6 +105,10 @@ function* pairsOf(store: BlockStore, oracle: MemoryStore, comparison: Comparison
     );
     if (cleanedTo < trimmedTo) continue;
     yield both(`the summary of ${partition}`, (one) => one.summary(partition));
+    const range = keyRangeOf({ prefix: '', limit: LIMITS.rangesMax });
+    yield both(`the keys of ${partition}`, (one) =>
+      one.scanKeys?.(partition, { ...range, runBits: RUN_BITS.long, spans: ALL_KEYS }),
+    );
     for (const level of [0, 1, 2])
       yield both(`level ${level} of ${partition}`, (one) => one.rows(partition, level, [allRows(level)]));
     for (const [index, digest] of unpackIndexedRows(store.rows(partition, 1, [allRows(1)])))

@@ -17,6 +17,8 @@ const PARTITION = 'held-1';
 const NAME = 'archive';
 const LISTED = 'listed';
 const KEYS = ['a', 'b', 'c', 'd'];
+/** Keys of LISTED that are only ever deleted, at ONE. They lie before, between and after the others. */
+const DELETED_KEYS = ['0', '1', 'a0', 'a1', 'a2', 'c0', 'e', 'f'];
 
 interface Process {
   readonly client: Client;
@@ -47,7 +49,7 @@ export class ConsumersWorkload implements Workload {
     if (this.#heldSinceMs === Number.POSITIVE_INFINITY) await this.#configure();
     if (random.chance(0.5)) this.#restart(random.between(1, 2));
     const pause = scheduler.sleep(random.below(800));
-    await Promise.all([this.#put(), this.#list(), this.#put(), this.#appendAtOne(), pause]);
+    await Promise.all([this.#put(), this.#list(), this.#put(), this.#delete(), this.#appendAtOne(), pause]);
   }
 
   async read(): Promise<boolean> {
@@ -140,6 +142,14 @@ export class ConsumersWorkload implements Workload {
     if (outcome === 'ok') this.#existing.add(key);
   }
 
+  async #delete(): Promise<void> {
+    const partition = this.#operator.partition(LISTED);
+    const keys = DELETED_KEYS.filter(() => this.#random.chance(0.4));
+    await this.#context.recorder.attempt('change', () =>
+      Promise.all(keys.map((key) => partition.delete(key, { consistency: 'ONE' }))),
+    );
+  }
+
   async #list(): Promise<void> {
     const { recorder, cluster } = this.#context;
     const existing = [...this.#existing];
@@ -156,7 +166,7 @@ export class ConsumersWorkload implements Workload {
     });
     if (outcome !== 'ok') return;
     cluster.world.count('keys listed');
-    if (listed.join() !== [...new Set([...existing, ...listed])].sort().join())
+    if (listed.join() !== KEYS.filter((key) => existing.includes(key) || listed.includes(key)).join())
       cluster.world.violated('I21', `the keys ${existing} are listed as ${listed}`, LISTED);
   }
 }

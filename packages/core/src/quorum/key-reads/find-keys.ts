@@ -40,11 +40,11 @@ function withPages(
   limit: number,
 ): FoundKeys & { readonly disputed: readonly KeySpan[] } {
   const listed = sortedSet(pages.flatMap(({ keys }) => keys));
-  const unshared = unsharedRuns(pages);
+  const unshared = joinedSpans(unsharedRuns(pages));
   const singles = unshared.filter(isSingle).map(({ first }) => first);
   const others = [...known.keys, ...singles];
   const keys = others.length === 0 ? listed : sortedSet([...listed, ...others]);
-  const spans = joinedSpans(unshared.filter((run) => !isSingle(run)));
+  const spans = unshared.filter((span) => !isSingle(span));
   // @mutation listing-passes-shortest-scan
   const ends = pages.map((page) => page.last);
   const bounds = [listed[limit - 1], keys[LIMITS.rangesMax - 1], spans[LIMITS.rangesMax - 1]?.last];
@@ -91,5 +91,7 @@ function isSingle({ first, last }: KeySpan): boolean {
 }
 
 function sortedSet(keys: RecordKey[]): RecordKey[] {
-  return keys.sort(compareKeys).filter((key, i) => i === 0 || compareKeys(key, keys[i - 1] as RecordKey) !== 0);
+  return keys
+    .sort(compareKeys)
+    .filter((key, i) => i === 0 || compareKeys(key, keys[i - 1] as RecordKey) !== 0);
 }

@@ -63,7 +63,11 @@ export const readCalls = {
       scan: z
         .object({
           runBits: z.int().min(0).max(RUN_BITS.long),
-          spans: z.array(z.object({ first: Bytes, last: Bytes })).max(LIMITS.rangesMax).readonly().optional(),
+          spans: z
+            .array(z.object({ first: Bytes, last: Bytes }))
+            .max(LIMITS.rangesMax)
+            .readonly()
+            .optional(),
         })
         .optional(),
     }),

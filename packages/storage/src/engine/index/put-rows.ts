@@ -57,7 +57,6 @@ export class PutIndex extends Rows<string, PutRow> {
   }
 
   override set(key: string, row: PutRow): void {
-    // @mutation cached-run-hides-put
     this.#runCache.invalidate(this.#partition, key);
     super.set(key, row);
   }

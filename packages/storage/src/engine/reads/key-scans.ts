@@ -32,7 +32,7 @@ interface Interval {
 /** The index rows after which a scan ends its page. Cached runs do not count. */
 export const SCANNED_ROWS_MAX = 4096;
 const FIRST_BATCH_ROWS = 64;
-/** A scan looks for tombstones in every so many keys of a page. If it finds none, it reads no other row. */
+/** The distance between sampled keys. It is prime, so that regular patterns of deletes rarely match it. */
 const SAMPLE_STRIDE = 17;
 /** A shorter run is not worth caching, unless longer ones may follow it directly. */
 const CACHED_KEYS_MIN = 16;
@@ -47,9 +47,7 @@ export function scanPutKeys(partition: Partition, scan: KeyScan): KeyScanPage {
   const whole = intervalOf(scan);
   if (spans === undefined) {
     const names = partition.puts.keys(whole.from, limit, 1, whole.includes);
-    const isSampled = (i: number): boolean => i % SAMPLE_STRIDE === 0 || i === names.length - 1;
-    if (!names.some((name, i) => isSampled(i) && tombstoneTag(partition, name) !== undefined))
-      return pageOfKeys(names.map(keyOf), limit);
+    if (!areMostlyDeleted(partition, names)) return pageOfKeys(names.map(keyOf), limit);
   }
   const intervals = spans?.map((span): Interval => {
     const last = nameOf(span.last);
@@ -105,7 +103,8 @@ class Scanner {
       const cached = candidate !== undefined && includes(candidate.last) ? candidate : undefined;
       if (cached === undefined || cached.from > from) {
         // A corrupt key may be out of order, and must not become the bound of a run.
-        const isNext = (name: string): boolean => name >= from && (cached === undefined || name < cached.first);
+        const isNext = (name: string): boolean =>
+          name >= from && (cached === undefined || name < cached.first);
         const names = puts.keys(from, batch, 1, (name) => includes(name) && isNext(name));
         for (const name of names) {
           from = this.#addRow(name, from);
@@ -176,6 +175,17 @@ function joined(a: KeyRun | undefined, b: KeyRun): KeyRun {
   const { last, next, lastTag } = b;
   const digest = joinDigests(a.digest, b.digest);
   return { from: a.from, first: a.first, last, next, count: a.count + b.count, digest, lastTag };
+}
+
+/**
+ * Whether over two thirds of a sample of these keys are deleted. Otherwise a scan, which reads the row of each live key
+ * too, costs more than it saves.
+ */
+function areMostlyDeleted(partition: Partition, names: readonly string[]): boolean {
+  let liveLeft = Math.ceil(names.length / SAMPLE_STRIDE) / 3;
+  for (let i = 0; i < names.length && liveLeft > 0; i += SAMPLE_STRIDE)
+    if (tombstoneTag(partition, names[i] as string) === undefined) liveLeft--;
+  return liveLeft > 0;
 }
 
 /** The record hash of a key's tombstone, if it has one. The index tells, so no block is read. */

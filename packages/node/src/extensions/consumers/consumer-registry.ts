@@ -280,7 +280,7 @@ export class ConsumerRegistry {
   async #create(named: Named, start: Omit<Progress, 'generation'>, caller: RequestCaller): Promise<Progress> {
     const { consumersMax, partitionConsumersMax } = LIMITS;
     const prefix = consumerId(named.partitionId, '');
-    const { ids } = await this.stored.ids({ prefix, limit: LIMITS.rangesMax }, caller);
+    const ids = await this.stored.firstIds({ prefix, limit: partitionConsumersMax }, caller);
     if (ids.length >= partitionConsumersMax || !(await this.#hasRoom()))
       throw new MendlogError(
         'TOO_LARGE',

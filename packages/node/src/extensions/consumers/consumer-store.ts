@@ -92,12 +92,17 @@ export class ConsumerStore {
     );
   }
 
-  /** Lists the IDs of restricted consumers that begin with the prefix. Stops after the page that reaches `limit`. */
-  async restricted(prefix: string, limit: number, caller?: RequestCaller): Promise<string[]> {
+  /** Like firstIds(), for the restricted consumers. */
+  restricted(prefix: string, limit: number, caller?: RequestCaller): Promise<string[]> {
+    return this.firstIds({ prefix, limit }, caller, RESTRICTION_PREFIX);
+  }
+
+  /** Lists the IDs that begin with the prefix. Stops after the page that reaches `limit`. */
+  async firstIds({ prefix, limit }: { prefix: string; limit: number }, caller?: RequestCaller, start?: string): Promise<string[]> {
     const ids: string[] = [];
     let after: string | undefined;
     do {
-      const page = await this.ids({ prefix, after, limit: LIMITS.rangesMax }, caller, RESTRICTION_PREFIX);
+      const page = await this.ids({ prefix, after, limit: LIMITS.rangesMax }, caller, start);
       ids.push(...page.ids);
       after = page.next;
     } while (after !== undefined && ids.length < limit);
@@ -125,13 +130,13 @@ export class ConsumerStore {
    * consumer. Rejects like a put.
    */
   async noteImport(partition: string, untilMs: number): Promise<void> {
-    const { ids } = await this.ids({ prefix: consumerId(partition, ''), limit: 1 });
+    const ids = await this.firstIds({ prefix: consumerId(partition, ''), limit: 1 });
     if (ids.length === 0 || (await this.importedUntilMs(partition)) >= untilMs) return;
     const value = Buffer.from(String(untilMs));
     await this.#write([encodeDraft({ key: importedUntilKey(partition), value })], undefined);
   }
 
-  /** A page of the IDs that begin with the prefix, in order. */
+  /** A page of the IDs that begin with the prefix, in order. It may be empty although more follow. */
   async ids(
     { prefix, after, limit }: { prefix: string; after?: string | undefined; limit: number },
     caller?: RequestCaller,

@@ -48,5 +48,8 @@ function readAppend(partition: Partition, name: string): KeyRead {
 }
 
 export function recordKeyOf(namespace: number, name: string): RecordKey {
-  return new Uint8Array(Buffer.from(String.fromCharCode(namespace) + name, 'latin1'));
+  const key = new Uint8Array(1 + name.length);
+  key[0] = namespace;
+  for (let i = 0; i < name.length; i++) key[i + 1] = name.charCodeAt(i);
+  return key;
 }

@@ -98,7 +98,11 @@ export class ConsumerStore {
   }
 
   /** Lists the IDs that begin with the prefix. Stops after the page that reaches `limit`. */
-  async firstIds({ prefix, limit }: { prefix: string; limit: number }, caller?: RequestCaller, start?: string): Promise<string[]> {
+  async firstIds(
+    { prefix, limit }: { prefix: string; limit: number },
+    caller?: RequestCaller,
+    start?: string,
+  ): Promise<string[]> {
     const ids: string[] = [];
     let after: string | undefined;
     do {

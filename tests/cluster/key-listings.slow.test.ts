@@ -43,7 +43,11 @@ async function store(cluster: TestCluster, partition: string, records: readonly 
 }
 
 /** Fills a partition, and returns the newest record of each key that no replica has trimmed or purged. */
-async function diverge(cluster: TestCluster, partition: string, random: Seeded): Promise<Written[]> {
+async function diverge(
+  cluster: TestCluster,
+  partition: string,
+  random: Seeded,
+): Promise<{ newest: Written[]; trimmedTo: number }> {
   const size = random.of([30, 600, 1500]);
   let counter = 0;
   const recordsOf = (count: number, livePercent: number, holders: () => readonly string[]): Written[] =>
@@ -70,9 +74,10 @@ async function diverge(cluster: TestCluster, partition: string, random: Seeded):
   const some = () => [random.of(cluster.ids), random.of(cluster.ids)];
   const differing = recordsOf(random.of([1, 10, 200]), 30, some);
   await store(cluster, partition, differing);
-  return [...new Map([...shared, ...differing].map((one) => [one.key, one])).values()]
+  const newest = [...new Map([...shared, ...differing].map((one) => [one.key, one])).values()]
     .filter((one) => one.counter > to || removal === 'none' || (removal === 'purge' && one.isLive))
     .sort((a, b) => (a.key < b.key ? -1 : 1));
+  return { newest, trimmedTo: removal === 'trim' ? to : 0 };
 }
 
 async function listed(
@@ -97,7 +102,7 @@ test.each(Object.entries(THIRD_NODES))(
     for (let seed = SEED; seed < SEED + scaled(8); seed++) {
       const [random, partition] = [new Seeded(seed), `p${seed}`];
       const where = replay('tests/cluster/key-listings.slow.test.ts', seed);
-      const newest = await diverge(cluster, partition, random);
+      const { newest, trimmedTo } = await diverge(cluster, partition, random);
       const expected = (prefix: string, after = '') =>
         newest
           .filter(({ key, isLive }) => isLive && key.startsWith(prefix) && key > after)
@@ -131,10 +136,12 @@ test.each(Object.entries(THIRD_NODES))(
           where,
         ).toEqual([]);
       }
-      for (const id of cluster.ids)
-        expect(await listed(cluster.client(id), partition, { consistency: 'QUORUM' }), where).toEqual(
-          expected(''),
-        );
+      // A quorum without the replica that has trimmed still has the trimmed records.
+      const isUntrimmed = (entry: string) => Number(entry.split('=')[1]) > trimmedTo;
+      for (const id of cluster.ids) {
+        const found = await listed(cluster.client(id), partition, { consistency: 'QUORUM' });
+        expect(found.filter(isUntrimmed), where).toEqual(expected(''));
+      }
     }
   },
 );

@@ -24,13 +24,36 @@ interface EntriesRequest {
   readonly caller: RequestCaller;
 }
 
+interface ListingParts {
+  readonly survey: PartitionSurvey;
+  readonly coordinator: NodeCoordinator;
+}
+
+/** The largest page that is first read without a scan, whose fixed cost would show if no key is deleted. */
+const SMALL_PAGE_KEYS = 16;
+
 /** Returns one page of a partition's live keys with their records. Rejects with the errors of a key read. */
 export async function listEntries(
-  { survey, coordinator }: { readonly survey: PartitionSurvey; readonly coordinator: NodeCoordinator },
+  parts: ListingParts,
   partition: string,
-  { range, level, caller }: EntriesRequest,
+  request: EntriesRequest,
 ): Promise<EntriesPage> {
-  const { keys: listed, last } = await survey.keys(partition, keyRangeOf(range), level, caller);
+  const scans = request.range.limit > SMALL_PAGE_KEYS;
+  const page = await readPage(parts, partition, { ...request, scans });
+  if (scans || page.frames.length > 0 || page.next === undefined) return page;
+  return await readPage(parts, partition, {
+    ...request,
+    range: { ...request.range, after: page.next },
+    scans: true,
+  });
+}
+
+async function readPage(
+  { survey, coordinator }: ListingParts,
+  partition: string,
+  { range, level, caller, scans }: EntriesRequest & { readonly scans: boolean },
+): Promise<EntriesPage> {
+  const { keys: listed, last } = await survey.keys(partition, keyRangeOf(range), { level, caller, scans });
   const except = new Set(range.except);
   const keys = except.size === 0 ? listed : listed.filter((key) => !except.has(textOf(key)));
   const rest = last && { next: textOf(last) };

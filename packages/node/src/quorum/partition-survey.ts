@@ -120,14 +120,13 @@ export class PartitionSurvey {
   }
 
   /**
-   * Returns the first page of put keys in the range, merged from as many replicas as the level requires, without the
-   * deleted keys that they agree on. Rejects with UNAVAILABLE or READ_TIMEOUT.
+   * Returns the first page of put keys in the range, merged from as many replicas as the level requires. With
+   * `scans`, it skips the deleted keys that they agree on. Rejects with UNAVAILABLE or READ_TIMEOUT.
    */
   async keys(
     partition: string,
     range: KeyRange,
-    level: RequestedLevel,
-    caller: RequestCaller,
+    { level, caller, scans }: { level: RequestedLevel; caller: RequestCaller; scans: boolean },
   ): Promise<FoundKeys> {
     const { store, levelOf } = this.#options;
     // If the storage engine cannot list keys, throw its error now. Later it would be mistaken for a slow replica.
@@ -135,7 +134,7 @@ export class PartitionSurvey {
     const steps = findKeys(range.limit);
     let step = steps.next();
     while (!step.done) {
-      const request = { partition, range, scan: step.value };
+      const request = { partition, range, scan: scans ? step.value : undefined };
       const responses = await this.#collect<ListedKeys>(partition, {
         here: () => listKeys(store, request),
         there: ({ peer }, replicas, opts) => peer.listKeys.query({ ...request, replicas }, opts),

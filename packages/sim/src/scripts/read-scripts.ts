@@ -74,7 +74,7 @@ async function keysListedBy(s: ScriptedCluster, id: string): Promise<string> {
   const keys: string[] = [];
   let after: string | undefined;
   do {
-    const page = await s.node(id).service.entries(PARTITION, { prefix: '', after, limit: 10 }, 'QUORUM');
+    const page = await s.node(id).service.entries(PARTITION, { prefix: '', after, limit: 100 }, 'QUORUM');
     keys.push(...page.frames.map((frame) => decodeFrame(frame).key ?? ''));
     after = page.next;
   } while (after !== undefined);

@@ -3,10 +3,10 @@
 import { type Client, createClient, textCodec } from '@mendlog/client';
 import { frameCounter, MemoryStore, VERSION_HIGHEST, VERSION_LOWEST } from '@mendlog/core';
 import { createGateway, createNode } from '@mendlog/node';
+import { BareCluster, type Create } from '@mendlog/test-support/bare-cluster';
 import { counters, frameOf, groupOf } from '@mendlog/test-support/records';
 import { loadRelease } from '@mendlog/test-support/releases';
 import { replay, SEED, scaled } from '@mendlog/test-support/seed';
-import { type Create, TestCluster } from '@mendlog/test-support/test-cluster';
 import { expect, test } from 'vitest';
 import { Seeded } from '../../packages/core/src/conformance/seeded.js';
 import { memoryStoreOptions } from '../../packages/node/test/support/memory-store-options.js';
@@ -29,7 +29,7 @@ const THIRD_NODES: Record<string, Create> = {
     }),
 };
 
-async function store(cluster: TestCluster, partition: string, records: readonly Written[]): Promise<void> {
+async function store(cluster: BareCluster, partition: string, records: readonly Written[]): Promise<void> {
   for (const id of cluster.ids) {
     const frames = records
       .filter(({ holders }) => holders.includes(id))
@@ -44,7 +44,7 @@ async function store(cluster: TestCluster, partition: string, records: readonly 
 
 /** Fills a partition, and returns the newest record of each key that no replica has trimmed or purged. */
 async function diverge(
-  cluster: TestCluster,
+  cluster: BareCluster,
   partition: string,
   random: Seeded,
 ): Promise<{ newest: Written[]; trimmedTo: number }> {
@@ -94,7 +94,7 @@ async function listed(
 test.each(Object.entries(THIRD_NODES))(
   'key listings: they return the newest records, and repair what they skip (one node %s)',
   async (_, third) => {
-    await using cluster = await TestCluster.start(3, {}, (options) =>
+    await using cluster = await BareCluster.start(3, {}, (options) =>
       (options.id === 'n3' ? third : createNode)(options),
     );
     await using gateway = await createGateway({ listen: ['127.0.0.1:0'], nodes: cluster.urls });
@@ -147,7 +147,7 @@ test.each(Object.entries(THIRD_NODES))(
 );
 
 test('key listings: one request passes 20,000 deleted keys, also during writes and while a replica recovers', async () => {
-  await using cluster = await TestCluster.start();
+  await using cluster = await BareCluster.start();
   const keyOf = (n: number) => `k${String(n).padStart(5, '0')}`;
   const live = [7000, 13_000, 20_000];
   const holders = cluster.ids;

@@ -11,7 +11,7 @@ import { counters } from '@mendlog/test-support/records';
 import { loseSegments, segmentPaths, spoilIndex } from '@mendlog/test-support/spoil-frame';
 import { expect, test } from 'vitest';
 import { silentLog } from '../../src/common/log.js';
-import { SCANS_RUNNING_MAX } from '../../src/repair/verification/deep-scans.js';
+import { SCANS_RUNNING_MAX } from '../../src/repair/verification/local-scans.js';
 
 const PATIENCE = { timeout: 30_000 };
 const QUIET = { log: silentLog };

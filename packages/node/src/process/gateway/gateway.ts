@@ -6,7 +6,7 @@ import { unsealSecret } from '@mendlog/storage/formats';
 import { isStrictByEnvironment, supervise, tasksOf } from '@mendlog/transport/tasks';
 import { systemNetwork } from '@mendlog/transport/websocket';
 import { Authenticator, accessMode } from '../../api/access/authentication.js';
-import { credentialsOf } from '../../api/access/credentials.js';
+import { credentialsOf } from '../../api/access/peer-credentials.js';
 import { TokenRefusals } from '../../api/access/token-refusals.js';
 import { batchHandlers } from '../../api/calls/batches/handlers.js';
 import { clusterOnGateway } from '../../api/calls/cluster/handlers.js';

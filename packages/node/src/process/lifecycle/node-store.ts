@@ -18,7 +18,7 @@ import { isUnused, openStore, setAsideUnused } from '@mendlog/storage';
 import type { BackupManifest, BackupOptions } from '@mendlog/storage/backup';
 import { loadTokens, loadTrustedTime, saveTokens, saveTrustedTime } from '@mendlog/storage/data-dir';
 import type { Runtime } from '@mendlog/transport/runtime';
-import { credentialsOf } from '../../api/access/credentials.js';
+import { credentialsOf } from '../../api/access/peer-credentials.js';
 import { connectionKey, longEnough } from '../../common/cluster-secret.js';
 import type { Log } from '../../common/log.js';
 import type { StoragePorts } from '../../ports/ports.js';

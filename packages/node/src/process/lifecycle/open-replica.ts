@@ -5,7 +5,7 @@ import { completeStore } from '@mendlog/core';
 import { secretCheckText } from '@mendlog/storage/formats';
 import type { NetworkPorts } from '@mendlog/transport/socket';
 import { supervise, tasksOf } from '@mendlog/transport/tasks';
-import { credentialsOf } from '../../api/access/credentials.js';
+import { credentialsOf } from '../../api/access/peer-credentials.js';
 import { Metrics } from '../../api/metrics/metrics.js';
 import { clusterSecrets, previousSecrets } from '../../common/cluster-secret.js';
 import type { CountingLog } from '../../common/log.js';

@@ -21,7 +21,7 @@ import { LossRecorder } from '../../repair/loss/loss-recorder.js';
 import { createMerkleService, type MerkleService } from '../../repair/merkle-view/merkle-service.js';
 import { MerkleTrees } from '../../repair/merkle-view/merkle-trees.js';
 import { Scrubber } from '../../repair/scrubber.js';
-import { DeepScans } from '../../repair/verification/deep-scans.js';
+import { DeepScans } from '../../repair/verification/local-scans.js';
 import { ProofExchange } from '../../repair/verification/proof-exchange.js';
 import { VerifiedTimes } from '../../repair/verification/verified-times.js';
 import { Verifier } from '../../repair/verification/verifier.js';

@@ -4,7 +4,7 @@ import type { Caller } from '@mendlog/core/quorum';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { Peers } from '../../peers/peers.js';
 import type { ScanProgress, ScanRequest, Verification } from '../../protocol/proof-messages.js';
-import type { DeepScans } from './deep-scans.js';
+import type { DeepScans } from './local-scans.js';
 import { partitionFilter } from './partition-filter.js';
 import type { Verifier } from './verifier.js';
 

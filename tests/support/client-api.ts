@@ -41,6 +41,12 @@ const CASES: Record<string, (scene: Scene) => Promise<void>> = {
     await expect(log.append('b')).rejects.toMatchObject({ code: 'CLOSED' });
   },
 
+  async 'log.writeAll log.modify log.head'({ log }) {
+    await log.writeAll([{ put: 'k', value: 1, ifAbsent: true }, { append: 'a' }]);
+    expect(await log.modify('k', (value) => Number(value) + 1)).toMatchObject({ value: 2 });
+    expect(await log.head()).toBe(3);
+  },
+
   async 'log.append log.appendAll log.appendMany log.read log.scan'({ log }) {
     const { version } = await log.append('a', { idempotencyKey: 'once' });
     expect(await log.append('a', { idempotencyKey: 'once' })).toMatchObject({ version });
@@ -238,7 +244,7 @@ export const CASE_NAMES = Object.keys(CASES);
 /** Runs one case with a new client, and checks that it calls its methods. */
 export async function runCase(methods: string, connect: Connect): Promise<void> {
   await using client = connect();
-  const log = client.partition(`case${++partitions}.`);
+  const log = client.partition(`case${++partitions}.${methods.includes('log.writeAll') ? '@serial' : ''}`);
   const owners = methodsOf(client, log);
   const spies = methods.split(' ').map((name) => vi.spyOn(owners.get(name) ?? {}, name.replace(/.*\./, '')));
   await CASES[methods]?.({ client, log, connect });

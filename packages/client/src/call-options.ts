@@ -15,7 +15,7 @@ export interface CallOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** The options of `put()`, `putMany()` and `delete()`. */
+/** The options of every write. */
 export interface WriteOptions {
   /** Consistency level. With `ANY`, another node stores the write as a hint if no replica is reachable. */
   readonly consistency?: WriteLevel | undefined;
@@ -32,13 +32,42 @@ export interface WriteOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
+/**
+ * A condition on the key of a put or delete, in a partition whose name ends in `@serial`. If it is false, the call
+ * rejects with CONFLICT, whose `details` have the key's `version` or `isAbsent`, and nothing is written.
+ */
+export interface KeyConditions {
+  /** Writes only if the key does not exist. */
+  readonly ifAbsent?: boolean | undefined;
+  /** Writes only if the key's record has this version. */
+  readonly ifVersion?: string | undefined;
+}
+
+/** A condition of an append, in a partition whose name ends in `@serial`. */
+export interface HeadCondition {
+  /** Writes only if this is the partition's highest counter. Otherwise, CONFLICT has that counter in `details.head`. */
+  readonly ifHead?: number | undefined;
+}
+
+/** The options of `put()`, `putMany()` and `delete()`. */
+export interface PutOptions extends WriteOptions, KeyConditions {}
+
+/** The options of `writeAll()`. */
+export interface WriteAllOptions extends Omit<WriteOptions, 'order'> {
+  /**
+   * A key of up to 255 characters that makes the call safe to repeat after any error. A repeat returns the first result,
+   * whatever its conditions, and rejects with IDEMPOTENCY_CONFLICT if its keys or values differ.
+   */
+  readonly idempotencyKey?: string | undefined;
+}
+
 /** The options of `append()`, `appendAll()` and `appendMany()`. */
-export interface AppendOptions extends WriteOptions {
+export interface AppendOptions extends WriteOptions, HeadCondition {
   /**
    * A key of up to 255 characters that makes the append safe to repeat, such as a request ID. For 24 hours by default,
    * calls with the same key, partition and token store one record and return its version. Reusing a key with a
    * different value rejects with IDEMPOTENCY_CONFLICT. In a call with several values, each value's key is this key
-   * followed by `#` and the value's index.
+   * followed by `#` and the value's index, unless it has `ifHead`.
    */
   readonly idempotencyKey?: string | undefined;
   /**
@@ -98,8 +127,11 @@ export const OPTION_NAMES = {
     idempotencyKey: true,
     idempotent: true,
     pipeline: true,
+    ifHead: true,
   }),
-  write: namesOf<WriteOptions>(WRITE_OPTIONS),
+  write: namesOf<PutOptions>({ ...WRITE_OPTIONS, ifAbsent: true, ifVersion: true }),
+  writeAll: namesOf<WriteAllOptions>({ ...CALL_OPTIONS, idempotencyKey: true }),
+  head: namesOf<Pick<CallOptions, 'signal'>>({ signal: true }),
   read: namesOf<CallOptions>(CALL_OPTIONS),
   entries: namesOf<EntriesOptions>({
     ...CALL_OPTIONS,
@@ -121,7 +153,9 @@ export const OPTION_NAMES = {
 };
 
 /** Throws BAD_REQUEST if an append's options are invalid or cannot be combined. */
-export function checkAppend({ pipeline, idempotent, idempotencyKey }: AppendOptions): void {
+export function checkAppend({ pipeline, idempotent, idempotencyKey, ifHead }: AppendOptions): void {
+  if (ifHead !== undefined && (pipeline !== undefined || idempotent === false))
+    throw new MendlogError('BAD_REQUEST', 'ifHead cannot be combined with pipeline or idempotent: false');
   if (idempotencyKey !== undefined) {
     checkIdempotencyKey(idempotencyKey);
     if (pipeline !== undefined || idempotent === false)

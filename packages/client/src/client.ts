@@ -33,6 +33,8 @@ import {
   TokenAdmin,
 } from './admin/token-admin.js';
 import { type Codec, codecOf, type Schema, type SchemaWithInput } from './codec.js';
+import { ConditionalWrites } from './conditions/conditional-writes.js';
+import { KeyModifier } from './conditions/key-modifier.js';
 import type { CircuitEvent } from './connections/circuit-breaker.js';
 import { type LocalNode, NodePool } from './connections/node-pool.js';
 import { newRetryBudget } from './connections/retry-budget.js';
@@ -261,7 +263,23 @@ export function createClientOn(
     }),
   );
   const keyed = new KeyedAppends(pool, seen, retries);
-  const shared = { consistency, pool, batcher, ordered, keyed, pending, gets, reads, seen, retrier, changes };
+  const conditional = new ConditionalWrites(pool, seen, retries);
+  const modifier = new KeyModifier(network.runtime);
+  const shared = {
+    consistency,
+    pool,
+    batcher,
+    ordered,
+    keyed,
+    conditional,
+    modifier,
+    pending,
+    gets,
+    reads,
+    seen,
+    retrier,
+    changes,
+  };
 
   function partition<T>(name: string, values?: ValueOptions<T>): Partition<T> {
     checkNames('partition', values ?? {}, VALUE_OPTION_NAMES);

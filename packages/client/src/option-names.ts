@@ -6,6 +6,9 @@ import { adviceForName, MendlogError, similarName } from '@mendlog/core';
 
 const warned = new Set<string>();
 const WARNED_MAX = 100;
+const CONDITIONS = ['ifAbsent', 'ifVersion', 'ifHead'];
+const CONDITIONS_ADVICE =
+  'put and delete take ifAbsent or ifVersion, append and appendAll take ifHead, and so does each write of writeAll';
 
 /** The keys of an options type. Omitting one is a compile error. */
 export function namesOf<Options>(names: Record<keyof Options, true>): ReadonlySet<string> {
@@ -14,7 +17,7 @@ export function namesOf<Options>(names: Record<keyof Options, true>): ReadonlySe
 
 /**
  * Warns once per unknown name, up to WARNED_MAX names. Throws BAD_REQUEST for a misspelled `dryRun`, because ignoring
- * that would remove data.
+ * that would remove data, and for a condition that is misspelled or that the call does not take.
  */
 export function checkNames(call: string, options: object, names: ReadonlySet<string>): void {
   // Iterating over a string would report its indexes as names.
@@ -24,10 +27,16 @@ export function checkNames(call: string, options: object, names: ReadonlySet<str
     const what = `${call} has no option ${name}`;
     if (names.has('dryRun') && similarName(name, ['dryRun']) !== undefined)
       throw new MendlogError('BAD_REQUEST', `${what}: did you mean dryRun? Nothing was changed`);
+    if (isCondition(name) && Reflect.get(options, name) !== undefined)
+      throw new MendlogError('BAD_REQUEST', `${what}: ${CONDITIONS_ADVICE}. Nothing was changed`);
     if (warned.has(what) || warned.size >= WARNED_MAX) continue;
     warned.add(what);
     process.emitWarning(`${what}: ${adviceForName(name, [...names])}`, {
       code: 'MENDLOG_OPTION',
     });
   }
+}
+
+function isCondition(name: string): boolean {
+  return CONDITIONS.includes(name) || (/^if/i.test(name) && similarName(name, CONDITIONS) !== undefined);
 }

@@ -22,7 +22,7 @@ import {
   VERSION_HIGHEST,
   VERSION_LOWEST,
 } from '@mendlog/core';
-import { checkConsumerName } from '@mendlog/core/logs';
+import { checkConsumerName, checkIdempotencyKey, expectSerialPartition } from '@mendlog/core/logs';
 import type { Level } from '@mendlog/core/quorum';
 import type { Erasure } from '@mendlog/node';
 import { checkSignal, untilAborted } from '@mendlog/transport/abort-signals';
@@ -44,10 +44,16 @@ import {
   type EntriesOptions,
   OPTION_NAMES,
   optionsAt,
+  type PutOptions,
   type ScanOptions,
+  type WriteAllOptions,
   type WriteOptions,
 } from './call-options.js';
 import { bytesCodec, type Codec, encodeBorrowed } from './codec.js';
+import { type AtomicWrite, atomicDrafts } from './conditions/atomic-writes.js';
+import { expectedHeadOf, expectedOf } from './conditions/condition-options.js';
+import type { ConditionalWrites } from './conditions/conditional-writes.js';
+import type { KeyModifier } from './conditions/key-modifier.js';
 import type { NodeConnection, NodePool } from './connections/node-pool.js';
 import type { ConsumeContext, ConsumeHandler, DeliveryParts } from './consumers/batch-delivery.js';
 import { consume } from './consumers/consume.js';
@@ -104,6 +110,8 @@ export interface PartitionOptions<T, Input = never> {
   readonly batcher: WriteBatcher;
   readonly ordered: OrderedAppends;
   readonly keyed: KeyedAppends;
+  readonly conditional: ConditionalWrites;
+  readonly modifier: KeyModifier;
   readonly pending: PendingWrites;
   readonly gets: KeyReadBatcher;
   readonly reads: IdReadBatcher;
@@ -152,6 +160,11 @@ export class Partition<T, Input = never> {
   append(value: T | Input, options: AppendOptions = {}): Promise<WriteResult> {
     return this.#promised('append', options, () => {
       checkNames('append', options, OPTION_NAMES.append);
+      const ifHead = expectedHeadOf(this.name, options);
+      if (ifHead !== undefined) {
+        checkAppend(options);
+        return this.#writeAll('append', [{ append: value, ifHead }], options).then(only);
+      }
       const { batcher, codec, ordered, pending, pool } = this.#options;
       try {
         if (pool.isReady) batcher.checkCapacity(this.name);
@@ -191,11 +204,21 @@ export class Partition<T, Input = never> {
    * Appends several records, and resolves once all are stored. They keep their order unless one is retried or they
    * have idempotency keys, and always with `pipeline: 'ordered'`. It is not atomic: if any fails, it waits for the
    * others, and rejects with an `AppendAllError` whose `results` say which are stored. If its `idempotencyKey` was
-   * used with other values, it stores nothing.
+   * used with other values, it stores nothing. With `ifHead` it is atomic, and rejects like `writeAll()`.
    */
   async appendAll(values: Iterable<T | Input>, options: AppendOptions = {}): Promise<WriteResult[]> {
     if (typeof values !== 'object' || typeof values?.[Symbol.iterator] !== 'function')
       throw new MendlogError('BAD_REQUEST', 'appendAll takes an array of values; for one value, use append');
+    const ifHead = expectedHeadOf(this.name, options);
+    if (ifHead !== undefined) {
+      const writes = Array.from(values, (append) => ({ append, ifHead }));
+      return await this.#promised('appendAll', options, () => {
+        checkNames('appendAll', options, OPTION_NAMES.append);
+        checkAppend(options);
+        if (writes.length === 0) throw new MendlogError('BAD_REQUEST', 'ifHead needs at least one value');
+        return this.#writeAll('appendAll', writes, options);
+      });
+    }
     if (options.idempotencyKey === undefined) return allStored(await this.appendMany(values, options));
     return allStored(await settled(this.#appendKeyed([...values], options), options));
   }
@@ -229,6 +252,8 @@ export class Partition<T, Input = never> {
 
   /** Like `appendAll()`, but resolves even if records fail. Check the result of each. */
   async appendMany(values: Iterable<T | Input>, options: AppendOptions = {}): Promise<WriteSettled[]> {
+    if (options.ifHead !== undefined)
+      throw new MendlogError('BAD_REQUEST', 'appendMany is not atomic, so it takes no ifHead: use appendAll');
     return await settled(
       Array.from(values, (value, index) => this.append(value, optionsAt(options, index))),
       options,
@@ -238,7 +263,7 @@ export class Partition<T, Input = never> {
   /** Puts several records. Like `appendMany()`, never rejects. If a key repeats, the later entry wins. */
   async putMany(
     entries: Iterable<readonly [key: string, value: T | Input]>,
-    options: WriteOptions = {},
+    options: PutOptions = {},
   ): Promise<WriteSettled[]> {
     return await settled(
       Array.from(entries, ([key, value]) => this.put(key, value, options)),
@@ -248,23 +273,104 @@ export class Partition<T, Input = never> {
 
   /**
    * Stores a value under a key, replacing the previous record. Rejects like `append()`, but is not retried
-   * after an unknown outcome, because the retry would be a second write.
+   * after an unknown outcome, because the retry would be a second write. A false condition gives CONFLICT.
    */
-  put(key: string, value: T | Input, options: WriteOptions = {}): Promise<WriteResult> {
+  put(key: string, value: T | Input, options: PutOptions = {}): Promise<WriteResult> {
     return this.#promised('put', options, () => {
       checkNames('put', options, OPTION_NAMES.write);
       checkKey(key);
+      if (expectedOf(this.name, options) !== undefined) {
+        const { ifAbsent, ifVersion } = options;
+        return this.#writeAll('put', [{ put: key, value, ifAbsent, ifVersion }], withoutKey(options)).then(
+          only,
+        );
+      }
       return this.#write(draftOf({ key, value: encoded(this.#options.codec, value) }), this.#how(options));
     });
   }
 
   /** Deletes a key. Succeeds even if the key does not exist. Rejects like `put()`. */
-  delete(key: string, options: WriteOptions = {}): Promise<WriteResult> {
+  delete(key: string, options: PutOptions = {}): Promise<WriteResult> {
     return this.#promised('delete', options, () => {
       checkNames('delete', options, OPTION_NAMES.write);
       checkKey(key);
+      if (expectedOf(this.name, options) !== undefined) {
+        const { ifAbsent, ifVersion } = options;
+        return this.#writeAll('delete', [{ delete: key, ifAbsent, ifVersion }], withoutKey(options)).then(
+          only,
+        );
+      }
       return this.#write(draftOf({ key, tombstone: true, value: NO_VALUE }), this.#how(options));
     });
+  }
+
+  /**
+   * Stores puts, deletes and appends all or none, in a partition whose name ends in `@serial`, and returns a result for
+   * each. All conditions refer to the state before the call. If one is false, it rejects with CONFLICT, whose
+   * `details.index` names a put or delete. Otherwise it rejects like `put()`. With an `idempotencyKey`, it is retried
+   * like `append()`.
+   */
+  writeAll(writes: readonly AtomicWrite<T | Input>[], options: WriteAllOptions = {}): Promise<WriteResult[]> {
+    return this.#promised('writeAll', options, () => {
+      checkNames('writeAll', options, OPTION_NAMES.writeAll);
+      expectSerialPartition(this.name, 'writeAll');
+      if (!Array.isArray(writes)) throw new MendlogError('BAD_REQUEST', 'writeAll takes an array of writes');
+      if (options.idempotencyKey !== undefined) checkIdempotencyKey(options.idempotencyKey);
+      return writes.length === 0 ? Promise.resolve([]) : this.#writeAll('writeAll', writes, options);
+    });
+  }
+
+  /**
+   * Replaces a key's value with the function's result, in a partition whose name ends in `@serial`. The function gets
+   * undefined for an absent key. If another writer changes the key meanwhile, it is called again, up to 256 times,
+   * so it should have no side effects. This client's calls for one key run in turn. Rejects with the function's error,
+   * or like `get()` and `put()`. It is never repeated after an unknown outcome.
+   */
+  async modify<Result extends T | Input>(
+    key: string,
+    change: (value: T | undefined) => Result | PromiseLike<Result>,
+    options: Omit<WriteOptions, 'order'> = {},
+  ): Promise<WriteResult & { readonly value: Result }> {
+    const { modifier, pending } = this.#options;
+    const { consistency, signal } = options;
+    try {
+      checkNames('modify', options, OPTION_NAMES.read);
+      expectSerialPartition(this.name, 'modify');
+      checkKey(key);
+      if (typeof change !== 'function')
+        throw new MendlogError('BAD_REQUEST', 'the second argument of modify() must be a function');
+      pending.expectOpen();
+    } catch (thrown) {
+      throw errorOfCall(thrown, 'modify', this.name);
+    }
+    const attempt = async () => {
+      const record = await this.get(key, { consistency: 'QUORUM', signal });
+      const value = await change(record?.value);
+      const write = { put: key, value, ifAbsent: record === undefined, ifVersion: record?.version };
+      try {
+        return { ...only(await this.#send([write], { consistency, signal })), value };
+      } catch (thrown) {
+        const error = thrown === signal?.reason ? thrown : errorOfCall(thrown, 'modify', this.name);
+        if (error instanceof MendlogError && error.code === 'CONFLICT') return error;
+        throw error;
+      }
+    };
+    return await untilAborted(signal, () => pending.track(modifier.run(`${this.name}/${key}`, attempt)));
+  }
+
+  /**
+   * Returns the highest counter of a partition whose name ends in `@serial`, or 0 if it was never written. A scan at
+   * QUORUM finds every retained record up to it. Rejects with UNAVAILABLE, READ_TIMEOUT or OVERLOADED.
+   */
+  async head(options: Pick<CallOptions, 'signal'> = {}): Promise<number> {
+    const { signal } = options;
+    try {
+      checkNames('head', options, OPTION_NAMES.head);
+      expectSerialPartition(this.name, 'head');
+      return await untilAborted(signal, () => this.#options.conditional.head(this.name, signal));
+    } catch (thrown) {
+      return failAs('head', this.name, signal)(thrown);
+    }
   }
 
   /**
@@ -493,13 +599,39 @@ export class Partition<T, Input = never> {
    * on this path would add a promise, a generator and a microtask, which at full load measured a quarter of the
    * client's cost per record.
    */
-  #promised(call: string, { signal }: WriteOptions, write: () => Promise<WriteResult>): Promise<WriteResult> {
+  #promised<Result>(call: string, { signal }: WriteOptions, write: () => Promise<Result>): Promise<Result> {
     try {
       if (signal === undefined) return write();
       return untilAborted(signal, () => this.#promised(call, {}, write));
     } catch (thrown) {
       return Promise.reject(errorOfCall(thrown, call, this.name));
     }
+  }
+
+  #writeAll(
+    call: string,
+    writes: readonly AtomicWrite<T | Input>[],
+    options: WriteAllOptions,
+  ): Promise<WriteResult[]> {
+    const { pending } = this.#options;
+    pending.expectOpen();
+    return pending.track(this.#send(writes, options).catch(failAs(call, this.name, options.signal)));
+  }
+
+  #send(writes: readonly AtomicWrite<T | Input>[], options: WriteAllOptions): Promise<WriteResult[]> {
+    const { codec, conditional, pool } = this.#options;
+    const { level, signal } = this.#how(options);
+    const drafts = atomicDrafts(this.name, writes, {
+      encode: (value) => Buffer.from(encoded(codec, value)),
+      appendDraft: (value) => newAppendDraft(pool.runtime, this.name, value),
+    });
+    return conditional.write({
+      ...drafts,
+      partition: this.name,
+      idempotencyKey: options.idempotencyKey,
+      level,
+      signal,
+    });
   }
 
   #write(draft: Draft, how: WriteHow): Promise<WriteResult> {
@@ -536,6 +668,15 @@ export class Partition<T, Input = never> {
 function deletedKey(frame: Uint8Array): DeletedKey {
   const { version, timeMs, key = '' } = decodeFrame(frame);
   return { version: formatVersion(version), id: version.counter, timeMs, key, deleted: true };
+}
+
+function only(results: readonly WriteResult[]): WriteResult {
+  return results[0] as WriteResult;
+}
+
+/** Leaves out an `idempotencyKey`, which a put or delete does not take. */
+function withoutKey({ consistency, signal }: WriteOptions): WriteAllOptions {
+  return { consistency, signal };
 }
 
 const NO_VALUE = new Uint8Array(0);

@@ -162,7 +162,7 @@ test('options: an unknown option is ignored, with one warning that suggests only
   process.off('warning', note);
   expect(warnings.map(({ message }) => message)).toEqual([
     'append has no option consistancy: did you mean consistency?',
-    'put has no option ttlMs: expected one of consistency, signal, order',
+    'put has no option ttlMs: expected one of consistency, signal, order, ifAbsent, ifVersion',
   ]);
 });
 

@@ -137,6 +137,7 @@ export {
   type VersionRange,
 } from './protocol/listing.js';
 export {
+  type DraftGroup,
   type DraftRun,
   decodeItems,
   decodePacked,
@@ -182,7 +183,12 @@ export {
   RUN_BITS,
   type TombstoneRun,
 } from './record/key-scan.js';
-export { checkPartitionName, PARTITION_NAME_PATTERN } from './record/partition-name.js';
+export {
+  checkPartitionName,
+  isSerialPartition,
+  PARTITION_NAME_PATTERN,
+  PARTITION_NAME_RULE,
+} from './record/partition-name.js';
 export { RecentVersions } from './record/recent-versions.js';
 export {
   appendKeyOf,
@@ -190,6 +196,7 @@ export {
   type Draft,
   decodeFrame,
   draftBytes,
+  draftFloor,
   draftHasPutKey,
   draftIsTombstone,
   draftOf,
@@ -210,6 +217,7 @@ export {
   frameTimeMs,
   frameVersion,
   type LogRecord,
+  readDraft,
   readFrame,
   unstampDraft,
   writeDraft,

@@ -73,7 +73,7 @@ export class PartitionAdmin {
     prefix = '',
     signal,
   }: ListPartitionsOptions): AsyncGenerator<PartitionTotals, void, undefined> {
-    if (typeof prefix !== 'string' || !/^[\w.-]{0,200}$/.test(prefix))
+    if (typeof prefix !== 'string' || !/^[\w.@-]{0,200}$/.test(prefix))
       throw new MendlogError(
         'BAD_REQUEST',
         `prefix is ${String(prefix)}: expected the beginning of a partition name, without *`,

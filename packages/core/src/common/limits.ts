@@ -90,6 +90,11 @@ export const LIMITS = {
   /** Appends with idempotency keys per request, and the value size above which such an append gets its own request. */
   keyedAppendsMax: 256,
   keyedValueBytesMax: 4 * KIB,
+  /** Writes to serial partitions per request, and their conditions in total. */
+  conditionalWritesMax: 256,
+  conditionsMax: 1024,
+  /** Serial partitions that a node owns at once. An idle one makes room for another. */
+  serialOwnersMax: 10_000,
   /** Versions per request to erase. */
   erasedVersionsMax: 1000,
   /** Retention rules of a cluster. */

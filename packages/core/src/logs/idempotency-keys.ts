@@ -1,6 +1,7 @@
 /** The keys that applications give to appends, and where and how long the cluster remembers them. */
 import { MendlogError, toMendlogError } from '../errors/mendlog-error.js';
 import type { WriteOutcome } from '../quorum/writes/write-request.js';
+import { formatVersion } from '../record/version.js';
 import type { Retention } from './retention/max-age-and-size-limits.js';
 
 export const IDEMPOTENCY_PARTITION = '__mendlog.idempotency';
@@ -40,6 +41,17 @@ export function checkIdempotencyKey(key: unknown): asserts key is string {
   const most = IDEMPOTENCY_KEY_LENGTH_MAX;
   if (!isIdempotencyKey(key))
     throw new MendlogError('BAD_REQUEST', `idempotencyKey must be a string of 1 to ${most} valid characters`);
+}
+
+/** The error for a key that was used with another value. */
+export function idempotencyConflict(state: IdempotencyState): MendlogError {
+  const problem = 'this idempotency key was used with a different value';
+  const remedy = 'repeat that value, or use a new key';
+  if (state.step === 'sending') return new MendlogError('IDEMPOTENCY_CONFLICT', `${problem}: ${remedy}`);
+  const version = formatVersion({ counter: state.written.firstCounter, origin: state.written.origin });
+  return new MendlogError('IDEMPOTENCY_CONFLICT', `${problem}, stored as record ${version}: ${remedy}`, {
+    details: { version },
+  });
 }
 
 /** Catch handler that explains the refusal of a node whose release has no idempotency keys. */

@@ -1,5 +1,31 @@
-/** `@mendlog/core/logs`: retention, consumers and idempotency keys. */
+/** `@mendlog/core/logs`: retention, consumers, idempotency keys and conditional writes. */
 
+export { BatchEvaluation, type SerialOutcome } from './conditions/batch-evaluation.js';
+export {
+  type BatchState,
+  decodeBatchState,
+  emptyBatch,
+  encodeBatchState,
+  headAfter,
+} from './conditions/batch-state.js';
+export {
+  BALLOTS_PARTITION,
+  bytesInBatch,
+  type ConditionalWrite,
+  checkConditionalWrite,
+  checkExpectedVersion,
+  expectSerialPartition,
+  type KeyCondition,
+  refuseSerial,
+  unlessConditionsUnknown,
+} from './conditions/conditional-write.js';
+export {
+  draftKeysOf,
+  type KeyState,
+  keyStateOf,
+  keysToRead,
+  type SerialRequest,
+} from './conditions/serial-request.js';
 export { CONSUMER_LEASE_MS, CONSUMER_LEASE_MS_MAX, ConsumerLeases } from './consumers/consumer-leases.js';
 export {
   CONSUMER_NAME_PATTERN,
@@ -19,6 +45,7 @@ export {
   IDEMPOTENCY_PARTITION,
   IDEMPOTENCY_RETENTION,
   type IdempotencyState,
+  idempotencyConflict,
   isIdempotencyKey,
   type SendingKey,
   type StoredKey,

@@ -27,7 +27,7 @@ export class Coordinator {
    * earlier attempt can stand for it. Calls `respond` once, with an outcome for each group in order.
    */
   write(request: WriteRequest, respond: (outcomes: WriteOutcome[]) => void): void {
-    if (request.areErasers === true) {
+    if (request.areErasers === true || request.areDecided === true) {
       this.writes.submit(request, respond);
       return;
     }

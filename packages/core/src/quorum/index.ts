@@ -41,9 +41,11 @@ export {
   mayHaveStored,
   requestedDelayMs,
 } from './writes/append-retry-rule.js';
+export { CounterAdvanceLimit } from './writes/counter-advance-limit.js';
 export { NO_VOTE } from './writes/counter-round.js';
 export { headInRefusal } from './writes/head-limit.js';
 export type { WritePorts } from './writes/write-ports.js';
+export { tooFewReplicas } from './writes/write-queue.js';
 export { WriteQuorum } from './writes/write-quorum.js';
 export {
   refusedWrite,

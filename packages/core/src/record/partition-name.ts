@@ -2,13 +2,16 @@
 import { MendlogError } from '../errors/mendlog-error.js';
 
 /** Matches a valid partition name. It excludes `.` and `..`, which a URL cannot address. */
-export const PARTITION_NAME_PATTERN = /^(?!\.{1,2}$)[A-Za-z0-9._-]{1,200}$/;
+export const PARTITION_NAME_PATTERN = /^(?!\.{1,2}$)(?:[A-Za-z0-9._-]{1,200}|[A-Za-z0-9._-]{1,193}@serial)$/;
+export const PARTITION_NAME_RULE =
+  'a partition name must have 1 to 200 of the characters A-Z a-z 0-9 . _ - and cannot be . or ..; it may end in @serial';
 
 /** Throws BAD_REQUEST for an invalid name. */
 export function checkPartitionName(name: string): void {
-  if (PARTITION_NAME_PATTERN.test(name)) return;
-  throw new MendlogError(
-    'BAD_REQUEST',
-    'a partition name must have 1 to 200 of the characters A-Z a-z 0-9 . _ - and cannot be . or ..',
-  );
+  if (!PARTITION_NAME_PATTERN.test(name)) throw new MendlogError('BAD_REQUEST', PARTITION_NAME_RULE);
+}
+
+/** Whether the partition's writes are decided one batch at a time, so that they can have conditions. */
+export function isSerialPartition(name: string): boolean {
+  return name.endsWith('@serial');
 }

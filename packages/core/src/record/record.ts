@@ -346,6 +346,18 @@ export function readFrame(
   };
 }
 
+/** The put key and the value of a valid draft. */
+export function readDraft(draft: Uint8Array): {
+  readonly key: string | undefined;
+  readonly value: Uint8Array;
+} {
+  const keyAt = frameHasKey(draft) ? frameKeyAt(draft, 0) : undefined;
+  return {
+    key: keyAt?.namespace === PUT_NAMESPACE ? keyText(draft.subarray(keyAt.from, keyAt.to)) : undefined,
+    value: draft.subarray(keyAt?.to ?? FRAME_HEADER_BYTES),
+  };
+}
+
 function checkValueBytes(bytes: number): void {
   if (bytes <= LIMITS.valueBytesMax) return;
   throw new MendlogError(

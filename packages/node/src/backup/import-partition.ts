@@ -2,6 +2,7 @@
 
 import { packItems, type Store } from '@mendlog/core';
 import type { KnownLayout } from '@mendlog/core/cluster';
+import { refuseSerial } from '@mendlog/core/logs';
 import type { Chunks } from './decode-export.js';
 import { ImportConflictResolver } from './import-conflicts.js';
 import { type ImportOptions, type ImportResult, type ImportTarget, importLines } from './import-lines.js';
@@ -28,6 +29,7 @@ export function importPartition(
   options: ImportOptions = {},
 ): Promise<ImportResult> {
   const open = (partition: string, head: number): ImportTarget => {
+    refuseSerial('importing', partition);
     const nodes = store.layout?.()?.nodes ?? [];
     const values = new ImportConflictResolver(store, partition, {
       overwrite: options.overwrite ?? false,

@@ -9,6 +9,8 @@ import type { HandlersOf, ReplicaHandlers, SomeHandlers } from '../api/calls/han
 import { recordHandlers } from '../api/calls/records/handlers.js';
 import type { RestAdditions } from '../api/http/routes.js';
 import type { ExtensionGauge } from '../api/metrics/state-gauges.js';
+import { conditionCalls } from '../extensions/conditions/peer-calls.js';
+import { startConditions } from '../extensions/conditions/start.js';
 import { authorizedConsumers } from '../extensions/consumers/authorized-consumers.js';
 import { authorizedLeases } from '../extensions/consumers/authorized-leases.js';
 import { consumerCalls } from '../extensions/consumers/peer-calls.js';
@@ -54,7 +56,14 @@ export type JsonCalls = {
 
 export const binaryCalls: BinaryCalls = {
   leases,
-  peer: { ...idempotencyCalls, ...consumerCalls, ...retentionCalls, ...searchCalls, ...erasureCalls },
+  peer: {
+    ...idempotencyCalls,
+    ...consumerCalls,
+    ...retentionCalls,
+    ...searchCalls,
+    ...erasureCalls,
+    ...conditionCalls,
+  },
 };
 
 export type BinaryCalls = { readonly leases: typeof leases; readonly peer: PeerCalls };
@@ -63,7 +72,8 @@ type PeerCalls = typeof idempotencyCalls &
   typeof consumerCalls &
   typeof retentionCalls &
   typeof searchCalls &
-  typeof erasureCalls;
+  typeof erasureCalls &
+  typeof conditionCalls;
 
 type ClientCalls = JsonCalls & Omit<BinaryCalls, 'peer'>;
 
@@ -92,6 +102,7 @@ interface ExtensionPorts extends SearchPorts {
 export function start(host: HostWith<PeerCalls>, ports: ExtensionPorts): RunningExtensions {
   const idempotency = startIdempotency(host);
   const consumers = startConsumers(host);
+  const conditions = startConditions(host, idempotency, consumers);
   const retention = startRetention(host, ports.settings.retention, consumers.limit);
   const search = startSearch(host, ports);
   const erasure = startErasure(host, ports.diskTrouble);
@@ -110,6 +121,7 @@ export function start(host: HostWith<PeerCalls>, ports: ExtensionPorts): Running
       ...retention.peerHandlers,
       ...search.peerHandlers,
       ...erasure.peerHandlers,
+      ...conditions.peerHandlers,
     },
     gauges: [...retention.gauges, ...consumers.gauges],
     status: retention.status,

@@ -1,6 +1,7 @@
 /** The record operations of a process. A node coordinates them; a gateway forwards them to nodes. */
 
 import type { PackedGroup, RecordId, TailPage, Version, VersionRange } from '@mendlog/core';
+import type { ConditionalWrite, SerialOutcome } from '@mendlog/core/logs';
 import type {
   KeyOutcome,
   KeyQuery,
@@ -95,6 +96,14 @@ export interface RecordService {
    * errors of a write, and with IDEMPOTENCY_CONFLICT.
    */
   appendOnce(append: KeyedAppend, caller?: RequestCaller): Promise<KeyedResult>;
+  /**
+   * Executes writes to serial partitions, each all or none. Resolves to one outcome for each, in order. A false
+   * condition gives CONFLICT, whose details have the `head`, or the `index` of the draft with its key's `version` or
+   * `isAbsent`.
+   */
+  writeAll(writes: readonly ConditionalWrite[], caller?: RequestCaller): Promise<SerialOutcome[]>;
+  /** Returns a serial partition's highest counter. A quorum scan finds every retained record up to it. */
+  head(partition: string, caller?: RequestCaller): Promise<number>;
   /** Reads the current records of keys. Resolves to one outcome for each key, in order. */
   readKeys(
     queries: readonly KeyQuery[],

@@ -1,6 +1,6 @@
 /** Schemas shared by several groups of RPCs. */
 
-import { LIMITS, ORIGIN_PATTERN, PARTITION_NAME_PATTERN } from '@mendlog/core';
+import { LIMITS, ORIGIN_PATTERN, PARTITION_NAME_PATTERN, PARTITION_NAME_RULE } from '@mendlog/core';
 import { isPartitionPattern, LOG_FORMAT_LENGTHS_MAX } from '@mendlog/core/cluster';
 import { CONSUMER_NAME_PATTERN, CONSUMER_NAME_RULE, IDEMPOTENCY_KEY_LENGTH_MAX } from '@mendlog/core/logs';
 import { CONSISTENCY_LEVELS, WRITE_LEVELS, WRITE_ORDERS } from '@mendlog/core/quorum';
@@ -11,10 +11,7 @@ export const NoInput = z.custom<void>();
 
 export const PartitionId = z
   .string()
-  .regex(
-    PARTITION_NAME_PATTERN,
-    'a partition name must have 1 to 200 of the characters A-Z a-z 0-9 . _ - and cannot be . or ..',
-  )
+  .regex(PARTITION_NAME_PATTERN, PARTITION_NAME_RULE)
   .meta({ examples: ['partition-1'] });
 export const ConsumerName = z
   .string()
@@ -72,7 +69,7 @@ export const AnyLevel = z.union([Level, z.strictObject({ r: Replicas, w: Replica
   error: `expected one of ${CONSISTENCY_LEVELS.join(', ')}, or { r, w } with numbers of replicas`,
 });
 
-const AnyWriteLevel = z.union([WriteLevel, z.strictObject({ r: Replicas, w: Replicas })], {
+export const AnyWriteLevel = z.union([WriteLevel, z.strictObject({ r: Replicas, w: Replicas })], {
   error: `expected one of ${WRITE_LEVELS.join(', ')}, or { r, w } with numbers of replicas`,
 });
 
@@ -193,7 +190,7 @@ export const ArrivalShape = z.object({
 export const RulePattern = z
   .string()
   .refine(isPartitionPattern, { error: 'expected a partition name, or a prefix followed by *, such as app*' })
-  .meta({ pattern: '^(\\*|[A-Za-z0-9._-]{1,200}\\*?)$', examples: ['app*'] });
+  .meta({ pattern: '^(\\*|[A-Za-z0-9._-]{1,200}\\*?|[A-Za-z0-9._-]{1,193}@serial)$', examples: ['app*'] });
 
 /** A retention rule, as the catalog stores it. */
 export const RuleShape = z.strictObject({

@@ -90,7 +90,7 @@ export class NodeCoordinator {
   /** Writes groups of drafts. Returns one outcome per group, in order. Never rejects: errors are outcomes. */
   write(
     groups: readonly PackedGroup[],
-    { level, order, byToken, areErasers }: WriteOptions,
+    { level, order, byToken, areErasers, areDecided }: WriteOptions,
     caller: RequestCaller = LOCAL_CALLER,
   ): Promise<WriteOutcome[]> {
     const { metrics, levelOf } = this.#options;
@@ -105,6 +105,7 @@ export class NodeCoordinator {
         order,
         byToken,
         areErasers,
+        areDecided,
         caller,
         levelOf: (partition: string) => levelOf(partition, level),
       };

@@ -5,11 +5,11 @@ import type { Peers } from '../peers/peers.js';
 import { FORWARDS_MAX, missesLiveReplicas } from './reroute.js';
 import { splitByNode } from './split-by-node.js';
 
-export interface WriteRoutes {
+export interface WriteRoutes<Group extends PackedGroup> {
   /** Returns the node that should coordinate writes to the partition. Throws if no replica can. */
   coordinatorOf(partition: string): string;
   /** Has a node coordinate the groups. Resolves to one outcome for each group, in order. */
-  send(nodeId: string, groups: PackedGroup[]): Promise<WriteOutcome[]>;
+  send(nodeId: string, groups: Group[]): Promise<WriteOutcome[]>;
   readonly runtime: Pick<Runtime, 'pause'>;
   readonly peers: Pick<Peers, 'self' | 'isAlive'>;
 }
@@ -24,15 +24,15 @@ const REPORT_MS = 25;
  * Sends each group to its partition's coordinator, and returns the outcomes in order. A group is routed again if its
  * coordinator is draining, or cannot reach replicas that this process can reach.
  */
-export function routeWrites(
-  groups: readonly PackedGroup[],
-  routes: WriteRoutes,
+export function routeWrites<Group extends PackedGroup>(
+  groups: readonly Group[],
+  routes: WriteRoutes<Group>,
   forwards = 1,
 ): Promise<WriteOutcome[]> {
   const { runtime, peers } = routes;
   const isCutOff = (outcome: WriteOutcome): boolean =>
     !outcome.ok && missesLiveReplicas(outcome.error, peers);
-  const sendAgain = async (part: PackedGroup[], outcomes: WriteOutcome[]): Promise<WriteOutcome[]> => {
+  const sendAgain = async (part: Group[], outcomes: WriteOutcome[]): Promise<WriteOutcome[]> => {
     const isRefused = outcomes.map(isCutOff);
     await runtime.pause(REPORT_MS * forwards);
     const again = await routeWrites(
@@ -59,6 +59,16 @@ export function routeWrites(
     failed: failureOf,
     leftOut: NO_OUTCOME,
   });
+}
+
+/**
+ * Returns the node to which a serial partition's call is routed. Throws UNAVAILABLE if it runs an earlier release, which
+ * would reject the name, and with it the other writes of a shared call.
+ */
+export function expectSerialSupport(peers: Pick<Peers, 'self' | 'features'>, nodeId: string): string {
+  if (nodeId === peers.self || peers.features.has(nodeId, 'hasConditions')) return nodeId;
+  const why = `${nodeId} runs a release without serial partitions, and nothing was written: upgrade it`;
+  throw new MendlogError('UNAVAILABLE', why, { details: { missing: [] } });
 }
 
 const NO_OUTCOME: WriteOutcome = {

@@ -8,7 +8,7 @@ import type { Runtime } from '@mendlog/transport/runtime';
 import type { Task } from '@mendlog/transport/tasks';
 import type { Catalog } from '../cluster/catalog/catalog.js';
 import type { CatalogProposer } from '../cluster/catalog/catalog-proposer.js';
-import type { PartitionChanges } from '../cluster/catalog/partition-changes.js';
+import type { PartitionChanges, PartitionGuard } from '../cluster/catalog/partition-changes.js';
 import type { Log } from '../common/log.js';
 import type { Clocks } from '../peers/clocks.js';
 import type { DiskMonitor } from '../peers/disk-monitor.js';
@@ -45,7 +45,7 @@ export interface ExtensionHost<Calls extends PeerCalls = PeerCalls> {
 export type HostWith<Calls> = ExtensionHost<PeerCalls & CallsOf<{ peer: Calls }>>;
 
 /** The process: its clock and timers, its outputs and its settings. */
-interface ProcessAccess extends Pick<RequestSettings, 'consistency' | 'readTimeoutMs'> {
+interface ProcessAccess extends Pick<RequestSettings, 'consistency' | 'readTimeoutMs' | 'writeTimeoutMs'> {
   readonly runtime: Runtime;
   readonly log: Log;
   readonly kernel: DigestKernel;
@@ -95,6 +95,14 @@ export interface RepairAccess {
 
 export type DropListener = (partitions: readonly string[]) => Promise<void>;
 
+/** Serves the serial partitions, whose writes go through their owner, and whose trims and drops must wait for it. */
+export interface SerialPartitions extends PartitionGuard, Pick<RecordService, 'writeAll' | 'head'> {
+  /** Coordinates a write request on this node, and passes the groups of other partitions on to the coordinator. */
+  readonly writeHere: RecordService['write'];
+  /** Completes the writes in flight. Called while the coordinator still takes writes. */
+  close(): Promise<void>;
+}
+
 /** The only ways in which the replica calls an extension. An extension sets them when it starts. */
 export interface ReplicaHooks {
   /** Keeps tombstones above the counter that `limit` returns from being purged. Only one extension may call it. */
@@ -103,6 +111,8 @@ export interface ReplicaHooks {
   beforeForgettingDrops(listener: DropListener): void;
   /** Supplies `records.appendOnce`, which otherwise rejects. */
   serveKeyedAppends(serve: RecordService['appendOnce']): void;
+  /** Supplies the service for serial partitions, which otherwise refuse writes. */
+  serveSerialPartitions(service: SerialPartitions): void;
   /** Closes the task when the replica stops: after the server, together with repair, and before the store. */
   closeOnStop(task: Pick<Task, 'close'>): void;
 }

@@ -6,6 +6,7 @@
 import {
   frameHasKey,
   frameKeyAt,
+  isSerialPartition,
   MendlogError,
   ORIGIN_HIGHEST,
   ORIGIN_LOWEST,
@@ -25,15 +26,17 @@ import { listEntries } from '../quorum/list-entries.js';
 import type { NodeCoordinator } from '../quorum/node-coordinator.js';
 import type { PartitionSurvey } from '../quorum/partition-survey.js';
 import type { RangeCoordinator } from '../quorum/range-coordinator.js';
-import { routeWrites } from '../quorum/route-writes.js';
+import { expectSerialSupport, routeWrites } from '../quorum/route-writes.js';
 import { scanTime } from '../quorum/scan-time.js';
 import { scanVisible } from '../quorum/scan-visible.js';
 import { forwardedWrite, sharingCalls } from '../quorum/shared-writes.js';
+import type { SerialPartitions } from './extension-host.js';
 import { createTails, type TailsOptions } from './tails/tails.js';
 
 export interface NodeRecordsOptions extends TailsOptions {
   readonly catalog: Catalog;
   readonly coordinator: NodeCoordinator;
+  readonly serial: () => SerialPartitions;
   readonly ranges: RangeCoordinator;
   readonly survey: PartitionSurvey;
   readonly appendOnce: RecordService['appendOnce'];
@@ -48,7 +51,7 @@ const SAME_COUNTER_MAX = 64;
 export function nodeRecords(options: NodeRecordsOptions): RecordService {
   const { peers, catalog, coordinator, ranges, survey } = options;
   const send = sharingCalls(async (nodeId, part, how, caller) => {
-    if (nodeId === peers.self) return await coordinator.write(part, how, caller);
+    if (nodeId === peers.self) return await options.serial().writeHere(part, how, caller);
     const { write } = peers.connectionTo(nodeId).call.peer;
     return unpackOutcomes(await write.mutate(packWrite(part, how), forwardedWrite(part, how, caller)));
   });
@@ -65,6 +68,9 @@ export function nodeRecords(options: NodeRecordsOptions): RecordService {
       }),
 
     appendOnce: options.appendOnce,
+
+    writeAll: (writes, caller) => options.serial().writeAll(writes, caller),
+    head: (partition, caller) => options.serial().head(partition, caller),
 
     readKeys: (queries, level, caller) =>
       coordinator.readKeys(queries, level, { caller, bytesMax: KEYS_BYTES_MAX }),
@@ -115,6 +121,8 @@ function coordinatorOfWrite(
 ): string {
   const { peers, placement } = options;
   peers.view.expectMember();
+  // A second coordinator would end the ballot of a serial partition's owner.
+  if (isSerialPartition(partition)) return expectSerialSupport(peers, coordinatorOf(options, partition));
   // At ANY, this node stores the write as a hint if no replica is alive.
   const chosen =
     level === 'ANY'

@@ -46,14 +46,24 @@ export async function startReplica<Calls extends PeerCalls>(
 
 /** Returns the view of a replica that its extensions get. */
 export function extensionHostOf<Calls extends PeerCalls>(replica: Replica<Calls>): ExtensionHost<Calls> {
-  const { runtime, log, kernel, observer, incarnation, consistency, readTimeoutMs } = replica;
+  const { runtime, log, kernel, observer, incarnation, consistency, readTimeoutMs, writeTimeoutMs } = replica;
   const { store, lineage, recovery, load, diskMonitor } = replica;
   const { peers, placement, clocks, catalog, entries, changes } = replica;
   const { records, coordinator, ranges, survey, levelOf } = replica;
   const { antiEntropy, hints, verifier, purger, losses, recorder } = replica;
   const metrics = observedMetrics(replica.metrics, replica.copier.intake.pacer);
   return {
-    process: { runtime, log, kernel, metrics, observer, incarnation, consistency, readTimeoutMs },
+    process: {
+      runtime,
+      log,
+      kernel,
+      metrics,
+      observer,
+      incarnation,
+      consistency,
+      readTimeoutMs,
+      writeTimeoutMs,
+    },
     local: { store, lineage, recovery, load, diskMonitor },
     cluster: { peers, placement, clocks, catalog, entries, changes },
     quorum: { records, coordinator, ranges, survey, levelOf },
@@ -95,7 +105,8 @@ export async function joinCluster(replica: Replica): Promise<void> {
 }
 
 /** Rejects new writes, and waits for those in flight. */
-export async function drainWrites({ coordinator, peers }: Replica): Promise<void> {
+export async function drainWrites({ serial, coordinator, peers }: Replica): Promise<void> {
+  await serial().close();
   await coordinator.close();
   // Tell the peers the store's position after the last writes, so that they can detect a later rollback.
   peers.beatAll();

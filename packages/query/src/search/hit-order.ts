@@ -19,7 +19,7 @@ export function compareHits(a: HitPosition, b: HitPosition): number {
 }
 
 const CURSOR =
-  /^(-?[0-9]{1,16})(?:\.([0-9]{6}))?_([0-9]{1,16})-([0-9a-f][0-9a-hjkmnp-tv-z]{12})_([A-Za-z0-9._-]{1,200})$/;
+  /^(-?[0-9]{1,16})(?:\.([0-9]{6}))?_([0-9]{1,16})-([0-9a-f][0-9a-hjkmnp-tv-z]{12})_([A-Za-z0-9._-]{1,200}(?:@serial)?)$/;
 
 export function formatSearchCursor({ eventTimeMs, nanos, partition, version }: HitPosition): string {
   const fraction = nanos ? `.${String(nanos).padStart(6, '0')}` : '';

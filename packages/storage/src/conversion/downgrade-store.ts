@@ -10,6 +10,7 @@ import {
   ERASER_FORMAT,
   OLDEST_FORMAT,
   readMeta,
+  SERIAL_FORMAT,
   type StoreMeta,
 } from '../data-dir/meta-file.js';
 import { discardNextLog, finishSwitch, nextLogOf, switchLog } from '../data-dir/next-log.js';
@@ -59,6 +60,11 @@ async function writeDowngraded(store: LmdbStore, options: DowngradeOptions): Pro
   expectNoOption(store, 'logFormat', '--no-log-format');
   expectNoRules(store);
   const meta = readMeta(dataDir);
+  if (meta.format === SERIAL_FORMAT)
+    throw new MendlogError(
+      'BAD_CONFIG',
+      `serial partitions were used in ${dataDir}, and earlier releases reject their names; export and import instead`,
+    );
   if (meta.format === ERASER_FORMAT)
     throw new MendlogError(
       'BAD_CONFIG',

@@ -19,6 +19,11 @@ export const STORE_FORMAT = 12;
  * releases that support only format 12 can open it.
  */
 export const ERASER_FORMAT = 13;
+/**
+ * The format that a store switches to once serial partitions are in use, whose names earlier releases reject. Nothing
+ * else differs.
+ */
+export const SERIAL_FORMAT = 14;
 /** The first format of the block store. It only lacks the latest block encoding, so it opens as it is. */
 export const BLOCK_FORMAT = 11;
 /**
@@ -76,7 +81,7 @@ const Meta = z.object({
   /** The backup that this store was restored from. */
   restoredFrom: z.object({ storeId: z.string(), madeAtMs: z.number() }).optional(),
 });
-const UncheckedMeta = Meta.refine(({ format }) => format < CHECKED_FORMAT || format > ERASER_FORMAT);
+const UncheckedMeta = Meta.refine(({ format }) => format < CHECKED_FORMAT || format > SERIAL_FORMAT);
 
 export type StoreMeta = z.infer<typeof Meta>;
 
@@ -126,10 +131,10 @@ export function readMeta(dataDir: string): StoreMeta {
   if (!existsSync(path))
     throw new MendlogError('BAD_CONFIG', `${dataDir} is not a data directory: it has no meta.json`);
   const meta = parse(path);
-  if (meta.format < OLDEST_FORMAT || meta.format > ERASER_FORMAT) {
+  if (meta.format < OLDEST_FORMAT || meta.format > SERIAL_FORMAT) {
     throw new MendlogError(
       'FORMAT_UNKNOWN',
-      `${dataDir} has store format ${meta.format}, but this version of Mendlog supports formats ${OLDEST_FORMAT} to ${ERASER_FORMAT}`,
+      `${dataDir} has store format ${meta.format}, but this version of Mendlog supports formats ${OLDEST_FORMAT} to ${SERIAL_FORMAT}`,
     );
   }
   if (meta.refusal !== undefined) throw new MendlogError('BAD_CONFIG', `${dataDir} ${meta.refusal}`);

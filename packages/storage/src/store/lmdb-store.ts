@@ -6,19 +6,21 @@ import {
   type ApplyResult,
   type EraserPage,
   frameIsEraser,
+  isSerialPartition,
   itemStart,
   MendlogError,
   type PackedGroup,
   type WipeProgress,
 } from '@mendlog/core';
 import type { KnownLayout } from '@mendlog/core/cluster';
+import { BALLOTS_PARTITION } from '@mendlog/core/logs';
 import { type BackupOptions, type BackupSource, backUpStore } from '../backup/create-backup.js';
 import type { BackupManifest } from '../backup/manifest.js';
 import { type DataDirLock, lockDataDir } from '../data-dir/data-dir-lock.js';
 import { chownToDirOwner } from '../data-dir/dir-owner.js';
 import { LossFile } from '../data-dir/loss-file.js';
 import { dataDirError, makeDataDir } from '../data-dir/make-data-dir.js';
-import { BLOCK_FORMAT, ERASER_FORMAT, STORE_FORMAT } from '../data-dir/meta-file.js';
+import { BLOCK_FORMAT, ERASER_FORMAT, SERIAL_FORMAT, STORE_FORMAT } from '../data-dir/meta-file.js';
 import { discardNextLog } from '../data-dir/next-log.js';
 import type { OpenMeta } from '../data-dir/open-meta.js';
 import { expectNothingAside } from '../data-dir/set-aside.js';
@@ -44,6 +46,8 @@ export type ReplaceStore = (damage: MendlogError) => void;
  * lost.
  */
 const ERASERS_NOTE = 'erasers';
+/** Like ERASERS_NOTE, for serial partitions. */
+const SERIAL_NOTE = 'serial';
 
 interface StoreParts {
   readonly lock: DataDirLock;
@@ -61,6 +65,7 @@ export class LmdbStore extends BlockStore {
   readonly #backups: Set<Promise<unknown>>;
   readonly #closing = new AbortController();
   #hasErasers: boolean;
+  #hasSerial: boolean;
   #closed: Promise<void> | undefined;
 
   /** Opens a directory that is new or has the current format. Throws LOG_DAMAGED only for recognized corruption. */
@@ -147,7 +152,9 @@ export class LmdbStore extends BlockStore {
     this.lineage = new StoreLineage(this, meta);
     this.#notePeers();
     this.#hasErasers = this.document('notes', ERASERS_NOTE) === true;
-    if (this.#hasErasers && meta.current.format < ERASER_FORMAT) meta.update({ format: ERASER_FORMAT });
+    this.#hasSerial = this.document('notes', SERIAL_NOTE) === true;
+    if (this.#hasSerial) this.#raiseFormat(SERIAL_FORMAT);
+    if (this.#hasErasers) this.#raiseFormat(ERASER_FORMAT);
     chownToDirOwner(dataDir);
   }
 
@@ -161,7 +168,9 @@ export class LmdbStore extends BlockStore {
 
   override apply(...given: Parameters<BlockStore['apply']>): Promise<ApplyResult> {
     if (!this.#hasErasers && given[0].some(hasEraser))
-      return this.#raiseFormat().then(() => this.apply(...given));
+      return this.#noteErasers().then(() => this.apply(...given));
+    if (!this.#hasSerial && given[0].some(isOfSerial))
+      return this.#noteSerial().then(() => this.apply(...given));
     if (this.#closed === undefined) this.lineage.markHasData();
     const [applied, { noting }] = [super.apply(...given), this.#parts.meta];
     return noting === undefined ? applied : applied.finally(() => noting);
@@ -171,10 +180,21 @@ export class LmdbStore extends BlockStore {
    * Raises the store format to ERASER_FORMAT, so that earlier releases, which cannot read an eraser, refuse to open the
    * store.
    */
-  async #raiseFormat(): Promise<void> {
+  async #noteErasers(): Promise<void> {
     await this.putDocuments('notes', [[ERASERS_NOTE, true]]);
-    this.#parts.meta.update({ format: ERASER_FORMAT });
+    this.#raiseFormat(ERASER_FORMAT);
     this.#hasErasers = true;
+  }
+
+  /** Like #noteErasers(), for the first record of a serial partition or of their registers. */
+  async #noteSerial(): Promise<void> {
+    await this.putDocuments('notes', [[SERIAL_NOTE, true]]);
+    this.#raiseFormat(SERIAL_FORMAT);
+    this.#hasSerial = true;
+  }
+
+  #raiseFormat(format: number): void {
+    if (this.#parts.meta.current.format < format) this.#parts.meta.update({ format });
   }
 
   override erasers(partition: string, from: number): EraserPage {
@@ -291,6 +311,10 @@ export class LmdbStore extends BlockStore {
   #notePeers(): void {
     this.lineage.markHasPeers(hasPeersIn(this.membership(), this.layout()));
   }
+}
+
+function isOfSerial({ partition }: PackedGroup): boolean {
+  return partition === BALLOTS_PARTITION || isSerialPartition(partition);
 }
 
 function hasEraser(group: PackedGroup): boolean {

@@ -23,7 +23,7 @@ export const ALL_GRANTS: Grants = {
   operate: true,
 };
 
-const PATTERN = /^(\*|[A-Za-z0-9._-]{1,200}\*?)$/;
+const PATTERN = /^(\*|[A-Za-z0-9._-]{1,200}\*?|[A-Za-z0-9._-]{1,193}@serial)$/;
 
 export function isPartitionPattern(text: string): boolean {
   return PATTERN.test(text);

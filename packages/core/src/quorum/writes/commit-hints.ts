@@ -25,9 +25,9 @@ export function hintsFor(cohorts: readonly Cohort[], target: string, maker: Hint
     .filter((some) => some.length > 0)
     .map((some): HintBatch => {
       const writes = some.flatMap((cohort) => cohort.writes);
-      const groups = writes.map(({ group, firstCounter }) => ({
+      const groups = writes.map(({ group, firstCounter, decidedBy }) => ({
         partition: group.partition,
-        versions: consecutiveVersions(firstCounter, group.ends.length, maker.incarnation),
+        versions: consecutiveVersions(firstCounter, group.ends.length, decidedBy ?? maker.incarnation),
       }));
       const hint = { target, groups, createdAtMs: maker.nowMs(), attempts: 0, nextAttemptAtMs: 0 };
       // @mutation carried-without-records

@@ -101,7 +101,7 @@ export function giveVersions(commit: Commit, heads: AssignedHeads, ports: WriteP
   const views = new BufferViews();
   const refusals = new Map<PendingWrite, MendlogError>();
   for (const write of commit.writes) {
-    if (write.isRefused) continue;
+    if (write.isRefused || write.decidedBy !== undefined) continue;
     const { partition, bytes, ends, headMax } = write.group;
     const view = views.of(write.group);
     const base = bytes.byteOffset;

@@ -33,6 +33,8 @@ export interface PendingWrite extends WritePlacement {
   readonly order: WriteOrder;
   /** The counter that the write's versions must exceed, as requested by the client; 0 for none. */
   readonly floor: number;
+  /** The origin of the records, if they had their versions when they were submitted. */
+  readonly decidedBy?: string | undefined;
   firstCounter: number;
   isRefused: boolean;
   readonly end: (result: 'acknowledged' | MendlogError, acks: number) => void;

@@ -20,7 +20,10 @@ import type { PendingWrite } from './group-commit.js';
  * Returns the error for a write with a head limit if the partition's head is above that limit, or still below the
  * write's floor. Returns undefined if the write may proceed.
  */
-export function headLimitRefusal({ group, floor }: PendingWrite, head: number): MendlogError | undefined {
+export function headLimitRefusal(
+  { group, floor }: Pick<PendingWrite, 'group' | 'floor'>,
+  head: number,
+): MendlogError | undefined {
   // @mutation head-limit-ignored
   if (group.headMax === undefined || (head >= floor && head <= group.headMax)) return undefined;
   const why = "the partition's IDs advance too fast to order this write: nothing was written";

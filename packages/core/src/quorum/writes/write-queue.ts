@@ -5,10 +5,12 @@
 
 import { BoundedQueue, tooMany } from '../../common/bounded-queue.js';
 import { LIMITS } from '../../common/limits.js';
+import { assert } from '../../errors/assert.js';
 import { MendlogError, toMendlogError } from '../../errors/mendlog-error.js';
 import { BufferViews } from '../../protocol/buffer-views.js';
-import type { PackedGroup } from '../../protocol/packed.js';
-import { draftFloor } from '../../record/record.js';
+import { itemAt, type PackedGroup } from '../../protocol/packed.js';
+import { isSerialPartition } from '../../record/partition-name.js';
+import { draftFloor, frameVersion } from '../../record/record.js';
 import { type Caller, NO_DEADLINE, requestAbandoned } from '../caller.js';
 import type { WriteLevel } from '../consistency-levels.js';
 import { queueTimeMs } from '../replica-selection.js';
@@ -163,11 +165,21 @@ export class WriteQueue {
   /** Builds the pending write for a group. Throws if the write cannot succeed, so that it is never queued. */
   #admit(
     { group, view, aliveOf }: SubmittedGroup,
-    { levelOf, order = 'real-time', caller = NO_DEADLINE, byToken = false }: WriteRequest,
+    {
+      levelOf,
+      order: requestedOrder = 'real-time',
+      caller = NO_DEADLINE,
+      byToken = false,
+      areDecided = false,
+    }: WriteRequest,
     respond: (outcome: WriteOutcome) => void,
   ): PendingWrite {
     if (this.#isClosed) throw new MendlogError('CLOSED', 'the node is closing');
     if (!this.#queue.hasCapacity(group.bytes.length)) throw this.#queue.refusal(queueTimeMs(this.#ports));
+    assert(areDecided === isSerialPartition(group.partition), 'only its owner writes to a serial partition');
+    const decided = areDecided ? frameVersion(itemAt(group, 0)) : undefined;
+    // Decided records need neither a counter round nor the fast path, which both serve to choose versions.
+    const order = areDecided ? 'causal' : requestedOrder;
     const level = levelOf(group.partition);
     const { replicas, needed, isCarried, inRealTime } = placementOf(
       this.#ports,
@@ -176,7 +188,7 @@ export class WriteQueue {
       order,
     );
     if (aliveOf(replicas) + (isCarried ? 1 : 0) < needed) throw tooFewReplicas(this.#ports, replicas, needed);
-    const floor = draftFloor(view, group.bytes.byteOffset);
+    const floor = areDecided ? 0 : draftFloor(view, group.bytes.byteOffset);
     this.#raiseTo(group, floor, { byToken, inRealTime });
     const pending: PendingWrite = {
       group,
@@ -188,13 +200,20 @@ export class WriteQueue {
       isCarried,
       inRealTime,
       floor,
-      firstCounter: 0,
+      decidedBy: decided?.origin,
+      firstCounter: decided?.counter ?? 0,
       isRefused: false,
       end: (result, acks) => {
         if (result !== 'acknowledged') respond(refusedWrite(result));
         else {
           const { firstCounter } = pending;
-          respond({ ok: true, firstCounter, origin: this.#ports.incarnation, acks, level });
+          respond({
+            ok: true,
+            firstCounter,
+            origin: decided?.origin ?? this.#ports.incarnation,
+            acks,
+            level,
+          });
         }
       },
     };

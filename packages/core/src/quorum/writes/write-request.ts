@@ -48,6 +48,11 @@ export interface WriteOptions {
    * process. No client request can set this.
    */
   readonly areErasers?: boolean | undefined;
+  /**
+   * Whether each group consists of records with consecutive versions that a serial partition's owner has decided. They
+   * are stored as they are. No client request can set this, and a serial partition takes no other write.
+   */
+  readonly areDecided?: boolean | undefined;
 }
 
 /** The outcome of one group. Its records have consecutive counters starting at `firstCounter`. */

@@ -45,6 +45,17 @@ export interface PartitionChangesOptions {
   /** Returns the highest counter that this node knows of, or NO_VOTE if its replica is not in sync. */
   readonly reportHead: (partition: string) => number;
   readonly entries: CatalogProposer;
+  readonly guard: () => PartitionGuard;
+}
+
+/** Lets a feature refuse or hold back the changes of the partitions that it manages. */
+export interface PartitionGuard {
+  /** Rejects if the partition may not be created or changed. */
+  admitName(partition: string): Promise<void>;
+  /** Lowers a counter to one up to which the partition may be trimmed or fenced now. */
+  removableTo(partition: string, counter: number): Promise<number>;
+  /** Resolves once the replicas have every write that may still take effect. Called before a drop. */
+  settle(partition: string): Promise<void>;
 }
 
 export class PartitionChanges {
@@ -59,6 +70,7 @@ export class PartitionChanges {
   async execute(change: PartitionChange): Promise<PartitionDetails> {
     if (change.partition === RULES_ENTRY)
       throw new MendlogError('BAD_REQUEST', `${RULES_ENTRY} is internal, and cannot be changed`);
+    await this.admitName(change.partition);
     switch (change.change) {
       case 'create':
         return await this.create(change.partition, change.options);
@@ -149,7 +161,8 @@ export class PartitionChanges {
       await this.#expectKnown(partition);
       await entries.change(partition, async (before) => {
         const replicas = placement.replicaSet(partition);
-        const head = await this.#head(partition, replicas);
+        await this.#options.guard().settle(partition);
+        const head = await this.removableTo(partition, await this.#head(partition, replicas));
         await this.#fence(partition, head, replicas);
         return droppedEntry(before, head);
       });
@@ -187,8 +200,24 @@ export class PartitionChanges {
    * Raises the watermark on the live replicas; a majority must succeed. This node trims last, and only if
    * that completes a majority: otherwise a failed trim would take effect when the others are reachable again.
    */
-  trimReplicas(partition: string, counter: number): Promise<void> {
-    return this.#options.peers.view.retried((epoch) => this.#trimReplicas(partition, counter, epoch));
+  async trimReplicas(partition: string, counter: number): Promise<void> {
+    // On a full disk, a first step may free the space that the guard needs to allow the rest.
+    for (let done = 0; done < counter; ) {
+      const step = await this.removableTo(partition, counter);
+      if (step <= done) return;
+      await this.#options.peers.view.retried((epoch) => this.#trimReplicas(partition, step, epoch));
+      done = step;
+    }
+  }
+
+  /** Call before a partition's name or pattern is stored. Rejects if it may not be used. */
+  admitName(name: string): Promise<void> {
+    return this.#options.guard().admitName(name);
+  }
+
+  /** Lowers a counter to one up to which the partition may be trimmed or fenced now. */
+  removableTo(partition: string, counter: number): Promise<number> {
+    return this.#options.guard().removableTo(partition, counter);
   }
 
   async #trimReplicas(partition: string, counter: number, epoch: number): Promise<void> {

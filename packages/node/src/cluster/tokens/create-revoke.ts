@@ -3,8 +3,8 @@
  * flushed it. The others fetch it later (token-sync.ts).
  */
 
-import { MendlogError } from '@mendlog/core';
-import { decidingRosters, idsOf, type TokenEntry } from '@mendlog/core/cluster';
+import { isSerialPartition, MendlogError } from '@mendlog/core';
+import { decidingRosters, idsOf, PARTITION_OPERATIONS, type TokenEntry } from '@mendlog/core/cluster';
 import { majorityOf } from '@mendlog/core/quorum';
 import type { Runtime, Timer } from '@mendlog/transport/runtime';
 import type { Peers } from '../../peers/peers.js';
@@ -28,6 +28,8 @@ export async function addToken(options: TokenChangesOptions, token: TokenEntry):
   const { peers, tokens } = options;
   const limit = tokens.limitReached(token.issuers);
   if (limit !== undefined) throw new MendlogError('OVERLOADED', `token limit reached: ${limit}`);
+  if (PARTITION_OPERATIONS.some((operation) => token.grants[operation]?.some(isSerialPartition)))
+    peers.features.expect('hasConditions', 'a token that names a serial partition');
   const missing = peers.nodeIds.filter((nodeId) => !peers.isAlive(nodeId));
   if (!isMajority(peers, (nodeId) => peers.isAlive(nodeId)))
     throw new MendlogError('UNAVAILABLE', 'too few nodes are up to store a token', { details: { missing } });

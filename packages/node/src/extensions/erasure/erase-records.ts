@@ -27,6 +27,7 @@ import {
   type Version,
   victimOf,
 } from '@mendlog/core';
+import { refuseSerial } from '@mendlog/core/logs';
 import { majorityOf } from '@mendlog/core/quorum';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { Catalog } from '../../cluster/catalog/catalog.js';
@@ -80,6 +81,7 @@ export async function eraseRecords(
 ): Promise<Erasure> {
   expectErasers(parts.peers.features, parts.store);
   const { partitionId } = request;
+  refuseSerial('erasing', partitionId);
   if (
     parts.store.head(partitionId) === 0 &&
     !parts.catalog.exists(partitionId) &&

@@ -10,8 +10,13 @@
 
 import { createHash } from 'node:crypto';
 import type { Draft } from '@mendlog/core';
-import { draftOf, formatVersion, MendlogError, newAppendKey, readFrame, toMendlogError } from '@mendlog/core';
-import type { IdempotencyState, SendingKey, StoredKey } from '@mendlog/core/logs';
+import { draftOf, MendlogError, newAppendKey, readFrame, toMendlogError } from '@mendlog/core';
+import {
+  type IdempotencyState,
+  idempotencyConflict,
+  type SendingKey,
+  type StoredKey,
+} from '@mendlog/core/logs';
 import {
   ATTEMPT_MAX,
   acknowledgementsNeeded,
@@ -27,7 +32,7 @@ import type { Placement } from '../../peers/placement.js';
 import type { KeyedAppend, KeyedResult, RecordService, WrittenGroup } from '../../protocol/record-service.js';
 import { LOCAL_CALLER, type RequestCaller } from '../../protocol/request-caller.js';
 import type { GroupOptions, GroupWriter } from '../../quorum/group-writer.js';
-import { type Ballot, KeyRegister, type RegisterStore } from './key-register.js';
+import { type Ballot, KeyRegister, type RegisterStore } from '../../quorum/key-register.js';
 import type { RecordedDrops } from './recorded-drops.js';
 
 export interface KeyedAppendsOptions {
@@ -59,8 +64,8 @@ export class KeyedAppends {
    * caller disconnects, so that a caller with a short timeout also makes progress.
    */
   execute(append: KeyedAppend, caller: RequestCaller): Promise<KeyedResult> {
-    const { partition, token, key, values, batchHash } = append;
-    const name = hashOf([Buffer.from(JSON.stringify([partition, token ?? null, key]))]);
+    const { values, batchHash } = append;
+    const name = registerNameOf(append);
     const register = new KeyRegister<IdempotencyState>(this.#options.registers, name);
     return this.#mutex.run(name, async () => {
       if (caller.isCancelled) throw requestAbandoned();
@@ -78,7 +83,8 @@ export class KeyedAppends {
         isRepeat = state === ballot.found;
       }
       const areBothBatches = batchHash !== undefined && state.batchHash !== undefined;
-      if (state.hash !== hash || (areBothBatches && state.batchHash !== batchHash)) throw conflict(state);
+      if (state.hash !== hash || (areBothBatches && state.batchHash !== batchHash))
+        throw idempotencyConflict(state);
       return { ...state.written, isRepeat, isSameBatch: areBothBatches };
     });
   }
@@ -182,7 +188,8 @@ export class KeyedAppends {
  * it would replace only a part of the earlier batch.
  */
 function nextAttempt(last: SendingKey, { values }: KeyedAppend, hash: string): SendingKey {
-  if (last.hash !== hash && Math.max(values.length, last.appendKeys.length) > 1) throw conflict(last);
+  if (last.hash !== hash && Math.max(values.length, last.appendKeys.length) > 1)
+    throw idempotencyConflict(last);
   if (last.attempt >= ATTEMPT_MAX)
     throw new MendlogError(
       'WRITE_TIMEOUT',
@@ -197,14 +204,13 @@ function unconfirmed(cause: unknown): never {
   throw new MendlogError('WRITE_TIMEOUT', why, { cause });
 }
 
-function conflict(state: IdempotencyState): MendlogError {
-  const problem = 'this idempotency key was used with a different value';
-  const remedy = 'repeat that value, or use a new key';
-  if (state.step === 'sending') return new MendlogError('IDEMPOTENCY_CONFLICT', `${problem}: ${remedy}`);
-  const version = formatVersion({ counter: state.written.firstCounter, origin: state.written.origin });
-  return new MendlogError('IDEMPOTENCY_CONFLICT', `${problem}, stored as record ${version}: ${remedy}`, {
-    details: { version },
-  });
+/** The name of an idempotency key's register. */
+export function registerNameOf({
+  partition,
+  token,
+  key,
+}: Pick<KeyedAppend, 'partition' | 'token' | 'key'>): string {
+  return hashOf([Buffer.from(JSON.stringify([partition, token ?? null, key]))]);
 }
 
 function hashOf(parts: readonly Uint8Array[]): string {

@@ -10,8 +10,8 @@ import type { Catalog } from '../../cluster/catalog/catalog.js';
 import type { CatalogProposer } from '../../cluster/catalog/catalog-proposer.js';
 import { LOCAL_CALLER } from '../../protocol/request-caller.js';
 import type { GroupWriter } from '../../quorum/group-writer.js';
+import type { RegisterStore } from '../../quorum/key-register.js';
 import type { PartitionSurvey } from '../../quorum/partition-survey.js';
-import type { RegisterStore } from './key-register.js';
 
 interface RecordedDropsParts {
   readonly catalog: Pick<Catalog, 'entry'>;

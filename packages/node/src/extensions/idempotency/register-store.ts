@@ -9,10 +9,10 @@ import type { Runtime } from '@mendlog/transport/runtime';
 import type { RecordService } from '../../protocol/record-service.js';
 import { LOCAL_CALLER } from '../../protocol/request-caller.js';
 import type { GroupWriter } from '../../quorum/group-writer.js';
+import type { RegisterStore } from '../../quorum/key-register.js';
 import type { NodeCoordinator } from '../../quorum/node-coordinator.js';
 import type { PartitionSurvey } from '../../quorum/partition-survey.js';
 import { RequestCoalescer } from '../../quorum/request-coalescer.js';
-import type { RegisterStore } from './key-register.js';
 
 interface RegisterStoreParts {
   readonly runtime: Runtime;

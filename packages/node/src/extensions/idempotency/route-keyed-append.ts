@@ -16,7 +16,7 @@ interface KeyedRoutes {
   readonly runtime: Runtime;
   readonly peers: IdempotencyPeers;
   readonly placement: Placement;
-  readonly keyedAppends: KeyedAppends;
+  readonly keyedAppends: Pick<KeyedAppends, 'execute'>;
 }
 
 /** Routes the append to its coordinator, and retries transient failures for as long as for any other append. */

@@ -1,18 +1,30 @@
 /** Idempotency keys: an append that is repeated with the same key is stored once. */
 
 import type { Handlers } from '../../protocol/handler-types.js';
-import { LOCAL_CALLER } from '../../protocol/request-caller.js';
+import type { KeyedAppend, KeyedResult } from '../../protocol/record-service.js';
+import { LOCAL_CALLER, type RequestCaller } from '../../protocol/request-caller.js';
 import { GroupWriter } from '../../quorum/group-writer.js';
+import type { RegisterStore } from '../../quorum/key-register.js';
 import type { HostWith } from '../../replica/extension-host.js';
-import { KeyedAppends } from './keyed-appends.js';
+import { KeyedAppends, registerNameOf } from './keyed-appends.js';
 import type { idempotencyCalls } from './peer-calls.js';
 import { RecordedDrops } from './recorded-drops.js';
 import { registerStore } from './register-store.js';
 import { routeKeyedAppend } from './route-keyed-append.js';
 
-export function startIdempotency(host: HostWith<typeof idempotencyCalls>): {
+/** Executes an append in place of this extension, or returns undefined to leave it to this one. */
+type Diversion = (append: KeyedAppend, caller: RequestCaller) => Promise<KeyedResult> | undefined;
+
+export interface Idempotency {
   readonly peerHandlers: Handlers<typeof idempotencyCalls>;
-} {
+  readonly registers: RegisterStore;
+  readonly registerNameOf: typeof registerNameOf;
+  readonly drops: Pick<RecordedDrops, 'droppedTo'>;
+  /** Offers each append that this node is to execute to another extension first. */
+  divert(diversion: Diversion): void;
+}
+
+export function startIdempotency(host: HostWith<typeof idempotencyCalls>): Idempotency {
   const { runtime } = host.process;
   const { peers, placement, catalog, entries } = host.cluster;
   const { records, coordinator, survey, levelOf } = host.quorum;
@@ -20,8 +32,19 @@ export function startIdempotency(host: HostWith<typeof idempotencyCalls>): {
   const registers = registerStore({ runtime, writer, records, coordinator, survey });
   const drops = new RecordedDrops({ catalog, entries, survey, writer, registers });
   const keyedAppends = new KeyedAppends({ runtime, records, writer, registers, placement, drops, levelOf });
-  const routes = { runtime, peers, placement, keyedAppends };
+  let diverted: Diversion | undefined;
+  const execute: KeyedAppends['execute'] = (append, caller) =>
+    diverted?.(append, caller) ?? keyedAppends.execute(append, caller);
+  const routes = { runtime, peers, placement, keyedAppends: { execute } };
   host.hooks.serveKeyedAppends((append, caller = LOCAL_CALLER) => routeKeyedAppend(routes, append, caller));
   host.hooks.beforeForgettingDrops((partitions) => drops.keep(partitions));
-  return { peerHandlers: { appendOnce: (append, caller) => keyedAppends.execute(append, caller) } };
+  return {
+    peerHandlers: { appendOnce: execute },
+    registers,
+    registerNameOf,
+    drops,
+    divert(diversion) {
+      diverted = diversion;
+    },
+  };
 }

@@ -3,7 +3,7 @@
  * skipped. A body is not atomic: if a batch fails, the error says how many records precede it.
  */
 
-import { LIMITS, MendlogError, toMendlogError } from '@mendlog/core';
+import { isSerialPartition, LIMITS, MendlogError, toMendlogError } from '@mendlog/core';
 import { requestAbandoned, type WriteLevel } from '@mendlog/core/quorum';
 import type { Runtime } from '@mendlog/transport/runtime';
 import { z } from 'zod';
@@ -187,9 +187,24 @@ class BodyWriter {
     const groups = [...this.#batch];
     this.#batch.clear();
     [this.#batchBytes, this.#batchRecords] = [0, 0];
-    const failures = await Promise.all(groups.map(([partition, values]) => this.#append(partition, values)));
+    const failures = await Promise.all(
+      groups.map(([partition, values]) => this.#appendInParts(partition, values)),
+    );
     const failure = failures.find((error) => error !== undefined);
     if (failure !== undefined) throw failure;
+  }
+
+  /** Like #append(), but in parts for a serial partition, where one write must be smaller than a full batch. */
+  async #appendInParts(partition: string, values: Uint8Array[]): Promise<MendlogError | undefined> {
+    if (!isSerialPartition(partition)) return await this.#append(partition, values);
+    for (let from = 0, to = 0; from < values.length; from = to) {
+      let bytes = 0;
+      do bytes += (values[to++] as Uint8Array).length;
+      while (to < values.length && bytes + (values[to] as Uint8Array).length <= LIMITS.batchBytesTarget);
+      const failure = await this.#append(partition, values.slice(from, to));
+      if (failure !== undefined) return failure;
+    }
+    return undefined;
   }
 
   /**

@@ -110,7 +110,8 @@ export class RuleEnforcer {
     const heldBy = handled < wanted ? 'consumer' : byKey;
     if (handled < from) return heldBy;
     const purgedTo = Math.max(...clearances.map((clearance) => clearance.purgedTo));
-    const counter = await this.#fence({ ...expiry, to: handled, fence: { purgedTo } });
+    const to = await changes.removableTo(partition, handled);
+    const counter = await this.#fence({ ...expiry, to, fence: { purgedTo } });
 
     const current = await rules.current([partition]);
     const isUnchanged =

@@ -1,22 +1,26 @@
 /** A gateway's record service, which forwards each call to a replica of the partition. */
 
-import { decodeItems } from '@mendlog/core';
-import { unlessKeysUnknown } from '@mendlog/core/logs';
+import { decodeItems, isSerialPartition } from '@mendlog/core';
+import { unlessConditionsUnknown, unlessKeysUnknown } from '@mendlog/core/logs';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { Nodes } from '../../api/calls/cluster-nodes.js';
 import type { Placement } from '../../peers/placement.js';
+import { packConditionalWrites } from '../../protocol/conditional-writes.js';
 import { unpackOutcomes } from '../../protocol/packed-outcomes.js';
 import { packWrite } from '../../protocol/packed-writes.js';
 import type { RecordService } from '../../protocol/record-service.js';
 import { forwardedFor, LOCAL_CALLER } from '../../protocol/request-caller.js';
-import { routeWrites } from '../../quorum/route-writes.js';
+import { expectSerialSupport, routeWrites } from '../../quorum/route-writes.js';
 import { forwardedWrite, sharingCalls } from '../../quorum/shared-writes.js';
 import { tailNodesOf } from '../../replica/tails/tail-nodes.js';
 import { notReplica } from '../../replica/tails/tails.js';
 import { idReads, keyReads } from './gateway-reads.js';
 
 export function gatewayRecords(runtime: Runtime, nodes: Nodes, placement: Placement): RecordService {
-  const coordinatorOf = (partition: string): string => nodes.coordinatorOf(partition);
+  const coordinatorOf = (partition: string): string => {
+    const nodeId = nodes.coordinatorOf(partition);
+    return isSerialPartition(partition) ? expectSerialSupport(nodes.peers, nodeId) : nodeId;
+  };
   const send = sharingCalls(async (nodeId, part, options, caller) => {
     const { write } = nodes.callTo(nodeId).batches;
     return unpackOutcomes(
@@ -37,6 +41,22 @@ export function gatewayRecords(runtime: Runtime, nodes: Nodes, placement: Placem
     appendOnce: (append, caller = LOCAL_CALLER) =>
       nodes.forwardRead(append.partition, ({ batches }) =>
         batches.appendOnce.mutate(append, forwardedFor(caller)).catch(unlessKeysUnknown),
+      ),
+
+    writeAll: (writes, caller = LOCAL_CALLER) =>
+      routeWrites(writes, {
+        runtime,
+        peers: nodes.peers,
+        coordinatorOf,
+        send: async (nodeId, part) =>
+          await nodes
+            .callTo(nodeId)
+            .batches.writeAll.mutate(packConditionalWrites(part), forwardedFor(caller)),
+      }),
+
+    head: (partition, caller = LOCAL_CALLER) =>
+      nodes.forwardRead(partition, ({ batches }) =>
+        batches.head.query({ partition }, forwardedFor(caller)).catch(unlessConditionsUnknown),
       ),
 
     readKeys: keyReads(runtime, nodes),

@@ -44,11 +44,15 @@ export interface TombstonePurgerOptions {
  */
 export type PurgeLimit = (partition: string, counters: { from: number; to: number }) => Promise<number>;
 
+/** Lowers a counter to one up to which the partition may be fenced. */
+type FenceLimit = (partition: string, counter: number) => Promise<number>;
+
 export class TombstonePurger {
   readonly #options: TombstonePurgerOptions;
   readonly #task: Task;
   readonly #heads: SettledHeads;
   #limit: PurgeLimit = async (_, { to }) => to;
+  #fenceLimit: FenceLimit = async (_, counter) => counter;
 
   constructor(options: TombstonePurgerOptions) {
     this.#options = options;
@@ -64,11 +68,16 @@ export class TombstonePurger {
     this.#limit = limit;
   }
 
+  fenceWithin(limit: FenceLimit): void {
+    this.#fenceLimit = limit;
+  }
+
   /** Fences all replicas at the counter, and resolves to whether they are identical up to it. Purges nothing new. */
   async prove(partition: string, counter: number): Promise<boolean> {
     const { peers, placement } = this.#options;
     const areAllUp = placement.replicaSet(partition).every((nodeId) => peers.isAlive(nodeId));
     if (!areAllUp || peers.view.current.move !== undefined) return false;
+    if ((await this.#fenceLimit(partition, counter)) < counter) return false;
     return (await this.#run(partition, counter, async () => 0)) !== 'unproven';
   }
 
@@ -108,8 +117,10 @@ export class TombstonePurger {
       return this.#limit(partition, { from, to });
     };
     try {
-      const outcome = await this.#run(partition, await lastUpTo(settledHead), (to) =>
-        limit(to).then(lastUpTo),
+      const outcome = await this.#run(
+        partition,
+        await this.#fenceLimit(partition, await lastUpTo(settledHead)),
+        (to) => limit(to).then(lastUpTo),
       );
       ended(outcome);
       if (outcome === 'unproven')

@@ -11,9 +11,10 @@ import { PartitionChanges } from '../../cluster/catalog/partition-changes.js';
 import type { RecordService } from '../../protocol/record-service.js';
 import { NodeCoordinator } from '../../quorum/node-coordinator.js';
 import { RangeCoordinator } from '../../quorum/range-coordinator.js';
-import type { DropListener, ReplicaHooks } from '../extension-host.js';
+import type { DropListener, ReplicaHooks, SerialPartitions } from '../extension-host.js';
 import { nodeRecords } from '../node-records.js';
 import { observedMetrics } from '../observed-calls.js';
+import { unservedSerialPartitions } from '../serial-partitions.js';
 import type { ClusterParts } from './cluster-parts.js';
 import type { ReplicationContext } from './config.js';
 import type { RepairParts } from './repair-parts.js';
@@ -25,6 +26,7 @@ export interface ServingParts {
   readonly ranges: RangeCoordinator;
   readonly entries: CatalogProposer;
   readonly hooks: ReplicaHooks;
+  readonly serial: () => SerialPartitions;
   closeTasks(): Promise<unknown>;
 }
 
@@ -98,7 +100,11 @@ export function startServingParts(parts: ReplicationContext & ClusterParts & Rep
   });
   let appendOnce: RecordService['appendOnce'] = () =>
     Promise.reject(new MendlogError('UNAVAILABLE', 'this replica keeps no idempotency keys'));
+  let served = unservedSerialPartitions(coordinator);
+  const serial = (): SerialPartitions => served;
+  parts.purger.fenceWithin((partition, counter) => served.removableTo(partition, counter));
   const records = nodeRecords({
+    serial,
     catalog,
     survey,
     runtime,
@@ -123,6 +129,7 @@ export function startServingParts(parts: ReplicationContext & ClusterParts & Rep
     placement,
     survey,
     entries,
+    guard: serial,
     reportHead: (partition) => coordinator.writes.reportHeads([partition])[0] ?? NO_VOTE,
   });
   const dropListeners: DropListener[] = [];
@@ -139,8 +146,11 @@ export function startServingParts(parts: ReplicationContext & ClusterParts & Rep
     serveKeyedAppends(serve) {
       appendOnce = serve;
     },
+    serveSerialPartitions(service) {
+      served = service;
+    },
     closeOnStop: (task) => void tasks.push(task),
   };
   const closeTasks = () => Promise.all(tasks.map((task) => task.close()));
-  return { coordinator, ranges, entries, changes, records, hooks, closeTasks };
+  return { coordinator, ranges, entries, changes, records, hooks, serial, closeTasks };
 }

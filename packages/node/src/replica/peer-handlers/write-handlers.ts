@@ -11,6 +11,7 @@ import type { Replica } from '../replica-lifecycle.js';
 
 export function writeHandlers({
   coordinator,
+  serial,
   catalog,
   store,
   lineageChecks,
@@ -26,7 +27,7 @@ export function writeHandlers({
     heads: ({ partitions }) => ({ heads: coordinator.writes.reportHeads(partitions) }),
     write: async ({ consistency, order, byToken, ...write }, caller) =>
       packOutcomes(
-        await coordinator.write(groupsOfWrite(write), { level: consistency, order, byToken }, caller),
+        await serial().writeHere(groupsOfWrite(write), { level: consistency, order, byToken }, caller),
       ),
     trim: (trim) => adoptTrim(store, trim),
     retriedAppends: ({ partition }) => ({ packed: store.retriedAppends(partition) }),

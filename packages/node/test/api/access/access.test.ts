@@ -40,6 +40,8 @@ const ALLOWED: Readonly<Record<string, readonly (Operation | 'any' | 'nobody')[]
   'batches.write': ['append'],
   'batches.appendOnce': ['append'],
   'batches.appendEachOnce': ['append'],
+  'batches.writeAll': ['append'],
+  'batches.head': ['read'],
   // No single permission suffices: it needs `administer` and `read`.
   'erasure.erase': [],
   'erasure.wipe': ['operate'],
@@ -148,6 +150,11 @@ const inputOf = (partitionId: string): Readonly<Record<string, object>> => ({
   'batches.get': { packed: encodePacked([packItems(partitionId, [putKey('k')])]) },
   'batches.appendOnce': { partition: partitionId, key: 'k', values: [new Uint8Array(1)] },
   'batches.appendEachOnce': { appends: [{ partition: partitionId, key: 'k', values: [new Uint8Array(1)] }] },
+  'batches.writeAll': {
+    packed: encodePacked([packItems(partitionId, [encodeDraft({ value: new Uint8Array(1) })])]),
+    writes: [{}],
+  },
+  'batches.head': { partition: partitionId },
   'erasure.erase': { partitionId, versions: [] },
   'erasure.wipe': {},
   'batches.read': { partition: partitionId, ids: ['1'] },
@@ -285,7 +292,7 @@ describe('access', () => {
             const [subject = '', name = ''] = call.split('.');
             const asked = Reflect.get(Reflect.get(connection.call, subject), name);
             const isQuery =
-              /\.(get|read|readEach|scan|tailEnd|heads|records|count|rows|entries|describe|segments|lost|founders|tokens|preview)$/.test(
+              /\.(get|read|readEach|scan|tailEnd|head|heads|records|count|rows|entries|describe|segments|lost|founders|tokens|preview)$/.test(
                 call,
               );
             const outcome = await codeOf(() =>

@@ -9,6 +9,7 @@ import {
   toMendlogError,
 } from '@mendlog/core';
 import { allowsPartition } from '@mendlog/core/cluster';
+import { expectSerialPartition, type SerialOutcome } from '@mendlog/core/logs';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { AppendKeyBinding } from '../../../cluster/tokens/append-key-binding.js';
 import { expectPartition, forbidden, type Identity } from '../../../protocol/identity.js';
@@ -59,14 +60,29 @@ export function authorizedRecords(
     async appendOnce(append, caller) {
       expectPartition(identity, 'append', append.partition);
       const partition = fullName(identity, append.partition);
-      // Scope a login's idempotency keys by its prefix and name. Its ID depends on the cluster secret, which a restore
-      // may change.
-      const login = identity.isLogin ? `login ${identity.token?.prefix} ${identity.token?.name}` : undefined;
-      return await service.appendOnce(
-        { ...append, partition, token: login ?? identity.token?.id ?? identity.name },
-        caller,
-      );
+      return await service.appendOnce({ ...append, partition, token: keyScopeOf(identity) }, caller);
     },
+    async writeAll(writes, caller) {
+      const outcomes = await authorizeEach(
+        writes,
+        (write) => {
+          checkDrafts(identity, write);
+          expectSerialPartition(write.partition, 'a conditional or atomic write');
+          return { ...write, partition: fullName(identity, write.partition), token: keyScopeOf(identity) };
+        },
+        (allowed) => {
+          identity.expectServed?.();
+          appendKeys.bind(allowed);
+          return service.writeAll(allowed, caller);
+        },
+      );
+      return writes.map(({ partition }, i) => {
+        const outcome = outcomes[i] as SerialOutcome;
+        const isConflict = !outcome.ok && outcome.error.code === 'CONFLICT';
+        return isConflict && !allowsPartition(identity.grants, 'read', partition) ? BARE_CONFLICT : outcome;
+      });
+    },
+    head: async (partition, caller) => await service.head(readable(partition), caller),
     readKeys: (requests, level, caller) =>
       authorizeEach(
         requests,
@@ -87,6 +103,20 @@ export function authorizedRecords(
     tailNodes: (partition) => service.tailNodes(readable(partition)),
     tailEnd: async (query) => await service.tailEnd({ ...query, partition: readable(query.partition) }),
   };
+}
+
+/** The conflict that a token sees if it may not read the partition. It names neither the condition nor the state. */
+const BARE_CONFLICT: SerialOutcome = {
+  ok: false,
+  error: { code: 'CONFLICT', message: 'a condition is false: nothing was written', details: {} },
+};
+
+/**
+ * The name under which the caller has its own idempotency keys. For a login, that is its prefix and name, because its ID
+ * depends on the cluster secret, which a restore may change.
+ */
+function keyScopeOf({ isLogin, token, name }: Identity): string {
+  return isLogin ? `login ${token?.prefix} ${token?.name}` : (token?.id ?? name);
 }
 
 type Refused = { readonly ok: false; readonly error: ErrorShape };

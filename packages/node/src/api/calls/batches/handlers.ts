@@ -2,6 +2,7 @@
 
 import { decodePacked, encodeItems, itemsOf, LIMITS, MendlogError, parseRecordId } from '@mendlog/core';
 import { PAGE_BYTES_MAX } from '@mendlog/core/quorum';
+import { unpackConditionalWrites } from '../../../protocol/conditional-writes.js';
 import type { Handlers } from '../../../protocol/handler-types.js';
 import { packKeyOutcomes, packOutcomes } from '../../../protocol/packed-outcomes.js';
 import { groupsOfWrite } from '../../../protocol/packed-writes.js';
@@ -29,6 +30,9 @@ export function batchHandlers(service: RecordService): Handlers<typeof batches> 
             .catch((thrown: unknown) => ({ ok: false, error: errorShapeOf(thrown) }) as const),
         ),
       ),
+
+    writeAll: async (writes, caller) => await service.writeAll(unpackConditionalWrites(writes), caller),
+    head: ({ partition }, caller) => service.head(partition, caller),
 
     probe: () => null,
 

@@ -2,9 +2,11 @@
 
 import type { ErrorShape } from '@mendlog/core';
 import { LIMITS, type Version } from '@mendlog/core';
+import type { SerialOutcome } from '@mendlog/core/logs';
 import type { TailEnd, TailItem } from '@mendlog/transport/tail';
 import { z } from 'zod';
 import { mutation, query, subscription } from '../../../protocol/binary-call.js';
+import { ConditionalWritesInput } from '../../../protocol/conditional-writes.js';
 import type { PackedKeyOutcomes, PackedOutcomes } from '../../../protocol/packed-outcomes.js';
 import type { KeyedResult } from '../../../protocol/record-service.js';
 import {
@@ -67,6 +69,20 @@ export const batches = {
     }),
     { needs: 'append', route: 'local', scope: 'custom', audit: false },
   ).returns<(KeyedResult | { readonly ok: false; readonly error: ErrorShape })[]>(),
+
+  /**
+   * Performs independent writes to serial partitions, each all or none and with its own conditions and outcome.
+   * Permissions are checked per record.
+   */
+  writeAll: mutation(ConditionalWritesInput, {
+    needs: 'token',
+    route: 'local',
+    scope: 'custom',
+    audit: false,
+  }).returns<SerialOutcome[]>(),
+
+  /** Returns a serial partition's highest counter. */
+  head: query(z.object({ partition: PartitionId }), SMALL_READ).returns<number>(),
 
   /** Does nothing. A client times it to compare its links to the nodes. */
   probe: query(z.object({ padding: Bytes }), { ...SMALL_READ, needs: 'token' }).returns<null>(),

@@ -17,7 +17,7 @@ function wholeNumber(min: number, max: number) {
   );
 }
 
-const PATTERN = '(?:[A-Za-z0-9._-]+[*]?|[*])';
+const PATTERN = '(?:[A-Za-z0-9._-]+(?:[*]|@serial)?|[*])';
 
 const SELECTION = {
   /** Selects one partition. Defaults to all partitions. */

@@ -3,6 +3,7 @@
 import { createHash } from 'node:crypto';
 import { allRows, decodeItems, frameIsEraser, MendlogError, rowIndexOf } from '@mendlog/core';
 import { CLOCKS_APART_MS } from '@mendlog/core/cluster';
+import { refuseSerial } from '@mendlog/core/logs';
 import type { Level } from '@mendlog/core/quorum';
 import { compareOutlines } from '@mendlog/query';
 import { addToken } from '../../../cluster/tokens/create-revoke.js';
@@ -71,6 +72,7 @@ export function transferOnNode(replica: Replica): Handlers<typeof transfer> {
     founders: () => replica.lineage?.cluster?.founders ?? [],
 
     async load({ partition, packed, trimTo = 0 }) {
+      refuseSerial('importing or restoring', partition);
       const frames = decodeItems(packed);
       if (frames.some((frame) => frameIsEraser(frame))) expectErasers(replica.peers.features, replica.store);
       if (trimTo > 0) await changes.trimReplicas(partition, trimTo);

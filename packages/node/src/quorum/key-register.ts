@@ -20,7 +20,7 @@ import {
 import { asBuffer } from '@mendlog/transport/as-buffer';
 
 export interface RegisterStore {
-  put(key: string, text: string): Promise<Version>;
+  put(key: string, value: string | Uint8Array): Promise<Version>;
   /** Reads a key. Resolves to a frame only once a majority holds it. */
   get(key: string): Promise<Uint8Array | undefined>;
   /** The frame of the lowest key with this prefix. */
@@ -30,15 +30,33 @@ export interface RegisterStore {
 export interface Ballot<State> {
   /** The register's state when this ballot began. It may still be undone until a call of `set` has resolved. */
   readonly found: State | null;
+  /** The key under which this ballot stores its state. Those of lower ballots sort after it. */
+  readonly key: string;
   /** Stores a new state. Rejects with OVERLOADED if a later ballot has started. Any rejection ends the ballot. */
   set(state: State | null): Promise<void>;
+  /** Rejects with OVERLOADED if a later ballot has started. */
+  confirm(): Promise<void>;
+}
+
+interface StateCodec<State> {
+  encode(state: State | null): string | Uint8Array;
+  decode(value: Uint8Array): State | null;
+}
+
+function jsonStates<State>(): StateCodec<State> {
+  return {
+    encode: (state) => JSON.stringify(state),
+    decode: (value) => JSON.parse(asBuffer(value).toString()),
+  };
 }
 
 export class KeyRegister<State> {
   readonly #store: RegisterStore;
   readonly #name: string;
+  readonly #codec: StateCodec<State>;
 
-  constructor(store: RegisterStore, name: string) {
+  constructor(store: RegisterStore, name: string, codec: StateCodec<State> = jsonStates()) {
+    this.#codec = codec;
     this.#store = store;
     this.#name = name;
   }
@@ -51,21 +69,31 @@ export class KeyRegister<State> {
     const latest = await this.#store.get(this.#name);
     if (latest === undefined) return undefined;
     const ballot = frameVersion(latest);
-    const frame = await this.#store.get(this.#keyOf(ballot));
+    const frame = await this.#store.get(stateKeyOf(this.#name, ballot));
     return frame !== undefined && (await this.#isLatest(ballot)) ? this.#stateOf(frame) : null;
+  }
+
+  /** Reads the state of the highest ballot that has set one, although it may be undone. */
+  async highest(): Promise<State | null> {
+    const frame = await this.#store.first(`${this.#name}/`);
+    return frame === undefined ? null : this.#stateOf(frame);
   }
 
   /** Starts a ballot, which ends all earlier ones. */
   async takeOver(): Promise<Ballot<State>> {
     const ballot = await this.#store.put(this.#name, '');
-    const key = this.#keyOf(ballot);
+    const key = stateKeyOf(this.#name, ballot);
     // @mutation ballot-forgets-state
     const frame = await this.#store.first(`${this.#name}/`);
     if (frame !== undefined && (readFrame(frame).key ?? '') < key) throw replaced();
     return {
       found: frame === undefined ? null : this.#stateOf(frame),
+      key,
+      confirm: async () => {
+        if (!(await this.#isLatest(ballot))) throw replaced();
+      },
       set: async (state) => {
-        await this.#store.put(key, JSON.stringify(state));
+        await this.#store.put(key, this.#codec.encode(state));
         // @mutation replaced-ballot-continues
         if (!(await this.#isLatest(ballot))) throw replaced();
       },
@@ -77,17 +105,25 @@ export class KeyRegister<State> {
     return latest !== undefined && compareVersions(frameVersion(latest), ballot) === 0;
   }
 
-  #keyOf(ballot: Version): string {
-    const bytes = new Uint8Array(VERSION_BYTES);
-    writeVersion(new DataView(bytes.buffer), 0, ballot);
-    return `${this.#name}/${asBuffer(bytes.map((byte) => ~byte)).toString('hex')}`;
-  }
-
   #stateOf(frame: Uint8Array): State | null {
-    return JSON.parse(asBuffer(readFrame(frame).value).toString());
+    return this.#codec.decode(readFrame(frame).value);
   }
 }
 
+/** The key of a ballot's state in the register with this name. */
+export function stateKeyOf(name: string, ballot: Version): string {
+  const bytes = new Uint8Array(VERSION_BYTES);
+  writeVersion(new DataView(bytes.buffer), 0, ballot);
+  return `${name}/${asBuffer(bytes.map((byte) => ~byte)).toString('hex')}`;
+}
+
+/** Whether the error says that a later ballot has started. */
+export function isReplaced({ code, message }: MendlogError): boolean {
+  return code === 'OVERLOADED' && message === REPLACED;
+}
+
+const REPLACED = 'another append with this idempotency key is in flight; retry later';
+
 function replaced(): MendlogError {
-  return new MendlogError('OVERLOADED', 'another append with this idempotency key is in flight; retry later');
+  return new MendlogError('OVERLOADED', REPLACED);
 }

@@ -1,0 +1,131 @@
+/**
+ * Sends writes that are stored all or none to serial partitions. After an unknown outcome, a write is repeated only if
+ * the owner can recognize it: by its idempotency key, or because it consists of appends.
+ */
+import {
+  draftHasPutKey,
+  draftsOfAttempt,
+  formatVersion,
+  LIMITS,
+  MendlogError,
+  toMendlogError,
+} from '@mendlog/core';
+import { unlessConditionsUnknown } from '@mendlog/core/logs';
+import { decideRetry, FIRST_SEND, requestedDelayMs } from '@mendlog/core/quorum';
+import { mayWorkElsewhere, type NodeConnection, type NodePool } from '../connections/node-pool.js';
+import { type AppendRetries, pauseAfter } from '../writes/resend-append.js';
+import type { SeenCounters } from '../writes/seen-counters.js';
+import { withRepeat } from '../writes/settled-writes.js';
+import type { WriteHow, WriteResult } from '../writes/write-run.js';
+import type { AtomicDrafts } from './atomic-writes.js';
+import { bytesOf, ConditionalCalls, type WireWrite } from './conditional-calls.js';
+
+export interface ConditionalRequest extends AtomicDrafts, Pick<WriteHow, 'level' | 'signal'> {
+  readonly partition: string;
+  readonly idempotencyKey?: string | undefined;
+}
+
+/** The bytes that a write counts toward the queue limit, in addition to its records. */
+const WRITE_BYTES = 1024;
+
+export class ConditionalWrites {
+  readonly #pool: NodePool;
+  readonly #seen: SeenCounters;
+  readonly #retries: AppendRetries;
+  readonly #calls: ConditionalCalls;
+  #bytes = 0;
+
+  constructor(pool: NodePool, seen: SeenCounters, retries: AppendRetries) {
+    this.#pool = pool;
+    this.#seen = seen;
+    this.#retries = retries;
+    this.#calls = new ConditionalCalls(pool.runtime);
+  }
+
+  /** Resolves to the result of each draft. */
+  async write(request: ConditionalRequest): Promise<WriteResult[]> {
+    checkSize(request);
+    const bytes = WRITE_BYTES + bytesOf(request);
+    if (this.#bytes + bytes > LIMITS.writeQueueBytesMax)
+      return await this.#pool.rejectLater(
+        new MendlogError('OVERLOADED', 'too many writes are waiting; await some before you send more'),
+      );
+    this.#bytes += bytes;
+    try {
+      return await this.#retried(request);
+    } finally {
+      this.#bytes -= bytes;
+    }
+  }
+
+  head(partition: string, signal: AbortSignal | undefined): Promise<number> {
+    const send = ({ call }: NodeConnection) =>
+      call.batches.head.query({ partition }, { signal }).catch(unlessConditionsUnknown);
+    return this.#pool.read(partition, send, signal);
+  }
+
+  async #retried(request: ConditionalRequest): Promise<WriteResult[]> {
+    const { partition, drafts, conditions, ifHead, idempotencyKey, level, signal } = request;
+    const areAppends = !drafts.some(draftHasPutKey);
+    const attemptsMax = areAppends || idempotencyKey !== undefined ? Number.POSITIVE_INFINITY : 1;
+    const how = { conditions, ifHead, idempotencyKey, consistency: level };
+    for (let send = FIRST_SEND; ; ) {
+      signal?.throwIfAborted();
+      const group = {
+        partition,
+        drafts: areAppends ? draftsOfAttempt(drafts, send.attempt) : drafts,
+        floor: 0,
+      };
+      try {
+        return await this.#sendOnce({ group, how }, signal);
+      } catch (thrown) {
+        const error = toMendlogError(thrown);
+        // A condition is judged only if no earlier send was stored, so a conflict settles an unknown outcome.
+        if (error.code === 'CONFLICT') throw error;
+        const requestedMs = requestedDelayMs(error);
+        const budget = { waitsOut: () => requestedMs > 0, ...this.#retries.budgetAfter(error), attemptsMax };
+        const decision = decideRetry(error, send, budget);
+        if (decision.action !== 'retry') throw decision.error;
+        await pauseAfter(this.#pool.runtime, {
+          backoff: this.#retries.backoff,
+          failures: send.sends,
+          requestedMs,
+        });
+        send = decision.next;
+      }
+    }
+  }
+
+  async #sendOnce(write: WireWrite, signal: AbortSignal | undefined): Promise<WriteResult[]> {
+    const { partition, drafts } = write.group;
+    const sendTo = async (connection: NodeConnection) => {
+      const outcome = await this.#calls.send(connection, write, signal);
+      if (outcome.ok) return outcome;
+      throw MendlogError.fromShape(outcome.error);
+    };
+    const written = await this.#pool.request(partition, sendTo, mayWorkElsewhere);
+    const { firstCounter, origin, acks } = written;
+    this.#seen.note(partition, firstCounter + drafts.length - 1);
+    const repeat = write.how.idempotencyKey === undefined ? {} : written;
+    return drafts.map((_, i) => {
+      const id = firstCounter + i;
+      return withRepeat({ version: formatVersion({ counter: id, origin }), id, acks }, repeat);
+    });
+  }
+}
+
+/** Throws TOO_LARGE for a write that no call can carry. The owner checks its exact size. */
+function checkSize(request: ConditionalRequest): void {
+  const { batchRecordsMax, conditionsMax, valueBytesMax } = LIMITS;
+  const { drafts, conditions = [] } = request;
+  if (
+    drafts.length <= batchRecordsMax &&
+    conditions.length <= conditionsMax &&
+    bytesOf(request) <= valueBytesMax
+  )
+    return;
+  throw new MendlogError(
+    'TOO_LARGE',
+    `one write to a serial partition takes up to ${batchRecordsMax} records, ${conditionsMax} conditions and just under ${valueBytesMax} bytes`,
+  );
+}

@@ -1,0 +1,36 @@
+/** Repeats the read and the conditional write of `modify()` after a conflict, and runs a client's calls for a key in turn. */
+import { type Backoff, backoffMs, MendlogError } from '@mendlog/core';
+import type { Runtime } from '@mendlog/transport/runtime';
+
+/** The pause stays short, because a writer that waited longer after each conflict would lose to those that have won. */
+const PAUSE: Backoff = { firstMs: 4, maxMs: 48 };
+const MODIFY_ATTEMPTS_MAX = 256;
+
+export class KeyModifier {
+  readonly #runtime: Pick<Runtime, 'pause' | 'random'>;
+  /** The end of the last call for each key that has one in flight. */
+  readonly #last = new Map<string, Promise<unknown>>();
+
+  constructor(runtime: Pick<Runtime, 'pause' | 'random'>) {
+    this.#runtime = runtime;
+  }
+
+  /** `attempt` reads, applies the function and writes. It resolves to its conflict rather than rejects with it. */
+  run<Result>(name: string, attempt: () => Promise<Result | MendlogError>): Promise<Result> {
+    const result = Promise.resolve(this.#last.get(name)).then(() => this.#repeated(attempt));
+    const ended: Promise<unknown> = Promise.allSettled([result]).then(() => {
+      if (this.#last.get(name) === ended) this.#last.delete(name);
+    });
+    this.#last.set(name, ended);
+    return result;
+  }
+
+  async #repeated<Result>(attempt: () => Promise<Result | MendlogError>): Promise<Result> {
+    for (let attempts = 1; ; attempts++) {
+      const result = await attempt();
+      if (!(result instanceof MendlogError)) return result;
+      if (attempts === MODIFY_ATTEMPTS_MAX) throw result;
+      await this.#runtime.pause(backoffMs(PAUSE, attempts, this.#runtime.random()));
+    }
+  }
+}

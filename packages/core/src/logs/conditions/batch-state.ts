@@ -1,0 +1,56 @@
+/**
+ * The state of a serial partition's register, which is a batch of finished records, and its encoding.
+ *
+ *   u8 format | u32 length | JSON of that length: head and keys | packed groups
+ */
+import { MendlogError } from '../../errors/mendlog-error.js';
+import { decodePacked, encodePacked, type PackedGroup } from '../../protocol/packed.js';
+import { frameCounter } from '../../record/record.js';
+import { keyText } from '../../record/record-key.js';
+import type { StoredKey } from '../idempotency-keys.js';
+
+export interface BatchState {
+  /** The head before this batch. All records up to it are published. */
+  readonly head: number;
+  /** The batch's records in order. The counters of one run are consecutive. */
+  readonly runs: readonly PackedGroup[];
+  /** The idempotency keys of the batch's writes, by the name of their register. */
+  readonly keys: readonly (readonly [name: string, state: StoredKey])[];
+}
+
+const STATE_FORMAT = 1;
+const JSON_AT = 5;
+
+export function emptyBatch(head: number): BatchState {
+  return { head, runs: [], keys: [] };
+}
+
+/** The partition's head once the batch is published. */
+export function headAfter({ head, runs }: BatchState): number {
+  const last = runs.at(-1);
+  return last === undefined ? head : frameCounter(last.bytes) + last.ends.length - 1;
+}
+
+export function encodeBatchState({ head, runs, keys }: BatchState): Uint8Array {
+  // Names and hashes are ASCII.
+  const json = JSON.stringify({ head, keys });
+  const packed = encodePacked(runs);
+  const bytes = new Uint8Array(JSON_AT + json.length + packed.length);
+  bytes[0] = STATE_FORMAT;
+  for (let i = 1; i < JSON_AT; i++) bytes[i] = json.length >>> (8 * (JSON_AT - 1 - i));
+  for (let i = 0; i < json.length; i++) bytes[JSON_AT + i] = json.charCodeAt(i);
+  bytes.set(packed, JSON_AT + json.length);
+  return bytes;
+}
+
+/** Throws FORMAT_UNKNOWN for the state of a later release. */
+export function decodeBatchState(bytes: Uint8Array): BatchState {
+  if (bytes[0] !== STATE_FORMAT)
+    throw new MendlogError(
+      'FORMAT_UNKNOWN',
+      `a serial partition's register has the unknown format ${bytes[0]}`,
+    );
+  const packedAt = JSON_AT + new DataView(bytes.buffer, bytes.byteOffset).getUint32(1);
+  const { head, keys } = JSON.parse(keyText(bytes.subarray(JSON_AT, packedAt)));
+  return { head, keys, runs: decodePacked(bytes.subarray(packedAt)) };
+}

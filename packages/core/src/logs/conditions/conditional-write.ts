@@ -1,0 +1,100 @@
+/** A write to a serial partition with its conditions, and the checks that need no stored data. */
+import { LIMITS } from '../../common/limits.js';
+import { MendlogError } from '../../errors/mendlog-error.js';
+import { itemStart, type PackedGroup } from '../../protocol/packed.js';
+import type { WriteLevel } from '../../quorum/consistency-levels.js';
+import { checkDrafts } from '../../quorum/writes/write-request.js';
+import { isSerialPartition } from '../../record/partition-name.js';
+import { frameAppendKeyAt, frameHasKey } from '../../record/record.js';
+import { ORIGIN_PATTERN } from '../../record/version.js';
+import { checkIdempotencyKey } from '../idempotency-keys.js';
+
+/** The internal partition that holds the register of each serial partition. */
+export const BALLOTS_PARTITION = '__mendlog.ballots';
+
+/** A condition on the key of a put or delete. A deleted, purged or trimmed key is absent. */
+export interface KeyCondition {
+  /** The position of the put or delete in its write. */
+  readonly index: number;
+  /** The state that the key must have. A list names the versions of which it must have one. */
+  readonly expected: 'absent' | 'present' | readonly string[];
+}
+
+/** Drafts that are stored all or none. All conditions refer to the state before the first draft. */
+export interface ConditionalWrite extends PackedGroup {
+  readonly conditions?: readonly KeyCondition[] | undefined;
+  /** The highest counter that the partition must have. */
+  readonly ifHead?: number | undefined;
+  readonly idempotencyKey?: string | undefined;
+  /** The ID of the caller's token. Each token has its own idempotency keys. */
+  readonly token?: string | undefined;
+  /** A level below QUORUM is raised to it. */
+  readonly consistency?: WriteLevel | undefined;
+}
+
+/** The space for writes in a batch, which must fit in one value of the register. */
+const SERIAL_BATCH_BYTES_MAX = LIMITS.valueBytesMax - 512;
+
+/** An upper bound on the bytes that a write takes in the register: its records, and its idempotency key's state. */
+export function bytesInBatch({ partition, bytes, ends, idempotencyKey }: ConditionalWrite): number {
+  const ofRecords = bytes.length + 4 * ends.length + partition.length + 5;
+  return idempotencyKey === undefined ? ofRecords : ofRecords + 1024 + 27 * ends.length;
+}
+
+/** Throws BAD_REQUEST unless the partition is serial. `what` names the condition or call that needs it. */
+export function expectSerialPartition(partition: string, what: string): void {
+  if (isSerialPartition(partition)) return;
+  throw new MendlogError(
+    'BAD_REQUEST',
+    `${what} needs a partition whose name ends in @serial, such as ${partition}@serial: nothing was written`,
+  );
+}
+
+/** Throws BAD_REQUEST for a serial partition or their registers. `what` would write there without the owner. */
+export function refuseSerial(what: string, partition: string): void {
+  if (!isSerialPartition(partition) && partition !== BALLOTS_PARTITION) return;
+  const kind = partition === BALLOTS_PARTITION ? 'internal' : 'serial';
+  throw new MendlogError(
+    'BAD_REQUEST',
+    `${what} is not supported in the ${kind} partition ${partition}: nothing was changed`,
+  );
+}
+
+/** Throws BAD_REQUEST unless the value is a full version. A counter is not enough, because a restore reuses counters. */
+export function checkExpectedVersion(version: unknown): asserts version is string {
+  const [, origin = ''] = (typeof version === 'string' && /^[1-9][0-9]{0,15}-(.+)$/.exec(version)) || [];
+  if (ORIGIN_PATTERN.test(origin)) return;
+  throw new MendlogError(
+    'BAD_REQUEST',
+    `ifVersion is ${String(version)}: expected a record's version, such as 1042-0k3v9x2m7q1ab; for a new key, use ifAbsent`,
+  );
+}
+
+/** Validates a write before it is queued. Throws BAD_REQUEST, TOO_LARGE or MALFORMED. */
+export function checkConditionalWrite(write: ConditionalWrite): void {
+  const { partition, bytes, ends, conditions = [], idempotencyKey } = write;
+  expectSerialPartition(partition, 'a conditional or atomic write');
+  checkDrafts(write, new DataView(bytes.buffer));
+  if (idempotencyKey !== undefined) checkIdempotencyKey(idempotencyKey);
+  if (bytesInBatch(write) > SERIAL_BATCH_BYTES_MAX)
+    throw new MendlogError(
+      'TOO_LARGE',
+      `a write of ${bytesInBatch(write)} bytes is over the limit of ${SERIAL_BATCH_BYTES_MAX} for a serial partition`,
+    );
+  for (const { index, expected } of conditions) {
+    const start = itemStart(write, index);
+    if (index >= ends.length || !frameHasKey(bytes, start) || frameAppendKeyAt(bytes, start) > 0)
+      throw new MendlogError(
+        'BAD_REQUEST',
+        `write ${index} is no put or delete, but has a condition on its key`,
+      );
+    if (typeof expected !== 'string') expected.forEach(checkExpectedVersion);
+  }
+}
+
+/** Catch handler that explains the refusal of a node or gateway whose release has no conditional writes. */
+export function unlessConditionsUnknown(cause: unknown): never {
+  if (!(cause instanceof MendlogError) || cause.code !== 'NOT_FOUND') throw cause;
+  const why = 'a server runs a release without conditional writes, and nothing was written: upgrade it';
+  throw new MendlogError('UNAVAILABLE', why, { cause });
+}

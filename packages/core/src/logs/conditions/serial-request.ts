@@ -1,0 +1,74 @@
+/** A write as its partition's owner queues it, and what the owner must read before it can judge the write. */
+import type { MendlogError } from '../../errors/mendlog-error.js';
+import { itemAt } from '../../protocol/packed.js';
+import type { Caller } from '../../quorum/caller.js';
+import type { KeyOutcome } from '../../quorum/key-reads/key-read-request.js';
+import { frameIsTombstone, frameKey, frameVersion } from '../../record/record.js';
+import { APPEND_NAMESPACE, type RecordKey } from '../../record/record-key.js';
+import type { Version } from '../../record/version.js';
+import type { ConditionalWrite } from './conditional-write.js';
+
+export interface SerialRequest {
+  readonly write: ConditionalWrite;
+  readonly caller: Caller;
+  /** The key of each draft, or undefined for an append without a key. */
+  readonly keys: readonly (DraftKey | undefined)[];
+  /** A counter that the versions must exceed, and whether a token claims it. */
+  readonly floor?: { readonly counter: number; readonly byToken: boolean } | undefined;
+  /** For a write with an idempotency key: the name of the key's register, and the hashes of the write's content. */
+  readonly once?:
+    | { readonly name: string; readonly hash: string; readonly batchHash?: string | undefined }
+    | undefined;
+}
+
+export interface DraftKey {
+  readonly key: RecordKey;
+  /** The key's bytes as a string, for use in a Map. */
+  readonly id: string;
+  readonly isAppend: boolean;
+  readonly attempt: number;
+  readonly isTombstone: boolean;
+}
+
+/**
+ * The version of a key's record, or the error of its read. `forgotten` means that an append may have been trimmed, and
+ * no replica remembers it.
+ */
+export type KeyState = Version | 'absent' | 'forgotten' | MendlogError;
+
+export function draftKeysOf(write: ConditionalWrite): (DraftKey | undefined)[] {
+  const keys: (DraftKey | undefined)[] = [];
+  for (let i = 0; i < write.ends.length; i++) {
+    const found = frameKey(itemAt(write, i));
+    if (found === undefined) keys.push(undefined);
+    else {
+      const { key, attempt, isTombstone } = found;
+      const id: string = Reflect.apply(String.fromCharCode, undefined, key);
+      keys.push({ key, id, isAppend: key[0] === APPEND_NAMESPACE, attempt, isTombstone });
+    }
+  }
+  return keys;
+}
+
+/**
+ * The keys whose state decides the requests, by ID: those with a condition, and all append keys. A first attempt is
+ * looked up too, because it can arrive after its retry.
+ */
+export function keysToRead(requests: readonly SerialRequest[]): Map<string, RecordKey> {
+  const wanted = new Map<string, RecordKey>();
+  for (const { write, keys } of requests) {
+    for (const key of keys) if (key?.isAppend) wanted.set(key.id, key.key);
+    for (const { index } of write.conditions ?? []) {
+      const { id, key } = keys[index] as DraftKey;
+      wanted.set(id, key);
+    }
+  }
+  return wanted;
+}
+
+/** Converts a quorum read. Every stored record is decided, so one replica's memory of a trimmed append is enough. */
+export function keyStateOf(key: RecordKey, { frame, trimmed }: Extract<KeyOutcome, { ok: true }>): KeyState {
+  if (frame !== undefined) return frameIsTombstone(frame) ? 'absent' : frameVersion(frame);
+  if (trimmed === undefined || key[0] !== APPEND_NAMESPACE) return 'absent';
+  return trimmed.version.counter > 0 ? trimmed.version : 'forgotten';
+}

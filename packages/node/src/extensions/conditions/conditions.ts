@@ -1,0 +1,171 @@
+/** Conditional writes on a node: the owners of serial partitions, the routes to them, and what other features ask. */
+import { isSerialPartition, MendlogError, type PackedGroup, type Store } from '@mendlog/core';
+import {
+  BALLOTS_PARTITION,
+  type ConditionalWrite,
+  expectSerialPartition,
+  type SerialOutcome,
+} from '@mendlog/core/logs';
+import { refusedWrite, type WriteOptions, type WriteOutcome } from '@mendlog/core/quorum';
+import { coordinatorOf } from '../../peers/choose-coordinator.js';
+import type { Placement } from '../../peers/placement.js';
+import { packConditionalWrites } from '../../protocol/conditional-writes.js';
+import type { KeyedAppend, KeyedResult } from '../../protocol/record-service.js';
+import { forwardedFor, LOCAL_CALLER, type RequestCaller } from '../../protocol/request-caller.js';
+import type { NodeCoordinator } from '../../quorum/node-coordinator.js';
+import { rerouted } from '../../quorum/reroute.js';
+import { expectSerialSupport, routeWrites } from '../../quorum/route-writes.js';
+import type { SerialPartitions } from '../../replica/extension-host.js';
+import { recordedHead } from './owned-ballot.js';
+import type { OwnerPorts } from './owner-ports.js';
+import type { PartitionOwners } from './partition-owners.js';
+import type { ConditionPeers } from './peer-calls.js';
+import type { SerialWrites } from './serial-writes.js';
+
+interface ConditionsOptions {
+  readonly ports: OwnerPorts;
+  readonly owners: PartitionOwners;
+  readonly writes: SerialWrites;
+  readonly store: Pick<Store, 'head' | 'trimmedTo'>;
+  readonly peers: ConditionPeers;
+  readonly placement: Placement;
+  readonly coordinator: Pick<NodeCoordinator, 'write'>;
+}
+
+/** The key that marks serial partitions as used before their first write. No partition has this name. */
+const USED_KEY = '@used';
+
+export class Conditions implements SerialPartitions {
+  readonly #options: ConditionsOptions;
+
+  constructor(options: ConditionsOptions) {
+    this.#options = options;
+  }
+
+  /** Sends each write to its partition's owner. Resolves to one outcome for each, in order. */
+  writeAll(
+    writes: readonly ConditionalWrite[],
+    caller: RequestCaller = LOCAL_CALLER,
+  ): Promise<SerialOutcome[]> {
+    const { ports, peers } = this.#options;
+    return routeWrites(writes, {
+      runtime: ports.runtime,
+      peers,
+      coordinatorOf: (partition) => this.#ownerOf(partition),
+      send: async (nodeId, part) =>
+        nodeId === peers.self
+          ? await this.writeAllHere(part, caller)
+          : await peers
+              .connectionTo(nodeId)
+              .call.peer.writeAll.mutate(packConditionalWrites(part), forwardedFor(caller)),
+    });
+  }
+
+  writeAllHere(writes: readonly ConditionalWrite[], caller: RequestCaller): Promise<SerialOutcome[]> {
+    return Promise.all(writes.map((write) => this.#options.writes.write(write, caller)));
+  }
+
+  /** Asks the partition's owner for the published head. With `empties`, its register then holds no values. */
+  head(partition: string, caller: RequestCaller = LOCAL_CALLER, { empties = false } = {}): Promise<number> {
+    const { peers } = this.#options;
+    return rerouted(async () => {
+      const nodeId = this.#ownerOf(partition);
+      if (nodeId === peers.self) return await this.headHere(partition, caller, { empties });
+      return await peers
+        .connectionTo(nodeId)
+        .call.peer.serialHead.query({ partition, empties }, forwardedFor(caller));
+    });
+  }
+
+  async headHere(
+    partition: string,
+    caller: RequestCaller,
+    how: { readonly empties: boolean },
+  ): Promise<number> {
+    expectSerialPartition(partition, 'head');
+    return await this.#options.owners.head(partition, caller, how);
+  }
+
+  /** Coordinates an ordinary write request, and hands the groups of serial partitions to their owners. Never rejects. */
+  writeHere(
+    groups: readonly PackedGroup[],
+    how: WriteOptions,
+    caller: RequestCaller = LOCAL_CALLER,
+  ): Promise<WriteOutcome[]> {
+    const { coordinator } = this.#options;
+    if (!groups.some(isTaken)) return coordinator.write(groups, how, caller);
+    const ordinary = coordinator.write(
+      groups.filter((group) => !isTaken(group)),
+      how,
+      caller,
+    );
+    let others = 0;
+    return Promise.all(
+      groups.map(async (group) => {
+        if (group.partition === BALLOTS_PARTITION) return refusedWrite(isInternal());
+        if (isTaken(group)) return await this.#options.writes.writePlain(group, how, caller);
+        const index = others++;
+        return (await ordinary)[index] as WriteOutcome;
+      }),
+    );
+  }
+
+  /** Executes an append with an idempotency key. Returns undefined for an ordinary partition. */
+  appendOnceHere(append: KeyedAppend, caller: RequestCaller): Promise<KeyedResult> | undefined {
+    if (append.partition === BALLOTS_PARTITION) return Promise.reject(isInternal());
+    return isSerialPartition(append.partition) ? this.#options.writes.appendOnce(append, caller) : undefined;
+  }
+
+  /**
+   * Call before a partition's name or a pattern is stored anywhere. Rejects with BAD_REQUEST for the registers'
+   * partition, and with UNAVAILABLE for a serial partition while a node may run a release that rejects its name.
+   */
+  async admitName(name: string): Promise<void> {
+    if (name === BALLOTS_PARTITION) throw isInternal();
+    if (!isSerialPartition(name) || this.#options.store.head(BALLOTS_PARTITION) > 0) return;
+    await this.#options.ports.expectSupported();
+    await this.#options.ports.registers.put(USED_KEY, '');
+  }
+
+  /**
+   * Lowers a counter to one up to which the partition may be trimmed or fenced, which is at most its published head. If
+   * the owner fails, as on a full disk, that is the head before the last batch, unless it is already trimmed.
+   */
+  async removableTo(partition: string, counter: number): Promise<number> {
+    if (counter === 0 || !isSerialPartition(partition)) return counter;
+    const recorded = await recordedHead(this.#options.ports, partition);
+    if (counter <= recorded) return counter;
+    try {
+      return Math.min(counter, await this.head(partition, LOCAL_CALLER));
+    } catch (thrown) {
+      if (recorded > this.#options.store.trimmedTo(partition)) return recorded;
+      throw thrown;
+    }
+  }
+
+  /** Resolves once every batch of the partition that was decided so far is published, and gone from its register. */
+  async settle(partition: string): Promise<void> {
+    if (isSerialPartition(partition)) await this.head(partition, LOCAL_CALLER, { empties: true });
+  }
+
+  /** Rejects queued and new requests. Resolves when the batches in flight have ended. */
+  close(): Promise<void> {
+    return this.#options.owners.close();
+  }
+
+  #ownerOf(partition: string): string {
+    const { peers } = this.#options;
+    peers.view.expectMember();
+    expectSerialPartition(partition, 'a conditional or atomic write');
+    return expectSerialSupport(peers, coordinatorOf(this.#options, partition));
+  }
+}
+
+function isInternal(): MendlogError {
+  return new MendlogError('BAD_REQUEST', `${BALLOTS_PARTITION} is internal, and cannot be changed`);
+}
+
+/** Whether a group must not take the ordinary path. */
+function isTaken({ partition }: PackedGroup): boolean {
+  return isSerialPartition(partition) || partition === BALLOTS_PARTITION;
+}

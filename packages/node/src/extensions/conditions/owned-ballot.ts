@@ -1,0 +1,163 @@
+/**
+ * The steps of one ballot of a serial partition's register (docs/internals/conditions.md). A ballot begins with a
+ * takeover. After any rejection, it must not be used again.
+ *
+ *   takeover   start a ballot --> read the highest state --> propose --> confirm --> publish --> read the head
+ *   batch      evaluate --> propose --> confirm --> publish
+ *
+ * Invariant: a record reaches a replica of the partition only after its batch is decided, and a batch is proposed only
+ * after all earlier ones are published.
+ */
+import { frameCounter, frameTimeMs, type MendlogError, type PackedGroup } from '@mendlog/core';
+import {
+  BatchEvaluation,
+  type BatchState,
+  decodeBatchState,
+  emptyBatch,
+  encodeBatchState,
+  headAfter,
+  type KeyState,
+  keysToRead,
+  type SerialOutcome,
+  type SerialRequest,
+  type StoredKey,
+} from '@mendlog/core/logs';
+import { asBuffer } from '@mendlog/transport/as-buffer';
+import { type Ballot, KeyRegister } from '../../quorum/key-register.js';
+import type { OwnerPorts } from './owner-ports.js';
+
+export interface EvaluatedBatch {
+  readonly state: BatchState;
+  /** The outcome of each request, which holds once the state is committed. */
+  readonly outcomes: readonly SerialOutcome[];
+}
+
+const CODEC = {
+  encode: (state: BatchState | null) => encodeBatchState(state as BatchState),
+  decode: decodeBatchState,
+};
+
+export class OwnedBallot {
+  readonly #ports: OwnerPorts;
+  readonly #partition: string;
+  readonly #ballot: Ballot<BatchState>;
+  #head = 0;
+  /** Whether this ballot's state holds records. */
+  #holdsRecords = false;
+  /** Whether states of lower ballots may remain. */
+  #followsOthers: boolean;
+
+  private constructor(ports: OwnerPorts, partition: string, ballot: Ballot<BatchState>) {
+    this.#ports = ports;
+    this.#partition = partition;
+    this.#ballot = ballot;
+    this.#followsOthers = ballot.found !== null;
+  }
+
+  /** Ends all earlier ballots, and completes the last batch that one of them may have decided. */
+  static async takeOver(ports: OwnerPorts, partition: string): Promise<OwnedBallot> {
+    await ports.expectSupported();
+    const ballot = await new KeyRegister<BatchState>(ports.registers, partition, CODEC).takeOver();
+    const owned = new OwnedBallot(ports, partition, ballot);
+    const found = ballot.found ?? emptyBatch(0);
+    // Even an empty state is proposed, because it hides the undecided states of lower ballots.
+    await owned.#decide(found);
+    await owned.#publishFound(found);
+    owned.#head = Math.max(headAfter(found), await ports.readHead(partition));
+    return owned;
+  }
+
+  /** The highest counter. All records up to it are published. */
+  get head(): number {
+    return this.#head;
+  }
+
+  /** Whether `cleanUp()` has anything to remove. */
+  get needsCleanUp(): boolean {
+    return this.#holdsRecords || this.#followsOthers;
+  }
+
+  /** Rejects if a later ballot has started. */
+  confirm(): Promise<void> {
+    return this.#ballot.confirm();
+  }
+
+  /** Reads what the requests depend on, and judges them. It writes nothing. */
+  async evaluate(
+    requests: readonly SerialRequest[],
+    spendJump: (jump: number) => boolean,
+  ): Promise<EvaluatedBatch> {
+    const [ports, partition] = [this.#ports, this.#partition];
+    const keys = keysToRead(requests);
+    const usedKeys = new Map<string, StoredKey | MendlogError>();
+    const names = new Set(requests.flatMap(({ once }) => once?.name ?? []));
+    const [states] = await Promise.all([
+      ports.readKeys(partition, [...keys.values()]),
+      ...Array.from(names, async (name) => {
+        const used = await ports.readUsedKey(name);
+        if (used !== undefined) usedKeys.set(name, used);
+      }),
+    ]);
+    const evaluation = new BatchEvaluation({
+      head: this.#head,
+      origin: ports.origin,
+      timeMs: ports.stampMs(),
+      acks: ports.majorityOf(partition),
+      records: new Map(Array.from(keys.keys(), (id, i) => [id, states[i] as KeyState])),
+      usedKeys,
+      spendJump,
+      toBase64: (bytes) => asBuffer(bytes).toString('base64'),
+    });
+    const outcomes = requests.map((request) => evaluation.judge(request));
+    return { outcomes, state: evaluation.finish() };
+  }
+
+  /** Decides and publishes a batch. If it rejects, the batch's records may still appear, at a later takeover. */
+  async commit(state: BatchState): Promise<void> {
+    if (state.runs.length === 0) {
+      await this.#ballot.confirm();
+      return;
+    }
+    await this.#decide(state);
+    await Promise.all([this.#publishRecords(state), this.#publishKeys(state)]);
+    this.#head = headAfter(state);
+  }
+
+  /** Removes all values from the register. The highest state stays, because it hides the undecided ones. */
+  async cleanUp(): Promise<void> {
+    await this.#decide(emptyBatch(this.#head));
+    await this.#ports.deleteStatesAfter(this.#partition, this.#ballot.key);
+    this.#followsOthers = false;
+  }
+
+  async #decide(state: BatchState): Promise<void> {
+    this.#holdsRecords = state.runs.length > 0;
+    await this.#ballot.set(state);
+  }
+
+  async #publishFound(found: BatchState): Promise<void> {
+    const first: PackedGroup | undefined = found.runs[0];
+    if (first === undefined) return;
+    try {
+      await this.#publishRecords(found);
+    } catch (thrown) {
+      // Trims and fences never pass the published head. So if one has reached the batch, it was published before.
+      if ((await this.#ports.readWatermark(this.#partition)) < frameCounter(first.bytes)) throw thrown;
+    }
+    await this.#publishKeys(found);
+    await this.#ports.notePublished(this.#partition, frameTimeMs(first.bytes));
+  }
+
+  #publishRecords({ runs }: BatchState): Promise<unknown> {
+    return Promise.all(runs.map((run) => this.#ports.publish(run, 'QUORUM')));
+  }
+
+  #publishKeys({ keys }: BatchState): Promise<unknown> {
+    return Promise.all(keys.map(([name, state]) => this.#ports.putUsedKey(name, state)));
+  }
+}
+
+/** The head that the register's highest state records, without a takeover. All records up to it are published. */
+export async function recordedHead({ registers }: OwnerPorts, partition: string): Promise<number> {
+  return (await new KeyRegister<BatchState>(registers, partition, CODEC).highest())?.head ?? 0;
+}

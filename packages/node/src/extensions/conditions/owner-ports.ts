@@ -1,0 +1,35 @@
+/** The I/O that the owners of serial partitions need. owner-adapter.ts implements it on a replica. */
+import type { MendlogError, PackedGroup, RecordKey } from '@mendlog/core';
+import type { KeyState, StoredKey } from '@mendlog/core/logs';
+import type { WriteLevel } from '@mendlog/core/quorum';
+import type { Runtime } from '@mendlog/transport/runtime';
+import type { WrittenGroup } from '../../protocol/record-service.js';
+import type { RegisterStore } from '../../quorum/key-register.js';
+
+export interface OwnerPorts {
+  readonly runtime: Runtime;
+  /** The origin of the versions that this node assigns. */
+  readonly origin: string;
+  /** The clock for record timestamps. */
+  stampMs(): number;
+  /** The registers of the serial partitions. */
+  readonly registers: RegisterStore;
+  /** Deletes the states of a register that sort after this key, which are those of lower ballots. */
+  deleteStatesAfter(partition: string, key: string): Promise<void>;
+  /** Rejects with UNAVAILABLE if serial partitions were never used, and a node may run a release without them. */
+  expectSupported(): Promise<void>;
+  majorityOf(partition: string): number;
+  /** Reads keys at QUORUM, and resolves to the state of each. Never rejects. */
+  readKeys(partition: string, keys: readonly RecordKey[]): Promise<KeyState[]>;
+  /** Reads an idempotency key at QUORUM. It is undefined if it is unused, or was freed by a drop. Never rejects. */
+  readUsedKey(name: string): Promise<StoredKey | undefined | MendlogError>;
+  putUsedKey(name: string, state: StoredKey): Promise<void>;
+  /** Stores records with their versions, and keeps hints for the replicas that miss them. */
+  publish(run: PackedGroup, level: WriteLevel): Promise<WrittenGroup>;
+  /** The highest counter on a majority of the replicas. */
+  readHead(partition: string): Promise<number>;
+  /** The highest trim watermark or fence among the replicas that respond. */
+  readWatermark(partition: string): Promise<number>;
+  /** Tells the partition's consumers that records with this timestamp have only now been published, if that is late. */
+  notePublished(partition: string, timeMs: number): Promise<void>;
+}

@@ -1,0 +1,248 @@
+/**
+ * The owner of one serial partition on this node. It queues requests, and runs one batch of them at a time under its
+ * ballot (owned-ballot.ts). Any node may do so at any time: two owners only end each other's ballots.
+ *
+ *   no ballot --a request--> takeover --> batches --idle--> clean-up --idle for long--> forgotten
+ *       ^------------------- any error, and a random pause ------/
+ */
+import {
+  type Backoff,
+  BoundedQueue,
+  backoffMs,
+  LIMITS,
+  MendlogError,
+  reasonOf,
+  toMendlogError,
+  tooMany,
+} from '@mendlog/core';
+import { bytesInBatch, type SerialOutcome, type SerialRequest } from '@mendlog/core/logs';
+import { type Caller, refusedWrite, requestAbandoned } from '@mendlog/core/quorum';
+import type { Timer } from '@mendlog/transport/runtime';
+import { tasksOf } from '@mendlog/transport/tasks';
+import { isReplaced } from '../../quorum/key-register.js';
+import { OwnedBallot } from './owned-ballot.js';
+import type { OwnerPorts } from './owner-ports.js';
+
+interface QueuedWrite {
+  readonly request: SerialRequest;
+  readonly caller: Caller;
+  end(outcome: SerialOutcome): void;
+}
+
+interface QueuedHead {
+  readonly request?: undefined;
+  readonly caller: Caller;
+  /** Whether the register must hold no values before the answer. */
+  readonly empties: boolean;
+  resolve(head: number): void;
+  reject(error: MendlogError): void;
+}
+
+type Queued = QueuedWrite | QueuedHead;
+
+interface OwnerHooks {
+  /** Runs a batch together with those of the node's other owners. */
+  inRound(batch: () => Promise<void>): Promise<void>;
+  /** Charges a token's counter jump to the partition's rate limit. */
+  spendJump(jump: number): boolean;
+  /** Called once the owner has been idle for long. */
+  forget(): void;
+}
+
+/** How long an owner is idle before it removes the values from its register, and before it is forgotten. */
+const IDLE_MS = { cleanUp: 1000, forget: 60_000 };
+/**
+ * After this long without a batch, an owner confirms its ballot before it proposes. Had another node taken over
+ * meanwhile, the writes would otherwise get an unknown outcome.
+ */
+const UNCONFIRMED_MS = 100;
+/** The ballots that are tried for a request, as long as other nodes end them before it is proposed. */
+const BALLOTS_MAX = 4;
+const PAUSE: Backoff = { firstMs: 10, maxMs: 200 };
+
+export class PartitionOwner {
+  readonly #ports: OwnerPorts;
+  readonly #partition: string;
+  readonly #hooks: OwnerHooks;
+  readonly #queue = new BoundedQueue<Queued>({
+    itemsMax: LIMITS.writeQueueGroupsMax,
+    bytesMax: LIMITS.writeQueueBytesMax,
+    waitMsMax: LIMITS.queueWaitMsMax,
+    refusal: tooMany('writes'),
+  });
+  #ballot: OwnedBallot | undefined;
+  #confirmedMs = 0;
+  #failures = 0;
+  #running: Promise<void> | undefined;
+  #idleTimer: Timer | undefined;
+  #isClosed = false;
+
+  constructor(ports: OwnerPorts, partition: string, hooks: OwnerHooks) {
+    this.#ports = ports;
+    this.#partition = partition;
+    this.#hooks = hooks;
+  }
+
+  get isIdle(): boolean {
+    return this.#running === undefined;
+  }
+
+  /** Resolves to the write's outcome, once a majority has its records. Throws OVERLOADED. */
+  write(request: SerialRequest): Promise<SerialOutcome> {
+    const { write, caller } = request;
+    this.#expectCapacity(write.bytes.length);
+    return new Promise((end) => this.#enqueue({ request, caller, end }, write.bytes.length));
+  }
+
+  /** Resolves to the head, once every batch that may have been decided is published. Throws OVERLOADED. */
+  head(caller: Caller, { empties }: { readonly empties: boolean }): Promise<number> {
+    this.#expectCapacity(0);
+    return new Promise((resolve, reject) => this.#enqueue({ caller, empties, resolve, reject }, 0));
+  }
+
+  /** Rejects the queued requests, completes the batch in flight, and cleans up if it can. */
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    refuse(this.#queue.takeAll(), closing());
+    await this.#running;
+    this.#ports.runtime.clearTimeout(this.#idleTimer);
+    await this.#cleanUp();
+  }
+
+  #expectCapacity(bytes: number): void {
+    if (!this.#queue.hasCapacity(bytes)) throw this.#queue.refusal(this.#ports.runtime.now());
+  }
+
+  #enqueue(queued: Queued, bytes: number): void {
+    const { runtime } = this.#ports;
+    this.#queue.add(queued, bytes, runtime.now());
+    if (this.#running === undefined) this.#start(Promise.resolve());
+  }
+
+  #start(first: Promise<void>): void {
+    const { runtime } = this.#ports;
+    runtime.clearTimeout(this.#idleTimer);
+    this.#running = first.then(() => this.#runQueue());
+    tasksOf(runtime).watch('serial-writes', this.#running);
+  }
+
+  async #runQueue(): Promise<void> {
+    const { runtime } = this.#ports;
+    try {
+      while (this.#queue.length > 0) await this.#hooks.inRound(() => this.#runBatch(this.#takeBatch()));
+    } finally {
+      this.#running = undefined;
+    }
+    if (this.#isClosed) return;
+    const timer = this.#ballot?.needsCleanUp
+      ? runtime.setTimeout(() => this.#start(this.#cleanUp()), IDLE_MS.cleanUp)
+      : runtime.setTimeout(() => this.#hooks.forget(), IDLE_MS.forget);
+    this.#idleTimer = timer.unref();
+  }
+
+  #takeBatch(): Queued[] {
+    const batch: Queued[] = [];
+    let [bytes, records] = [0, 0];
+    for (let next = this.#queue.oldest; next !== undefined; next = this.#queue.oldest) {
+      const write = next.request?.write;
+      bytes += write === undefined ? 0 : bytesInBatch(write);
+      records += write?.ends.length ?? 1;
+      if (batch.length > 0 && (bytes > LIMITS.batchBytesTarget || records > LIMITS.batchRecordsMax)) break;
+      this.#queue.takeOldest();
+      batch.push(next);
+    }
+    this.#queue.turned(this.#ports.runtime.now());
+    return batch;
+  }
+
+  /** Answers every request of the batch. */
+  async #runBatch(batch: readonly Queued[]): Promise<void> {
+    const { runtime } = this.#ports;
+    for (let [left, ballots] = [batch, 1]; left.length > 0; ballots++) {
+      const proposed = new Set<Queued>();
+      try {
+        await this.#attempt(left, proposed);
+        this.#failures = 0;
+        return;
+      } catch (thrown) {
+        const error = toMendlogError(thrown);
+        this.#ballot = undefined;
+        refuse(proposed, outcomeUnknown(error));
+        left = left.filter((queued) => !proposed.has(queued));
+        if (!isReplaced(error) || ballots === BALLOTS_MAX || this.#isClosed) {
+          refuse(left, nothingWritten(error));
+          left = [];
+        }
+        await runtime.pause(backoffMs(PAUSE, ++this.#failures, runtime.random()));
+      }
+    }
+  }
+
+  /** Runs the batch under one ballot. Adds to `proposed` the writes that may take effect even if it rejects. */
+  async #attempt(batch: readonly Queued[], proposed: Set<Queued>): Promise<void> {
+    const { runtime, registers } = this.#ports;
+    const writes = batch.filter((queued) => queued.request !== undefined);
+    const heads = batch.filter((queued) => queued.request === undefined);
+    if (this.#ballot === undefined) {
+      // Nobody may end another owner's ballot for nothing, nor create a register by reading.
+      if (batch.every(({ caller }) => caller.isCancelled)) return refuse(batch, requestAbandoned());
+      if (writes.length === 0 && (await registers.get(this.#partition)) === undefined) {
+        for (const { resolve } of heads) resolve(0);
+        return;
+      }
+      this.#ballot = await OwnedBallot.takeOver(this.#ports, this.#partition);
+      this.#confirmedMs = runtime.now();
+    }
+    const ballot = this.#ballot;
+    const requests = writes.map(({ request }) => request);
+    const [{ state, outcomes }] = await Promise.all([
+      ballot.evaluate(requests, (jump) => this.#hooks.spendJump(jump)),
+      writes.length > 0 && runtime.now() - this.#confirmedMs > UNCONFIRMED_MS ? ballot.confirm() : undefined,
+    ]);
+    for (const [i, outcome] of outcomes.entries())
+      if (outcome.ok && outcome.firstCounter > state.head) proposed.add(writes[i] as Queued);
+    await ballot.commit(state);
+    if (heads.some(({ empties }) => empties)) await ballot.cleanUp();
+    this.#confirmedMs = runtime.now();
+    for (const [i, { end }] of writes.entries()) end(outcomes[i] as SerialOutcome);
+    for (const { resolve } of heads) resolve(ballot.head);
+  }
+
+  /** Never rejects. After a failure, the partition's next owner cleans up. */
+  async #cleanUp(): Promise<void> {
+    try {
+      if (this.#ballot?.needsCleanUp) await this.#ballot.cleanUp();
+    } catch {
+      this.#ballot = undefined;
+    }
+  }
+}
+
+function refuse(requests: Iterable<Queued>, error: MendlogError): void {
+  for (const queued of requests) {
+    if (queued.request === undefined) queued.reject(error);
+    else queued.end(refusedWrite(error));
+  }
+}
+
+export function closing(): MendlogError {
+  return new MendlogError('CLOSED', 'the node is closing: nothing was written');
+}
+
+export function outcomeUnknown(cause: MendlogError): MendlogError {
+  const why = isReplaced(cause) ? 'another node has taken over the partition' : reasonOf(cause);
+  return new MendlogError('WRITE_TIMEOUT', `outcome unknown: ${why.replace(/^outcome unknown: /, '')}`, {
+    cause,
+  });
+}
+
+/** The refusal of requests that were not proposed, although the step that failed may have had an unknown outcome. */
+function nothingWritten(cause: MendlogError): MendlogError {
+  if (isReplaced(cause))
+    return new MendlogError('OVERLOADED', 'several nodes compete for the partition: nothing was written', {
+      details: { retryAfterMs: PAUSE.maxMs },
+    });
+  if (['UNAVAILABLE', 'OVERLOADED', 'DISK_FULL', 'DISK_FAILED', 'CLOSED'].includes(cause.code)) return cause;
+  const why = `the partition's register or last batch is not available (${cause.code}): nothing was written`;
+  return new MendlogError('UNAVAILABLE', why, { cause });
+}

@@ -1,0 +1,166 @@
+/** Executes the writes of every kind that reach this node for a serial partition, by handing them to its owner. */
+import { createHash } from 'node:crypto';
+import {
+  decodePacked,
+  draftFloor,
+  encodeDrafts,
+  frameIsTombstone,
+  itemsOf,
+  MendlogError,
+  newAppendDrafts,
+  type PackedGroup,
+  packItems,
+  readDraft,
+  toMendlogError,
+} from '@mendlog/core';
+import {
+  BALLOTS_PARTITION,
+  type ConditionalWrite,
+  checkConditionalWrite,
+  draftKeysOf,
+  type SerialOutcome,
+  type SerialRequest,
+} from '@mendlog/core/logs';
+import {
+  acknowledgementsNeeded,
+  majorityOf,
+  refusedWrite,
+  tooFewReplicas,
+  type WriteLevel,
+  type WriteOptions,
+} from '@mendlog/core/quorum';
+import type { Peers } from '../../peers/peers.js';
+import type { Placement } from '../../peers/placement.js';
+import type { KeyedAppend, KeyedResult, RecordService } from '../../protocol/record-service.js';
+import type { RequestCaller } from '../../protocol/request-caller.js';
+import type { OwnerPorts } from './owner-ports.js';
+import { outcomeUnknown } from './partition-owner.js';
+import type { PartitionOwners } from './partition-owners.js';
+
+export interface SerialWritesOptions {
+  readonly owners: PartitionOwners;
+  readonly ports: Pick<OwnerPorts, 'runtime' | 'publish'>;
+  readonly peers: Pick<Peers, 'isAlive'>;
+  readonly placement: Pick<Placement, 'replicaSet'>;
+  readonly records: Pick<RecordService, 'scan'>;
+  readonly registerNameOf: (key: Pick<KeyedAppend, 'partition' | 'token' | 'key'>) => string;
+  readonly levelOf: (partition: string, level: WriteLevel | undefined) => WriteLevel;
+}
+
+interface WriteExtras {
+  /** Set for a plain write, whose first draft may carry a floor. */
+  readonly plain?: Pick<WriteOptions, 'byToken'>;
+  readonly batchHash?: string | undefined;
+}
+
+export class SerialWrites {
+  readonly #options: SerialWritesOptions;
+
+  constructor(options: SerialWritesOptions) {
+    this.#options = options;
+  }
+
+  /** Executes a write with conditions. Never rejects. */
+  async write(
+    write: ConditionalWrite,
+    caller: RequestCaller,
+    { plain, batchHash }: WriteExtras = {},
+  ): Promise<SerialOutcome> {
+    try {
+      checkConditionalWrite(write);
+      const { partition, bytes, token, idempotencyKey: key } = write;
+      const level = this.#levelOf(write);
+      const counter = plain === undefined ? 0 : draftFloor(new DataView(bytes.buffer), bytes.byteOffset);
+      const request: SerialRequest = {
+        write,
+        caller,
+        keys: draftKeysOf(write),
+        floor: { counter, byToken: plain?.byToken === true },
+        once:
+          key === undefined
+            ? undefined
+            : {
+                name: this.#options.registerNameOf({ partition, token, key }),
+                hash: hashOf(write),
+                batchHash,
+              },
+      };
+      const outcome = await this.#options.owners.write(request);
+      return outcome.ok && level !== 'QUORUM' ? await this.#spread(write, outcome, level) : outcome;
+    } catch (thrown) {
+      return refusedWrite(toMendlogError(thrown));
+    }
+  }
+
+  /** Executes a group of an ordinary write request. Never rejects. */
+  writePlain(group: PackedGroup, how: WriteOptions, caller: RequestCaller): Promise<SerialOutcome> {
+    return this.write({ ...group, consistency: how.level }, caller, { plain: how });
+  }
+
+  /** Executes an append with an idempotency key. Rejects like a write. */
+  async appendOnce(append: KeyedAppend, caller: RequestCaller): Promise<KeyedResult> {
+    const { partition, values, key: idempotencyKey, token, consistency, batchHash } = append;
+    const drafts = newAppendDrafts(this.#options.ports.runtime, partition, values);
+    const group = decodePacked(encodeDrafts([{ partition, drafts, floor: 0 }]))[0] as PackedGroup;
+    const outcome = await this.write({ ...group, idempotencyKey, token, consistency }, caller, { batchHash });
+    if (outcome.ok) return outcome;
+    throw MendlogError.fromShape(outcome.error);
+  }
+
+  /**
+   * Returns the write's level, raised to QUORUM. Throws UNAVAILABLE or TOO_FEW_NODES if it cannot be met now, because a
+   * failure after the proposal would leave the outcome unknown.
+   */
+  #levelOf({ partition, consistency }: ConditionalWrite): WriteLevel {
+    const requested = this.#options.levelOf(partition, consistency);
+    const replicas = this.#options.placement.replicaSet(partition);
+    const level = acknowledgementsNeeded(requested, replicas) > majorityOf(replicas) ? requested : 'QUORUM';
+    this.#expectAlive(partition, level);
+    this.#expectAlive(BALLOTS_PARTITION, 'QUORUM');
+    return level;
+  }
+
+  #expectAlive(partition: string, level: WriteLevel): void {
+    const { peers, placement } = this.#options;
+    const replicas = placement.replicaSet(partition);
+    const needed = acknowledgementsNeeded(level, replicas);
+    if (replicas.filter((node) => peers.isAlive(node)).length < needed)
+      throw tooFewReplicas(peers, replicas, needed);
+  }
+
+  /**
+   * Stores a published write's records on more than a majority. This happens after its batch, so that a slow replica
+   * holds up only the writes that need it.
+   */
+  async #spread(
+    { partition, ends }: PackedGroup,
+    written: KeyedResult,
+    level: WriteLevel,
+  ): Promise<SerialOutcome> {
+    const { records, ports, placement } = this.#options;
+    const { firstCounter: counter, origin } = written;
+    const range = {
+      from: { counter, origin },
+      to: { counter: counter + ends.length - 1, origin },
+      limit: ends.length,
+    };
+    try {
+      const { frames } = await records.scan(partition, range, 'QUORUM');
+      await Promise.all(frames.map((frame) => ports.publish(packItems(partition, [frame]), level)));
+      return { ...written, level, acks: acknowledgementsNeeded(level, placement.replicaSet(partition)) };
+    } catch (thrown) {
+      return refusedWrite(outcomeUnknown(toMendlogError(thrown)));
+    }
+  }
+}
+
+/** Hashes a write's keys and values, but not its conditions. For appends, it equals the hash in keyed-appends.ts. */
+function hashOf(write: PackedGroup): string {
+  const hash = createHash('sha256');
+  for (const draft of itemsOf(write)) {
+    const { key, value } = readDraft(draft);
+    if (key !== undefined) hash.update(`${frameIsTombstone(draft) ? 'delete' : 'put'}${JSON.stringify(key)}`);
+    hash.update(`${value.length}:`).update(value);
+  }
+  return hash.digest().toString('base64url', 0, 18);
+}

@@ -1,0 +1,54 @@
+/** The wire format of writes to serial partitions, which clients send and gateways and nodes forward to the owner. */
+import { decodePacked, encodePacked, LIMITS, MendlogError } from '@mendlog/core';
+import type { ConditionalWrite } from '@mendlog/core/logs';
+import { z } from 'zod';
+import { AnyWriteLevel, Bytes, Counter, IdempotencyKey } from './schemas.js';
+
+const Expected = z.union([z.enum(['absent', 'present']), z.array(z.string().max(40)).max(64).readonly()]);
+
+/**
+ * `packed` holds a group of drafts for each of `writes`. Unknown fields are refused, so that no condition of a later
+ * release is ignored.
+ */
+export const ConditionalWritesInput = z.strictObject({
+  packed: Bytes,
+  writes: z
+    .array(
+      z.strictObject({
+        conditions: z
+          .array(z.strictObject({ index: Counter, expected: Expected }))
+          .max(LIMITS.conditionsMax)
+          .readonly()
+          .optional(),
+        ifHead: Counter.optional(),
+        idempotencyKey: IdempotencyKey.optional(),
+        /** The ID of the caller's token. Set by a gateway or node that forwards the write. */
+        token: z.string().optional(),
+        consistency: AnyWriteLevel.optional(),
+      }),
+    )
+    .max(LIMITS.conditionalWritesMax),
+});
+
+type PackedWrites = z.infer<typeof ConditionalWritesInput>;
+
+export function packConditionalWrites(writes: readonly ConditionalWrite[]): PackedWrites {
+  return {
+    packed: encodePacked(writes),
+    writes: writes.map(({ conditions, ifHead, idempotencyKey, token, consistency }) => ({
+      conditions,
+      ifHead,
+      idempotencyKey,
+      token,
+      consistency,
+    })),
+  };
+}
+
+/** Throws MALFORMED or TOO_LARGE. */
+export function unpackConditionalWrites({ packed, writes }: PackedWrites): ConditionalWrite[] {
+  const groups = decodePacked(packed);
+  if (groups.length !== writes.length)
+    throw new MendlogError('MALFORMED', `${writes.length} writes have ${groups.length} groups of records`);
+  return groups.map((group, i) => Object.assign(group, writes[i]));
+}

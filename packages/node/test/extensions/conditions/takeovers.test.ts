@@ -1,0 +1,209 @@
+// Owners of serial partitions that fail, compete and restart, on real nodes.
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { bytesCodec, type Client } from '@mendlog/client';
+import { MendlogError } from '@mendlog/core';
+import { BALLOTS_PARTITION, decodeBatchState } from '@mendlog/core/logs';
+import { refusedWrite } from '@mendlog/core/quorum';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
+import { all } from '@mendlog/test-support/collect';
+import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest';
+import { Conditions } from '../../../src/extensions/conditions/conditions.js';
+import { OwnedBallot } from '../../../src/extensions/conditions/owned-ballot.js';
+import { PeerFeatures } from '../../../src/peers/peer-features.js';
+import { NodeCoordinator } from '../../../src/quorum/node-coordinator.js';
+
+let cluster: BareCluster;
+let client: Client;
+
+beforeAll(async () => {
+  cluster = await BareCluster.start(3);
+  client = cluster.client('n1');
+});
+afterEach(() => void vi.restoreAllMocks());
+afterAll(() => cluster[Symbol.asyncDispose]());
+
+const { write } = NodeCoordinator.prototype;
+const UNKNOWN = { code: 'WRITE_TIMEOUT' };
+
+/** Makes the next writes to a partition fail on their coordinator, which stores nothing. */
+function failWrites(partition: string, count: number, code: 'WRITE_TIMEOUT' | 'DISK_FULL' = 'WRITE_TIMEOUT') {
+  let left = count;
+  return vi.spyOn(NodeCoordinator.prototype, 'write').mockImplementation(function (
+    this: NodeCoordinator,
+    groups,
+    ...rest
+  ) {
+    if (!groups.some((group) => group.partition === partition) || left-- <= 0)
+      return write.call(this, groups, ...rest);
+    return Promise.resolve(groups.map(() => refusedWrite(new MendlogError(code, 'planted'))));
+  });
+}
+
+async function recordsOf(partition: string) {
+  const records = await all(client.partition(partition).scan());
+  return records.map(({ id, value }) => [id, value]);
+}
+
+/** The number of records in each state of the partition's register. */
+async function registerOf(partition: string): Promise<number[]> {
+  const states = client
+    .partition(BALLOTS_PARTITION, { codec: bytesCodec })
+    .entries({ prefix: `${partition}/` });
+  return (await all(states)).map(({ value }) =>
+    decodeBatchState(value).runs.reduce((sum, { ends }) => sum + ends.length, 0),
+  );
+}
+
+test('takeover: completes a decided batch before it judges the next write', async () => {
+  const keys = client.partition('decided@serial');
+  const { version } = await keys.put('k', 'old');
+  failWrites(keys.name, 1);
+  await expect(keys.put('k', 'decided', { ifVersion: version })).rejects.toMatchObject(UNKNOWN);
+  expect(await keys.get('k')).toMatchObject({ value: 'old' });
+  await expect(keys.put('k', 'late', { ifVersion: version })).rejects.toMatchObject({ code: 'CONFLICT' });
+  expect(await recordsOf(keys.name)).toEqual([[2, 'decided']]);
+});
+
+test('takeover: a retry finds its first attempt before its condition is judged, and modify is not retried', async () => {
+  const partition = client.partition<number>('retried@serial');
+  const calls = [
+    () => partition.append(1),
+    () => partition.appendAll([2, 3], { ifHead: 1 }),
+    () => partition.append(4, { idempotencyKey: 'a' }),
+    () => partition.writeAll([{ put: 'k', value: 5, ifAbsent: true }], { idempotencyKey: 'b' }),
+    () => expect(partition.modify('k', (n = 0) => n + 1)).rejects.toMatchObject(UNKNOWN),
+  ];
+  for (const call of calls) {
+    failWrites(partition.name, 1);
+    await call();
+  }
+  expect(await partition.head()).toBe(6);
+  expect(await recordsOf(partition.name)).toEqual([1, 2, 3, 4, 6].map((n) => [n, n]));
+});
+
+test('takeover: a batch that was never proposed is judged again at its retry', async () => {
+  const log = client.partition('undecided@serial');
+  await log.append('first');
+  const failing = failWrites(BALLOTS_PARTITION, 1);
+  const appending = log.append('lost', { ifHead: 1 }).catch((error: unknown) => error);
+  await vi.waitFor(() => expect(failing).toHaveBeenCalled(), { interval: 1 });
+  const other = await log.append('other');
+  const expected = other.id === 2 ? { code: 'CONFLICT', details: { head: 2 } } : { id: 2 };
+  expect(await appending).toMatchObject(expected);
+  expect(await log.head()).toBe(other.id);
+});
+
+test('takeover: a drop removes a batch that was decided but not published', async () => {
+  const keys = client.partition('dropped@serial');
+  await keys.put('a', 1);
+  failWrites(keys.name, 1);
+  await expect(keys.put('b', 2)).rejects.toMatchObject(UNKNOWN);
+  await keys.drop();
+  expect([await keys.head(), await recordsOf(keys.name), await registerOf(keys.name)]).toEqual([2, [], [0]]);
+});
+
+test.each(['trimmed', 'purged'])('takeover: a batch that was %s counts as published', async (how) => {
+  const keys = client.partition(`${how}@serial`);
+  // Keep the batch in the register.
+  vi.spyOn(OwnedBallot.prototype, 'cleanUp').mockRejectedValue(new Error('planted'));
+  await keys.writeAll([{ put: 'a', value: 1 }, { delete: 'b' }]);
+  await (how === 'trimmed' ? keys.trim(2) : cluster.purge(keys.name));
+  failWrites(BALLOTS_PARTITION, 1);
+  await expect(keys.put('c', 1)).rejects.toMatchObject(UNKNOWN);
+  expect(await keys.put('c', 2, { ifAbsent: true })).toMatchObject({ id: 3 });
+});
+
+test('trims: without a working owner, as on a full disk, all batches but the last are trimmed', async () => {
+  const log = client.partition('full@serial');
+  for (const value of [1, 2, 3]) await log.append(value);
+  const full = failWrites(BALLOTS_PARTITION, Number.POSITIVE_INFINITY, 'DISK_FULL');
+  await expect(log.put('k', 0)).rejects.toMatchObject(UNKNOWN);
+  await expect(log.put('k', 0)).rejects.toMatchObject({ code: 'DISK_FULL' });
+  await expect(log.trim(3)).rejects.toMatchObject({ code: 'DISK_FULL' });
+  expect(await recordsOf(log.name)).toEqual([[3, 3]]);
+  full.mockRestore();
+  await log.trim(3);
+  expect(await recordsOf(log.name)).toEqual([]);
+});
+
+test('owners: rivals lose no update, and leave one empty state when they are idle', async () => {
+  // Execute each call on the next node in turn.
+  const nodes: Conditions[] = [];
+  const { writeAllHere } = Conditions.prototype;
+  let calls = 0;
+  vi.spyOn(Conditions.prototype, 'writeAllHere').mockImplementation(function (this: Conditions, ...given) {
+    if (!nodes.includes(this)) nodes.push(this);
+    return writeAllHere.apply(nodes[calls++ % nodes.length] ?? this, given);
+  });
+  for (let i = 0; nodes.length < 3; i++)
+    await client.partition(`find${i}@serial`).put('k', 0, { ifAbsent: true });
+
+  const outcomes = await Promise.all(
+    cluster.ids.map(async (id) => {
+      const lists = cluster.client(id).partition<string[]>('rivals@serial');
+      const own: [string, string][] = [];
+      for (let i = 0; own.filter(([, code]) => code === 'ok').length < 5; i++) {
+        const adding = lists.modify('k', (list = []) => [...list, `${id}.${i}`]);
+        own.push([
+          `${id}.${i}`,
+          await adding.then(
+            () => 'ok',
+            ({ code }: MendlogError) => code,
+          ),
+        ]);
+      }
+      return own;
+    }),
+  );
+  const lists = client.partition<string[]>('rivals@serial');
+  const head = await lists.head();
+  const list = (await lists.get('k'))?.value ?? [];
+  expect([list.length, new Set(list).size]).toEqual([head, head]);
+  for (const [item, code] of outcomes.flat())
+    if (code !== 'WRITE_TIMEOUT') expect(list.includes(item), `${item}: ${code}`).toBe(code === 'ok');
+  await expect.poll(() => registerOf(lists.name), { timeout: 10_000 }).toEqual([0]);
+}, 30_000);
+
+test('upgrade: the first use needs every node, marks the stores, and is remembered while a node is down', async () => {
+  await using fresh = await BareCluster.start(3);
+  const formats = () =>
+    fresh.ids.map((id) => JSON.parse(readFileSync(join(fresh.dataDirOf(id), 'meta.json'), 'utf8')).format);
+  const own = fresh.client('n1');
+  const keys = own.partition('first@serial');
+  const { has } = PeerFeatures.prototype;
+  const older = vi.spyOn(PeerFeatures.prototype, 'has').mockImplementation(function (
+    this: PeerFeatures,
+    nodeId,
+    feature,
+  ) {
+    return feature !== 'hasConditions' && has.call(this, nodeId, feature);
+  });
+  const uses = [
+    () => keys.put('k', 1),
+    () => keys.put('k', 1, { ifAbsent: true }),
+    () => own.createPartition(keys.name),
+    () => own.createToken('t', { read: [keys.name] }),
+    () => own.retention.set(keys.name, { maxAgeMs: 86_400_000 }),
+  ];
+  for (const use of uses)
+    await expect(use(), String(use)).rejects.toMatchObject({
+      code: 'UNAVAILABLE',
+      message: expect.stringContaining('upgrade'),
+    });
+  older.mockRestore();
+  expect([await keys.head(), formats()]).toEqual([0, [12, 12, 12]]);
+
+  const { version } = await keys.put('k', 1, { ifAbsent: true });
+  await expect.poll(formats).toEqual([14, 14, 14]);
+  await fresh.converged();
+  await fresh.stopAll();
+  await fresh.startAll({}, ['n1', 'n2']);
+  const again = fresh.client('n1');
+  await again.ready();
+  expect(await again.partition(keys.name).put('k', 2, { ifVersion: version })).toMatchObject({ id: 2 });
+
+  await fresh.start('n3');
+  await fresh.converged();
+  expect(await fresh.contents(keys.name, 'ALL')).toHaveLength(1);
+}, 60_000);

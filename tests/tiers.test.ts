@@ -1,4 +1,4 @@
-// A test that nothing runs, or that runs differently each time in the gate, would go unnoticed.
+// Checks tiers.ts: every test file belongs to a tier, and the random tests of the gate use a fixed seed.
 import { spawnSync } from 'node:child_process';
 import { expect, test } from 'vitest';
 import { GATE, matching, ROOT, SHARDS, sourceOf, testFiles, tiersOf } from './tiers.js';

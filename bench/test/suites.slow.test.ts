@@ -1,4 +1,5 @@
-// Runs the benchmark command at its smoke sizes. It checks that rows measured something, never how fast.
+// Runs the benchmark command at its smallest ("smoke") sizes, and checks that every row has a measurement. Speed is
+// never asserted.
 import { readdirSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { type Ending, startCommand } from '@mendlog/test-support/command';

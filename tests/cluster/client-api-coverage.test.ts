@@ -1,4 +1,5 @@
-// A client method that is tested on one route only may fail on the others.
+// Checks that tests/support/client-api.ts, the suite that runs over every route to a cluster, covers every client
+// method.
 
 import { COVERED_METHODS, methodsOf } from '@mendlog/test-support/client-api';
 import { startCluster } from '@mendlog/testing';

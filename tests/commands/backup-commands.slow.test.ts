@@ -1,5 +1,5 @@
-// The commands for backups and exports as a user runs them: what they print, what they refuse, and what is left where
-// they die.
+// The backup and export commands as real processes: their output, their refusals, and the files that remain if they
+// are killed.
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join } from 'node:path';

@@ -1,4 +1,5 @@
-// `mendlog integration-test` itself: it passes, it notices what goes wrong, and it leaves nothing behind.
+// The `mendlog integration-test` command: it passes on a healthy cluster, reports a failed step, and leaves no
+// process or file behind.
 import { readdirSync } from 'node:fs';
 import { expectNothingRuns } from '@mendlog/test-support/account';
 import { type Command, mendlog, untilPrinted } from '@mendlog/test-support/command';

@@ -1,4 +1,5 @@
-// The load test against real nodes: what it counts is what they hold, and it ends well however the run ends.
+// `mendlog load-test` against real nodes: its counts match the stored records, and it reports clearly after invalid
+// options, Ctrl-C or the death of the cluster.
 import { resolve } from 'node:path';
 import { expectOneSentence } from '@mendlog/test-support/account';
 import { type Ending, mendlog, runMendlog, startCommand, untilPrinted } from '@mendlog/test-support/command';

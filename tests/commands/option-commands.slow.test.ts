@@ -1,4 +1,5 @@
-// Commands that could lose something say so.
+// Commands that could silently drop a setting or a record warn or fail: `partitions configure` and `update`, `import`
+// and `consumers restrict`.
 
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { runMendlog } from '@mendlog/test-support/command';

@@ -1,6 +1,7 @@
-// docs/rest.md, command by command, by curl against three real nodes and a gateway: each answer is the one shown.
+// Runs each curl command of docs/rest.md against three real nodes and a gateway, and compares the response with the
+// documented one.
 //
-// MENDLOG_UPDATE_DOCS=1 writes the answers that were given into the page.
+// MENDLOG_UPDATE_DOCS=1 writes the actual responses into the page.
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import type { Jobs } from '@mendlog/node';

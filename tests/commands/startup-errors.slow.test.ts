@@ -1,4 +1,5 @@
-// What a user can get wrong before anything runs. Each time: one sentence, status 1, and nothing left behind.
+// Invalid arguments, input, ports and data directories at startup. Each gives a one-line error and status 1, and
+// leaves nothing behind.
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { hostname } from 'node:os';

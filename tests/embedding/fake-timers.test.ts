@@ -1,4 +1,4 @@
-// An app that fakes timers in its tests has a node and a client in the same process: they keep to the real ones.
+// A node and its client keep using real timers when the application's tests install fake ones in the same process.
 import { mock } from 'node:test';
 import { createClient } from '@mendlog/client';
 import { createNode } from '@mendlog/node';

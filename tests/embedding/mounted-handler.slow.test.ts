@@ -1,4 +1,5 @@
-// A node in the server of an app, as people have one: beside the app's own routes, with a client that goes through it.
+// A node's HTTP handler mounted in an application's server, beside the application's own routes, with a client that
+// connects through that server.
 import { createServer, type IncomingMessage, type RequestListener, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { getRequestListener } from '@hono/node-server';

@@ -1,4 +1,5 @@
-// Under `exactOptionalPropertyTypes`, an optional option takes `undefined` only if its type says so.
+// Checks, with the TypeScript compiler, that the optional options of the public API accept `undefined` under
+// `exactOptionalPropertyTypes`.
 import { join, relative } from 'node:path';
 import ts from 'typescript';
 import { expect, test } from 'vitest';

@@ -1,4 +1,4 @@
-// What `mendlog dev` prints for people to copy.
+// Extracts the token and the sample code from the output of `mendlog dev`.
 import type { Command } from './command.js';
 import { untilPrinted } from './command.js';
 

@@ -1,4 +1,4 @@
-// Fake timers for tests of code that captures the real ones (src/system-runtime.ts).
+// Fake timers for tests of code that uses `systemRuntime`, which captures the real timers when it loads.
 import { vi } from 'vitest';
 import type { systemRuntime } from '../../packages/transport/src/system-runtime.js';
 

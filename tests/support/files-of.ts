@@ -1,4 +1,4 @@
-// For tests that a directory stays untouched.
+// Lists the files of a directory with their hashes, so that a test can check that nothing has changed.
 
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';

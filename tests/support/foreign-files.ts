@@ -1,4 +1,4 @@
-// What file systems and other programs leave in a directory.
+// Creates the files that file systems and other programs leave in a directory, such as .DS_Store and lost+found.
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 

@@ -1,4 +1,5 @@
-// A `mendlog gateway` process in front of the nodes: the base port and the four after the nodes' are its own.
+// Starts a `mendlog gateway` process in front of test nodes. It listens on the base port, and on the four ports after
+// those of the nodes.
 import { type Command, mendlog, untilPrinted } from './command.js';
 import type { Nodes } from './nodes.js';
 

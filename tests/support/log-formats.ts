@@ -1,4 +1,4 @@
-// A line of each format, with what a query has to find in it.
+// A sample line of each log format, with the time, level and fields that a query must find in it.
 import { readFileSync } from 'node:fs';
 
 export const WRITTEN_MS = Date.parse('2026-12-30T09:00:00Z');

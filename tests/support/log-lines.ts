@@ -1,3 +1,5 @@
+// Deterministic JSON log lines, as text and as record frames, with helpers that write them to a store and read them
+// back.
 import {
   allRows,
   encodeFrame,

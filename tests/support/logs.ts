@@ -1,4 +1,4 @@
-// Log files to write, and their lines as counted here, apart from the code under test.
+// Sample log files for tests, and a line splitter that is independent of the code under test.
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 

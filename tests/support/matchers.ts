@@ -1,4 +1,5 @@
-// The matchers of this process, and frames to run them on.
+// The query matchers that are available (WebAssembly, and the native addon if it was built), and a builder of record
+// frames for them.
 import { encodeFrame, type LogRecord } from '@mendlog/core';
 import { loadMatcher } from '@mendlog/query/matcher';
 import { nativeBuild } from './native-build.js';

@@ -1,4 +1,4 @@
-// Which processes of this machine have a text in their command line.
+// Finds the processes on this machine whose command line contains a given text.
 import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 

@@ -1,4 +1,4 @@
-// Records made to measure: chosen counters and origins, as no coordinator would give them.
+// Builds versions, record frames, groups and hints with chosen counters and origins, without a coordinator.
 import {
   encodeDraft,
   encodeFrame,

@@ -1,4 +1,4 @@
-// What a seed repeats (mulberry32).
+// Reproducible pseudo-random numbers and bytes from a seed (mulberry32).
 
 /** 32-bit numbers without end. */
 export function seededNumbers(seed: number): () => number {

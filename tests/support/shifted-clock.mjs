@@ -1,4 +1,5 @@
-// --import this: the clock of this process is off by as many ms as the file CLOCK_SHIFT_FILE says, which may change.
+// Preload with --import to shift Date.now() by the milliseconds in the file that CLOCK_SHIFT_FILE names. A test can
+// change the file while the process runs.
 import { readFileSync } from 'node:fs';
 
 const now = Date.now.bind(Date);

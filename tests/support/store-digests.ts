@@ -1,4 +1,4 @@
-// What a store on LMDB holds of a partition, and that its digests are those of its records.
+// Reads a partition's records from a store, and checks that the stored digests match them.
 import {
   LIMITS,
   type Store,

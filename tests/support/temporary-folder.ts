@@ -1,4 +1,4 @@
-// A folder that goes with its scope.
+// A temporary directory that is deleted at the end of its `using` scope.
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

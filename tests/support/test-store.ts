@@ -1,3 +1,4 @@
+// Opens LMDB stores with the tests' kernel and secret. TestStore keeps one in a temporary directory.
 import { loadKernel, partitionKey } from '@mendlog/merkle';
 import { LmdbStore } from '../../packages/storage/src/store/lmdb-store.js';
 import type { LmdbStoreOptions } from '../../packages/storage/src/store/store-options.js';

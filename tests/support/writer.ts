@@ -1,4 +1,5 @@
-// Keeps appends outstanding while nodes die, remembers what became of each, and compares that with what is stored.
+// A writer for crash tests: it keeps appends in flight while nodes are killed, records each outcome, and compares the
+// outcomes with the stored records.
 import { setTimeout as delay } from 'node:timers/promises';
 import { bytesCodec, type Client, type ErrorCode, MendlogError } from '@mendlog/client';
 

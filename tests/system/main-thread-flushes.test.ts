@@ -1,4 +1,5 @@
-// A flush on the main thread would freeze the whole node while its disk hangs.
+// A node never flushes on its main thread, which would freeze it while its disk hangs. A preloaded C library ends the
+// node's process at any such flush.
 import { execFileSync, spawnSync } from 'node:child_process';
 import { statSync } from 'node:fs';
 import { join } from 'node:path';

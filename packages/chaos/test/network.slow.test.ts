@@ -1,4 +1,5 @@
-// A process that is placed on the faulty network cannot get around its faults.
+// The fault-injecting network of the chaos tests: a real process on it cannot bypass a blocked link by dialling
+// another address of the peer.
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';
 import { createServer } from 'node:http';

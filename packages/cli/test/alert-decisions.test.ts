@@ -1,4 +1,5 @@
-// The decisions of an alert, without a cluster or a clock.
+// When `mendlog alert` fires and resolves, and how it makes up for missed checks. The tests need no cluster and no
+// clock.
 import { MendlogError, type TimeWindow } from '@mendlog/core';
 import { expect, test } from 'vitest';
 import { FIRST_JUDGEMENT, judge } from '../src/alert/judge.js';

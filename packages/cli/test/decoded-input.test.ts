@@ -1,4 +1,4 @@
-// Input is decoded the same way however it is chunked, and undecodable input is named.
+// Decoding of command input: the result is the same for any chunk size, and errors say why input cannot be decoded.
 import { isUtf8 } from 'node:buffer';
 import { gzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';

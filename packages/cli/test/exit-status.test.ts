@@ -1,4 +1,4 @@
-// What a script may conclude from how a command ends.
+// The exit status for each error code. Scripts rely on status 4 to mean that nothing was written.
 import { MendlogError } from '@mendlog/core';
 import { expect, test } from 'vitest';
 import { exitStatusOf } from '../src/common/exit-status.js';

@@ -1,4 +1,4 @@
-// What `mendlog inspect` samples in a file, and finds in it.
+// `mendlog inspect`: which lines of a log file it samples, and what it reports about them.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';

@@ -1,4 +1,4 @@
-// The buffer of a server's log, on an output that takes a given number of bytes and then fails.
+// The buffer for a server's own log lines, against a fake output that accepts a given number of bytes and then fails.
 import { expect, test } from 'vitest';
 import { BUFFER_BYTES_MAX, LineBuffer, type LineKind } from '../src/server/line-buffer.js';
 

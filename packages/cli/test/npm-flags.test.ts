@@ -1,4 +1,4 @@
-// Detection of options that npm consumed.
+// Detection of options that npm consumed instead of passing them on, as in `npm start --base-port 9000` without `--`.
 import { Command } from 'commander';
 import { expect, it } from 'vitest';
 import { npmFlagsError } from '../src/common/npm-flags.js';

@@ -1,4 +1,5 @@
-// Follows real files step by step, so that each rotation falls at a known point between two scans.
+// The file shipper of `mendlog ship` on real files. It is driven step by step, so that each log rotation falls at a
+// known point between two scans.
 import {
   appendFileSync,
   copyFileSync,

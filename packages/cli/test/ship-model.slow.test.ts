@@ -1,4 +1,5 @@
-// Random appends, renames, copies, truncations, gzip, gunzip, links, outages, restarts and kills.
+// Model test of `mendlog ship`: the shipped lines are compared with a model of the log files after random appends,
+// renames, copies, truncations, gzip, gunzip, links, outages, restarts and kills.
 import { join } from 'node:path';
 import { Seeded } from '@mendlog/core/conformance';
 import { replay, SEED, scaled } from '@mendlog/test-support/seed';

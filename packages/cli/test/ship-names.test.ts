@@ -1,4 +1,4 @@
-// The partition that {name} gives a file.
+// The partition name that `mendlog ship` derives from a file name with the `{name}` placeholder.
 import { checkPartitionName } from '@mendlog/core';
 import { expect, test } from 'vitest';
 import { logName, partitionFor } from '../src/ship/files/partition-names.js';

@@ -1,4 +1,4 @@
-// File patterns with backslashes in names, and with the roots of Windows.
+// The file patterns of `mendlog ship`, with backslashes in names and with Windows root paths.
 import { mkdirSync, realpathSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, relative, win32 } from 'node:path';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';

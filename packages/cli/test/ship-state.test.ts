@@ -1,4 +1,5 @@
-// The state directory: what a released shipper left in it, and what a crash does.
+// The state directory of `mendlog ship`: resuming from the state of an earlier release, and after a crash while
+// offsets are saved.
 import { createHash } from 'node:crypto';
 import {
   appendFileSync,

@@ -1,4 +1,5 @@
-// `--multiline auto`, as the shipper cuts a file.
+// `mendlog ship --multiline auto`: the lines of a stack trace, and the parts of a split container log line, are
+// joined into one record.
 import { Seeded } from '@mendlog/core/conformance';
 import { expect, test } from 'vitest';
 import { isStackFrame } from '../src/records/stack-traces.js';

@@ -1,4 +1,4 @@
-// A partition as an app sees it, against a real node.
+// The client's partition API (writes, reads, scans and tails), against a real node.
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,4 +1,5 @@
-// How the client splits and holds writes, so that appends leave a paused node and puts keep their order.
+// How the client splits batches and delays writes, so that appends can avoid a paused node while puts of one key keep
+// their order.
 import { draftOf } from '@mendlog/core';
 import { expect, test } from 'vitest';
 import type { NodeConnection } from '../src/connections/node-pool.js';

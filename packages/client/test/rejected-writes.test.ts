@@ -1,3 +1,4 @@
+// The client's retry queue for writes that a node did not store.
 import { MendlogError } from '@mendlog/core';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { expect, test } from 'vitest';

@@ -1,3 +1,5 @@
+// The client's queue of runs (consecutive writes that are routed and sent together): its bounds and order, and the
+// limit on requests in flight.
 import { draftOf } from '@mendlog/core';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { expect, test } from 'vitest';

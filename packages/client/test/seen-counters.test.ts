@@ -1,3 +1,4 @@
+// The highest counter that a client has seen in each partition, which keeps its later writes ordered after it.
 import { expect, test } from 'vitest';
 import { SeenCounters } from '../src/writes/seen-counters.js';
 

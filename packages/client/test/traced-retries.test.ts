@@ -1,4 +1,5 @@
-// OpenTelemetry finds the parent of a span in the asynchronous context.
+// Each attempt of a retried write gets a span in its caller's trace. Tracing is mocked with AsyncLocalStorage, which
+// is also how OpenTelemetry finds the parent of a span.
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { decodeItems, MendlogError, newAppendDraft } from '@mendlog/core';
 import { systemRuntime as runtime } from '@mendlog/transport/system-runtime';

@@ -1,4 +1,5 @@
-// Writes that share a run behave as they would alone. The nodes are fakes that respond on demand.
+// The client joins consecutive writes into runs, which it routes and sends together. Each write must behave as it
+// would alone. The nodes are fakes that respond on demand.
 import {
   decodePacked,
   draftOf,

@@ -1,4 +1,5 @@
-// What the Healing page says, without a browser. tests/system/console-healing.test.ts drives the page.
+// The logic of the console's Healing page (verdict, problems and timeline), without a browser.
+// tests/system/console-healing.test.ts drives the page.
 import { expect, test } from 'vitest';
 import { time } from '../src/format-numbers-and-times.ts';
 import { type Incident, minorOf, outcomeOf, placed } from '../src/healing/history/incidents.ts';

@@ -1,4 +1,4 @@
-// What the console shows of records, without a browser. tests/system/console-*.test.ts drive the pages.
+// How the console lists and formats records, without a browser. tests/system/console-*.test.ts drive the pages.
 import { highlightTerms, parseQuery } from '@mendlog/query';
 import { expect, test } from 'vitest';
 import { highlighterOf, lineOf, visible } from '../src/records/highlight.ts';

@@ -1,3 +1,4 @@
+// Helpers for checking that several kernels return the same result, or throw the same class of error.
 import { expect } from 'vitest';
 
 /** The result of a call, or the class of its error: kernels may word a refusal differently. */

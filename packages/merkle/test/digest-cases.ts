@@ -1,4 +1,4 @@
-// The vectors of keys, tags and rows as checks.
+// Turns the test vectors for key derivation, record hashes and digest rows into checks of a kernel.
 import {
   type BytesText,
   bytesOf,

@@ -1,4 +1,5 @@
-// On random sets the kernels agree about every buffer, and what a sketch finds is the difference of the sets.
+// On random sets, all kernels produce the same sketch bytes, and decoding a sketch yields exactly the difference of
+// the sets.
 import type { DigestKernel } from '@mendlog/core';
 import { symbolsBytesMax } from '@mendlog/core';
 import fc from 'fast-check';

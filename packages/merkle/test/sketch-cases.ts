@@ -1,4 +1,4 @@
-// The vectors of the sketch as checks.
+// Turns the test vectors for sketches into checks of a kernel.
 import {
   type BytesText,
   bytesOf,

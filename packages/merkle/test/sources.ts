@@ -1,4 +1,4 @@
-// The digests of the sources of a kernel, as they are now.
+// Computes the digests of a kernel's current Rust sources, so that a test can detect an outdated build.
 import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 

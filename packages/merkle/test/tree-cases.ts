@@ -1,4 +1,4 @@
-// The vectors of the Merkle tree view as checks.
+// Turns the test vectors for the Merkle tree view into checks of a kernel.
 import {
   type BytesText,
   bytesOf,

@@ -1,4 +1,4 @@
-// The vectors of crates/merkle/vectors, and the kernels of this process that must pass them.
+// Loads the test vectors of crates/merkle/vectors, and lists the available kernels that must pass them.
 import { readFileSync } from 'node:fs';
 import type { DigestKernel } from '@mendlog/core';
 import { createOracleKernel } from '@mendlog/core/digest-oracle';

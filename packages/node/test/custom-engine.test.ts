@@ -1,4 +1,4 @@
-// Nodes on an engine of the caller's, here the one in memory, in place of a data folder.
+// Nodes on a storage engine that the caller supplies instead of a data directory. The tests use the in-memory engine.
 
 import { randomUUID } from 'node:crypto';
 import { readdirSync } from 'node:fs';

@@ -1,3 +1,4 @@
+// Column blocks: a query decodes only the rows and columns that it needs, and corruption never causes a wrong result.
 import { itemAt, packItems } from '@mendlog/core';
 import { ALL_TIME, planQuery, prepareSearch } from '@mendlog/query';
 import { ARRIVAL_MS, frameOf, MATCHERS } from '@mendlog/test-support/matchers';

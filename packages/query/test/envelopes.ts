@@ -1,4 +1,5 @@
-// A line as each transport delivers it. Where a transport has a level for the whole stream, that is "warn".
+// Wraps a log line in the envelope of each transport, such as syslog or journald. Where a transport has a level for
+// the whole stream, that is "warn".
 
 const json = JSON.stringify;
 const journal = (MESSAGE: unknown, time: string) =>

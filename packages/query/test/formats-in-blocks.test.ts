@@ -1,4 +1,5 @@
-// What a query detects is the same in rows and in column blocks, and no summary rules it out.
+// The fields that are detected in each log format are the same in rows and in column blocks, and block summaries
+// never exclude a match.
 import { readFileSync } from 'node:fs';
 import { candidatesFor, packItems } from '@mendlog/core';
 import { ALL_TIME, planQuery, prepareSearch, timeZoneNamed } from '@mendlog/query';

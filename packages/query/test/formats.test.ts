@@ -1,4 +1,4 @@
-// What a query detects in a line.
+// Detection of a log line's format, time, level and fields.
 
 import { ALL_FORMATS, WRITTEN_MS } from '@mendlog/test-support/log-formats';
 import { MATCHERS } from '@mendlog/test-support/matchers';

@@ -1,3 +1,4 @@
+// The `logsql` template tag, which inserts values into a query without letting them change its syntax.
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { logsql } from '../src/pipes/logsql.js';

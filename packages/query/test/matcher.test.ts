@@ -1,3 +1,4 @@
+// The query oracle and the compiled matchers on hand-written cases, and the matchers' limits.
 import { packItems } from '@mendlog/core';
 import { fieldEquals, type MatchOptions, parseQuery, QUERY_LIMITS } from '@mendlog/query';
 import { ARRIVAL_MS, frameOf, MATCHERS } from '@mendlog/test-support/matchers';

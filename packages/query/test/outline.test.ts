@@ -1,3 +1,4 @@
+// compareOutlines(), which finds the digest rows on which replicas agree, for a row that is partly trimmed.
 import { packIndexedRows, ROW_BYTES } from '@mendlog/core';
 import { expect, test } from 'vitest';
 import { compareOutlines } from '../src/search/outline.js';

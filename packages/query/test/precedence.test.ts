@@ -1,4 +1,5 @@
-// A line means the same in every envelope, and no text changes what its record states.
+// Precedence between a log line and the envelope that a transport wraps it in: a line has the same time, level and
+// fields in every envelope, and message text never overrides the record's own fields.
 import { packItems } from '@mendlog/core';
 import { Aggregation, ALL_TIME, planQuery, type ReadingOptions, readingOf } from '@mendlog/query';
 import { ALL_FORMATS, WRITTEN_MS } from '@mendlog/test-support/log-formats';

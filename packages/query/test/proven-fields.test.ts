@@ -1,3 +1,4 @@
+// provenFields(): the fields that must exist, given that a query has returned these rows.
 import { parsePipeline, provenFields } from '@mendlog/query';
 import { expect, test } from 'vitest';
 

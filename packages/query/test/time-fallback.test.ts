@@ -1,4 +1,4 @@
-// What the matcher notes about records without a time, and about values that are not numbers.
+// How the matcher flags records that have no usable timestamp, and values that are not numbers.
 import { packItems } from '@mendlog/core';
 import { Aggregation, ALL_TIME, planQuery, timeZoneNamed } from '@mendlog/query';
 import { frameOf, MATCHERS } from '@mendlog/test-support/matchers';

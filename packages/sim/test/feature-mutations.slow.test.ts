@@ -1,4 +1,5 @@
-// Finds the planted bugs that only the simulations of single features find.
+// The simulator must find each planted bug (mutation) that needs the simulation of one feature.
+// mutations.slow.test.ts covers the rest.
 import { SEED } from '@mendlog/test-support/seed';
 import { MUTATIONS } from '../src/mutations/mutation-list.js';
 import { isInGate, testFinding } from './find-bugs.js';

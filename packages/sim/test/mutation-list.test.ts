@@ -1,4 +1,5 @@
-// Finding the planted bugs takes minutes. This notices at once when one does not fit its code.
+// A quick check that every planted bug (mutation) still matches the code that it changes. The tests that find the
+// bugs take minutes.
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { runInNewContext } from 'node:vm';

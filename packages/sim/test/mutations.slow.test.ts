@@ -1,4 +1,5 @@
-// Finds the planted bugs that have a script, and those of records, partitions and the store.
+// The simulator must find each planted bug (mutation) that has a scripted scenario, or that concerns records,
+// partitions or the store. feature-mutations.slow.test.ts covers the rest.
 import { SEED } from '@mendlog/test-support/seed';
 import { MUTATIONS } from '../src/mutations/mutation-list.js';
 import { isInGate, testFinding } from './find-bugs.js';

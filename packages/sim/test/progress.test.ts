@@ -1,4 +1,5 @@
-// The checks of I24 and I32, on each side of their limits.
+// The checkers of the progress invariants (I24 and I32 in docs/internals/simulator.md), just within and just beyond
+// their limits.
 import { expect, test } from 'vitest';
 import {
   checkCalls,

@@ -1,3 +1,5 @@
+// Runs a simulation for many seeds, on several threads, and checks that no invariant breaks and that the expected
+// events occurred.
 import { availableParallelism } from 'node:os';
 import { SEED, scaled } from '@mendlog/test-support/seed';
 import { expect } from 'vitest';

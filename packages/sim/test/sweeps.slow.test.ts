@@ -1,4 +1,5 @@
-// No invariant breaks in any simulation. A run could pass by doing nothing, so what was to be tested must have happened.
+// Runs every simulation for many seeds, and expects no invariant to break. Each test also checks that the events of
+// interest occurred, since a run could pass by doing nothing.
 import { describe, expect, test } from 'vitest';
 import { LASTING_FAULTS } from '../src/degraded/degradation.js';
 import { FAULT_KINDS } from '../src/faults/fault-kinds.js';

@@ -1,4 +1,5 @@
-// The verified, scrubbed and incident times, compared with the simulator's true time.
+// The times that nodes report for verifications, scrubs and incidents, compared with the simulator's true time while
+// their clocks are wrong.
 import { expect, test } from 'vitest';
 import { PARTITION, ScriptedCluster } from './scripted-cluster.js';
 

@@ -1,4 +1,5 @@
-// Fingerprints that are kept up commit by commit equal those of a replica that got the same records in another way.
+// The fingerprints that a store updates with each commit equal those of a store that received the same records by
+// another sequence of writes.
 
 import { counters, frameOf, groupOf } from '@mendlog/test-support/records';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';

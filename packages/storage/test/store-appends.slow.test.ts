@@ -1,3 +1,4 @@
+// The store's index of append keys: ascending, repeated and late keys behave as in the in-memory store.
 import {
   appendKey,
   encodeFrame,

@@ -1,5 +1,5 @@
-// A process dies by SIGKILL while it stores: what it acknowledged is there after that, no batch is there in part, and
-// digests are those of the records.
+// Kills a real process with SIGKILL while it writes to a store. Afterwards every acknowledged record exists, batches
+// are atomic, and the digests match the records.
 
 import { once } from 'node:events';
 import { frameVersion, itemsOf, type PackedGroup } from '@mendlog/core';

@@ -1,4 +1,5 @@
-// Corrupt metadata is never acted on, and a purge watermark is true whenever it can be seen.
+// The store reports corrupt metadata and never acts on it, and a visible purge watermark always matches the stored
+// tombstones.
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';

@@ -1,4 +1,4 @@
-// No data is left on disk, whether the cluster was closed or its process exited first.
+// The test cluster's data directory is deleted, whether the cluster was closed or its process exited first.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';

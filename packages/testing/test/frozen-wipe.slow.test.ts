@@ -1,4 +1,5 @@
-// A step of a wipe may take minutes, so its timeout alone would not reveal a node that has frozen.
+// A wipe promptly names a node that has just frozen. Its timeout alone would not, since one step of a wipe may take
+// minutes.
 import { startCluster } from '@mendlog/testing';
 import { expect, test } from 'vitest';
 

@@ -1,4 +1,5 @@
-// Appends with idempotency keys queue up in the client, where an outage must not hold them one timeout after another.
+// During an outage, appends with idempotency keys that wait in the client fail together with those in flight, instead
+// of each waiting for its own timeout.
 import { createClient } from '@mendlog/client';
 import { startCluster } from '@mendlog/testing';
 import { expect, test } from 'vitest';

@@ -1,4 +1,4 @@
-// Under `node --test` a test file is a process, which ends by itself only where the cluster has left nothing open.
+// The test cluster under `node --test`: the test process exits by itself, so the cluster has left no handle open.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';

@@ -1,4 +1,5 @@
-// Test files run in parallel, so a port that a node chose may be taken before it listens.
+// A node of the test cluster picks a new port if another process takes its port before it listens, as can happen when
+// test files run in parallel.
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { freePort } from '@mendlog/node/free-ports';

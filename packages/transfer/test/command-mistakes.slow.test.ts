@@ -1,4 +1,4 @@
-// What the commands for consumers, mirrors and imports say when something is wrong.
+// The error messages of the commands for consumers, mirrors and imports.
 import { spawn } from 'node:child_process';
 import { createServer } from 'node:net';
 import { text } from 'node:stream/consumers';

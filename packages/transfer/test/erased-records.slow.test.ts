@@ -1,3 +1,4 @@
+// Erasure receipts in backup locations: restores and imports reapply them, so that erased records do not return.
 import { appendFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Client } from '@mendlog/client';

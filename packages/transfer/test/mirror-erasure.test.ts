@@ -1,4 +1,5 @@
-// The target is a stand-in for Kafka, during whose first write a record is erased.
+// A record that is erased during a mirror's first write attempt reaches neither the target nor the dead letters. The
+// target is a stand-in for Kafka.
 import { allValues } from '@mendlog/test-support/collect';
 import { startCluster } from '@mendlog/testing';
 import { expect, test, vi } from 'vitest';

@@ -1,4 +1,5 @@
-// The target is a stand-in that holds its responses, so that the cluster fails between a write and its commit.
+// A mirror survives a cluster outage between a write to its target and the commit of its position. The target is a
+// stand-in that delays its responses.
 import { createServer } from 'node:http';
 import { eventually } from '@mendlog/test-support/eventually';
 import { listenLocally } from '@mendlog/test-support/listen';

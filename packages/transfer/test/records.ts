@@ -1,3 +1,4 @@
+// Helpers for the backup and export tests: fill a partition, export it as text, and react to flushes.
 import { randomBytes } from 'node:crypto';
 import { open } from 'node:fs/promises';
 import { bytesCodec, type Client } from '@mendlog/client';

@@ -1,4 +1,5 @@
-// Consumers that resume in stores which their cursors do not know.
+// Consumers that resume after a restore, an import or the removal of a replica, when their cursors refer to stores
+// that no longer exist.
 
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';

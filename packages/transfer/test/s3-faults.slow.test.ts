@@ -1,4 +1,5 @@
-// What a real S3 server cannot be made to do on demand, from a server on loopback with scripted responses.
+// S3 faults that a real server cannot produce on demand, such as throttling and dropped connections, from a loopback
+// server with scripted responses.
 import { writeFileSync } from 'node:fs';
 import { createServer, type ServerResponse } from 'node:http';
 import { createClient } from '@mendlog/client';

@@ -1,4 +1,5 @@
-// The latest backup is a whole one of the same cluster, and a restore says what it will not keep.
+// Backups never mislead: a location takes the backups of one cluster only, records without an intact copy are
+// reported, and a restore warns of records that retention will delete.
 
 import type { Client } from '@mendlog/client';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';

@@ -1,4 +1,5 @@
-// The signal of an abandoned call, whether it is accessed before or afterwards.
+// The abort signal of a call that its caller has abandoned, whether the handler first accesses it before or after
+// that.
 import { expect, test } from 'vitest';
 import { Abandonment } from '../src/abandonment.js';
 

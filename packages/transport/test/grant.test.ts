@@ -1,4 +1,5 @@
-// A connection's grant: the caller checks it before sending, and the server enforces it.
+// A connection's grant, which is the server's limit on calls and bytes in flight: the caller checks it before
+// sending, and the server enforces it.
 import { once } from 'node:events';
 import { LIMITS } from '@mendlog/core';
 import { soon } from '@mendlog/test-support/eventually';

@@ -1,4 +1,5 @@
-// Two ends of a link, on a wire with a rate and a delay in virtual time.
+// The link layer, which sends a connection's messages in prioritized lanes. Its two ends run over a simulated wire
+// with limited bandwidth and a delay, in virtual time.
 import { createHash } from 'node:crypto';
 import { brotliCompressSync } from 'node:zlib';
 import { LIMITS } from '@mendlog/core';

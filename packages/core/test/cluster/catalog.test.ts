@@ -1,4 +1,5 @@
-// The catalog and retention: which entry stays, and how far the oldest records go.
+// The pure rules of the partition catalog and of retention: which of two catalog entries wins, which options are
+// valid, and how far retention trims.
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import {

@@ -1,4 +1,5 @@
-// Trusted time and record timestamps under clocks that jump, stop and disagree.
+// Cluster time (the latest time that a majority of nodes trusts) and record timestamps, under clocks that jump, stop
+// and disagree.
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { CLOCKS_APART_MS, ClusterClock } from '../../src/cluster/clock/cluster-clock.js';

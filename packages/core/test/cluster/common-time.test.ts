@@ -1,3 +1,4 @@
+// Common time, the median of the nodes' clocks, which timestamps the healing history, verifications and scrubs.
 import { expect, test } from 'vitest';
 import { CommonTime } from '../../src/cluster/index.js';
 

@@ -1,4 +1,5 @@
-// Who coordinates under which reports, and when disks and links are reported.
+// The pure rules for partial failures: when a disk or link is reported as faulty, which node is blamed, and which
+// node then coordinates.
 import { expect, test } from 'vitest';
 import {
   asideReasonOf,

@@ -1,4 +1,5 @@
-// The rules of membership changes: joint quorums, placement in zones, refusals, and the register of an epoch.
+// The pure rules of membership changes: joint quorums, placement in zones, which changes are refused, and how nodes
+// agree on the next epoch.
 import { describe, expect, test } from 'vitest';
 import { afterBallot, highestBallots } from '../../src/cluster/membership/epoch-register.js';
 import { advanced, type Membership, reverted, withMove } from '../../src/cluster/membership/membership.js';

@@ -1,4 +1,4 @@
-// Which writes of a coordinator a replica takes, by where the partition is placed.
+// A replica rejects writes from a coordinator that assumes too few replicas for the partition.
 import { expect, test } from 'vitest';
 import { placedGroups } from '../../src/cluster/catalog/placed-groups.js';
 import { packItems } from '../../src/protocol/packed.js';

@@ -1,3 +1,4 @@
+// When LinkJudge reports a peer that returns from an outage as behind, that is, as still lacking records.
 import { expect, test } from 'vitest';
 import { LinkJudge } from '../../src/cluster/conditions/link-judge.js';
 

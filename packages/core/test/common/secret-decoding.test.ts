@@ -1,4 +1,5 @@
-// One secret, however its file was saved; and what earlier versions made of the same file.
+// Decoding of the cluster secret: the same text gives the same secret however its file was saved. Also covers how
+// earlier releases decoded the same files.
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { textOf } from '../../src/common/read-text.js';

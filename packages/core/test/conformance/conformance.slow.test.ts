@@ -1,4 +1,5 @@
-// The storage port's conformance suite: engines that break one promise fail it. store.test.ts runs it on the real ones.
+// Tests the storage conformance suite itself: each engine of broken-engines.ts must fail it.
+// packages/storage/test/store.test.ts runs the suite on the real engines.
 import { describe, expect, test } from 'vitest';
 import { storeConformance } from '../../src/conformance/index.js';
 import { memoryEngine } from '../support/memory-engine.js';

@@ -1,3 +1,4 @@
+// completeStore(), which fills in the optional members of a storage engine with defaults.
 import { expect, test } from 'vitest';
 import { frame, groupOf, version } from '../../src/conformance/test-records.js';
 import {

@@ -1,4 +1,5 @@
-// The stored and exchanged claims of retried appends.
+// Encoding and merging of append claims: the attempt and version that replicas remember for a retried append after
+// its record is trimmed.
 import fc from 'fast-check';
 import { afterEach, expect, test } from 'vitest';
 import { LIMITS } from '../../src/common/limits.js';

@@ -1,4 +1,5 @@
-// Names of partitions in messages: each is the string that its bytes say, whatever came before.
+// The cache that decodes partition names in messages: it always returns the name that the bytes spell, whatever it
+// has decoded before.
 import { expect, test } from 'vitest';
 import { NameTable } from '../../src/protocol/name-table.js';
 

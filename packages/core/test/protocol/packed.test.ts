@@ -1,3 +1,4 @@
+// The binary wire format for groups of records ("packed groups"): golden bytes, round trips and invalid input.
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { LIMITS } from '../../src/common/limits.js';

@@ -1,4 +1,5 @@
-// Groups as they come: views on one message, each at its place in it.
+// The write coordinator on messages that carry several groups of writes. Each group is a view into the message's
+// buffer, and is validated and versioned separately.
 import { expect, test } from 'vitest';
 import { BufferViews } from '../../src/protocol/buffer-views.js';
 import { decodePacked, encodeDrafts, encodePacked } from '../../src/protocol/packed.js';

@@ -1,4 +1,4 @@
-// Which writes of a group commit share a quorum.
+// How the writes of one commit are divided into cohorts, each of which shares one quorum count.
 import { expect, test } from 'vitest';
 import { packItems } from '../../src/protocol/packed.js';
 import { NO_DEADLINE } from '../../src/quorum/caller.js';

@@ -1,4 +1,4 @@
-// A range whose only record is overwritten between any two requests.
+// Range reads under contention: the only record of the range is overwritten between any two requests of the read.
 import { expect, test } from 'vitest';
 import { MemoryStore } from '../../src/memory-store/memory-store.js';
 import { packItems } from '../../src/protocol/packed.js';

@@ -1,4 +1,5 @@
-// Retried appends, which combine writes and key reads.
+// The coordinator's handling of retried appends, for which it first looks up the earlier attempt with a key read, and
+// then writes if necessary.
 import { describe, expect, test } from 'vitest';
 import { TAG_BYTES } from '../../src/digest/kernel.js';
 import type { KeyState } from '../../src/protocol/key-claims.js';

@@ -1,4 +1,5 @@
-// Fast-path writes: lone commits without a counter round. Each test drives the events by hand.
+// Fast-path writes, in which the coordinator picks versions without first asking the replicas for their counters.
+// Each test drives the events by hand.
 import { describe, expect, test } from 'vitest';
 import { LIMITS } from '../../src/common/limits.js';
 import { packItems } from '../../src/protocol/packed.js';

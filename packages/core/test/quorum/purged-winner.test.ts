@@ -1,4 +1,5 @@
-// One replica reports a record, and another later reports that the key is absent.
+// Which replica a key read believes when one reports a record and another reports the key as absent, depending on
+// their purge watermarks.
 import { expect, test } from 'vitest';
 import type { KeyState } from '../../src/protocol/key-claims.js';
 import { winnerOf } from '../../src/quorum/key-reads/key-winner.js';

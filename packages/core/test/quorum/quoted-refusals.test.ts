@@ -1,3 +1,5 @@
+// An error whose outcome is unknown may quote the refusal of another node. It must leave out that refusal's "nothing
+// was written".
 import { expect, test } from 'vitest';
 import { drainingError, reasonOf } from '../../src/index.js';
 

@@ -1,4 +1,5 @@
-// A replica that does not respond holds up no quorum, and what waits for it is bounded.
+// The coordinator's backlog for a replica that does not respond: it delays no quorum, and beyond its limit the
+// replica gets hints instead.
 import { expect, test } from 'vitest';
 import { LIMITS } from '../../src/common/limits.js';
 import { groupOf, setUp } from './write-harness.js';

@@ -1,4 +1,5 @@
-// Speculative reads: after the 99th percentile, within a budget, and free for a silent replica.
+// Speculative reads: another replica is asked once a response takes longer than the 99th percentile. A budget limits
+// them, except when a replica is silent.
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { ResponseTimes } from '../../src/quorum/response-times.js';

@@ -1,4 +1,5 @@
-// Records of a page that others have replaced, and what takes their place.
+// Range reads of records that a newer record of the same key has replaced: how they are detected, and which record is
+// returned instead.
 import { describe, expect, test } from 'vitest';
 import { doubtfulKeys, withoutSuperseded } from '../../src/quorum/range-reads/superseded.js';
 import { versionKey } from '../../src/record/eraser.js';

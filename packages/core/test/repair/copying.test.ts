@@ -1,3 +1,4 @@
+// The pure rules for copying records between replicas: page sizes, range reservations and the healing rate limit.
 import { expect, test } from 'vitest';
 import { HealingRate } from '../../src/repair/copying/healing-rate.js';
 import { PageSize } from '../../src/repair/copying/page-size.js';

@@ -1,4 +1,5 @@
-// Many partitions compared at once: small ones are moved whole, both ways, and the others are left to sessions.
+// The exchange that compares many partitions with a peer at once. It copies small ones whole, in both directions, and
+// leaves the others to anti-entropy sessions.
 import { describe, expect, test } from 'vitest';
 import { LIMITS } from '../../src/common/limits.js';
 import { MemoryStore } from '../../src/memory-store/memory-store.js';

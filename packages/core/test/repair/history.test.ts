@@ -1,3 +1,5 @@
+// The pure logic of the healing history: how the entries of several nodes are merged into incidents, evicted and
+// corrected for clock errors.
 import { expect, test } from 'vitest';
 import {
   ENTRY_PARTITIONS_MAX,

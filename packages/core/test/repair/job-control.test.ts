@@ -1,3 +1,5 @@
+// The progress meter of repair jobs, and the holds that an operator puts on a partition's repair by pausing or
+// cancelling a job.
 import { expect, test } from 'vitest';
 import {
   ANNOUNCED_OTHERS_MAX,

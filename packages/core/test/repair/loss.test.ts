@@ -1,3 +1,5 @@
+// The pure rules for reporting data loss: which partitions may miss writes, how losses are identified, and the bounds
+// of the loss record.
 import { expect, test } from 'vitest';
 import { rankedMembers } from '../../src/index.js';
 import {

@@ -1,3 +1,4 @@
+// The report of when a replica's partitions last matched those of its peers.
 import { expect, test } from 'vitest';
 import { MatchTimes } from '../../src/repair/index.js';
 

@@ -1,4 +1,5 @@
-// Mostly missing ranges are streamed page by page. The rest is left to a session.
+// Range streaming in anti-entropy: a range of which a replica lacks most records is copied page by page, without
+// comparing the records first.
 import { expect, test } from 'vitest';
 import { LIMITS } from '../../src/common/limits.js';
 import { MemoryStore } from '../../src/memory-store/memory-store.js';

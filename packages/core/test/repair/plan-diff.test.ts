@@ -1,4 +1,5 @@
-// Which differing segments are listed, which sketched, and with how many symbols.
+// The plan of an anti-entropy session for differing segments: which are compared by listing their records, which by a
+// sketch, and with how many sketch symbols.
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { LIMITS } from '../../src/common/limits.js';

@@ -1,4 +1,5 @@
-// Symbols and items on demand: bounded work between yields, and consistent responses.
+// The replica's side of a sketch comparison: serving sketch symbols, and the records that the peer then asks for.
+// Work between yields is bounded, and responses are consistent.
 import { describe, expect, test } from 'vitest';
 import { LIMITS } from '../../src/common/limits.js';
 import type { VersionRange } from '../../src/protocol/listing.js';

@@ -1,4 +1,5 @@
-// The machine that purges tombstones: what it asks for, and that without the whole proof nothing is purged.
+// The state machine that purges tombstones: the steps that it requests, and that it purges nothing until the digests
+// of all replicas match.
 import { describe, expect, test } from 'vitest';
 import { frame, groupOf, keyedFrame, version } from '../../src/conformance/test-records.js';
 import { prefixDigest } from '../../src/digest/prefix-digest.js';

@@ -1,4 +1,5 @@
-// When a mismatch becomes a repair, and how much one round compares.
+// The schedule of background comparisons: when a digest mismatch leads to a repair job, and how many partitions one
+// round compares.
 import { expect, test } from 'vitest';
 import {
   type ReplicaVerdict,

@@ -1,4 +1,4 @@
-// Listings made by hand: versions and tags without records.
+// Builds listings (the versions and hashes of a range's records) by hand, without records.
 import {
   LISTING_ENTRY_BYTES,
   type Listing,

@@ -1,5 +1,5 @@
-// The store in memory over the oracle's kernel, as the conformance suite takes an engine. Its hash is one of Node.js:
-// the suite makes a hundred thousand tags, which is long for the BLAKE3 that the other tests take.
+// The in-memory store with the reference digest kernel, as an engine for the conformance suite. It hashes with
+// SHA-256 from Node.js, because the BLAKE3 of the other tests is too slow for the suite's 100,000 hashes.
 import { createHash } from 'node:crypto';
 import type { StoreEngine } from '../../src/conformance/index.js';
 import { createOracleKernel } from '../../src/digest/oracle/index.js';

@@ -1,4 +1,5 @@
-// A replica as sets of versions and tags, and a session between two of them, with everything that travels counted.
+// A model replica that stores only versions and record hashes, and a driver that runs an anti-entropy session between
+// two of them and counts what they send.
 
 import { INDEXED_ROW_BYTES, ROW_BYTES, TAG_BYTES } from '../../src/digest/kernel.js';
 import { type IndexRange, rowIndexOf } from '../../src/digest/layout.js';

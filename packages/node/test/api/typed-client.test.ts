@@ -1,4 +1,4 @@
-// What the client tells a program about its values and queries. `npm run check` verifies the types.
+// The typed client's value types, argument errors and query warnings. `npm run check` verifies the type assertions.
 import { AppendAllError, type Client, logsql, type Partition, textCodec } from '@mendlog/client';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { afterAll, beforeAll, expect, expectTypeOf, test } from 'vitest';

@@ -1,4 +1,4 @@
-// What is not a backup, or not the one that was made: it is refused, and stays as it is.
+// A backup that was modified or is incomplete, or a directory that is no backup, is refused and left unchanged.
 
 import { createHash } from 'node:crypto';
 import {

@@ -1,4 +1,5 @@
-// What a backup rests on: files stay while they are copied, and a partial copy is never taken for a store.
+// The steps of a backup: its files survive a concurrent drop or checkpoint, and an unfinished copy cannot be opened
+// as a store.
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-// Backups of a store that goes on working, and stores that are restored from them.
+// Backups of a store during concurrent writes, and restores from them.
 
 import { chmodSync, existsSync, mkdirSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

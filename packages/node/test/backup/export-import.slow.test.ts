@@ -1,5 +1,5 @@
-// A partition as lines of JSON and back, on both engines: the same records and roots, and what is wrong with lines
-// that are not those.
+// Export of a partition as JSON lines, and its import, on both engines: a round trip preserves records and root
+// digests, and invalid lines are rejected.
 import {
   encodeFrame,
   LIMITS,

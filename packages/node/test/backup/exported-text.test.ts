@@ -1,4 +1,5 @@
-// Exports as people and their tools save them: each is imported whole, or the message names the cause.
+// Imports of export files that were re-encoded or compressed: each is imported completely, or the error names the
+// cause.
 
 import { gzipSync } from 'node:zlib';
 import { MemoryStore } from '@mendlog/core';

@@ -1,4 +1,5 @@
-// Exports that meet other values of their keys: which of the two stays, and what is said of it.
+// Imports into a partition that already has other values for the same keys: which value is kept, and what is
+// reported.
 import { decodeFrame, encodeFrame, type LogRecord, putKey } from '@mendlog/core';
 import { groupOf, version } from '@mendlog/test-support/records';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';

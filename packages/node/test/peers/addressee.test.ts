@@ -1,4 +1,5 @@
-// A heartbeat that reaches the wrong node is no evidence about that node's store, whichever release sends or gets it.
+// A heartbeat that reaches the wrong node must not make that node conclude that its store was rolled back, whichever
+// release sends or receives it.
 import { loadKernel } from '@mendlog/merkle';
 import { clusterSecret, peerToken } from '@mendlog/node';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';

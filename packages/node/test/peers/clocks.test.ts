@@ -1,4 +1,5 @@
-// Nodes whose clock is wrong when they start, or is set right: what goes by the time, and what waits by it.
+// Real nodes whose wall clock is wrong at startup or is corrected later: recent records do not expire, and queued
+// jobs still run.
 
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { soon } from '@mendlog/test-support/eventually';

@@ -1,4 +1,4 @@
-// Whom a node takes for the coordinator while its links and the reports of its peers change, in virtual time.
+// Which node is chosen as coordinator while links fail and recover and the peers' reports change, in virtual time.
 import type { NodeCondition } from '@mendlog/core/cluster';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { expect, test } from 'vitest';

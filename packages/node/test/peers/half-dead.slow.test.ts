@@ -1,4 +1,5 @@
-// Real nodes with a disk that hangs, a firewall and a slow link: what they do, and what health says.
+// Real nodes under partial failures (a hung disk, a firewall, a slow link): what keeps working, and what the health
+// check reports.
 import { randomBytes } from 'node:crypto';
 import { bytesCodec } from '@mendlog/client';
 import { MemoryStore, preferenceList } from '@mendlog/core';

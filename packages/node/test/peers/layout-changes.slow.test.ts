@@ -1,4 +1,5 @@
-// Nodes that are started with another list of nodes, or another factor, than their records were placed by.
+// Real nodes that are restarted with a different node list or replication factor than their records were placed by,
+// and duplicate node IDs.
 import { join } from 'node:path';
 import { decodeFrame, encodeDraft, packItems, preferenceList, putKey } from '@mendlog/core';
 import { createGateway, createNode, type Service } from '@mendlog/node';

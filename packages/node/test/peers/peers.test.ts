@@ -1,4 +1,5 @@
-// Who is alive, as one process sees it.
+// A process's view of its peers: liveness after its own pause, reconnecting at the connection limit, and a gateway
+// without a quorum.
 
 import { LIMITS } from '@mendlog/core';
 import { loadKernel } from '@mendlog/merkle';

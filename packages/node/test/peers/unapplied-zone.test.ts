@@ -1,3 +1,4 @@
+// A node reports a configured zone that the cluster's membership has not applied yet.
 import { expect, test } from 'vitest';
 import { unappliedZone } from '../../src/peers/unapplied-zone.js';
 import { staticView } from '../support/static-view.js';

@@ -1,4 +1,5 @@
-// Below a majority, only the client knows the versions that an unreachable coordinator has assigned.
+// A client's writes keep their order across a failover at consistency ONE, where only the client knows the versions
+// that the unreachable coordinator has assigned.
 import { createClient } from '@mendlog/client';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { soon } from '@mendlog/test-support/eventually';

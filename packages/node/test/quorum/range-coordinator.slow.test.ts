@@ -1,4 +1,5 @@
-// A node's reads of ranges beside the machine that decides them: callers, metrics, and large pages over a connection.
+// Range reads on real nodes: cancellation, metrics, reads by ID, and large pages over a connection. The state machine
+// is tested in packages/core/test/quorum.
 
 import { createClient } from '@mendlog/client';
 import { frameVersion, VERSION_HIGHEST, VERSION_LOWEST } from '@mendlog/core';

@@ -1,4 +1,4 @@
-// The read path of searches: packed frames, all verified.
+// The range scans with which searches read a replica. They return packed frames, and verify every frame.
 import { itemsOf, type Store } from '@mendlog/core';
 import { counters, frame, frameOf, groupOf, version } from '@mendlog/test-support/records';
 import { spoilFrame } from '@mendlog/test-support/spoil-frame';

@@ -1,4 +1,5 @@
-// What becomes of a write when the node that coordinates it does not answer.
+// Routing of writes to their coordinators: retries after a refusal, the order of outcomes, and the outcome when a
+// coordinator does not respond.
 import { type ErrorCode, encodeDraft, MendlogError, packItems } from '@mendlog/core';
 import type { WriteOutcome } from '@mendlog/core/quorum';
 import { describe, expect, test } from 'vitest';

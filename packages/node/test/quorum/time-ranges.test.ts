@@ -1,4 +1,4 @@
-// What several replicas say of where records of a time lie, taken together.
+// Merging the counter ranges in which several replicas report records of a given period.
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { clipped, mergeTimeRanges, type ReplicaTimeRanges } from '../../src/quorum/time-ranges.js';

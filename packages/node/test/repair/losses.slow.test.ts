@@ -1,4 +1,5 @@
-// What the corruption sweep does not reach: restarts after a loss, large counts, emptied disks, gateways and tokens.
+// Reports of data loss on real nodes, in the cases that storage/corruption-sweep.slow.test.ts does not reach:
+// restarts after a loss, large counts, emptied disks, gateways and tokens.
 
 import { once } from 'node:events';
 import { readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';

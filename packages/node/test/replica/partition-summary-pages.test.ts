@@ -1,4 +1,5 @@
-// All partitions that were there when the first page was asked for, each once and in order.
+// Paging through the root digests of a store: each partition that existed at the first page is listed once, in order
+// of name.
 import { MemoryStore } from '@mendlog/core';
 import { frame, groupOf } from '@mendlog/test-support/records';
 import { kernel, tagKeyOf } from '@mendlog/test-support/test-store';

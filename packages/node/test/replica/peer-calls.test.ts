@@ -1,4 +1,5 @@
-// All peer calls share one namespace on the wire, so a name that is declared twice would hide one of the two calls.
+// Checks that no two peer calls have the same name. They share one namespace on the wire, so one would hide the
+// other.
 import { readdirSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { binaryCalls } from '../../src/process/all-calls.js';

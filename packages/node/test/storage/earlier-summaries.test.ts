@@ -1,3 +1,5 @@
+// A node opens a fixture whose block summaries were built under earlier rules for parsing lines. Queries must ignore
+// those summaries.
 import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { createClient } from '@mendlog/client';

@@ -1,4 +1,4 @@
-// A store with some records of every kind, and a backup of it.
+// A store with records of every kind, together with a backup of it, for the backup tests.
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';

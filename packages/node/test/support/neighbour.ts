@@ -1,4 +1,5 @@
-// Somebody who uses a node as it is meant to be used, over REST and over a binary connection, all the time.
+// A well-behaved client that calls a node continuously, over REST and a binary connection. Tests use it to check that
+// another client's bad input does not affect it.
 import type { NodeCalls } from '@mendlog/node';
 import { soon } from '@mendlog/test-support/eventually';
 import { Connection } from '@mendlog/transport/connection';

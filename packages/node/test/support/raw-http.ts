@@ -1,4 +1,4 @@
-// Bytes to a port, as nobody's HTTP client would send them, and what comes back until the end.
+// Sends raw bytes, such as malformed HTTP, to a port, and collects the response until the connection closes.
 import { connect } from 'node:net';
 import { soon } from '@mendlog/test-support/eventually';
 

@@ -1,3 +1,4 @@
+// A RecordCopier without a cluster, and a runtime that follows Vitest's fake timers.
 import type { Store } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
 import { systemRuntime } from '@mendlog/transport/system-runtime';

@@ -1,4 +1,4 @@
-// Which blocks become columns, and when.
+// When the store converts blocks from rows to columns, and how it merges them and reads those of earlier releases.
 import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import {

@@ -1,3 +1,4 @@
+// Model test: after random changes, a store that compresses its blocks returns the same results as an oracle store.
 import {
   allRows,
   appendKey,

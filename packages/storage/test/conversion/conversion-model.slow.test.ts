@@ -1,4 +1,5 @@
-// Release 4378b67 and this one take turns on one directory. After each conversion, the store answers as before it.
+// Model test: release 4378b67 and this build alternately write to one data directory. Converting it between their
+// formats changes no read result.
 
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,5 @@
-// Whose a data folder is: one owner at a time, whatever its process number is, and however it ends.
+// The lock on a data directory, with real processes: it has one owner at a time, regardless of process IDs and of how
+// the owner ends.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';

@@ -1,4 +1,5 @@
-// What a data folder is: of one node, one format and one secret.
+// A data directory belongs to one node ID, format and cluster secret. Opening it with another is refused and changes
+// nothing.
 
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,3 +1,4 @@
+// repairTables(), which restores corrupt LMDB rows from their redundant copies.
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, test } from 'vitest';
 import { LmdbDatabase } from '../../src/engine/system/lmdb-database.js';

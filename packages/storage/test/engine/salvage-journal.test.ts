@@ -1,4 +1,5 @@
-// The journal also holds the writes that the store has refused. A salvage must refuse them too.
+// Salvaging records from the journal, which also contains writes that the store refused. A salvage must leave those
+// out.
 
 import { TAG_BYTES } from '@mendlog/core';
 import { copyAsCrashed } from '@mendlog/test-support/crash-image';

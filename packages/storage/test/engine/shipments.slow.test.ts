@@ -1,3 +1,4 @@
+// Shipping of compressed blocks from one store to another as they are on disk, without compressing them again.
 import type { Shipment } from '@mendlog/core';
 import { type StreamedPage, streamedPage } from '@mendlog/core/repair';
 import {

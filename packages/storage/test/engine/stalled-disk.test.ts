@@ -1,4 +1,4 @@
-// A disk that hangs, and a checkpoint that does not fit.
+// Writes while the disk hangs, and trims while it is too full for a checkpoint.
 
 import { codeOf } from '@mendlog/core';
 import { counters, frame, groupOf } from '@mendlog/test-support/records';

@@ -1,4 +1,5 @@
-// What a checkpoint removes ahead of its commit on a full disk, and the snapshot from before that commit.
+// On a full disk, a checkpoint removes some rows in separate commits before its main one. Index rebuilds, backups and
+// fallbacks to the previous snapshot must stay correct in between.
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

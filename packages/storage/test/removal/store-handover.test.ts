@@ -1,4 +1,5 @@
-// What a store does when a partition moves away from it or to it, also across a crash.
+// A store's side of a membership change: discarding a partition that has moved away and receiving one, also across a
+// crash.
 
 import { appendKey, VERSION_LOWEST } from '@mendlog/core';
 import { soon } from '@mendlog/test-support/eventually';

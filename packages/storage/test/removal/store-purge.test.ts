@@ -1,5 +1,5 @@
-// A purge in the store on LMDB: nothing that a tombstone had deleted comes back, though it lies in the log, whatever
-// becomes of the index, of the process and of the folder.
+// Tombstone purges in the LMDB store. A deleted record may still be in the log, but never returns after an index
+// rebuild, a restart or a restore.
 
 import { MendlogError, putKey } from '@mendlog/core';
 import { counters, frame, frameOf, groupOf } from '@mendlog/test-support/records';

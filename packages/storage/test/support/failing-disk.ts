@@ -1,5 +1,5 @@
-// A disk that does not take the next commit. LMDB writes its meta page through a descriptor of its own, which here becomes one
-// that may only read: the write fails as on a disk with an error, and the environment is of no use until it is opened again.
+// Makes LMDB's next commit fail with a real write error, by replacing the descriptor of its meta page with a
+// read-only one. The environment is then unusable until it is reopened.
 import { closeSync, openSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { join } from 'node:path';
 

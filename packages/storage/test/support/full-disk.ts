@@ -1,4 +1,5 @@
-// A disk that is full when a test says so: the write then fails as on a real one, before anything is written.
+// Simulates a full disk: while a test's condition is true, journal writes and LMDB commits fail with DISK_FULL before
+// anything is written.
 
 import { MendlogError } from '@mendlog/core';
 import { vi } from 'vitest';

@@ -1,4 +1,4 @@
-// A process with a store of its own, which a test sends messages and kills.
+// Forks store-process.mjs, a process with its own store that a test can send writes to and kill.
 import { type ChildProcess, fork } from 'node:child_process';
 import { secret } from '@mendlog/test-support/test-store';
 

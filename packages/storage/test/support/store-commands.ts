@@ -1,3 +1,5 @@
+// The random commands (fast-check) of the store's model test, which apply each operation to the LMDB store and to its
+// oracle.
 import { isDeepStrictEqual } from 'node:util';
 import {
   appendKey,

@@ -1,4 +1,5 @@
-// The engine in memory as the oracle of the one on LMDB: after a crash it can go back to where that one had come.
+// The in-memory store as the oracle of the LMDB store. It records its operations, so that after a crash it can go
+// back to the state that the LMDB store had reached.
 import { MemoryStore, type Store } from '@mendlog/core';
 import { kernel, tagKeyOf } from '@mendlog/test-support/test-store';
 

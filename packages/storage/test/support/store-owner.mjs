@@ -1,4 +1,5 @@
-// A process or a worker thread that takes a data folder, and says `open` with one record stored, or the error's code.
+// Run as a process or a worker thread: opens a data directory, stores one record and reports `open`, or reports the
+// code of the error.
 import { isMainThread } from 'node:worker_threads';
 import { encodeFrame, originFromBits, packItems } from '@mendlog/core';
 import { loadKernel } from '@mendlog/merkle';

@@ -1,4 +1,4 @@
-// A process that holds a store and dies: it applies what its parent sends and says what is acknowledged.
+// A child process for crash tests: it applies its parent's messages to a store, and reports which are acknowledged.
 import { loadKernel } from '@mendlog/merkle';
 import { LmdbStore } from '@mendlog/storage';
 

@@ -1,4 +1,5 @@
-// Which positions are in a store's history, and which nodes share one.
+// Store lineage and cluster identity: whether a store has passed through a position that a peer remembers, and
+// whether two nodes belong to one cluster.
 
 import { expect, test } from 'vitest';
 import {

@@ -1,4 +1,5 @@
-// A token's permissions follow the effect of a call, and reveal no forbidden name.
+// A token cannot use a permitted call to achieve a forbidden effect, such as replacing a record by an append, or to
+// learn hidden partition names.
 import { createClient } from '@mendlog/client';
 import { decodeFrame, draftOf, encodeDraft, encodeDrafts, LIMITS, packItems } from '@mendlog/core';
 import { loadKernel } from '@mendlog/merkle';

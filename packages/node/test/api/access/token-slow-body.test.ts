@@ -1,4 +1,4 @@
-// A token that ends between the headers and the body of a request does not execute the call.
+// A call is refused if its token is revoked or expires between the headers and the body of the request.
 import { once } from 'node:events';
 import { type IncomingMessage, request } from 'node:http';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';

@@ -1,4 +1,4 @@
-// What the console shows of replicas, without a look at any record.
+// The comparison of replicas that the console shows. It uses partition summaries, and reads no records.
 
 import { expect, test } from 'vitest';
 import { ReplicaTable } from '../../../src/api/calls/cluster/replica-table.js';

@@ -1,3 +1,4 @@
+// The health status that a node reports, for each combination of its own state and that of its fake peers.
 import { expect, test } from 'vitest';
 import { healthOf } from '../../../src/api/calls/cluster/health.js';
 import type { NodeTotals } from '../../../src/protocol/node-status.js';

@@ -1,4 +1,4 @@
-// Times in a query, as people type them, and as a query changes them on its way.
+// Parsing of the time bounds of API calls: each supported format, numeric bounds, and ambiguous or invalid input.
 import { expect, test } from 'vitest';
 import { records } from '../../../src/api/calls/records/procedures.js';
 

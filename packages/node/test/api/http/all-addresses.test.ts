@@ -1,4 +1,4 @@
-// A node that listens on `[::]`, as the image's does.
+// A node that listens on `[::]`, as in the container image, serves both IPv4 and IPv6.
 import { createNode } from '@mendlog/node';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, test } from 'vitest';

@@ -1,4 +1,5 @@
-// Connections that a node ends are logged with a reason and an address, and a neighbour goes on meanwhile.
+// A node logs each connection that it closes for a fault, with the reason and the address, and keeps serving other
+// clients.
 import { createNode, type MendlogNode } from '@mendlog/node';
 import { soon } from '@mendlog/test-support/eventually';
 import { recordingLog } from '@mendlog/test-support/recording-log';

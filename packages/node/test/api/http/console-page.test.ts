@@ -1,4 +1,5 @@
-// An app that is bundled into one file has no files of the console beside it.
+// Requests for the console fall through to other handlers if its files are missing, as in an application that is
+// bundled into one file.
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { expect, test, vi } from 'vitest';
 import { serveConsole } from '../../../src/api/http/console-page.js';

@@ -1,4 +1,5 @@
-// Garbage on the HTTP port costs its sender an answer of the 400 family or the connection, and a neighbour nothing.
+// Invalid HTTP requests get a 4xx response or a closed connection, and do not disturb a well-behaved client that runs
+// meanwhile.
 
 import { LIMITS } from '@mendlog/core';
 import { createNode, type MendlogNode } from '@mendlog/node';

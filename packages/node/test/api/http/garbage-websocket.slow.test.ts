@@ -1,4 +1,5 @@
-// Garbage on a WebSocket costs its sender an error or the connection, and a neighbour nothing.
+// Invalid WebSocket messages get an error or a closed connection, and do not disturb a well-behaved client that runs
+// meanwhile.
 
 import { LIMITS } from '@mendlog/core';
 import { createNode, type MendlogNode } from '@mendlog/node';

@@ -1,4 +1,5 @@
-// The WebSocket of standard tRPC clients: bounded together with the binary one, and ended when nobody is there.
+// The JSON WebSocket for standard tRPC clients: it shares the connection limit with binary connections, and is closed
+// if it ignores pings.
 
 import { createServer, type Server } from 'node:http';
 import { soon } from '@mendlog/test-support/eventually';

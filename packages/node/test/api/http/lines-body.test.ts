@@ -1,4 +1,5 @@
-// Bodies of lines, as log shippers and curl send them: all lines of one are written, or none.
+// Request bodies with one record per line, as log shippers and curl send them. Either all lines of a body are
+// written, or none.
 import { gzipSync } from 'node:zlib';
 import { createNode, type MendlogNode } from '@mendlog/node';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';

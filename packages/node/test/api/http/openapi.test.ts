@@ -1,4 +1,5 @@
-// The OpenAPI document says what the API does: what a generator of requests found to differ stays found.
+// Regression tests for differences between the OpenAPI document and the API's behaviour, which a request fuzzer has
+// found.
 import { parseRecordId } from '@mendlog/core';
 import { createGateway, createNode, type Jobs } from '@mendlog/node';
 import { soon } from '@mendlog/test-support/eventually';

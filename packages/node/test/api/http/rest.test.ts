@@ -1,4 +1,5 @@
-// REST beyond its page: what says one thing twice, or in the wrong place, is refused; scans from the end.
+// REST cases that docs/rest.md does not show: duplicate or misplaced parameters, text encodings, unusual keys and
+// reverse scans.
 import { createNode } from '@mendlog/node';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, test } from 'vitest';

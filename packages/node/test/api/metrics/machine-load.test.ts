@@ -1,4 +1,4 @@
-// What a node says of its processor, as the console shows it.
+// The CPU usage that a node reports for the console.
 import { expect, test } from 'vitest';
 import { machineLoad } from '../../../src/api/metrics/machine-load.js';
 

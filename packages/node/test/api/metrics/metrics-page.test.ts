@@ -1,6 +1,6 @@
-// docs/metrics.md against what a node tells Prometheus: a row for each metric, with its labels and the words of its help text.
+// Checks that docs/metrics.md has a row for each Prometheus metric of a node, with its labels and help text.
 //
-// MENDLOG_UPDATE_DOCS=1 writes the rows that there are into the page; `npm run format` then sets their widths.
+// MENDLOG_UPDATE_DOCS=1 writes the current rows into the page; `npm run format` then aligns them.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { createNode } from '@mendlog/node';

@@ -1,4 +1,5 @@
-// What a scrape shows of a node: series that are there from the start, and failures that count as such.
+// A node's Prometheus metrics: series exist before their first event, and failures, reads, connections and hints are
+// counted.
 import { once } from 'node:events';
 import { request } from 'node:http';
 import { loadKernel } from '@mendlog/merkle';

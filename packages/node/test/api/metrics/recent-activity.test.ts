@@ -1,4 +1,4 @@
-// What a node remembers of its last minutes.
+// RecentActivity: a node's counts and latencies of the last ten minutes, which the console shows.
 import { expect, test } from 'vitest';
 import { RecentActivity } from '../../../src/api/metrics/recent-activity.js';
 

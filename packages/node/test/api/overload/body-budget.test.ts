@@ -1,4 +1,4 @@
-// The memory and the event-loop time that log bodies share.
+// The limits on the memory and event-loop time that all request bodies share.
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { expect, test } from 'vitest';
 import { decodeScheduler } from '../../../src/api/http/decode-scheduler.js';

@@ -1,4 +1,5 @@
-// More than a node takes: what clients do and see, whatever way they call. The coordinator is one that a test holds.
+// What clients see when a node is overloaded, over binary connections and HTTP. The tests cause the overload by
+// blocking the node's coordinator.
 import { bytesCodec, createClient, type Partition } from '@mendlog/client';
 import { LIMITS, MendlogError, toMendlogError } from '@mendlog/core';
 import { refusedWrite, type WriteOutcome } from '@mendlog/core/quorum';

@@ -1,4 +1,5 @@
-// Which callers share a limit. They come through a server on loopback, whose sockets report the addresses of each case.
+// Which client addresses share a rate limit. Requests go through a loopback server whose sockets report the addresses
+// of each case.
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { createNode } from '@mendlog/node';

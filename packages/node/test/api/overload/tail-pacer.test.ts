@@ -1,4 +1,5 @@
-// The pages that the tails of one process hold and send.
+// The tail pacer, which bounds the pages that all tails of one process keep in memory, and lets stalled tails yield
+// to active ones.
 
 import { soon } from '@mendlog/test-support/eventually';
 import { systemRuntime } from '@mendlog/transport/system-runtime';

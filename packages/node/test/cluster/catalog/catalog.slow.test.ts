@@ -1,4 +1,5 @@
-// The catalog where changes do not come to their end: what takes effect later, and what never does, on three nodes.
+// Partition catalog changes that are interrupted, on three real nodes: which of them take effect later, and which
+// never do.
 
 import {
   encodeFrame,

@@ -1,4 +1,4 @@
-// How long a copy waits between two pages.
+// The pause between two pages when a partition is copied for a membership change.
 import { expect, test } from 'vitest';
 import { pageCostMs } from '../../../src/cluster/moves/copy-pacer.js';
 

@@ -1,3 +1,4 @@
+// The node that a partition is copied from during a membership change.
 import { completeStore, LIMITS } from '@mendlog/core';
 import { frame, groupOf } from '@mendlog/test-support/records';
 import { TestStore } from '@mendlog/test-support/test-store';

@@ -1,4 +1,5 @@
-// After a restore, a gateway may be the last process to know of a revocation.
+// A gateway resends a token revocation until the node has it. After a restore, the gateway may be the last process
+// that knows of it.
 import { MendlogError } from '@mendlog/core';
 import type { TokenEntry } from '@mendlog/core/cluster';
 import { systemRuntime } from '@mendlog/transport/system-runtime';

@@ -1,4 +1,5 @@
-// What a node keeps of tokens can be read when it starts again, and is on the disk when it says so.
+// The token store of a node: its file stays readable, a change that failed to persist is written later, and a page of
+// tokens fits in a message.
 
 import { LIMITS } from '@mendlog/core';
 import type { TokenEntry } from '@mendlog/core/cluster';

@@ -1,4 +1,5 @@
-// Erasing under size and record limits: it removes no other record, and the erasers do not pile up.
+// Erasing records under retention limits on size and count: no other record is removed, and the records that mark an
+// erasure ("erasers") stay bounded.
 import type { Client } from '@mendlog/client';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { all } from '@mendlog/test-support/collect';

@@ -1,3 +1,4 @@
+// The diagnosis that adds warnings to a query result, when the replicas fail during its extra searches.
 import { MendlogError } from '@mendlog/core';
 import { ALL_TIME, readingOf } from '@mendlog/query';
 import { loadMatcher } from '@mendlog/query/matcher';

@@ -1,3 +1,4 @@
+// The cache of which partitions match a filter, which saves most queries the extra search for their warnings.
 import { expect, test } from 'vitest';
 import { Findings } from '../../../src/extensions/search/diagnosis/findings.js';
 

@@ -1,4 +1,5 @@
-// `format=prometheus`, through a gateway. tests/system/log-alerts.test.ts has a real Prometheus.
+// Query results as Prometheus gauges (`format=prometheus`), through a gateway. tests/system/log-alerts.test.ts has a
+// real Prometheus.
 import { createGateway, createNode } from '@mendlog/node';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { afterAll, expect, test } from 'vitest';

@@ -1,4 +1,4 @@
-// The same answers from records in memory and in compressed blocks.
+// Searches return the same results from records in memory and from compressed blocks.
 import type { Client, SearchOptions } from '@mendlog/client';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { all } from '@mendlog/test-support/collect';

@@ -1,4 +1,5 @@
-// Options of createNode that JavaScript lets through: refused before a data folder comes into being.
+// Invalid options of createNode and createGateway, as untyped JavaScript can pass them, are rejected before a data
+// directory is created.
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { createGateway, createNode, type NodeOptions } from '@mendlog/node';

@@ -1,4 +1,5 @@
-// A cluster that an earlier version has begun goes on with the secret as that version read it.
+// Earlier releases decoded some secret files differently. A cluster that such a release created keeps the secret in
+// that form, also on new nodes and gateways.
 import { join } from 'node:path';
 import { loadKernel } from '@mendlog/merkle';
 import { createGateway, createNode } from '@mendlog/node';

@@ -1,4 +1,5 @@
-// Totals and changes of a real store, for somebody who looks now and then.
+// ChangedPartitions on a real store: a caller that polls with a cursor gets only the partitions that have changed
+// since.
 
 import { frame, groupOf } from '@mendlog/test-support/records';
 import { TestStore } from '@mendlog/test-support/test-store';

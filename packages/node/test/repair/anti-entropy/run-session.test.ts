@@ -1,4 +1,4 @@
-// A session as a node runs it, with a peer that does not answer as it should.
+// runSession(), which performs the I/O of an anti-entropy session, against peers that omit or duplicate records.
 
 import { encodePacked, itemsOf, MemoryStore, packItems, unpackRecordItems } from '@mendlog/core';
 import { replicaSummary, serveItems } from '@mendlog/core/repair';

@@ -1,4 +1,5 @@
-// Sessions between nodes that compare segments by sketches: over connections, with what one peer can ask of another.
+// Anti-entropy sessions that compare segments by sketches, between real nodes, and the limits on a peer's sketch
+// requests.
 import { decodePacked, itemsOf, LIMITS, packRecordItems } from '@mendlog/core';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { eventually } from '@mendlog/test-support/eventually';

@@ -1,4 +1,4 @@
-// Tombstones go from all nodes once all have them, and not before; what was deleted stays away.
+// Tombstones on real nodes: they are purged only after all replicas have them, and deleted records never return.
 import {
   decodeFrame,
   encodeDraft,

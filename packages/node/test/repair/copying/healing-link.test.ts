@@ -1,4 +1,5 @@
-// Transfers between two stores over a link with a rate and resets, on virtual time.
+// Copying records between two stores over a simulated link with limited bandwidth and connection resets, in virtual
+// time.
 import { MemoryStore, MendlogError } from '@mendlog/core';
 import { bytesOfGroups, partitionFrames, replicaSummary } from '@mendlog/core/repair';
 import { counters, frame, groupOf } from '@mendlog/test-support/records';

@@ -1,4 +1,5 @@
-// Two histories are never merged silently.
+// Real nodes refuse to join a cluster other than the one that wrote their data, so that the records of two clusters
+// are never merged silently.
 
 import { preferenceList } from '@mendlog/core';
 import { LmdbStore } from '@mendlog/storage';

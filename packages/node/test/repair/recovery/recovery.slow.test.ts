@@ -1,3 +1,5 @@
+// Recovery of real nodes from corrupt records and empty stores, in edge cases: no intact copy, sparse or distant
+// counters, unconfirmed purges and lost promises.
 import { encodePacked, LIMITS } from '@mendlog/core';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { eventually, soon } from '@mendlog/test-support/eventually';

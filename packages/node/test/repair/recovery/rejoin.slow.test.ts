@@ -1,4 +1,5 @@
-// Nodes, clients and gateways that meet a cluster from the other side of a membership change.
+// Rolled-back nodes, clients and gateways that reconnect to a cluster whose membership has changed, or that was
+// replaced.
 import { createGateway } from '@mendlog/node';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { recordingLog } from '@mendlog/test-support/recording-log';

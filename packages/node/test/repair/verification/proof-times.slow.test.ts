@@ -1,3 +1,5 @@
+// The times at which a partition's replicas were last verified to be equal, on real nodes: when they advance, stand
+// still and start over.
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { eventually } from '@mendlog/test-support/eventually';
 import { frame, groupOf } from '@mendlog/test-support/records';

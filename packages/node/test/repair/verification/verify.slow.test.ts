@@ -1,3 +1,5 @@
+// Verification of replicas on request, on real nodes: the differences that it reports, its Merkle trees, and what a
+// token may see.
 import { encodePacked, MemoryStore } from '@mendlog/core';
 import { createGateway, createNode, type Verification } from '@mendlog/node';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';

@@ -1,4 +1,5 @@
-// Where a reader of one partition stands: it waits without a read, and misses nothing.
+// ArrivalWatch, with which a tail waits for new records of one partition: it skips the commits of other partitions
+// without a read, and misses no record.
 import { MemoryStore, packItems } from '@mendlog/core';
 import { frame } from '@mendlog/test-support/records';
 import { kernel, tagKeyOf } from '@mendlog/test-support/test-store';

@@ -1,4 +1,5 @@
-// A reader gets every record that any replica holds intact, and is told of all others.
+// Tails and consumers on corrupt replicas: they get every record of which any replica has an intact copy, and are
+// notified of the others.
 
 import { type Client, type ConsumeOptions, textCodec } from '@mendlog/client';
 import { loadKernel } from '@mendlog/merkle';

@@ -34,7 +34,7 @@ test.each(SEEDS)(
     /** The names under which each line existed at a scan. Nothing can know of a line that never did. */
     const visible = new Map<string, Set<string>>();
     const scan = async (): Promise<boolean> => {
-      logs.history.push('scan');
+      logs.steps.push('scan');
       nowMs += 1000;
       for (const [name, lines] of logs.files)
         for (const line of lines) visible.set(line, (visible.get(line) ?? new Set<string>()).add(name));
@@ -42,12 +42,12 @@ test.each(SEEDS)(
       return true;
     };
     const send = async (): Promise<void> => {
-      logs.history.push('send');
+      logs.steps.push('send');
       stored.push(...(await shipper.send(random.percent(50) ? scan : undefined)));
     };
     const restart = async (): Promise<void> => {
       if (random.percent(30)) killed.push(...(await shipper.send(async () => false)));
-      logs.history.push('stop');
+      logs.steps.push('stop');
       shipper[Symbol.dispose]();
       for (let i = random.below(6); i > 0; i--) logs.change();
       shipper = start();
@@ -97,7 +97,7 @@ test.each(SEEDS)(
     const found = Object.entries(faults).flatMap(([kind, of]) =>
       of.map((line) => `${kind}: ${line.slice(0, 12)}`),
     );
-    const story = `${replay('ship-model', seed)}\n${pattern}: ${logs.history.join('; ')}\n${stderr}`;
+    const story = `${replay('ship-model', seed)}\n${pattern}: ${logs.steps.join('; ')}\n${stderr}`;
     expect([found, isCaughtUp], story).toEqual([[], true]);
   },
 );

@@ -46,8 +46,8 @@ test('consumer restriction: enforced by every node and gateway, and persists unt
     await pool.ready();
     await Promise.all(pool.nodesFor('').map(({ attempted }) => attempted));
     for (const connection of [pool.openGateway, ...pool.nodesFor('').map((node) => node.connection)]) {
-      const claimed = connection?.call.leases.renew.mutate({ ...RENEWAL, callerToken: mirror.id });
-      expect(await outcomeOf(Promise.resolve(claimed))).toBe(expected);
+      const renewal = connection?.call.leases.renew.mutate({ ...RENEWAL, callerToken: mirror.id });
+      expect(await outcomeOf(Promise.resolve(renewal))).toBe(expected);
     }
     await expect(client.consumers.restrict('api', 'archive', { tokens: null })).rejects.toMatchObject({
       code: 'FORBIDDEN',

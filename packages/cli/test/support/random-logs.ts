@@ -10,7 +10,7 @@ export const BANNER = 'the same banner '.repeat(300);
 export class RandomLogs {
   /** The lines in each file. Apart from the banner, each is unique and starts with its log and generation. */
   readonly files = new Map<string, string[]>();
-  readonly history: string[] = [];
+  readonly steps: string[] = [];
   readonly #directory: string;
   readonly #random: Seeded;
   /** Short files are recognized only in the usual rotations. */
@@ -68,14 +68,14 @@ export class RandomLogs {
     rotate?.();
     const hasBanner = !this.#isShort && this.#random.percent(50);
     const first = `${log} ${++this.#count} 0 ${hasBanner ? 'below' : 'x'.repeat(this.#isShort ? 1 : 1024)}`;
-    this.history.push(`begin ${log} ${this.#count}`);
+    this.steps.push(`begin ${log} ${this.#count}`);
     this.#write(`${log}.log`, hasBanner ? [BANNER, first] : [first]);
   }
 
   #append(name: string): void {
     const lines = this.files.get(name) ?? [];
     const line = `${lines.at(-1)?.split(' ', 2).join(' ')} ${this.#count}`;
-    this.history.push(`append ${line}`);
+    this.steps.push(`append ${line}`);
     this.files.set(name, [...lines, line]);
     appendFileSync(this.#at(name), `${line}\n`);
   }
@@ -87,7 +87,7 @@ export class RandomLogs {
   }
 
   #copy(from: string, to: string): void {
-    this.history.push(`copy ${from} ${to}`);
+    this.steps.push(`copy ${from} ${to}`);
     this.#write(to, this.files.get(from) ?? []);
   }
 
@@ -97,13 +97,13 @@ export class RandomLogs {
   }
 
   #rename(from: string, to: string): void {
-    this.history.push(`rename ${from} ${to}`);
+    this.steps.push(`rename ${from} ${to}`);
     this.files.set(to, this.files.get(from) ?? []).delete(from);
     renameSync(this.#at(from), this.#at(to));
   }
 
   #remove(name: string): void {
-    this.history.push(`remove ${name}`);
+    this.steps.push(`remove ${name}`);
     this.files.delete(name);
     rmSync(this.#at(name));
   }

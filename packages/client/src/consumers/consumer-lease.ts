@@ -1,4 +1,4 @@
-/** A process's claim to a consumer: acquires and renews the lease, and commits cursors under it. */
+/** A process's lease on a consumer: acquires and renews the lease, and commits cursors under it. */
 import { type Backoff, backoffMs, type ErrorCode, toMendlogError } from '@mendlog/core';
 import type { TailCursor } from '@mendlog/transport/tail';
 import type { NodePool } from '../connections/node-pool.js';

@@ -1,10 +1,10 @@
-/** A store's identity and history, with which a node detects a rolled-back directory or one from another cluster. */
+/** A store's identity and lineage, with which a node detects a rolled-back directory or one from another cluster. */
 import type { ClusterIdentity } from '../repair/recovery/cluster-identity.js';
 import type { SeenPositions, StorePosition } from '../repair/recovery/store-lineage.js';
 
 export interface Lineage {
   readonly storeId: string;
-  /** The store's position in its own history (store-history.ts). It advances with every flushed change. */
+  /** The store's position in its own lineage (store-lineage.ts). It advances with every flushed change. */
   readonly position: Pick<StorePosition, 'run' | 'number'> | undefined;
   hasPassed(position: StorePosition): boolean;
   /** Takes a new store id and lowers the fences, as a restore does. Takes effect even if it throws. */

@@ -1,7 +1,7 @@
 /**
  * Resolves a conflict between an imported and a current key value.
  *
- * Versions are only comparable within one history. An export from another cluster, or from before the data
+ * Versions are only comparable within one lineage. An export from another cluster, or from before the data
  * was reset, may have higher counters without being newer. So a higher version wins only if the export knows
  * the writer of the current value (this or an earlier line has the same origin), or if the record has a later
  * timestamp. Otherwise the current value is kept.

@@ -131,12 +131,12 @@ test('coordinator: a suspected replica is chosen only if there is no other', () 
   expect([chooseCoordinator(REPLICAS, cluster), chooseCoordinator(['a'], cluster)]).toEqual(['b', 'a']);
 });
 
-test('hold-down: doubles up to 30 s while the fault keeps returning, and starts over after a quiet time', () => {
-  const hold = new FlapDamper(2000);
+test('flap damper: doubles up to 30 s while the fault keeps returning, and starts over after a quiet time', () => {
+  const damper = new FlapDamper(2000);
   let nowMs = 0;
   const heldSeconds = () => {
     const fromMs = nowMs;
-    for (hold.observe(true, nowMs); hold.observe(false, nowMs); ) nowMs += 1000;
+    for (damper.observe(true, nowMs); damper.observe(false, nowMs); ) nowMs += 1000;
     return (nowMs - fromMs) / 1000;
   };
   expect(Array.from({ length: 6 }, heldSeconds)).toEqual([2, 4, 8, 16, 30, 30]);

@@ -177,9 +177,9 @@ describe('packed groups', () => {
   });
 
   test('packed groups: hostile counts reserve no memory', () => {
-    const claims = fromHex(`01${u32(1)}${name}${u32(LIMITS.batchRecordsMax)}`);
+    const overstated = fromHex(`01${u32(1)}${name}${u32(LIMITS.batchRecordsMax)}`);
     const before = process.memoryUsage().arrayBuffers;
-    for (let i = 0; i < 10_000; i++) expect(() => decodePacked(claims)).toThrow(MendlogError);
+    for (let i = 0; i < 10_000; i++) expect(() => decodePacked(overstated)).toThrow(MendlogError);
     // Were the claimed table of 16 KiB made each time, it would be 160 MiB in all.
     expect(process.memoryUsage().arrayBuffers - before).toBeLessThan(16 * 1024 * 1024);
   });

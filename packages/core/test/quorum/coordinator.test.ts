@@ -31,7 +31,7 @@ function setUp() {
     return outcomes;
   };
   /** Responds to this node's oldest request with an attempt that it holds, or held before a trim. */
-  const hold = (node: string, counter: number, { attempt = 0, trimmedTo = 0 } = {}) => {
+  const respondWithRecord = (node: string, counter: number, { attempt = 0, trimmedTo = 0 } = {}) => {
     const place = ports.reads.asks.findIndex((ask) => ask.node === node);
     const [ask] = ports.reads.asks.splice(place, 1);
     if (ask === undefined) throw new Error(`nothing is asked of ${node}`);
@@ -53,15 +53,15 @@ function setUp() {
     writes.tell('b');
     for (const node of ['a', 'b', 'c']) writes.store(node);
   };
-  return { ports, writes, reads, write, hold, acknowledge };
+  return { ports, writes, reads, write, respondWithRecord, acknowledge };
 }
 
 describe('coordinator: retried appends', () => {
   test('coordinator: a first retry replicates the record it finds to as many replicas as its level requires', () => {
-    const { ports, reads, write, hold } = setUp();
+    const { ports, reads, write, respondWithRecord } = setUp();
     const outcomes = write([appendOf(1)]);
     expect(ports.writes.stores).toEqual([]);
-    hold('a', 4);
+    respondWithRecord('a', 4);
     reads.answer('b', 'absent');
     expect(outcomes).toEqual([]);
     expect(reads.accept('b').node).toBe('b');
@@ -131,9 +131,9 @@ describe('coordinator: retried appends', () => {
   });
 
   test.each([2, 3])('coordinator: attempt %i always writes a new record, and repairs nothing', (attempt) => {
-    const { ports, writes, reads, write, hold, acknowledge } = setUp();
+    const { ports, writes, reads, write, respondWithRecord, acknowledge } = setUp();
     const outcomes = write([appendOf(attempt)]);
-    hold('a', 4);
+    respondWithRecord('a', 4);
     reads.answer('b', 'absent');
     expect(ports.reads.repairs).toEqual([]);
     writes.turn();
@@ -148,33 +148,33 @@ describe('coordinator: retries of trimmed appends', () => {
   test.each([1, 2])(
     'coordinator: a retry returns the original version of a trimmed append that a majority had stored (attempt=%i)',
     (attempt) => {
-      const { ports, write, hold } = setUp();
+      const { ports, write, respondWithRecord } = setUp();
       const outcomes = write([appendOf(attempt)]);
-      hold('a', 4, { trimmedTo });
-      hold('b', 4, { trimmedTo });
+      respondWithRecord('a', 4, { trimmedTo });
+      respondWithRecord('b', 4, { trimmedTo });
       expect(outcomes).toMatchObject([{ ok: true, firstCounter: 4, origin: version(4).origin, acks: 2 }]);
       expect(ports.writes.isScheduled).toBe(false);
     },
   );
 
   test('coordinator: a replica that missed the trim counts as having stored the append', () => {
-    const { write, hold } = setUp();
+    const { write, respondWithRecord } = setUp();
     const outcomes = write([appendOf(1)]);
-    hold('a', 4, { trimmedTo });
-    hold('b', 4);
+    respondWithRecord('a', 4, { trimmedTo });
+    respondWithRecord('b', 4);
     expect(outcomes).toMatchObject([{ ok: true, firstCounter: 4 }]);
   });
 
   test('coordinator: the third replica decides if only one of the first two had stored the append', () => {
     for (const isHeld of [true, false]) {
-      const { reads, writes, write, hold, acknowledge } = setUp();
+      const { reads, writes, write, respondWithRecord, acknowledge } = setUp();
       const outcomes = write([appendOf(1)]);
-      hold('a', 4, { trimmedTo });
+      respondWithRecord('a', 4, { trimmedTo });
       reads.answer('b', 'absent');
       reads.turn();
-      hold('a', 4, { trimmedTo });
+      respondWithRecord('a', 4, { trimmedTo });
       reads.answer('b', 'absent');
-      if (isHeld) hold('c', 4, { trimmedTo });
+      if (isHeld) respondWithRecord('c', 4, { trimmedTo });
       else reads.answer('c', 'absent');
       writes.turn();
       if (!isHeld) acknowledge();
@@ -184,16 +184,16 @@ describe('coordinator: retries of trimmed appends', () => {
 
   test('coordinator: the outcome is unknown if the third replica is down or no longer remembers the append', () => {
     for (const isDown of [true, false]) {
-      const { ports, reads, write, hold } = setUp();
+      const { ports, reads, write, respondWithRecord } = setUp();
       const outcomes = write([appendOf(1)]);
-      hold('a', 4, { trimmedTo });
+      respondWithRecord('a', 4, { trimmedTo });
       reads.answer('b', 'absent');
       if (isDown) ports.reads.down.add('c');
       reads.turn();
       if (!isDown) {
-        hold('a', 4, { trimmedTo });
+        respondWithRecord('a', 4, { trimmedTo });
         reads.answer('b', 'absent');
-        hold('c', 0, { trimmedTo });
+        respondWithRecord('c', 0, { trimmedTo });
       }
       expect(outcomes).toMatchObject([{ ok: false, error: { code: 'WRITE_TIMEOUT' } }]);
       expect(ports.writes.isScheduled).toBe(false);

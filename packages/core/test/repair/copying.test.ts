@@ -15,10 +15,10 @@ test('page size: it follows the link, within bounds', () => {
   expect(size.bytes).toBe(2 ** 17);
 });
 
-test('range claims: only overlapping ones exclude each other, and their number and age are bounded', () => {
-  const claims = new RangeReservations();
+test('range reservations: only overlapping ones exclude each other, and their number and age are bounded', () => {
+  const reservations = new RangeReservations();
   const take = (partition: string, from: number, nowMs = 0) =>
-    claims.take(`${partition} ${from}`, new Map([[partition, { from, to: from + 9 }]]), {
+    reservations.take(`${partition} ${from}`, new Map([[partition, { from, to: from + 9 }]]), {
       nowMs,
       reservationsMax: 3,
     });

@@ -24,7 +24,7 @@ export interface LineageFields {
   readonly seen?: StorePosition | undefined;
 }
 
-/** How far a store has come in its history of flushed changes. Peers remember it, to detect a rollback. */
+/** How far a store has come in its sequence of flushed changes. Peers remember it, to detect a rollback. */
 export type RunPosition = Pick<StorePosition, 'run' | 'number'>;
 
 /** A replica's response to a write. */

@@ -104,7 +104,7 @@ const REPLICA_SETTINGS = {
       meaning: 'maximum delay between replays',
     }),
   },
-  /** The transfers of hint replay, anti-entropy and recovery. */
+  /** The copying of records by hint replay, anti-entropy and recovery. */
   healing: {
     bytesPerSecondMax: integer([0, Number.MAX_SAFE_INTEGER], 0, {
       meaning: 'record bytes that a node receives per second from hints and repairs; 0 is no limit',

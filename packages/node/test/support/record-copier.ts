@@ -4,8 +4,8 @@ import type { Runtime } from '@mendlog/transport/runtime';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { RecordCopier } from '../../src/repair/copying/record-copier.js';
 
-/** The transfers of a node without a cluster. */
-export function transfersOf(store: Store, runtime: Runtime = systemRuntime): RecordCopier {
+/** The RecordCopier of a node without a cluster. */
+export function copierOf(store: Store, runtime: Runtime = systemRuntime): RecordCopier {
   const peers = {
     view: { epoch: 0, expect() {} },
     conditions: { latencyTo: () => 0 },

@@ -1,6 +1,6 @@
 /**
- * The identity and history of a store: its ID, its cluster, its runs (one for each time it was opened), and how far it
- * has seen each peer's history advance. Nodes use these to detect a store that was rolled back.
+ * The identity and lineage of a store: its ID, its cluster, its runs (one for each time it was opened), and how far it
+ * has seen each peer's position advance. Nodes use these to detect a store that was rolled back.
  */
 
 import { randomBytes } from 'node:crypto';
@@ -24,7 +24,7 @@ export class StoreLineage implements Lineage {
   readonly #meta: OpenMeta;
   #runs: readonly StoreRun[];
 
-  /** Records a new run in the store's history. */
+  /** Records a new run in the store's lineage. */
   constructor(store: BlockStore, meta: OpenMeta) {
     this.#store = store;
     this.#meta = meta;

@@ -27,6 +27,6 @@ function store(queries: readonly string[]): void {
   try {
     localStorage.setItem(KEY, JSON.stringify(queries));
   } catch {
-    // Searching works without the history.
+    // Searching works without the recent queries.
   }
 }

@@ -4,7 +4,7 @@
  */
 
 const HOLD_MS_MAX = 30_000;
-/** After this long without a fault, the hold time is reset to its initial value. */
+/** After this long without a fault, the damping time is reset to its initial value. */
 const FORGET_MS = 30_000;
 
 export class FlapDamper {
@@ -21,7 +21,7 @@ export class FlapDamper {
     return this.#holdMs > this.#firstMs;
   }
 
-  /** Records whether the fault is present now. Returns true if it is, or if its hold time has not passed yet. */
+  /** Records whether the fault is present now. Returns true if it is, or if its damping time has not passed yet. */
   observe(isFaulty: boolean, nowMs: number): boolean {
     if (!isFaulty) return nowMs < this.#untilMs;
     if (nowMs >= this.#untilMs + FORGET_MS) this.#holdMs = this.#firstMs;

@@ -1,8 +1,8 @@
 /**
- * Short-lived locks, called reservations, on the counter ranges for which a page of records is on its way to a replica. They
- * keep two transfers from sending the same records. Reservations only save work, since storing a record twice is harmless. So
- * they are kept in memory, and expire if their holder dies or hangs. A reservation is granted whole or not at all, and its
- * holder waits for no other reservation before releasing it, so there is no deadlock.
+ * Short-lived locks, called reservations, on the counter ranges for which a page of records is on its way to a replica.
+ * They keep two senders from copying the same records. Reservations only save work, since storing a record twice is
+ * harmless. So they are kept in memory, and expire if their owner dies or hangs. A reservation is granted whole or not
+ * at all, and its owner waits for no other reservation before releasing it, so there is no deadlock.
  */
 import type { IndexRange } from '../../digest/layout.js';
 
@@ -21,9 +21,7 @@ export const RESERVATION_MS = 5000;
 export class RangeReservations {
   readonly #reservations = new Map<string, Reservation>();
 
-  /**
-   * Tries to reservation the ranges. Returns false if another reservation overlaps them, or `reservationsMax` reservations are held already.
-   */
+  /** Tries to reserve the ranges. Returns false if another reservation overlaps them, or `reservationsMax` exist. */
   take(
     id: string,
     ranges: ReservedRanges,
@@ -47,7 +45,7 @@ export class RangeReservations {
     if (reservation !== undefined) reservation.ranges = ranges;
   }
 
-  /** Whether another transfer has had to wait for the reservation. */
+  /** Whether another sender has had to wait for the reservation. */
   isContended(id: string): boolean {
     return this.#reservations.get(id)?.isContended === true;
   }

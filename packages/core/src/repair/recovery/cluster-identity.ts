@@ -20,13 +20,13 @@ export interface ClusterIdentity {
   readonly undone: readonly TimeWindow[];
 }
 
-/** What a node reports to its peers about the history of its store. */
+/** What a node reports to its peers about the lineage of its store. */
 export interface IdentityReport {
   /** The identity of the store's cluster. Undefined until the store has founded or joined one. */
   readonly identity?: ClusterIdentity | undefined;
   /** The short hash of the store's id. */
   readonly store: string;
-  /** The cluster has never stored anything, so it has no history to lose. */
+  /** The cluster has never stored anything, so it has no data to lose. */
   readonly isBlank?: true | undefined;
   /**
    * How recent the store's data was when it started, or began to recover: the time of its backup or of its last change.

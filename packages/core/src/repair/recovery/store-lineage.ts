@@ -1,6 +1,6 @@
 /**
  * Rollback detection. Each opening of a store begins a run with a random id, and each durable change advances a number.
- * Peers remember the last position that they saw. One that is not in the store's own history proves that the directory
+ * Peers remember the last position that they saw. One that is not in the store's own lineage proves that the directory
  * was rolled back, or is a copy that has diverged.
  */
 
@@ -11,7 +11,7 @@ export interface StoreRun {
 }
 
 /**
- * A point in a store's history: a run, and a change number within it. Only flushed changes advance the number, or a
+ * A point in a store's lineage: a run, and a change number within it. Only flushed changes advance the number, or a
  * crash would look like a rollback.
  */
 export interface StorePosition {

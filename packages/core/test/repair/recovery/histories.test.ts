@@ -11,7 +11,7 @@ import {
 } from '../../../src/repair/recovery/cluster-identity.js';
 import { hasPassed, RUNS_MAX } from '../../../src/repair/recovery/store-lineage.js';
 
-test('store history: a position is valid up to the end of the run it belongs to', () => {
+test('store lineage: a position is valid up to the end of the run it belongs to', () => {
   const runs = [
     { id: 'a', start: 0 },
     { id: 'b', start: 5 },
@@ -32,7 +32,7 @@ test('store history: a position is valid up to the end of the run it belongs to'
   ]);
 });
 
-test('store history: a run that was evicted from the history is not treated as a rollback', () => {
+test('store lineage: a run that was evicted from the lineage is not treated as a rollback', () => {
   const runs = Array.from({ length: RUNS_MAX }, (_, i) => ({ id: `${i}`, start: 10 + i }));
   expect([10, 11].map((number) => hasPassed(runs, 99, { run: 'old', number }))).toEqual([true, false]);
 });

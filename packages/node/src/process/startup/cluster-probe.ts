@@ -10,7 +10,7 @@ const PROBE_MS = 2000;
 
 /**
  * Checks that the data directory belongs to the same cluster as the peers. Rejects with BAD_CONFIG if a majority of the
- * nodes has another history. Reads only meta.json, without opening the store.
+ * nodes belongs to another cluster. Reads only meta.json, without opening the store.
  */
 export async function expectSameCluster(
   dataDir: string,

@@ -1,10 +1,10 @@
 /**
- * The receiving end of healing. Whichever node drives a transfer, and for whatever reason, each page passes here:
+ * The receiving end of healing. Whichever node drives the copying, and for whatever reason, each page passes here:
  *
  *   reserve its counters --> leave out what has arrived meanwhile --> copy --> store in slices --> release
  *
- * A reservation is a short-lived lock on a range of counters (core's range-reservations.ts). Reservations ensure that a missing record
- * normally travels only once, and that the rate limit holds for all senders together.
+ * A reservation is a short-lived lock on a range of counters (core's range-reservations.ts). Reservations ensure that a
+ * missing record normally travels only once, and that the rate limit holds for all senders together.
  */
 import { type ApplyResult, MendlogError, type PackedGroup, type Store } from '@mendlog/core';
 import {
@@ -71,7 +71,7 @@ export class Intake {
     this.pacer = options.pacer;
   }
 
-  /** Throws CLOSED if the node is shutting down. Long transfers call this so that they do not delay the shutdown. */
+  /** Throws CLOSED if the node is shutting down. Long-running copying calls this so that it does not delay the shutdown. */
   checkOpen(): void {
     if (this.#options.isClosed()) throw new MendlogError('CLOSED', 'the node is closing');
   }

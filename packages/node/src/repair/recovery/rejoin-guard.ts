@@ -79,7 +79,7 @@ export class RejoinGuard {
   }
 
   /**
-   * The reason to refuse a node whose history has forked, if any. With a quorum of the former members, the node may
+   * The reason to refuse a node whose lineage has forked, if any. With a quorum of the former members, the node may
    * have acknowledged writes under counters that were used already.
    */
   #fork({ committedMs = this.#startedMs }: Membership): string | undefined {

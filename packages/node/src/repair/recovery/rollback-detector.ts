@@ -1,6 +1,6 @@
 /**
  * Detects that this node's data directory was rolled back. Each node remembers the last position that it saw in each
- * peer's store history (core's store-history.ts). A heartbeat request carries the position that the sender remembers
+ * peer's store lineage (core's store-lineage.ts). A heartbeat request carries the position that the sender remembers
  * for the receiver, which checks it before responding. Only that response can replace the remembered position, so a
  * rolled-back store cannot erase the evidence. A peer does not count as alive until its heartbeat has been checked.
  */

@@ -69,17 +69,17 @@ describe.each(['n1', 'n2', 'gateway'])('through %s', (entry) => {
   test('permissions: a token cannot advance the counters at will, but keeps its causal order', async () => {
     const name = `counters-${entry}`;
     using token = await writer(name);
-    const claim = (floor: number) => ({
+    const groupWithFloor = (floor: number) => ({
       partition: name,
       drafts: [draftOf({ value: Buffer.from('1') })],
       floor,
     });
-    const jumps = Array.from({ length: 100 }, (_, i) => claim((i + 1) * 2 ** 22));
-    expect(await token.write([claim(LIMITS.floorJumpMax)])).toMatchObject({ counters: [1] });
-    expect(await token.write([claim(LIMITS.floorJumpMax)], 'ONE')).toMatchObject({
+    const jumps = Array.from({ length: 100 }, (_, i) => groupWithFloor((i + 1) * 2 ** 22));
+    expect(await token.write([groupWithFloor(LIMITS.floorJumpMax)])).toMatchObject({ counters: [1] });
+    expect(await token.write([groupWithFloor(LIMITS.floorJumpMax)], 'ONE')).toMatchObject({
       refused: [[0, { code: 'CLOCK_JUMP' }]],
     });
-    expect(await token.write([claim(5000)], 'ONE')).toMatchObject({ counters: [5001] });
+    expect(await token.write([groupWithFloor(5000)], 'ONE')).toMatchObject({ counters: [5001] });
     await token.write(jumps);
     expect((await owner.partition(name).details())?.head).toBeLessThan(2 * LIMITS.tokenFloorJumpMax);
   });

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { RecentActivity } from '../../../src/api/metrics/recent-activity.js';
 
-test('history: intervals close automatically, idle intervals are included, and ten minutes are kept', () => {
+test('recent activity: intervals close automatically, idle intervals are included, and ten minutes are kept', () => {
   let nowMs = 0;
   const recent = new RecentActivity(() => nowMs);
   recent.wrote(10, 1, 0.002);

@@ -33,12 +33,12 @@ function server() {
       closed.abort();
     };
     const account = budget.open(disconnect, () => pacer.wake());
-    const hold = (bytes: number) => {
+    const charge = (bytes: number) => {
       state.sentPages++;
       account.charge(bytes);
       if (isReading) setImmediate(() => account.release(bytes));
     };
-    const paced = pacer.pacingOf({ account, sink: { charge: hold }, format: 'binary' });
+    const paced = pacer.pacingOf({ account, sink: { charge }, format: 'binary' });
     const received: number[] = [];
     for await (const page of paced(
       ({ after }) => pagesAfter(after?.arrival ?? 0),

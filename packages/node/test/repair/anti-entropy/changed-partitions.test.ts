@@ -9,7 +9,7 @@ import type { HeldCursor } from '../../../src/protocol/node-status.js';
 import { ChangedPartitions } from '../../../src/repair/anti-entropy/changed-partitions.js';
 import { partitionUpdates } from '../../../src/replica/partition-updates.js';
 
-test('ledger: returns only changes, and everything for a cursor from an earlier start', async () => {
+test('changed partitions: returns only changes, and everything for a cursor from an earlier start', async () => {
   await using opened = new TestStore();
   const store = opened.store as LmdbStore;
   const changedPartitions = new ChangedPartitions(store, () => store.changeTracking.takeChanged());

@@ -83,7 +83,7 @@ describe('hints', () => {
   }, 40_000);
 });
 
-describe('transfers', () => {
+describe('copying', () => {
   const recordsOf = (partition: string, numbers: number[]) => [
     groupOf(
       partition,
@@ -95,36 +95,31 @@ describe('transfers', () => {
     { records: 60, held: 0 },
     { records: 3000, held: 0 },
     { records: 3000, held: 1200 },
-  ])(
-    'transfers: jobs on all nodes send and count each missing record once (%o)',
-    async ({ records, held }) => {
-      await using cluster = await BareCluster.start(3);
-      for (const service of cluster.services) await service.setPaused(true);
-      for (const id of ['n1', 'n2']) await cluster.storeOnlyOn(id, recordsOf('p', counters(1, records)));
-      if (held > 0)
-        await cluster.storeOnlyOn(
-          'n3',
-          recordsOf(
-            'p',
-            counters(1, held).map((i) => 2 * i),
-          ),
-        );
-      for (const id of cluster.ids)
-        await cluster.ask(id, (call) => call.peer.repair.mutate({ partition: 'p', reason: 'manual' }));
-      await Promise.all(cluster.services.map((service) => service.setPaused(false)));
-      const ended = cluster.services.map((service) =>
-        jobsOf(service, ([job]) => job?.status === 'COMPLETED'),
+  ])('copying: jobs on all nodes send and count each missing record once (%o)', async ({ records, held }) => {
+    await using cluster = await BareCluster.start(3);
+    for (const service of cluster.services) await service.setPaused(true);
+    for (const id of ['n1', 'n2']) await cluster.storeOnlyOn(id, recordsOf('p', counters(1, records)));
+    if (held > 0)
+      await cluster.storeOnlyOn(
+        'n3',
+        recordsOf(
+          'p',
+          counters(1, held).map((i) => 2 * i),
+        ),
       );
-      const jobs = (await Promise.all(ended)).flat();
-      await cluster.converged();
-      expect(jobs.reduce((sum, job) => sum + job.recordsRepaired, 0)).toBe(records - held);
-      expect(jobs.reduce((sum, job) => sum + job.bytesSent + job.bytesReceived, 0)).toBeLessThan(
-        1400 * (records - held),
-      );
-    },
-  );
+    for (const id of cluster.ids)
+      await cluster.ask(id, (call) => call.peer.repair.mutate({ partition: 'p', reason: 'manual' }));
+    await Promise.all(cluster.services.map((service) => service.setPaused(false)));
+    const ended = cluster.services.map((service) => jobsOf(service, ([job]) => job?.status === 'COMPLETED'));
+    const jobs = (await Promise.all(ended)).flat();
+    await cluster.converged();
+    expect(jobs.reduce((sum, job) => sum + job.recordsRepaired, 0)).toBe(records - held);
+    expect(jobs.reduce((sum, job) => sum + job.bytesSent + job.bytesReceived, 0)).toBeLessThan(
+      1400 * (records - held),
+    );
+  });
 
-  test('transfers: a slow peer does not hold up repairs between the others', async () => {
+  test('copying: a slow peer does not hold up repairs between the others', async () => {
     await using cluster = await BareCluster.start(3);
     await cluster.stop('n3');
     await cluster.start('n3', { healing: { bytesPerSecondMax: 1 } });
@@ -148,7 +143,7 @@ describe('transfers', () => {
     await cluster.converged();
   });
 
-  test('transfers: a rate limit reaches a node that was down when it was set', async () => {
+  test('copying: a rate limit reaches a node that was down when it was set', async () => {
     await using cluster = await BareCluster.start(3);
     await cluster.stop('n3');
     const admin = cluster.client('n1').cluster;

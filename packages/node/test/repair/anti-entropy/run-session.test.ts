@@ -8,7 +8,7 @@ import { kernel, tagKeyOf } from '@mendlog/test-support/test-store';
 import { expect, test } from 'vitest';
 import { runSession } from '../../../src/repair/anti-entropy/run-session.js';
 import type { RepairPeers } from '../../../src/repair/anti-entropy/session-peers.js';
-import { transfersOf } from '../../support/record-copier.js';
+import { copierOf } from '../../support/record-copier.js';
 
 const RECORDS = 2000;
 /** In eight segments. */
@@ -49,7 +49,7 @@ function sidesWith(change: (items: Items) => Items): { sides: RepairPeers; here:
   const sides = {
     store: here,
     kernel,
-    link: transfersOf(here).linkTo('there'),
+    link: copierOf(here).linkTo('there'),
     onProgress() {},
     peer: { call: { peer } },
   } as unknown as RepairPeers;

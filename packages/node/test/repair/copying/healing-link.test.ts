@@ -8,7 +8,7 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { PeerConnection } from '../../../src/peers/peers.js';
 import type { Offer } from '../../../src/protocol/peer-calls/repair-calls.js';
 import { serveRange, streamRanges } from '../../../src/repair/anti-entropy/range-streaming.js';
-import { fakedRuntime as runtime, transfersOf } from '../../support/record-copier.js';
+import { copierOf, fakedRuntime as runtime } from '../../support/record-copier.js';
 
 const RECORDS = 4096;
 const GROUP = groupOf(
@@ -23,7 +23,7 @@ function setUp({ bytesPerMs = 100_000, resetMs = Number.POSITIVE_INFINITY } = {}
   const source = new MemoryStore({ storeId: 'source', kernel, tagKeyOf });
   const store = new MemoryStore({ storeId: 'target', kernel, tagKeyOf });
   source.applyNow([GROUP], []);
-  const receiver = transfersOf(store, runtime);
+  const receiver = copierOf(store, runtime);
   const { intake } = receiver;
   const arrived = { bytes: 0 };
   const carry = async (bytes: number) => {
@@ -50,14 +50,14 @@ function setUp({ bytesPerMs = 100_000, resetMs = Number.POSITIVE_INFINITY } = {}
   };
   const peer: PeerConnection = { call: Object.create({ peer: calls }) };
   const sender = (transmit = carry) => {
-    const link = transfersOf(source, runtime).linkTo('target');
+    const link = copierOf(source, runtime).linkTo('target');
     return () =>
       link.push(partitionFrames([GROUP]), {
         peer,
-        async send(groups, claim) {
+        async send(groups, reservation) {
           await transmit(bytesOfGroups(groups));
           await intake.store(groups, {});
-          intake.release(claim);
+          intake.release(reservation);
         },
       });
   };
@@ -77,11 +77,11 @@ function setUp({ bytesPerMs = 100_000, resetMs = Number.POSITIVE_INFINITY } = {}
   };
 }
 
-async function retried(transfer: () => Promise<void>): Promise<void> {
-  await transfer().catch(() => retried(transfer));
+async function retried(copy: () => Promise<void>): Promise<void> {
+  await copy().catch(() => retried(copy));
 }
 
-test('transfer: two senders and a stream together send each record once', async () => {
+test('copying: two senders and a stream together send each record once', async () => {
   const { sender, stream, held, copies } = setUp({ bytesPerMs: 1000 });
   await Promise.all([sender()(), stream(), sender()(), vi.advanceTimersByTimeAsync(20_000)]);
   expect(held()).toBe(RECORDS);
@@ -89,7 +89,7 @@ test('transfer: two senders and a stream together send each record once', async 
 });
 
 test.each([700, 3000])(
-  'transfer: a push of 2 MiB at 1 Mbit/s keeps its progress (reset every %i ms)',
+  'copying: a push of 2 MiB at 1 Mbit/s keeps its progress (reset every %i ms)',
   async (resetMs) => {
     const { sender, held, copies } = setUp({ bytesPerMs: 125, resetMs });
     void retried(sender());
@@ -98,7 +98,7 @@ test.each([700, 3000])(
   },
 );
 
-test('transfer: a stream that is cut off resumes behind what it has stored', async () => {
+test('copying: a stream that is cut off resumes behind what it has stored', async () => {
   const { stream, held, copies } = setUp({ bytesPerMs: 125, resetMs: 3000 });
   void retried(stream);
   await vi.advanceTimersByTimeAsync(90_000);
@@ -107,7 +107,7 @@ test('transfer: a stream that is cut off resumes behind what it has stored', asy
   expect(copies()).toBeLessThan((1.02 * held()) / RECORDS);
 });
 
-test('transfer: the claim of a hung sender expires', async () => {
+test('copying: the reservation of a hung sender expires', async () => {
   const { sender, held } = setUp();
   void sender(() => new Promise(() => {}))();
   void sender()();
@@ -117,7 +117,7 @@ test('transfer: the claim of a hung sender expires', async () => {
   expect(held()).toBe(RECORDS);
 });
 
-test('transfer: the rate limit holds for all transfers together, and can be lifted while they run', async () => {
+test('copying: the rate limit holds for all transfers together, and can be lifted while they run', async () => {
   const { sender, stream, intake, held, copies } = setUp();
   intake.rate.set(GROUP.bytes.length / 20, 1);
   const all = Promise.all([sender()(), sender()(), stream()]);
@@ -128,7 +128,7 @@ test('transfer: the rate limit holds for all transfers together, and can be lift
   expect(held()).toBe(RECORDS);
 });
 
-test('transfer: a page is stored whole on an idle node, and otherwise in slices that outpace the writes', async () => {
+test('copying: a page is stored whole on an idle node, and otherwise in slices that outpace the writes', async () => {
   const slicesOf = async (writtenBytes: number | undefined, isUrgent = false) => {
     const { store, intake } = setUp();
     const sizes: number[] = [];

@@ -12,7 +12,7 @@ import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { silentLog } from '../../../src/common/log.js';
 import { HintedHandoff, type HintedHandoffOptions } from '../../../src/repair/hints/hinted-handoff.js';
-import { transfersOf } from '../../support/record-copier.js';
+import { copierOf } from '../../support/record-copier.js';
 
 const { useFakeTimers, useRealTimers } = fakeTimersOf(systemRuntime);
 
@@ -42,7 +42,7 @@ async function setUp({
   const handoff = new HintedHandoff({
     runtime: systemRuntime,
     store,
-    copier: transfersOf(store),
+    copier: copierOf(store),
     policy: HINT_POLICY_DEFAULT,
     log: silentLog,
     nowMs: () => Date.now(),

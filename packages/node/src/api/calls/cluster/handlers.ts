@@ -94,7 +94,7 @@ export function clusterOnGateway(
   };
 }
 
-/** Collects the history of all nodes, on a node or a gateway. */
+/** Collects the recent activity of all nodes, on a node or a gateway. */
 async function activityOf(peers: Peers<ReplicaCalls>, own?: () => NodeActivity): Promise<ClusterActivity> {
   const unreachable: string[] = [];
   const nodes = await Promise.all(

@@ -17,8 +17,8 @@ import type { Placement } from '../peers/placement.js';
 import type { ReplicationMetrics } from '../ports/metrics.js';
 import { lookUpKeys, unpackKeyResponses } from '../protocol/key-lookup.js';
 import { timeLeftMs } from '../protocol/request-caller.js';
-import { gatherReadRepairs, sendReadRepair } from '../repair/read-repair.js';
 import type { ReplicaRecovery } from '../repair/recovery/replica-recovery.js';
+import { gatherReadRepairs, sendReadRepair } from '../repair/send-read-repairs.js';
 import { replicaPorts } from './replica-ports.js';
 import type { TracedWork } from './traced-work.js';
 

@@ -18,6 +18,7 @@
 import type { JobList } from './job-list.js';
 import type { Job, PartitionLife } from './job-states.js';
 
+/** Peers refuse a longer hold than their own value (hold-messages.ts), so raising it needs a feature flag. */
 export const CANCEL_HOLD_MS = 300_000;
 export const PAUSED_PARTITIONS_MAX = 100;
 export const HOLDS_MAX = 1000;

@@ -95,6 +95,13 @@ const LAYERS = {
 /** The production side of a port, which the simulator does not run. */
 const SCAN_THREAD = '^packages/node/src/extensions/search/scan-thread';
 
+/** The modules of the replica that extensions may import: helpers, as opposed to its running parts. */
+const EXTENSION_LIBRARY = [
+  '/peers/(choose-coordinator|peer-features)\\.ts$',
+  '/repair/(loss/merge-losses|verification/replica-readers)\\.ts$',
+  '/quorum/(group-writer|hedged-calls|key-register|request-coalescer|reroute|route-writes|shared-calls)\\.ts$',
+];
+
 const words = { npm, 'node:*': '^node:|^[a-z0-9_/]+$' };
 
 module.exports = {
@@ -156,6 +163,13 @@ module.exports = {
       severity: 'error',
       from: { path: '^packages/node/src/extensions/' },
       to: { path: '^packages/node/src/replica/(?!extension-host)' },
+    },
+    {
+      name: 'extensions-name-no-part-of-the-replica',
+      comment: 'Name the part with Uses<>, from replica/extension-host.ts.',
+      severity: 'error',
+      from: { path: '^packages/node/src/extensions/', pathNot: '/consumers/lease-polls\\.ts$' },
+      to: { path: '^packages/node/src/(ports|peers|repair|quorum|cluster)/', pathNot: EXTENSION_LIBRARY },
     },
     {
       name: 'engine-uses-only-ports',

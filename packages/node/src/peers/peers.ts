@@ -70,8 +70,6 @@ const GATEWAY = '';
 const SECRETS_DIFFER = 'a peer rejected this node: their cluster secrets differ';
 
 export type PeerCalls = CallsOf<{ peer: typeof peerProcedures }> & { readonly batches: TailCalls };
-/** The connections to the peers, as an extension with peer calls of its own sees them. */
-export type PeersWith<Calls> = Peers<PeerCalls & CallsOf<{ peer: Calls }>>;
 export type PeerConnection<Calls extends PeerCalls = PeerCalls> = Pick<Connection<Calls>, 'call'>;
 
 /** How long the connection to a removed node stays open, so that the calls forwarded to it can finish. */

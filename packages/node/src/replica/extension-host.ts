@@ -44,6 +44,14 @@ export interface ExtensionHost<Calls extends PeerCalls = PeerCalls> {
 /** The host of an extension that has peer calls of its own. */
 export type HostWith<Calls> = ExtensionHost<PeerCalls & CallsOf<{ peer: Calls }>>;
 
+/** The connections to the peers, as an extension with peer calls of its own sees them. */
+export type PeersWith<Calls> = HostWith<Calls>['cluster']['peers'];
+
+/** Names the parts of the host that a component of an extension takes, as in `Uses<'runtime' | 'store'>`. */
+export type Uses<Name extends keyof HostParts> = Pick<HostParts, Name>;
+
+type HostParts = ProcessAccess & LocalAccess & ClusterAccess<PeerCalls> & QuorumAccess & RepairAccess;
+
 /** The process: its clock and timers, its outputs and its settings. */
 interface ProcessAccess extends Pick<RequestSettings, 'consistency' | 'readTimeoutMs' | 'writeTimeoutMs'> {
   readonly runtime: Runtime;

@@ -1,5 +1,5 @@
 /** Conditional writes on a node: the owners of serial partitions, the routes to them, and what other features ask. */
-import { isSerialPartition, MendlogError, type PackedGroup, type Store } from '@mendlog/core';
+import { isSerialPartition, MendlogError, type PackedGroup } from '@mendlog/core';
 import {
   BALLOTS_PARTITION,
   type ConditionalWrite,
@@ -8,28 +8,23 @@ import {
 } from '@mendlog/core/logs';
 import { refusedWrite, type WriteOptions, type WriteOutcome } from '@mendlog/core/quorum';
 import { coordinatorOf } from '../../peers/choose-coordinator.js';
-import type { Placement } from '../../peers/placement.js';
 import { packConditionalWrites } from '../../protocol/conditional-writes.js';
 import type { KeyedAppend, KeyedResult } from '../../protocol/record-service.js';
 import { forwardedFor, LOCAL_CALLER, type RequestCaller } from '../../protocol/request-caller.js';
-import type { NodeCoordinator } from '../../quorum/node-coordinator.js';
 import { rerouted } from '../../quorum/reroute.js';
 import { expectSerialSupport, routeWrites } from '../../quorum/route-writes.js';
-import type { SerialPartitions } from '../../replica/extension-host.js';
+import type { SerialPartitions, Uses } from '../../replica/extension-host.js';
 import { recordedHead } from './owned-ballot.js';
 import type { OwnerPorts } from './owner-ports.js';
 import type { PartitionOwners } from './partition-owners.js';
 import type { ConditionPeers } from './peer-calls.js';
 import type { SerialWrites } from './serial-writes.js';
 
-interface ConditionsOptions {
+interface ConditionsOptions extends Uses<'store' | 'placement' | 'coordinator'> {
   readonly ports: OwnerPorts;
   readonly owners: PartitionOwners;
   readonly writes: SerialWrites;
-  readonly store: Pick<Store, 'head' | 'trimmedTo'>;
   readonly peers: ConditionPeers;
-  readonly placement: Placement;
-  readonly coordinator: Pick<NodeCoordinator, 'write'>;
 }
 
 /** The key that marks serial partitions as used before their first write. No partition has this name. */

@@ -15,7 +15,6 @@ import {
   putKey,
   type RecordKey,
   readFrame,
-  type Store,
   toMendlogError,
   type Version,
 } from '@mendlog/core';
@@ -28,29 +27,18 @@ import {
   type WriteOutcome,
 } from '@mendlog/core/quorum';
 import { asBuffer } from '@mendlog/transport/as-buffer';
-import type { Runtime } from '@mendlog/transport/runtime';
-import type { Peers } from '../../peers/peers.js';
-import type { Placement } from '../../peers/placement.js';
 import { KEYS_BYTES_MAX } from '../../protocol/packed-outcomes.js';
-import type { RecordService, WrittenGroup } from '../../protocol/record-service.js';
+import type { WrittenGroup } from '../../protocol/record-service.js';
 import { LOCAL_CALLER } from '../../protocol/request-caller.js';
 import { type RegisterStore, stateKeyOf } from '../../quorum/key-register.js';
-import type { NodeCoordinator } from '../../quorum/node-coordinator.js';
-import type { PartitionSurvey } from '../../quorum/partition-survey.js';
 import { SharedCalls } from '../../quorum/shared-calls.js';
+import type { Uses } from '../../replica/extension-host.js';
 import type { OwnerPorts } from './owner-ports.js';
 
-export interface OwnerAdapterOptions {
-  readonly runtime: Runtime;
-  readonly incarnation: string;
-  readonly writeTimeoutMs: number;
+export interface OwnerAdapterOptions
+  extends Uses<'runtime' | 'incarnation' | 'writeTimeoutMs' | 'store'>,
+    Uses<'peers' | 'placement' | 'records' | 'coordinator' | 'survey'> {
   readonly stampMs: () => number;
-  readonly store: Pick<Store, 'head' | 'summary'>;
-  readonly peers: Peers;
-  readonly placement: Placement;
-  readonly coordinator: Pick<NodeCoordinator, 'write' | 'readKeys'>;
-  readonly survey: Pick<PartitionSurvey, 'outlines' | 'isKnown'>;
-  readonly records: Pick<RecordService, 'entries'>;
   /** The registers of idempotency keys. */
   readonly usedKeys: Pick<RegisterStore, 'put' | 'first'>;
   readonly drops: { droppedTo(partition: string): Promise<number> };

@@ -2,11 +2,11 @@
 
 import type { SerialOutcome } from '@mendlog/core/logs';
 import { z } from 'zod';
-import type { PeersWith } from '../../peers/peers.js';
 import { ConditionalWritesInput } from '../../protocol/conditional-writes.js';
 import { mutation, query } from '../../protocol/peer-call.js';
 import { FORWARDED } from '../../protocol/peer-calls/shapes.js';
 import { PartitionId } from '../../protocol/schemas.js';
+import type { PeersWith } from '../../replica/extension-host.js';
 
 export const conditionCalls = {
   /** Forwarded writes, for this node to execute as the owner of their partitions. */

@@ -29,22 +29,17 @@ import {
   type WriteLevel,
   type WriteOptions,
 } from '@mendlog/core/quorum';
-import type { Peers } from '../../peers/peers.js';
-import type { Placement } from '../../peers/placement.js';
-import type { KeyedAppend, KeyedResult, RecordService } from '../../protocol/record-service.js';
+import type { KeyedAppend, KeyedResult } from '../../protocol/record-service.js';
 import type { RequestCaller } from '../../protocol/request-caller.js';
+import type { Uses } from '../../replica/extension-host.js';
 import type { OwnerPorts } from './owner-ports.js';
 import { outcomeUnknown } from './partition-owner.js';
 import type { PartitionOwners } from './partition-owners.js';
 
-export interface SerialWritesOptions {
+export interface SerialWritesOptions extends Uses<'peers' | 'placement' | 'records' | 'levelOf'> {
   readonly owners: PartitionOwners;
   readonly ports: Pick<OwnerPorts, 'runtime' | 'publish'>;
-  readonly peers: Pick<Peers, 'isAlive'>;
-  readonly placement: Pick<Placement, 'replicaSet'>;
-  readonly records: Pick<RecordService, 'scan'>;
   readonly registerNameOf: (key: Pick<KeyedAppend, 'partition' | 'token' | 'key'>) => string;
-  readonly levelOf: (partition: string, level: WriteLevel | undefined) => WriteLevel;
 }
 
 interface WriteExtras {

@@ -7,28 +7,18 @@
  * committed position.
  */
 
-import type { CompleteStore } from '@mendlog/core';
 import { handledRecords } from '@mendlog/core/logs';
-import type { Runtime } from '@mendlog/transport/runtime';
-import type { Catalog } from '../../cluster/catalog/catalog.js';
 import { runCooperatively } from '../../common/run-cooperatively.js';
-import type { Placement } from '../../peers/placement.js';
-import type { TombstonePurger } from '../../repair/anti-entropy/tombstone-purger.js';
-import type { ReplicaRecovery } from '../../repair/recovery/replica-recovery.js';
+import type { Uses } from '../../replica/extension-host.js';
 import { type ConsumerStore, consumerId } from './consumer-store.js';
 import type { ConsumerPeers } from './peer-calls.js';
 
 /** Resolves to how far a partition may be trimmed, up to the given counter. */
 export type TrimLimit = (counter: number) => Promise<number>;
 
-export interface ConsumerLimitOptions {
-  readonly runtime: Runtime;
-  readonly store: CompleteStore;
+export interface ConsumerLimitOptions
+  extends Uses<'runtime' | 'store' | 'recovery' | 'placement' | 'catalog' | 'purger'> {
   readonly peers: ConsumerPeers;
-  readonly placement: Placement;
-  readonly catalog: Catalog;
-  readonly recovery: Pick<ReplicaRecovery, 'expectInSync'>;
-  readonly purger: Pick<TombstonePurger, 'prove'>;
   readonly stored: ConsumerStore;
 }
 

@@ -5,14 +5,11 @@
 
 import { LIMITS, MendlogError, parseRecordId } from '@mendlog/core';
 import { CONSUMER_LEASE_MS, CONSUMERS_PARTITION, ConsumerLeases } from '@mendlog/core/logs';
-import type { Runtime } from '@mendlog/transport/runtime';
 import { counterBefore, endCursor, type TailCursor } from '@mendlog/transport/tail';
-import type { Catalog } from '../../cluster/catalog/catalog.js';
 import { KeyedMutex } from '../../common/keyed-mutex.js';
 import { callerTokenOf, type ForwardedToken } from '../../protocol/identity.js';
-import type { RecordService } from '../../protocol/record-service.js';
 import { LOCAL_CALLER, type RequestCaller } from '../../protocol/request-caller.js';
-import type { PartitionSurvey } from '../../quorum/partition-survey.js';
+import type { Uses } from '../../replica/extension-host.js';
 import {
   ConsumerStore,
   consumerId,
@@ -23,15 +20,12 @@ import {
 import { LeaseElection } from './lease-election.js';
 import { LeasePolls } from './lease-polls.js';
 import type { ConsumerState } from './messages.js';
-import { type HeadSources, partitionHeads } from './partition-heads.js';
+import { partitionHeads } from './partition-heads.js';
 import type { ConsumerPeers } from './peer-calls.js';
 
-export interface ConsumerRegistryOptions extends HeadSources {
-  readonly runtime: Runtime;
+export interface ConsumerRegistryOptions
+  extends Uses<'runtime' | 'store' | 'placement' | 'catalog' | 'records' | 'survey'> {
   readonly peers: ConsumerPeers;
-  readonly records: RecordService;
-  readonly catalog: Catalog;
-  readonly survey: Pick<PartitionSurvey, 'isKnown'>;
 }
 
 interface Named {

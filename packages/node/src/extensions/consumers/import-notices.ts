@@ -1,18 +1,11 @@
 /** Tells the consumers of a partition that records were imported into it while this node was stopped. */
 
-import type { Lineage } from '@mendlog/core';
 import { type Backoff, backoffMs, toMendlogError } from '@mendlog/core';
-import type { Runtime } from '@mendlog/transport/runtime';
-import type { Log } from '../../common/log.js';
-import type { Clocks } from '../../peers/clocks.js';
+import type { Uses } from '../../replica/extension-host.js';
 import type { ConsumerStore } from './consumer-store.js';
 
-export interface ImportNoticesOptions {
-  readonly runtime: Runtime;
-  readonly lineage?: Lineage | undefined;
+export interface ImportNoticesOptions extends Uses<'runtime' | 'log' | 'lineage' | 'clocks'> {
   readonly stored: ConsumerStore;
-  readonly clocks: Pick<Clocks, 'stampMs'>;
-  readonly log: Log;
 }
 
 const BACKOFF: Backoff = { firstMs: 25, maxMs: 1000 };

@@ -8,14 +8,11 @@ import {
   LeaseVotes,
 } from '@mendlog/core/logs';
 import { majorityOf } from '@mendlog/core/quorum';
-import type { Runtime } from '@mendlog/transport/runtime';
-import type { Placement } from '../../peers/placement.js';
+import type { Uses } from '../../replica/extension-host.js';
 import type { ConsumerPeers } from './peer-calls.js';
 
-interface ElectionParts {
-  readonly runtime: Runtime;
+interface ElectionParts extends Uses<'runtime' | 'placement'> {
   readonly peers: ConsumerPeers;
-  readonly placement: Placement;
   readonly leases: ConsumerLeases;
 }
 

@@ -3,17 +3,12 @@
  * because that replica may be behind.
  */
 
-import { type Store, VERSION_HIGHEST } from '@mendlog/core';
+import { VERSION_HIGHEST } from '@mendlog/core';
 import { coordinatorAmong } from '../../peers/choose-coordinator.js';
-import type { Peers } from '../../peers/peers.js';
-import type { Placement } from '../../peers/placement.js';
 import { forwardedFor, type RequestCaller } from '../../protocol/request-caller.js';
+import type { Uses } from '../../replica/extension-host.js';
 
-export interface HeadSources {
-  readonly store: Store;
-  readonly peers: Peers;
-  readonly placement: Placement;
-}
+export type HeadSources = Uses<'store' | 'peers' | 'placement'>;
 
 type Heads = Map<string, { readonly head: number; readonly trimmedTo: number }>;
 

@@ -2,10 +2,10 @@
 
 import type { Handled, LeaseVote } from '@mendlog/core/logs';
 import { z } from 'zod';
-import type { PeersWith } from '../../peers/peers.js';
 import { mutation, query } from '../../protocol/peer-call.js';
 import { PartitionOnly } from '../../protocol/peer-calls/shapes.js';
 import { ArrivalShape, Counter, NodeId } from '../../protocol/schemas.js';
+import type { PeersWith } from '../../replica/extension-host.js';
 
 export const consumerCalls = {
   /**

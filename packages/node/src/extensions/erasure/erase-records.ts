@@ -9,7 +9,6 @@
  */
 
 import {
-  type CompleteStore,
   chunksOf,
   compareVersions,
   decodePacked,
@@ -29,28 +28,16 @@ import {
 } from '@mendlog/core';
 import { refuseSerial } from '@mendlog/core/logs';
 import { majorityOf } from '@mendlog/core/quorum';
-import type { Runtime } from '@mendlog/transport/runtime';
-import type { Catalog } from '../../cluster/catalog/catalog.js';
 import { expectErasers } from '../../peers/peer-features.js';
-import type { Placement } from '../../peers/placement.js';
 import type { RequestCaller } from '../../protocol/request-caller.js';
-import type { NodeCoordinator } from '../../quorum/node-coordinator.js';
-import type { PartitionSurvey } from '../../quorum/partition-survey.js';
-import type { HealingRecorder } from '../../repair/history/healing-recorder.js';
-import type { ReplicaRecovery } from '../../repair/recovery/replica-recovery.js';
+import type { Uses } from '../../replica/extension-host.js';
 import type { Erasure, Victim } from './messages.js';
 import type { ErasurePeers } from './peer-calls.js';
 
-export interface ErasingParts {
-  readonly runtime: Runtime;
-  readonly store: CompleteStore;
+export interface ErasingParts
+  extends Uses<'runtime' | 'store' | 'recovery' | 'placement' | 'catalog'>,
+    Uses<'coordinator' | 'survey' | 'recorder'> {
   readonly peers: ErasurePeers;
-  readonly placement: Placement;
-  readonly recovery: Pick<ReplicaRecovery, 'expectInSync'>;
-  readonly catalog: Pick<Catalog, 'exists'>;
-  readonly survey: Pick<PartitionSurvey, 'isKnown'>;
-  readonly coordinator: Pick<NodeCoordinator, 'write'>;
-  readonly recorder?: Pick<HealingRecorder, 'event'> | undefined;
 }
 
 export interface EraseRequest {

@@ -2,9 +2,9 @@
 
 import { LIMITS } from '@mendlog/core';
 import { z } from 'zod';
-import type { PeersWith } from '../../peers/peers.js';
 import { mutation, query } from '../../protocol/peer-call.js';
 import { PartitionId, VersionShape } from '../../protocol/schemas.js';
+import type { PeersWith } from '../../replica/extension-host.js';
 import { EraseInput, type Erasure, type NodeWipe, type Victim, type WipeState } from './messages.js';
 
 export const erasureCalls = {

@@ -11,23 +11,19 @@
 
 import { createHash } from 'node:crypto';
 import { MendlogError, rowCount } from '@mendlog/core';
-import type { Catalog } from '../../cluster/catalog/catalog.js';
-import type { Placement } from '../../peers/placement.js';
 import type { NodeTotals } from '../../protocol/node-status.js';
 import type { ReplicaProblem } from '../../protocol/proof-messages.js';
 import type { RequestCaller } from '../../protocol/request-caller.js';
-import { type ReaderParts, ReplicaReaders } from '../../repair/verification/replica-readers.js';
-import type { RepairAccess } from '../../replica/extension-host.js';
+import { ReplicaReaders } from '../../repair/verification/replica-readers.js';
+import type { RepairAccess, Uses } from '../../replica/extension-host.js';
 import type { LocalWipes } from './local-wipes.js';
 import type { NodeWipe, WipeState, WipeStatus } from './messages.js';
 import type { ErasurePeers } from './peer-calls.js';
 
-export interface WipingParts extends ReaderParts, Pick<RepairAccess, 'verifier' | 'antiEntropy' | 'hints'> {
+export interface WipingParts
+  extends Uses<'runtime' | 'log' | 'incarnation' | 'store' | 'diskMonitor' | 'placement' | 'catalog'>,
+    Pick<RepairAccess, 'antiEntropy' | 'hints' | 'verifier'> {
   readonly peers: ErasurePeers;
-  readonly incarnation: string;
-  readonly placement: Placement;
-  readonly catalog: Catalog;
-  readonly diskMonitor: { readonly problem: string | undefined };
   readonly diskTrouble: () => NodeTotals['disk'];
   readonly wipes: LocalWipes;
 }

@@ -26,23 +26,18 @@ import {
   type WriteLevel,
 } from '@mendlog/core/quorum';
 import { asBuffer } from '@mendlog/transport/as-buffer';
-import type { Runtime } from '@mendlog/transport/runtime';
 import { KeyedMutex } from '../../common/keyed-mutex.js';
-import type { Placement } from '../../peers/placement.js';
-import type { KeyedAppend, KeyedResult, RecordService, WrittenGroup } from '../../protocol/record-service.js';
+import type { KeyedAppend, KeyedResult, WrittenGroup } from '../../protocol/record-service.js';
 import { LOCAL_CALLER, type RequestCaller } from '../../protocol/request-caller.js';
 import type { GroupOptions, GroupWriter } from '../../quorum/group-writer.js';
 import { type Ballot, KeyRegister, type RegisterStore } from '../../quorum/key-register.js';
+import type { Uses } from '../../replica/extension-host.js';
 import type { RecordedDrops } from './recorded-drops.js';
 
-export interface KeyedAppendsOptions {
-  readonly runtime: Runtime;
-  readonly records: Pick<RecordService, 'read'>;
+export interface KeyedAppendsOptions extends Uses<'runtime' | 'placement' | 'records' | 'levelOf'> {
   readonly writer: GroupWriter;
   readonly registers: RegisterStore;
-  readonly placement: Placement;
   readonly drops: RecordedDrops;
-  readonly levelOf: (partition: string, level: WriteLevel | undefined) => WriteLevel;
 }
 
 /**

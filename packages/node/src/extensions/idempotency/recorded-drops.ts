@@ -6,17 +6,12 @@
 import { draftOf, LIMITS, readFrame } from '@mendlog/core';
 import { IDEMPOTENCY_PARTITION } from '@mendlog/core/logs';
 import { asBuffer } from '@mendlog/transport/as-buffer';
-import type { Catalog } from '../../cluster/catalog/catalog.js';
-import type { CatalogProposer } from '../../cluster/catalog/catalog-proposer.js';
 import { LOCAL_CALLER } from '../../protocol/request-caller.js';
 import type { GroupWriter } from '../../quorum/group-writer.js';
 import type { RegisterStore } from '../../quorum/key-register.js';
-import type { PartitionSurvey } from '../../quorum/partition-survey.js';
+import type { Uses } from '../../replica/extension-host.js';
 
-interface RecordedDropsParts {
-  readonly catalog: Pick<Catalog, 'entry'>;
-  readonly entries: Pick<CatalogProposer, 'refresh'>;
-  readonly survey: Pick<PartitionSurvey, 'isKnown'>;
+interface RecordedDropsParts extends Uses<'catalog' | 'entries' | 'survey'> {
   readonly writer: Pick<GroupWriter, 'write'>;
   readonly registers: Pick<RegisterStore, 'get'>;
 }

@@ -5,21 +5,14 @@
 
 import { draftOf, MendlogError, putKey } from '@mendlog/core';
 import { IDEMPOTENCY_PARTITION as partition } from '@mendlog/core/logs';
-import type { Runtime } from '@mendlog/transport/runtime';
-import type { RecordService } from '../../protocol/record-service.js';
 import { LOCAL_CALLER } from '../../protocol/request-caller.js';
 import type { GroupWriter } from '../../quorum/group-writer.js';
 import type { RegisterStore } from '../../quorum/key-register.js';
-import type { NodeCoordinator } from '../../quorum/node-coordinator.js';
-import type { PartitionSurvey } from '../../quorum/partition-survey.js';
 import { RequestCoalescer } from '../../quorum/request-coalescer.js';
+import type { Uses } from '../../replica/extension-host.js';
 
-interface RegisterStoreParts {
-  readonly runtime: Runtime;
+interface RegisterStoreParts extends Uses<'runtime' | 'records' | 'coordinator' | 'survey'> {
   readonly writer: Pick<GroupWriter, 'writeJoined'>;
-  readonly records: Pick<RecordService, 'entries'>;
-  readonly coordinator: Pick<NodeCoordinator, 'readKeys'>;
-  readonly survey: Pick<PartitionSurvey, 'mayHavePrefixes'>;
 }
 
 const TARGET = { partition, level: 'QUORUM' } as const;

@@ -2,20 +2,17 @@
 
 import { backoffMs, isDraining, type MendlogError, toMendlogError } from '@mendlog/core';
 import { decideRetry, FIRST_SEND } from '@mendlog/core/quorum';
-import type { Runtime } from '@mendlog/transport/runtime';
 import { coordinatorOf } from '../../peers/choose-coordinator.js';
-import type { Placement } from '../../peers/placement.js';
 import type { KeyedAppend, KeyedResult } from '../../protocol/record-service.js';
 import { forwardedFor, type RequestCaller } from '../../protocol/request-caller.js';
 import { isTransient, PAUSE, RETRY_WINDOW_MS, SENDS_MAX } from '../../quorum/group-writer.js';
 import { missesLiveReplicas } from '../../quorum/reroute.js';
+import type { Uses } from '../../replica/extension-host.js';
 import type { KeyedAppends } from './keyed-appends.js';
 import type { IdempotencyPeers } from './peer-calls.js';
 
-interface KeyedRoutes {
-  readonly runtime: Runtime;
+interface KeyedRoutes extends Uses<'runtime' | 'placement'> {
   readonly peers: IdempotencyPeers;
-  readonly placement: Placement;
   readonly keyedAppends: Pick<KeyedAppends, 'execute'>;
 }
 

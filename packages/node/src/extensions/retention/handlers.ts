@@ -1,8 +1,8 @@
 /** Handlers for retention rules. */
 
 import type { RetentionRule } from '@mendlog/core/logs';
-import type { PartitionChanges } from '../../cluster/catalog/partition-changes.js';
 import type { Handlers } from '../../protocol/handler-types.js';
+import type { Uses } from '../../replica/extension-host.js';
 import type { Deletion } from './messages.js';
 import { PREVIEWED_MAX, type retention } from './procedures.js';
 import type { PreviewParts } from './rule-preview.js';
@@ -10,7 +10,7 @@ import { previewChange } from './rule-preview.js';
 
 export function retentionOnNode(
   parts: PreviewParts,
-  changes: Pick<PartitionChanges, 'admitName'>,
+  changes: Uses<'changes'>['changes'],
 ): Handlers<typeof retention> {
   const change = async (rule: RetentionRule): Promise<RetentionRule> => {
     await changes.admitName(rule.pattern);

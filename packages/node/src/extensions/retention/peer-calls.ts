@@ -1,8 +1,8 @@
 /** The peer calls for retention rules. */
 
 import { z } from 'zod';
-import type { PeersWith } from '../../peers/peers.js';
 import { mutation, query } from '../../protocol/peer-call.js';
+import type { PeersWith } from '../../replica/extension-host.js';
 import {
   type Clearance,
   ClearanceRequest,

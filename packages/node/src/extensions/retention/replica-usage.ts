@@ -1,6 +1,6 @@
 /** A replica's part in retention rules: it reports its sizes, and how far its records may be trimmed. */
 
-import { type CompleteStore, type DigestKernel, keyRangeOf, prefixDigest, rowCount } from '@mendlog/core';
+import { keyRangeOf, prefixDigest, rowCount } from '@mendlog/core';
 import { covers } from '@mendlog/core/cluster';
 import {
   excessErasersTo,
@@ -10,9 +10,8 @@ import {
   slicesOf,
   storedBytesIn,
 } from '@mendlog/core/logs';
-import type { Runtime } from '@mendlog/transport/runtime';
 import { runCooperatively } from '../../common/run-cooperatively.js';
-import type { ReplicaRecovery } from '../../repair/recovery/replica-recovery.js';
+import type { Uses } from '../../replica/extension-host.js';
 import type {
   Clearance,
   ClearanceRequest,
@@ -24,12 +23,7 @@ import type {
   SlicesRequest,
 } from './messages.js';
 
-interface ReplicaUsageOptions {
-  readonly runtime: Runtime;
-  readonly store: CompleteStore;
-  readonly kernel: DigestKernel;
-  readonly recovery: Pick<ReplicaRecovery, 'expectInSync'>;
-}
+type ReplicaUsageOptions = Uses<'runtime' | 'kernel' | 'store' | 'recovery'>;
 
 /**
  * The index bytes per record of an idempotency key, with index pages two thirds full. The index accounts for most of

@@ -4,40 +4,24 @@
  * retention rules are applied to the other partitions.
  */
 
-import { type CompleteStore, toMendlogError } from '@mendlog/core';
+import { toMendlogError } from '@mendlog/core';
 import { IDEMPOTENCY_PARTITION, type Retention, RetentionPass, type RetentionStep } from '@mendlog/core/logs';
-import type { Runtime } from '@mendlog/transport/runtime';
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
-import type { Catalog } from '../../cluster/catalog/catalog.js';
-import type { PartitionChanges } from '../../cluster/catalog/partition-changes.js';
-import type { Log } from '../../common/log.js';
 import { runCooperatively } from '../../common/run-cooperatively.js';
 import { coordinatorAmong } from '../../peers/choose-coordinator.js';
-import type { Clocks } from '../../peers/clocks.js';
-import type { Peers } from '../../peers/peers.js';
-import type { Placement } from '../../peers/placement.js';
-import type { ReplicationObserver } from '../../ports/observer.js';
 import type { HeldBack, HeldByKeys } from '../../protocol/node-status.js';
-import type { ReplicaRecovery } from '../../repair/recovery/replica-recovery.js';
+import type { Uses } from '../../replica/extension-host.js';
 import type { TrimLimit } from '../consumers/consumer-limit.js';
 import type { RuleEnforcer } from './rule-enforcer.js';
 
-export interface RetentionWorkerOptions {
-  readonly runtime: Runtime;
-  readonly store: CompleteStore;
-  readonly catalog: Catalog;
-  readonly changes: PartitionChanges;
-  readonly peers: Peers;
-  readonly clocks: Pick<Clocks, 'trustedMs'>;
-  readonly placement: Placement;
-  readonly recovery: Pick<ReplicaRecovery, 'isInSyncOn'>;
+export interface RetentionWorkerOptions
+  extends Uses<'runtime' | 'log' | 'observer' | 'store' | 'recovery'>,
+    Uses<'peers' | 'placement' | 'clocks' | 'catalog' | 'changes'> {
   /** Syncs a partition with a peer. Resolves to true if this node has all that the peer had at the start. */
   readonly compare: (partition: string, nodeId: string) => Promise<boolean>;
   /** Returns the function that limits one pass's trims to what the partition's `waitFor` consumer has handled. */
   readonly trimLimit: (partition: string) => TrimLimit;
   readonly enforcer: RuleEnforcer;
-  readonly log: Log;
-  readonly observer?: ReplicationObserver | undefined;
   readonly intervalMs: number;
   readonly idempotencyKeysMs: number;
 }

@@ -11,31 +11,22 @@
 import { MendlogError, toMendlogError } from '@mendlog/core';
 import { type RetentionRule, rulesText } from '@mendlog/core/logs';
 import { majorityOf } from '@mendlog/core/quorum';
-import type { Catalog } from '../../cluster/catalog/catalog.js';
-import type { PartitionChanges } from '../../cluster/catalog/partition-changes.js';
-import type { Log } from '../../common/log.js';
 import { coordinatorAmong } from '../../peers/choose-coordinator.js';
-import type { Clocks } from '../../peers/clocks.js';
-import type { Placement } from '../../peers/placement.js';
-import type { ReplicationObserver } from '../../ports/observer.js';
+import type { Uses } from '../../replica/extension-host.js';
 import type { ConsumerLimit } from '../consumers/consumer-limit.js';
 import type { Clearance, ClearanceRequest, Expiry } from './messages.js';
 import type { RetentionPeers } from './peer-calls.js';
 import type { ReplicaUsage } from './replica-usage.js';
 import { groupByRule, type HeldBy, type PlanParts, planRule } from './rule-planner.js';
 
-interface RuleEnforcerOptions extends PlanParts {
+interface RuleEnforcerOptions
+  extends PlanParts,
+    Uses<'log' | 'observer' | 'placement' | 'clocks' | 'catalog' | 'changes'> {
   readonly peers: RetentionPeers;
-  readonly placement: Placement;
-  readonly catalog: Catalog;
-  readonly changes: PartitionChanges;
-  readonly clocks: Pick<Clocks, 'trustedMs'>;
   readonly usage: ReplicaUsage;
   readonly consumerLimit: ConsumerLimit;
   /** Syncs a partition with a peer, and resolves to whether the session was complete. */
   readonly compare: (partition: string, nodeId: string) => Promise<boolean>;
-  readonly log: Log;
-  readonly observer?: ReplicationObserver | undefined;
 }
 
 interface Pass {

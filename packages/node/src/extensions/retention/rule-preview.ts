@@ -4,19 +4,14 @@ import { MendlogError } from '@mendlog/core';
 import { covers } from '@mendlog/core/cluster';
 import { changedRules, type RetentionRule, ruleFor } from '@mendlog/core/logs';
 import { majorityOf } from '@mendlog/core/quorum';
-import type { Catalog } from '../../cluster/catalog/catalog.js';
-import type { Clocks } from '../../peers/clocks.js';
-import type { Placement } from '../../peers/placement.js';
+import type { Uses } from '../../replica/extension-host.js';
 import { type Deletion, SURVEYED_MAX } from './messages.js';
 import type { RetentionPeers } from './peer-calls.js';
 import type { ReplicaUsage } from './replica-usage.js';
 import { groupByRule, type PlannedExpiry, type PlanParts, planRule } from './rule-planner.js';
 
-export interface PreviewParts extends PlanParts {
+export interface PreviewParts extends PlanParts, Uses<'placement' | 'clocks' | 'catalog'> {
   readonly peers: RetentionPeers;
-  readonly placement: Placement;
-  readonly catalog: Catalog;
-  readonly clocks: Pick<Clocks, 'stampMs'>;
   readonly usage: ReplicaUsage;
 }
 

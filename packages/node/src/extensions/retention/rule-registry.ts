@@ -1,13 +1,9 @@
 /** Reads and changes the retention rules in the catalog. */
 import { changedRules, type RetentionRule, RULES_ENTRY, ruleFor } from '@mendlog/core/logs';
-import type { Catalog } from '../../cluster/catalog/catalog.js';
-import type { CatalogProposer } from '../../cluster/catalog/catalog-proposer.js';
 import { KeyedMutex } from '../../common/keyed-mutex.js';
+import type { Uses } from '../../replica/extension-host.js';
 
-interface RuleRegistryOptions {
-  readonly catalog: Catalog;
-  readonly entries: CatalogProposer;
-}
+type RuleRegistryOptions = Uses<'catalog' | 'entries'>;
 
 export class RuleRegistry {
   readonly #options: RuleRegistryOptions;

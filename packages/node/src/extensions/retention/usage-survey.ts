@@ -2,7 +2,7 @@
 
 import { reachedBy, type Slice, type SlicedPartition } from '@mendlog/core/logs';
 import { majorityOf } from '@mendlog/core/quorum';
-import type { Placement } from '../../peers/placement.js';
+import type { Uses } from '../../replica/extension-host.js';
 import {
   type ReplicaSize,
   SIZES_PAGE_MAX,
@@ -13,9 +13,8 @@ import {
 import type { RetentionPeers } from './peer-calls.js';
 import type { ReplicaUsage } from './replica-usage.js';
 
-interface UsageSurveyOptions {
+interface UsageSurveyOptions extends Uses<'placement'> {
   readonly peers: RetentionPeers;
-  readonly placement: Placement;
   readonly usage: ReplicaUsage;
 }
 

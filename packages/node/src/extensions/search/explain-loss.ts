@@ -3,14 +3,12 @@
 import { MendlogError } from '@mendlog/core';
 import { listed, type NodeLoss } from '@mendlog/core/repair';
 import { askNodes, DEADLINE } from '../../api/calls/healing/ask-nodes.js';
-import type { LossRecorder } from '../../repair/loss/loss-recorder.js';
 import { groupLosses, lossOfGroup } from '../../repair/loss/merge-losses.js';
+import type { Uses } from '../../replica/extension-host.js';
 import { UnreadRangeError } from './coordination/unread-range.js';
 import { type NameSources, type NamesRequest, partitionsMatching } from './partition-names.js';
 
-export interface LossSources extends NameSources {
-  readonly losses: Pick<LossRecorder, 'list'>;
-}
+export type LossSources = NameSources & Uses<'losses'>;
 
 /** With more partitions than this, the searchable ones are given as patterns. */
 const NAMES_MAX = 20;

@@ -13,14 +13,12 @@ import {
 } from '@mendlog/query';
 import { recordJson } from '../../api/calls/records/message.js';
 import { QuerySlots } from '../../api/overload/query-slots.js';
-import type { Catalog } from '../../cluster/catalog/catalog.js';
 import type { Handlers } from '../../protocol/handler-types.js';
 import type { RequestedLevel } from '../../protocol/record-service.js';
 import type { RequestCaller } from '../../protocol/request-caller.js';
-import type { PartitionSurvey } from '../../quorum/partition-survey.js';
+import type { Uses } from '../../replica/extension-host.js';
 import { PartitionReadings } from './coordination/partition-readings.js';
 import type { SearchCoordinator } from './coordination/search-coordinator.js';
-import type { SearchParts } from './coordination/search-parts.js';
 import { Findings } from './diagnosis/findings.js';
 import { explainLoss, type LossSources } from './explain-loss.js';
 import { partitionsMatching } from './partition-names.js';
@@ -37,12 +35,9 @@ interface Searched {
   readonly consistency?: RequestedLevel;
 }
 
-export interface SearchSources extends LossSources {
+export interface SearchSources extends LossSources, Uses<'catalog' | 'survey'> {
   readonly searches: SearchCoordinator;
-  readonly survey: Pick<PartitionSurvey, 'confirmations'>;
-  readonly catalog: Pick<Catalog, 'entry' | 'existing'>;
   readonly matcher: Matcher;
-  readonly runtime: SearchParts['runtime'];
 }
 
 export function searchOnNode(parts: SearchSources): Handlers<typeof search> {

@@ -5,21 +5,18 @@
  */
 
 import { LIMITS, MendlogError } from '@mendlog/core';
-import { type ConsistencyLevel, responsesNeeded } from '@mendlog/core/quorum';
-import type { Runtime } from '@mendlog/transport/runtime';
-import type { Placement } from '../../peers/placement.js';
+import { responsesNeeded } from '@mendlog/core/quorum';
 import type { RequestedLevel } from '../../protocol/record-service.js';
 import { forwardedFor, type RequestCaller } from '../../protocol/request-caller.js';
 import { callHedged, METADATA_LATE_MS } from '../../quorum/hedged-calls.js';
+import type { Uses } from '../../replica/extension-host.js';
 import { type LocalNameSources, localNames } from './coordination/local-names.js';
 import type { NodeNames, SearchPeers } from './peer-calls.js';
 
-export interface NameSources extends LocalNameSources {
-  readonly runtime: Runtime;
+export interface NameSources
+  extends LocalNameSources,
+    Uses<'runtime' | 'consistency' | 'readTimeoutMs' | 'placement'> {
   readonly peers: SearchPeers;
-  readonly placement: Pick<Placement, 'replicationFactor'>;
-  readonly consistency: ConsistencyLevel;
-  readonly readTimeoutMs: number;
 }
 
 export interface NamesRequest {

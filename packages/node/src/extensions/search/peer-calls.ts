@@ -1,8 +1,8 @@
 /** The peer calls for search. */
 
 import type { FilterResponse } from '@mendlog/query';
-import type { PeersWith } from '../../peers/peers.js';
 import { query } from '../../protocol/peer-call.js';
+import type { PeersWith } from '../../replica/extension-host.js';
 import { FilterPartsInput, NamesInput } from './messages.js';
 
 export interface NodeNames {

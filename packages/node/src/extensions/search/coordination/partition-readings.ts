@@ -5,14 +5,16 @@
 
 import { type CatalogEntry, mergeEntries } from '@mendlog/core/cluster';
 import { type Reading, type ReadingOptions, readingOf } from '@mendlog/query';
-import type { Catalog } from '../../../cluster/catalog/catalog.js';
+import type { Uses } from '../../../replica/extension-host.js';
+
+type Entries = Pick<Uses<'catalog'>['catalog'], 'entry'>;
 
 export class PartitionReadings {
-  readonly #catalog: Pick<Catalog, 'entry'>;
+  readonly #catalog: Entries;
   readonly #readings = new Map<string, ReadingOptions>();
   readonly #compiled = new Map<string, Reading>();
 
-  constructor(catalog: Pick<Catalog, 'entry'>) {
+  constructor(catalog: Entries) {
     this.#catalog = catalog;
   }
 

@@ -1,6 +1,6 @@
 /** Runs this node's share of all searches in short time slices, one per iteration of the event loop. */
 
-import { type CompressedRange, LIMITS, MendlogError, type Store, type VersionRange } from '@mendlog/core';
+import { type CompressedRange, LIMITS, MendlogError, type VersionRange } from '@mendlog/core';
 import { type Caller, requestAbandoned } from '@mendlog/core/quorum';
 import {
   type ColumnScanner,
@@ -17,19 +17,13 @@ import {
   splitBlocks,
   withTimesOf,
 } from '@mendlog/query';
-import type { Runtime } from '@mendlog/transport/runtime';
-import type { ReplicationMetrics } from '../../../ports/metrics.js';
-import type { ForegroundLoad } from '../../../quorum/foreground-load.js';
+import type { Uses } from '../../../replica/extension-host.js';
 import type { ScanHelper, ScanResult } from '../scan-helper.js';
 
-export interface ReplicaFilterOptions {
-  readonly runtime: Runtime;
-  readonly store: Store;
+export interface ReplicaFilterOptions
+  extends Uses<'runtime' | 'metrics' | 'readTimeoutMs' | 'store' | 'load'> {
   readonly matcher: Matcher;
-  readonly readTimeoutMs: number;
   readonly scanHelper?: ScanHelper | undefined;
-  readonly load: Pick<ForegroundLoad, 'isIdle'>;
-  readonly metrics: Pick<ReplicationMetrics, 'filtered'>;
 }
 
 type SearchText = Pick<SearchDefinition, 'query' | 'detection'>;

@@ -1,9 +1,9 @@
 /** The error of a search whose range read has failed. A search covers many partitions, so it says which one. */
 
 import { type IndexRange, MendlogError, toMendlogError } from '@mendlog/core';
-import type { RangeCoordinator } from '../../../quorum/range-coordinator.js';
+import type { Uses } from '../../../replica/extension-host.js';
 
-type Ranges = Pick<RangeCoordinator, 'read'>;
+type Ranges = Uses<'ranges'>['ranges'];
 
 export class UnreadRangeError extends MendlogError {
   readonly partition: string;

@@ -7,20 +7,15 @@ import {
   MendlogError,
   type Placeholder,
   readFrame,
-  type Store,
   type StoreIntegrity,
   type Version,
   type VersionRange,
 } from '@mendlog/core';
 import { framesOf, majorityOf, mergeListings } from '@mendlog/core/quorum';
-import type { Peers } from '../peers/peers.js';
-import type { Placement } from '../peers/placement.js';
+import type { CommonParts } from '../peers/common-parts.js';
 
-interface LostParts {
-  readonly store: Store;
+interface LostParts extends CommonParts<'store' | 'peers' | 'placement'> {
   readonly integrity: StoreIntegrity;
-  readonly peers: Peers;
-  readonly placement: Placement;
   readonly recovery: { isInSyncOn(partition: string, nodeId: string): boolean };
 }
 

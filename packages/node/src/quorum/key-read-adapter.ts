@@ -1,6 +1,6 @@
 /** The I/O ports of core's key reads: requests to replicas, read repair and timers. */
 
-import { encodePacked, type Store } from '@mendlog/core';
+import { encodePacked } from '@mendlog/core';
 import {
   type Coordinator,
   exclusionFor,
@@ -11,7 +11,7 @@ import {
 } from '@mendlog/core/quorum';
 import type { Runtime, Timer } from '@mendlog/transport/runtime';
 import { tasksOf } from '@mendlog/transport/tasks';
-import type { Log } from '../common/log.js';
+import type { CommonParts } from '../peers/common-parts.js';
 import type { Peers } from '../peers/peers.js';
 import type { Placement } from '../peers/placement.js';
 import type { ReplicationMetrics } from '../ports/metrics.js';
@@ -22,15 +22,11 @@ import { gatherReadRepairs, sendReadRepair } from '../repair/send-read-repairs.j
 import { replicaPorts } from './replica-ports.js';
 import type { TracedWork } from './traced-work.js';
 
-export interface KeyReadAdapterOptions {
-  readonly runtime: Runtime;
-  readonly store: Store;
+export interface KeyReadAdapterOptions extends CommonParts<'runtime' | 'log' | 'store' | 'readTimeoutMs'> {
   readonly peers: Pick<Peers, 'self' | 'isAlive' | 'conditions' | 'connectionTo' | 'view'>;
   readonly placement: Pick<Placement, 'replicaSet' | 'counted'>;
   readonly recovery: Pick<ReplicaRecovery, 'isInSyncOn' | 'isInSyncHere'>;
   readonly metrics: Pick<ReplicationMetrics, 'readRepair'>;
-  readonly log: Log;
-  readonly readTimeoutMs: number;
   readonly traced: TracedWork;
 }
 

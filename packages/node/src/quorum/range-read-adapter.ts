@@ -1,6 +1,6 @@
 /** The I/O ports of core's range reads: requests to replicas, read repair and timers. */
 
-import { type DigestKernel, decodeItems, LIMITS, type Store } from '@mendlog/core';
+import { decodeItems, LIMITS } from '@mendlog/core';
 import {
   exclusionFor,
   type RangeQuery,
@@ -10,9 +10,9 @@ import {
   requestAbandoned,
 } from '@mendlog/core/quorum';
 import { Abandonment, type Cancellation } from '@mendlog/transport/abandonment';
-import type { Runtime, Timer } from '@mendlog/transport/runtime';
+import type { Timer } from '@mendlog/transport/runtime';
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
-import type { Log } from '../common/log.js';
+import type { CommonParts } from '../peers/common-parts.js';
 import type { Peers } from '../peers/peers.js';
 import type { Placement } from '../peers/placement.js';
 import type { ReplicationMetrics } from '../ports/metrics.js';
@@ -25,15 +25,13 @@ import type { RequestSettings } from '../settings/node-settings.js';
 import { replicaPorts } from './replica-ports.js';
 import { sharingDigestCalls } from './shared-digests.js';
 
-export interface RangeReadAdapterOptions extends Pick<RequestSettings, 'readTimeoutMs' | 'readRepairChance'> {
-  readonly runtime: Runtime;
-  readonly store: Store;
-  readonly kernel: DigestKernel;
+export interface RangeReadAdapterOptions
+  extends Pick<RequestSettings, 'readTimeoutMs' | 'readRepairChance'>,
+    CommonParts<'runtime' | 'log' | 'kernel' | 'store'> {
   readonly peers: Pick<Peers, 'self' | 'isAlive' | 'conditions' | 'connectionTo' | 'view' | 'features'>;
   readonly placement: Pick<Placement, 'replicaSet' | 'counted'>;
   readonly recovery: Pick<ReplicaRecovery, 'isInSyncOn' | 'expectInSync'>;
   readonly metrics: Pick<ReplicationMetrics, 'readRepair'>;
-  readonly log: Log;
   /** Whether this node is overloaded, in which case reads skip their background comparison of all replicas. */
   readonly isBusy: () => boolean;
 }

@@ -5,15 +5,13 @@
 
 import { LIMITS, MendlogError } from '@mendlog/core';
 import type { Outline, OutlineRequest } from '@mendlog/query';
-import type { Runtime } from '@mendlog/transport/runtime';
+import type { CommonParts } from '../peers/common-parts.js';
 import type { Peers } from '../peers/peers.js';
 import type { OutlineOutcome } from '../protocol/peer-calls/read-calls.js';
 import { SharedCalls } from './shared-calls.js';
 
-interface OutlineSources {
-  readonly runtime: Runtime;
+interface OutlineSources extends CommonParts<'runtime' | 'readTimeoutMs'> {
   readonly peers: Pick<Peers, 'connectionTo'>;
-  readonly readTimeoutMs: number;
 }
 
 type PeerRequest = OutlineRequest & { readonly replicas: number };

@@ -8,16 +8,14 @@ import type { CheckScope, IntegrityFinding, IntegrityStep } from '@mendlog/core'
 import { formatVersion, type StoreIntegrity, toMendlogError } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
 import { type Task, tasksOf, UNFINISHED } from '@mendlog/transport/tasks';
-import type { Log } from '../common/log.js';
+import type { CommonParts } from '../peers/common-parts.js';
 import type { NodeSettings } from '../settings/node-settings.js';
 
 type ScrubOptions = NodeSettings['scrub'];
 
-interface ScrubberOptions extends ScrubOptions {
-  readonly runtime: Runtime;
+interface ScrubberOptions extends ScrubOptions, CommonParts<'runtime' | 'log'> {
   readonly clocks: { commonMs(): number };
   readonly store: Pick<StoreIntegrity, 'checkSteps' | 'checkSuspects' | 'isIndexCorrupt'>;
-  readonly log: Log;
 }
 
 export interface ScrubCounts {

@@ -8,10 +8,9 @@
  */
 
 import { toMendlogError } from '@mendlog/core';
-import type { Runtime } from '@mendlog/transport/runtime';
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
-import type { Log } from '../../common/log.js';
 import { reportUnlessCoded } from '../../common/task-errors.js';
+import type { CommonParts } from '../../peers/common-parts.js';
 import type { Peers } from '../../peers/peers.js';
 import type { Catalog } from './catalog.js';
 
@@ -23,12 +22,9 @@ const INTERVAL_MS = 2_000;
 const DROPPED_MIN = 64;
 const DROPPED_SHARE_MIN = 1 / 8;
 
-export interface CatalogCleanerOptions {
-  readonly runtime: Runtime;
+export interface CatalogCleanerOptions extends CommonParts<'incarnation' | 'runtime' | 'log'> {
   readonly catalog: Catalog;
   readonly peers: Pick<Peers, 'self' | 'nodeIds' | 'isAlive' | 'connectionTo' | 'view'>;
-  readonly incarnation: string;
-  readonly log: Log;
   /** Called with the dropped partitions before their entries are removed. A rejection postpones the cleanup. */
   readonly beforeForgetting: (partitions: readonly string[]) => Promise<void>;
 }

@@ -13,22 +13,15 @@ import {
   settledEntry,
 } from '@mendlog/core/cluster';
 import { majorityOf } from '@mendlog/core/quorum';
-import type { Runtime } from '@mendlog/transport/runtime';
-import type { Log } from '../../common/log.js';
-import type { Peers } from '../../peers/peers.js';
-import type { Placement } from '../../peers/placement.js';
+import type { CommonParts } from '../../peers/common-parts.js';
 import type { CatalogChangeObserver, ReplicationObserver } from '../../ports/observer.js';
 import { canSpareOne } from '../../protocol/call-routing.js';
 import type { CatalogRequest, CatalogResponse } from '../../protocol/catalog-messages.js';
 import type { Catalog } from './catalog.js';
 
-export interface CatalogProposerOptions {
-  readonly runtime: Runtime;
+export interface CatalogProposerOptions
+  extends CommonParts<'incarnation' | 'runtime' | 'log' | 'peers' | 'placement'> {
   readonly catalog: Catalog;
-  readonly peers: Peers;
-  readonly placement: Placement;
-  readonly incarnation: string;
-  readonly log: Log;
   readonly observer?: ReplicationObserver | undefined;
 }
 

@@ -4,9 +4,8 @@
  */
 
 import { toMendlogError } from '@mendlog/core';
-import type { Runtime } from '@mendlog/transport/runtime';
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
-import type { Log } from '../../common/log.js';
+import type { CommonParts } from '../../peers/common-parts.js';
 import type { Peers } from '../../peers/peers.js';
 import type { Catalog } from './catalog.js';
 import type { PartitionChanges } from './partition-changes.js';
@@ -18,12 +17,10 @@ const INTERVAL_MS = 500;
  */
 const GRACE_PASSES = 5;
 
-export interface CatalogSettlerOptions {
-  readonly runtime: Runtime;
+export interface CatalogSettlerOptions extends CommonParts<'runtime' | 'log'> {
   readonly catalog: Catalog;
   readonly changes: Pick<PartitionChanges, 'settle'>;
   readonly peers: Pick<Peers, 'self' | 'voters' | 'isAlive'>;
-  readonly log: Log;
 }
 
 export class CatalogSettler {

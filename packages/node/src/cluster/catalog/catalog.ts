@@ -6,7 +6,6 @@
 import {
   type CompleteStore,
   compareVersions,
-  type DigestKernel,
   MendlogError,
   ORIGIN_HIGHEST,
   type Version,
@@ -27,17 +26,15 @@ import {
 } from '@mendlog/core/cluster';
 import { type RetentionRule, RULES_ENTRY } from '@mendlog/core/logs';
 import { partitionKey } from '@mendlog/merkle';
+import type { CommonParts } from '../../peers/common-parts.js';
 import type { MembershipView } from '../../peers/membership-view.js';
 import type { Placement } from '../../peers/placement.js';
 import type { CatalogRequest, CatalogResponse } from '../../protocol/catalog-messages.js';
 import { adoptTrim } from '../../repair/anti-entropy/adopt-trim.js';
 import { PlacedWrites } from './placed-writes.js';
 
-export interface CatalogOptions {
-  readonly self: string;
+export interface CatalogOptions extends CommonParts<'self' | 'kernel' | 'secret'> {
   readonly store: CompleteStore;
-  readonly kernel: DigestKernel;
-  readonly secret: Uint8Array;
   readonly placement: Pick<Placement, 'replicasWith' | 'isReplica' | 'replicaSet'>;
   /** The cluster's membership. If omitted, the set of nodes is taken to be fixed. */
   readonly view?: Pick<MembershipView, 'epoch' | 'onChange'>;

@@ -9,7 +9,7 @@
  * replicas it then has.
  */
 
-import { MendlogError, type Store, toMendlogError } from '@mendlog/core';
+import { MendlogError, toMendlogError } from '@mendlog/core';
 import {
   type CatalogEntry,
   checkPartitionMove,
@@ -27,8 +27,7 @@ import { RULES_ENTRY } from '@mendlog/core/logs';
 import { majorityOf, NO_VOTE, type ReplicaSet } from '@mendlog/core/quorum';
 import { compileFormat, timeZoneNamed } from '@mendlog/query';
 import { KeyedMutex } from '../../common/keyed-mutex.js';
-import type { Peers } from '../../peers/peers.js';
-import type { Placement } from '../../peers/placement.js';
+import type { CommonParts } from '../../peers/common-parts.js';
 import { canSpareOne } from '../../protocol/call-routing.js';
 import type { PartitionChange, PartitionDetails } from '../../protocol/partition-details.js';
 import type { PartitionSurvey } from '../../quorum/partition-survey.js';
@@ -36,11 +35,8 @@ import type { Catalog } from './catalog.js';
 import type { CatalogProposer } from './catalog-proposer.js';
 import { partitionTotals } from './partition-totals.js';
 
-export interface PartitionChangesOptions {
-  readonly store: Store;
+export interface PartitionChangesOptions extends CommonParts<'store' | 'peers' | 'placement'> {
   readonly catalog: Catalog;
-  readonly peers: Peers;
-  readonly placement: Placement;
   readonly survey: Pick<PartitionSurvey, 'isKnown'>;
   /** Returns the highest counter that this node knows of, or NO_VOTE if its replica is not in sync. */
   readonly reportHead: (partition: string) => number;

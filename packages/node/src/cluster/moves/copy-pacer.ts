@@ -7,14 +7,11 @@
 import { MendlogError } from '@mendlog/core';
 import type { Move } from '@mendlog/core/cluster';
 import type { CallOptions } from '@mendlog/transport/calls';
-import type { Runtime } from '@mendlog/transport/runtime';
-import type { MembershipView } from '../../peers/membership-view.js';
+import type { CommonParts } from '../../peers/common-parts.js';
 import type { PeerConnection, Peers } from '../../peers/peers.js';
 import type { PackedRange } from '../../protocol/packed-snapshots.js';
 
-interface CopyPacerOptions {
-  readonly runtime: Runtime;
-  readonly view: MembershipView;
+interface CopyPacerOptions extends CommonParts<'runtime' | 'view'> {
   readonly peers: Pick<Peers, 'connectionTo'>;
 }
 

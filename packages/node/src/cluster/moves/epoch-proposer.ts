@@ -3,16 +3,12 @@
 import { MendlogError, type Version } from '@mendlog/core';
 import { highestBallots, type Membership } from '@mendlog/core/cluster';
 import { majorityOf } from '@mendlog/core/quorum';
-import type { MembershipView } from '../../peers/membership-view.js';
-import type { Peers } from '../../peers/peers.js';
+import type { CommonParts } from '../../peers/common-parts.js';
 import type { BallotResponse } from '../../protocol/membership-messages.js';
 import type { StoredMembership } from './stored-membership.js';
 
-interface EpochProposerOptions {
-  readonly view: MembershipView;
-  readonly peers: Peers;
+interface EpochProposerOptions extends CommonParts<'incarnation' | 'peers' | 'view'> {
   readonly storedMembership: StoredMembership;
-  readonly incarnation: string;
 }
 
 const CALL_OPTIONS = { timeoutMs: 2000 };

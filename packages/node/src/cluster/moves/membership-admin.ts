@@ -18,18 +18,16 @@ import {
 import { Connection, type ConnectionKey } from '@mendlog/transport/connection';
 import { isLoopback } from '@mendlog/transport/psk';
 import type { NetworkPorts } from '@mendlog/transport/socket';
+import type { CommonParts } from '../../peers/common-parts.js';
 import { isUsableUrl } from '../../peers/epoch-gossip.js';
-import type { MembershipView } from '../../peers/membership-view.js';
-import type { PeerCalls, Peers } from '../../peers/peers.js';
+import type { PeerCalls } from '../../peers/peers.js';
 import { announces, expectSupportedRelease } from '../../protocol/features.js';
 import type { Heartbeat } from '../../protocol/heartbeat-messages.js';
 import type { MemberReport, PlannedCopy } from '../../protocol/membership-messages.js';
 import type { EpochProposer } from './epoch-proposer.js';
 import { summed } from './move-sources.js';
 
-interface MembershipAdminOptions extends NetworkPorts {
-  readonly view: MembershipView;
-  readonly peers: Peers;
+interface MembershipAdminOptions extends NetworkPorts, CommonParts<'peers' | 'view'> {
   readonly keys: readonly ConnectionKey[];
   readonly proposer: EpochProposer;
   readonly catalog: { existing(): CatalogEntry[] };

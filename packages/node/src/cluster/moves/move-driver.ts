@@ -5,26 +5,19 @@
  */
 
 import { advanced, type Membership, type Move, requiredFor, reverted } from '@mendlog/core/cluster';
-import type { Runtime } from '@mendlog/transport/runtime';
-import type { Log } from '../../common/log.js';
 import type { Clocks } from '../../peers/clocks.js';
-import type { MembershipView } from '../../peers/membership-view.js';
-import type { Peers } from '../../peers/peers.js';
+import type { CommonParts } from '../../peers/common-parts.js';
 import type { MemberReport } from '../../protocol/membership-messages.js';
 import type { EpochProposer } from './epoch-proposer.js';
 import type { StoredMembership } from './stored-membership.js';
 
-interface MoveDriverOptions {
-  readonly runtime: Runtime;
-  readonly view: MembershipView;
-  readonly peers: Peers;
+interface MoveDriverOptions extends CommonParts<'runtime' | 'log' | 'peers' | 'view'> {
   readonly clocks: Pick<Clocks, 'stampMs'>;
   readonly storedMembership: StoredMembership;
   readonly proposer: EpochProposer;
   readonly isNodeInSync: (nodeId: string) => boolean;
   /** The reports of the nodes that respond. */
   readonly reportsOf: (nodeIds: readonly string[]) => Promise<Map<string, MemberReport>>;
-  readonly log: Log;
 }
 
 /** How long a proposer has to finish its Paxos round before a node that accepted the value finishes it instead. */

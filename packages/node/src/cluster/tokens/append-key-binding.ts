@@ -8,22 +8,14 @@
  * Releases before 86f51dd may leave keys unchanged, so an append that is retried across their upgrade would be stored
  * twice. Keys therefore stay unchanged for as long as a peer that has just seen such a release asks for it.
  */
-import {
-  APPEND_KEY_BYTES,
-  type DigestKernel,
-  frameAppendKeyAt,
-  type PackedGroup,
-  TAG_BYTES,
-  unstampDraft,
-} from '@mendlog/core';
+import { APPEND_KEY_BYTES, frameAppendKeyAt, type PackedGroup, TAG_BYTES, unstampDraft } from '@mendlog/core';
 import type { Clock } from '@mendlog/transport/runtime';
+import type { CommonParts } from '../../peers/common-parts.js';
 import type { Peers } from '../../peers/peers.js';
 
-export interface AppendKeyBindingOptions {
+export interface AppendKeyBindingOptions extends CommonParts<'kernel' | 'secret'> {
   readonly runtime: Clock;
   readonly peers: Pick<Peers, 'onHeartbeat'>;
-  readonly kernel: DigestKernel;
-  readonly secret: Uint8Array;
 }
 
 const KEY_CONTEXT = 'mendlog 2026-12 append key binding v1';

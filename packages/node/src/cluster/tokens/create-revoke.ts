@@ -6,13 +6,12 @@
 import { isSerialPartition, MendlogError } from '@mendlog/core';
 import { decidingRosters, idsOf, PARTITION_OPERATIONS, type TokenEntry } from '@mendlog/core/cluster';
 import { majorityOf } from '@mendlog/core/quorum';
-import type { Runtime, Timer } from '@mendlog/transport/runtime';
+import type { Timer } from '@mendlog/transport/runtime';
+import type { CommonParts } from '../../peers/common-parts.js';
 import type { Peers } from '../../peers/peers.js';
 import type { TokenStore } from './token-store.js';
 
-export interface TokenChangesOptions {
-  readonly runtime: Runtime;
-  readonly peers: Peers;
+export interface TokenChangesOptions extends CommonParts<'runtime' | 'peers'> {
   readonly tokens: TokenStore;
 }
 

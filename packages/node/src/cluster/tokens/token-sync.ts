@@ -16,18 +16,13 @@ import {
   type TokenStatus,
   tokensSyncedMs,
 } from '@mendlog/core/cluster';
-import type { Runtime } from '@mendlog/transport/runtime';
-import type { Log } from '../../common/log.js';
+import type { CommonParts } from '../../peers/common-parts.js';
 import { isMajorityAlive } from '../../peers/live-majority.js';
-import type { Peers } from '../../peers/peers.js';
 import type { Heartbeat } from '../../protocol/heartbeat-messages.js';
 import type { TokenStore } from './token-store.js';
 
-export interface TokenSyncOptions {
-  readonly runtime: Runtime;
-  readonly peers: Peers;
+export interface TokenSyncOptions extends CommonParts<'runtime' | 'log' | 'peers'> {
   readonly tokens: TokenStore;
-  readonly log: Log;
   /** Whether this node's store is in sync. Absent on a gateway. */
   readonly isInSync?: (() => boolean) | undefined;
 }

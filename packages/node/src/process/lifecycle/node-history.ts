@@ -1,12 +1,11 @@
 /** Runs the healing history of a node: loads it, watches the replica, and saves and copies it in the background. */
 
 import type { CompleteStore, DiskTrouble } from '@mendlog/core';
-import type { Runtime } from '@mendlog/transport/runtime';
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
 import { z } from 'zod';
 import type { Metrics } from '../../api/metrics/metrics.js';
-import type { Log } from '../../common/log.js';
 import { reportUnlessCoded } from '../../common/task-errors.js';
+import type { CommonParts } from '../../peers/common-parts.js';
 import { EntryShape } from '../../protocol/history-messages.js';
 import { DeliveryCounter } from '../../repair/history/delivery-counter.js';
 import { HealingRecorder } from '../../repair/history/healing-recorder.js';
@@ -23,12 +22,9 @@ const SAVE_MS = 1000;
 const HistoryFile = z.object({ format: z.literal(1), entries: z.array(EntryShape) });
 type Saved = z.infer<typeof HistoryFile>;
 
-export interface HistoryContext {
-  readonly runtime: Runtime;
-  readonly self: string;
+export interface HistoryContext extends CommonParts<'self' | 'runtime' | 'log'> {
   readonly store: CompleteStore;
   readonly metrics: Metrics;
-  readonly log: Log;
 }
 
 export class NodeHealingHistory {

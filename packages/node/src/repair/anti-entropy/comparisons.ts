@@ -2,7 +2,7 @@
  * Compares this replica with a peer: many partitions in an exchange, one in a session, or all by their roots.
  */
 
-import { chunksOf, type DigestKernel, LIMITS, rowCount, type Store, toMendlogError } from '@mendlog/core';
+import { chunksOf, LIMITS, rowCount, toMendlogError } from '@mendlog/core';
 import {
   EMPTY_REPLICA,
   type ExchangeOutcome,
@@ -12,11 +12,8 @@ import {
   type SessionOutcome,
   summariesAreEqual,
 } from '@mendlog/core/repair';
-import type { Runtime } from '@mendlog/transport/runtime';
-import type { Log } from '../../common/log.js';
+import type { CommonParts } from '../../peers/common-parts.js';
 import type { Peers } from '../../peers/peers.js';
-import type { Placement } from '../../peers/placement.js';
-import type { ReplicationMetrics } from '../../ports/metrics.js';
 import { bulkCalls } from '../../protocol/peer-calls/repair-calls.js';
 import { abortablePeer } from '../copying/abortable-peer.js';
 import type { RecordCopier } from '../copying/record-copier.js';
@@ -29,17 +26,12 @@ import { runSession } from './run-session.js';
 import type { RepairPeers } from './session-peers.js';
 import { summariesOf } from './watermark-sync.js';
 
-export interface ComparisonsOptions {
-  readonly runtime: Runtime;
-  readonly store: Store;
-  readonly kernel: DigestKernel;
+export interface ComparisonsOptions
+  extends CommonParts<'runtime' | 'log' | 'kernel' | 'metrics' | 'store' | 'placement'> {
   readonly peers: Pick<Peers, 'self' | 'connectionTo'>;
-  readonly placement: Placement;
   readonly copier: RecordCopier;
   readonly purges: PurgeAdoption;
   readonly corruptRecords: CorruptionRepair;
-  readonly metrics: ReplicationMetrics;
-  readonly log: Log;
   /** Called when a session begins. The returned function is called if it succeeds. */
   readonly sessionBegins: () => (
     partition: string,

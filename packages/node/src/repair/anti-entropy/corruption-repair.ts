@@ -22,31 +22,25 @@ import {
   MendlogError,
   packItems,
   type RecordSource,
-  type Store,
   type StoreIntegrity,
   type Version,
 } from '@mendlog/core';
 import { framesOf } from '@mendlog/core/quorum';
 import { counterSpan, type HealingRate } from '@mendlog/core/repair';
-import type { Runtime } from '@mendlog/transport/runtime';
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
-import type { Log } from '../../common/log.js';
-import type { PeerConnection, Peers } from '../../peers/peers.js';
+import type { CommonParts } from '../../peers/common-parts.js';
+import type { PeerConnection } from '../../peers/peers.js';
 import type { Placement } from '../../peers/placement.js';
 import { framePages } from './frame-pages.js';
 
-interface CorruptionRepairOptions {
-  readonly runtime: Runtime;
-  readonly store: Store;
+interface CorruptionRepairOptions extends CommonParts<'runtime' | 'log' | 'store' | 'peers'> {
   readonly integrity: StoreIntegrity;
-  readonly peers: Peers;
   readonly placement: Pick<Placement, 'replicaSet'>;
   readonly rate: Pick<HealingRate, 'received' | 'waitMs'>;
   /** Checks the rest of the files in which corruption was found, a block per step. */
   readonly checkSuspects: () => Iterable<unknown>;
   /** Called after each pass. */
   readonly onPass: () => void;
-  readonly log: Log;
 }
 
 const PASS_MS = 500;

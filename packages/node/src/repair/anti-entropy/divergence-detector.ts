@@ -8,14 +8,12 @@
  * unverified-partitions.ts decides when a mismatch leads to a repair.
  */
 
-import { type FingerprintSource, type Store, toMendlogError } from '@mendlog/core';
+import { type FingerprintSource, toMendlogError } from '@mendlog/core';
 import { MatchTimes, type ReplicaVerdict, UnverifiedPartitions } from '@mendlog/core/repair';
 import type { Runtime } from '@mendlog/transport/runtime';
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
-import type { Log } from '../../common/log.js';
 import { reportUnlessCoded } from '../../common/task-errors.js';
-import type { Peers } from '../../peers/peers.js';
-import type { Placement } from '../../peers/placement.js';
+import type { CommonParts } from '../../peers/common-parts.js';
 import {
   fingerprintRequest,
   type Sample,
@@ -26,14 +24,10 @@ import type { Heartbeat } from '../../protocol/heartbeat-messages.js';
 import type { ProofReport } from '../../protocol/proof-messages.js';
 import type { ChangedPartitions } from './changed-partitions.js';
 
-export interface DivergenceDetectorOptions {
-  readonly runtime: Runtime;
-  readonly store: Store;
+export interface DivergenceDetectorOptions
+  extends CommonParts<'runtime' | 'log' | 'store' | 'peers' | 'placement'> {
   readonly fingerprints: FingerprintSource;
-  readonly peers: Peers;
   readonly changedPartitions: ChangedPartitions;
-  readonly placement: Placement;
-  readonly log: Log;
   /** What this node's heartbeats report. */
   readonly status: () => DetectorStatus;
   readonly isPaused: () => boolean;

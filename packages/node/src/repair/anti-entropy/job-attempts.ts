@@ -16,10 +16,7 @@ import {
   jobLeft,
   jobStarted,
 } from '@mendlog/core/repair';
-import type { Runtime } from '@mendlog/transport/runtime';
-import type { Log } from '../../common/log.js';
-import type { Peers } from '../../peers/peers.js';
-import type { ReplicationMetrics } from '../../ports/metrics.js';
+import type { CommonParts } from '../../peers/common-parts.js';
 import { isInterruption } from '../copying/interruption.js';
 import { BatchComparison } from './batch-comparison.js';
 import type { Comparisons, Supervision } from './comparisons.js';
@@ -27,11 +24,7 @@ import type { JobQueue } from './job-queue.js';
 import type { PeerVisits } from './peer-visits.js';
 import type { RunningJobs } from './running-jobs.js';
 
-export interface JobAttemptsOptions {
-  readonly runtime: Runtime;
-  readonly peers: Peers;
-  readonly metrics: ReplicationMetrics;
-  readonly log: Log;
+export interface JobAttemptsOptions extends CommonParts<'runtime' | 'log' | 'metrics' | 'peers'> {
   readonly queue: JobQueue;
   readonly comparisons: Comparisons;
   readonly visits: PeerVisits;

@@ -2,7 +2,7 @@
  * Pauses, resumes and cancels single repair jobs, which also holds or releases the other jobs of their partitions
  * (core's job-holds.ts). Each command takes effect at once, and resolves when it is stored.
  */
-import { MendlogError, type Store } from '@mendlog/core';
+import { MendlogError } from '@mendlog/core';
 import {
   holdEnded,
   type Job,
@@ -12,19 +12,13 @@ import {
   PAUSED_PARTITIONS_MAX,
   type PartitionHold,
 } from '@mendlog/core/repair';
-import type { Runtime } from '@mendlog/transport/runtime';
-import type { Peers } from '../../peers/peers.js';
-import type { Placement } from '../../peers/placement.js';
+import type { CommonParts } from '../../peers/common-parts.js';
 import type { PausedJobs } from '../../protocol/node-status.js';
 import type { JobQueue } from './job-queue.js';
 import type { PartitionHolds } from './partition-holds.js';
 import type { RunningJobs } from './running-jobs.js';
 
-interface JobControlOptions {
-  readonly runtime: Runtime;
-  readonly store: Store;
-  readonly peers: Peers;
-  readonly placement: Placement;
+interface JobControlOptions extends CommonParts<'runtime' | 'store' | 'peers' | 'placement'> {
   readonly queue: JobQueue;
   readonly running: RunningJobs;
   readonly holds: PartitionHolds;

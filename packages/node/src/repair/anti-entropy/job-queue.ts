@@ -3,7 +3,7 @@
  * a restart. Requests for the same partition and reason are merged.
  */
 
-import { MendlogError, type Store } from '@mendlog/core';
+import { MendlogError } from '@mendlog/core';
 import {
   type Job,
   JobHolds,
@@ -17,17 +17,12 @@ import {
   newJob,
 } from '@mendlog/core/repair';
 import type { Runtime } from '@mendlog/transport/runtime';
-import type { Peers } from '../../peers/peers.js';
-import type { Placement } from '../../peers/placement.js';
+import type { CommonParts } from '../../peers/common-parts.js';
 import { type JobBatch, JobBatcher } from './job-batcher.js';
 import type { JobOptions } from './job-options.js';
 import type { PeerVisits } from './peer-visits.js';
 
-export interface JobQueueOptions {
-  readonly runtime: Runtime;
-  readonly store: Store;
-  readonly peers: Peers;
-  readonly placement: Placement;
+export interface JobQueueOptions extends CommonParts<'runtime' | 'store' | 'peers' | 'placement'> {
   readonly visits: Pick<PeerVisits, 'isOccupied'>;
   /** Whether this node may still hold partitions that the last membership change moved to other nodes. */
   readonly hasLeftovers: () => boolean;

@@ -4,20 +4,13 @@
  */
 
 import { toMendlogError } from '@mendlog/core';
-import type { Runtime } from '@mendlog/transport/runtime';
 import { type Task, tasksOf, UNFINISHED } from '@mendlog/transport/tasks';
-import type { Log } from '../../common/log.js';
 import { reportUnlessCoded } from '../../common/task-errors.js';
-import type { Peers } from '../../peers/peers.js';
-import type { ReplicationMetrics } from '../../ports/metrics.js';
+import type { CommonParts } from '../../peers/common-parts.js';
 import type { Comparisons } from './comparisons.js';
 import type { JobQueue } from './job-queue.js';
 
-export interface JobScheduleOptions {
-  readonly runtime: Runtime;
-  readonly peers: Peers;
-  readonly metrics: ReplicationMetrics;
-  readonly log: Log;
+export interface JobScheduleOptions extends CommonParts<'runtime' | 'log' | 'metrics' | 'peers'> {
   /** The interval between scheduled comparisons of all partitions; 0 disables them. */
   readonly intervalMs: number;
   /** Whether the divergence detector keeps up with a peer. Scheduled comparisons skip such peers. */

@@ -14,10 +14,7 @@ import {
   type PartitionLife,
   wasDropped,
 } from '@mendlog/core/repair';
-import type { Runtime } from '@mendlog/transport/runtime';
-import type { Log } from '../../common/log.js';
-import type { Clocks } from '../../peers/clocks.js';
-import type { Peers } from '../../peers/peers.js';
+import type { CommonParts } from '../../peers/common-parts.js';
 import type { JobQueue } from './job-queue.js';
 
 /** Keeps holds across a restart. It reports its own failures. */
@@ -27,11 +24,7 @@ export interface HoldsFile {
   close(): Promise<void>;
 }
 
-export interface PartitionHoldsOptions {
-  readonly runtime: Runtime;
-  readonly peers: Peers;
-  readonly clocks: Clocks;
-  readonly log: Log;
+export interface PartitionHoldsOptions extends CommonParts<'runtime' | 'log' | 'peers' | 'clocks'> {
   readonly holdsFile?: HoldsFile | undefined;
   readonly catalog: {
     readonly forgottenTo: number;

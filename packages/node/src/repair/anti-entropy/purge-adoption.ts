@@ -12,8 +12,8 @@
  * copies A's records, discards k because A lacks it, and only then raises its own watermark.
  */
 
-import { APPEND_NAMESPACE, frameKey, MendlogError, type Store, type Version } from '@mendlog/core';
-import type { Peers } from '../../peers/peers.js';
+import { APPEND_NAMESPACE, frameKey, MendlogError, type Version } from '@mendlog/core';
+import type { CommonParts } from '../../peers/common-parts.js';
 import type { Placement } from '../../peers/placement.js';
 import { abortablePeer } from '../copying/abortable-peer.js';
 import { stoppedByOperator } from '../copying/interruption.js';
@@ -21,9 +21,7 @@ import type { RecordCopier } from '../copying/record-copier.js';
 import type { CorruptionRepair } from './corruption-repair.js';
 import { type CopySource, copyByListing } from './listing-copy.js';
 
-export interface PurgeAdoptionOptions {
-  readonly store: Store;
-  readonly peers: Peers;
+export interface PurgeAdoptionOptions extends CommonParts<'store' | 'peers'> {
   readonly copier: RecordCopier;
   readonly placement: Pick<Placement, 'replicaSet'>;
   readonly corruptRecords: CorruptionRepair;

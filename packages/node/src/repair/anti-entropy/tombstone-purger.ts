@@ -3,7 +3,7 @@
  * replicas, for each partition that this node leads. See docs/consistency.md for what is purged when.
  */
 
-import { type DigestKernel, MendlogError, type Store, toMendlogError } from '@mendlog/core';
+import { MendlogError, toMendlogError } from '@mendlog/core';
 import { lastTombstone } from '@mendlog/core/logs';
 import {
   type PurgeDigest,
@@ -12,27 +12,20 @@ import {
   SettledHeads,
   TombstonePurge,
 } from '@mendlog/core/repair';
-import type { Runtime } from '@mendlog/transport/runtime';
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
-import type { Log } from '../../common/log.js';
 import { runCooperatively } from '../../common/run-cooperatively.js';
 import { coordinatorAmong } from '../../peers/choose-coordinator.js';
-import type { Peers } from '../../peers/peers.js';
+import type { CommonParts } from '../../peers/common-parts.js';
 import type { Placement } from '../../peers/placement.js';
 import type { PurgeAdoption } from './purge-adoption.js';
 import { purgeDigest } from './purge-digest.js';
 
-export interface TombstonePurgerOptions {
-  readonly runtime: Runtime;
-  readonly store: Store;
-  readonly kernel: DigestKernel;
-  readonly peers: Peers;
+export interface TombstonePurgerOptions
+  extends CommonParts<'runtime' | 'log' | 'kernel' | 'store' | 'peers' | 'writeTimeoutMs'> {
   readonly purges: Pick<PurgeAdoption, 'raise'>;
   readonly placement: Pick<Placement, 'replicaSet'>;
-  readonly log: Log;
   /** The interval between passes; 0 disables purging. */
   readonly intervalMs: number;
-  readonly writeTimeoutMs: number;
   /** Runs an anti-entropy session immediately. */
   readonly compare: (partition: string, nodeId: string) => Promise<void>;
   /** Called with the outcome of each round. */

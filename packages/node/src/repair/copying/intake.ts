@@ -19,14 +19,12 @@ import {
   RangeReservations,
   type ReservedRanges,
 } from '@mendlog/core/repair';
-import type { Runtime } from '@mendlog/transport/runtime';
+import type { CommonParts } from '../../peers/common-parts.js';
 import type { MembershipView } from '../../peers/membership-view.js';
 import type { Offer, OfferResponse } from '../../protocol/peer-calls/repair-calls.js';
 import type { HealingPacer } from './healing-pacer.js';
 
-interface IntakeOptions {
-  readonly runtime: Runtime;
-  readonly store: Store;
+interface IntakeOptions extends CommonParts<'runtime' | 'store'> {
   readonly view: Pick<MembershipView, 'epoch' | 'expect'>;
   readonly rate: HealingRate;
   readonly pacer: HealingPacer;

@@ -1,15 +1,12 @@
 /** What all copying of records by a node shares: its intake, with the rate limit and the pacer, and a link to each peer. */
-import type { Store } from '@mendlog/core';
 import { HealingRate } from '@mendlog/core/repair';
-import type { Runtime } from '@mendlog/transport/runtime';
+import type { CommonParts } from '../../peers/common-parts.js';
 import type { Peers } from '../../peers/peers.js';
 import { HealingLink } from './healing-link.js';
 import { HealingPacer } from './healing-pacer.js';
 import { Intake } from './intake.js';
 
-interface RecordCopierOptions {
-  readonly runtime: Runtime;
-  readonly store: Store;
+interface RecordCopierOptions extends CommonParts<'runtime' | 'store'> {
   readonly peers: {
     readonly view: Pick<Peers['view'], 'epoch' | 'expect'>;
     readonly conditions: Pick<Peers['conditions'], 'latencyTo'>;

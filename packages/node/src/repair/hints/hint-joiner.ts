@@ -5,14 +5,12 @@
  * The joined hint replaces the first of its parts, and is flushed before the others are deleted. A crash between the
  * two steps leaves some versions in two hints, and the target ignores their second delivery.
  */
-import { groupValues, LIMITS, type Store, type StoredHintBatch } from '@mendlog/core';
+import { groupValues, LIMITS, type StoredHintBatch } from '@mendlog/core';
 import { type HintPolicy, hintedRecords, hintedVersions } from '@mendlog/core/repair';
-import type { Runtime } from '@mendlog/transport/runtime';
+import type { CommonParts } from '../../peers/common-parts.js';
 import type { HintCounts } from './hint-counts.js';
 
-interface HintJoinerOptions {
-  readonly runtime: Runtime;
-  readonly store: Store;
+interface HintJoinerOptions extends CommonParts<'runtime' | 'store'> {
   readonly policy: HintPolicy;
 }
 

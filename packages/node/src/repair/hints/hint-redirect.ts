@@ -2,15 +2,10 @@
  * Redirects hints whose target is no longer a replica of their partitions. During the joint phase of a membership
  * change, a hint that carries records is also redirected unless its target is both an old and a new replica.
  */
-import { encodePacked, type PackedGroup, type Store, type StoredHintBatch } from '@mendlog/core';
-import type { Peers } from '../../peers/peers.js';
-import type { Placement } from '../../peers/placement.js';
+import { encodePacked, type PackedGroup, type StoredHintBatch } from '@mendlog/core';
+import type { CommonParts } from '../../peers/common-parts.js';
 
-interface HintRedirectOptions {
-  readonly store: Store;
-  readonly peers: Peers;
-  readonly placement: Placement;
-}
+type HintRedirectOptions = CommonParts<'store' | 'peers' | 'placement'>;
 
 export class HintRedirect {
   readonly #options: HintRedirectOptions;

@@ -28,7 +28,6 @@ import {
   decodePacked,
   formatVersion,
   MendlogError,
-  type Store,
   type StoredHintBatch,
   toMendlogError,
 } from '@mendlog/core';
@@ -40,8 +39,7 @@ import {
   hintedVersions,
   planReplay,
 } from '@mendlog/core/repair';
-import type { Runtime } from '@mendlog/transport/runtime';
-import type { Log } from '../../common/log.js';
+import type { CommonParts } from '../../peers/common-parts.js';
 import type { Peers } from '../../peers/peers.js';
 import { recordsIn, TYPICAL_RECORD_BYTES } from '../copying/healing-pacer.js';
 import { isInterruption } from '../copying/interruption.js';
@@ -52,16 +50,13 @@ import type { HintDelivery } from './hint-delivery.js';
 import { hintPages } from './hint-pages.js';
 import type { HintRedirect } from './hint-redirect.js';
 
-export interface HintReplayOptions {
-  readonly runtime: Runtime;
-  readonly store: Store;
+export interface HintReplayOptions extends CommonParts<'runtime' | 'log' | 'store'> {
   readonly peers: Pick<Peers, 'canStore'>;
   readonly copier: RecordCopier;
   readonly give: HintDelivery;
   /** Redirects hints whose target is no longer a replica. Without it, the replicas never change. */
   readonly redirect?: Pick<HintRedirect, 'isObsolete' | 'deliver'>;
   readonly policy: HintPolicy;
-  readonly log: Log;
   /** The clock for hint expiry. It must not jump ahead with the wall clock. */
   readonly nowMs: () => number;
   /** Requests a repair for hints that were not fully delivered. Called after the hints have been deleted. */

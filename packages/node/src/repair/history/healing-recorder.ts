@@ -8,13 +8,11 @@ import {
   type PartitionCount,
   totalOf,
 } from '@mendlog/core/repair';
-import type { Runtime } from '@mendlog/transport/runtime';
 import type { Clocks } from '../../peers/clocks.js';
+import type { CommonParts } from '../../peers/common-parts.js';
 import type { HeldHistory } from '../../protocol/history-messages.js';
 
-interface RecorderOptions {
-  readonly runtime: Runtime;
-  readonly self: string;
+interface RecorderOptions extends CommonParts<'self' | 'runtime'> {
   readonly saved: readonly HistoryEntry[];
   readonly problems: () => readonly string[];
   readonly onEvent: (kind: EntryKind, records: number) => void;

@@ -2,16 +2,11 @@
  * Adds a `replicas-equal` event to the healing history for a node that had an outage, repair or similar incident, once
  * comparisons made since then have shown every partition shared with it to be equal.
  */
-import type { Store } from '@mendlog/core';
 import { NOTHING_SHARED } from '@mendlog/core/repair';
-import type { Peers } from '../../peers/peers.js';
-import type { Placement } from '../../peers/placement.js';
+import type { CommonParts } from '../../peers/common-parts.js';
 import type { HealingRecorder } from './healing-recorder.js';
 
-interface EqualityParts {
-  readonly store: Store;
-  readonly peers: Peers;
-  readonly placement: Placement;
+interface EqualityParts extends CommonParts<'store' | 'peers' | 'placement'> {
   readonly recovery: { readonly isInSync: boolean };
   readonly losses: { open(): readonly unknown[] };
   readonly proofs: { has(partition: string): boolean; verifiedAtMs(partition: string): number | undefined };

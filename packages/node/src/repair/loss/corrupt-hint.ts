@@ -1,15 +1,11 @@
 /** Finds out what is lost with a corrupt hint that carried writes at the level ANY. */
-import { formatVersion, frameVersion, type Store, type StoredHintBatch, type Version } from '@mendlog/core';
+import { formatVersion, frameVersion, type StoredHintBatch, type Version } from '@mendlog/core';
 import { counterSpan, hintedVersions, type LostRange } from '@mendlog/core/repair';
-import type { Peers } from '../../peers/peers.js';
-import type { Placement } from '../../peers/placement.js';
+import type { CommonParts } from '../../peers/common-parts.js';
 import { framePages } from '../anti-entropy/frame-pages.js';
 import type { LossRecorder } from './loss-recorder.js';
 
-interface HintParts {
-  readonly store: Store;
-  readonly peers: Peers;
-  readonly placement: Placement;
+interface HintParts extends CommonParts<'store' | 'peers' | 'placement'> {
   readonly losses: LossRecorder;
 }
 

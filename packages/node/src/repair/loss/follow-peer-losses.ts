@@ -1,12 +1,8 @@
 /** Fetches a peer's losses whenever its heartbeat says that they have changed (core's loss-copies.ts). */
-import type { Log } from '../../common/log.js';
-import type { Peers } from '../../peers/peers.js';
+import type { CommonParts } from '../../peers/common-parts.js';
 import type { LossRecorder } from './loss-recorder.js';
 
-export function followPeerLosses(
-  { peers, log }: { readonly peers: Peers; readonly log: Log },
-  recorder: LossRecorder,
-): void {
+export function followPeerLosses({ peers, log }: CommonParts<'peers' | 'log'>, recorder: LossRecorder): void {
   /** The digest that was last fetched from each peer, or is being fetched. */
   const fetched = new Map<string, string>();
   const fetchFrom = async (node: string): Promise<void> => {

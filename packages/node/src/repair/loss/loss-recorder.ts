@@ -19,20 +19,17 @@ import {
   withoutComplete,
   withPeerLosses,
 } from '@mendlog/core/repair';
-import { DATA_LOSS_WARNING, type Log } from '../../common/log.js';
-import type { Peers } from '../../peers/peers.js';
+import { DATA_LOSS_WARNING } from '../../common/log.js';
+import type { CommonParts } from '../../peers/common-parts.js';
 import type { HeartbeatRequest } from '../../protocol/heartbeat-messages.js';
 import type { LossWitness } from '../recovery/lineage-checks.js';
 import { lossOfGroup, withFirstPartitions } from './merge-losses.js';
 import { type RecoveredParts, recoveredStore } from './recovered-store.js';
 
-interface LossParts extends RecoveredParts {
-  readonly incarnation: string;
-  readonly peers: Peers;
+interface LossParts extends RecoveredParts, CommonParts<'incarnation' | 'log' | 'peers'> {
   readonly recovery: { readonly isInSync: boolean };
   readonly corruptRecords: { isLost(block: DamagedBlock): boolean };
   readonly lossStorage?: LossStorage | undefined;
-  readonly log: Log;
 }
 
 /** How long a closed loss is still reported by recent(). Live peers close their copies of it well within this time. */

@@ -1,14 +1,10 @@
 /** Adapts a recovered store to the interface that core's judgeMissingWrites() needs. */
-import { type DigestKernel, type Lineage, prefixDigest, type Store } from '@mendlog/core';
+import { type Lineage, prefixDigest } from '@mendlog/core';
 import type { RecoveredStore } from '@mendlog/core/repair';
-import type { Placement } from '../../peers/placement.js';
+import type { CommonParts } from '../../peers/common-parts.js';
 
-export interface RecoveredParts {
-  readonly self: string;
+export interface RecoveredParts extends CommonParts<'self' | 'kernel' | 'store' | 'placement'> {
   readonly clocks: { commonMs(): number };
-  readonly store: Store;
-  readonly kernel: DigestKernel;
-  readonly placement: Placement;
   readonly catalog: { existing(): readonly { readonly partition: string }[] };
   readonly lineage?: Lineage | undefined;
 }

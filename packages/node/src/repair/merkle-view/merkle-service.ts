@@ -1,15 +1,12 @@
 /** Builds a node's Merkle trees, and compares them with a peer's. */
 
-import { type DigestKernel, MendlogError } from '@mendlog/core';
+import { MendlogError } from '@mendlog/core';
 import type { Caller } from '@mendlog/core/quorum';
-import type { ReplicationMetrics } from '../../ports/metrics.js';
+import type { CommonParts } from '../../peers/common-parts.js';
 import type { MerkleBuild } from '../../protocol/merkle-messages.js';
 import { type ComparisonParts, compareWithPeer, type ListedComparison } from './compare.js';
 
-export interface MerkleServiceParts extends ComparisonParts {
-  readonly kernel: DigestKernel;
-  readonly metrics: ReplicationMetrics;
-}
+export type MerkleServiceParts = ComparisonParts & CommonParts<'kernel' | 'metrics'>;
 
 export interface MerkleService {
   /** Builds the tree of the local replica. Throws NOT_FOUND. */

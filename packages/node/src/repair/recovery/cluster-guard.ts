@@ -2,7 +2,7 @@
 
 import { createHash } from 'node:crypto';
 import type { Lineage } from '@mendlog/core';
-import { MendlogError, type Store } from '@mendlog/core';
+import { MendlogError } from '@mendlog/core';
 import {
   type ClusterIdentity,
   type ClusterRelation,
@@ -13,18 +13,14 @@ import {
   mergeIdentities,
   type VoteNote,
 } from '@mendlog/core/repair';
-import type { Runtime } from '@mendlog/transport/runtime';
-import type { Log } from '../../common/log.js';
+import type { CommonParts } from '../../peers/common-parts.js';
 import { newestRecordMs } from '../../peers/newest-record.js';
 import type { Peers } from '../../peers/peers.js';
 import type { HeartbeatRequest } from '../../protocol/heartbeat-messages.js';
 
-export interface ClusterGuardOptions {
-  readonly runtime: Runtime;
-  readonly store: Store;
+export interface ClusterGuardOptions extends CommonParts<'runtime' | 'log' | 'store'> {
   readonly lineage: Lineage;
   readonly peers: Pick<Peers, 'self' | 'nodeIds' | 'isAlive' | 'beatAll'>;
-  readonly log: Log;
   /** The origin of the versions that this process assigns. */
   readonly incarnation: string;
   readonly isInSync: () => boolean;

@@ -5,19 +5,14 @@
  */
 
 import type { Lineage } from '@mendlog/core';
-import { MendlogError, type Store } from '@mendlog/core';
+import { MendlogError } from '@mendlog/core';
 import { hasSamePlacement, idsOf, type Membership, membersOf } from '@mendlog/core/cluster';
 import { majorityOf } from '@mendlog/core/quorum';
-import type { Runtime } from '@mendlog/transport/runtime';
-import type { MembershipView } from '../../peers/membership-view.js';
+import type { CommonParts } from '../../peers/common-parts.js';
 import { newestRecordMs } from '../../peers/newest-record.js';
 import type { HeartbeatRequest } from '../../protocol/heartbeat-messages.js';
 
-interface RejoinGuardOptions {
-  readonly runtime: Runtime;
-  readonly self: string;
-  readonly view: MembershipView;
-  readonly store: Store;
+interface RejoinGuardOptions extends CommonParts<'self' | 'runtime' | 'store' | 'view'> {
   readonly lineage?: Pick<Lineage, 'backupMs' | 'isReopened'> | undefined;
   readonly isAlive: (nodeId: string) => boolean;
 }

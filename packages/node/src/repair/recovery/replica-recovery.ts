@@ -4,7 +4,7 @@
  */
 
 import type { Lineage } from '@mendlog/core';
-import { MendlogError, type Store, toMendlogError } from '@mendlog/core';
+import { MendlogError, toMendlogError } from '@mendlog/core';
 import {
   COMPARED_PAGE_MAX,
   type ComparedPage,
@@ -20,20 +20,12 @@ import {
 } from '@mendlog/core/repair';
 import type { Runtime } from '@mendlog/transport/runtime';
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
-import type { Log } from '../../common/log.js';
-import type { MembershipView } from '../../peers/membership-view.js';
-import type { Peers } from '../../peers/peers.js';
-import type { Placement } from '../../peers/placement.js';
+import type { CommonParts } from '../../peers/common-parts.js';
 import type { RecoveryStatus } from '../../protocol/node-status.js';
 import type { ClusterGuard } from './cluster-guard.js';
 
-export interface ReplicaRecoveryOptions {
-  readonly runtime: Runtime;
-  readonly store: Store;
-  readonly peers: Peers;
-  readonly view: MembershipView;
-  readonly placement: Placement;
-  readonly log: Log;
+export interface ReplicaRecoveryOptions
+  extends CommonParts<'runtime' | 'log' | 'store' | 'peers' | 'view' | 'placement'> {
   readonly lineage?: Pick<Lineage, 'backupMs'> | undefined;
   /** Fetches a peer's catalog, which determines placement. */
   readonly fetchCatalog: (nodeId: string) => Promise<void>;

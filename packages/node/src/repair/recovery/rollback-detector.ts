@@ -7,15 +7,12 @@
 
 import type { Lineage } from '@mendlog/core';
 import type { StorePosition } from '@mendlog/core/repair';
-import type { Runtime } from '@mendlog/transport/runtime';
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
-import type { Log } from '../../common/log.js';
+import type { CommonParts } from '../../peers/common-parts.js';
 import type { LineageFields, RunPosition } from '../../protocol/heartbeat-messages.js';
 
-export interface RollbackDetectorOptions {
-  readonly runtime: Runtime;
+export interface RollbackDetectorOptions extends CommonParts<'runtime' | 'log'> {
   readonly lineage: Lineage;
-  readonly log: Log;
   readonly isInSync: () => boolean;
   /** Makes the store recover like a lost disk. */
   readonly recover: () => void;

@@ -1,16 +1,13 @@
 /** Has all replicas read their bytes (deep-scans.ts), and then compares them. One call does a part of the work. */
 import { MendlogError, toMendlogError } from '@mendlog/core';
 import type { Caller } from '@mendlog/core/quorum';
-import type { Runtime } from '@mendlog/transport/runtime';
-import type { Peers } from '../../peers/peers.js';
+import type { CommonParts } from '../../peers/common-parts.js';
 import type { ScanProgress, ScanRequest, Verification } from '../../protocol/proof-messages.js';
 import type { DeepScans } from './local-scans.js';
 import { partitionFilter } from './partition-filter.js';
 import type { Verifier } from './verifier.js';
 
-interface DeepParts {
-  readonly runtime: Runtime;
-  readonly peers: Peers;
+interface DeepParts extends CommonParts<'runtime' | 'peers'> {
   readonly deepScans: DeepScans;
   readonly verifier: Verifier;
 }

@@ -20,13 +20,11 @@ import {
   MendlogError,
 } from '@mendlog/core';
 import { recordsIn } from '@mendlog/core/repair';
-import type { Runtime } from '@mendlog/transport/runtime';
+import type { CommonParts } from '../../peers/common-parts.js';
 import type { ScanProgress, ScanRequest } from '../../protocol/proof-messages.js';
 import { partitionFilter } from './partition-filter.js';
 
-interface ScanParts {
-  readonly self: string;
-  readonly runtime: Runtime;
+interface ScanParts extends CommonParts<'self' | 'runtime'> {
   readonly store: CompleteStore;
   readonly diskMonitor: { readonly problem: string | undefined };
   readonly scrubber: { check(scope: CheckScope): Iterator<IntegrityStep> };

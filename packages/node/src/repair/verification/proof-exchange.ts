@@ -5,9 +5,7 @@
 
 import { type CompleteStore, chunksOf, LIMITS } from '@mendlog/core';
 import type { Caller } from '@mendlog/core/quorum';
-import type { Clocks } from '../../peers/clocks.js';
-import type { DiskMonitor } from '../../peers/disk-monitor.js';
-import type { Placement } from '../../peers/placement.js';
+import type { CommonParts } from '../../peers/common-parts.js';
 import { PROOFS_PER_PAGE } from '../../protocol/peer-calls/repair-calls.js';
 import type { PartitionProof, ProofReport, ReplicaProblem } from '../../protocol/proof-messages.js';
 import { LOCAL_CALLER } from '../../protocol/request-caller.js';
@@ -16,9 +14,7 @@ import type { LossRecorder } from '../loss/loss-recorder.js';
 import { type ReaderParts, ReplicaReaders } from './replica-readers.js';
 import { pastOrNever, type VerifiedTimes } from './verified-times.js';
 
-export interface ProofExchangeParts extends ReaderParts {
-  readonly clocks: Clocks;
-  readonly placement: Placement;
+export interface ProofExchangeParts extends ReaderParts, CommonParts<'diskMonitor' | 'placement' | 'clocks'> {
   readonly proofs: VerifiedTimes;
   readonly detector: DivergenceDetector | undefined;
   readonly scrubber: {
@@ -27,7 +23,6 @@ export interface ProofExchangeParts extends ReaderParts {
   };
   readonly losses: LossRecorder;
   readonly store: CompleteStore;
-  readonly diskMonitor: DiskMonitor;
   readonly recovery: { readonly isInSync: boolean };
 }
 

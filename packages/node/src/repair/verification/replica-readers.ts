@@ -14,7 +14,6 @@ import {
   MendlogError,
   type RecordKey,
   rangeBehind,
-  type Store,
   toMendlogError,
   unpackKeyStates,
   type Version,
@@ -22,19 +21,13 @@ import {
 } from '@mendlog/core';
 import { type Caller, framesOf, requestAbandoned } from '@mendlog/core/quorum';
 import { type ReplicaSummary, replicaSummary } from '@mendlog/core/repair';
-import type { Runtime } from '@mendlog/transport/runtime';
-import type { Log } from '../../common/log.js';
-import type { PeerCalls, Peers } from '../../peers/peers.js';
+import type { CommonParts } from '../../peers/common-parts.js';
+import type { PeerCalls } from '../../peers/peers.js';
 import { bulkCalls } from '../../protocol/peer-calls/repair-calls.js';
 import type { ReplicaProblem } from '../../protocol/proof-messages.js';
 import { summariesOf } from '../anti-entropy/watermark-sync.js';
 
-export interface ReaderParts {
-  readonly runtime: Runtime;
-  readonly store: Store;
-  readonly peers: Peers;
-  readonly log: Log;
-}
+export type ReaderParts = CommonParts<'runtime' | 'log' | 'store' | 'peers'>;
 
 interface ListedRange {
   readonly partition: string;

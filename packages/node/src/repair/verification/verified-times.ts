@@ -14,11 +14,8 @@
  * Example: C is down, so the partition is doubted and keeps its old verified time. Once C is back and repaired, one
  * poll makes the partition clear. A later poll confirms it, and its verified time advances again.
  */
-import type { Store } from '@mendlog/core';
 import { type CatalogEntry, COMMON_TIME_TOLERANCE_MS } from '@mendlog/core/cluster';
-import type { Runtime } from '@mendlog/transport/runtime';
-import type { Clocks } from '../../peers/clocks.js';
-import type { Placement } from '../../peers/placement.js';
+import type { CommonParts } from '../../peers/common-parts.js';
 import type { PartitionProof, ProofReport } from '../../protocol/proof-messages.js';
 import type { ChangedPartitions } from '../anti-entropy/changed-partitions.js';
 
@@ -29,12 +26,8 @@ export interface ProofCatalog {
   entry(partition: string): CatalogEntry | undefined;
 }
 
-export interface VerifiedTimesParts {
-  readonly self: string;
-  readonly runtime: Runtime;
-  readonly clocks: Clocks;
-  readonly store: Store;
-  readonly placement: Placement;
+export interface VerifiedTimesParts
+  extends CommonParts<'self' | 'runtime' | 'store' | 'placement' | 'clocks'> {
   readonly catalog: ProofCatalog;
   readonly changedPartitions: ChangedPartitions;
   readonly view: { readonly epoch: number };

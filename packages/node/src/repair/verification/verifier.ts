@@ -3,9 +3,7 @@ import { compareVersions, forEachConcurrently, formatVersion, MendlogError, rowC
 import { INTERNAL_PARTITIONS } from '@mendlog/core/logs';
 import type { Caller } from '@mendlog/core/quorum';
 import { versionsInGap } from '@mendlog/core/repair';
-import type { Clocks } from '../../peers/clocks.js';
-import type { Placement } from '../../peers/placement.js';
-import type { ReplicationMetrics } from '../../ports/metrics.js';
+import type { CommonParts } from '../../peers/common-parts.js';
 import type { Loss } from '../../protocol/loss-messages.js';
 import type { ReplicaProblem, Verification } from '../../protocol/proof-messages.js';
 import { lossWithin, unacknowledgedLosses } from '../loss/merge-losses.js';
@@ -16,13 +14,11 @@ import type { ProofExchange } from './proof-exchange.js';
 import { type ReaderParts, ReplicaReaders } from './replica-readers.js';
 import type { ProofCatalog } from './verified-times.js';
 
-export interface VerifierParts extends ReaderParts {
-  readonly clocks: Clocks;
-  readonly placement: Placement;
+export interface VerifierParts
+  extends ReaderParts,
+    CommonParts<'metrics' | 'placement' | 'clocks' | 'writeTimeoutMs'> {
   readonly catalog: ProofCatalog;
-  readonly metrics: ReplicationMetrics;
   readonly proofExchange: ProofExchange;
-  readonly writeTimeoutMs: number;
 }
 
 export interface Selection {

@@ -1,6 +1,5 @@
 /** Presents the cluster's nodes as the sources of a tail that runs inside a node or gateway. */
 import { encodeItems } from '@mendlog/core';
-import type { Runtime } from '@mendlog/transport/runtime';
 import {
   type TailItem,
   type TailNode,
@@ -8,17 +7,12 @@ import {
   type TailQuery,
   tailCallsOf,
 } from '@mendlog/transport/tail';
-import type { Peers } from '../../peers/peers.js';
-import type { Placement } from '../../peers/placement.js';
+import type { CommonParts } from '../../peers/common-parts.js';
 import type { RecordService } from '../../protocol/record-service.js';
 
 type LocalTails = Pick<RecordService, 'tail' | 'tailEnd'>;
 
-interface TailNodesOptions {
-  readonly runtime: Runtime;
-  readonly peers: Peers;
-  readonly placement: Placement;
-}
+type TailNodesOptions = CommonParts<'runtime' | 'peers' | 'placement'>;
 
 /**
  * Returns the nodes that a tail may read from, in order of preference: this node, the replicas, then the others.

@@ -1,16 +1,13 @@
 /** Compares the replicas of all partitions on demand. Fetches only changes and caches the result briefly. */
 
-import type { Runtime } from '@mendlog/transport/runtime';
+import type { CommonParts } from '../../../peers/common-parts.js';
 import type { Peers } from '../../../peers/peers.js';
-import type { Placement } from '../../../peers/placement.js';
 import type { HeldChanges, HeldCursor } from '../../../protocol/node-status.js';
 import type { ReplicaCalls } from '../replica-calls.js';
 import { type ComparedReplicas, ReplicaTable } from './replica-table.js';
 
-export interface ReplicaSources {
-  readonly runtime: Runtime;
+export interface ReplicaSources extends CommonParts<'runtime' | 'placement'> {
   readonly peers: Peers<ReplicaCalls>;
-  readonly placement: Placement;
   /** Returns this node's partitions that have changed since the cursor. Absent on a gateway. */
   readonly ownChanges?: (after: HeldCursor | undefined) => HeldChanges;
 }

@@ -1,8 +1,7 @@
 /** Lists and acknowledges the data losses that the nodes have recorded. Runs on a node or a gateway. */
 import { MendlogError, messageOf } from '@mendlog/core';
 import { isDescribedBy, isLeftOver } from '@mendlog/core/repair';
-import type { Clocks } from '../../../peers/clocks.js';
-import type { Peers } from '../../../peers/peers.js';
+import type { CommonParts } from '../../../peers/common-parts.js';
 import type { LocalHandlers } from '../../../protocol/handler-types.js';
 import { groupLosses, lossOfGroup } from '../../../repair/loss/merge-losses.js';
 import type { HistoryHandlers } from '../../../replica/peer-handlers/history-handlers.js';
@@ -10,7 +9,7 @@ import { askNodes, DEADLINE } from './ask-nodes.js';
 import type { healing } from './procedures.js';
 
 export function clusterLosses(
-  { peers, clocks }: { readonly peers: Peers; readonly clocks: Clocks },
+  { peers, clocks }: CommonParts<'peers' | 'clocks'>,
   own: HistoryHandlers | undefined,
 ): Pick<LocalHandlers<typeof healing>, 'losses' | 'acknowledgeLoss'> {
   const gather = async () => {

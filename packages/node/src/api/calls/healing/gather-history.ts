@@ -8,7 +8,7 @@ import {
   withDepartures,
   withSharedDowntimes,
 } from '@mendlog/core/repair';
-import type { Clocks } from '../../../peers/clocks.js';
+import type { CommonParts } from '../../../peers/common-parts.js';
 import type { Peers } from '../../../peers/peers.js';
 import type { LocalHandlers } from '../../../protocol/handler-types.js';
 import { mergeLosses } from '../../../repair/loss/merge-losses.js';
@@ -19,10 +19,7 @@ import type { HealingHistory, HealingIncident, HealingLinks } from './history-sh
 import { lossIncidentWithin, withLosses } from './loss-incidents.js';
 import type { healing } from './procedures.js';
 
-interface HistoryParts {
-  readonly peers: Peers;
-  readonly clocks: Clocks;
-}
+type HistoryParts = CommonParts<'peers' | 'clocks'>;
 
 const ABSENCES: Record<Missing[number]['reason'], string> = {
   down: 'is down, so its latest entries may be missing',

@@ -1,6 +1,5 @@
 /** Handlers for partition calls. A node uses its catalog; a gateway merges the nodes' lists. */
 
-import type { Store } from '@mendlog/core';
 import { mergePartitions } from '@mendlog/core/cluster';
 import { INTERNAL_PARTITIONS } from '@mendlog/core/logs';
 import type { Catalog } from '../../../cluster/catalog/catalog.js';
@@ -8,8 +7,8 @@ import type { PartitionChanges } from '../../../cluster/catalog/partition-change
 import { partitionTotals } from '../../../cluster/catalog/partition-totals.js';
 import { heldPartitions } from '../../../common/held-partitions.js';
 import { coordinatorOf } from '../../../peers/choose-coordinator.js';
+import type { CommonParts } from '../../../peers/common-parts.js';
 import type { Peers } from '../../../peers/peers.js';
-import type { Placement } from '../../../peers/placement.js';
 import type { Handlers, LocalHandlers } from '../../../protocol/handler-types.js';
 import type { PartitionChange, PartitionDetails } from '../../../protocol/partition-details.js';
 import { rerouted } from '../../../quorum/reroute.js';
@@ -17,10 +16,8 @@ import type { Nodes } from '../cluster-nodes.js';
 import type { ReplicaCalls } from '../replica-calls.js';
 import type { partitions } from './procedures.js';
 
-export interface PartitionParts {
-  readonly store: Store;
+export interface PartitionParts extends CommonParts<'store' | 'placement'> {
   readonly peers: Peers<ReplicaCalls>;
-  readonly placement: Placement;
   readonly catalog: Catalog;
   readonly changes: PartitionChanges;
 }

@@ -1,10 +1,10 @@
 export { checkHistory } from './checkers/check-history.js';
 export type { CheckReport } from './checkers/check-report.js';
 export { describeReport } from './checkers/describe-report.js';
-export { type Acknowledged, ScanJudge, type ScannedRecord } from './checkers/scan-judge.js';
+export { ScanJudge, type ScannedRecord } from './checkers/scan-judge.js';
 export { encodeLine } from './history/encode-line.js';
 export { type CalledKind, isExpected, outcomeOf } from './history/error-outcome.js';
-export { type History, HistoryCollector, historyOf } from './history/history.js';
+export { type History, HistoryCollector } from './history/history.js';
 export {
   type FinalRecord,
   HISTORY_LIMITS,
@@ -13,6 +13,4 @@ export {
   type OperationKind,
   type Outcome,
 } from './history/history-line.js';
-export { parseLine } from './history/parse-line.js';
-export type { ReadOptions } from './history/read-history.js';
 export { markerOf, markersIn } from './storage/markers.js';

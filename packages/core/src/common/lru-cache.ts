@@ -43,11 +43,6 @@ export class LruCache<Key, Value> {
     return this.#size + size <= this.#sizeMax ? undefined : this.#entries.values().next().value?.value;
   }
 
-  clear(): void {
-    this.#entries.clear();
-    this.#size = 0;
-  }
-
   delete(key: Key): void {
     this.#size -= this.#entries.get(key)?.size ?? 0;
     this.#entries.delete(key);

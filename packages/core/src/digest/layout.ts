@@ -7,7 +7,6 @@
  * An insert changes one row per level. A range's digest is the sum of the rows that cover it. Two replicas can compare
  * rows only if they use the same layout.
  */
-import { MendlogError } from '../errors/mendlog-error.js';
 
 export interface DigestLayout {
   /** Counters per segment. */
@@ -19,30 +18,6 @@ export interface DigestLayout {
 
 /** The default layout. A top-level row covers about 4.2 billion counters. Comparisons start at that level. */
 export const DIGEST_LAYOUT: DigestLayout = { segmentSize: 250, fanout: 256, levels: 4 };
-
-/** The maximum number of levels. With the smallest fanout, this many cover every counter. */
-const LEVELS_MAX = 53;
-
-/** Throws BAD_CONFIG for an invalid layout. */
-export function checkDigestLayout(layout: DigestLayout): void {
-  const { segmentSize, fanout, levels } = layout;
-  const valid =
-    Number.isSafeInteger(segmentSize) &&
-    segmentSize >= 1 &&
-    Number.isSafeInteger(fanout) &&
-    fanout >= 2 &&
-    Number.isInteger(levels) &&
-    levels >= 1 &&
-    levels <= LEVELS_MAX &&
-    Number.isSafeInteger(rowSpan(levels - 1, layout));
-  if (!valid) {
-    throw new MendlogError(
-      'BAD_CONFIG',
-      `a digest layout of segmentSize ${segmentSize}, fanout ${fanout} and ${levels} levels: expected ` +
-        'positive integers, a fanout of 2 or more, and highest rows that span at most 2^53 - 1 counters',
-    );
-  }
-}
 
 /** A range of row indexes or of counters, both ends included. */
 export interface IndexRange {

@@ -8,7 +8,7 @@
  * comparable when they were built to reach the same counter.
  */
 import { MendlogError } from '../errors/mendlog-error.js';
-import { DIGEST_LAYOUT, type IndexRange, joinedRanges } from './layout.js';
+import { DIGEST_LAYOUT } from './layout.js';
 
 export interface MerkleOptions {
   readonly depth: number;
@@ -43,15 +43,4 @@ export function digestSegmentsPerLeaf({ depth, segmentSize }: MerkleOptions, cou
   let perLeaf = segmentSize / DIGEST_LAYOUT.segmentSize;
   while (perLeaf * leaves * DIGEST_LAYOUT.segmentSize <= counter) perLeaf *= 2;
   return perLeaf;
-}
-
-/** The counters of a leaf, both ends included. */
-function leafCounters(leaf: number, segmentsPerLeaf: number): IndexRange {
-  const span = segmentsPerLeaf * DIGEST_LAYOUT.segmentSize;
-  return { from: leaf * span, to: Math.min((leaf + 1) * span - 1, Number.MAX_SAFE_INTEGER) };
-}
-
-/** The counter ranges of the ascending `leaves` from DigestKernel.diffTrees(), adjacent ones merged. */
-export function leafRanges(leaves: Iterable<number>, segmentsPerLeaf: number): IndexRange[] {
-  return joinedRanges(leaves, (leaf) => leafCounters(leaf, segmentsPerLeaf));
 }

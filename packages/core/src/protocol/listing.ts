@@ -151,10 +151,6 @@ export function listingEntries(listing: Listing, range: VersionRange): ListingEn
   return result;
 }
 
-export function sameTag(a: Uint8Array, b: Uint8Array): boolean {
-  return compareTags(a, b) === 0;
-}
-
 /** Compares record hashes bytewise: a deterministic tie-break if two records ever share a version. */
 export function compareTags(a: Uint8Array, b: Uint8Array): number {
   for (let i = 0; i < TAG_BYTES; i++) {

@@ -78,21 +78,11 @@ const NO_KEY = new Uint8Array(0);
 /** Caches the DataView of the last buffer, because consecutive frames usually come from the same message. */
 const views = new BufferViews();
 
-/** Writes a keyless record's frame at `offset` and returns its end. `out` must be large enough. */
-export function writeFrame(out: Uint8Array, offset: number, record: LogRecord): number {
-  const { key, tombstone, append } = record;
-  if (key !== undefined || append !== undefined || tombstone !== undefined)
-    throw new TypeError('a record with a key must be encoded with encodeFrame');
-  const at = writeHeader(out, offset, { record, flags: 0 });
-  out.set(record.value, at);
-  return at + record.value.length;
-}
-
 export function encodeFrame(record: LogRecord): Uint8Array {
   const { value } = record;
   const part = keyPart(record);
   const frame = new Uint8Array(FRAME_HEADER_BYTES + part.length + value.length);
-  writeHeader(frame, 0, { record, flags: flagsOf(record) });
+  writeHeader(frame, record);
   frame.set(part, FRAME_HEADER_BYTES);
   frame.set(value, FRAME_HEADER_BYTES + part.length);
   return frame;
@@ -400,18 +390,13 @@ function keyPart({ key, tombstone, append, value }: Keyed): Uint8Array {
   return part;
 }
 
-function writeHeader(
-  out: Uint8Array,
-  offset: number,
-  { record, flags }: { record: LogRecord; flags: number },
-): number {
-  const view = new DataView(out.buffer, out.byteOffset, out.byteLength);
-  out[offset] = FRAME_FORMAT;
-  out[offset + 1] = flags;
-  writeVersion(view, offset + FRAME_VERSION_AT, record.version);
-  view.setUint32(offset + FRAME_TIME_AT, Math.floor(record.timeMs / UINT32));
-  view.setUint32(offset + FRAME_TIME_AT + 4, record.timeMs % UINT32);
-  return offset + FRAME_HEADER_BYTES;
+function writeHeader(frame: Uint8Array, record: LogRecord): void {
+  const view = new DataView(frame.buffer, frame.byteOffset, frame.byteLength);
+  frame[0] = FRAME_FORMAT;
+  frame[1] = flagsOf(record);
+  writeVersion(view, FRAME_VERSION_AT, record.version);
+  view.setUint32(FRAME_TIME_AT, Math.floor(record.timeMs / UINT32));
+  view.setUint32(FRAME_TIME_AT + 4, record.timeMs % UINT32);
 }
 
 /** Validates the key part of a frame of `length` bytes. Returns the value's offset in the frame. */

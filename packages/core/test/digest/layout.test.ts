@@ -1,14 +1,12 @@
 import { expect, test } from 'vitest';
 import {
   allRows,
-  checkDigestLayout,
   childRanges,
   DIGEST_LAYOUT,
   rowIndexOf,
   rowSpan,
   segmentCounters,
 } from '../../src/digest/layout.js';
-import { leafRanges } from '../../src/digest/merkle-layout.js';
 
 const SMALL = { segmentSize: 10, fanout: 4, levels: 3 };
 
@@ -27,29 +25,4 @@ test('layout: the last row of a level holds the last counter (default and small)
     const { to } = allRows(0, layout);
     expect(segmentCounters(to, layout).to).toBe(Number.MAX_SAFE_INTEGER);
   }
-});
-
-test('layout: an invalid digest layout is BAD_CONFIG', () => {
-  for (const valid of [DIGEST_LAYOUT, SMALL, { segmentSize: 1, fanout: 2, levels: 53 }])
-    checkDigestLayout(valid);
-  const invalid = [
-    { ...SMALL, segmentSize: 0 },
-    { ...SMALL, segmentSize: 1.5 },
-    { ...SMALL, fanout: 1 },
-    { ...SMALL, fanout: Number.NaN },
-    { ...SMALL, levels: 0 },
-    { ...SMALL, levels: 54 },
-    { segmentSize: 2 ** 30, fanout: 2 ** 30, levels: 2 },
-  ];
-  for (const layout of invalid) {
-    expect(() => checkDigestLayout(layout)).toThrow(expect.objectContaining({ code: 'BAD_CONFIG' }));
-  }
-});
-
-test('merkle layout: differing leaves become ranges of counters, adjacent ones joined (segmentsPerLeaf=4)', () => {
-  expect(leafRanges(Uint32Array.of(0, 1, 5), 4)).toEqual([
-    { from: 0, to: 1999 },
-    { from: 5000, to: 5999 },
-  ]);
-  expect(leafRanges([], 4)).toEqual([]);
 });

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { MendlogError } from '../../src/errors/mendlog-error.js';
-import { compareTags, listingEntries, sameTag } from '../../src/protocol/listing.js';
+import { compareTags, listingEntries } from '../../src/protocol/listing.js';
 import { version } from '../support/bytes.js';
 import { entry, everything, listing, tag } from '../support/listings.js';
 
@@ -87,8 +87,8 @@ test('listing: arbitrary bytes decode to ascending entries or fail with MALFORME
 
 test('record hashes: ordered bytewise', () => {
   const last = (byte: number) => Uint8Array.from({ length: 16 }, (_, i) => (i === 15 ? byte : 0));
-  expect(sameTag(tag(3), tag(3))).toBe(true);
-  expect(sameTag(last(0), last(1))).toBe(false);
+  expect(compareTags(tag(3), tag(3))).toBe(0);
+  expect(compareTags(last(0), last(1))).toBeLessThan(0);
   expect(compareTags(last(200), last(100))).toBeGreaterThan(0);
   expect(compareTags(tag(0), last(1))).toBeLessThan(0);
 });

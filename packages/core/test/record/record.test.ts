@@ -10,7 +10,6 @@ import {
   frameHasKey,
   frameKey,
   frameVersion,
-  writeFrame,
 } from '../../src/record/record.js';
 import { appendKey, putKey } from '../../src/record/record-key.js';
 import { anyVersion, fromHex, hex, utf8, version } from '../support/bytes.js';
@@ -49,13 +48,10 @@ describe('frame', () => {
         expect(decodeFrame(frame)).toEqual(record);
         expect(frameVersion(frame)).toEqual(record.version);
         expect(hex(encodeFrame(decodeFrame(frame)))).toBe(hex(frame));
-        // In the middle of a longer buffer, as a batch is written and read.
+        // In the middle of a longer buffer, as in a batch.
         const batch = new Uint8Array(offset + frame.length + 3).fill(0xee);
-        expect(writeFrame(batch, offset, record)).toBe(offset + frame.length);
+        batch.set(frame, offset);
         expect(decodeFrame(batch.subarray(offset, offset + frame.length))).toEqual(record);
-        expect([...batch.subarray(0, offset), ...batch.subarray(offset + frame.length)]).toEqual(
-          Array(offset + 3).fill(0xee),
-        );
       }),
     );
   });

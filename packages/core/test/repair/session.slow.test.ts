@@ -5,7 +5,7 @@ import { LIMITS } from '../../src/common/limits.js';
 import { ROW_BYTES } from '../../src/digest/kernel.js';
 import { allRows, DIGEST_LAYOUT } from '../../src/digest/layout.js';
 import { MendlogError } from '../../src/errors/mendlog-error.js';
-import { LISTING_ENTRY_BYTES, type ListingEntry, sameTag } from '../../src/protocol/listing.js';
+import { compareTags, LISTING_ENTRY_BYTES, type ListingEntry } from '../../src/protocol/listing.js';
 import { formatVersion, type Version } from '../../src/record/version.js';
 import { AntiEntropySession, type SessionStep } from '../../src/repair/anti-entropy/session.js';
 import { version } from '../support/bytes.js';
@@ -33,7 +33,7 @@ function lacking(to: MemoryReplica, from: MemoryReplica): string[] {
     .filter((entry) => {
       const own = to.get(entry.version);
       if (own === undefined) return true;
-      return !sameTag(own.tag, entry.tag) && winner(own, entry) === entry;
+      return compareTags(own.tag, entry.tag) !== 0 && winner(own, entry) === entry;
     })
     .map(({ version }) => formatVersion(version));
 }
@@ -137,7 +137,7 @@ describe('session: finds the difference', () => {
         // A sketch tells of both records of one version, and the one that loses is moved too.
         const losers = here.records.filter(({ version, tag }) => {
           const other = there.get(version);
-          return other !== undefined && !sameTag(other.tag, tag);
+          return other !== undefined && compareTags(other.tag, tag) !== 0;
         });
         const { missingHere, missingThere } = runSession(here, there, ONLY_COUNTS).outcome;
         const inVain = missingHere + missingThere - toPull.length - toPush.length;

@@ -15,8 +15,6 @@ export interface AdmissionControlOptions {
   readonly expectServed?: (call: Admitted) => void;
   readonly callsMax?: number;
   readonly bytesMax?: number;
-  /** The heap that the decoded inputs of clients may take. Defaults to a quarter of the heap limit. */
-  readonly inputBytesMax?: number;
 }
 
 /** The fraction of the limits that may be in use when a call of each priority is admitted. */
@@ -40,7 +38,8 @@ export class AdmissionControl {
   readonly expectServed: (call: Admitted) => void;
   readonly #callsMax: number;
   readonly #bytesMax: number;
-  readonly #inputBytesMax: number;
+  /** The heap that the decoded inputs of clients may take. */
+  readonly #inputBytesMax = getHeapStatistics().heap_size_limit / 4;
   #calls = 0;
   #inputBytes = 0;
   #bytes = 0;
@@ -52,7 +51,6 @@ export class AdmissionControl {
     this.expectServed = options.expectServed ?? (() => {});
     this.#callsMax = callsMax;
     this.#bytesMax = bytesMax;
-    this.#inputBytesMax = options.inputBytesMax ?? getHeapStatistics().heap_size_limit / 4;
   }
 
   get calls(): number {

@@ -31,17 +31,11 @@ export class RateLimiter {
   readonly #nowMs: () => number;
   /** Each caller's usage, ordered from least to most recently used. */
   readonly #usageByKey = new Map<string, Usage>();
-  #refused = 0;
 
   constructor({ requestsPerSecond, bytesPerSecond, nowMs = () => systemRuntime.now() }: RateLimiterOptions) {
     this.#requestsPerSecond = requestsPerSecond || Number.POSITIVE_INFINITY;
     this.#bytesPerSecond = bytesPerSecond || Number.POSITIVE_INFINITY;
     this.#nowMs = nowMs;
-  }
-
-  /** Requests rejected since startup. */
-  get refused(): number {
-    return this.#refused;
   }
 
   /** Charges one request and its bytes to a caller. Throws RATE_LIMITED, in which case nothing is charged. */
@@ -50,10 +44,7 @@ export class RateLimiter {
     const nowMs = this.#nowMs();
     const usage = this.#usageOf(key, nowMs);
     const excessSeconds = Math.max(usage.requests, usage.bytes) - BURST_SECONDS;
-    if (excessSeconds > -ROUNDING_SECONDS) {
-      this.#refused++;
-      throw this.#limitError(usage, excessSeconds);
-    }
+    if (excessSeconds > -ROUNDING_SECONDS) throw this.#limitError(usage, excessSeconds);
     usage.requests += 1 / this.#requestsPerSecond;
     usage.bytes += bytes / this.#bytesPerSecond;
   }

@@ -27,7 +27,6 @@ test('rate limiter: allows a one-second burst, then reports when to retry', () =
   expect(refusalOf(() => limiter.spend('a', 0))).toBeDefined();
   // Each caller has its own budget.
   expect(refusalOf(() => limiter.spend('b', 0))).toBeUndefined();
-  expect(limiter.refused).toBe(2);
 });
 
 test('rate limiter: accepts one large request, and delays those after it', () => {

@@ -1,5 +1,7 @@
 /** Detects duplicate keys in JSON. JSON.parse silently keeps the last one and loses the first value. */
 
+import { isObject } from './is-object.js';
+
 interface OpenPart {
   /** The keys seen so far in an object; undefined for an array. */
   readonly keys: Set<string> | undefined;
@@ -36,8 +38,7 @@ export function duplicateKeyOf(text: string): string | undefined {
  * follows white space or a closing quote, so a text with no more such colons than `parsed` has keys repeats none.
  */
 export function mayRepeatKey(text: string, parsed: unknown): boolean {
-  const isObject = typeof parsed === 'object' && parsed !== null && !Array.isArray(parsed);
-  let left = isObject ? Object.keys(parsed).length : 0;
+  let left = isObject(parsed) ? Object.keys(parsed).length : 0;
   for (let at = text.indexOf(':'); at >= 0 && left >= 0; at = text.indexOf(':', at + 1)) {
     const before = text.charAt(at - 1);
     const isEscaped = text.charAt(at - 2) === '\\' && text.charAt(at - 3) !== '\\';

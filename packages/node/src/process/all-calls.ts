@@ -9,7 +9,6 @@ import type { Api } from '../api/http/request-router.js';
 import { restRoutes } from '../api/http/routes.js';
 import type { ApiServer, ApiServerOptions } from '../api/http/server.js';
 import { createHttpServer } from '../api/http/server.js';
-import { trpcProcedures } from '../api/http/trpc-request.js';
 import type { CallsOf } from '../protocol/handler-types.js';
 import * as extensions from './extensions.js';
 
@@ -33,7 +32,7 @@ export const router = t.router(jsonCalls);
 
 export const API: Api = {
   declarations: declarationsOf(binaryCalls),
-  procedures: trpcProcedures(jsonCalls),
+  procedures: declarationsOf(jsonCalls),
   router,
   rest: new RouteTable(restRoutes(jsonCalls, extensions.rest), extensions.rest.subtrees),
 };

@@ -50,15 +50,16 @@ export interface TrpcCall {
  * Handles a tRPC call the same way as a REST call. This bypasses tRPC's middlewares, each of which copies the
  * call and its context property by property, which costs more than storing the record.
  */
-export function trpcHandler(declared: Declaration) {
-  return async ({ ctx, path, getRawInput }: TrpcCall) => {
-    try {
-      await admitRequest(ctx, path, declared);
-      return await handleAdmitted(ctx, { path, input: undefined, readInput: getRawInput }, declared);
-    } catch (thrown) {
-      throw trpcErrorOf(thrown);
-    }
-  };
+export async function handleTrpc(
+  declared: Declaration,
+  { ctx, path, getRawInput }: TrpcCall,
+): Promise<unknown> {
+  try {
+    await admitRequest(ctx, path, declared);
+    return await handleAdmitted(ctx, { path, input: undefined, readInput: getRawInput }, declared);
+  } catch (thrown) {
+    throw trpcErrorOf(thrown);
+  }
 }
 
 export function trpcErrorOf(thrown: unknown): TRPCError {
@@ -86,7 +87,7 @@ export function query<Input extends z.ZodType, Output extends z.ZodType, R exten
 ) {
   const declared: JsonDeclaration<'query', Input, Output, R, S> = { ...call, ...policyOf('query', call) };
   const built = t.procedure.input(call.input).query(neverCalled<z.output<Output>>);
-  const procedure: typeof built = Object.assign(trpcHandler(declared), built);
+  const procedure: typeof built = Object.assign((request: TrpcCall) => handleTrpc(declared, request), built);
   return Object.assign(procedure, { declared });
 }
 
@@ -98,6 +99,6 @@ export function mutation<Input extends z.ZodType, Output extends z.ZodType, R ex
     ...policyOf('mutation', call),
   };
   const built = t.procedure.input(call.input).mutation(neverCalled<z.output<Output>>);
-  const procedure: typeof built = Object.assign(trpcHandler(declared), built);
+  const procedure: typeof built = Object.assign((request: TrpcCall) => handleTrpc(declared, request), built);
   return Object.assign(procedure, { declared });
 }

@@ -7,7 +7,7 @@ import { z } from 'zod';
 import { type DeclaredPolicy, policyOf } from '../../protocol/call-policy.js';
 import { abandonmentOf } from '../../protocol/request-caller.js';
 import { type CallContext, t } from './call-pipeline.js';
-import { type JsonCall, neverCalled, type TrpcCall, trpcErrorOf, trpcHandler } from './json-call.js';
+import { handleTrpc, type JsonCall, neverCalled, type TrpcCall, trpcErrorOf } from './json-call.js';
 import { jsonBytesOf } from './value-sizes.js';
 
 /** The events of a subscription. A subscriber resumes by passing the last event's `id` as `lastEventId`. */
@@ -39,10 +39,9 @@ export function subscription<Data>(take: (data: Data) => Data) {
       ...policyOf<'subscription', 'local', 'custom'>('subscription', call),
       output: z.custom<Events<Data>>(),
     };
-    const handle = trpcHandler(declared);
     const subscribe = async ({ signal, ...request }: TrpcCall & { readonly signal: AbortSignal }) => {
       const ctx = { ...request.ctx, abandonment: abandonmentOf(signal) };
-      return paced((await handle({ ...request, ctx })) as Events<Data>, { ctx, signal, take });
+      return paced((await handleTrpc(declared, { ...request, ctx })) as Events<Data>, { ctx, signal, take });
     };
     const built = t.procedure.input(call.input).subscription(neverCalled<Tracked<Data>>);
     const procedure: typeof built = Object.assign(subscribe, built);

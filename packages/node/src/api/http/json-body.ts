@@ -7,6 +7,7 @@
  */
 import type { IncomingMessage } from 'node:http';
 import { MendlogError, textOf } from '@mendlog/core';
+import { isObject } from '../../common/is-object.js';
 import { duplicateKeyOf, mayRepeatKey } from '../../common/json-duplicate-key.js';
 import { jsonSyntaxError, TYPED_CHARACTERS_MAX } from '../../common/json-syntax-error.js';
 import {
@@ -43,10 +44,6 @@ export async function readJsonBody(
   const body = parse(bytes);
   if (!isObject(body)) throw new MendlogError('BAD_REQUEST', 'the body is not a JSON object');
   return body;
-}
-
-export function isObject(json: unknown): json is Record<string, unknown> {
-  return typeof json === 'object' && json !== null && !Array.isArray(json);
 }
 
 function checkType(request: IncomingMessage): void {

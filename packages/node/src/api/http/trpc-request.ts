@@ -9,14 +9,12 @@ import type { IncomingMessage } from 'node:http';
 import { LIMITS, toMendlogError } from '@mendlog/core';
 import { getTRPCErrorShape, TRPCError } from '@trpc/server';
 import { getHTTPStatusCode } from '@trpc/server/http';
+import { isObject } from '../../common/is-object.js';
 import type { Declaration } from '../calls/call-pipeline.js';
 import { t } from '../calls/call-pipeline.js';
 import { errorShapeOf } from '../calls/error-shape.js';
-import type { CallTable } from '../calls/handler-table.js';
-import { declarationsOf } from '../calls/handler-table.js';
-import { type TrpcCall, trpcErrorOf, trpcHandler } from '../calls/json-call.js';
+import { handleTrpc, trpcErrorOf } from '../calls/json-call.js';
 import { withIdempotencyHeader } from './call-context.js';
-import { isObject } from './json-body.js';
 import type { Exchange } from './log-body.js';
 import { offHeap } from './off-heap.js';
 import { retryAfterOf } from './problem-details.js';
@@ -24,14 +22,8 @@ import { arrivedBody, mediaTypeOf, readBody } from './request-body.js';
 
 export const TRPC_PATH = '/trpc/';
 
-interface Procedure {
-  readonly path: string;
-  readonly type: Declaration['type'];
-  readonly execute: (call: TrpcCall) => Promise<unknown>;
-}
-
 export interface TrpcRequest {
-  readonly procedures: readonly Procedure[];
+  readonly procedures: readonly { readonly path: string; readonly declared: Declaration }[];
   readonly isBatch: boolean;
   /** The `input` parameter of a query. Undefined for a mutation, whose input is the body. */
   readonly input: string | undefined;
@@ -48,16 +40,7 @@ const NO_ACCOUNT = { take: () => undefined };
 const utf8 = new TextDecoder();
 
 /** The JSON calls by path, such as `hints.stats`. */
-export type Procedures = ReadonlyMap<string, Procedure>;
-
-export function trpcProcedures(jsonCalls: CallTable): Procedures {
-  return new Map(
-    [...declarationsOf(jsonCalls)].map(([path, declared]) => [
-      path,
-      { path, type: declared.type, execute: trpcHandler(declared) },
-    ]),
-  );
-}
+export type Procedures = ReadonlyMap<string, Declaration>;
 
 /** Returns the calls of an ordinary request, or undefined if the request is for tRPC's adapter. */
 export function parseTrpcRequest(known: Procedures, request: IncomingMessage): TrpcRequest | undefined {
@@ -67,8 +50,12 @@ export function parseTrpcRequest(known: Procedures, request: IncomingMessage): T
   const parameters = query === undefined ? NO_PARAMETERS : new URLSearchParams(query);
   if (parameters.has('connectionParams')) return undefined;
   const isBatch = parameters.get('batch') === '1';
-  const procedures = (isBatch ? paths.split(',') : [paths]).map((path) => known.get(path));
-  if (!procedures.every((one): one is Procedure => one?.type === type)) return undefined;
+  const procedures = [];
+  for (const path of isBatch ? paths.split(',') : [paths]) {
+    const declared = known.get(path);
+    if (declared?.type !== type) return undefined;
+    procedures.push({ path, declared });
+  }
   return { procedures, isBatch, input: type === 'query' ? (parameters.get('input') ?? '') : undefined };
 }
 
@@ -93,19 +80,21 @@ export async function serveTrpc({ request, response, context }: Exchange, calls:
   const errors: TRPCError[] = [];
   let inputs: Promise<Inputs> | undefined;
   const results = await Promise.all(
-    calls.procedures.map(async ({ path, type, execute }, i) => {
+    calls.procedures.map(async ({ path, declared }, i) => {
       // The body is read only once a call has been admitted.
       const getRawInput = async (): Promise<unknown> => {
         inputs ??= readInputs(request, calls);
         return (await inputs)[i];
       };
       try {
-        return { result: { data: await execute({ ctx, path, getRawInput }) } };
+        return { result: { data: await handleTrpc(declared, { ctx, path, getRawInput }) } };
       } catch (thrown) {
         const error = trpcErrorOf(thrown);
         errors[i] = error;
         const config = t._config;
-        return { error: getTRPCErrorShape({ config, error, type, path, input: undefined, ctx }) };
+        return {
+          error: getTRPCErrorShape({ config, error, type: declared.type, path, input: undefined, ctx }),
+        };
       }
     }),
   );

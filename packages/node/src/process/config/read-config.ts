@@ -6,6 +6,7 @@
  * Each source is validated separately, even if overridden, so that an error names the source of the mistake.
  */
 import { MendlogError, messageOf, similarName } from '@mendlog/core';
+import { isObject } from '../../common/is-object.js';
 import { duplicateKeyOf } from '../../common/json-duplicate-key.js';
 import { BACKSLASH, jsonSyntaxError } from '../../common/json-syntax-error.js';
 import { checkPeers, peersFromText } from '../../common/peer-list.js';
@@ -61,7 +62,7 @@ export function settingsOfFile(text: string, name: string): Source {
     const reason = jsonSyntaxError(text) ?? messageOf(cause).replaceAll('\n', ' ');
     throw new MendlogError('BAD_CONFIG', `${name} is not JSON: ${reason}`, { cause });
   }
-  if (!isSection(content)) throw new MendlogError('BAD_CONFIG', `${name} does not contain a JSON object`);
+  if (!isObject(content)) throw new MendlogError('BAD_CONFIG', `${name} does not contain a JSON object`);
   const repeated = duplicateKeyOf(text);
   if (repeated !== undefined)
     throw new MendlogError('BAD_CONFIG', `duplicate key ${repeated} in ${name}: remove one`);
@@ -114,10 +115,6 @@ export function mergeSettings(sources: readonly Source[]): Config {
 
 type Section = Readonly<Record<string, unknown>>;
 
-function isSection(value: unknown): value is Section {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
-
 function addSection(
   section: Section,
   prefix: string,
@@ -134,7 +131,7 @@ function addSection(
         throw new MendlogError('BAD_CONFIG', `${key} in ${name} is ${shownAs(value)}: ${BACKSLASH}`);
       found.set(key, checked(key, value, { where: `${key} in ${name}` }));
     } else if (SECTIONS.includes(key)) {
-      if (!isSection(value)) {
+      if (!isObject(value)) {
         throw new MendlogError('BAD_CONFIG', `${key} in ${name} is ${shownAs(value)}: expected an object`);
       }
       addSection(value, `${key}.`, into);

@@ -80,11 +80,12 @@ export type PauseResult = z.infer<typeof PausedNodes>;
 
 const OneJob = z.strictObject({ jobId: z.string().max(100) });
 const Cancelled = z.object({ cancelled: z.string() });
+
+/** The policy of every call that starts or stops repairs. */
+const CONTROL = { needs: 'operate', route: 'local', scope: 'cluster', audit: true } as const;
+
 const JOB_CONTROL = {
-  needs: 'operate',
-  route: 'local',
-  scope: 'cluster',
-  audit: true,
+  ...CONTROL,
   errors: ['NOT_FOUND', 'JOB_NOT_WAITING', 'WRITE_TIMEOUT', 'DISK_FULL', 'DISK_FAILED'],
 } as const;
 
@@ -142,10 +143,7 @@ export const antiEntropy = {
   trigger: mutation({
     at: 'POST /api/coordinator/trigger',
     summary: 'Queue anti-entropy jobs',
-    needs: 'operate',
-    route: 'local',
-    scope: 'cluster',
-    audit: true,
+    ...CONTROL,
     input: TriggerShape,
     output: z.object({ jobIds: z.array(z.string()) }),
     status: 202,
@@ -174,10 +172,7 @@ export const antiEntropy = {
   pause: mutation({
     at: 'POST /api/coordinator/pause',
     summary: 'Pause anti-entropy jobs',
-    needs: 'operate',
-    route: 'local',
-    scope: 'cluster',
-    audit: true,
+    ...CONTROL,
     input: NoInput,
     output: Paused,
   }),
@@ -185,10 +180,7 @@ export const antiEntropy = {
   resume: mutation({
     at: 'POST /api/coordinator/resume',
     summary: 'Resume anti-entropy jobs',
-    needs: 'operate',
-    route: 'local',
-    scope: 'cluster',
-    audit: true,
+    ...CONTROL,
     input: NoInput,
     output: Paused,
   }),

@@ -52,6 +52,15 @@ const Details = PartitionTotals.extend({
   logFormat: partitionSettings.logFormat,
 });
 
+/** The policy of every call that changes a partition. */
+const CHANGE = {
+  needs: 'administer',
+  route: 'partition',
+  scope: 'partition',
+  audit: true,
+  isCancellable: false,
+} as const;
+
 export const partitions = {
   list: query({
     at: 'GET /api/partitions',
@@ -66,11 +75,7 @@ export const partitions = {
   create: mutation({
     at: 'POST /api/partitions',
     summary: 'Create a partition with custom options',
-    needs: 'administer',
-    route: 'partition',
-    scope: 'partition',
-    audit: true,
-    isCancellable: false,
+    ...CHANGE,
     input: z.strictObject({
       partitionId: PartitionId,
       replicationFactor: ReplicationFactor.optional(),
@@ -95,11 +100,7 @@ export const partitions = {
   configure: mutation({
     at: 'PUT /api/partitions/:partitionId',
     summary: 'Set the consistency and retention of a partition',
-    needs: 'administer',
-    route: 'partition',
-    scope: 'partition',
-    audit: true,
-    isCancellable: false,
+    ...CHANGE,
     input: z.strictObject({ partitionId: PartitionId, ...partitionSettings }),
     output: Details,
     errors: ['NOT_FOUND', 'TOO_FEW_NODES', ...CHANGE_ERRORS],
@@ -108,11 +109,7 @@ export const partitions = {
   update: mutation({
     at: 'PATCH /api/partitions/:partitionId',
     summary: 'Change some options of a partition; null removes one',
-    needs: 'administer',
-    route: 'partition',
-    scope: 'partition',
-    audit: true,
-    isCancellable: false,
+    ...CHANGE,
     input: z.strictObject({ partitionId: PartitionId, ...SettingsPatchShape.shape }),
     output: Details,
     errors: ['NOT_FOUND', 'TOO_FEW_NODES', ...CHANGE_ERRORS],
@@ -121,11 +118,7 @@ export const partitions = {
   drop: mutation({
     at: 'DELETE /api/partitions/:partitionId',
     summary: 'Drop a partition with all its records and options',
-    needs: 'administer',
-    route: 'partition',
-    scope: 'partition',
-    audit: true,
-    isCancellable: false,
+    ...CHANGE,
     input: PartitionInput,
     output: Details,
     errors: ['NOT_FOUND', ...CHANGE_ERRORS],
@@ -134,11 +127,7 @@ export const partitions = {
   trim: mutation({
     at: 'POST /api/partitions/:partitionId/trim',
     summary: 'Remove the oldest records of a partition, up to a counter',
-    needs: 'administer',
-    route: 'partition',
-    scope: 'partition',
-    audit: true,
-    isCancellable: false,
+    ...CHANGE,
     input: z.strictObject({
       partitionId: PartitionId,
       /** The highest counter to remove. A value beyond the last record removes all records. */

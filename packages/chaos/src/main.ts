@@ -14,8 +14,7 @@ import { Run } from './combined/run.js';
 import { runCombined } from './combined/run-combined.js';
 import { canMount, hasMounts, runWithMounts } from './combined/small-disks.js';
 import { describeResult, violationsOf } from './describe-result.js';
-import type { ChaosOptions } from './options.js';
-import { parseOptions, replayCommand, USAGE } from './options.js';
+import { type ChaosOptions, parseOptions, replayCommand, USAGE } from './options.js';
 import { runChaos } from './run-chaos.js';
 
 const VIOLATED = 1;

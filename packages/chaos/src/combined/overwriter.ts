@@ -1,7 +1,6 @@
 /** Keeps overwriting a few keys, so that the nodes are never idle. */
 
-import type { Partition } from '@mendlog/client';
-import { type Client, jsonCodec } from '@mendlog/client';
+import { type Client, jsonCodec, type Partition } from '@mendlog/client';
 import type { Run } from './run.js';
 
 const KEYS = 40;

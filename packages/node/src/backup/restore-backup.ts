@@ -1,8 +1,7 @@
 /** Restores a backup into a data directory on which a node can start. */
 import { randomUUID } from 'node:crypto';
 import { MendlogError } from '@mendlog/core';
-import type { BackupManifest } from '@mendlog/storage/backup';
-import { checkFiles, type FileWork, TargetDirectory } from '@mendlog/storage/backup';
+import { type BackupManifest, checkFiles, type FileWork, TargetDirectory } from '@mendlog/storage/backup';
 import { lockDataDir, peekTokens } from '@mendlog/storage/data-dir';
 import { dataDirError } from '@mendlog/storage/files';
 import { checkNodeId } from '../common/peer-list.js';

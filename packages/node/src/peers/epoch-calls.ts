@@ -6,8 +6,7 @@
 
 import { toMendlogError } from '@mendlog/core';
 import type { CallOptions } from '@mendlog/transport/calls';
-import type { PeerCallTable } from '../protocol/peer-procedures.js';
-import { epochCalls } from '../protocol/peer-procedures.js';
+import { epochCalls, type PeerCallTable } from '../protocol/peer-procedures.js';
 import type { MembershipView } from './membership-view.js';
 
 type Send = (input: object, options?: CallOptions) => Promise<unknown>;

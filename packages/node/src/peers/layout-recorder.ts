@@ -6,8 +6,7 @@
  *   unsafe:  rejected if the store has records; an empty store recovers from all other nodes first
  */
 
-import type { NodeNotes } from '@mendlog/core';
-import { MendlogError, toMendlogError } from '@mendlog/core';
+import { MendlogError, type NodeNotes, toMendlogError } from '@mendlog/core';
 import {
   type ClusterLayout,
   canForgetLayout,

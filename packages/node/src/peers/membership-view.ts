@@ -13,10 +13,8 @@
  * in flight, and a peer's call that still carries epoch 3 fails with FENCED.
  */
 
-import type { MembershipNote } from '@mendlog/core';
-import { MendlogError } from '@mendlog/core';
-import type { Roster } from '@mendlog/core/cluster';
-import { type Membership, membersOf } from '@mendlog/core/cluster';
+import { type MembershipNote, MendlogError } from '@mendlog/core';
+import { type Membership, membersOf, type Roster } from '@mendlog/core/cluster';
 import { majorityOf } from '@mendlog/core/quorum';
 import type { Runtime } from '@mendlog/transport/runtime';
 import { InFlight } from '../common/in-flight.js';

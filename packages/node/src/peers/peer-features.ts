@@ -1,6 +1,5 @@
 /** Knows which features (protocol/features.ts) each peer has announced in its last heartbeat response. */
-import type { CompleteStore } from '@mendlog/core';
-import { MendlogError } from '@mendlog/core';
+import { type CompleteStore, MendlogError } from '@mendlog/core';
 import { announces, type Feature } from '../protocol/features.js';
 import type { Heartbeat } from '../protocol/heartbeat-messages.js';
 

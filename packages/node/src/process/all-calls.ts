@@ -7,8 +7,7 @@ import { replicaBinaryCalls, replicaJsonCalls } from '../api/calls/replica-calls
 import { RouteTable } from '../api/http/find-route.js';
 import type { Api } from '../api/http/request-router.js';
 import { restRoutes } from '../api/http/routes.js';
-import type { ApiServer, ApiServerOptions } from '../api/http/server.js';
-import { createHttpServer } from '../api/http/server.js';
+import { type ApiServer, type ApiServerOptions, createHttpServer } from '../api/http/server.js';
 import type { CallsOf } from '../protocol/handler-types.js';
 import * as extensions from './extensions.js';
 

@@ -2,20 +2,17 @@
 
 import { ALL_GRANTS } from '@mendlog/core/cluster';
 import { replicaForToken } from '../api/calls/authorization/authorized-handlers.js';
-import type { RecordParts } from '../api/calls/authorization/authorized-records.js';
-import { authorizedRecords } from '../api/calls/authorization/authorized-records.js';
+import { authorizedRecords, type RecordParts } from '../api/calls/authorization/authorized-records.js';
 import { scopedHandler } from '../api/calls/authorization/scoped-handler.js';
 import type { Nodes } from '../api/calls/cluster-nodes.js';
 import { routedOnGateway, routedOnNode } from '../api/calls/forwarding.js';
 import type { ClientCalls, HandlersOf, SomeHandlers } from '../api/calls/handler-table.js';
 import { entryOf, withDerivedHandlers } from '../api/calls/handler-table.js';
-import type { NodeState } from '../api/calls/node-handlers.js';
-import { replicaOnNode } from '../api/calls/node-handlers.js';
+import { type NodeState, replicaOnNode } from '../api/calls/node-handlers.js';
 import type { Identity } from '../protocol/identity.js';
 import { peerHandlers } from '../replica/peer-handlers/all-handlers.js';
 import type { Replica } from '../replica/replica-lifecycle.js';
-import type { NodeCalls } from './all-calls.js';
-import { binaryCalls } from './all-calls.js';
+import { binaryCalls, type NodeCalls } from './all-calls.js';
 import * as extensions from './extensions.js';
 
 const { peer: _, ...clientCalls } = binaryCalls;

@@ -3,8 +3,7 @@
  * an entry is never stale. The least recently used entry is evicted.
  */
 
-import type { TimeWindow } from '@mendlog/core';
-import { LruCache } from '@mendlog/core';
+import { LruCache, type TimeWindow } from '@mendlog/core';
 import { ALL_TIME } from './collector.js';
 
 export class EventTimeCache {

@@ -6,8 +6,7 @@
  * it detects no fields or times. Nodes also exchange these groups, with their weights, in the `filter` call.
  */
 
-import type { PackedGroup, TimeWindow } from '@mendlog/core';
-import { LIMITS, MendlogError } from '@mendlog/core';
+import { LIMITS, MendlogError, type PackedGroup, type TimeWindow } from '@mendlog/core';
 import type { Matches } from '../matcher/matches.js';
 import { canonicalJson } from './canonical-json.js';
 import type { WeightedGroup } from './collector.js';

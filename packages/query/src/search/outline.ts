@@ -3,8 +3,7 @@
  * each of those replicas holds every acknowledged record, so any one of them can filter for all.
  */
 
-import type { Store } from '@mendlog/core';
-import { type IndexRange, isSameRow, rowSpan, unpackIndexedRows } from '@mendlog/core';
+import { type IndexRange, isSameRow, rowSpan, type Store, unpackIndexedRows } from '@mendlog/core';
 import type { CatalogEntry } from '@mendlog/core/cluster';
 
 export interface OutlineRequest {

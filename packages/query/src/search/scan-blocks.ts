@@ -1,6 +1,5 @@
 /** Collects the matches in blocks that have been read. It needs no store, so another thread can do it. */
-import type { ColumnParts } from '@mendlog/core';
-import { itemStart, type PackedGroup } from '@mendlog/core';
+import { type ColumnParts, itemStart, type PackedGroup } from '@mendlog/core';
 import type { ColumnMatches, CompiledQuery } from '../matcher/compiled-query.js';
 import type { Collector } from './collector.js';
 

@@ -1,7 +1,6 @@
 /** Time zones as tables of offsets, which the matcher can use without a zone database of its own. */
 
-import type { TimeWindow } from '@mendlog/core';
-import { LruCache, MendlogError } from '@mendlog/core';
+import { LruCache, MendlogError, type TimeWindow } from '@mendlog/core';
 
 export interface TimeZone {
   readonly name: string;

@@ -1,7 +1,6 @@
 /** Tracks why a store's disk rejects writes. Reports each change of state, not each failed write. */
 
-import type { MendlogError } from '@mendlog/core';
-import { DISK_TROUBLES, type DiskTrouble } from '@mendlog/core';
+import { DISK_TROUBLES, type DiskTrouble, type MendlogError } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { type Task, tasksOf } from '@mendlog/transport/tasks';

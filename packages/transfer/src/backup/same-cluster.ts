@@ -1,7 +1,6 @@
 /** Decides whether a cluster may continue the backups of a location. */
 
-import type { LogRecord } from '@mendlog/core';
-import { readFrame, toMendlogError } from '@mendlog/core';
+import { type LogRecord, readFrame, toMendlogError } from '@mendlog/core';
 import type { ClusterCalls } from '../cluster/cluster-calls.js';
 import { PartitionSource } from '../cluster/partition-source.js';
 import type { ObjectStore } from '../stores/object-store.js';

@@ -1,6 +1,5 @@
 /** Mirrors partitions to Kafka or S3. Each partition has a consumer of the mirror's name, which writes to the sink. */
-import type { LostRecord } from '@mendlog/client';
-import { bytesCodec, type Client, type TailGap } from '@mendlog/client';
+import { bytesCodec, type Client, type LostRecord, type TailGap } from '@mendlog/client';
 import { checkedPatterns, checkNames, namesOf, poolOf } from '@mendlog/client/internal';
 import { MendlogError, toMendlogError } from '@mendlog/core';
 import { checkConsumerName, checkDeadLetter, deadLetterKey } from '@mendlog/core/logs';

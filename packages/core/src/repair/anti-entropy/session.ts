@@ -35,8 +35,7 @@
  */
 
 import { LIMITS } from '../../common/limits.js';
-import type { DigestKernel } from '../../digest/kernel.js';
-import { ROW_BYTES } from '../../digest/kernel.js';
+import { type DigestKernel, ROW_BYTES } from '../../digest/kernel.js';
 import { allRows, childRanges, DIGEST_LAYOUT, type IndexRange } from '../../digest/layout.js';
 import { rowCount } from '../../digest/row-count.js';
 import { assert } from '../../errors/assert.js';

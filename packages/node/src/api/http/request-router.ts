@@ -53,8 +53,7 @@ import { RequestGuard, type RequestGuardOptions } from './request-guard.js';
 import { eventStreamSink, socketSink } from './response-sinks.js';
 import { serveRest } from './rest.js';
 import { refuse } from './rest-responses.js';
-import type { Procedures } from './trpc-request.js';
-import { parseTrpcRequest, retryHeaderOf, serveTrpc, TRPC_PATH } from './trpc-request.js';
+import { type Procedures, parseTrpcRequest, retryHeaderOf, serveTrpc, TRPC_PATH } from './trpc-request.js';
 
 /** What a server serves: the calls of each kind of connection, and the REST routes. */
 export interface Api {

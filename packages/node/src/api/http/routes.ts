@@ -5,8 +5,7 @@ import type { ErrorCode, ErrorShape } from '@mendlog/core';
 import type { z } from 'zod';
 import { NoInput } from '../../protocol/schemas.js';
 import type { Declaration } from '../calls/call-pipeline.js';
-import type { CallTable } from '../calls/handler-table.js';
-import { callsIn } from '../calls/handler-table.js';
+import { type CallTable, callsIn } from '../calls/handler-table.js';
 import { type JsonDeclaration, type Place, Text } from '../calls/json-call.js';
 import type { Exchange } from './log-body.js';
 

@@ -1,7 +1,6 @@
 /** Persists this node's epoch, and its Paxos acceptor state for the next one. Writes are serialized. */
 
-import type { MembershipNote, NodeNotes } from '@mendlog/core';
-import { MendlogError, type Version } from '@mendlog/core';
+import { type MembershipNote, MendlogError, type NodeNotes, type Version } from '@mendlog/core';
 import {
   afterBallot,
   type EpochBallots,

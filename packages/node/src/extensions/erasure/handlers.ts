@@ -6,15 +6,12 @@ import type { Nodes } from '../../api/calls/cluster-nodes.js';
 import { coordinatorOf } from '../../peers/choose-coordinator.js';
 import { expectErasers } from '../../peers/peer-features.js';
 import type { CallsOf, Handlers, LocalHandlers, TokenHandlers } from '../../protocol/handler-types.js';
-import type { Identity } from '../../protocol/identity.js';
-import { expectPartition } from '../../protocol/identity.js';
+import { expectPartition, type Identity } from '../../protocol/identity.js';
 import { forwardedFor, type RequestCaller } from '../../protocol/request-caller.js';
-import type { ErasingParts } from './erase-records.js';
-import { eraseRecords } from './erase-records.js';
+import { type ErasingParts, eraseRecords } from './erase-records.js';
 import type { erasureCalls } from './peer-calls.js';
 import type { erasure } from './procedures.js';
-import type { WipingParts } from './wipe-cluster.js';
-import { advanceWipe } from './wipe-cluster.js';
+import { advanceWipe, type WipingParts } from './wipe-cluster.js';
 
 const FORWARD_TIMEOUT_MS = 120_000;
 

@@ -7,8 +7,7 @@ import { erasureOnNode } from './handlers.js';
 import { LocalWipes } from './local-wipes.js';
 import type { erasureCalls } from './peer-calls.js';
 import type { erasure } from './procedures.js';
-import type { WipingParts } from './wipe-cluster.js';
-import { wipeStateOf } from './wipe-cluster.js';
+import { type WipingParts, wipeStateOf } from './wipe-cluster.js';
 
 export function startErasure(
   host: HostWith<typeof erasureCalls>,

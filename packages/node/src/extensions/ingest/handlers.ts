@@ -3,8 +3,7 @@
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { RequestCaller } from '../../protocol/request-caller.js';
 import type { GroupWriter } from '../../quorum/group-writer.js';
-import type { IngestInput } from './store-events.js';
-import { type IngestReport, storeEvents } from './store-events.js';
+import { type IngestInput, type IngestReport, storeEvents } from './store-events.js';
 
 export function ingestHandlers(
   runtime: Runtime,

@@ -1,7 +1,6 @@
 /** Decodes an `ExportLogsServiceRequest` in OTLP/JSON. */
 import type { EventSource, Events, LogEvent } from './events.js';
-import type { Span } from './json-spans.js';
-import { ARRAY, bytesOf, childrenOf, membersOf, rootOf } from './json-spans.js';
+import { ARRAY, bytesOf, childrenOf, membersOf, rootOf, type Span } from './json-spans.js';
 import { parseExactly } from './json-text.js';
 import { otlpEvent, resourceOrigin, scopeOrigin } from './otlp-record.js';
 

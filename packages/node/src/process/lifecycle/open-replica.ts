@@ -1,23 +1,20 @@
 /** Opens a node's storage, and starts its replica on it. */
 
-import type { DigestKernel } from '@mendlog/core';
-import { completeStore } from '@mendlog/core';
+import { completeStore, type DigestKernel } from '@mendlog/core';
 import { secretCheckText } from '@mendlog/storage/formats';
 import type { NetworkPorts } from '@mendlog/transport/socket';
 import { supervise, tasksOf } from '@mendlog/transport/tasks';
 import { credentialsOf } from '../../api/access/peer-credentials.js';
 import { Metrics } from '../../api/metrics/metrics.js';
 import { clusterSecrets, previousSecrets } from '../../common/cluster-secret.js';
-import type { CountingLog } from '../../common/log.js';
-import { neverThrowing } from '../../common/log.js';
+import { type CountingLog, neverThrowing } from '../../common/log.js';
 import { parseListen } from '../../common/parse-listen.js';
 import { DiskMonitor } from '../../peers/disk-monitor.js';
 import type { PeerCalls } from '../../peers/peers.js';
 import type { ReplicationObserver } from '../../ports/observer.js';
 import type { ThreadPool } from '../../ports/thread-pool.js';
 import type { PeerCallTable } from '../../protocol/peer-procedures.js';
-import type { Replica } from '../../replica/replica-lifecycle.js';
-import { startReplica } from '../../replica/replica-lifecycle.js';
+import { type Replica, startReplica } from '../../replica/replica-lifecycle.js';
 import type { NodeOptions } from '../config/node-options.js';
 import { replicationConfigOf } from '../config/replication-config.js';
 import { openHoldsFile } from './holds-file.js';

@@ -1,8 +1,7 @@
 /** Stores the cluster identity (core's cluster-identity.ts) and rejects foreign peers. */
 
 import { createHash } from 'node:crypto';
-import type { Lineage } from '@mendlog/core';
-import { MendlogError } from '@mendlog/core';
+import { type Lineage, MendlogError } from '@mendlog/core';
 import {
   type ClusterIdentity,
   type ClusterRelation,

@@ -3,8 +3,7 @@
  * marker, compares partitions with peers, queues the needed sessions, and logs which nodes it is waiting for.
  */
 
-import type { Lineage } from '@mendlog/core';
-import { MendlogError, toMendlogError } from '@mendlog/core';
+import { type Lineage, MendlogError, toMendlogError } from '@mendlog/core';
 import {
   COMPARED_PAGE_MAX,
   type ComparedPage,

@@ -9,8 +9,7 @@ import {
   type VersionRange,
 } from '@mendlog/core';
 import { framesOf } from '@mendlog/core/quorum';
-import type { Outline, OutlineRequest } from '@mendlog/query';
-import { outlineOf } from '@mendlog/query';
+import { type Outline, type OutlineRequest, outlineOf } from '@mendlog/query';
 import type { Handlers } from '../../protocol/handler-types.js';
 import { hasPrefixes, listKeys, lookUpKeys } from '../../protocol/key-lookup.js';
 import { packPages } from '../../protocol/packed-pages.js';

@@ -1,7 +1,6 @@
 /** Tracks where each block's contents are (memtable, database or segment file), and which blocks need compaction. */
 
-import type { BlockContents } from '../encoding/block-encoding.js';
-import { storedBytesOf } from '../encoding/block-encoding.js';
+import { type BlockContents, storedBytesOf } from '../encoding/block-encoding.js';
 import { type Frames, joinFrames } from '../encoding/frames.js';
 import { RAW_ENCODING } from '../encoding/raw-encoding.js';
 import { SUMMARY_RULES } from '../encoding/token-filter.js';

@@ -350,6 +350,51 @@ tests:
             exp_annotations:
               summary: Retention on node2 is waiting for a consumer
               description: The partition grows until its consumer catches up and all replicas are up. Health names both.
+  - name: consumers approach their limit, reach it while one node stops, and are removed
+    interval: 1m
+    input_series:
+      - series: mendlog_limit_used{node="node1", limit="consumers"}
+        values: 7999x9 8000x9 10000 stale
+      - series: mendlog_limit_max{node="node1", limit="consumers"}
+        values: 10000x20 stale
+      - series: mendlog_limit_used{node="node2", limit="consumers"}
+        values: 7999x9 8000x9 10000x9 5000x9
+      - series: mendlog_limit_max{node="node2", limit="consumers"}
+        values: 10000x39
+      - series: mendlog_limit_used{limit="relayedTails"}
+        values: 0x34 512x4
+      - series: mendlog_limit_max{limit="relayedTails"}
+        values: 512x39
+    alert_rule_test:
+      - eval_time: 9m
+        alertname: MendlogLimitNear
+      - eval_time: 16m
+        alertname: MendlogLimitNear
+        exp_alerts:
+          - exp_labels: { limit: consumers, severity: warning }
+            exp_annotations:
+              summary: The limit consumers is 80% used
+              description: Further consumers will be refused or will wait at the limit. mendlog status names the remedy.
+      - eval_time: 19m
+        alertname: MendlogLimitReached
+      - eval_time: 22m
+        alertname: MendlogLimitReached
+        exp_alerts:
+          - exp_labels: { limit: consumers, severity: critical }
+            exp_annotations:
+              summary: The limit consumers is reached
+              description: Further consumers are refused or wait, so partitions may have none. mendlog status names the remedy.
+      - eval_time: 31m
+        alertname: MendlogLimitNear
+      - eval_time: 31m
+        alertname: MendlogLimitReached
+      - eval_time: 37m
+        alertname: MendlogLimitReached
+        exp_alerts:
+          - exp_labels: { limit: relayedTails, severity: critical }
+            exp_annotations:
+              summary: The limit relayedTails is reached
+              description: Further consumers are refused or wait, so partitions may have none. mendlog status names the remedy.
   - name: one node stays unverified, and one is verified soon after a long stop
     interval: 1m
     input_series:

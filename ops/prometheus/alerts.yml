@@ -232,6 +232,20 @@ groups:
         annotations:
           summary: The consumer {{ $labels.consumer }} of {{ $labels.partition }} is over a million records behind
           description: Retention may remove records before it has handled them, unless the partition waits for it.
+      - alert: MendlogLimitNear
+        expr: max by (limit) (mendlog_limit_used / mendlog_limit_max) >= 0.8
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: The limit {{ $labels.limit }} is {{ $value | humanizePercentage }} used
+          description: Further consumers will be refused or will wait at the limit. mendlog status names the remedy.
+      - alert: MendlogLimitReached
+        expr: max by (limit) (mendlog_limit_used / mendlog_limit_max) >= 1
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: The limit {{ $labels.limit }} is reached
+          description: Further consumers are refused or wait, so partitions may have none. mendlog status names the remedy.
       - alert: MendlogRetentionHeldBack
         expr: mendlog_retention_held_partitions > 0
         for: 30m

@@ -61,6 +61,11 @@ export function problemsOf(
       isLoss: true,
     })),
     ...pausesOf(health),
+    ...(health.limits ?? []).map(({ summary, advice, used, max }) => ({
+      what: sentence(summary),
+      todo: sentence(advice.replaceAll('`', '')),
+      isSevere: used >= max,
+    })),
   ];
   const down = nodes.filter((node) => node.status === 'DOWN' && !node.upgradeAdvice).map(({ id }) => id);
   if (status === 'DOWN')
@@ -141,6 +146,10 @@ export function problemsOf(
       });
   }
   return [...problems, ...suspectDisksOf(health, history)];
+}
+
+function sentence(text: string): string {
+  return `${text.charAt(0).toUpperCase()}${text.slice(1)}.`;
 }
 
 /** Says since when the nodes are down, as far as the nodes that are up have seen it. */

@@ -101,7 +101,7 @@ export const LIMITS = {
   retentionRulesMax: 256,
   /** Partitions with explicit options. */
   catalogEntriesMax: 65_536,
-  /** Consumers per cluster, counting removed ones until their tombstones are purged, and per partition. */
+  /** Consumers per cluster, and per partition. */
   consumersMax: 10_000,
   partitionConsumersMax: 100,
   /** Valid tokens per cluster. */

@@ -67,3 +67,4 @@ export {
   rulesText,
 } from './retention/rules.js';
 export { type Slice, slicesOf, storedBytesIn } from './retention/usage-slices.js';
+export { isLimitReached, LIMIT_WARNING_SHARE, type LimitUsage, type LimitWarning, limitError, limitWarnings, mergeLimitWarnings } from './consumers/consumer-limits.js';

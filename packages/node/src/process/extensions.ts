@@ -89,6 +89,8 @@ export interface RunningExtensions {
   readonly handlers: HandlersOf<ClientCalls>;
   readonly peerHandlers: Handlers<PeerCalls>;
   readonly gauges: readonly ExtensionGauge[];
+  /** The use of the extensions' limits, for the node's health and metrics. */
+  readonly limits: Consumers['census'];
   /** The extensions' part of the node's health. */
   status(): Partial<NodeTotals>;
 }
@@ -124,6 +126,7 @@ export function start(host: HostWith<PeerCalls>, ports: ExtensionPorts): Running
       ...conditions.peerHandlers,
     },
     gauges: [...retention.gauges, ...consumers.gauges],
+    limits: consumers.census,
     status: retention.status,
   };
 }

@@ -2,6 +2,7 @@
 
 import type { DiskTrouble } from '@mendlog/core';
 import type { AsideReason } from '@mendlog/core/cluster';
+import type { LimitWarning } from '@mendlog/core/logs';
 import type { NodeLoss } from '@mendlog/core/repair';
 import type { FailingTask } from '@mendlog/transport/tasks';
 
@@ -65,6 +66,8 @@ export interface NodeTotals {
    */
   readonly lostStores?: string[] | undefined;
   readonly failingTasks?: FailingTask[] | undefined;
+  /** The limits on consumers and tails that are reached or nearly so. */
+  readonly limits?: readonly LimitWarning[] | undefined;
   readonly heldBack?: HeldBack | undefined;
   readonly heldByKeys?: HeldByKeys | undefined;
   /** The number of tokens that expire soon, and the first few of them. */

@@ -31,7 +31,7 @@ import { scanTime } from '../quorum/scan-time.js';
 import { scanVisible } from '../quorum/scan-visible.js';
 import { forwardedWrite, sharingCalls } from '../quorum/shared-writes.js';
 import type { SerialPartitions } from './extension-host.js';
-import { createTails, type TailsOptions } from './tails/tails.js';
+import { createTails, type Tails, type TailsOptions } from './tails/tails.js';
 
 export interface NodeRecordsOptions extends TailsOptions {
   readonly catalog: Catalog;
@@ -48,7 +48,7 @@ export interface NodeRecordsOptions extends TailsOptions {
  */
 const SAME_COUNTER_MAX = 64;
 
-export function nodeRecords(options: NodeRecordsOptions): RecordService {
+export function nodeRecords(options: NodeRecordsOptions): RecordService & Tails {
   const { peers, catalog, coordinator, ranges, survey } = options;
   const send = sharingCalls(async (nodeId, part, how, caller) => {
     if (nodeId === peers.self) return await options.serial().writeHere(part, how, caller);

@@ -19,11 +19,13 @@ import { partitionsOnNode } from './partitions/handlers.js';
 import { processHandlers } from './processes/handlers.js';
 import { proofOnNode } from './proof/handlers.js';
 import { relayHandlers } from './relay/handlers.js';
+import type { RelayedTails } from './relay/relayed-tails.js';
 import type { ReplicaCalls } from './replica-calls.js';
 import { tokenHandlers } from './tokens/handlers.js';
 import { transferOnNode } from './transfer/handlers.js';
 
 export interface NodeState extends NodeReports, Pick<ClusterSources, 'metrics' | 'partitionSizes'> {
+  readonly relayedTails: RelayedTails;
   readonly hasSecret: boolean;
   readonly access: AccessMode;
 }
@@ -31,13 +33,13 @@ export interface NodeState extends NodeReports, Pick<ClusterSources, 'metrics' |
 /** Returns all handlers but those of `records`, to which an extension adds. */
 export function replicaOnNode(
   replica: Replica<ReplicaCalls>,
-  { metrics, totals, activity, hasSecret, access, partitionSizes }: NodeState,
+  { metrics, totals, activity, hasSecret, access, partitionSizes, relayedTails }: NodeState,
 ): Omit<ReplicaHandlers, 'records'> {
   const { runtime, kernel, secret, store, peers, placement, clocks, records, membershipAdmin } = replica;
   const addressed = { batches: batchHandlers(records), partitions: partitionsOnNode(replica) };
   return {
     ...addressed,
-    relay: relayHandlers(peers, { ...addressed, headOf: (partition) => currentHead(replica, partition) }),
+    relay: relayHandlers(peers, relayedTails, { ...addressed, headOf: (partition) => currentHead(replica, partition) }),
     cluster: clusterOnNode({
       runtime,
       store,

@@ -4,7 +4,7 @@
  */
 
 import { LIMITS, MendlogError, parseRecordId } from '@mendlog/core';
-import { CONSUMER_LEASE_MS, CONSUMERS_PARTITION, ConsumerLeases } from '@mendlog/core/logs';
+import { CONSUMER_LEASE_MS, CONSUMERS_PARTITION, ConsumerLeases, limitError } from '@mendlog/core/logs';
 import { counterBefore, endCursor, type TailCursor } from '@mendlog/transport/tail';
 import { KeyedMutex } from '../../common/keyed-mutex.js';
 import { callerTokenOf, type ForwardedToken } from '../../protocol/identity.js';
@@ -14,6 +14,7 @@ import {
   ConsumerStore,
   consumerId,
   type Progress,
+  partitionOf,
   READ_CONSUMERS_MAX,
   type StoredConsumer,
 } from './consumer-store.js';
@@ -63,7 +64,7 @@ interface ListRequest {
 }
 
 /** The batch size for removing consumers of dropped partitions. A cleanup stops once it has removed this many. */
-const RECLAIMED_MAX = 256;
+export const RECLAIMED_MAX = 256;
 
 export class ConsumerRegistry {
   readonly stored: ConsumerStore;
@@ -275,11 +276,9 @@ export class ConsumerRegistry {
     const { consumersMax, partitionConsumersMax } = LIMITS;
     const prefix = consumerId(named.partitionId, '');
     const ids = await this.stored.firstIds({ prefix, limit: partitionConsumersMax }, caller);
-    if (ids.length >= partitionConsumersMax || !(await this.#hasRoom()))
-      throw new MendlogError(
-        'TOO_LARGE',
-        `a partition can have ${partitionConsumersMax} consumers, and a cluster ${consumersMax}: remove those that are unused`,
-      );
+    if (ids.length >= partitionConsumersMax)
+      throw limitError({ limit: 'partitionConsumers', partitionId: named.partitionId, max: partitionConsumersMax });
+    if (!(await this.#hasRoom())) throw limitError({ limit: 'consumers', max: consumersMax });
     return await this.#start(named, start, caller);
   }
 
@@ -298,28 +297,25 @@ export class ConsumerRegistry {
 
   /** At the limit, removes stopped consumers of dropped partitions. Resolves to whether another may be created. */
   async #makeRoom(): Promise<boolean> {
-    const ids: string[] = [];
-    let after: string | undefined;
-    do {
-      const page = await this.stored.ids({ prefix: '', after, limit: LIMITS.rangesMax });
-      ids.push(...page.ids);
-      after = page.next;
-    } while (after !== undefined);
+    const ids = await this.stored.allIds();
     if (ids.length < LIMITS.consumersMax) return true;
     let removed = 0;
     for (let at = 0; at < ids.length && removed < RECLAIMED_MAX; at += RECLAIMED_MAX)
-      removed += await this.#removeDropped(ids.slice(at, at + RECLAIMED_MAX));
+      removed += await this.countReclaimable(ids.slice(at, at + RECLAIMED_MAX), (id) =>
+        this.stored.delete(id).finally(() => this.polls.invalidate(id)),
+      );
     return ids.length - removed < LIMITS.consumersMax;
   }
 
   /**
-   * Removes those of the given consumers that are inactive and whose partition was dropped. Resolves to their number.
+   * Counts those of the given consumers that are inactive and whose partition was dropped, and calls `onEach` for them.
+   * Takes up to RECLAIMED_MAX consumers.
    */
-  async #removeDropped(ids: readonly string[]): Promise<number> {
+  async countReclaimable(ids: readonly string[], onEach?: (id: string) => Promise<void>): Promise<number> {
     const { catalog, survey } = this.#options;
-    const partitions = ids.map((id) => id.slice(0, id.indexOf('/')));
+    const partitions = ids.map(partitionOf);
     const heads = await partitionHeads(this.#options, [...new Set(partitions)], LOCAL_CALLER);
-    const removals = ids.map(async (id, i) => {
+    const checks = ids.map(async (id, i) => {
       const partition = partitions[i] as string;
       const { head = 0, trimmedTo = 0 } = heads.get(partition) ?? {};
       // A consumer may be waiting for a partition that has never existed.
@@ -328,10 +324,10 @@ export class ConsumerRegistry {
       // it gets an owner, the owner acquires its lease again.
       const [found] = await this.stored.read([id]);
       if (found === undefined || this.#isActive(id, found) || (await survey.isKnown(partition))) return false;
-      await this.stored.delete(id).finally(() => this.polls.invalidate(id));
+      await onEach?.(id);
       return true;
     });
-    return (await Promise.all(removals)).filter(Boolean).length;
+    return (await Promise.all(checks)).filter(Boolean).length;
   }
 
   async #start(

@@ -56,6 +56,11 @@ export function consumerId(partition: string, name: string): string {
   return `${partition}/${name}`;
 }
 
+/** Returns the partition in a consumer's ID. */
+export function partitionOf(id: string): string {
+  return id.slice(0, id.indexOf('/'));
+}
+
 export class ConsumerStore {
   readonly #records: RecordService;
 
@@ -150,6 +155,18 @@ export class ConsumerStore {
     const { frames, next } = await this.#records.entries(CONSUMERS_PARTITION, range, 'QUORUM', caller);
     const ids = frames.map((frame) => (readFrame(frame).key ?? '').slice(start.length));
     return { ids, next: next?.slice(start.length) };
+  }
+
+  /** The IDs of all consumers, in order. Rejects like a range read. */
+  async allIds(caller?: RequestCaller): Promise<string[]> {
+    const ids: string[] = [];
+    let after: string | undefined;
+    do {
+      const page = await this.ids({ prefix: '', after, limit: LIMITS.rangesMax }, caller);
+      ids.push(...page.ids);
+      after = page.next;
+    } while (after !== undefined);
+    return ids;
   }
 
   /** Stores a consumer's starting point (kind `consumer`) or its progress. Rejects like a put. */

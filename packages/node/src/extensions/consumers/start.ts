@@ -5,6 +5,7 @@ import type { ExtensionGauge } from '../../api/metrics/state-gauges.js';
 import { runCooperatively } from '../../common/run-cooperatively.js';
 import type { Handlers } from '../../protocol/handler-types.js';
 import type { HostWith } from '../../replica/extension-host.js';
+import { ConsumerCensus } from './consumer-census.js';
 import { ConsumerLimit } from './consumer-limit.js';
 import { ConsumerRegistry } from './consumer-registry.js';
 import { consumerGauges } from './gauges.js';
@@ -17,6 +18,7 @@ export interface Consumers {
   readonly registry: ConsumerRegistry;
   /** How far retention may trim a partition that waits for a consumer. */
   readonly limit: ConsumerLimit;
+  readonly census: Pick<ConsumerCensus, 'latest' | 'forScrape'>;
   readonly handlers: ConsumerHandlers;
   readonly peerHandlers: Handlers<typeof consumerCalls>;
   readonly gauges: readonly ExtensionGauge[];
@@ -33,9 +35,12 @@ export function startConsumers(host: HostWith<typeof consumerCalls>): Consumers 
   const limit = new ConsumerLimit({ runtime, store, peers, placement, catalog, recovery, purger, stored });
   host.hooks.limitPurges((partition, counters) => limit.handledTo(partition, counters));
   host.hooks.closeOnStop(new ImportNotices({ runtime, lineage, stored, clocks, log }));
+  const census = new ConsumerCensus({ runtime, store, peers, placement, registry });
+  host.hooks.closeOnStop(census);
   return {
     registry,
     limit,
+    census,
     handlers: consumersOnNode(registry),
     peerHandlers: {
       handled(request, caller) {

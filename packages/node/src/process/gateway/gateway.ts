@@ -21,6 +21,7 @@ import { partitionsOnGateway } from '../../api/calls/partitions/handlers.js';
 import { processHandlers, type Supervisor } from '../../api/calls/processes/handlers.js';
 import { proofOnGateway } from '../../api/calls/proof/handlers.js';
 import { relayHandlers } from '../../api/calls/relay/handlers.js';
+import { RelayedTails } from '../../api/calls/relay/relayed-tails.js';
 import { tokenHandlers } from '../../api/calls/tokens/handlers.js';
 import { drainServer } from '../../api/http/graceful-shutdown.js';
 import { readinessOf } from '../../api/http/livez-readyz.js';
@@ -149,15 +150,17 @@ export async function startGateway(options: GatewayOptions): Promise<Gateway> {
   followHashSecret(peers, accepted, appendKeys);
   const refusals = new TokenRefusals(runtime, log);
   const jobs = clusterJobs(runtime, peers);
+  const relayedTails = new RelayedTails();
   const handlers = gatewayHandlers(clusterNodes, {
     records: recordsWithIngest(runtime, records),
     batches: batchHandlers(records),
-    relay: relayHandlers(peers),
+    relay: relayHandlers(peers, relayedTails),
     partitions: partitionsOnGateway(clusterNodes),
     cluster: clusterOnGateway(
       clusterNodes,
       { runtime, placement, clocks },
       () => refusals.metricsText() + logMetricsText(log),
+      () => [relayedTails.usage],
     ),
     membership: membershipHandlers({ peers, hasSecret: options.secret !== undefined }),
     healing: clusterHistory({ peers, clocks }),

@@ -17,6 +17,9 @@ import { DiskForecast, diskSpaceOf } from '../../api/metrics/disk-forecast.js';
 import { machineLoad } from '../../api/metrics/machine-load.js';
 import { metricSourcesOf } from '../../api/metrics/metric-sources.js';
 import { AdmissionControl } from '../../api/overload/admission-control.js';
+import { type LimitUsage, limitWarnings } from '@mendlog/core/logs';
+import { RelayedTails } from '../../api/calls/relay/relayed-tails.js';
+import { limitGauges } from '../../api/metrics/limit-metrics.js';
 import { expiringTokens } from '../../cluster/tokens/expiring-tokens.js';
 import { parseListen } from '../../common/parse-listen.js';
 import type { ScanHelper } from '../../extensions/search/scan-helper.js';
@@ -92,6 +95,8 @@ export async function startNode<Server extends NodeServer>(
   const { records, tokens, tokenSync, appendKeys, view } = replica;
   const { conditions } = replica.peers;
   const awaitedPeers = new AwaitedPeers(replica.peers, runtime, log);
+  const relayedTails = new RelayedTails(replica.self);
+  const tailLimits = (): LimitUsage[] => [records.tailUsage(), relayedTails.usage];
   const totals = withFailingTasks(tasks, () => ({
     ...replica.changedPartitions.totals(),
     withoutVote: replica.recovery.withoutVote(),
@@ -102,6 +107,7 @@ export async function startNode<Server extends NodeServer>(
     steppedAside: diskMonitor.blamesPoolFor(conditions.aside) ? undefined : conditions.aside,
     ...lossTotals(replica),
     ...running.status(),
+    limits: limitWarnings([...running.limits.latest, ...tailLimits()]),
     isIndexCorrupt: disk.isIndexCorrupt || undefined,
     ...(options.zone !== undefined && { unappliedZone: unappliedZone(view.current, options) }),
     ...awaitedPeers.status,
@@ -123,6 +129,7 @@ export async function startNode<Server extends NodeServer>(
     metrics,
     totals,
     activity,
+    relayedTails,
     hasSecret: options.secret !== undefined,
     access: mode,
   });
@@ -191,7 +198,7 @@ export async function startNode<Server extends NodeServer>(
       refusals,
       log,
       faults: server.faults,
-      extensionGauges: running.gauges,
+      extensionGauges: [...running.gauges, ...limitGauges(async () => [...(await running.limits.forScrape()), ...tailLimits()])],
     }),
   );
 

@@ -13,6 +13,7 @@ import { NodeCoordinator } from '../../quorum/node-coordinator.js';
 import { RangeCoordinator } from '../../quorum/range-coordinator.js';
 import type { DropListener, ReplicaHooks, SerialPartitions } from '../extension-host.js';
 import { nodeRecords } from '../node-records.js';
+import type { Tails } from '../tails/tails.js';
 import { observedMetrics } from '../observed-calls.js';
 import { unservedSerialPartitions } from '../serial-partitions.js';
 import type { ClusterParts } from './cluster-parts.js';
@@ -22,7 +23,7 @@ import type { RepairParts } from './repair-parts.js';
 export interface ServingParts {
   readonly coordinator: NodeCoordinator;
   readonly changes: PartitionChanges;
-  readonly records: RecordService;
+  readonly records: RecordService & Pick<Tails, 'tailUsage'>;
   readonly ranges: RangeCoordinator;
   readonly entries: CatalogProposer;
   readonly hooks: ReplicaHooks;

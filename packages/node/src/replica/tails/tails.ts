@@ -5,10 +5,12 @@ import {
   type CompleteStore,
   damagedBlocks,
   type FingerprintSource,
+  LIMITS,
   MendlogError,
   ROW_BYTES,
   type StoreIntegrity,
 } from '@mendlog/core';
+import { isLimitReached, type LimitUsage, limitError } from '@mendlog/core/logs';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { Clocks } from '../../peers/clocks.js';
 import { isMajorityAlive } from '../../peers/live-majority.js';
@@ -33,13 +35,21 @@ export interface TailsOptions extends HandoffLagOptions {
   readonly writeTimeoutMs: number;
 }
 
+export interface Tails extends Pick<RecordService, 'tail' | 'tailEnd' | 'tailNodes'> {
+  /** How many tails this replica serves, and how many it can. */
+  tailUsage(): LimitUsage;
+}
+
 const NOTHING = new Uint8Array(ROW_BYTES);
 
-export function createTails(options: TailsOptions): Pick<RecordService, 'tail' | 'tailEnd' | 'tailNodes'> {
+export function createTails(options: TailsOptions): Tails {
   const { store, integrity, placement, peers, recovery, clocks, writeTimeoutMs } = options;
   const source = store.changeTracking.fingerprints ?? options.fingerprints;
   const handoff = new HandoffLag(options);
   let open = 0;
+  // Each tail takes an arrival listener, and so do fingerprints that the store does not keep itself.
+  const reserved = Number(source !== store.changeTracking.fingerprints);
+  const tailUsage = (): LimitUsage => ({ limit: 'tails', node: peers.self, used: open, max: LIMITS.arrivalListenersMax - reserved });
 
   const replicaSetOf = (partition: string): readonly string[] => {
     const primaries = placement.oldReplicas(partition);
@@ -57,6 +67,8 @@ export function createTails(options: TailsOptions): Pick<RecordService, 'tail' |
       replicaSetOf(query.partition);
       const isInSync = () => recovery.isInSyncHere(query.partition);
       const { epoch } = peers.view;
+      const usage = tailUsage();
+      if (isLimitReached(usage)) throw limitError(usage);
       try {
         open++;
         for await (const page of tailPages({ ...options, isInSync, openTails: () => open }, query, signal)) {
@@ -98,7 +110,7 @@ export function createTails(options: TailsOptions): Pick<RecordService, 'tail' |
       };
     },
   };
-  return { ...local, tailNodes: (partition) => tailNodesOf(options, local, partition) };
+  return { ...local, tailUsage, tailNodes: (partition) => tailNodesOf(options, local, partition) };
 }
 
 /** The partition's head, or null unless this node is a replica that is in sync and in contact with a majority. */

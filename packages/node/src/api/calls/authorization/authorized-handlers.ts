@@ -41,7 +41,7 @@ export function replicaForToken(
       // Load balancers call this without a token, so node and partition details require `observe`.
       async health(input, caller) {
         const health = await handlers.cluster.health(input, caller);
-        const { failingGatewayTasks: _, losses: __, ...open } = health;
+        const { failingGatewayTasks: _, losses: __, limits: ___, ...open } = health;
         return allowsCluster(identity.grants, 'observe') ? health : { ...open, nodes: [] };
       },
     },

@@ -2,7 +2,7 @@
 
 import { type DigestKernel, type Store, TAG_BYTES } from '@mendlog/core';
 import { type Member, membersOf } from '@mendlog/core/cluster';
-import { CONSUMERS_PARTITION } from '@mendlog/core/logs';
+import { CONSUMERS_PARTITION, type LimitUsage, limitWarnings } from '@mendlog/core/logs';
 import { partitionKey } from '@mendlog/merkle';
 import type { Runtime } from '@mendlog/transport/runtime';
 import { tasksOf } from '@mendlog/transport/tasks';
@@ -12,6 +12,7 @@ import type { Placement } from '../../../peers/placement.js';
 import type { Handlers, LocalHandlers } from '../../../protocol/handler-types.js';
 import type { NodeActivity } from '../../../protocol/node-status.js';
 import { loadMetricsPage } from '../../metrics/lazy-modules.js';
+import { limitMetricsText } from '../../metrics/limit-metrics.js';
 import { mergeMetricsTexts } from '../../metrics/merge-text.js';
 import type { Metrics } from '../../metrics/metrics.js';
 import { taskMetricsText } from '../../metrics/task-metrics.js';
@@ -62,12 +63,13 @@ export function clusterOnGateway(
   nodes: Nodes,
   { runtime, placement, clocks }: Pick<ClusterSources, 'runtime' | 'placement' | 'clocks'>,
   ownMetrics: () => string,
+  ownLimits: () => readonly LimitUsage[],
 ): LocalHandlers<typeof cluster> {
   const { peers } = nodes;
   return {
     layout: () => layoutOf({ peers, placement }),
     async health() {
-      const health = await healthOf({ peers, placement, clocks });
+      const health = await healthOf({ peers, placement, clocks, gatewayLimits: limitWarnings(ownLimits()) });
       const { failing } = tasksOf(runtime);
       if (failing === undefined) return health;
       return {
@@ -88,6 +90,7 @@ export function clusterOnGateway(
         ...responses,
         taskMetricsText(tasksOf(runtime).counts),
         ownMetrics(),
+        limitMetricsText(ownLimits()),
         reachability(peers.nodeIds, unreachable),
       ]);
     },

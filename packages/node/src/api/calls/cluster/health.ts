@@ -1,6 +1,7 @@
 /** The state of the cluster as one process sees it. */
 
 import { isBroken, type LinkCondition, linkTo, shownStateOf } from '@mendlog/core/cluster';
+import { isLimitReached, type LimitWarning, mergeLimitWarnings } from '@mendlog/core/logs';
 import { majorityOf } from '@mendlog/core/quorum';
 import type { Clocks } from '../../../peers/clocks.js';
 import type { Peers } from '../../../peers/peers.js';
@@ -25,7 +26,8 @@ export interface ClusterHealth {
   readonly status: 'UP' | 'DEGRADED' | 'DOWN';
   readonly isRepairPaused?: true;
   readonly losses?: Loss[];
-  readonly nodes: Omit<NodeHealth, 'losses'>[];
+  readonly limits?: LimitWarning[];
+  readonly nodes: Omit<NodeHealth, 'losses' | 'limits'>[];
 }
 
 type ReportedTotals = Pick<NodeHealth, keyof NodeTotals | 'isSilent'>;
@@ -51,18 +53,21 @@ export interface HealthSources {
   readonly clocks: Pick<Clocks, 'aheadMs'>;
   /** Returns this node's own statistics. Absent on a gateway. */
   readonly ownTotals?: () => NodeTotals;
+  /** A gateway's warnings about its own limits. */
+  readonly gatewayLimits?: readonly LimitWarning[] | undefined;
 }
 
 /**
  * Collects the health of every node and derives the cluster's status. The cluster is at worst DEGRADED while every
  * partition has a quorum of live, in-sync replicas. It is UP only if every node reports being in sync with a working
- * disk and links, no clock is skewed, no task keeps failing and nothing is corrupt or lost.
+ * disk and links, no clock is skewed, no task keeps failing, no limit is reached and nothing is corrupt or lost.
  */
 export async function healthOf({
   peers,
   placement,
   clocks,
   ownTotals,
+  gatewayLimits = [],
 }: HealthSources): Promise<ClusterHealth> {
   const { view, voters } = peers;
   // A node outside the cluster has no connections, and knows only of itself.
@@ -96,7 +101,9 @@ export async function healthOf({
       (failingTasks !== undefined && records === undefined),
   );
   const losses = unacknowledgedLosses(nodes.map((node) => [node.id, node.losses]));
+  const limits = mergeLimitWarnings([...nodes.flatMap((node) => node.limits ?? []), ...gatewayLimits]);
   const isHealthy =
+    !limits.some(isLimitReached) &&
     losses.length === 0 &&
     nodes.every(({ lostStores, corruptRecords }) => (lostStores ?? corruptRecords) === undefined) &&
     out.length === 0 &&
@@ -113,7 +120,8 @@ export async function healthOf({
   const report = {
     ...(isPaused && { isRepairPaused: isPaused }),
     ...(losses.length > 0 && { losses }),
-    nodes: nodes.map(({ losses: _, ...node }) => node),
+    ...(limits.length > 0 && { limits }),
+    nodes: nodes.map(({ losses: _, limits: __, ...node }) => node),
   };
   if (!view.isServing) return { status: 'DOWN', ...report };
   // A joining node counts toward quorums only from the joint phase of the membership change on.

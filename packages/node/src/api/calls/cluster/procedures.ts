@@ -8,12 +8,27 @@ import { Counter, NodeId, NoInput, PageInput, PartitionId, Unreachable } from '.
 import { query, Text } from '../json-call.js';
 import { FailingTasks } from './failing-tasks.js';
 
+const LimitWarningShape = z.object({
+  /** The limit's name: `consumers`, `partitionConsumers`, `tails` or `relayedTails`. A later release may add others. */
+  limit: z.string(),
+  used: z.int(),
+  max: z.int(),
+  /** The partition, if the limit applies to each partition. */
+  partitionId: z.string().optional(),
+  /** The node, if the limit applies to each process. Absent for the gateway that responds. */
+  node: NodeId.optional(),
+  summary: z.string(),
+  advice: z.string(),
+});
+
 const HealthReport = z.object({
   status: z.enum(['UP', 'DEGRADED', 'DOWN']),
   /** Present while repair is paused on any node or for any job. It does not affect `status`. */
   isRepairPaused: z.literal(true).optional(),
   /** The data losses that no operator has acknowledged. Absent if there are none. */
   losses: z.array(LossShape).optional(),
+  /** The limits on consumers and tails that are at least 80% used. One that is reached makes the status DEGRADED. */
+  limits: z.array(LimitWarningShape).optional(),
   nodes: z.array(
     z.object({
       id: NodeId,
@@ -122,6 +137,8 @@ export interface HealthCheck {
   readonly isRepairPaused?: true | undefined;
   /** The losses of data that no operator has acknowledged, if there are any and the token has the permission `observe`. */
   readonly losses?: Loss[] | undefined;
+  /** The limits on consumers and tails that are at least 80% used, if the token has the permission `observe`. */
+  readonly limits?: Health['limits'];
   /** Each node's state, as in `GET /api/health`. Empty for a token without the permission `observe`. */
   readonly nodes: Health['nodes'];
 }

@@ -1,6 +1,5 @@
 /** Handlers that pass a client's call on to the node that it names, or serve it if that is this node. */
 
-import { LIMITS, MendlogError } from '@mendlog/core';
 import { itemsOf } from '@mendlog/transport/items';
 import type { TailItem, TailQuery } from '@mendlog/transport/tail';
 import type { Peers } from '../../../peers/peers.js';
@@ -9,6 +8,7 @@ import { forwardedFor, type OpenPages, type RequestCaller } from '../../../proto
 import type { ReplicaHandlers } from '../handler-table.js';
 import type { ReplicaCalls } from '../replica-calls.js';
 import type { relay } from './procedures.js';
+import type { RelayedTails } from './relayed-tails.js';
 
 /** The flow-control window of a relayed tail: a replica may send two pages ahead of what has been consumed. */
 const WINDOW_BYTES = 256 * 1024;
@@ -18,13 +18,13 @@ const WINDOW_BYTES = 256 * 1024;
  */
 export function relayHandlers(
   peers: Peers<ReplicaCalls>,
+  relayedTails: RelayedTails,
   own?: Pick<ReplicaHandlers, 'batches' | 'partitions'> & {
     readonly headOf: (partition: string) => number | null;
   },
 ): Handlers<typeof relay> {
   const ownIf = (node: string): typeof own => (node === peers.self ? own : undefined);
   const callTo = (node: string): ReplicaCalls => peers.connectionTo(node).call;
-  let tails = 0;
 
   async function* relayedTail(
     node: string,
@@ -36,13 +36,8 @@ export function relayHandlers(
         windowBytes: WINDOW_BYTES,
         ...(signal && { signal }),
       });
-    try {
-      if (++tails > LIMITS.relayedTailsMax)
-        throw new MendlogError('OVERLOADED', `too many relayed tails (limit ${LIMITS.relayedTailsMax})`);
-      yield* caller.paced(open, query, caller.signal);
-    } finally {
-      tails--;
-    }
+    using _counted = relayedTails.open();
+    yield* caller.paced(open, query, caller.signal);
   }
 
   return {

@@ -1,0 +1,78 @@
+// The limits that can leave a partition without its consumer, lowered so that a few partitions reach them.
+
+import type { Client } from '@mendlog/client';
+import { LIMITS } from '@mendlog/core';
+import { createGateway } from '@mendlog/node';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
+import { usedAt, warningsAt } from '@mendlog/test-support/limit-warnings';
+import { afterEach, expect, test } from 'vitest';
+
+const DEFAULT_LIMITS = { ...LIMITS };
+const PATIENT = { timeout: 20_000 };
+const START = { to: 'start' } as const;
+
+afterEach(() => void Object.assign(LIMITS, DEFAULT_LIMITS));
+
+/** Runs a consumer over `p*` until it is disposed of. */
+function consumeAll(client: Client) {
+  const stop = new AbortController();
+  const [handled, errors] = [new Set<string>(), [] as string[]];
+  const running = client.consume('p*', 'c', (_, { partition }) => void handled.add(partition), {
+    signal: stop.signal,
+    onError: (error) => void errors.push(String(error)),
+  });
+  return {
+    handled,
+    errors,
+    async [Symbol.asyncDispose]() {
+      stop.abort();
+      await running;
+    },
+  };
+}
+
+test('consumer limits: a pattern nears the limit of the cluster and reaches it, and dropped partitions clear it', async () => {
+  Object.assign(LIMITS, { consumersMax: 5 });
+  await using cluster = await BareCluster.start(3);
+  await using gateway = await createGateway({ listen: ['127.0.0.1:0'], nodes: cluster.urls });
+  const [url] = gateway.urls;
+  const client = cluster.client('n1');
+  for (const name of ['p1', 'p2', 'p3', 'p4']) await client.partition(name).append(name);
+  {
+    await using consumer = consumeAll(client);
+    await expect.poll(() => warningsAt(url), PATIENT).toEqual(['UP', 'the cluster has 4 consumers, near its limit of 5']);
+    await client.partition('p5').append(5);
+    await expect.poll(() => consumer.handled.size, PATIENT).toBe(5);
+    await client.partition('p6').append(6);
+    await expect
+      .poll(() => consumer.errors.join(), PATIENT)
+      .toMatch(/p6 is left out: the cluster has reached its limit of 5 consumers; .*mendlog consumers remove/);
+  }
+  await expect.poll(() => warningsAt(url), PATIENT).toEqual(['DEGRADED', 'the cluster has reached its limit of 5 consumers']);
+  expect(await usedAt(url, 'consumers')).toBe(5);
+
+  // A partition that is only empty keeps its consumer.
+  await client.partition('p1').trim(1);
+  for (const name of ['p2', 'p3']) await client.partition(name).drop();
+  await expect.poll(() => warningsAt(url), PATIENT).toEqual(['UP']);
+  expect(await usedAt(url, 'consumers')).toBe(3);
+});
+
+test('consumer limits: a full partition is named, until consumers are removed', async () => {
+  Object.assign(LIMITS, { partitionConsumersMax: 3 });
+  await using cluster = await BareCluster.start(1);
+  const [url, { consumers }] = [cluster.urlOf('n1'), cluster.client('n1')];
+  await consumers.reset('other', 'a', START);
+  expect(await usedAt(url, 'consumers')).toBe(1);
+  for (const name of ['a', 'b', 'c']) await consumers.reset('orders', name, START);
+  const summary = 'the partition orders has reached its limit of 3 consumers';
+  await expect(consumers.reset('orders', 'd', START)).rejects.toMatchObject({
+    code: 'TOO_LARGE',
+    message: expect.stringContaining(`${summary}; remove`),
+    details: { limit: 'partitionConsumers', max: 3 },
+  });
+  await expect.poll(() => warningsAt(url), PATIENT).toEqual(['DEGRADED', summary]);
+  expect(await usedAt(url, 'partitionConsumers')).toBe(3);
+  await consumers.remove('orders', 'a');
+  await expect.poll(() => warningsAt(url), PATIENT).toEqual(['UP']);
+});

@@ -1,0 +1,17 @@
+// What a node or gateway reports about the limits on consumers and tails.
+
+import type { Health } from '@mendlog/node';
+
+/** The cluster's status, followed by the summary of each warning. */
+export async function warningsAt(url: string | undefined): Promise<string[]> {
+  const { status, limits = [] } = (await (await fetch(`${url}/api/health`)).json()) as Health;
+  return [status, ...limits.map(({ summary }) => summary)];
+}
+
+/** The highest sample of `mendlog_limit_used` for a limit. */
+export async function usedAt(url: string | undefined, limit: string): Promise<number> {
+  const text = await (await fetch(`${url}/metrics`)).text();
+  const samples = text.matchAll(new RegExp(`^mendlog_limit_used\\{limit="${limit}".* (\\d+)$`, 'gm'));
+  return Math.max(...[...samples].map(([, value]) => Number(value)));
+}
+

@@ -40,15 +40,21 @@ test('consumer limits: a pattern nears the limit of the cluster and reaches it, 
   for (const name of ['p1', 'p2', 'p3', 'p4']) await client.partition(name).append(name);
   {
     await using consumer = consumeAll(client);
-    await expect.poll(() => warningsAt(url), PATIENT).toEqual(['UP', 'the cluster has 4 consumers, near its limit of 5']);
+    await expect
+      .poll(() => warningsAt(url), PATIENT)
+      .toEqual(['UP', 'the cluster has 4 consumers, near its limit of 5']);
     await client.partition('p5').append(5);
     await expect.poll(() => consumer.handled.size, PATIENT).toBe(5);
     await client.partition('p6').append(6);
     await expect
       .poll(() => consumer.errors.join(), PATIENT)
-      .toMatch(/p6 is left out: the cluster has reached its limit of 5 consumers; .*mendlog consumers remove/);
+      .toMatch(
+        /p6 is left out: the cluster has reached its limit of 5 consumers; .*mendlog consumers remove/,
+      );
   }
-  await expect.poll(() => warningsAt(url), PATIENT).toEqual(['DEGRADED', 'the cluster has reached its limit of 5 consumers']);
+  await expect
+    .poll(() => warningsAt(url), PATIENT)
+    .toEqual(['DEGRADED', 'the cluster has reached its limit of 5 consumers']);
   expect(await usedAt(url, 'consumers')).toBe(5);
 
   // A partition that is only empty keeps its consumer.

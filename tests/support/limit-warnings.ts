@@ -1,6 +1,7 @@
 // What a node or gateway reports about the limits on consumers and tails.
 
-import type { Health } from '@mendlog/node';
+import type { Health, NodeCalls } from '@mendlog/node';
+import { Connection } from '@mendlog/transport/connection';
 
 /** The cluster's status, followed by the summary of each warning. */
 export async function warningsAt(url: string | undefined): Promise<string[]> {
@@ -15,3 +16,9 @@ export async function usedAt(url: string | undefined, limit: string): Promise<nu
   return Math.max(...[...samples].map(([, value]) => Number(value)));
 }
 
+/** Opens one connection to exactly this address. */
+export async function connectTo(url: string): Promise<Pick<Connection<NodeCalls>, 'call'> & Disposable> {
+  const connection = new Connection<NodeCalls>({ url });
+  await connection.waitUntilOpen(5000);
+  return { call: connection.call, [Symbol.dispose]: () => connection.close() };
+}

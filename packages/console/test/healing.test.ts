@@ -313,7 +313,7 @@ test('problems: a node whose release is too old gets the advice to upgrade, not 
 
 test('problems: a limit is shown with its remedy, and is severe once it is reached', () => {
   const near = { limit: 'consumers', used: 4, max: 5, summary: 'the cluster is full', advice: 'run `this`' };
-  expect(problemsOf({ status: 'DEGRADED', nodes: [], limits: [near, { ...near, used: 5 }] }, undefined)).toEqual(
-    [false, true].map((isSevere) => ({ what: 'The cluster is full.', todo: 'Run this.', isSevere })),
-  );
+  expect(
+    problemsOf({ status: 'DEGRADED', nodes: [], limits: [near, { ...near, used: 5 }] }, undefined),
+  ).toEqual([false, true].map((isSevere) => ({ what: 'The cluster is full.', todo: 'Run this.', isSevere })));
 });

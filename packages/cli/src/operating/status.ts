@@ -36,7 +36,8 @@ export async function runStatus(
     warnOfLosses(health);
     warnIfPaused(health);
     warnOfExpiry(nodes);
-    for (const { summary, advice } of health.limits ?? []) process.stderr.write(`${safeText(`${summary}; ${advice}`)}\n`);
+    for (const { summary, advice } of health.limits ?? [])
+      process.stderr.write(`${safeText(`${summary}; ${advice}`)}\n`);
     for (const { task, error } of health.failingGatewayTasks ?? [])
       process.stderr.write(`the gateway's task ${task} keeps failing: ${error}\n`);
     // The node list needs credentials, and the token derived from the secret is never sent to a remote host without

@@ -28,6 +28,15 @@ export {
 } from './conditions/serial-request.js';
 export { CONSUMER_LEASE_MS, CONSUMER_LEASE_MS_MAX, ConsumerLeases } from './consumers/consumer-leases.js';
 export {
+  isLimitReached,
+  LIMIT_WARNING_SHARE,
+  type LimitUsage,
+  type LimitWarning,
+  limitError,
+  limitWarnings,
+  mergeLimitWarnings,
+} from './consumers/consumer-limits.js';
+export {
   CONSUMER_NAME_PATTERN,
   CONSUMER_NAME_RULE,
   CONSUMERS_PARTITION,
@@ -67,4 +76,3 @@ export {
   rulesText,
 } from './retention/rules.js';
 export { type Slice, slicesOf, storedBytesIn } from './retention/usage-slices.js';
-export { isLimitReached, LIMIT_WARNING_SHARE, type LimitUsage, type LimitWarning, limitError, limitWarnings, mergeLimitWarnings } from './consumers/consumer-limits.js';

@@ -16,7 +16,8 @@ const KINDS = {
   tails: {
     code: 'OVERLOADED',
     unit: 'tails and running consumers',
-    advice: 'run fewer at once, as `client.consume()` does with a pattern and its `concurrency`, or add nodes',
+    advice:
+      'run fewer at once, as `client.consume()` does with a pattern and its `concurrency`, or add nodes',
   },
   relayedTails: {
     code: 'OVERLOADED',

@@ -39,7 +39,10 @@ export function replicaOnNode(
   const addressed = { batches: batchHandlers(records), partitions: partitionsOnNode(replica) };
   return {
     ...addressed,
-    relay: relayHandlers(peers, relayedTails, { ...addressed, headOf: (partition) => currentHead(replica, partition) }),
+    relay: relayHandlers(peers, relayedTails, {
+      ...addressed,
+      headOf: (partition) => currentHead(replica, partition),
+    }),
     cluster: clusterOnNode({
       runtime,
       store,

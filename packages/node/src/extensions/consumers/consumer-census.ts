@@ -22,6 +22,8 @@ const TICK_MS = 1000;
 /** After a count, the census rests this many times as long as the count took, up to REST_MS_MAX. */
 const REST_FACTOR = 50;
 const REST_MS_MAX = 30_000;
+/** The rest ends early once the stored records have grown by this share of the cluster's limit. */
+const GROWTH_SHARE = 0.1;
 const SCRAPE_MS_MAX = 1000;
 /** How many of the partitions with the most consumers are reported. */
 const PARTITIONS_MAX = 10;
@@ -31,6 +33,7 @@ export class ConsumerCensus {
   readonly #task: Task;
   #latest: readonly LimitUsage[] = [];
   #notBeforeMs = 0;
+  #countedRecords = 0;
   #scraping: Promise<readonly LimitUsage[]> | undefined;
 
   constructor(parts: CensusParts) {
@@ -68,18 +71,22 @@ export class ConsumerCensus {
   }
 
   #mayBeNear(): boolean {
-    return this.#records() >= LIMIT_WARNING_SHARE * Math.min(LIMITS.consumersMax, LIMITS.partitionConsumersMax);
+    return (
+      this.#records() >= LIMIT_WARNING_SHARE * Math.min(LIMITS.consumersMax, LIMITS.partitionConsumersMax)
+    );
   }
 
   #tick(): Promise<void> | undefined {
+    const hasGrown = this.#records() - this.#countedRecords >= GROWTH_SHARE * LIMITS.consumersMax;
     if (!this.#mayBeNear()) this.#latest = [];
-    else if (this.#parts.runtime.now() >= this.#notBeforeMs) return this.#update();
+    else if (hasGrown || this.#parts.runtime.now() >= this.#notBeforeMs) return this.#update();
     return undefined;
   }
 
   async #update(): Promise<void> {
     const { runtime } = this.#parts;
     const beganMs = runtime.now();
+    this.#countedRecords = this.#records();
     try {
       this.#latest = await this.#count();
       this.#notBeforeMs = runtime.now() + Math.min(REST_FACTOR * (runtime.now() - beganMs), REST_MS_MAX);
@@ -100,12 +107,18 @@ export class ConsumerCensus {
       for (let at = 0; at < ids.length && !this.#task.isClosed; at += RECLAIMED_MAX)
         used -= await registry.countReclaimable(ids.slice(at, at + RECLAIMED_MAX));
     const byPartition = new Map<string, number>();
-    for (const partition of ids.map(partitionOf)) byPartition.set(partition, (byPartition.get(partition) ?? 0) + 1);
+    for (const partition of ids.map(partitionOf))
+      byPartition.set(partition, (byPartition.get(partition) ?? 0) + 1);
     const fullest = [...byPartition].sort((a, b) => b[1] - a[1]).slice(0, PARTITIONS_MAX);
     return [
       { limit: 'consumers', used, max: consumersMax },
       ...fullest.map(
-        ([partitionId, count]): LimitUsage => ({ limit: 'partitionConsumers', partitionId, used: count, max: partitionConsumersMax }),
+        ([partitionId, count]): LimitUsage => ({
+          limit: 'partitionConsumers',
+          partitionId,
+          used: count,
+          max: partitionConsumersMax,
+        }),
       ),
     ];
   }

@@ -277,7 +277,11 @@ export class ConsumerRegistry {
     const prefix = consumerId(named.partitionId, '');
     const ids = await this.stored.firstIds({ prefix, limit: partitionConsumersMax }, caller);
     if (ids.length >= partitionConsumersMax)
-      throw limitError({ limit: 'partitionConsumers', partitionId: named.partitionId, max: partitionConsumersMax });
+      throw limitError({
+        limit: 'partitionConsumers',
+        partitionId: named.partitionId,
+        max: partitionConsumersMax,
+      });
     if (!(await this.#hasRoom())) throw limitError({ limit: 'consumers', max: consumersMax });
     return await this.#start(named, start, caller);
   }

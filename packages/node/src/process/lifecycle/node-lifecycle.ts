@@ -1,6 +1,7 @@
 /** Starts and stops a node: storage, then the replica, its extensions and the API. The simulator runs it on fake ports. */
 
 import { RELEASE_VERSION } from '@mendlog/core';
+import { type LimitUsage, limitWarnings } from '@mendlog/core/logs';
 import type { Matcher } from '@mendlog/query';
 import { isLoopback } from '@mendlog/transport/psk';
 import { tasksOf } from '@mendlog/transport/tasks';
@@ -8,18 +9,17 @@ import { Authenticator, accessMode } from '../../api/access/authentication.js';
 import { TokenRefusals } from '../../api/access/token-refusals.js';
 import { withFailingTasks } from '../../api/calls/cluster/failing-tasks.js';
 import { expectServed } from '../../api/calls/member-calls.js';
+import { RelayedTails } from '../../api/calls/relay/relayed-tails.js';
 import { drainServer } from '../../api/http/graceful-shutdown.js';
 import { type ProcessPhase, type Readiness, readinessOf } from '../../api/http/livez-readyz.js';
 import { OriginGuard } from '../../api/http/origin-guard.js';
 import type { ApiServer, ApiServerOptions } from '../../api/http/server.js';
 import { TrustedProxies } from '../../api/http/trusted-proxies.js';
 import { DiskForecast, diskSpaceOf } from '../../api/metrics/disk-forecast.js';
+import { limitGauges } from '../../api/metrics/limit-metrics.js';
 import { machineLoad } from '../../api/metrics/machine-load.js';
 import { metricSourcesOf } from '../../api/metrics/metric-sources.js';
 import { AdmissionControl } from '../../api/overload/admission-control.js';
-import { type LimitUsage, limitWarnings } from '@mendlog/core/logs';
-import { RelayedTails } from '../../api/calls/relay/relayed-tails.js';
-import { limitGauges } from '../../api/metrics/limit-metrics.js';
 import { expiringTokens } from '../../cluster/tokens/expiring-tokens.js';
 import { parseListen } from '../../common/parse-listen.js';
 import type { ScanHelper } from '../../extensions/search/scan-helper.js';
@@ -198,7 +198,10 @@ export async function startNode<Server extends NodeServer>(
       refusals,
       log,
       faults: server.faults,
-      extensionGauges: [...running.gauges, ...limitGauges(async () => [...(await running.limits.forScrape()), ...tailLimits()])],
+      extensionGauges: [
+        ...running.gauges,
+        ...limitGauges(async () => [...(await running.limits.forScrape()), ...tailLimits()]),
+      ],
     }),
   );
 

@@ -49,7 +49,12 @@ export function createTails(options: TailsOptions): Tails {
   let open = 0;
   // Each tail takes an arrival listener, and so do fingerprints that the store does not keep itself.
   const reserved = Number(source !== store.changeTracking.fingerprints);
-  const tailUsage = (): LimitUsage => ({ limit: 'tails', node: peers.self, used: open, max: LIMITS.arrivalListenersMax - reserved });
+  const tailUsage = (): LimitUsage => ({
+    limit: 'tails',
+    node: peers.self,
+    used: open,
+    max: LIMITS.arrivalListenersMax - reserved,
+  });
 
   const replicaSetOf = (partition: string): readonly string[] => {
     const primaries = placement.oldReplicas(partition);

@@ -168,7 +168,7 @@ module.exports = {
       name: 'extensions-name-no-part-of-the-replica',
       comment: 'Name the part with Uses<>, from replica/extension-host.ts.',
       severity: 'error',
-      from: { path: '^packages/node/src/extensions/', pathNot: '/consumers/lease-polls\\.ts$' },
+      from: { path: '^packages/node/src/extensions/' },
       to: { path: '^packages/node/src/(ports|peers|repair|quorum|cluster)/', pathNot: EXTENSION_LIBRARY },
     },
     {

@@ -12,7 +12,7 @@ export type { NodeHandlers } from './process/all-handlers.js';
 export { NodeHealingHistory } from './process/lifecycle/node-history.js';
 export { type NodeServer, type RunningNode, startNode } from './process/lifecycle/node-lifecycle.js';
 export { NO_DISK } from './process/lifecycle/node-store.js';
-export { startProofTask } from './process/lifecycle/proof-task.js';
 export type { OpenSideFile } from './process/lifecycle/side-files.js';
+export { startProofTask } from './process/lifecycle/verified-times-task.js';
 export { unpackOutcomes } from './protocol/packed-outcomes.js';
 export { LOCAL_CALLER } from './protocol/request-caller.js';

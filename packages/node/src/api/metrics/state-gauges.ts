@@ -12,7 +12,7 @@ import type { CountingLog } from '../../common/log.js';
 import type { LinkTraffic } from '../../protocol/history-messages.js';
 import type { DiskSpace, RecoveryStatus } from '../../protocol/node-status.js';
 import type { HintSummary } from '../../repair/hints/hint-counts.js';
-import type { ScrubCounts } from '../../repair/scrubber.js';
+import type { ScrubCounts } from '../../repair/scrub-pacer.js';
 
 /** A gauge of an extension. Its samples are read on each scrape. */
 export interface ExtensionGauge {

@@ -3,17 +3,15 @@
  * stale cache entry can only delay a takeover or prolong the overlap of two owners. An entry can be stale only if
  * another node has acted as the consumers' coordinator since it was read.
  */
+
 import { LIMITS, LruCache } from '@mendlog/core';
 import type { ConsumerLeases } from '@mendlog/core/logs';
-import type { Runtime } from '@mendlog/transport/runtime';
-import type { Catalog } from '../../cluster/catalog/catalog.js';
 import type { RequestCaller } from '../../protocol/request-caller.js';
+import type { Uses } from '../../replica/extension-host.js';
 import { type ConsumerStore, consumerId, READ_CONSUMERS_MAX, type StoredConsumer } from './consumer-store.js';
 import type { HeldLease, LeaseState, WantedLease } from './messages.js';
 
-interface LeasePollsParts {
-  readonly runtime: Runtime;
-  readonly catalog: Pick<Catalog, 'entry' | 'onCommitted'>;
+interface LeasePollsParts extends Uses<'runtime' | 'catalog'> {
   readonly stored: ConsumerStore;
   readonly leases: ConsumerLeases;
 }

@@ -13,8 +13,8 @@ import type { NodeOptions } from '../config/node-options.js';
 import { NodeHealingHistory } from './node-history.js';
 import { type RunningNode, startNode } from './node-lifecycle.js';
 import { openNodeStore } from './node-store.js';
-import { startProofTask } from './proof-task.js';
 import { sideFilesIn } from './side-files.js';
+import { startProofTask } from './verified-times-task.js';
 
 export function startSystemNode(options: NodeOptions): Promise<RunningNode<ApiServer>> {
   return startNode(options, {

@@ -1,4 +1,4 @@
-/** Has all replicas read their bytes (deep-scans.ts), and then compares them. One call does a part of the work. */
+/** Has all replicas read their bytes (local-scans.ts), and then compares them. One call does a part of the work. */
 import { MendlogError, toMendlogError } from '@mendlog/core';
 import type { Caller } from '@mendlog/core/quorum';
 import type { CommonParts } from '../../peers/common-parts.js';

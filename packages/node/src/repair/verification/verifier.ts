@@ -10,8 +10,8 @@ import { lossWithin, unacknowledgedLosses } from '../loss/merge-losses.js';
 import { type Effort, findGaps, summariesFor } from './find-gaps.js';
 import { OutdatedRecords } from './outdated-records.js';
 import { PartitionCheck } from './partition-check.js';
-import type { ProofExchange } from './proof-exchange.js';
 import { type ReaderParts, ReplicaReaders } from './replica-readers.js';
+import type { ProofExchange } from './report-exchange.js';
 import type { ProofCatalog } from './verified-times.js';
 
 export interface VerifierParts

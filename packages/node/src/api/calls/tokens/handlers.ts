@@ -5,15 +5,13 @@ import { type Grants, grantBeyond, grantsUnder, type TokenEntry } from '@mendlog
 import { ISSUERS_MAX, PREFIX_CHARS_MAX } from '@mendlog/storage/formats';
 import { addToken, revokeToken, type TokenChangesOptions } from '../../../cluster/tokens/create-revoke.js';
 import { newToken } from '../../../cluster/tokens/token-format.js';
+import { expiryOf } from '../../../cluster/tokens/token-lifetime.js';
 import type { TokenSync } from '../../../cluster/tokens/token-sync.js';
 import type { Handlers } from '../../../protocol/handler-types.js';
 import type { Identity } from '../../../protocol/identity.js';
 import type { AccessMode } from '../../access/authentication.js';
 import type { TokenFacts, tokens } from './procedures.js';
 
-const DAY_MS = 24 * 3600 * 1000;
-const LIFETIME_MS = 365 * DAY_MS;
-const LIFETIME_MS_MAX = 10 * LIFETIME_MS;
 const OPEN_WARNING =
   'Callers without a token still have full access. To require tokens, set access to tokens on every node and gateway.';
 
@@ -52,14 +50,7 @@ export function tokenHandlers(
       identity.expectServed?.();
       const createdMs = store.nowMs();
       checkGrants(identity, grants, prefix);
-      const lastMs = identity.token?.expiresMs ?? createdMs + LIFETIME_MS_MAX;
-      const expiresMs = expiresAt ?? Math.min(lastMs, createdMs + LIFETIME_MS);
-      if (expiresMs <= createdMs) throw new MendlogError('BAD_REQUEST', 'expiresAt is in the past');
-      if (expiresMs > lastMs)
-        throw new MendlogError(
-          'BAD_REQUEST',
-          `expiresAt must not be later than ${new Date(lastMs).toISOString()}`,
-        );
+      const expiresMs = expiryOf(createdMs, expiresAt, identity.token?.expiresMs);
       const issuers = issuersOf(identity);
       const { text, ...generated } = newToken(runtime);
       const token = {

@@ -7,7 +7,7 @@ import { messageOf } from '@mendlog/core';
 import { tasksOf } from '@mendlog/transport/tasks';
 import { z } from 'zod';
 import { reportUnlessCoded } from '../../common/task-errors.js';
-import type { ScrubPosition } from '../../repair/scrubber.js';
+import type { ScrubPosition } from '../../repair/scrub-pacer.js';
 import type { SavedProofs } from '../../repair/verification/verified-times.js';
 import type { Replica } from '../../replica/replica-lifecycle.js';
 import type { OpenSideFile } from './side-files.js';

@@ -41,6 +41,8 @@ const ROWS: Readonly<Record<string, readonly string[]>> = {
     'disk bytes per',
     'alternating levels',
     'idle node',
+    '100 partitions, 64 in flight',
+    'fewest updates of a writer',
   ],
   repair: ['hint replay beside', 'hint replay, 200 one-record hints'],
   erase: ['wipe', 'erase 20'],
@@ -131,6 +133,7 @@ describe.concurrent('bench', () => {
     ['--only nothing --connections 4 --seconds 1 --rounds 1 --warm-up 1', 'no row matches nothing'],
     ['logs --only victorialogs', 'needs go on the PATH'],
     ['comparison --only kafka', 'on the PATH: see docs/comparison.md'],
+    ['comparison --conditional --only kafka', '--conditional does not measure kafka: use nats or etcd'],
     ['failover --only kafka', 'on the PATH: see docs/comparison.md'],
     ['console --chromium no-such-browser', 'install it, or give its path with --chromium'],
   ])('bench: a mistake or a missing program gives a one-line error (%s)', async (args, message) => {

@@ -10,7 +10,8 @@ import type { Target, Write } from './system.js';
 import { SYSTEMS } from './systems/all.js';
 
 const target: Target = JSON.parse(process.argv[3] ?? '{}');
-const connected = await SYSTEMS.find(({ id }) => id === process.argv[2])?.connect?.(target);
+const drivers = SYSTEMS.flatMap((system) => [system, system.conditional]);
+const connected = await drivers.find((driver) => driver?.id === process.argv[2])?.connect?.(target);
 if (connected === undefined) throw new TypeError(`${process.argv[2]} has no Node.js client`);
 let written = 0;
 while (written < target.partitions) await connected(written++);

@@ -11,13 +11,14 @@ export function writePage(results: Results): void {
   if (!Array.isArray(results.rows)) throw new Error('--publish takes a result file that --json has written');
   const page = join(THIS_CHECKOUT, 'docs/comparison.md');
   writeFileSync(page, pageWith(readFileSync(page, 'utf8'), results));
+  if (results.isConditional) return;
   for (const accessPath of ['client', 'http']) {
     const rows = results.rows.filter((row) => row.accessPath === accessPath);
     writeFileSync(join(THIS_CHECKOUT, `docs/comparison-${accessPath}.svg`), plot(rows));
   }
 }
 
-function pageWith(page: string, { command, date, machine, systems, rows }: Results): string {
+function pageWith(page: string, { command, date, machine, isConditional, systems, rows }: Results): string {
   const versions = formatTable(
     systems.map(({ name, version, partitions }) => ({
       labels: { system: name, version, 'partitions or streams': partitions },
@@ -25,10 +26,10 @@ function pageWith(page: string, { command, date, machine, systems, rows }: Resul
       figures: {},
     })),
   );
-  const parts = {
-    run: `\`${command}\` on ${date}: ${machine}.\n\n${versions}`,
-    tables: loadTables(rows),
-  };
+  const run = `\`${command}\` on ${date}: ${machine}.`;
+  const parts = isConditional
+    ? { conditional: `${run}\n\n${loadTables(rows)}` }
+    : { run: `${run}\n\n${versions}`, tables: loadTables(rows) };
   return Object.entries(parts).reduce((text, [name, part]) => {
     const [opens, closes] = [`<!-- ${name} -->`, `<!-- /${name} -->`];
     const [from, to] = [text.indexOf(opens), text.indexOf(closes)];

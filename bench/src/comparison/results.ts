@@ -34,6 +34,8 @@ export interface Results {
   readonly command: string;
   readonly date: string;
   readonly machine: string;
+  /** Whether the writes were conditional updates. */
+  readonly isConditional?: boolean;
   readonly systems: readonly { name: string; version: string; partitions: number }[];
   readonly rows: readonly Row[];
 }

@@ -47,6 +47,8 @@ export interface System {
   start(site: Site): Promise<readonly string[]>;
   /** Runs in a process of its own, whose end closes the connections. */
   connect?(target: Target): Promise<Write>;
+  /** What differs when the writes are conditional updates, if the system is measured with them. */
+  readonly conditional?: Pick<System, 'id' | 'connect'> & Partial<Pick<System, 'name' | 'clients' | 'start'>>;
 }
 
 export function partitionNames(count: number): string[] {

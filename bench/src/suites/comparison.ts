@@ -18,7 +18,8 @@ import { defineSuite, type OptionsOf } from '../harness/suite.js';
 const IDS = OTHER_SYSTEMS.map(({ id }) => id);
 
 const FLAGS = {
-  only: flag(listOf(oneOf(IDS)), 'the systems beside Mendlog', { default: IDS.join() }),
+  only: optional(listOf(oneOf(IDS)), `the systems beside Mendlog (default: ${IDS.join()})`),
+  conditional: toggle('measure conditional updates instead of appends, beside nats and etcd'),
   outstanding: optional(listOf(COUNT), 'calls in flight (default: 1,64,1024, or none with --rate)'),
   rate: optional(listOf(COUNT), 'calls per second (default: 500, or none with --outstanding)'),
   rounds: flag(COUNT, 'windows per client and load', { default: 3, smoke: 1 }),
@@ -43,6 +44,7 @@ export default defineSuite(FLAGS, async (run, options) => {
     command: ['npm run bench --', ...process.argv.slice(2)].join(' ').replace(/ --json[ =]\S+/, ''),
     date: new Date().toISOString().slice(0, 10),
     machine: `${cpus().length} cores (${cpus()[0]?.model}), Node.js ${process.versions.node}, ${loadKernel().kind} kernel`,
+    isConditional: options.conditional,
     systems: systems.map(({ name, version, partitions }) => ({ name, version, partitions })),
     rows,
   };
@@ -52,10 +54,15 @@ export default defineSuite(FLAGS, async (run, options) => {
 });
 
 /** Mendlog runs only the clients that one of the other systems can be compared with. */
-function systemsOf({ only, partitions, warmUp }: Options, isSmoke: boolean): System[] {
-  const others = OTHER_SYSTEMS.filter(({ id }) => only.includes(id));
+function systemsOf({ only, conditional, partitions, warmUp }: Options, isSmoke: boolean): System[] {
+  const offered = OTHER_SYSTEMS.filter((system) => !conditional || system.conditional !== undefined);
+  const missing = only?.find((name) => !offered.some(({ id }) => id === name));
+  if (missing !== undefined)
+    throw new Error(`--conditional does not measure ${missing}: use ${offered.map(({ id }) => id).join(' or ')}`);
+  const others = offered.filter(({ id }) => only?.includes(id) ?? true);
   const accessPaths = new Set(others.flatMap(({ clients }) => clients.map(({ accessPath }) => accessPath)));
-  return [mendlog, ...others].map((system) => ({
+  const systems = [mendlog, ...others].map((system) => (conditional ? { ...system, ...system.conditional } : system));
+  return systems.map((system) => ({
     ...system,
     clients: system.clients.filter(({ accessPath }) => accessPaths.has(accessPath)),
     partitions: partitions ?? system.partitions,

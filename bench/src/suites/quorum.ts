@@ -1,20 +1,38 @@
-/** Times appends and gets on one partition, each of which two of the three replicas acknowledge. */
+/** Times appends, gets and conditional puts, each of which two of the three replicas acknowledge. */
 
 import { randomBytes } from 'node:crypto';
 import { bytesCodec, createClient } from '@mendlog/client';
-import { flag, SECONDS } from '../harness/flags.js';
+import { COUNT, flag, listOf, oneOf, SECONDS } from '../harness/flags.js';
 import type { Run } from '../harness/run.js';
 import { defineSuite, type OptionsOf } from '../harness/suite.js';
 import { formatCell, printTable } from '../harness/table.js';
 import { type Timing, timeCalls, timingRow } from '../harness/time-calls.js';
 import { writeInBatches } from '../load/bulk-writes.js';
+import { modifyRates, putRates } from '../load/conditional-puts.js';
 import { appendRates, idleCpu, keyBytes, mixedLevels } from '../load/ordinary-calls.js';
 
 const IN_FLIGHT = [1, 64, 1024];
 
-const FLAGS = { seconds: flag(SECONDS, 'seconds per row', { default: 6, smoke: 0.1 }) };
+const PARTS = ['ordinary', 'conditional', 'modify'] as const;
 
-export default defineSuite(FLAGS, async (run, options) => {
+const FLAGS = {
+  seconds: flag(SECONDS, 'seconds per row', { default: 6, smoke: 0.1 }),
+  only: flag(listOf(oneOf(PARTS)), 'the parts to measure', { default: PARTS.join() }),
+  outstanding: flag(listOf(COUNT), 'conditional puts in flight', { default: IN_FLIGHT.join(), smoke: 64 }),
+};
+type Duration = Pick<OptionsOf<typeof FLAGS>, 'seconds'>;
+
+export default defineSuite(FLAGS, async (run, { seconds, only, outstanding }) => {
+  if (only.includes('ordinary')) await printOrdinary(run, { seconds });
+  if (only.every((part) => part === 'ordinary')) return;
+  run.progress('Measuring serial partitions ...');
+  const { urls } = await run.startNodes();
+  const options = { urls, seconds, inFlight: outstanding };
+  if (only.includes('conditional')) printTable('Puts of 256 bytes a second:', await putRates(run, options));
+  if (only.includes('modify')) printTable('Clients that modify one key:', await modifyRates(run, options));
+});
+
+async function printOrdinary(run: Run, options: Duration): Promise<void> {
   printTable('Random values of 256 bytes:', (await timeQuorum(run, options)).map(timingRow));
   run.progress('Measuring other kinds of load ...');
   const { seconds } = options;
@@ -29,9 +47,9 @@ export default defineSuite(FLAGS, async (run, options) => {
     'JSON events of 200 bytes:',
     figures.map(([measurement, figure]) => ({ labels: { measurement }, samples: 1, figures: { figure } })),
   );
-});
+}
 
-export async function timeQuorum(run: Run, { seconds }: OptionsOf<typeof FLAGS>): Promise<Timing[]> {
+export async function timeQuorum(run: Run, { seconds }: Duration): Promise<Timing[]> {
   run.progress('Timing quorum writes and reads ...');
   await using nodes = await run.startNodes();
   await using client = createClient({ nodes: nodes.urls, consistency: 'QUORUM', timeoutMs: 60_000 });

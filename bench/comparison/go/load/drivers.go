@@ -23,7 +23,9 @@ var ctx = context.Background()
 
 var drivers = map[string]func(target) write{
 	"nats":            natsWrite,
+	"nats-kv":         natsUpdate,
 	"etcd":            etcdWrite,
+	"etcd-txn":        etcdUpdate,
 	"kafka":           kafkaWrite,
 	"cassandra":       cassandraWrite,
 	"mendlog":         mendlogWrite,

@@ -2,12 +2,18 @@
 
 import { join } from 'node:path';
 import { freePorts } from '@mendlog/node/free-ports';
+import { updateOwnKeys } from '../../load/own-keys.js';
 import { fromNpm, inKit, pinned } from '../kits.js';
 import { randomValues } from '../random-values.js';
 import { HOST, type Site, type System } from '../system.js';
 
 interface Etcd3 {
-  Etcd3: new (options: object) => { kv: { put(request: { key: Buffer; value: Buffer }): Promise<unknown> } };
+  Etcd3: new (options: object) => {
+    kv: {
+      put(request: { key: Buffer; value: Buffer }): Promise<unknown>;
+      txn(request: object): Promise<{ succeeded: boolean; header: { revision: string } }>;
+    };
+  };
 }
 
 export const etcd: System = {
@@ -36,6 +42,24 @@ export const etcd: System = {
     const { kv } = new (fromNpm<Etcd3>('etcd3').Etcd3)({ hosts: addresses });
     const nextValue = randomValues(valueBytes);
     return (n) => kv.put({ key: Buffer.from(`js/${String(n).padStart(12, '0')}`), value: nextValue() });
+  },
+
+  conditional: {
+    id: 'etcd-txn',
+    async connect({ addresses, valueBytes }) {
+      const { kv } = new (fromNpm<Etcd3>('etcd3').Etcd3)({ hosts: addresses });
+      const nextValue = randomValues(valueBytes);
+      const update = async (name: string, revision = '0'): Promise<string> => {
+        const key = Buffer.from(name);
+        const { succeeded, header } = await kv.txn({
+          compare: [{ key, target: 'Mod', result: 'Equal', mod_revision: revision }],
+          success: [{ request_put: { key, value: nextValue() } }],
+        });
+        if (!succeeded) throw new Error(`${name} has changed`);
+        return header.revision;
+      };
+      return updateOwnKeys('js', [update]);
+    },
   },
 };
 

@@ -1,6 +1,8 @@
 /** Mendlog with its defaults. Its addresses are each partition's coordinator, followed by all nodes. */
 
 import { bytesCodec, createClient } from '@mendlog/client';
+import { conditionalPuts } from '../../load/conditional-puts.js';
+import { updateOwnKeys } from '../../load/own-keys.js';
 import { pinned } from '../kits.js';
 import { randomValues } from '../random-values.js';
 import { OURS } from '../results.js';
@@ -30,5 +32,13 @@ export const mendlog: System = {
     const logs = partitionNames(partitions).map((name) => client.partition(name, { codec: bytesCodec }));
     const nextValue = randomValues(valueBytes);
     return (n) => roundRobin(logs, n).append(nextValue());
+  },
+
+  conditional: {
+    id: 'mendlog-serial',
+    async connect({ addresses, partitions, valueBytes }) {
+      const client = createClient({ nodes: addresses.slice(partitions), consistency: 'QUORUM' });
+      return updateOwnKeys('js', conditionalPuts(client, partitionNames(partitions), randomValues(valueBytes)));
+    },
   },
 };

@@ -1,8 +1,9 @@
-/** NATS JetStream: three-replica file streams that flush every write. Clients connect to each leader. */
+/** NATS JetStream: three-replica file streams, or key-value buckets, that flush every write. Clients connect to each leader. */
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { freePorts } from '@mendlog/node/free-ports';
+import { type Update, updateOwnKeys } from '../../load/own-keys.js';
 import { fromNpm, inKit, pinned } from '../kits.js';
 import { randomValues } from '../random-values.js';
 import { HOST, partitionNames, roundRobin, type Site, type System } from '../system.js';
@@ -15,6 +16,11 @@ interface Stream {
   readonly cluster: { readonly leader?: string; readonly replicas?: readonly { current: boolean }[] };
 }
 
+interface Streams {
+  add(config: object): Promise<Stream>;
+  info(name: string): Promise<Stream>;
+}
+
 export interface JetStream {
   jetstream(
     connection: Connection,
@@ -23,9 +29,16 @@ export interface JetStream {
   jetstreamManager(
     connection: Connection,
     options: object,
-  ): Promise<{
-    streams: { add(config: object): Promise<Stream>; info(name: string): Promise<Stream> };
-  }>;
+  ): Promise<{ streams: Streams }>;
+}
+
+interface KeyValue {
+  Kvm: new (
+    jetStream: object,
+  ) => {
+    create(name: string, options: object): Promise<unknown>;
+    open(name: string): Promise<{ update(key: string, value: Buffer, revision: number): Promise<number> }>;
+  };
 }
 
 export const nats: System = {
@@ -40,28 +53,53 @@ export const nats: System = {
     { name: 'nats.go', language: 'Go', accessPath: 'client' },
   ],
 
-  async start(site) {
-    const { partitions, processes } = site;
-    const listens = await startNats(site);
-    const connection = await processes.until(() => connectTo(roundRobin(listens, 0)));
-    const leaders: string[] = [];
-    for (const name of partitionNames(partitions))
-      leaders.push(roundRobin(listens, await processes.until(() => addStream(connection, name))));
-    await connection.close();
-    return leaders;
-  },
+  start: (site) => startWith(site, addStream),
 
   async connect({ addresses, partitions, valueBytes }) {
-    const { jetstream } = fromNpm<JetStream>('@nats-io/jetstream');
-    const leaders = [...new Set(addresses)];
-    const clients = (await Promise.all(leaders.map(connectTo))).map((one) =>
-      jetstream(one, { timeout: 30_000 }),
-    );
-    const byStream = addresses.map((address) => roundRobin(clients, leaders.indexOf(address)));
+    const byStream = await clientsOf(addresses);
     const [subjects, nextValue] = [partitionNames(partitions), randomValues(valueBytes)];
     return (n) => roundRobin(byStream, n).publish(roundRobin(subjects, n), nextValue());
   },
+
+  conditional: {
+    id: 'nats-kv',
+    name: 'NATS KV',
+    clients: [
+      { name: '@nats-io/kv', language: 'Node.js', accessPath: 'client' },
+      { name: 'nats.go', language: 'Go', accessPath: 'client' },
+    ],
+    start: (site) => startWith(site, addBucket),
+    async connect({ addresses, partitions, valueBytes }) {
+      const { Kvm } = fromNpm<KeyValue>('@nats-io/kv');
+      const [byBucket, nextValue] = [await clientsOf(addresses), randomValues(valueBytes)];
+      const updates = partitionNames(partitions).map(async (name, i): Promise<Update<number>> => {
+        const bucket = await new Kvm(roundRobin(byBucket, i)).open(name);
+        return (key, revision = 0) => bucket.update(key, nextValue(), revision);
+      });
+      return updateOwnKeys('js', await Promise.all(updates));
+    },
+  },
 };
+
+/** Starts the servers, adds a stream or bucket for each partition, and resolves to the addresses of their leaders. */
+async function startWith(site: Site, add: typeof addStream): Promise<string[]> {
+  const { partitions, processes } = site;
+  const listens = await startNats(site);
+  const connection = await processes.until(() => connectTo(roundRobin(listens, 0)));
+  const leaders: string[] = [];
+  for (const name of partitionNames(partitions))
+    leaders.push(roundRobin(listens, await processes.until(() => add(connection, name))));
+  await connection.close();
+  return leaders;
+}
+
+/** Returns a client for each address. Equal addresses share one. */
+async function clientsOf(addresses: readonly string[]): Promise<ReturnType<JetStream['jetstream']>[]> {
+  const { jetstream } = fromNpm<JetStream>('@nats-io/jetstream');
+  const leaders = [...new Set(addresses)];
+  const clients = (await Promise.all(leaders.map(connectTo))).map((one) => jetstream(one, { timeout: 30_000 }));
+  return addresses.map((address) => roundRobin(clients, leaders.indexOf(address)));
+}
 
 /** Starts three servers, and resolves to their addresses. */
 export async function startNats({ folder, processes }: Site): Promise<string[]> {
@@ -89,10 +127,25 @@ export function connectTo(address: string): Promise<Connection> {
 
 /** Creates the stream if it is missing, and resolves to the number of its leader. */
 export async function addStream(connection: Connection, name: string): Promise<number> {
-  const { streams } = await fromNpm<JetStream>('@nats-io/jetstream').jetstreamManager(connection, {
-    timeout: 1000,
-  });
+  const streams = await streamsOf(connection);
   await streams.add({ name, subjects: [name], storage: 'file', num_replicas: 3 });
+  return await leaderOf(connection, name);
+}
+
+/** Creates the bucket if it is missing, and resolves to the number of its leader. */
+async function addBucket(connection: Connection, name: string): Promise<number> {
+  const client = fromNpm<JetStream>('@nats-io/jetstream').jetstream(connection, { timeout: 1000 });
+  await new (fromNpm<KeyValue>('@nats-io/kv').Kvm)(client).create(name, { storage: 'file', replicas: 3, history: 1 });
+  return await leaderOf(connection, `KV_${name}`);
+}
+
+async function streamsOf(connection: Connection): Promise<Streams> {
+  const { jetstreamManager } = fromNpm<JetStream>('@nats-io/jetstream');
+  return (await jetstreamManager(connection, { timeout: 1000 })).streams;
+}
+
+async function leaderOf(connection: Connection, name: string): Promise<number> {
+  const streams = await streamsOf(connection);
   const { leader, replicas = [] } = (await streams.info(name)).cluster;
   if (!leader || replicas.filter(({ current }) => current).length < 2)
     throw new Error(`${name} lacks replicas`);

@@ -37,7 +37,7 @@ interface KeyValue {
     jetStream: object,
   ) => {
     create(name: string, options: object): Promise<unknown>;
-    open(name: string): Promise<{ update(key: string, value: Buffer, revision: number): Promise<number> }>;
+    open(name: string): Promise<{ put(key: string, value: Buffer, options: { previousSeq: number }): Promise<number> }>;
   };
 }
 
@@ -74,7 +74,8 @@ export const nats: System = {
       const [byBucket, nextValue] = [await clientsOf(addresses), randomValues(valueBytes)];
       const updates = partitionNames(partitions).map(async (name, i): Promise<Update<number>> => {
         const bucket = await new Kvm(roundRobin(byBucket, i)).open(name);
-        return (key, revision = 0) => bucket.update(key, nextValue(), revision);
+        // This is what update() does, but that refuses the revision of a new key.
+        return (key, previousSeq = 0) => bucket.put(key, nextValue(), { previousSeq });
       });
       return updateOwnKeys('js', await Promise.all(updates));
     },

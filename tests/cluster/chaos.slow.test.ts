@@ -46,7 +46,7 @@ describe('chaos', () => {
       await using command = chaos(['--seconds', '10', '--seed', '7', '--schedule', 'rolling'], folder.path);
       const { status, stdout, stderr } = await command.ended;
       expect({ status, stderr }, stdout).toEqual({ status: 0, stderr: '' });
-      expect(lastLine(stdout)).toMatch(/ ok, 0 fail, 0 unknown\).* restart [1-9].*; 0 violations$/);
+      expect(lastLine(stdout)).toMatch(/ ok, 0 fail, 0 unknown, \d+ conflict\).* restart [1-9].*; 0 violations$/);
     },
     TIMEOUT_MS,
   );
@@ -72,7 +72,8 @@ describe('chaos', () => {
       await using check = startCommand(process.execPath, [CHECK_HISTORY, history]);
       const checked = await check.ended;
       expect(checked.status, checked.stdout).toBe(0);
-      expect(checked.stdout).toContain('8 final reads');
+      expect(checked.stdout).toContain('9 final reads');
+      expect(checked.stdout).toMatch(/conditions: 0 violations, [1-9]/);
     },
     TIMEOUT_MS,
   );

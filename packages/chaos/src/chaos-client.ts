@@ -1,16 +1,18 @@
 /**
  * One workload client: makes one call at a time on a few keys shared by all clients. Results go into the history, and
- * scan results to the ScanJudge, which checks them against the writes.
+ * scan results to the ScanJudge, which checks them against the writes. In the serial partition, conditional puts race
+ * each other and the plain calls.
  */
 import { setTimeout as delay } from 'node:timers/promises';
-import { type Client, MendlogError, type Partition, textCodec } from '@mendlog/client';
-import { parseRecordId, toMendlogError, type Version } from '@mendlog/core';
+import { type Client, type KeyConditions, MendlogError, type Partition, textCodec } from '@mendlog/client';
+import { formatVersion, parseRecordId, toMendlogError, type Version } from '@mendlog/core';
 import type { Seeded } from '@mendlog/core/conformance';
 import type { Operation, OperationKind, ScanJudge, ScannedRecord } from '@mendlog/sim';
 import { type CalledKind, isExpected, outcomeOf } from '@mendlog/sim';
 import type { Recorder } from './recorder.js';
 
-export const PARTITIONS = ['p1', 'p2'] as const;
+const SERIAL = 'p3@serial';
+export const PARTITIONS = ['p1', 'p2', SERIAL] as const;
 export const KEYS = ['a', 'b', 'c'] as const;
 
 const WEIGHTS: readonly (readonly [kind: OperationKind | 'scan', weight: number])[] = [
@@ -20,6 +22,10 @@ const WEIGHTS: readonly (readonly [kind: OperationKind | 'scan', weight: number]
   ['append', 22],
   ['scan', 4],
 ];
+/** The share of the serial partition's turns that are conditional puts. */
+const CONDITIONAL_PERCENT = 60;
+/** The share of conditional puts that read their key first. The others expect what the client saw last. */
+const FRESH_PERCENT = 75;
 /** Maximum pause between calls, to leave CPU time for the nodes. */
 const THINKING_MS_MAX = 3;
 /** Pause after a failure, so that a cluster without a quorum is not flooded with requests. */
@@ -38,6 +44,13 @@ export interface ChaosClientOptions {
   readonly recorder: Recorder;
   readonly judge: ScanJudge;
   readonly tally: Tally;
+}
+
+interface Target {
+  readonly name: string;
+  readonly key: string;
+  /** Makes a put conditional. Null expects the key to be absent. */
+  readonly expectedVersion?: Version | null;
 }
 
 /** Statistics of all clients, kept alongside the history. */
@@ -69,6 +82,8 @@ const UNEXPECTED_KEPT_MAX = 20;
 
 export class ChaosClient {
   readonly #options: ChaosClientOptions;
+  /** The version that this client last saw of each key of the serial partition, or null if it was absent. */
+  readonly #seen = new Map<string, Version | null>();
   #writes = 0;
 
   constructor(options: ChaosClientOptions) {
@@ -79,14 +94,24 @@ export class ChaosClient {
   async run(signal: AbortSignal): Promise<void> {
     const { seeded, recorder } = this.#options;
     while (!signal.aborted && !recorder.isFull) {
-      const name = seeded.of(PARTITIONS);
-      const kind = seeded.weighted(WEIGHTS);
-      const isDone = kind === 'scan' ? await this.#scan(name) : await this.#call(kind, name, seeded.of(KEYS));
+      const isDone = await this.#turn(seeded.of(PARTITIONS), seeded.of(KEYS));
       await delay(isDone ? seeded.below(THINKING_MS_MAX + 1) : PAUSE_AFTER_FAILURE_MS);
     }
   }
 
-  async #call(kind: OperationKind, name: string, key: string): Promise<boolean> {
+  /** Resolves to false after a failure. A conflict is not one. */
+  async #turn(name: string, key: string): Promise<boolean> {
+    const { seeded } = this.#options;
+    if (name === SERIAL && seeded.percent(CONDITIONAL_PERCENT)) {
+      if (seeded.percent(FRESH_PERCENT)) await this.#call('get', { name, key });
+      return await this.#call('put', { name, key, expectedVersion: this.#seen.get(key) ?? null });
+    }
+    const kind = seeded.weighted(WEIGHTS);
+    return kind === 'scan' ? await this.#scan(name) : await this.#call(kind, { name, key });
+  }
+
+  async #call(kind: OperationKind, target: Target): Promise<boolean> {
+    const { name, key, expectedVersion } = target;
     const { number, recorder, judge, tally } = this.#options;
     const isWritten = kind === 'put' || kind === 'append';
     const common = {
@@ -100,8 +125,10 @@ export class ChaosClient {
     if (kind !== 'get') judge.issue(name, { ...write, isRetried: kind === 'append' });
     const start = recorder.now();
     let ended: Pick<Operation, 'value' | 'version' | 'end' | 'outcome'>;
+    let isConflict = false;
     try {
-      const result = await this.#perform(kind, { name, key, value: value ?? '' });
+      const result = await this.#perform(kind, target, value ?? '');
+      if (name === SERIAL && kind !== 'append') this.#seen.set(key, kind === 'delete' ? null : result.version);
       ended = {
         value: kind === 'get' ? result.value : value,
         version: result.version,
@@ -112,18 +139,21 @@ export class ChaosClient {
         judge.acknowledge(name, { ...write, version: result.version });
     } catch (thrown) {
       const error = toMendlogError(thrown);
-      const outcome = outcomeOf(kind, error.code);
+      isConflict = expectedVersion !== undefined && error.code === 'CONFLICT';
+      const outcome = isConflict ? 'fail' : outcomeOf(kind, error.code);
       ended = { value, version: null, end: recorder.now(), outcome };
       if (kind !== 'get') judge.end(name, write, outcome);
-      tally.failed(kind, error);
+      if (!isConflict) tally.failed(kind, error);
     }
-    await recorder.add({ ...common, ...ended, start });
-    return ended.outcome === 'ok';
+    const condition = expectedVersion === undefined ? {} : { condition: { expectedVersion, isConflict } };
+    await recorder.add({ ...common, ...ended, ...condition, start });
+    return ended.outcome === 'ok' || isConflict;
   }
 
   async #perform(
     kind: OperationKind,
-    { name, key, value }: { name: string; key: string; value: string },
+    { name, key, expectedVersion }: Target,
+    value: string,
   ): Promise<{ value: string | null; version: Version | null }> {
     const partition = this.#partition(name);
     if (kind === 'get') {
@@ -134,7 +164,7 @@ export class ChaosClient {
     }
     const { version } =
       kind === 'put'
-        ? await partition.put(key, value)
+        ? await partition.put(key, value, conditionOf(expectedVersion))
         : kind === 'delete'
           ? await partition.delete(key)
           : await partition.append(value);
@@ -174,6 +204,11 @@ export class ChaosClient {
   #partition(name: string): Partition<string> {
     return this.#options.client.partition(name, { codec: textCodec });
   }
+}
+
+function conditionOf(expected: Target['expectedVersion']): KeyConditions {
+  if (expected === undefined) return {};
+  return expected === null ? { ifAbsent: true } : { ifVersion: formatVersion(expected) };
 }
 
 export function versionOf(text: string): Version {

@@ -1,5 +1,5 @@
 /** Formats a result as lines of text: each verdict, then a one-line summary. */
-import { describeReport } from '@mendlog/sim';
+import { describeOutcomes, describeReport } from '@mendlog/sim';
 import { FAULT_KINDS } from './fault.js';
 import type { ChaosResult } from './run-chaos.js';
 
@@ -25,12 +25,10 @@ export function describeResult(result: ChaosResult): string[] {
 
 function summaryOf(result: ChaosResult): string {
   const { history, faults, tally } = result;
-  const count = (outcome: string) =>
-    history.operations.filter((operation) => operation.outcome === outcome).length;
   const kinds = FAULT_KINDS.map((kind) => `${kind} ${faults.get(kind) ?? 0}`).join(', ');
   const changes = [...tally.changes].map(([change, count]) => `${change} ${count}`).join(', ');
   return (
-    `${history.operations.length} operations (${count('ok')} ok, ${count('fail')} fail, ${count('unknown')} unknown); ` +
+    `${history.operations.length} operations (${describeOutcomes(history.operations)}); ` +
     `${tally.scans} scans (${tally.failedScans} failed); ` +
     `${changes === '' ? '' : `partitions: ${changes}; `}faults: ${kinds}; ${violationsOf(result)} violations`
   );

@@ -7,7 +7,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { type Client, createClient } from '@mendlog/client';
 import { MendlogError, toMendlogError } from '@mendlog/core';
 import { Seeded } from '@mendlog/core/conformance';
-import { type CheckReport, checkHistory, type History, isExpected, ScanJudge } from '@mendlog/sim';
+import { type CheckReport, checkHistory, checkVersionChains, type History, isExpected, ScanJudge } from '@mendlog/sim';
 import { availableFaults } from './available-faults.js';
 import { ChaosClient, PARTITIONS, Tally } from './chaos-client.js';
 import { Cluster, neighbourOf } from './cluster.js';
@@ -128,7 +128,8 @@ export async function runChaos(run: ChaosRun): Promise<ChaosResult> {
   }
   failures.push(...tally.unexpected);
   const history = recorder.history();
-  return { history, faults, tally, reports: [...checkHistory(history), ...judge.reports()], failures };
+  const reports = [...checkHistory(history), checkVersionChains(history), ...judge.reports()];
+  return { history, faults, tally, reports, failures };
 }
 
 /**

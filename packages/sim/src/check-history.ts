@@ -7,6 +7,8 @@
 import { createReadStream } from 'node:fs';
 import { checkHistory } from './checkers/check-history.js';
 import { describeReport } from './checkers/describe-report.js';
+import { checkVersionChains } from './checkers/version-chain.js';
+import { describeOutcomes } from './history/describe-outcomes.js';
 import type { History } from './history/history.js';
 import { readHistory } from './history/read-history.js';
 
@@ -22,7 +24,7 @@ async function run(args: readonly string[]): Promise<number> {
   } catch (error) {
     return refuse(`${file}: ${error instanceof Error ? error.message : error}`);
   }
-  const reports = checkHistory(history);
+  const reports = [...checkHistory(history), checkVersionChains(history)];
   console.log(summaryOf(history));
   for (const line of reports.flatMap(describeReport)) console.log(line);
   return reports.every(({ violationCount }) => violationCount === 0) ? 0 : VIOLATED;
@@ -34,9 +36,8 @@ function refuse(message: string): number {
 }
 
 function summaryOf({ operations, finals }: History): string {
-  const count = (outcome: string) => operations.filter((operation) => operation.outcome === outcome).length;
   const clients = new Set(operations.map(({ client }) => client)).size;
-  return `${operations.length} operations of ${clients} clients (${count('ok')} ok, ${count('fail')} fail, ${count('unknown')} unknown), ${finals.size} final reads`;
+  return `${operations.length} operations of ${clients} clients (${describeOutcomes(operations)}), ${finals.size} final reads`;
 }
 
 process.exitCode = await run(process.argv.slice(2));

@@ -63,7 +63,7 @@ describe('history line', () => {
   });
 
   test.each<[Record<string, unknown>, string]>([
-    [{ op: 'read' }, '"op" must be put, get, delete, append, trim or final, not "read"'],
+    [{ op: 'read' }, '"op" must be put, get, delete, append, cas, trim or final, not "read"'],
     [{ client: -1 }, '"client" must be an integer from 0 to 2^53 - 1, not -1'],
     [{ client: '1' }, '"client" must be an integer from 0 to 2^53 - 1, not "1"'],
     [{ start: 1.5 }, '"start" must be an integer from 0 to 2^53 - 1, not 1.5'],

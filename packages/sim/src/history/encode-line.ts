@@ -12,7 +12,11 @@ export function encodeLine(line: HistoryLine): string {
     const { op, partition, to, start, end, outcome } = line;
     return JSON.stringify({ op, partition, to, start, end, outcome });
   }
-  const { client, op, partition, key, value, start, end, outcome } = line;
+  const { client, op, partition, key, value, start, end, outcome, condition } = line;
   const version = line.version === null ? null : formatVersion(line.version);
-  return JSON.stringify({ client, op, partition, key, value, version, start, end, outcome });
+  if (condition === undefined)
+    return JSON.stringify({ client, op, partition, key, value, version, start, end, outcome });
+  const expectedVersion = condition.expectedVersion === null ? null : formatVersion(condition.expectedVersion);
+  const ending = { start, end, outcome: condition.isConflict ? 'conflict' : outcome };
+  return JSON.stringify({ client, op: 'cas', partition, key, value, expectedVersion, version, ...ending });
 }

@@ -26,6 +26,15 @@ export interface Operation {
   /** When the response arrived. Null if none did, in which case the outcome is unknown. */
   readonly end: number | null;
   readonly outcome: Outcome;
+  /** Present if a put is conditional. A file has such a put as a `cas` line. */
+  readonly condition?: PutCondition;
+}
+
+export interface PutCondition {
+  /** The version that the key must have, or null if it must be absent. */
+  readonly expectedVersion: Version | null;
+  /** Whether the put failed because the condition was false. A file has this as the outcome `conflict`. */
+  readonly isConflict: boolean;
 }
 
 /** The appended records of a partition, as read at ALL after healing. */

@@ -37,6 +37,7 @@ export function parseLine(text: string): HistoryLine {
   }
   const fields = fieldsOf(text);
   if (fields.op === 'final') return finalRead(fields);
+  if (fields.op === 'cas') return conditionalPut(fields);
   return fields.op === 'trim' ? trim(fields) : operation(fields);
 }
 
@@ -65,7 +66,7 @@ function checkNames(fields: Fields, names: readonly string[]): void {
 }
 
 function operation(fields: Fields): Operation {
-  const op = oneOf(OPERATION_KINDS, 'op', fields.op, 'put, get, delete, append, trim or final');
+  const op = oneOf(OPERATION_KINDS, 'op', fields.op, 'put, get, delete, append, cas, trim or final');
   checkNames(fields, OPERATION_FIELDS);
   const read: Operation = {
     client: wholeNumber('client', fields.client),
@@ -78,6 +79,17 @@ function operation(fields: Fields): Operation {
   };
   checkConsistency(read);
   return read;
+}
+
+function conditionalPut(fields: Fields): Operation {
+  checkNames(fields, [...OPERATION_FIELDS, 'expectedVersion']);
+  const { expectedVersion: expected, ...others } = fields;
+  const outcome = oneOf([...OUTCOMES, 'conflict'], 'outcome', fields.outcome, 'ok, conflict, fail or unknown');
+  const isConflict = outcome === 'conflict';
+  const put = operation({ ...others, op: 'put', outcome: isConflict ? 'fail' : outcome });
+  if (outcome === 'ok' && put.version === null) throw malformed('a successful cas must have a "version"');
+  const expectedVersion = expected === null ? null : versionOf('expectedVersion', expected);
+  return { ...put, condition: { expectedVersion, isConflict } };
 }
 
 /** Parses a call's start, end and outcome. */

@@ -1,5 +1,5 @@
 // The chaos command as a process: one fault of each kind, a history that anyone can check, and nothing left behind.
-import { readdirSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { type Command, startCommand, untilPrinted } from '@mendlog/test-support/command';
 import { processesWith } from '@mendlog/test-support/processes';
@@ -40,13 +40,17 @@ function lastLine(stdout: string): string {
 
 describe('chaos', () => {
   test(
-    'chaos: no call fails in a rolling restart',
+    'chaos: no call fails in a rolling restart, except for writes that the handover of a serial partition interrupts',
     async () => {
       using folder = temporaryFolder();
-      await using command = chaos(['--seconds', '10', '--seed', '7', '--schedule', 'rolling'], folder.path);
+      const history = join(folder.path, 'history.jsonl');
+      const args = ['--seconds', '10', '--seed', '7', '--schedule', 'rolling', '--history', history];
+      await using command = chaos(args, folder.path);
       const { status, stdout, stderr } = await command.ended;
       expect({ status, stderr }, stdout).toEqual({ status: 0, stderr: '' });
-      expect(lastLine(stdout)).toMatch(/ ok, 0 fail, 0 unknown, \d+ conflict\).* restart [1-9].*; 0 violations$/);
+      expect(lastLine(stdout)).toMatch(/ ok, 0 fail, \d+ unknown, \d+ conflict\).* restart [1-9].*; 0 violations$/);
+      const unknown = readFileSync(history, 'utf8').match(/^\{"client".*"outcome":"unknown"\}$/gm) ?? [];
+      expect(unknown.filter((line) => !line.includes('@serial'))).toEqual([]);
     },
     TIMEOUT_MS,
   );

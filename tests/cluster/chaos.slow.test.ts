@@ -48,7 +48,9 @@ describe('chaos', () => {
       await using command = chaos(args, folder.path);
       const { status, stdout, stderr } = await command.ended;
       expect({ status, stderr }, stdout).toEqual({ status: 0, stderr: '' });
-      expect(lastLine(stdout)).toMatch(/ ok, 0 fail, \d+ unknown, \d+ conflict\).* restart [1-9].*; 0 violations$/);
+      expect(lastLine(stdout)).toMatch(
+        / ok, 0 fail, \d+ unknown, \d+ conflict\).* restart [1-9].*; 0 violations$/,
+      );
       const unknown = readFileSync(history, 'utf8').match(/^\{"client".*"outcome":"unknown"\}$/gm) ?? [];
       expect(unknown.filter((line) => !line.includes('@serial'))).toEqual([]);
     },

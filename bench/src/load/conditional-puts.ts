@@ -22,11 +22,16 @@ interface Options {
 }
 
 /** Returns a conditional update for the serial partition of each name. */
-export function conditionalPuts(client: Client, names: readonly string[], value: () => Uint8Array): Update<string>[] {
+export function conditionalPuts(
+  client: Client,
+  names: readonly string[],
+  value: () => Uint8Array,
+): Update<string>[] {
   return names.map((name) => {
     const partition = client.partition(`${name}@serial`, { codec: bytesCodec });
     return async (key, ifVersion) =>
-      (await partition.put(key, value(), ifVersion === undefined ? { ifAbsent: true } : { ifVersion })).version;
+      (await partition.put(key, value(), ifVersion === undefined ? { ifAbsent: true } : { ifVersion }))
+        .version;
   });
 }
 

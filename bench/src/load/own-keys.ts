@@ -8,7 +8,10 @@ export type Update<Version> = (key: string, version: Version | undefined) => Pro
  * Returns a call that updates an idle key, using each of `updates` (one for each partition) in turn. A key whose update
  * fails is given up, because its version is then unknown.
  */
-export function updateOwnKeys<Version>(prefix: string, updates: readonly Update<Version>[]): () => Promise<void> {
+export function updateOwnKeys<Version>(
+  prefix: string,
+  updates: readonly Update<Version>[],
+): () => Promise<void> {
   const partitions = updates.map((update) => {
     const idle: { key: string; version?: Version }[] = [];
     return { update, idle };

@@ -58,10 +58,14 @@ function systemsOf({ only, conditional, partitions, warmUp }: Options, isSmoke: 
   const offered = OTHER_SYSTEMS.filter((system) => !conditional || system.conditional !== undefined);
   const missing = only?.find((name) => !offered.some(({ id }) => id === name));
   if (missing !== undefined)
-    throw new Error(`--conditional does not measure ${missing}: use ${offered.map(({ id }) => id).join(' or ')}`);
+    throw new Error(
+      `--conditional does not measure ${missing}: use ${offered.map(({ id }) => id).join(' or ')}`,
+    );
   const others = offered.filter(({ id }) => only?.includes(id) ?? true);
   const accessPaths = new Set(others.flatMap(({ clients }) => clients.map(({ accessPath }) => accessPath)));
-  const systems = [mendlog, ...others].map((system) => (conditional ? { ...system, ...system.conditional } : system));
+  const systems = [mendlog, ...others].map((system) =>
+    conditional ? { ...system, ...system.conditional } : system,
+  );
   return systems.map((system) => ({
     ...system,
     clients: system.clients.filter(({ accessPath }) => accessPaths.has(accessPath)),

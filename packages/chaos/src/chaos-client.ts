@@ -131,7 +131,8 @@ export class ChaosClient {
     let isConflict = false;
     try {
       const result = await this.#perform(kind, target, value ?? '');
-      if (name === SERIAL && kind !== 'append') this.#seen.set(key, kind === 'delete' ? null : result.version);
+      if (name === SERIAL && kind !== 'append')
+        this.#seen.set(key, kind === 'delete' ? null : result.version);
       ended = {
         value: kind === 'get' ? result.value : value,
         version: result.version,

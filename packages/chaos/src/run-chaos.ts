@@ -7,7 +7,14 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { type Client, createClient } from '@mendlog/client';
 import { MendlogError, toMendlogError } from '@mendlog/core';
 import { Seeded } from '@mendlog/core/conformance';
-import { type CheckReport, checkHistory, checkVersionChains, type History, isExpected, ScanJudge } from '@mendlog/sim';
+import {
+  type CheckReport,
+  checkHistory,
+  checkVersionChains,
+  type History,
+  isExpected,
+  ScanJudge,
+} from '@mendlog/sim';
 import { availableFaults } from './available-faults.js';
 import { ChaosClient, PARTITIONS, Tally } from './chaos-client.js';
 import { Cluster, neighbourOf } from './cluster.js';

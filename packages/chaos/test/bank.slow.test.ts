@@ -110,7 +110,9 @@ test(
       await tellers.progress(`after ${kind} of ${nodes}`);
     };
     const { primaries } = preferenceList(BANK, NODE_IDS, NODE_IDS.length);
-    const [owner = 'node1', successor = 'node1'] = primaries.map((name) => NODE_IDS.find((id) => id === name));
+    const [owner = 'node1', successor = 'node1'] = primaries.map((name) =>
+      NODE_IDS.find((id) => id === name),
+    );
 
     await tellers.progress('at the start');
     await suffer('kill', owner);
@@ -130,7 +132,10 @@ test(
       if (key === undefined) ledger.push({ transfer: value, version });
     const balances = new Map<string, number>();
     for (const account of ACCOUNTS)
-      balances.set(account, (await client.partition<number>(BANK).get(account, ALL))?.value ?? OPENING_BALANCE);
+      balances.set(
+        account,
+        (await client.partition<number>(BANK).get(account, ALL))?.value ?? OPENING_BALANCE,
+      );
 
     const sum = [...balances.values()].reduce((total, balance) => total + balance);
     expect.soft(sum, 'the sum of all balances').toBe(ACCOUNTS.length * OPENING_BALANCE);

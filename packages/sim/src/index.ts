@@ -2,12 +2,10 @@ export { checkHistory } from './checkers/check-history.js';
 export type { CheckReport } from './checkers/check-report.js';
 export { describeReport } from './checkers/describe-report.js';
 
-
 export { ScanJudge, type ScannedRecord } from './checkers/scan-judge.js';
 
 export { checkVersionChains } from './checkers/version-chain.js';
 export { describeOutcomes } from './history/describe-outcomes.js';
-
 
 export { encodeLine } from './history/encode-line.js';
 export { type CalledKind, isExpected, outcomeOf } from './history/error-outcome.js';

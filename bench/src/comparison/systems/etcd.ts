@@ -8,7 +8,9 @@ import { randomValues } from '../random-values.js';
 import { HOST, type Site, type System } from '../system.js';
 
 interface Etcd3 {
-  Etcd3: new (options: object) => {
+  Etcd3: new (
+    options: object,
+  ) => {
     kv: {
       put(request: { key: Buffer; value: Buffer }): Promise<unknown>;
       txn(request: object): Promise<{ succeeded: boolean; header: { revision: string } }>;

@@ -38,7 +38,10 @@ export const mendlog: System = {
     id: 'mendlog-serial',
     async connect({ addresses, partitions, valueBytes }) {
       const client = createClient({ nodes: addresses.slice(partitions), consistency: 'QUORUM' });
-      return updateOwnKeys('js', conditionalPuts(client, partitionNames(partitions), randomValues(valueBytes)));
+      return updateOwnKeys(
+        'js',
+        conditionalPuts(client, partitionNames(partitions), randomValues(valueBytes)),
+      );
     },
   },
 };

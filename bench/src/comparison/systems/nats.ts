@@ -26,10 +26,7 @@ export interface JetStream {
     connection: Connection,
     options: object,
   ): { publish(subject: string, value: Buffer): Promise<unknown> };
-  jetstreamManager(
-    connection: Connection,
-    options: object,
-  ): Promise<{ streams: Streams }>;
+  jetstreamManager(connection: Connection, options: object): Promise<{ streams: Streams }>;
 }
 
 interface KeyValue {
@@ -37,7 +34,9 @@ interface KeyValue {
     jetStream: object,
   ) => {
     create(name: string, options: object): Promise<unknown>;
-    open(name: string): Promise<{ put(key: string, value: Buffer, options: { previousSeq: number }): Promise<number> }>;
+    open(
+      name: string,
+    ): Promise<{ put(key: string, value: Buffer, options: { previousSeq: number }): Promise<number> }>;
   };
 }
 
@@ -98,7 +97,9 @@ async function startWith(site: Site, add: typeof addStream): Promise<string[]> {
 async function clientsOf(addresses: readonly string[]): Promise<ReturnType<JetStream['jetstream']>[]> {
   const { jetstream } = fromNpm<JetStream>('@nats-io/jetstream');
   const leaders = [...new Set(addresses)];
-  const clients = (await Promise.all(leaders.map(connectTo))).map((one) => jetstream(one, { timeout: 30_000 }));
+  const clients = (await Promise.all(leaders.map(connectTo))).map((one) =>
+    jetstream(one, { timeout: 30_000 }),
+  );
   return addresses.map((address) => roundRobin(clients, leaders.indexOf(address)));
 }
 
@@ -136,7 +137,11 @@ export async function addStream(connection: Connection, name: string): Promise<n
 /** Creates the bucket if it is missing, and resolves to the number of its leader. */
 async function addBucket(connection: Connection, name: string): Promise<number> {
   const client = fromNpm<JetStream>('@nats-io/jetstream').jetstream(connection, { timeout: 1000 });
-  await new (fromNpm<KeyValue>('@nats-io/kv').Kvm)(client).create(name, { storage: 'file', replicas: 3, history: 1 });
+  await new (fromNpm<KeyValue>('@nats-io/kv').Kvm)(client).create(name, {
+    storage: 'file',
+    replicas: 3,
+    history: 1,
+  });
   return await leaderOf(connection, `KV_${name}`);
 }
 

@@ -16,7 +16,8 @@ export function encodeLine(line: HistoryLine): string {
   const version = line.version === null ? null : formatVersion(line.version);
   if (condition === undefined)
     return JSON.stringify({ client, op, partition, key, value, version, start, end, outcome });
-  const expectedVersion = condition.expectedVersion === null ? null : formatVersion(condition.expectedVersion);
+  const expectedVersion =
+    condition.expectedVersion === null ? null : formatVersion(condition.expectedVersion);
   const ending = { start, end, outcome: condition.isConflict ? 'conflict' : outcome };
   return JSON.stringify({ client, op: 'cas', partition, key, value, expectedVersion, version, ...ending });
 }

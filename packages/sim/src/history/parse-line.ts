@@ -84,7 +84,12 @@ function operation(fields: Fields): Operation {
 function conditionalPut(fields: Fields): Operation {
   checkNames(fields, [...OPERATION_FIELDS, 'expectedVersion']);
   const { expectedVersion: expected, ...others } = fields;
-  const outcome = oneOf([...OUTCOMES, 'conflict'], 'outcome', fields.outcome, 'ok, conflict, fail or unknown');
+  const outcome = oneOf(
+    [...OUTCOMES, 'conflict'],
+    'outcome',
+    fields.outcome,
+    'ok, conflict, fail or unknown',
+  );
   const isConflict = outcome === 'conflict';
   const put = operation({ ...others, op: 'put', outcome: isConflict ? 'fail' : outcome });
   if (outcome === 'ok' && put.version === null) throw malformed('a successful cas must have a "version"');

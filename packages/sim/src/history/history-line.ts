@@ -30,7 +30,7 @@ export interface Operation {
   readonly condition?: PutCondition;
 }
 
-export interface PutCondition {
+interface PutCondition {
   /** The version that the key must have, or null if it must be absent. */
   readonly expectedVersion: Version | null;
   /** Whether the put failed because the condition was false. A file has this as the outcome `conflict`. */

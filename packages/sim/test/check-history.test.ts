@@ -44,6 +44,7 @@ ok    I6   unique versions: 0 violations, 4 checked
 ok    I9   exactly-once append: 0 violations, 1 checked
 ok    I10  session order: 0 violations, 1 checked
 ok    I5   trimmed records stay away: 0 violations, 0 checked
+ok    I3   conditions: 0 violations, 0 checked
 `,
   });
 });

@@ -1,11 +1,24 @@
 /** A small browser client with a subset of the Node.js client's methods. Values are stored as JSON. */
 import { errorOfCall, MendlogError, RecentVersions } from '@mendlog/core';
+import {
+  type AtomicWrite,
+  conditionsOf,
+  expectedHeadOf,
+  expectedOf,
+  expectSerialPartition,
+  type HeadCondition,
+  type KeyConditions,
+  KeyModifier,
+  refuseIfCondition,
+  unlessConditionsUnknown,
+} from '@mendlog/core/logs';
 import type { AppRouter, TailEvent } from '@mendlog/node';
 import { type BrowserRecord, recordOf } from './record.js';
 import { type BrowserSearch, searchOver } from './search.js';
 import { SocketCaller } from './socket.js';
 
 export { type ErrorCode, MendlogError } from '@mendlog/core';
+export type { AtomicWrite, HeadCondition, KeyConditions } from '@mendlog/core/logs';
 export { logsql, type QueryResult, type QueryValue } from '@mendlog/query';
 export type { BrowserRecord } from './record.js';
 export type { CountOptions, CountResult, QueryOptions, SearchHit, SearchOptions } from './search.js';
@@ -31,11 +44,17 @@ export interface WriteResult {
 }
 
 /** The options of `partition.append()`. */
-export interface AppendOptions {
+export interface AppendOptions extends HeadCondition {
   /**
    * A key that makes the append safe to repeat, such as a request ID. For 24 hours by default, calls with the same key,
    * partition and token store one record and return its version.
    */
+  readonly idempotencyKey?: string | undefined;
+}
+
+/** The options of `partition.writeAll()`. */
+export interface WriteAllOptions {
+  /** A key that makes the call safe to repeat after any error. A repeat returns the first result. */
   readonly idempotencyKey?: string | undefined;
 }
 
@@ -86,25 +105,85 @@ const REMEMBERED_MAX = 20_000;
 export class BrowserPartition {
   readonly name: string;
   readonly #caller: SocketCaller;
+  readonly #modifier: KeyModifier;
 
-  constructor(name: string, caller: SocketCaller) {
+  constructor(name: string, caller: SocketCaller, modifier = newModifier()) {
     this.name = name;
     this.#caller = caller;
+    this.#modifier = modifier;
   }
 
-  /** Appends a record. */
-  append(value: unknown, { idempotencyKey }: AppendOptions = {}): Promise<WriteResult> {
-    return this.#write('append', { message: textOf(value), idempotencyKey });
+  /** Appends a record. A false condition gives CONFLICT. */
+  append(value: unknown, options: AppendOptions = {}): Promise<WriteResult> {
+    const message = textOf(value);
+    return this.#named('append', () => {
+      refuseOtherConditions('append', options, ['ifHead']);
+      const ifHead = expectedHeadOf(this.name, options);
+      return this.#write('append', { message, idempotencyKey: options.idempotencyKey, ifHead });
+    });
   }
 
-  /** Stores a value under a key, replacing the previous record. */
-  put(key: string, value: unknown): Promise<WriteResult> {
-    return this.#write('put', { key, message: textOf(value) });
+  /** Stores a value under a key, replacing the previous record. A false condition gives CONFLICT. */
+  put(key: string, value: unknown, options: KeyConditions = {}): Promise<WriteResult> {
+    const message = textOf(value);
+    return this.#named('put', () => this.#write('put', { key, message, ...this.#conditionIn('put', options) }));
   }
 
-  /** Deletes a key. Succeeds even if the key does not exist. */
-  delete(key: string): Promise<WriteResult> {
-    return this.#write('delete', { key });
+  /** Deletes a key. Succeeds even if the key does not exist. A false condition gives CONFLICT. */
+  delete(key: string, options: KeyConditions = {}): Promise<WriteResult> {
+    return this.#named('delete', () => this.#write('delete', { key, ...this.#conditionIn('delete', options) }));
+  }
+
+  /**
+   * Stores puts, deletes and appends all or none, in a partition whose name ends in `@serial`, and returns a result for
+   * each. All conditions refer to the state before the call. If one is false, it rejects with CONFLICT.
+   */
+  writeAll(writes: readonly AtomicWrite<unknown>[], options: WriteAllOptions = {}): Promise<WriteResult[]> {
+    return this.#named('writeAll', async () => {
+      refuseOtherConditions('writeAll', options, []);
+      expectSerialPartition(this.name, 'writeAll');
+      if (!Array.isArray(writes)) throw new MendlogError('BAD_REQUEST', 'writeAll takes an array of writes');
+      conditionsOf(this.name, writes);
+      if (writes.length === 0) return [];
+      const input = { writes: writes.map(jsonOf), idempotencyKey: options.idempotencyKey };
+      const { id, versions, acks } = await this.#call('mutation', 'writeAll', input).catch(unlessConditionsUnknown);
+      return versions.map((version, i) => ({ version, id: id + i, acks }));
+    });
+  }
+
+  /**
+   * Replaces a key's value with the function's result, in a partition whose name ends in `@serial`. The function gets
+   * undefined for an absent key. If another writer changes the key meanwhile, it is called again, up to 256 times, so it
+   * should have no side effects. It is never repeated after an unknown outcome.
+   */
+  async modify<Result>(
+    key: string,
+    change: (value: unknown) => Result | PromiseLike<Result>,
+    options: Record<string, never> = {},
+  ): Promise<WriteResult & { readonly value: Result }> {
+    await this.#named('modify', async () => {
+      refuseOtherConditions('modify', options, []);
+      expectSerialPartition(this.name, 'modify');
+    });
+    return await this.#modifier.run(`${this.name}/${key}`, async () => {
+      const record = await this.#find('get', { key, consistency: 'QUORUM' });
+      const value = await change(record?.value);
+      const condition = record === undefined ? { ifAbsent: true } : { ifVersion: record.version };
+      try {
+        return { ...(await this.put(key, value, condition)), value };
+      } catch (thrown) {
+        if (thrown instanceof MendlogError && thrown.code === 'CONFLICT') return thrown;
+        throw thrown;
+      }
+    });
+  }
+
+  /** Returns the highest counter of a partition whose name ends in `@serial`, or 0 if it was never written. */
+  head(): Promise<number> {
+    return this.#named('head', async () => {
+      expectSerialPartition(this.name, 'head');
+      return (await this.#call('query', 'head', {}).catch(unlessConditionsUnknown)).head;
+    });
   }
 
   /** Returns the current record for a key, or undefined if there is none. */
@@ -169,26 +248,34 @@ export class BrowserPartition {
     }
   }
 
-  async #write(name: 'append' | 'put' | 'delete', input: object): Promise<WriteResult> {
+  async #call<Name extends keyof Calls>(kind: 'query' | 'mutation', name: Name, input: object): Promise<Output<Name>> {
+    return (await this.#caller.call(kind, `records.${name}`, { partitionId: this.name, ...input })) as Output<Name>;
+  }
+
+  /** Adds the names of the call and the partition to an error. */
+  async #named<Result>(call: string, run: () => Promise<Result>): Promise<Result> {
     try {
-      const response = await this.#caller.call('mutation', `records.${name}`, {
-        partitionId: this.name,
-        ...input,
-      });
-      const { version, id, acks } = response as Output<typeof name>;
-      return { version, id, acks };
+      return await run();
     } catch (thrown) {
-      throw errorOfCall(thrown, name, this.name);
+      throw errorOfCall(thrown, call, this.name);
     }
+  }
+
+  /** Returns the fields for the condition of a put or delete. A plain write has none, so older servers accept it. */
+  #conditionIn(call: string, options: KeyConditions): KeyConditions {
+    refuseOtherConditions(call, options, ['ifAbsent', 'ifVersion']);
+    if (expectedOf(this.name, options) === undefined) return {};
+    return { ifAbsent: options.ifAbsent, ifVersion: options.ifVersion };
+  }
+
+  async #write(name: 'append' | 'put' | 'delete', input: object): Promise<WriteResult> {
+    const { version, id, acks } = await this.#call('mutation', name, input);
+    return { version, id, acks };
   }
 
   async #find(name: 'get' | 'read', input: object): Promise<BrowserRecord | undefined> {
     try {
-      const response = await this.#caller.call('query', `records.${name}`, {
-        partitionId: this.name,
-        ...input,
-      });
-      const record = response as Output<typeof name>;
+      const record = await this.#call('query', name, input);
       return record.deleted === true ? undefined : recordOf(record);
     } catch (thrown) {
       if (isNotFound(thrown)) return undefined;
@@ -198,8 +285,7 @@ export class BrowserPartition {
 
   async #page(range: object): Promise<Pick<Output<'scan'>, 'records' | 'next'>> {
     try {
-      const response = await this.#caller.call('query', 'records.scan', { partitionId: this.name, ...range });
-      return response as Output<'scan'>;
+      return await this.#call('query', 'scan', range);
     } catch (thrown) {
       // A partition does not exist until its first write.
       if (isNotFound(thrown)) return { records: [] };
@@ -225,11 +311,26 @@ export function createClient(options: ClientOptions = {}): BrowserClient {
     );
   const { url, token, timeoutMs = TIMEOUT_MS } = options;
   const caller = new SocketCaller({ url: url ?? location.origin, token, timeoutMs });
+  const modifier = newModifier();
   return {
     ...searchOver(caller),
-    partition: (name) => new BrowserPartition(name, caller),
+    partition: (name) => new BrowserPartition(name, caller, modifier),
     close: () => caller.close(),
   };
+}
+
+function newModifier(): KeyModifier {
+  return new KeyModifier({ pause: (ms) => pause(ms, undefined), random: Math.random });
+}
+
+/** Throws BAD_REQUEST for a condition that is misspelled, or is not among those that the call takes. */
+function refuseOtherConditions(call: string, options: object, taken: readonly string[]): void {
+  for (const name in options) if (!taken.includes(name)) refuseIfCondition(call, name, Reflect.get(options, name));
+}
+
+function jsonOf(write: AtomicWrite<unknown>): object {
+  if ('append' in write) return { ...write, append: textOf(write.append) };
+  return 'put' in write ? { ...write, value: undefined, message: textOf(write.value) } : write;
 }
 
 function textOf(value: unknown): string {

@@ -6,6 +6,7 @@ import { exitStatusOf } from '../src/common/exit-status.js';
 test.each([
   ['NOT_FOUND', {}, 2],
   ['BAD_REQUEST', { isPartlyWritten: true }, 1],
+  ['CONFLICT', {}, 5],
   ['WRITE_TIMEOUT', {}, 3],
   ['UNAVAILABLE', {}, 4],
   ['UNAVAILABLE', { isPartlyWritten: false }, 4],

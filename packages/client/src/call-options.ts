@@ -3,7 +3,7 @@
 import { createHash } from 'node:crypto';
 import { types } from 'node:util';
 import { MendlogError } from '@mendlog/core';
-import { checkIdempotencyKey, IDEMPOTENCY_KEY_LENGTH_MAX, isIdempotencyKey } from '@mendlog/core/logs';
+import { type HeadCondition, type KeyConditions, checkIdempotencyKey, IDEMPOTENCY_KEY_LENGTH_MAX, isIdempotencyKey } from '@mendlog/core/logs';
 import type { Level, WriteLevel, WriteOrder } from '@mendlog/core/quorum';
 import { namesOf } from './option-names.js';
 
@@ -30,23 +30,6 @@ export interface WriteOptions {
    * The outcome of a write in flight is unknown.
    */
   readonly signal?: AbortSignal | undefined;
-}
-
-/**
- * A condition on the key of a put or delete, in a partition whose name ends in `@serial`. If it is false, the call
- * rejects with CONFLICT, whose `details` have the key's `version` or `isAbsent`, and nothing is written.
- */
-export interface KeyConditions {
-  /** Writes only if the key does not exist. */
-  readonly ifAbsent?: boolean | undefined;
-  /** Writes only if the key's record has this version. */
-  readonly ifVersion?: string | undefined;
-}
-
-/** A condition of an append, in a partition whose name ends in `@serial`. */
-export interface HeadCondition {
-  /** Writes only if this is the partition's highest counter. Otherwise, CONFLICT has that counter in `details.head`. */
-  readonly ifHead?: number | undefined;
 }
 
 /** The options of `put()`, `putMany()` and `delete()`. */

@@ -34,7 +34,7 @@ import {
 } from './admin/token-admin.js';
 import { type Codec, codecOf, type Schema, type SchemaWithInput } from './codec.js';
 import { ConditionalWrites } from './conditions/conditional-writes.js';
-import { KeyModifier } from './conditions/key-modifier.js';
+import { KeyModifier } from '@mendlog/core/logs';
 import type { CircuitEvent } from './connections/circuit-breaker.js';
 import { type LocalNode, NodePool } from './connections/node-pool.js';
 import { newRetryBudget } from './connections/retry-budget.js';

@@ -42,8 +42,6 @@ export type {
   AppendOptions,
   CallOptions,
   EntriesOptions,
-  HeadCondition,
-  KeyConditions,
   PutOptions,
   ScanOptions,
   WriteAllOptions,
@@ -51,7 +49,7 @@ export type {
 } from './call-options.js';
 export { type Client, type ClientOptions, createClient, type ValueOptions } from './client.js';
 export { bytesCodec, type Codec, jsonCodec, type Schema, type SchemaWithInput, textCodec } from './codec.js';
-export type { AtomicWrite } from './conditions/atomic-writes.js';
+export type { AtomicWrite, HeadCondition, KeyConditions } from '@mendlog/core/logs';
 export type { CircuitEvent, CircuitState } from './connections/circuit-breaker.js';
 export type { LocalNode } from './connections/node-pool.js';
 export type { ConsumeContext, ConsumeHandler } from './consumers/batch-delivery.js';

@@ -3,12 +3,10 @@
  * ignored them and existing programs must keep running.
  */
 import { adviceForName, MendlogError, similarName } from '@mendlog/core';
+import { refuseIfCondition } from '@mendlog/core/logs';
 
 const warned = new Set<string>();
 const WARNED_MAX = 100;
-const CONDITIONS = ['ifAbsent', 'ifVersion', 'ifHead'];
-const CONDITIONS_ADVICE =
-  'put and delete take ifAbsent or ifVersion, append and appendAll take ifHead, and so does each write of writeAll';
 
 /** The keys of an options type. Omitting one is a compile error. */
 export function namesOf<Options>(names: Record<keyof Options, true>): ReadonlySet<string> {
@@ -27,16 +25,11 @@ export function checkNames(call: string, options: object, names: ReadonlySet<str
     const what = `${call} has no option ${name}`;
     if (names.has('dryRun') && similarName(name, ['dryRun']) !== undefined)
       throw new MendlogError('BAD_REQUEST', `${what}: did you mean dryRun? Nothing was changed`);
-    if (isCondition(name) && Reflect.get(options, name) !== undefined)
-      throw new MendlogError('BAD_REQUEST', `${what}: ${CONDITIONS_ADVICE}. Nothing was changed`);
+    refuseIfCondition(call, name, Reflect.get(options, name));
     if (warned.has(what) || warned.size >= WARNED_MAX) continue;
     warned.add(what);
     process.emitWarning(`${what}: ${adviceForName(name, [...names])}`, {
       code: 'MENDLOG_OPTION',
     });
   }
-}
-
-function isCondition(name: string): boolean {
-  return CONDITIONS.includes(name) || (/^if/i.test(name) && similarName(name, CONDITIONS) !== undefined);
 }

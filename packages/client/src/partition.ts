@@ -22,7 +22,7 @@ import {
   VERSION_HIGHEST,
   VERSION_LOWEST,
 } from '@mendlog/core';
-import { checkConsumerName, checkIdempotencyKey, expectSerialPartition } from '@mendlog/core/logs';
+import { type AtomicWrite, atomicDrafts, expectedHeadOf, expectedOf, type KeyModifier, checkConsumerName, checkIdempotencyKey, expectSerialPartition } from '@mendlog/core/logs';
 import type { Level } from '@mendlog/core/quorum';
 import type { Erasure } from '@mendlog/node';
 import { checkSignal, untilAborted } from '@mendlog/transport/abort-signals';
@@ -50,10 +50,7 @@ import {
   type WriteOptions,
 } from './call-options.js';
 import { bytesCodec, type Codec, encodeBorrowed } from './codec.js';
-import { type AtomicWrite, atomicDrafts } from './conditions/atomic-writes.js';
-import { expectedHeadOf, expectedOf } from './conditions/condition-options.js';
 import type { ConditionalWrites } from './conditions/conditional-writes.js';
-import type { KeyModifier } from './conditions/key-modifier.js';
 import type { NodeConnection, NodePool } from './connections/node-pool.js';
 import type { ConsumeContext, ConsumeHandler, DeliveryParts } from './consumers/batch-delivery.js';
 import { consume } from './consumers/consume.js';

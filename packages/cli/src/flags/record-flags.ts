@@ -1,4 +1,4 @@
-/** Defines the commands that write and read records: append, put, delete, get, keys, read, scan and tail. */
+/** Defines the commands that write and read records: append, put, delete, get, keys, read, scan, tail and head. */
 
 import { LIMITS } from '@mendlog/core';
 import { type Command, Option } from 'commander';
@@ -14,6 +14,8 @@ import {
 } from './shared-flags.js';
 import { integerFrom, pastTimeMs } from './value-parsers.js';
 
+const CONDITION_NOTE = '(needs a @serial partition; exits with 5 if false)';
+
 export function addWriteCommands(program: Command): void {
   clusterCommand(program, 'append')
     .argument('<partition>', 'name of the partition')
@@ -25,6 +27,11 @@ export function addWriteCommands(program: Command): void {
       'store invalid lines as text or bytes, and skip overlong ones, instead of stopping',
     )
     .addOption(multiline())
+    .option(
+      '--if-head <counter>',
+      `store the values, all or none, only if this is the highest counter ${CONDITION_NOTE}`,
+      integerFrom(0, Number.MAX_SAFE_INTEGER),
+    )
     .addOption(writeLevel())
     .addHelpText(
       'after',
@@ -43,6 +50,8 @@ export function addWriteCommands(program: Command): void {
     .argument('<key>', 'key of the record')
     .argument('[value]', 'value to store (default: read stdin)')
     .description('set a key to the given value, or to the contents of stdin')
+    .addOption(ifAbsentOption())
+    .addOption(ifVersionOption())
     .addOption(formatOption())
     .addOption(writeLevel())
     .addHelpText(
@@ -59,6 +68,8 @@ export function addWriteCommands(program: Command): void {
     .argument('<partition>', 'name of the partition')
     .argument('<key>', 'key of the record')
     .description('delete a key')
+    .addOption(ifAbsentOption())
+    .addOption(ifVersionOption())
     .addOption(writeLevel())
     .addHelpText('after', examples('mendlog delete settings size'))
     .action((name, key, options) =>
@@ -142,9 +153,25 @@ export function addReadCommands(program: Command): void {
     .action((name, options) =>
       exec(async (signal) => (await import('../records/tail.js')).runTail(name, options, signal)),
     );
+
+  clusterCommand(program, 'head')
+    .argument('<partition>', 'name of the partition, which ends in @serial')
+    .description('print the highest counter of a serial partition, for append --if-head')
+    .addHelpText('after', examples('mendlog head ledger@serial'))
+    .action((name, options) =>
+      exec(async (signal) => (await import('../records/head.js')).runHead(name, options, signal)),
+    );
 }
 
 function formatOption(): Option {
   const what = `value format: text, JSON or raw bytes (at most ${LIMITS.valueBytesMax} bytes)`;
   return new Option('--format <format>', what).choices(VALUE_FORMATS).default('text');
+}
+
+function ifAbsentOption(): Option {
+  return new Option('--if-absent', `only if the key does not exist ${CONDITION_NOTE}`);
+}
+
+function ifVersionOption(): Option {
+  return new Option('--if-version <version>', `only if the key has this version ${CONDITION_NOTE}`);
 }

@@ -1,6 +1,6 @@
 /** `mendlog append`: appends the values on the command line, or one record per line of stdin. */
 import { existsSync } from 'node:fs';
-import { bytesCodec } from '@mendlog/client';
+import { bytesCodec, type HeadCondition } from '@mendlog/client';
 import { poolOf } from '@mendlog/client/internal';
 import { MendlogError } from '@mendlog/core';
 import { isOutcomeUnknown } from '@mendlog/core/quorum';
@@ -10,7 +10,7 @@ import { appendInput, type InputOptions } from './append-input.js';
 import { printWritten } from './put-delete.js';
 import { storedValue } from './value-format.js';
 
-export type AppendCommandOptions = ClusterOptions & InputOptions;
+export type AppendCommandOptions = ClusterOptions & InputOptions & HeadCondition;
 
 /** Timeout per attempt. It is generous: latency is unimportant, and a timeout leaves the outcome unknown. */
 const TIMEOUT_MS = 20_000;
@@ -26,11 +26,14 @@ export async function runAppend(
       'BAD_REQUEST',
       '--keep-going and --multiline apply to stdin, not to value arguments',
     );
+  const { consistency, ifHead } = options;
+  if (values.length === 0 && ifHead !== undefined)
+    throw new MendlogError('BAD_REQUEST', '--if-head needs the values as arguments, because stdin is stored in several writes');
   const given = values.map((value) => storedValue(Buffer.from(value), options.format));
   await using cluster = await connectCluster(options, signal, { timeoutMs: TIMEOUT_MS });
   const partition = cluster.client.partition(name, { codec: bytesCodec });
   if (given.length === 0) {
-    const sender = new BatchSender(poolOf(cluster.client), options.consistency);
+    const sender = new BatchSender(poolOf(cluster.client), consistency);
     return await appendInput({ name, prepare: (batch) => sender.prepare(name, batch) }, options, signal);
   }
   const path = values.find((value) => /\w\.\w+$/.test(value) && existsSync(value));
@@ -38,7 +41,11 @@ export async function runAppend(
     process.stderr.write(
       `storing the name ${path} itself; to store the file's lines, use < before its name\n`,
     );
-  const how = { consistency: options.consistency, pipeline: 'ordered', signal } as const;
+  if (ifHead !== undefined) {
+    for (const written of await partition.appendAll(given, { consistency, ifHead, signal })) printWritten(written, options);
+    return 0;
+  }
+  const how = { consistency, pipeline: 'ordered', signal } as const;
   const outcomes = await partition.appendMany(given, how);
   for (const outcome of outcomes) if (outcome.ok) printWritten(outcome, options);
   const errors = outcomes.map((outcome) => (outcome.ok ? undefined : outcome.error));

@@ -1,12 +1,12 @@
 /** `mendlog put` and `mendlog delete`: one write of a key. */
 import { addAbortSignal } from 'node:stream';
-import { bytesCodec, type WriteResult } from '@mendlog/client';
+import { bytesCodec, type KeyConditions, type PutOptions, type WriteResult } from '@mendlog/client';
 import { LIMITS } from '@mendlog/core';
 import type { WriteLevel } from '@mendlog/core/quorum';
 import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
 import { storedValue, type ValueFormat } from './value-format.js';
 
-export interface WriteCommandOptions extends ClusterOptions {
+export interface WriteCommandOptions extends ClusterOptions, KeyConditions {
   readonly consistency?: WriteLevel;
 }
 
@@ -24,8 +24,12 @@ export async function runPut(
   const stored = storedValue(given, options.format);
   await using cluster = await connectCluster(options, signal);
   const partition = cluster.client.partition(name, { codec: bytesCodec });
-  printWritten(await partition.put(key, stored, { consistency: options.consistency, signal }), options);
+  printWritten(await partition.put(key, stored, writeOptions(options, signal)), options);
   return 0;
+}
+
+function writeOptions({ consistency, ifAbsent, ifVersion }: WriteCommandOptions, signal: AbortSignal): PutOptions {
+  return { consistency, signal, ifAbsent, ...(ifVersion !== undefined && { ifVersion }) };
 }
 
 /** Reads stdin, stopping as soon as it exceeds the value size limit. */
@@ -48,8 +52,7 @@ export async function runDelete(
   signal: AbortSignal,
 ): Promise<number> {
   await using cluster = await connectCluster(options, signal);
-  const { consistency } = options;
-  printWritten(await cluster.client.partition(name).delete(key, { consistency, signal }), options);
+  printWritten(await cluster.client.partition(name).delete(key, writeOptions(options, signal)), options);
   if (/^\d+-[0-9a-z]{13}$/.test(key))
     process.stderr.write(
       `${key} was taken as a key. A record with this version stays: to remove it, use mendlog erase --record\n`,

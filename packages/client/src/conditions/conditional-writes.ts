@@ -10,14 +10,13 @@ import {
   MendlogError,
   toMendlogError,
 } from '@mendlog/core';
-import { unlessConditionsUnknown } from '@mendlog/core/logs';
+import { type AtomicDrafts, unlessConditionsUnknown } from '@mendlog/core/logs';
 import { decideRetry, FIRST_SEND, requestedDelayMs } from '@mendlog/core/quorum';
 import { mayWorkElsewhere, type NodeConnection, type NodePool } from '../connections/node-pool.js';
 import { type AppendRetries, pauseAfter } from '../writes/resend-append.js';
 import type { SeenCounters } from '../writes/seen-counters.js';
 import { withRepeat } from '../writes/settled-writes.js';
 import type { WriteHow, WriteResult } from '../writes/write-run.js';
-import type { AtomicDrafts } from './atomic-writes.js';
 import { bytesOf, ConditionalCalls, type WireWrite } from './conditional-calls.js';
 
 export interface ConditionalRequest extends AtomicDrafts, Pick<WriteHow, 'level' | 'signal'> {

@@ -93,6 +93,8 @@ export const LIMITS = {
   /** Writes to serial partitions per request, and their conditions in total. */
   conditionalWritesMax: 256,
   conditionsMax: 1024,
+  /** Versions that one condition lists, as in an `If-Match` header. */
+  conditionVersionsMax: 64,
   /** Serial partitions that a node owns at once. An idle one makes room for another. */
   serialOwnersMax: 10_000,
   /** Versions per request to erase. */

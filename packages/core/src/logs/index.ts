@@ -1,5 +1,6 @@
 /** `@mendlog/core/logs`: retention, consumers, idempotency keys and conditional writes. */
 
+export { type AtomicDrafts, type AtomicWrite, atomicDrafts, conditionsOf } from './conditions/atomic-writes.js';
 export { BatchEvaluation, type SerialOutcome } from './conditions/batch-evaluation.js';
 export {
   type BatchState,
@@ -8,7 +9,10 @@ export {
   encodeBatchState,
   headAfter,
 } from './conditions/batch-state.js';
+export { expectedHeadOf, expectedOf, type HeadCondition, type KeyConditions, refuseIfCondition } from './conditions/condition-options.js';
 export {
+  isAsExpected,
+  isExpectedVersion,
   BALLOTS_PARTITION,
   bytesInBatch,
   type ConditionalWrite,
@@ -19,6 +23,7 @@ export {
   refuseSerial,
   unlessConditionsUnknown,
 } from './conditions/conditional-write.js';
+export { KeyModifier } from './conditions/key-modifier.js';
 export {
   draftKeysOf,
   type KeyState,

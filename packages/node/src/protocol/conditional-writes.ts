@@ -4,7 +4,8 @@ import type { ConditionalWrite } from '@mendlog/core/logs';
 import { z } from 'zod';
 import { AnyWriteLevel, Bytes, Counter, IdempotencyKey } from './schemas.js';
 
-const Expected = z.union([z.enum(['absent', 'present']), z.array(z.string().max(40)).max(64).readonly()]);
+const Versions = z.array(z.string().max(40)).max(LIMITS.conditionVersionsMax).readonly();
+const Expected = z.union([z.enum(['absent', 'present']), Versions, z.strictObject({ noneOf: Versions })]);
 
 /**
  * `packed` holds a group of drafts for each of `writes`. Unknown fields are refused, so that no condition of a later

@@ -123,23 +123,34 @@ export class GroupWriter {
     const first = hasKeys
       ? newAppendDrafts(runtime, options.partition, values)
       : values.map((value) => draftOf({ value }));
-    const endMs = runtime.now() + RETRY_WINDOW_MS;
     const budget: AppendBudget = {
       sendsMax: SENDS_MAX,
       attemptsMax: hasKeys ? SENDS_MAX : 1,
       waitsOut: (refusal) => isTransient(refusal, options),
       maySkipLookup: true,
     };
-    for (let send = FIRST_SEND; ; ) {
-      try {
-        return await this.write(draftsOfAttempt(first, send.attempt), options);
-      } catch (thrown) {
-        const isExpired = runtime.now() >= endMs || options.caller.isCancelled;
-        const { action, error, next } = decideRetry(toMendlogError(thrown), send, { ...budget, isExpired });
-        if (action !== 'retry') throw error;
-        await runtime.pause(backoffMs(PAUSE, send.sends, runtime.random()));
-        send = next;
-      }
+    return await sendWithRetries(runtime, { budget, caller: options.caller }, (attempt) =>
+      this.write(draftsOfAttempt(first, attempt), options),
+    );
+  }
+}
+
+/** Sends a write until it succeeds, the retry rule gives up, or the retry window ends. */
+export async function sendWithRetries(
+  runtime: Runtime,
+  { budget, caller }: { readonly budget: AppendBudget; readonly caller: RequestCaller },
+  write: (attempt: number) => Promise<WrittenGroup>,
+): Promise<WrittenGroup> {
+  const endMs = runtime.now() + RETRY_WINDOW_MS;
+  for (let send = FIRST_SEND; ; ) {
+    try {
+      return await write(send.attempt);
+    } catch (thrown) {
+      const isExpired = runtime.now() >= endMs || caller.isCancelled;
+      const { action, error, next } = decideRetry(toMendlogError(thrown), send, { ...budget, isExpired });
+      if (action !== 'retry') throw error;
+      await runtime.pause(backoffMs(PAUSE, send.sends, runtime.random()));
+      send = next;
     }
   }
 }

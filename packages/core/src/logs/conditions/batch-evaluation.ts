@@ -17,6 +17,7 @@ import { stampDraft } from '../../record/record.js';
 import { formatVersion, type Version } from '../../record/version.js';
 import { idempotencyConflict, type StoredKey } from '../idempotency-keys.js';
 import type { BatchState } from './batch-state.js';
+import { isAsExpected } from './conditional-write.js';
 import type { DraftKey, KeyState, SerialRequest } from './serial-request.js';
 
 type Written = Extract<WriteOutcome, { ok: true }>;
@@ -106,11 +107,7 @@ export class BatchEvaluation {
       assert(state !== undefined, 'the key of each condition was read');
       if (state instanceof MendlogError) return unread(state);
       const version = typeof state === 'string' ? undefined : formatVersion(state);
-      const holds =
-        version === undefined
-          ? expected === 'absent'
-          : expected === 'present' || (expected !== 'absent' && expected.includes(version));
-      if (holds) continue;
+      if (isAsExpected(expected, version)) continue;
       const key = keys.length === 1 ? 'the key' : `the key of write ${index}`;
       return version === undefined
         ? conflict(`${key} is absent`, { index, isAbsent: true })

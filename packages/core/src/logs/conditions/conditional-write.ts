@@ -16,8 +16,8 @@ export const BALLOTS_PARTITION = '__mendlog.ballots';
 export interface KeyCondition {
   /** The position of the put or delete in its write. */
   readonly index: number;
-  /** The state that the key must have. A list names the versions of which it must have one. */
-  readonly expected: 'absent' | 'present' | readonly string[];
+  /** The state that the key must have. A list names the versions of which it must have one. An absent key satisfies `noneOf`. */
+  readonly expected: 'absent' | 'present' | readonly string[] | { readonly noneOf: readonly string[] };
 }
 
 /** Drafts that are stored all or none. All conditions refer to the state before the first draft. */
@@ -60,10 +60,22 @@ export function refuseSerial(what: string, partition: string): void {
   );
 }
 
-/** Throws BAD_REQUEST unless the value is a full version. A counter is not enough, because a restore reuses counters. */
-export function checkExpectedVersion(version: unknown): asserts version is string {
+/** Whether the value is a full version. A counter is not enough for a condition, because a restore reuses counters. */
+export function isExpectedVersion(version: unknown): version is string {
   const [, origin = ''] = (typeof version === 'string' && /^[1-9][0-9]{0,15}-(.+)$/.exec(version)) || [];
-  if (ORIGIN_PATTERN.test(origin)) return;
+  return ORIGIN_PATTERN.test(origin);
+}
+
+/** Whether a key with this version, or an absent one, is in the expected state. */
+export function isAsExpected(expected: KeyCondition['expected'], version: string | undefined): boolean {
+  if (typeof expected === 'string') return (expected === 'absent') === (version === undefined);
+  if ('noneOf' in expected) return version === undefined || !expected.noneOf.includes(version);
+  return version !== undefined && expected.includes(version);
+}
+
+/** Throws BAD_REQUEST unless the value is a full version. */
+export function checkExpectedVersion(version: unknown): asserts version is string {
+  if (isExpectedVersion(version)) return;
   throw new MendlogError(
     'BAD_REQUEST',
     `ifVersion is ${String(version)}: expected a record's version, such as 1042-0k3v9x2m7q1ab; for a new key, use ifAbsent`,
@@ -88,7 +100,7 @@ export function checkConditionalWrite(write: ConditionalWrite): void {
         'BAD_REQUEST',
         `write ${index} is no put or delete, but has a condition on its key`,
       );
-    if (typeof expected !== 'string') expected.forEach(checkExpectedVersion);
+    if (typeof expected !== 'string') ('noneOf' in expected ? expected.noneOf : expected).forEach(checkExpectedVersion);
   }
 }
 

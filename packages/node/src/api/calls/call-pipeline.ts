@@ -15,6 +15,7 @@ import { isNotSynced } from '../access/token-lease.js';
 import type { CallGate } from '../overload/admission-control.js';
 import { RejectionDelay } from '../overload/rejection-delay.js';
 import type { ResponseSink } from '../overload/response-budget.js';
+import { type ConditionHeader, type Preconditions, unsupportedCondition } from './condition-headers.js';
 import { badInput, errorShapeOf } from './error-shape.js';
 import { type IdempotencyHeader, withHeaderKey } from './idempotency-header.js';
 import { heapBytesOf, jsonBytesOf } from './value-sizes.js';
@@ -30,6 +31,8 @@ export interface CallContext {
   /** The W3C trace context of the caller's span. */
   readonly traceparent?: string | undefined;
   readonly idempotencyHeader?: IdempotencyHeader | undefined;
+  /** Set if the HTTP request has this header. A mutation is then refused, unless it comes with `preconditions`. */
+  readonly conditionHeader?: ConditionHeader | undefined;
   /** The caller's IP address. */
   readonly address?: string | undefined;
   /** The authentication error, if any. Every call fails with it. */
@@ -55,6 +58,8 @@ export interface CallRequest {
   readonly input: unknown;
   /** Reads the input lazily, in place of `input`. Called only if the call is admitted. */
   readonly readInput?: () => Promise<unknown>;
+  /** Added to the validated input, for a handler that honours them. */
+  readonly preconditions?: Preconditions | undefined;
 }
 
 export interface Declaration extends CallPolicy {
@@ -122,7 +127,7 @@ export async function admitRequest(ctx: CallContext, path: string, policy: CallP
  */
 export async function handleAdmitted(
   ctx: CallContext,
-  { path, input, readInput }: CallRequest,
+  { path, input, readInput, preconditions }: CallRequest,
   declared: Declaration,
 ): Promise<unknown> {
   const { gate, bytes, responses } = ctx;
@@ -142,6 +147,8 @@ export async function handleAdmitted(
   let hasSlot = false;
   let inputBytes = 0;
   try {
+    if (ctx.conditionHeader !== undefined && !isQuery && preconditions === undefined)
+      throw unsupportedCondition(ctx.conditionHeader);
     const given = readInput === undefined ? input : await readInput();
     if (!identity.isPeer) inputBytes = chargeInput(gate, given);
     const header = declared.takesIdempotencyKey ? ctx.idempotencyHeader : undefined;
@@ -153,7 +160,8 @@ export async function handleAdmitted(
       responses?.expectRoom(0);
     }
     expectStillAdmitted(ctx, declared);
-    const response = await invokeHandler(ctx, { path, input: valid, audit: declared.audit }, caller);
+    const whole = preconditions === undefined ? valid : Object.assign({ preconditions }, valid);
+    const response = await invokeHandler(ctx, { path, input: whole, audit: declared.audit }, caller);
     if (responses !== undefined) {
       const responseBytes = jsonBytesOf(response);
       // A mutation has taken effect, so its response is always sent.

@@ -26,6 +26,8 @@ export interface JsonCall<Input extends z.ZodType, Output extends z.ZodType> {
   readonly alsoAt?: Place;
   /** The input field that receives the lines of a plain-text body. Other fields come from the query. */
   readonly linesAs?: string;
+  /** Whether the route addresses a key, and so has `ETag`, `If-Match` and `If-None-Match` (http/entity-tags.ts). */
+  readonly hasEntityTag?: true;
   readonly summary: string;
   readonly input: Input;
   readonly output: Output;

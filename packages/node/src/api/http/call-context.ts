@@ -7,7 +7,7 @@ import type { CallerContext } from './request-guard.js';
 export type ServerContext = Pick<CallContext, 'clock' | 'gate' | 'log'>;
 /** The hooks that bound the memory of a connection's unsent responses and tail pages. */
 export type CallOutput = Pick<CallContext, 'responses' | 'paced'>;
-type RequestContext = Pick<CallContext, 'abandonment' | 'traceparent' | 'deadlineMs' | 'bytes'>;
+type RequestContext = Pick<CallContext, 'abandonment' | 'traceparent' | 'deadlineMs' | 'bytes' | 'conditionHeader'>;
 
 export function callContext(
   { clock, gate, log }: ServerContext,
@@ -25,6 +25,7 @@ export function callContext(
     traceparent: request.traceparent,
     deadlineMs: request.deadlineMs,
     bytes: request.bytes,
+    conditionHeader: request.conditionHeader,
     responses: request.responses,
     paced: request.paced,
     clock,

@@ -13,7 +13,7 @@ export function letRead(response: ServerResponse, origin: string | undefined): v
   response.setHeader('vary', 'origin');
   if (origin === undefined) return;
   response.setHeader('access-control-allow-origin', origin);
-  response.setHeader('access-control-expose-headers', 'allow, retry-after');
+  response.setHeader('access-control-expose-headers', 'allow, etag, retry-after');
 }
 
 export function isPreflight({ headers, method }: IncomingMessage): boolean {

@@ -15,6 +15,25 @@ interface ObjectSchema {
 
 export const TEXT_CONTENT = { 'text/plain': { schema: { type: 'string' } } };
 
+const CONDITION_HEADERS = [
+  ['If-Match', 'The key must have one of these tags, or exist if the value is `*`. A weak tag never matches.'],
+  ['If-None-Match', 'The key must have none of these tags, or be absent if the value is `*`.'],
+].map(([name, meaning]) => ({
+  name,
+  in: 'header',
+  description: `${meaning} Only for a partition whose name ends in \`@serial\`.`,
+  schema: { type: 'string' },
+}));
+
+const TAGGED = {
+  headers: {
+    ETag: {
+      description: "The key's version in quotes, if the partition's name ends in `@serial`.",
+      schema: { type: 'string' },
+    },
+  },
+};
+
 export function openApiDocument(routes: readonly Route[]): JsonSchema {
   const paths: Record<string, Record<string, JsonSchema>> = {};
   for (const route of routes) {
@@ -60,6 +79,7 @@ function operation(route: Route): JsonSchema {
   }));
   for (const [name, schema] of Object.entries(format?.headers ?? {}))
     parameters.push({ name, in: 'header', schema: jsonSchema(schema, 'input') });
+  if (route.hasEntityTag) parameters.push(...CONDITION_HEADERS);
   const content =
     route.output === undefined
       ? TEXT_CONTENT
@@ -96,7 +116,8 @@ function operation(route: Route): JsonSchema {
     ...(parameters.length > 0 ? { parameters } : {}),
     ...body,
     responses: {
-      [route.status]: { description: route.summary, content },
+      [route.status]: { description: route.summary, content, ...(route.hasEntityTag && route.method !== 'DELETE' && TAGGED) },
+      ...(route.hasEntityTag && route.method === 'GET' && { 304: { description: 'The key matches If-None-Match', ...TAGGED } }),
       ...(format?.hasEmptyResponse && { 204: { description: 'All entries were stored' } }),
       ...problemResponses(route, content),
     },
@@ -130,6 +151,7 @@ function problemResponses(route: Route, successContent: JsonSchema): JsonSchema 
     };
     responses[status] = {
       description: codes.join(', '),
+      ...(status === 412 && route.hasEntityTag && TAGGED),
       content: {
         ...(status === 503 && route.statusOf !== undefined ? successContent : {}),
         ...route.format?.errorContent,

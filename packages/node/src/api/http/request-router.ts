@@ -28,6 +28,7 @@ import { NOBODY } from '../../protocol/identity.js';
 import { abandonmentOf, type CallerAbandonment } from '../../protocol/request-caller.js';
 import type { Login } from '../access/login.js';
 import type { CallContext, Declaration } from '../calls/call-pipeline.js';
+import { conditionHeaderIn } from '../calls/condition-headers.js';
 import type { ReplicaHandlers } from '../calls/handler-table.js';
 import { trpcErrorOf } from '../calls/json-call.js';
 import type { AdmissionControl } from '../overload/admission-control.js';
@@ -144,6 +145,7 @@ export function createRequestRouter(
       traceparent: traceContextOf(request.headers),
       deadlineMs: Number.POSITIVE_INFINITY,
       bytes: Number(request.headers['content-length'] ?? 0),
+      conditionHeader: conditionHeaderIn(request.headers),
     });
   /**
    * The requests that arrived after draining began, which are refused. A request that arrived earlier counts as in

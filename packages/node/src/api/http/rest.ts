@@ -2,7 +2,9 @@
 
 import { MendlogError } from '@mendlog/core';
 import { admitRequest, handleAdmitted } from '../calls/call-pipeline.js';
+import type { Preconditions } from '../calls/condition-headers.js';
 import { withIdempotencyHeader } from './call-context.js';
+import { isTagged, serveTagged } from './entity-tags.js';
 import { decodeSegment, methodNotAllowed, type RouteTable } from './find-route.js';
 import { hasBody, readJsonBody } from './json-body.js';
 import { readLines } from './lines-body.js';
@@ -38,8 +40,13 @@ export async function serveRest(table: RouteTable, exchange: Exchange): Promise<
     };
     if (route.format !== undefined) return await route.format.serve(exchange, inputOf(query));
     await admitRequest(context, route.call, route.declared);
-    const execute = (given: Record<string, unknown>) =>
-      handleAdmitted(context, { path: route.call, input: inputOf(given) }, route.declared);
+    const execute = (given: Record<string, unknown>, preconditions?: Preconditions) =>
+      handleAdmitted(context, { path: route.call, input: inputOf(given), preconditions }, route.declared);
+    const { partitionId: partition = '' } = parameters;
+    if (route.hasEntityTag && isTagged(exchange, route, partition)) {
+      const given = await readInput(exchange, query, route);
+      return await serveTagged(exchange, { route, partition, execute: (expected) => execute(given, expected) });
+    }
     if (route.respond !== undefined)
       return await route.respond(exchange, await readInput(exchange, query, route), execute);
     const { linesAs } = route;
@@ -103,7 +110,7 @@ function checkNotContradicted(inPath: Record<string, string>, given: Record<stri
 
 function targetOf(target: string): { path: string; query: Record<string, string> } {
   // Fast path for the common case: no query and no escapes.
-  if (/^\/[\w./~-]*$/.test(target)) return { path: target, query: {} };
+  if (/^\/[\w./~@-]*$/.test(target)) return { path: target, query: {} };
   return { query: queryIn(target), path: pathIn(target) };
 }
 

@@ -19,6 +19,7 @@ export interface Route {
   readonly summary: string;
   /** The input field that receives the lines of a plain-text body. */
   readonly linesAs?: string;
+  readonly hasEntityTag?: true;
   /** Set if the body has a format of its own. `input` then describes the path and query. */
   readonly format?: BodyFormat;
   /** Executes the call and responds, in place of the usual JSON response. */
@@ -86,7 +87,7 @@ export function restRoutes(
 
 function routeAt(place: Place, call: string, declared: JsonDeclaration): Route {
   const [method = '', path = ''] = place.split(' ');
-  const { summary, input, output, status = 200, errors = [], statusOf, linesAs } = declared;
+  const { summary, input, output, status = 200, errors = [], statusOf, linesAs, hasEntityTag } = declared;
   return {
     method,
     path,
@@ -94,6 +95,7 @@ function routeAt(place: Place, call: string, declared: JsonDeclaration): Route {
     declared,
     summary,
     ...(linesAs === undefined ? {} : { linesAs }),
+    ...(hasEntityTag && { hasEntityTag }),
     ...(input === NoInput ? {} : { input }),
     ...(output === Text ? {} : { output }),
     status,

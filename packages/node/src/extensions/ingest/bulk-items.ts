@@ -19,9 +19,10 @@ const SLICE_ITEMS = 2048;
 interface Target {
   readonly action: (typeof ACTIONS)[number];
   readonly partition: string;
+  readonly hasCondition: boolean;
 }
 
-export interface BulkItem extends Target {
+export interface BulkItem extends Omit<Target, 'hasCondition'> {
   /** The document as it was sent. */
   readonly value: Uint8Array;
   /** Why the item is rejected, or undefined if it is to be stored. */
@@ -38,6 +39,10 @@ interface BulkOptions {
 const NO_DOCUMENT = Buffer.alloc(0);
 const REFUSALS = {
   action: { code: 'BAD_REQUEST', message: 'records can only be appended; use the action index or create' },
+  condition: {
+    code: 'BAD_REQUEST',
+    message: 'if_seq_no is not supported; for a conditional write, use /api/keys in a partition whose name ends in @serial',
+  },
   empty: { code: 'BAD_REQUEST', message: 'the line after the action has no document' },
   long: {
     code: 'TOO_LARGE',
@@ -74,7 +79,7 @@ export async function parseBulk(
     if (!last?.line.equals(line)) last = { line, target: targetOf(line, index, items.length + 1) };
     const { action, partition } = last.target;
     const value = action === 'delete' ? NO_DOCUMENT : nextLine();
-    items.push({ action, partition, value, refusal: refusalOf(action, value) });
+    items.push({ action, partition, value, refusal: refusalOf(last.target, value) });
     const waiting = account.take(RECORD_OVERHEAD_BYTES + partition.length);
     if (waiting === undefined && items.length % SLICE_ITEMS > 0 && at - sliceStart < batchBytesTarget)
       continue;
@@ -94,7 +99,8 @@ function targetOf(line: Buffer, index: string | undefined, position: number): Ta
       `action ${position} must be a line such as {"index":{"_index":"app"}}, of at most ${bulkActionBytesMax} bytes, and each document must be one line`,
     );
   const named = fieldOf(fieldOf(parsed, action), '_index');
-  return { action, partition: partitionFrom([typeof named === 'number' ? String(named) : named, index]) };
+  const partition = partitionFrom([typeof named === 'number' ? String(named) : named, index]);
+  return { action, partition, hasCondition: typeof fieldOf(fieldOf(parsed, action), 'if_seq_no') === 'number' };
 }
 
 function jsonIn(line: Buffer): unknown {
@@ -105,8 +111,9 @@ function jsonIn(line: Buffer): unknown {
   }
 }
 
-function refusalOf(action: Target['action'], document: Buffer): ErrorShape | undefined {
+function refusalOf({ action, hasCondition }: Target, document: Buffer): ErrorShape | undefined {
   if (action !== 'index' && action !== 'create') return REFUSALS.action;
+  if (hasCondition) return REFUSALS.condition;
   if (document.length === 0) return REFUSALS.empty;
   return document.length > LIMITS.valueBytesMax ? REFUSALS.long : undefined;
 }

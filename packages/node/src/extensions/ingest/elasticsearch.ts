@@ -3,6 +3,7 @@
 import { MendlogError } from '@mendlog/core';
 import { z } from 'zod';
 import { admitRequest } from '../../api/calls/call-pipeline.js';
+import { unsupportedCondition } from '../../api/calls/condition-headers.js';
 import { valid } from '../../api/calls/error-shape.js';
 import { asText, type Exchange } from '../../api/http/log-body.js';
 import { refuse, sendJson } from '../../api/http/rest-responses.js';
@@ -52,6 +53,8 @@ async function serveBulk(exchange: Exchange, { method, segments, query }: Target
     throw new MendlogError('METHOD_NOT_ALLOWED', '_bulk takes POST, PUT', {
       details: { allow: 'POST, PUT' },
     });
+  const condition = ['ifAbsent', 'ifVersion', 'ifHead'].find((name) => name in query);
+  if (condition !== undefined) throw unsupportedCondition(condition);
   const [index] = segments.slice(0, -1);
   const startMs = context.clock.now();
   let write = new BulkWrite([]);

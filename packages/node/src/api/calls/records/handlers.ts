@@ -15,7 +15,7 @@ import {
   VERSION_HIGHEST,
   VERSION_LOWEST,
 } from '@mendlog/core';
-import { checkIdempotencyKey } from '@mendlog/core/logs';
+import { type AtomicWrite, checkIdempotencyKey, expectSerialPartition, type KeyConditions } from '@mendlog/core/logs';
 import { type Level, levelText, type WriteLevel } from '@mendlog/core/quorum';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { Scan, TailNode } from '@mendlog/transport/tail';
@@ -25,14 +25,9 @@ import type { RequestCaller } from '../../../protocol/request-caller.js';
 import type { GroupWriter } from '../../../quorum/group-writer.js';
 import { type CoalescingKey, RequestCoalescer } from '../../../quorum/request-coalescer.js';
 import { type RecordJson, recordJson, valueBytes } from './message.js';
-import type { records } from './procedures.js';
+import type { AtomicWriteJson, records } from './procedures.js';
 import { tailEvents } from './tail-events.js';
-
-interface WriteInput {
-  readonly partitionId: string;
-  readonly consistency?: WriteLevel | undefined;
-  readonly idempotencyKey?: string | undefined;
-}
+import { type WriteInput, writeAllOver } from './write-all.js';
 
 type Written = ReturnType<typeof writtenJson>;
 
@@ -73,6 +68,10 @@ export function recordHandlers(
     return service.appendOnce({ partition, key, values, consistency }, caller);
   };
 
+  const writeAll = writeAllOver(runtime, service);
+  const writeIf = async (input: WriteInput, one: AtomicWriteJson, caller: RequestCaller) =>
+    writtenJson(input.partitionId, await writeAll(input, [atomicWriteOf(one)], caller), 0);
+
   const gets = new RequestCoalescer({
     runtime,
     async execute({ partition, level }: CoalescingKey<Level>, keys: RecordKey[], caller) {
@@ -94,6 +93,10 @@ export function recordHandlers(
 
   return {
     append(input, caller) {
+      if (input.ifHead !== undefined) {
+        const append = input.message ?? { messageBase64: input.messageBase64 ?? '' };
+        return writeIf(input, { append, ifHead: input.ifHead }, caller);
+      }
       const draft = draftOf({ value: valueBytes(input) });
       if (input.idempotencyKey === undefined) return write(input, draft, caller);
       return appendOnce(input, [draft.value], caller).then((written) =>
@@ -102,17 +105,36 @@ export function recordHandlers(
     },
 
     async appendMany(input, caller) {
-      const { partitionId, messages, consistency } = input;
-      const values = messages.map((one) => valueBytes(typeof one === 'string' ? { message: one } : one));
-      const written = await (input.idempotencyKey === undefined
-        ? writer.appendBatch(values, { partition: partitionId, level: consistency, caller })
-        : appendOnce(input, values, caller));
+      const { partitionId, messages, consistency, ifHead } = input;
+      const values = messages.map(bytesOfMessage);
+      let written: WrittenGroup;
+      if (ifHead !== undefined) written = await writeAll(input, values.map((append) => ({ append, ifHead })), caller);
+      else if (input.idempotencyKey !== undefined) written = await appendOnce(input, values, caller);
+      else written = await writer.appendBatch(values, { partition: partitionId, level: consistency, caller });
       return { ...writtenJson(partitionId, written, 0), records: values.length };
     },
 
-    put: (input, caller) => write(input, draftOf({ key: input.key, value: valueBytes(input) }), caller),
+    put(input, caller) {
+      if (!hasCondition(input)) return write(input, draftOf({ key: input.key, value: valueBytes(input) }), caller);
+      const { key, message, messageBase64 } = input;
+      return writeIf(input, { put: key, message, messageBase64, ...keyConditionsOf(input) }, caller);
+    },
+
     delete: (input, caller) =>
-      write(input, draftOf({ key: input.key, tombstone: true, value: new Uint8Array(0) }), caller),
+      hasCondition(input)
+        ? writeIf(input, { delete: input.key, ...keyConditionsOf(input) }, caller)
+        : write(input, draftOf({ key: input.key, tombstone: true, value: new Uint8Array(0) }), caller),
+
+    async writeAll(input, caller) {
+      const written = await writeAll(input, input.writes.map(atomicWriteOf), caller);
+      const versions = input.writes.map((_, i) => writtenJson(input.partitionId, written, i).version);
+      return { ...writtenJson(input.partitionId, written, 0), versions };
+    },
+
+    async head({ partitionId }, caller) {
+      expectSerialPartition(partitionId, 'head');
+      return { partitionId, head: await service.head(partitionId, caller) };
+    },
 
     async get({ partitionId, key, consistency }, caller) {
       const outcome = await gets.submit({ partition: partitionId, level: consistency }, putKey(key), caller);
@@ -163,6 +185,23 @@ export function recordHandlers(
       return tailEvents({ nodes: { ...nodes, all }, scan }, input, signal);
     },
   };
+}
+
+function hasCondition({ ifAbsent, ifVersion, preconditions }: WriteInput & KeyConditions): boolean {
+  return ifAbsent === true || ifVersion !== undefined || preconditions !== undefined;
+}
+
+function keyConditionsOf({ ifAbsent, ifVersion }: KeyConditions): KeyConditions {
+  return ifVersion === undefined ? { ifAbsent } : { ifAbsent, ifVersion };
+}
+
+function bytesOfMessage(message: string | { messageBase64: string }): Uint8Array {
+  return valueBytes(typeof message === 'string' ? { message } : message);
+}
+
+function atomicWriteOf(write: AtomicWriteJson): AtomicWrite<Uint8Array> {
+  if ('append' in write) return { ...write, append: bytesOfMessage(write.append) };
+  return 'put' in write ? { put: write.put, value: valueBytes(write), ...keyConditionsOf(write) } : write;
 }
 
 function isAppend({ keyPart }: Draft): boolean {

@@ -57,6 +57,39 @@ const Key = z
   .min(1)
   .max(LIMITS.keyBytesMax)
   .meta({ examples: ['key-1'] });
+/** A boolean, which a query string spells out. */
+const Flag = z.union([z.boolean(), z.enum(['true', 'false']).transform((text) => text === 'true')], {
+  error: 'expected true or false',
+});
+const Message = z.union([z.string(), z.strictObject({ messageBase64: z.base64() })], {
+  error: 'expected a string or { messageBase64 }',
+});
+
+/** Conditions need a partition whose name ends in `@serial`. A false one gives CONFLICT, and nothing is written. */
+const keyConditions = {
+  /** Writes only if the key does not exist. */
+  ifAbsent: Flag.optional(),
+  /** Writes only if the key's record has this version. */
+  ifVersion: VersionText.max(40).optional(),
+};
+/** Writes only if this is the partition's highest counter. In a query string, it must consist of decimal digits. */
+const ifHead = z
+  .preprocess(
+    (value: number | string) => (typeof value === 'string' && /^[0-9]{1,16}$/.test(value) ? Number(value) : value),
+    Counter,
+  )
+  .optional();
+
+const AtomicWriteJson = z.union(
+  [
+    withOneMessage(z.strictObject({ put: Key, ...messageOfWrite, ...keyConditions })),
+    z.strictObject({ delete: Key, ...keyConditions }),
+    z.strictObject({ append: Message, ifHead }),
+  ],
+  { error: 'expected { put, message } or { delete }, with ifAbsent or ifVersion, or { append }, with ifHead' },
+);
+export type AtomicWriteJson = z.output<typeof AtomicWriteJson>;
+
 const KeyInput = z.strictObject({ partitionId: PartitionId, key: Key, consistency: Level.optional() });
 
 const RecordJson = z.object({
@@ -81,7 +114,7 @@ export const WRITE_ERRORS: readonly ErrorCode[] = [
   'DISK_FAILED',
 ];
 
-const APPEND_ERRORS: readonly ErrorCode[] = [...WRITE_ERRORS, 'IDEMPOTENCY_CONFLICT', 'READ_TIMEOUT'];
+const APPEND_ERRORS: readonly ErrorCode[] = [...WRITE_ERRORS, 'CONFLICT', 'IDEMPOTENCY_CONFLICT', 'READ_TIMEOUT'];
 
 /** Makes an append safe to retry: calls with the same idempotency key store their records only once. */
 const idempotencyKey = IdempotencyKey.optional();
@@ -100,6 +133,7 @@ export const records = {
         ...messageOfWrite,
         consistency: WriteLevel.optional(),
         idempotencyKey,
+        ifHead,
       }),
     ),
     output: Written,
@@ -120,16 +154,13 @@ export const records = {
       partitionId: PartitionId,
       /** The values to append. Either all are written, or none. */
       messages: z
-        .array(
-          z.union([z.string(), z.strictObject({ messageBase64: z.base64() })], {
-            error: 'expected a string or { messageBase64 }',
-          }),
-        )
+        .array(Message)
         .min(1, 'at least one line is required')
         .max(LIMITS.batchRecordsMax, `at most ${LIMITS.batchRecordsMax} records can be written per request`)
         .meta({ examples: [['one', 'two']] }),
       consistency: WriteLevel.optional(),
       idempotencyKey,
+      ifHead,
     }),
     /** `id` and `version` belong to the first record. The other records have consecutive IDs. */
     output: Written.extend({ records: z.int() }),
@@ -140,6 +171,7 @@ export const records = {
 
   put: mutation({
     at: 'PUT /api/keys/:partitionId/:key',
+    hasEntityTag: true,
     summary: 'Put a record under a key',
     needs: 'put',
     route: 'local',
@@ -151,14 +183,16 @@ export const records = {
         key: Key,
         ...messageOfWrite,
         consistency: WriteLevel.optional(),
+        ...keyConditions,
       }),
     ),
     output: Written,
-    errors: WRITE_ERRORS,
+    errors: [...WRITE_ERRORS, 'CONFLICT'],
   }),
 
   get: query({
     at: 'GET /api/keys/:partitionId/:key',
+    hasEntityTag: true,
     summary: 'Read the latest record for a key',
     needs: 'read',
     route: 'local',
@@ -166,19 +200,57 @@ export const records = {
     takesSlot: false,
     input: KeyInput,
     output: FoundRecord,
-    errors: ['NOT_FOUND', 'TOO_FEW_NODES', 'READ_TIMEOUT'],
+    errors: ['NOT_FOUND', 'CONFLICT', 'TOO_FEW_NODES', 'READ_TIMEOUT'],
   }),
 
   delete: mutation({
     at: 'DELETE /api/keys/:partitionId/:key',
+    hasEntityTag: true,
     summary: 'Delete a key',
     needs: 'delete',
     route: 'local',
     scope: 'custom',
     audit: false,
-    input: KeyInput.extend({ consistency: WriteLevel.optional() }),
+    input: KeyInput.extend({ consistency: WriteLevel.optional(), ...keyConditions }),
     output: Written,
-    errors: WRITE_ERRORS,
+    errors: [...WRITE_ERRORS, 'CONFLICT'],
+  }),
+
+  writeAll: mutation({
+    at: 'POST /api/write-all/:partitionId',
+    summary: 'Store puts, deletes and appends in a serial partition, all or none',
+    // Permissions are checked for each write.
+    needs: 'token',
+    route: 'local',
+    scope: 'custom',
+    audit: false,
+    input: z.strictObject({
+      partitionId: PartitionId,
+      /** All conditions refer to the state before the call. */
+      writes: z
+        .array(AtomicWriteJson)
+        .min(1)
+        .max(LIMITS.batchRecordsMax)
+        .meta({ examples: [[{ put: 'key-1', message: 'one', ifAbsent: true }, { append: 'two' }]] }),
+      consistency: WriteLevel.optional(),
+      idempotencyKey,
+    }),
+    /** `id` and `version` belong to the first write. `versions` has that of each. */
+    output: Written.extend({ versions: z.array(VersionText) }),
+    errors: APPEND_ERRORS,
+    takesIdempotencyKey: true,
+  }),
+
+  head: query({
+    at: 'GET /api/head/:partitionId',
+    summary: "Read a serial partition's highest counter",
+    needs: 'read',
+    route: 'local',
+    scope: 'custom',
+    takesSlot: false,
+    input: z.strictObject({ partitionId: PartitionId }),
+    output: z.object({ partitionId: PartitionId, head: Counter }),
+    errors: ['READ_TIMEOUT'],
   }),
 
   entries: query({
@@ -232,11 +304,7 @@ export const records = {
       toTime: Time,
       limit: PageLimit.default(100),
       /** Scans in descending order, from the last record of the range to the first. */
-      reverse: z
-        .union([z.boolean(), z.enum(['true', 'false']).transform((text) => text === 'true')], {
-          error: 'expected true or false',
-        })
-        .default(false),
+      reverse: Flag.default(false),
       consistency: Level.optional(),
     }),
     output: z.object({

@@ -1,17 +1,22 @@
 /** Repeats the read and the conditional write of `modify()` after a conflict, and runs a client's calls for a key in turn. */
-import { type Backoff, backoffMs, MendlogError } from '@mendlog/core';
-import type { Runtime } from '@mendlog/transport/runtime';
+import { type Backoff, backoffMs } from '../../common/backoff.js';
+import { MendlogError } from '../../errors/mendlog-error.js';
+
+interface Pauses {
+  pause(ms: number): Promise<unknown>;
+  random(): number;
+}
 
 /** The pause stays short, because a writer that waited longer after each conflict would lose to those that have won. */
 const PAUSE: Backoff = { firstMs: 4, maxMs: 48 };
 const MODIFY_ATTEMPTS_MAX = 256;
 
 export class KeyModifier {
-  readonly #runtime: Pick<Runtime, 'pause' | 'random'>;
+  readonly #runtime: Pauses;
   /** The end of the last call for each key that has one in flight. */
   readonly #last = new Map<string, Promise<unknown>>();
 
-  constructor(runtime: Pick<Runtime, 'pause' | 'random'>) {
+  constructor(runtime: Pauses) {
     this.#runtime = runtime;
   }
 

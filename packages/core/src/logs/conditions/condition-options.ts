@@ -1,7 +1,35 @@
 /** Checks the conditions in a write's options, and converts them for the wire. No condition is ever ignored. */
-import { isSerialPartition, MendlogError } from '@mendlog/core';
-import { checkExpectedVersion, expectSerialPartition, type KeyCondition } from '@mendlog/core/logs';
-import type { HeadCondition, KeyConditions } from '../call-options.js';
+import { similarName } from '../../common/nearest-name.js';
+import { MendlogError } from '../../errors/mendlog-error.js';
+import { isSerialPartition } from '../../record/partition-name.js';
+import { checkExpectedVersion, expectSerialPartition, type KeyCondition } from './conditional-write.js';
+
+/**
+ * A condition on the key of a put or delete, in a partition whose name ends in `@serial`. If it is false, the call
+ * rejects with CONFLICT, whose `details` have the key's `version` or `isAbsent`, and nothing is written.
+ */
+export interface KeyConditions {
+  /** Writes only if the key does not exist. */
+  readonly ifAbsent?: boolean | undefined;
+  /** Writes only if the key's record has this version. */
+  readonly ifVersion?: string | undefined;
+}
+
+/** A condition of an append, in a partition whose name ends in `@serial`. */
+export interface HeadCondition {
+  /** Writes only if this is the partition's highest counter. Otherwise, CONFLICT has that counter in `details.head`. */
+  readonly ifHead?: number | undefined;
+}
+
+const CONDITIONS = ['ifAbsent', 'ifVersion', 'ifHead'];
+const CONDITIONS_ADVICE =
+  'put and delete take ifAbsent or ifVersion, append and appendAll take ifHead, and so does each write of writeAll';
+
+/** Call for an option that `call` does not take. Throws BAD_REQUEST if it is a condition, or a misspelled one. */
+export function refuseIfCondition(call: string, name: string, value: unknown): void {
+  if (value !== undefined && /^if/i.test(name) && similarName(name, CONDITIONS) !== undefined)
+    throw new MendlogError('BAD_REQUEST', `${call} has no option ${name}: ${CONDITIONS_ADVICE}. Nothing was changed`);
+}
 
 /** Returns the state that a put or delete expects of its key, if any. Throws BAD_REQUEST. */
 export function expectedOf(partition: string, options: KeyConditions): KeyCondition['expected'] | undefined {

@@ -1,8 +1,8 @@
 /** The writes of `writeAll()`, and their conversion to drafts with conditions. */
-import { type Draft, draftOf, MendlogError } from '@mendlog/core';
-import type { KeyCondition } from '@mendlog/core/logs';
-import type { HeadCondition, KeyConditions } from '../call-options.js';
-import { expectedHeadOf, expectedOf } from './condition-options.js';
+import { MendlogError } from '../../errors/mendlog-error.js';
+import { type Draft, draftOf } from '../../record/record.js';
+import { expectedHeadOf, expectedOf, type HeadCondition, type KeyConditions } from './condition-options.js';
+import type { KeyCondition } from './conditional-write.js';
 
 /** One write of `writeAll()`: a put, a delete or an append, with an optional condition. */
 export type AtomicWrite<Value> =
@@ -36,9 +36,20 @@ export function atomicDrafts<Value>(
   writes: readonly AtomicWrite<Value>[],
   { encode, appendDraft }: DraftMakers<Value>,
 ): AtomicDrafts {
+  const { conditions, ifHead } = conditionsOf(partition, writes);
+  const drafts = writes.map((write) => {
+    if ('append' in write) return appendDraft(encode(write.append));
+    if ('put' in write) return draftOf({ key: write.put, value: encode(write.value) });
+    return draftOf({ key: write.delete, tombstone: true, value: NO_VALUE });
+  });
+  return { drafts, conditions, ifHead };
+}
+
+/** Checks everything about the writes except their values, and returns their conditions. Throws BAD_REQUEST. */
+export function conditionsOf(partition: string, writes: readonly AtomicWrite<unknown>[]): Omit<AtomicDrafts, 'drafts'> {
   const conditions: KeyCondition[] = [];
   let ifHead: number | undefined;
-  const drafts = writes.map((write, index) => {
+  for (const [index, write] of writes.entries()) {
     checkFields(write, index);
     if ('append' in write) {
       const head = expectedHeadOf(partition, write);
@@ -48,18 +59,15 @@ export function atomicDrafts<Value>(
           'every ifHead refers to the head before the call, so they must be equal',
         );
       ifHead ??= head;
-      return appendDraft(encode(write.append));
+      continue;
     }
     const expected = expectedOf(partition, write);
     if (expected !== undefined) conditions.push({ index, expected });
     const key = 'put' in write ? write.put : write.delete;
     if (typeof key !== 'string')
       throw new MendlogError('BAD_REQUEST', `the key of write ${index} must be a string, not ${typeof key}`);
-    return draftOf(
-      'put' in write ? { key, value: encode(write.value) } : { key, tombstone: true, value: NO_VALUE },
-    );
-  });
-  return { drafts, conditions, ifHead };
+  }
+  return { conditions, ifHead };
 }
 
 /** Refuses unknown fields, because one may be a misspelled condition. */

@@ -29,6 +29,8 @@ const ALLOWED: Readonly<Record<string, readonly (Operation | 'any' | 'nobody')[]
   'records.appendMany': ['append'],
   'records.put': ['put'],
   'records.delete': ['delete'],
+  'records.writeAll': ['append'],
+  'records.head': ['read'],
   'records.get': ['read'],
   'records.read': ['read'],
   'records.scan': ['read'],
@@ -141,6 +143,8 @@ const inputOf = (partitionId: string): Readonly<Record<string, object>> => ({
   'records.appendMany': { partitionId, messages: [message] },
   'records.put': { partitionId, key: 'k', message },
   'records.delete': { partitionId, key: 'k' },
+  'records.writeAll': { partitionId, writes: [{ append: message }] },
+  'records.head': { partitionId },
   'records.get': { partitionId, key: 'k' },
   'records.read': { partitionId, id: '1' },
   'records.scan': { partitionId },
@@ -265,9 +269,10 @@ describe('access', () => {
           const allowed = ALLOWED[call === 'records.ingest' ? 'records.appendMany' : call] ?? [];
           const isAllowed = allowed.includes(who) || (who !== 'nobody' && allowed.includes('any'));
           const asked = path.replace(':id', '1').replaceAll(/:[A-Za-z]+/g, 'nowhere');
-          // An erase needs a second permission, which is checked once its input is valid.
+          // An erase's second permission, and those of writeAll, are checked once the input is valid.
           const body = call === 'erasure.erase' && { body: { versions: [] } };
-          const { status, headers } = await ask(url, asked, { method, token, ...body });
+          const writes = call === 'records.writeAll' && { body: { writes: [{ append: message }] } };
+          const { status, headers } = await ask(url, asked, { method, token, ...body, ...writes });
           const wanted = isAllowed ? 'taken' : who === 'nobody' ? 401 : 403;
           const got = status === 401 || status === 403 ? status : 'taken';
           // Every operation on a partition shows that it is there.

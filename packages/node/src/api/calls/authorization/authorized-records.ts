@@ -82,7 +82,11 @@ export function authorizedRecords(
         return isConflict && !allowsPartition(identity.grants, 'read', partition) ? BARE_CONFLICT : outcome;
       });
     },
-    head: async (partition, caller) => await service.head(readable(partition), caller),
+    async head(partition, caller) {
+      const name = readable(partition);
+      expectSerialPartition(partition, 'head');
+      return await service.head(name, caller);
+    },
     readKeys: (requests, level, caller) =>
       authorizeEach(
         requests,

@@ -15,7 +15,7 @@ import {
   VERSION_HIGHEST,
   VERSION_LOWEST,
 } from '@mendlog/core';
-import { type AtomicWrite, checkIdempotencyKey, expectSerialPartition, type KeyConditions } from '@mendlog/core/logs';
+import { type AtomicWrite, checkIdempotencyKey, type KeyConditions } from '@mendlog/core/logs';
 import { type Level, levelText, type WriteLevel } from '@mendlog/core/quorum';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { Scan, TailNode } from '@mendlog/transport/tail';
@@ -131,10 +131,7 @@ export function recordHandlers(
       return { ...writtenJson(input.partitionId, written, 0), versions };
     },
 
-    async head({ partitionId }, caller) {
-      expectSerialPartition(partitionId, 'head');
-      return { partitionId, head: await service.head(partitionId, caller) };
-    },
+    head: async ({ partitionId }, caller) => ({ partitionId, head: await service.head(partitionId, caller) }),
 
     async get({ partitionId, key, consistency }, caller) {
       const outcome = await gets.submit({ partition: partitionId, level: consistency }, putKey(key), caller);

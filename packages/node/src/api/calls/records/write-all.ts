@@ -9,7 +9,7 @@ import {
   MendlogError,
   newAppendDraft,
 } from '@mendlog/core';
-import { type AtomicWrite, atomicDrafts, expectSerialPartition } from '@mendlog/core/logs';
+import { type AtomicWrite, atomicDrafts } from '@mendlog/core/logs';
 import type { AppendBudget, WriteLevel } from '@mendlog/core/quorum';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { RecordService, WrittenGroup } from '../../../protocol/record-service.js';
@@ -38,7 +38,6 @@ export function writeAllOver(runtime: Runtime, service: Pick<RecordService, 'wri
       encode: (value) => value,
       appendDraft: (value) => newAppendDraft(runtime, partition, value),
     });
-    expectSerialPartition(partition, 'writeAll');
     const conditions = [...preconditions.map((expected) => ({ index: 0, expected })), ...ofFields];
     if (conditions.length > LIMITS.conditionsMax)
       throw new MendlogError('TOO_LARGE', `${conditions.length} conditions exceed the limit of ${LIMITS.conditionsMax} per call`);

@@ -28,7 +28,11 @@ beforeAll(async () => {
   owner = ownerOf(cluster);
   gateway = await gatewayOf(cluster);
   mounted.on('request', cluster.node('n3').handler('/logs'));
-  Object.assign(urls, { node: cluster.urlOf('n1'), gateway: gateway.url, handler: `${await listenLocally(mounted)}/logs` });
+  Object.assign(urls, {
+    node: cluster.urlOf('n1'),
+    gateway: gateway.url,
+    handler: `${await listenLocally(mounted)}/logs`,
+  });
   const writes = { prefix: PREFIX, append: ['*'], put: ['*'], delete: ['*'] };
   tokens.blind = (await owner.createToken('blind', writes)).token;
   tokens.reader = (await owner.createToken('reader', { ...writes, read: ['*'] })).token;
@@ -74,7 +78,8 @@ interface Outcome {
 }
 
 function fieldConditions(kind: Write['kind'], { current, last, stale, head }: State): Condition[] {
-  if (kind === 'append') return [head, head + 1, 0].map((ifHead) => ({ fields: { ifHead }, holds: ifHead === head }));
+  if (kind === 'append')
+    return [head, head + 1, 0].map((ifHead) => ({ fields: { ifHead }, holds: ifHead === head }));
   return [
     { fields: { ifAbsent: true }, holds: current === undefined },
     { fields: { ifVersion: last }, holds: current !== undefined },
@@ -106,11 +111,20 @@ function headerConditions(kind: Write['kind'], { current, last, stale }: State):
   ];
 }
 
-async function http({ url, token }: Target, place: string, body?: object | string, headers = {}): Promise<Outcome> {
+async function http(
+  { url, token }: Target,
+  place: string,
+  body?: object | string,
+  headers = {},
+): Promise<Outcome> {
   const [method = '', path] = place.split(' ');
   const response = await fetch(url + path, {
     method,
-    headers: { authorization: `Bearer ${token}`, ...(typeof body === 'object' && { 'content-type': 'application/json' }), ...headers },
+    headers: {
+      authorization: `Bearer ${token}`,
+      ...(typeof body === 'object' && { 'content-type': 'application/json' }),
+      ...headers,
+    },
     body: typeof body === 'object' ? JSON.stringify(body) : (body ?? null),
   });
   const text = await response.text();
@@ -121,7 +135,9 @@ async function http({ url, token }: Target, place: string, body?: object | strin
 }
 
 function queryOf(fields: object = {}): string {
-  return Object.entries(fields).map(([name, value]) => `${name}=${value}`).join('&');
+  return Object.entries(fields)
+    .map(([name, value]) => `${name}=${value}`)
+    .join('&');
 }
 
 function rest(target: Target, { kind, key, fields, headers }: Write): Promise<Outcome> {
@@ -130,7 +146,12 @@ function rest(target: Target, { kind, key, fields, headers }: Write): Promise<Ou
   if (kind === 'append') return http(target, 'POST /api/write', { partitionId: partition, ...body });
   return kind === 'put'
     ? http(target, `PUT /api/keys/${partition}/${key}`, body, headers)
-    : http(target, `DELETE /api/keys/${encodeURIComponent(partition)}/${key}?${queryOf(fields)}`, undefined, headers);
+    : http(
+        target,
+        `DELETE /api/keys/${encodeURIComponent(partition)}/${key}?${queryOf(fields)}`,
+        undefined,
+        headers,
+      );
 }
 
 function browserPartition({ url, token, partition }: Target) {
@@ -155,18 +176,25 @@ const SURFACES = {
   'REST headers': { conditions: headerConditions, send: rest },
   'REST lines': {
     conditions: (kind, state) => (kind === 'append' ? fieldConditions(kind, state) : []),
-    send: (target, { fields }) => http(target, `POST /api/write/${target.partition}?${queryOf(fields)}`, VALUE),
+    send: (target, { fields }) =>
+      http(target, `POST /api/write/${target.partition}?${queryOf(fields)}`, VALUE),
   },
   'REST write-all': {
     send(target, { kind, key, fields }) {
-      const write = { put: { put: key, message: VALUE }, delete: { delete: key }, append: { append: VALUE } }[kind];
+      const write = { put: { put: key, message: VALUE }, delete: { delete: key }, append: { append: VALUE } }[
+        kind
+      ];
       return http(target, `POST /api/write-all/${target.partition}`, { writes: [{ ...write, ...fields }] });
     },
   },
   tRPC: {
     send(target, { kind, key, fields }) {
       const input = { put: { key, message: VALUE }, delete: { key }, append: { message: VALUE } }[kind];
-      return http(target, `POST /trpc/records.${kind}`, { partitionId: target.partition, ...input, ...fields });
+      return http(target, `POST /trpc/records.${kind}`, {
+        partitionId: target.partition,
+        ...input,
+        ...fields,
+      });
     },
   },
   browser: {
@@ -178,7 +206,9 @@ const SURFACES = {
   },
   'browser writeAll': {
     send(target, { kind, key, fields }) {
-      const write = { put: { put: key, value: 'new' }, delete: { delete: key }, append: { append: 'new' } }[kind];
+      const write = { put: { put: key, value: 'new' }, delete: { delete: key }, append: { append: 'new' } }[
+        kind
+      ];
       return outcomeOf(browserPartition(target).writeAll([{ ...write, ...fields }]));
     },
   },
@@ -190,7 +220,10 @@ const SURFACES = {
       const operands = { put: [key, 'new'], delete: [key], append: ['new'] }[kind];
       const env = { MENDLOG_CLUSTER: url, MENDLOG_TOKEN: token };
       const { status, stdout, stderr } = await runMendlog([kind, partition, ...operands, ...flags], { env });
-      return { code: { 0: 'OK', 1: 'BAD_REQUEST', 5: 'CONFLICT' }[status ?? 2] ?? stderr, shown: stdout + stderr };
+      return {
+        code: { 0: 'OK', 1: 'BAD_REQUEST', 5: 'CONFLICT' }[status ?? 2] ?? stderr,
+        shown: stdout + stderr,
+      };
     },
   },
 } satisfies Record<string, Surface>;
@@ -202,12 +235,23 @@ const stored = (partition: string) => owner.partition(PREFIX + partition, { code
 async function prepare(partition: string, history: string): Promise<State & { key: string }> {
   const [key, records] = [`key-${++names}`, stored(partition)];
   const first = await records.put(history === 'unused' ? 'other' : key, 'first');
-  if (history === 'unused') return { key, current: undefined, last: first.version, stale: FOREIGN, head: first.id };
+  if (history === 'unused')
+    return { key, current: undefined, last: first.version, stale: FOREIGN, head: first.id };
   const { version, id } = await (history === 'live' ? records.put(key, 'old') : records.delete(key));
-  return { key, current: history === 'live' ? version : undefined, last: version, stale: first.version, head: id };
+  return {
+    key,
+    current: history === 'live' ? version : undefined,
+    last: version,
+    stale: first.version,
+    head: id,
+  };
 }
 
-async function checkSurface({ conditions = fieldConditions, send }: Surface, target: Target, histories: string[]): Promise<void> {
+async function checkSurface(
+  { conditions = fieldConditions, send }: Surface,
+  target: Target,
+  histories: string[],
+): Promise<void> {
   const { partition } = target;
   for (const kind of ['put', 'delete', 'append'] as const)
     for (const history of kind === 'append' ? ['live'] : histories)
@@ -223,7 +267,10 @@ async function checkSurface({ conditions = fieldConditions, send }: Surface, tar
         expect(code, what).toBe(isSerial ? (holds ? 'OK' : 'CONFLICT') : 'BAD_REQUEST');
         const added = await all(stored(partition).scan({ from: String(state.head + 1) }));
         const isStored = code === 'OK' && kind !== 'delete';
-        expect(added.map(({ value }) => value), what).toEqual(isStored ? [VALUE] : []);
+        expect(
+          added.map(({ value }) => value),
+          what,
+        ).toEqual(isStored ? [VALUE] : []);
         const version = code === 'OK' && kind !== 'append' ? added[0]?.version : state.current;
         expect((await stored(partition).get(key))?.version, what).toBe(version);
         expect(shown).not.toContain(PREFIX);
@@ -238,28 +285,48 @@ async function checkSurface({ conditions = fieldConditions, send }: Surface, tar
 const { command, ...OVER_HTTP } = SURFACES;
 const ENTRIES = ['node', 'gateway', 'handler'] as const;
 
-test.each(Object.entries(OVER_HTTP).flatMap(([name, surface]) => ENTRIES.map((entry) => [name, entry, surface] as const)))(
+test.each(
+  Object.entries(OVER_HTTP).flatMap(([name, surface]) =>
+    ENTRIES.map((entry) => [name, entry, surface] as const),
+  ),
+)(
   'conditions: a write is stored only if its condition holds, and refused in an ordinary partition (%s, %s)',
   async (_, entry, surface) => {
-    const runs = [[tokens.reader, '@serial'], [tokens.blind, '@serial'], [tokens.reader, '']] as const;
+    const runs = [
+      [tokens.reader, '@serial'],
+      [tokens.blind, '@serial'],
+      [tokens.reader, ''],
+    ] as const;
     await Promise.all(
       runs.map(([token, suffix]) =>
-        checkSurface(surface, { url: urls[entry], token, partition: `p${++names}${suffix}` }, ['unused', 'live', 'deleted']),
+        checkSurface(surface, { url: urls[entry], token, partition: `p${++names}${suffix}` }, [
+          'unused',
+          'live',
+          'deleted',
+        ]),
       ),
     );
   },
 );
 
-test.each(['@serial', ''])('conditions: the command follows the same rule (suffix "%s")', async (suffix) => {
-  const target = { url: urls.gateway, token: tokens.reader, partition: `command${suffix}` };
-  await checkSurface(command, target, suffix === '' ? ['live'] : ['live', 'deleted']);
-}, 60_000);
+test.each(['@serial', ''])(
+  'conditions: the command follows the same rule (suffix "%s")',
+  async (suffix) => {
+    const target = { url: urls.gateway, token: tokens.reader, partition: `command${suffix}` };
+    await checkSurface(command, target, suffix === '' ? ['live'] : ['live', 'deleted']);
+  },
+  60_000,
+);
 
 test('conditions: the command prints the head, and refuses a condition that it cannot honour', async () => {
   const env = { MENDLOG_CLUSTER: urls.node, MENDLOG_TOKEN: tokens.reader };
   const run = (line: string) => runMendlog(line.split(' '), { env });
   expect((await run('append shell@serial a b --if-head 0')).stdout).toMatch(/^1-\w+\n2-\w+\n$/);
-  for (const line of ['append shell@serial --if-head 2', 'put shell@serial k v --if-version=', 'put shell@serial k v --if-head 2'])
+  for (const line of [
+    'append shell@serial --if-head 2',
+    'put shell@serial k v --if-version=',
+    'put shell@serial k v --if-head 2',
+  ])
     expect(await run(line), line).toMatchObject({ status: 1 });
   expect(await run('head shell@serial')).toMatchObject({ status: 0, stdout: '2\n' });
 });
@@ -267,7 +334,9 @@ test('conditions: the command prints the head, and refuses a condition that it c
 test.each(ENTRIES)('browser client: concurrent modify() calls lose no update (%s)', async (entry) => {
   const target = { url: urls[entry], token: tokens.reader, partition: `count-${entry}@serial` };
   const counters = [1, 2, 3].map(() => browserPartition(target));
-  const calls = counters.flatMap((one) => [1, 2, 3, 4, 5].map(() => one.modify('n', (n = 0) => Number(n) + 1)));
+  const calls = counters.flatMap((one) =>
+    [1, 2, 3, 4, 5].map(() => one.modify('n', (n = 0) => Number(n) + 1)),
+  );
   expect(new Set((await Promise.all(calls)).map(({ value }) => value)).size).toBe(15);
   expect(await counters[0]?.get('n')).toMatchObject({ value: 15 });
   expect(await counters[0]?.head()).toBe(15);
@@ -290,14 +359,21 @@ test('browser client: writeAll() is all or none, is stored once per key, and nee
 
 test('browser client: a misplaced, misspelled or undefined condition is refused', async () => {
   const records = browserPartition({ url: urls.node, token: tokens.reader, partition: 'typos@serial' });
-  const wrong: object[] = [{ ifVersoin: FOREIGN }, { ifVersion: null }, { ifAbsent: 'yes' }, { ifVersion: FOREIGN, ifAbsent: true }];
+  const wrong: object[] = [
+    { ifVersoin: FOREIGN },
+    { ifVersion: null },
+    { ifAbsent: 'yes' },
+    { ifVersion: FOREIGN, ifAbsent: true },
+  ];
   const calls = [
     ...[...wrong, { ifHead: 0 }, { ifVersion: undefined }].flatMap((options: object) => [
       records.put('k', 1, options),
       records.delete('k', options),
       records.writeAll([{ put: 'k', value: 1, ...options }]),
     ]),
-    ...[{ ifAbsent: true }, { ifHead: undefined }, { ifHead: -1 }].map((options: object) => records.append(1, options)),
+    ...[{ ifAbsent: true }, { ifHead: undefined }, { ifHead: -1 }].map((options: object) =>
+      records.append(1, options),
+    ),
     records.writeAll([{ append: 1 }], Object({ ifHead: 0 })),
     records.modify('k', () => 1, Object({ ifAbsent: true })),
   ];
@@ -309,7 +385,9 @@ test('conditions: an earlier release refuses them from the browser client and th
   using folder = temporaryFolder();
   await using node = await previous.createNode({ id: 'n1', dataDir: folder.path, listen: '127.0.0.1:0' });
   const url = node.url ?? '';
-  const [plain, serial] = ['old', 'old@serial'].map((partition) => createBrowserClient({ url }).partition(partition));
+  const [plain, serial] = ['old', 'old@serial'].map((partition) =>
+    createBrowserClient({ url }).partition(partition),
+  );
   for (const records of [plain, serial].filter((one) => one !== undefined)) {
     const calls = [
       records.put('k', 1, { ifAbsent: true }),
@@ -319,8 +397,11 @@ test('conditions: an earlier release refuses them from the browser client and th
       records.modify('k', () => 1),
       records.head(),
     ];
-    for (const { code } of await Promise.all(calls.map(outcomeOf))) expect(code).toMatch(/BAD_REQUEST|UNAVAILABLE/);
-    const ending = await runMendlog(['put', records.name, 'k', 'v', '--if-absent'], { env: { MENDLOG_CLUSTER: url } });
+    for (const { code } of await Promise.all(calls.map(outcomeOf)))
+      expect(code).toMatch(/BAD_REQUEST|UNAVAILABLE/);
+    const ending = await runMendlog(['put', records.name, 'k', 'v', '--if-absent'], {
+      env: { MENDLOG_CLUSTER: url },
+    });
     expect(ending.stderr).toMatch(/@serial/);
     expect([1, 4]).toContain(ending.status);
   }

@@ -209,3 +209,29 @@ test.each([true, false])(
     await page.close();
   },
 );
+
+/** Runs in the page. */
+async function useConditions(partition: string): Promise<unknown> {
+  type Create = typeof import('@mendlog/browser').createClient;
+  const createClient: Create = Reflect.get(window, 'createClient');
+  const client = createClient({ url: `${location.origin}/logs` });
+  const state = client.partition(partition);
+  await state.writeAll([{ append: 'opened' }, { put: 'n', value: 0, ifAbsent: true }]);
+  await Promise.all([1, 2, 3].map(() => state.modify('n', (n) => Number(n) + 1)));
+  const refusal = await state.put('n', 0, { ifAbsent: true }).catch(({ code }) => code);
+  const result = { refusal, value: (await state.get('n'))?.value, head: await state.head() };
+  client.close();
+  return result;
+}
+
+test.each([true, false])('browser client: a page writes with conditions (WebSockets=%s)', async (sockets) => {
+  hasSockets = sockets;
+  await using page = await browser.newPage();
+  await page.goto(url);
+  await page.waitForFunction(() => 'createClient' in window);
+  expect(await page.evaluate(useConditions, `state-${sockets}@serial`)).toEqual({
+    refusal: 'CONFLICT',
+    value: 3,
+    head: 5,
+  });
+});

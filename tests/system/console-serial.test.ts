@@ -1,6 +1,15 @@
 // The console shows and changes a serial partition like any other, in a real Chromium.
 import { expect, test } from 'vitest';
-import { button, entries, expectIds, heading, node, open, useConsoleNode, write } from './support/console-node.js';
+import {
+  button,
+  entries,
+  expectIds,
+  heading,
+  node,
+  open,
+  useConsoleNode,
+  write,
+} from './support/console-node.js';
 
 const NAME = 'orders@serial';
 

@@ -126,12 +126,16 @@ export class BrowserPartition {
   /** Stores a value under a key, replacing the previous record. A false condition gives CONFLICT. */
   put(key: string, value: unknown, options: KeyConditions = {}): Promise<WriteResult> {
     const message = textOf(value);
-    return this.#named('put', () => this.#write('put', { key, message, ...this.#conditionIn('put', options) }));
+    return this.#named('put', () =>
+      this.#write('put', { key, message, ...this.#conditionIn('put', options) }),
+    );
   }
 
   /** Deletes a key. Succeeds even if the key does not exist. A false condition gives CONFLICT. */
   delete(key: string, options: KeyConditions = {}): Promise<WriteResult> {
-    return this.#named('delete', () => this.#write('delete', { key, ...this.#conditionIn('delete', options) }));
+    return this.#named('delete', () =>
+      this.#write('delete', { key, ...this.#conditionIn('delete', options) }),
+    );
   }
 
   /**
@@ -146,7 +150,9 @@ export class BrowserPartition {
       conditionsOf(this.name, writes);
       if (writes.length === 0) return [];
       const input = { writes: writes.map(jsonOf), idempotencyKey: options.idempotencyKey };
-      const { id, versions, acks } = await this.#call('mutation', 'writeAll', input).catch(unlessConditionsUnknown);
+      const { id, versions, acks } = await this.#call('mutation', 'writeAll', input).catch(
+        unlessConditionsUnknown,
+      );
       return versions.map((version, i) => ({ version, id: id + i, acks }));
     });
   }
@@ -248,8 +254,15 @@ export class BrowserPartition {
     }
   }
 
-  async #call<Name extends keyof Calls>(kind: 'query' | 'mutation', name: Name, input: object): Promise<Output<Name>> {
-    return (await this.#caller.call(kind, `records.${name}`, { partitionId: this.name, ...input })) as Output<Name>;
+  async #call<Name extends keyof Calls>(
+    kind: 'query' | 'mutation',
+    name: Name,
+    input: object,
+  ): Promise<Output<Name>> {
+    return (await this.#caller.call(kind, `records.${name}`, {
+      partitionId: this.name,
+      ...input,
+    })) as Output<Name>;
   }
 
   /** Adds the names of the call and the partition to an error. */
@@ -325,7 +338,8 @@ function newModifier(): KeyModifier {
 
 /** Throws BAD_REQUEST for a condition that is misspelled, or is not among those that the call takes. */
 function refuseOtherConditions(call: string, options: object, taken: readonly string[]): void {
-  for (const name in options) if (!taken.includes(name)) refuseIfCondition(call, name, Reflect.get(options, name));
+  for (const name in options)
+    if (!taken.includes(name)) refuseIfCondition(call, name, Reflect.get(options, name));
 }
 
 function jsonOf(write: AtomicWrite<unknown>): object {

@@ -3,7 +3,13 @@
 import { createHash } from 'node:crypto';
 import { types } from 'node:util';
 import { MendlogError } from '@mendlog/core';
-import { type HeadCondition, type KeyConditions, checkIdempotencyKey, IDEMPOTENCY_KEY_LENGTH_MAX, isIdempotencyKey } from '@mendlog/core/logs';
+import {
+  checkIdempotencyKey,
+  type HeadCondition,
+  IDEMPOTENCY_KEY_LENGTH_MAX,
+  isIdempotencyKey,
+  type KeyConditions,
+} from '@mendlog/core/logs';
 import type { Level, WriteLevel, WriteOrder } from '@mendlog/core/quorum';
 import { namesOf } from './option-names.js';
 

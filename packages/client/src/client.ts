@@ -1,6 +1,7 @@
 /** The cluster client. It keeps one connection to each node. */
 
 import { checkPartitionName, decodeSecret, MendlogError } from '@mendlog/core';
+import { KeyModifier } from '@mendlog/core/logs';
 import type { Level } from '@mendlog/core/quorum';
 import type { HealthCheck } from '@mendlog/node';
 import type { QueryResult } from '@mendlog/query';
@@ -34,7 +35,6 @@ import {
 } from './admin/token-admin.js';
 import { type Codec, codecOf, type Schema, type SchemaWithInput } from './codec.js';
 import { ConditionalWrites } from './conditions/conditional-writes.js';
-import { KeyModifier } from '@mendlog/core/logs';
 import type { CircuitEvent } from './connections/circuit-breaker.js';
 import { type LocalNode, NodePool } from './connections/node-pool.js';
 import { newRetryBudget } from './connections/retry-budget.js';

@@ -1,7 +1,7 @@
 export type { ErasedRecord } from '@mendlog/core';
 export { type ErrorCode, MendlogError } from '@mendlog/core';
 export type { LogFormat, PartitionSettings } from '@mendlog/core/cluster';
-export type { Retention, RetentionRule } from '@mendlog/core/logs';
+export type { AtomicWrite, HeadCondition, KeyConditions, Retention, RetentionRule } from '@mendlog/core/logs';
 export type { ConsistencyLevel, Level, WriteLevel, WriteOrder } from '@mendlog/core/quorum';
 export type {
   AcknowledgedLoss,
@@ -49,7 +49,6 @@ export type {
 } from './call-options.js';
 export { type Client, type ClientOptions, createClient, type ValueOptions } from './client.js';
 export { bytesCodec, type Codec, jsonCodec, type Schema, type SchemaWithInput, textCodec } from './codec.js';
-export type { AtomicWrite, HeadCondition, KeyConditions } from '@mendlog/core/logs';
 export type { CircuitEvent, CircuitState } from './connections/circuit-breaker.js';
 export type { LocalNode } from './connections/node-pool.js';
 export type { ConsumeContext, ConsumeHandler } from './consumers/batch-delivery.js';

@@ -22,7 +22,16 @@ import {
   VERSION_HIGHEST,
   VERSION_LOWEST,
 } from '@mendlog/core';
-import { type AtomicWrite, atomicDrafts, expectedHeadOf, expectedOf, type KeyModifier, checkConsumerName, checkIdempotencyKey, expectSerialPartition } from '@mendlog/core/logs';
+import {
+  type AtomicWrite,
+  atomicDrafts,
+  checkConsumerName,
+  checkIdempotencyKey,
+  expectedHeadOf,
+  expectedOf,
+  expectSerialPartition,
+  type KeyModifier,
+} from '@mendlog/core/logs';
 import type { Level } from '@mendlog/core/quorum';
 import type { Erasure } from '@mendlog/node';
 import { checkSignal, untilAborted } from '@mendlog/transport/abort-signals';

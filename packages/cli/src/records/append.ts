@@ -28,7 +28,10 @@ export async function runAppend(
     );
   const { consistency, ifHead } = options;
   if (values.length === 0 && ifHead !== undefined)
-    throw new MendlogError('BAD_REQUEST', '--if-head needs the values as arguments, because stdin is stored in several writes');
+    throw new MendlogError(
+      'BAD_REQUEST',
+      '--if-head needs the values as arguments, because stdin is stored in several writes',
+    );
   const given = values.map((value) => storedValue(Buffer.from(value), options.format));
   await using cluster = await connectCluster(options, signal, { timeoutMs: TIMEOUT_MS });
   const partition = cluster.client.partition(name, { codec: bytesCodec });
@@ -42,7 +45,8 @@ export async function runAppend(
       `storing the name ${path} itself; to store the file's lines, use < before its name\n`,
     );
   if (ifHead !== undefined) {
-    for (const written of await partition.appendAll(given, { consistency, ifHead, signal })) printWritten(written, options);
+    for (const written of await partition.appendAll(given, { consistency, ifHead, signal }))
+      printWritten(written, options);
     return 0;
   }
   const how = { consistency, pipeline: 'ordered', signal } as const;

@@ -28,7 +28,10 @@ export async function runPut(
   return 0;
 }
 
-function writeOptions({ consistency, ifAbsent, ifVersion }: WriteCommandOptions, signal: AbortSignal): PutOptions {
+function writeOptions(
+  { consistency, ifAbsent, ifVersion }: WriteCommandOptions,
+  signal: AbortSignal,
+): PutOptions {
   return { consistency, signal, ifAbsent, ...(ifVersion !== undefined && { ifVersion }) };
 }
 

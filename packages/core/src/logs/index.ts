@@ -1,6 +1,11 @@
 /** `@mendlog/core/logs`: retention, consumers, idempotency keys and conditional writes. */
 
-export { type AtomicDrafts, type AtomicWrite, atomicDrafts, conditionsOf } from './conditions/atomic-writes.js';
+export {
+  type AtomicDrafts,
+  type AtomicWrite,
+  atomicDrafts,
+  conditionsOf,
+} from './conditions/atomic-writes.js';
 export { BatchEvaluation, type SerialOutcome } from './conditions/batch-evaluation.js';
 export {
   type BatchState,
@@ -9,16 +14,22 @@ export {
   encodeBatchState,
   headAfter,
 } from './conditions/batch-state.js';
-export { expectedHeadOf, expectedOf, type HeadCondition, type KeyConditions, refuseIfCondition } from './conditions/condition-options.js';
 export {
-  isAsExpected,
-  isExpectedVersion,
+  expectedHeadOf,
+  expectedOf,
+  type HeadCondition,
+  type KeyConditions,
+  refuseIfCondition,
+} from './conditions/condition-options.js';
+export {
   BALLOTS_PARTITION,
   bytesInBatch,
   type ConditionalWrite,
   checkConditionalWrite,
   checkExpectedVersion,
   expectSerialPartition,
+  isAsExpected,
+  isExpectedVersion,
   type KeyCondition,
   refuseSerial,
   unlessConditionsUnknown,

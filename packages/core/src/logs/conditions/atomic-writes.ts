@@ -46,7 +46,10 @@ export function atomicDrafts<Value>(
 }
 
 /** Checks everything about the writes except their values, and returns their conditions. Throws BAD_REQUEST. */
-export function conditionsOf(partition: string, writes: readonly AtomicWrite<unknown>[]): Omit<AtomicDrafts, 'drafts'> {
+export function conditionsOf(
+  partition: string,
+  writes: readonly AtomicWrite<unknown>[],
+): Omit<AtomicDrafts, 'drafts'> {
   const conditions: KeyCondition[] = [];
   let ifHead: number | undefined;
   for (const [index, write] of writes.entries()) {

@@ -28,7 +28,10 @@ const CONDITIONS_ADVICE =
 /** Call for an option that `call` does not take. Throws BAD_REQUEST if it is a condition, or a misspelled one. */
 export function refuseIfCondition(call: string, name: string, value: unknown): void {
   if (value !== undefined && /^if/i.test(name) && similarName(name, CONDITIONS) !== undefined)
-    throw new MendlogError('BAD_REQUEST', `${call} has no option ${name}: ${CONDITIONS_ADVICE}. Nothing was changed`);
+    throw new MendlogError(
+      'BAD_REQUEST',
+      `${call} has no option ${name}: ${CONDITIONS_ADVICE}. Nothing was changed`,
+    );
 }
 
 /** Returns the state that a put or delete expects of its key, if any. Throws BAD_REQUEST. */

@@ -100,7 +100,8 @@ export function checkConditionalWrite(write: ConditionalWrite): void {
         'BAD_REQUEST',
         `write ${index} is no put or delete, but has a condition on its key`,
       );
-    if (typeof expected !== 'string') ('noneOf' in expected ? expected.noneOf : expected).forEach(checkExpectedVersion);
+    if (typeof expected !== 'string')
+      ('noneOf' in expected ? expected.noneOf : expected).forEach(checkExpectedVersion);
   }
 }
 

@@ -7,7 +7,10 @@ import type { CallerContext } from './request-guard.js';
 export type ServerContext = Pick<CallContext, 'clock' | 'gate' | 'log'>;
 /** The hooks that bound the memory of a connection's unsent responses and tail pages. */
 export type CallOutput = Pick<CallContext, 'responses' | 'paced'>;
-type RequestContext = Pick<CallContext, 'abandonment' | 'traceparent' | 'deadlineMs' | 'bytes' | 'conditionHeader'>;
+type RequestContext = Pick<
+  CallContext,
+  'abandonment' | 'traceparent' | 'deadlineMs' | 'bytes' | 'conditionHeader'
+>;
 
 export function callContext(
   { clock, gate, log }: ServerContext,

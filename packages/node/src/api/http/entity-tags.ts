@@ -27,7 +27,10 @@ export function isTagged({ context }: Exchange, { method }: Route, partition: st
 }
 
 /** Serves a get, put or delete with its preconditions and `ETag`. Throws CONFLICT, BAD_REQUEST and the call's errors. */
-export async function serveTagged({ request, response }: Exchange, { route, partition, execute }: KeyRequest): Promise<void> {
+export async function serveTagged(
+  { request, response }: Exchange,
+  { route, partition, execute }: KeyRequest,
+): Promise<void> {
   const { headers } = request;
   try {
     if (route.method === 'GET') {
@@ -37,7 +40,8 @@ export async function serveTagged({ request, response }: Exchange, { route, part
       if (ifMatch !== undefined && !isAsExpected(ifMatch, version))
         throw new MendlogError('CONFLICT', `the key has the version ${version}`, { details: { version } });
       response.setHeader('etag', `"${version}"`);
-      if (ifNoneMatch === undefined || isAsExpected(ifNoneMatch, version)) sendJson(response, route.status, record);
+      if (ifNoneMatch === undefined || isAsExpected(ifNoneMatch, version))
+        sendJson(response, route.status, record);
       else response.writeHead(304).end();
       return;
     }
@@ -63,7 +67,9 @@ function preconditionsOfWrite(headers: IncomingHttpHeaders, partition: string): 
   return Object.values(expectedBy(headers)).filter((expected) => expected !== undefined);
 }
 
-function expectedBy(headers: IncomingHttpHeaders): Record<'ifMatch' | 'ifNoneMatch', Preconditions[number] | undefined> {
+function expectedBy(
+  headers: IncomingHttpHeaders,
+): Record<'ifMatch' | 'ifNoneMatch', Preconditions[number] | undefined> {
   const { 'if-match': match, 'if-none-match': noneMatch } = headers;
   return {
     ifMatch: match === undefined ? undefined : expectedByIfMatch(match),
@@ -85,7 +91,9 @@ function expectedByIfNoneMatch(value: string): Preconditions[number] {
 /** Parses a list of tags, and omits those that no record can have. Throws BAD_REQUEST. */
 function versionsIn(header: string, value: string): { readonly version: string; readonly isWeak: boolean }[] {
   const elements = [...value.matchAll(ELEMENT)];
-  const tags = elements.flatMap(([, weak, version]) => (version === undefined ? [] : { version, isWeak: weak !== undefined }));
+  const tags = elements.flatMap(([, weak, version]) =>
+    version === undefined ? [] : { version, isWeak: weak !== undefined },
+  );
   const isWhole = elements.reduce((length, [text]) => length + text.length, 0) === value.length;
   if (isWhole && tags.length > 0 && tags.length <= LIMITS.conditionVersionsMax)
     return tags.filter(({ version }) => isExpectedVersion(version));

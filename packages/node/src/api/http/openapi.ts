@@ -16,7 +16,10 @@ interface ObjectSchema {
 export const TEXT_CONTENT = { 'text/plain': { schema: { type: 'string' } } };
 
 const CONDITION_HEADERS = [
-  ['If-Match', 'The key must have one of these tags, or exist if the value is `*`. A weak tag never matches.'],
+  [
+    'If-Match',
+    'The key must have one of these tags, or exist if the value is `*`. A weak tag never matches.',
+  ],
   ['If-None-Match', 'The key must have none of these tags, or be absent if the value is `*`.'],
 ].map(([name, meaning]) => ({
   name,
@@ -116,8 +119,13 @@ function operation(route: Route): JsonSchema {
     ...(parameters.length > 0 ? { parameters } : {}),
     ...body,
     responses: {
-      [route.status]: { description: route.summary, content, ...(route.hasEntityTag && route.method !== 'DELETE' && TAGGED) },
-      ...(route.hasEntityTag && route.method === 'GET' && { 304: { description: 'The key matches If-None-Match', ...TAGGED } }),
+      [route.status]: {
+        description: route.summary,
+        content,
+        ...(route.hasEntityTag && route.method !== 'DELETE' && TAGGED),
+      },
+      ...(route.hasEntityTag &&
+        route.method === 'GET' && { 304: { description: 'The key matches If-None-Match', ...TAGGED } }),
       ...(format?.hasEmptyResponse && { 204: { description: 'All entries were stored' } }),
       ...problemResponses(route, content),
     },

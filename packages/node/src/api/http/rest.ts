@@ -45,7 +45,11 @@ export async function serveRest(table: RouteTable, exchange: Exchange): Promise<
     const { partitionId: partition = '' } = parameters;
     if (route.hasEntityTag && isTagged(exchange, route, partition)) {
       const given = await readInput(exchange, query, route);
-      return await serveTagged(exchange, { route, partition, execute: (expected) => execute(given, expected) });
+      return await serveTagged(exchange, {
+        route,
+        partition,
+        execute: (expected) => execute(given, expected),
+      });
     }
     if (route.respond !== undefined)
       return await route.respond(exchange, await readInput(exchange, query, route), execute);

@@ -41,7 +41,8 @@ const REFUSALS = {
   action: { code: 'BAD_REQUEST', message: 'records can only be appended; use the action index or create' },
   condition: {
     code: 'BAD_REQUEST',
-    message: 'if_seq_no is not supported; for a conditional write, use /api/keys in a partition whose name ends in @serial',
+    message:
+      'if_seq_no is not supported; for a conditional write, use /api/keys in a partition whose name ends in @serial',
   },
   empty: { code: 'BAD_REQUEST', message: 'the line after the action has no document' },
   long: {
@@ -100,7 +101,11 @@ function targetOf(line: Buffer, index: string | undefined, position: number): Ta
     );
   const named = fieldOf(fieldOf(parsed, action), '_index');
   const partition = partitionFrom([typeof named === 'number' ? String(named) : named, index]);
-  return { action, partition, hasCondition: typeof fieldOf(fieldOf(parsed, action), 'if_seq_no') === 'number' };
+  return {
+    action,
+    partition,
+    hasCondition: typeof fieldOf(fieldOf(parsed, action), 'if_seq_no') === 'number',
+  };
 }
 
 function jsonIn(line: Buffer): unknown {

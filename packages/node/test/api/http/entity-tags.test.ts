@@ -8,7 +8,12 @@ const folder = temporaryFolder();
 let node: MendlogNode;
 
 beforeAll(async () => {
-  node = await createNode({ id: 'n1', dataDir: folder.path, listen: '127.0.0.1:0', http: { allowedOrigins: [ORIGIN] } });
+  node = await createNode({
+    id: 'n1',
+    dataDir: folder.path,
+    listen: '127.0.0.1:0',
+    http: { allowedOrigins: [ORIGIN] },
+  });
 });
 afterAll(async () => {
   await node.close();
@@ -23,11 +28,20 @@ async function send(place: string, headers: Record<string, string> = {}, body?: 
     body: typeof body === 'object' ? JSON.stringify(body) : (body ?? null),
   });
   const { status } = response;
-  return { status, etag: response.headers.get('etag'), headers: response.headers, text: await response.text() };
+  return {
+    status,
+    etag: response.headers.get('etag'),
+    headers: response.headers,
+    text: await response.text(),
+  };
 }
 
 const message = { message: 'm' };
-const HEADERS = { 'If-Match': '*', 'If-None-Match': '*', 'If-Unmodified-Since': 'Sun, 06 Nov 1994 08:49:37 GMT' };
+const HEADERS = {
+  'If-Match': '*',
+  'If-None-Match': '*',
+  'If-Unmodified-Since': 'Sun, 06 Nov 1994 08:49:37 GMT',
+};
 const headOf = async (partition: string) => JSON.parse((await send(`GET /api/head/${partition}`)).text).head;
 
 test('entity tags: a key of a serial partition has its version as its tag, until it is deleted', async () => {
@@ -41,24 +55,27 @@ test('entity tags: a key of a serial partition has its version as its tag, until
   expect(await send(`GET ${path}`, { 'if-match': '*' })).toMatchObject({ status: 404, etag: null });
 });
 
-test.each(['reads@serial', 'reads'])('entity tags: a get honours the headers only in a serial partition (%s)', async (partition) => {
-  const path = `/api/keys/${partition}/k`;
-  const tag = `"${JSON.parse((await send(`PUT ${path}`, {}, message)).text).version}"`;
-  const cases: [Record<string, string>, number][] = [
-    [{ 'if-none-match': tag }, 304],
-    [{ 'if-none-match': `"x", W/${tag}` }, 304],
-    [{ 'if-none-match': '*' }, 304],
-    [{ 'if-none-match': '"x"' }, 200],
-    [{ 'if-match': tag }, 200],
-    [{ 'if-match': `W/${tag}` }, 412],
-    [{ 'if-match': '"x"', 'if-none-match': tag }, 412],
-    [{ 'if-match': 'x' }, 400],
-  ];
-  for (const [headers, status] of cases)
-    expect(await send(`GET ${path}`, headers), JSON.stringify(headers)).toMatchObject(
-      partition === 'reads' ? { status: 200, etag: null } : { status, etag: status === 400 ? null : tag },
-    );
-});
+test.each(['reads@serial', 'reads'])(
+  'entity tags: a get honours the headers only in a serial partition (%s)',
+  async (partition) => {
+    const path = `/api/keys/${partition}/k`;
+    const tag = `"${JSON.parse((await send(`PUT ${path}`, {}, message)).text).version}"`;
+    const cases: [Record<string, string>, number][] = [
+      [{ 'if-none-match': tag }, 304],
+      [{ 'if-none-match': `"x", W/${tag}` }, 304],
+      [{ 'if-none-match': '*' }, 304],
+      [{ 'if-none-match': '"x"' }, 200],
+      [{ 'if-match': tag }, 200],
+      [{ 'if-match': `W/${tag}` }, 412],
+      [{ 'if-match': '"x"', 'if-none-match': tag }, 412],
+      [{ 'if-match': 'x' }, 400],
+    ];
+    for (const [headers, status] of cases)
+      expect(await send(`GET ${path}`, headers), JSON.stringify(headers)).toMatchObject(
+        partition === 'reads' ? { status: 200, etag: null } : { status, etag: status === 400 ? null : tag },
+      );
+  },
+);
 
 test('entity tags: an invalid header or field is refused, and nothing is written', async () => {
   const path = '/api/keys/invalid@serial/k';
@@ -66,52 +83,72 @@ test('entity tags: an invalid header or field is refused, and nothing is written
   for (const name of ['if-match', 'if-none-match'])
     for (const value of ['', ',', '1-0000000000000', '"a" "b"', '"a', '*, "a"', 'w/"a"', tags(65)])
       expect(await send(`PUT ${path}`, { [name]: value }, message), value).toMatchObject({ status: 400 });
-  for (const fields of [{ ifVersion: null }, { ifVersion: '' }, { ifVersion: '1' }, { ifHead: 0 }, { ifabsent: true }]) {
+  for (const fields of [
+    { ifVersion: null },
+    { ifVersion: '' },
+    { ifVersion: '1' },
+    { ifHead: 0 },
+    { ifabsent: true },
+  ]) {
     expect(await send(`PUT ${path}`, {}, { ...message, ...fields })).toMatchObject({ status: 400 });
     const writes = [{ put: 'k', ...message, ...fields }];
     expect(await send('POST /api/write-all/invalid@serial', {}, { writes })).toMatchObject({ status: 400 });
   }
   for (const query of ['ifHead=', 'ifHead=0x0', 'ifHead=-1', 'ifAbsent=true'])
-    expect(await send(`POST /api/write/invalid@serial?${query}`, {}, 'm'), query).toMatchObject({ status: 400 });
+    expect(await send(`POST /api/write/invalid@serial?${query}`, {}, 'm'), query).toMatchObject({
+      status: 400,
+    });
   const writes = Array.from({ length: 1025 }, (_, i) => ({ delete: `k${i}`, ifAbsent: true }));
   expect(await send('POST /api/write-all/invalid@serial', {}, { writes })).toMatchObject({ status: 413 });
   expect(await headOf('invalid@serial')).toBe(0);
   expect(await send(`PUT ${path}`, { 'if-none-match': tags(64) }, message)).toMatchObject({ status: 200 });
 });
 
-test.each(Object.entries(HEADERS))('conditions: every write that cannot honour %s is refused with the remedy', async (name, value) => {
-  const { paths } = JSON.parse((await send('GET /openapi.json')).text);
-  const before = (await send('GET /api/partitions')).text;
-  const append = { partitionId: 'refused@serial', ...message };
-  const requests: [string, (object | string)?, object?][] = [
-    ['POST /trpc/records.append', append],
-    ['POST /trpc/records.put', { ...append, key: 'k' }],
-    ['POST /trpc/records.append,records.append?batch=1', { 0: append, 1: append }],
-    ['POST /trpc/records.append?batch=1', { 0: append }, { 'trpc-accept': 'application/jsonl' }],
-    ['POST /elasticsearch/refused/_bulk', '{"create":{}}\n{}\n'],
-    ['PUT /api/keys/refused/k', message],
-    ['DELETE /api/keys/refused/k'],
-  ];
-  for (const [path, operations] of Object.entries<object>(paths))
-    for (const method of Object.keys(operations)) {
-      const isHonoured = path.endsWith('{key}') && name !== 'If-Unmodified-Since';
-      const isRead = method === 'get' || /preview$/.test(path);
-      if (!isRead && !isHonoured) requests.push([`${method.toUpperCase()} ${path.replace(/{\w+}/g, 'refused@serial')}`, {}]);
+test.each(Object.entries(HEADERS))(
+  'conditions: every write that cannot honour %s is refused with the remedy',
+  async (name, value) => {
+    const { paths } = JSON.parse((await send('GET /openapi.json')).text);
+    const before = (await send('GET /api/partitions')).text;
+    const append = { partitionId: 'refused@serial', ...message };
+    const requests: [string, (object | string)?, object?][] = [
+      ['POST /trpc/records.append', append],
+      ['POST /trpc/records.put', { ...append, key: 'k' }],
+      ['POST /trpc/records.append,records.append?batch=1', { 0: append, 1: append }],
+      ['POST /trpc/records.append?batch=1', { 0: append }, { 'trpc-accept': 'application/jsonl' }],
+      ['POST /elasticsearch/refused/_bulk', '{"create":{}}\n{}\n'],
+      ['PUT /api/keys/refused/k', message],
+      ['DELETE /api/keys/refused/k'],
+    ];
+    for (const [path, operations] of Object.entries<object>(paths))
+      for (const method of Object.keys(operations)) {
+        const isHonoured = path.endsWith('{key}') && name !== 'If-Unmodified-Since';
+        const isRead = method === 'get' || /preview$/.test(path);
+        if (!isRead && !isHonoured)
+          requests.push([`${method.toUpperCase()} ${path.replace(/{\w+}/g, 'refused@serial')}`, {}]);
+      }
+    expect(requests.length).toBeGreaterThan(30);
+    for (const [place, body, headers] of requests) {
+      const { status, text } = await send(place, { [name]: value, ...headers }, body);
+      expect.soft(text, place).toMatch(new RegExp(`${name}.* ends in @serial`));
+      // A streamed batch has its errors in the body.
+      expect.soft(status, place).toBe(headers === undefined ? 400 : 200);
     }
-  expect(requests.length).toBeGreaterThan(30);
-  for (const [place, body, headers] of requests) {
-    const { status, text } = await send(place, { [name]: value, ...headers }, body);
-    expect.soft(text, place).toMatch(new RegExp(`${name}.* ends in @serial`));
-    // A streamed batch has its errors in the body.
-    expect.soft(status, place).toBe(headers === undefined ? 400 : 200);
-  }
-  expect((await send('GET /api/partitions')).text).toBe(before);
-});
+    expect((await send('GET /api/partitions')).text).toBe(before);
+  },
+);
 
 test('conditions: log senders cannot pass one that would be ignored', async () => {
   const body = '{"create":{}}\n{}\n';
-  for (const path of ['/api/ingest/sent@serial', '/v1/logs', '/loki/api/v1/push', '/elasticsearch/sent/_bulk'])
-    expect(await send(`POST ${path}?ifHead=7`, {}, body), path).toMatchObject({ status: 400, text: expect.stringContaining('ifHead') });
+  for (const path of [
+    '/api/ingest/sent@serial',
+    '/v1/logs',
+    '/loki/api/v1/push',
+    '/elasticsearch/sent/_bulk',
+  ])
+    expect(await send(`POST ${path}?ifHead=7`, {}, body), path).toMatchObject({
+      status: 400,
+      text: expect.stringContaining('ifHead'),
+    });
   const { text } = await send('POST /elasticsearch/sent/_bulk', {}, '{"index":{"if_seq_no":3}}\n{}\n');
   expect(JSON.parse(text).items).toMatchObject([{ index: { status: 400 } }]);
   expect((await send('GET /api/partitions')).text).not.toContain('sent');
@@ -120,7 +157,12 @@ test('conditions: log senders cannot pass one that would be ignored', async () =
 test('conditions: an Idempotency-Key header makes a conditional write safe to repeat', async () => {
   const requests: [string, object][] = [
     ['POST /api/write', { partitionId: 'once@serial', ...message, ifHead: 0 }],
-    ['POST /api/write-all/once@serial', { writes: [{ put: 'k', messageBase64: '/w==', ifAbsent: true }, { append: { messageBase64: '/w==' } }] }],
+    [
+      'POST /api/write-all/once@serial',
+      {
+        writes: [{ put: 'k', messageBase64: '/w==', ifAbsent: true }, { append: { messageBase64: '/w==' } }],
+      },
+    ],
   ];
   for (const [place, body] of requests) {
     const { text } = await send(place, { 'idempotency-key': place }, body);
@@ -132,16 +174,32 @@ test('conditions: an Idempotency-Key header makes a conditional write safe to re
 
 test('entity tags: a page of an allowed origin can send the headers and read the tag', async () => {
   const path = '/api/keys/cors@serial/k';
-  const preflight = { origin: ORIGIN, 'access-control-request-method': 'PUT', 'access-control-request-headers': 'if-match,if-none-match' };
-  expect((await send(`OPTIONS ${path}`, preflight)).headers.get('access-control-allow-headers')).toBe('if-match,if-none-match');
-  expect((await send(`PUT ${path}`, { origin: ORIGIN }, message)).headers.get('access-control-expose-headers')).toContain('etag');
+  const preflight = {
+    origin: ORIGIN,
+    'access-control-request-method': 'PUT',
+    'access-control-request-headers': 'if-match,if-none-match',
+  };
+  expect((await send(`OPTIONS ${path}`, preflight)).headers.get('access-control-allow-headers')).toBe(
+    'if-match,if-none-match',
+  );
+  expect(
+    (await send(`PUT ${path}`, { origin: ORIGIN }, message)).headers.get('access-control-expose-headers'),
+  ).toContain('etag');
 });
 
 test('entity tags: the OpenAPI document describes the headers and statuses', async () => {
-  const { get, put, delete: remove } = JSON.parse((await send('GET /openapi.json')).text).paths['/api/keys/{partitionId}/{key}'];
+  const {
+    get,
+    put,
+    delete: remove,
+  } = JSON.parse((await send('GET /openapi.json')).text).paths['/api/keys/{partitionId}/{key}'];
   for (const { parameters, responses } of [get, put, remove]) {
-    expect(parameters.slice(-2)).toMatchObject([{ name: 'If-Match', in: 'header' }, { name: 'If-None-Match' }]);
+    expect(parameters.slice(-2)).toMatchObject([
+      { name: 'If-Match', in: 'header' },
+      { name: 'If-None-Match' },
+    ]);
     expect(responses).toHaveProperty('412.headers.ETag');
   }
-  for (const response of [get.responses[200], get.responses[304], put.responses[200]]) expect(response).toHaveProperty('headers.ETag');
+  for (const response of [get.responses[200], get.responses[304], put.responses[200]])
+    expect(response).toHaveProperty('headers.ETag');
 });

@@ -108,14 +108,20 @@ export function recordHandlers(
       const { partitionId, messages, consistency, ifHead } = input;
       const values = messages.map(bytesOfMessage);
       let written: WrittenGroup;
-      if (ifHead !== undefined) written = await writeAll(input, values.map((append) => ({ append, ifHead })), caller);
+      if (ifHead !== undefined)
+        written = await writeAll(
+          input,
+          values.map((append) => ({ append, ifHead })),
+          caller,
+        );
       else if (input.idempotencyKey !== undefined) written = await appendOnce(input, values, caller);
       else written = await writer.appendBatch(values, { partition: partitionId, level: consistency, caller });
       return { ...writtenJson(partitionId, written, 0), records: values.length };
     },
 
     put(input, caller) {
-      if (!hasCondition(input)) return write(input, draftOf({ key: input.key, value: valueBytes(input) }), caller);
+      if (!hasCondition(input))
+        return write(input, draftOf({ key: input.key, value: valueBytes(input) }), caller);
       const { key, message, messageBase64 } = input;
       return writeIf(input, { put: key, message, messageBase64, ...keyConditionsOf(input) }, caller);
     },

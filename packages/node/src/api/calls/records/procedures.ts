@@ -75,7 +75,8 @@ const keyConditions = {
 /** Writes only if this is the partition's highest counter. In a query string, it must consist of decimal digits. */
 const ifHead = z
   .preprocess(
-    (value: number | string) => (typeof value === 'string' && /^[0-9]{1,16}$/.test(value) ? Number(value) : value),
+    (value: number | string) =>
+      typeof value === 'string' && /^[0-9]{1,16}$/.test(value) ? Number(value) : value,
     Counter,
   )
   .optional();
@@ -86,7 +87,9 @@ const AtomicWriteJson = z.union(
     z.strictObject({ delete: Key, ...keyConditions }),
     z.strictObject({ append: Message, ifHead }),
   ],
-  { error: 'expected { put, message } or { delete }, with ifAbsent or ifVersion, or { append }, with ifHead' },
+  {
+    error: 'expected { put, message } or { delete }, with ifAbsent or ifVersion, or { append }, with ifHead',
+  },
 );
 export type AtomicWriteJson = z.output<typeof AtomicWriteJson>;
 
@@ -114,7 +117,12 @@ export const WRITE_ERRORS: readonly ErrorCode[] = [
   'DISK_FAILED',
 ];
 
-const APPEND_ERRORS: readonly ErrorCode[] = [...WRITE_ERRORS, 'CONFLICT', 'IDEMPOTENCY_CONFLICT', 'READ_TIMEOUT'];
+const APPEND_ERRORS: readonly ErrorCode[] = [
+  ...WRITE_ERRORS,
+  'CONFLICT',
+  'IDEMPOTENCY_CONFLICT',
+  'READ_TIMEOUT',
+];
 
 /** Makes an append safe to retry: calls with the same idempotency key store their records only once. */
 const idempotencyKey = IdempotencyKey.optional();

@@ -33,14 +33,25 @@ type WriteAll = (
 
 /** After an unknown outcome, writes are repeated only if the owner can recognize them, by either kind of key. */
 export function writeAllOver(runtime: Runtime, service: Pick<RecordService, 'writeAll'>): WriteAll {
-  return async ({ partitionId: partition, consistency, idempotencyKey, preconditions = [] }, writes, caller) => {
-    const { drafts, ifHead, conditions: ofFields = [] } = atomicDrafts(partition, writes, {
+  return async (
+    { partitionId: partition, consistency, idempotencyKey, preconditions = [] },
+    writes,
+    caller,
+  ) => {
+    const {
+      drafts,
+      ifHead,
+      conditions: ofFields = [],
+    } = atomicDrafts(partition, writes, {
       encode: (value) => value,
       appendDraft: (value) => newAppendDraft(runtime, partition, value),
     });
     const conditions = [...preconditions.map((expected) => ({ index: 0, expected })), ...ofFields];
     if (conditions.length > LIMITS.conditionsMax)
-      throw new MendlogError('TOO_LARGE', `${conditions.length} conditions exceed the limit of ${LIMITS.conditionsMax} per call`);
+      throw new MendlogError(
+        'TOO_LARGE',
+        `${conditions.length} conditions exceed the limit of ${LIMITS.conditionsMax} per call`,
+      );
     const send = async (sent: readonly Draft[]) => {
       const groups = decodePacked(encodeDrafts([{ partition, drafts: sent, floor: 0 }]));
       const all = groups.map((group) => ({ ...group, conditions, ifHead, idempotencyKey, consistency }));

@@ -5,6 +5,7 @@ import { type Client, type MendlogError, textCodec } from '@mendlog/client';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { all } from '@mendlog/test-support/collect';
 import { runMendlog } from '@mendlog/test-support/command';
+import { eventually } from '@mendlog/test-support/eventually';
 import { listenLocally } from '@mendlog/test-support/listen';
 import { loadRelease } from '@mendlog/test-support/releases';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
@@ -24,7 +25,7 @@ const urls = { node: '', gateway: '', handler: '' };
 const tokens = { reader: '', blind: '' };
 
 beforeAll(async () => {
-  cluster = await BareCluster.start(3, CLOSED);
+  cluster = await BareCluster.start(3, { ...CLOSED, retention: { intervalMs: 100 } });
   owner = ownerOf(cluster);
   gateway = await gatewayOf(cluster);
   mounted.on('request', cluster.node('n3').handler('/logs'));
@@ -406,4 +407,29 @@ test('conditions: an earlier release refuses them from the browser client and th
     expect([1, 4]).toContain(ending.status);
   }
   expect(await plain?.put('k', 1, { ifAbsent: false })).toMatchObject({ id: 1 });
+});
+
+test("conditions: a key expires through its partition's retention, unless it is put again", async () => {
+  await owner.createPartition(`${PREFIX}codes@serial`, { retention: { maxAgeMs: 3000 } });
+  const codes = browserPartition({ url: urls.gateway, token: tokens.reader, partition: 'codes@serial' });
+  await codes.put('renewed', 0);
+  const { version } = await codes.put('idle', 0, { ifAbsent: true });
+  const renew = () =>
+    codes.modify('renewed', (count) => (count === undefined ? Number.NaN : Number(count) + 1));
+  await eventually(
+    'the idle key to expire',
+    () => renew().then(() => codes.get('idle')),
+    (record) => record === undefined,
+  );
+  expect((await codes.get('renewed'))?.value).toBeGreaterThan(0);
+  await expect(codes.put('idle', 1, { ifVersion: version })).rejects.toMatchObject({
+    details: { isAbsent: true },
+  });
+  await codes.put('idle', 1, { ifAbsent: true });
+  await eventually(
+    'the newest key to expire too',
+    () => codes.get('idle'),
+    (record) => record === undefined,
+  );
+  await codes.put('idle', 2, { ifAbsent: true });
 });

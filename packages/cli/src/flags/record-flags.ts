@@ -14,7 +14,7 @@ import {
 } from './shared-flags.js';
 import { integerFrom, pastTimeMs } from './value-parsers.js';
 
-const CONDITION_NOTE = '(needs a @serial partition; exits with 5 if false)';
+const CONDITION_NOTE = '(serial partitions only; exits with 5 if false)';
 
 export function addWriteCommands(program: Command): void {
   clusterCommand(program, 'append')

@@ -2,7 +2,7 @@
 
 import { execFileSync } from 'node:child_process';
 import { resolve } from 'node:path';
-import { createClient } from '@mendlog/client';
+import { type Client, createClient } from '@mendlog/client';
 import { loadKernel } from '@mendlog/merkle';
 import { clusterSecret, createGateway, createNode } from '@mendlog/node';
 import { downgradeStore, readMeta } from '@mendlog/storage';
@@ -18,7 +18,7 @@ import { loadRelease, type Release } from '@mendlog/test-support/releases';
 import { spoilFrame } from '@mendlog/test-support/spoil-frame';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { statusOf } from '@mendlog/test-support/token-requests';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 
 const format8 = await loadRelease('1efed09');
 const format9 = await loadRelease('84d24d0');
@@ -481,4 +481,81 @@ test('earlier release: a downgrade is refused while a partition has a log format
   expect((await runMendlog(['downgrade', '--data', cluster.dataDirOf('n1')])).stderr).toContain(
     '--no-log-format',
   );
+});
+
+const UPGRADE = { code: 'UNAVAILABLE', message: expect.stringContaining('upgrade') };
+
+test('release c4149db: serial partitions are refused beside it, and work after a rolling upgrade', async () => {
+  const old = new Set(['n1', 'n2', 'n3']);
+  const start: Create = (options) => (old.has(options.id) ? previous : today).createNode(options);
+  await using cluster = await BareCluster.start(3, {}, start);
+  const formats = () => cluster.ids.map((id) => readMeta(cluster.dataDirOf(id)).format);
+  // The names differ, so that each node coordinates some of them.
+  const names = Array.from({ length: 8 }, (_, i) => `state${i}@serial`);
+  for (const upgraded of cluster.ids) {
+    for (const id of cluster.ids) {
+      await using client = createClient({ nodes: [cluster.urlOf(id)] });
+      const refused = names
+        .map((name) => client.partition(name))
+        .flatMap((state) => [state.put('k', 1), state.append(1), state.put('k', 1, { ifAbsent: true })]);
+      await Promise.all([
+        client.partition('plain').put('in the same batch', 1),
+        client.partition('plain').append('in the same batch'),
+        ...refused.map((write, i) => expect(write, `${upgraded} ${id} ${i}`).rejects.toMatchObject(UPGRADE)),
+      ]);
+      await expect(client.partition('plain').put('k', 1, { ifAbsent: true })).rejects.toThrow('@serial');
+    }
+    expect(formats()).toEqual([12, 12, 12]);
+    await cluster.stop(upgraded);
+    old.delete(upgraded);
+    await cluster.start(upgraded);
+    await cluster.allSeen();
+  }
+  for (const name of names)
+    expect(await cluster.client('n1').partition(name).put('k', 1, { ifAbsent: true })).toMatchObject({
+      id: 1,
+    });
+}, 120_000);
+
+test.each<[string, (client: Client) => Promise<unknown>]>([
+  ['a write', (client) => client.partition('state@serial').put('k', 1)],
+  ['a partition', (client) => client.createPartition('state@serial')],
+  ['a token', (client) => client.createToken('t', { read: ['state@serial'] })],
+])('release c4149db: after %s with a serial name, it opens no store, and is no peer', async (_, use) => {
+  let release = today;
+  await using cluster = await BareCluster.start(3, { replicationFactor: 1 }, (options) =>
+    release.createNode(options),
+  );
+  await using gateway = await createGateway({ listen: ['127.0.0.1:0'], nodes: cluster.urls });
+  await using client = createClient({ nodes: [gateway.urls[0] ?? ''] });
+  await use(client);
+  await expect
+    .poll(() => cluster.ids.map((id) => readMeta(cluster.dataDirOf(id)).format), PATIENT)
+    .toEqual([14, 14, 14]);
+  await cluster.stopAll();
+  release = previous;
+  for (const id of cluster.ids) await expect(cluster.start(id)).rejects.toThrow('has store format 14');
+
+  release = today;
+  await cluster.startAll({}, ['n1', 'n2']);
+  release = previous;
+  const advice = /runs a release without serial partitions, which this cluster has used: upgrade it/;
+  const warn = vi.fn();
+  cluster.wipe('n3');
+  await cluster.start('n3', { log: { debug() {}, info() {}, warn } });
+  await expect.poll(() => JSON.stringify(warn.mock.calls), PATIENT).toMatch(advice);
+  await expect
+    .poll(async () => (await cluster.node('n1').service.health()).nodes[2], PATIENT)
+    .toMatchObject({ status: 'DOWN', upgradeAdvice: expect.stringMatching(advice) });
+  expect(await cluster.node('n3').service.health()).toMatchObject({ status: 'DOWN' });
+});
+
+test('release c4149db: cannot be added to a cluster that has used serial partitions', async () => {
+  await using cluster = await BareCluster.start(1, {}, (options) =>
+    (options.id === 'old' ? previous : today).createNode(options),
+  );
+  const client = cluster.client('n1');
+  await client.createToken('t', { read: ['state@serial'] });
+  await cluster.start('old');
+  await expect(client.cluster.change({ add: ['old'] })).rejects.toThrow('which this cluster has used');
 });

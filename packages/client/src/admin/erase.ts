@@ -1,5 +1,12 @@
 /** Erases records by version, and by filter: a query finds the versions page by page. */
-import { type ErasedRecord, groupValues, LIMITS, MendlogError, toMendlogError } from '@mendlog/core';
+import {
+  type ErasedRecord,
+  groupValues,
+  isSerialPartition,
+  LIMITS,
+  MendlogError,
+  toMendlogError,
+} from '@mendlog/core';
 import type { Erasure } from '@mendlog/node';
 import { describeFilter, parsePipeline, quote } from '@mendlog/query';
 import { untilAborted } from '@mendlog/transport/abort-signals';
@@ -152,6 +159,11 @@ export async function eraseMatches(
   };
   let page = await pageAt(undefined);
   const { partitions } = page;
+  // After a timeout, a write to a serial partition may be decided, and invisible until its owner is asked.
+  const serial = partitions.filter(isSerialPartition);
+  for (const partition of serial)
+    await pool.read(partition, ({ call }) => call.batches.head.query({ partition }), how.signal);
+  if (serial.length > 0) page = await pageAt(undefined);
   const warnings = [...(page.warnings ?? [])];
   if (page.rows.length === 0 && page.next === undefined) warnings.push(noMatchWarning(filter));
   const keys: ErasedMatches['keys'][number][] = [];

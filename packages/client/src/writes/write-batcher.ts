@@ -24,6 +24,7 @@ import {
   toMendlogError,
   writeDraft,
 } from '@mendlog/core';
+import { explainSerialName } from '@mendlog/core/logs';
 import { Abandonment } from '@mendlog/transport/abandonment';
 import { NodeSilence } from '@mendlog/transport/abort-signals';
 import type { Timer } from '@mendlog/transport/runtime';
@@ -38,7 +39,7 @@ import { PutOrder } from './put-order.js';
 import { RejectedWrites } from './rejected-writes.js';
 import { RunQueue } from './run-queue.js';
 import type { SeenCounters } from './seen-counters.js';
-import { splitBatch } from './split-batch.js';
+import { splitBatch, splitSerial } from './split-batch.js';
 import { callOf, failAs } from './write-errors.js';
 import { type WriteHow, type WriteResult, WriteRun } from './write-run.js';
 
@@ -313,9 +314,9 @@ export class WriteBatcher {
       const bytes = bytesOf(batch);
       this.#waitingBytes -= queuedBytes - queue.bytes - (bytesOf(taken) - bytes);
       if (batch.length === 0) continue;
-      const requests = splitBatch(batch, (partition) => !this.#pool.coordinates(connection, partition)).map(
-        (runs) => ({ runs, byPartition: grouped(runs) }),
-      );
+      const requests = splitBatch(batch, (partition) => !this.#pool.coordinates(connection, partition))
+        .flatMap(splitSerial)
+        .map((runs) => ({ runs, byPartition: grouped(runs) }));
       pacer.sent(Math.max(...requests.map(({ byPartition }) => byPartition.length)), bytes);
       this.#inFlight.add(batch);
       let open = requests.length;
@@ -380,7 +381,7 @@ export class WriteBatcher {
       releaseBuffer(buffer);
       this.#settle(connection, groups, response);
     } catch (thrown) {
-      const error = toMendlogError(thrown);
+      const error = explainSerialName(toMendlogError(thrown), (batch[0] as WriteRun).partition);
       this.#pool.recordOutcome({ connection, error });
       // The client was closed while the request was in flight.
       const isUnknown = error.code === 'CLOSED';

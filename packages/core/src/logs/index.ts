@@ -27,13 +27,15 @@ export {
   type ConditionalWrite,
   checkConditionalWrite,
   checkExpectedVersion,
+  expectNotBallots,
   expectSerialPartition,
+  explainSerialName,
   isAsExpected,
   isExpectedVersion,
   type KeyCondition,
-  refuseSerial,
   unlessConditionsUnknown,
 } from './conditions/conditional-write.js';
+export { importBatches } from './conditions/import-batches.js';
 export { KeyModifier } from './conditions/key-modifier.js';
 export {
   draftKeysOf,

@@ -1,8 +1,8 @@
 /** Imports an exported partition into a store. */
 
-import { packItems, type Store } from '@mendlog/core';
+import { isSerialPartition, MendlogError, packItems, type Store } from '@mendlog/core';
 import type { KnownLayout } from '@mendlog/core/cluster';
-import { refuseSerial } from '@mendlog/core/logs';
+import { expectNotBallots } from '@mendlog/core/logs';
 import type { Chunks } from './decode-export.js';
 import { ImportConflictResolver } from './import-conflicts.js';
 import { type ImportOptions, type ImportResult, type ImportTarget, importLines } from './import-lines.js';
@@ -29,7 +29,12 @@ export function importPartition(
   options: ImportOptions = {},
 ): Promise<ImportResult> {
   const open = (partition: string, head: number): ImportTarget => {
-    refuseSerial('importing', partition);
+    expectNotBallots(partition);
+    if (isSerialPartition(partition))
+      throw new MendlogError(
+        'BAD_REQUEST',
+        `only a running node can import into the serial partition ${partition}: start it, and import with --cluster (importIntoCluster)`,
+      );
     const nodes = store.layout?.()?.nodes ?? [];
     const values = new ImportConflictResolver(store, partition, {
       overwrite: options.overwrite ?? false,

@@ -107,7 +107,7 @@ export function start(host: HostWith<PeerCalls>, ports: ExtensionPorts): Running
   const conditions = startConditions(host, idempotency, consumers);
   const retention = startRetention(host, ports.settings.retention, consumers.limit);
   const search = startSearch(host, ports);
-  const erasure = startErasure(host, ports.diskTrouble);
+  const erasure = startErasure(host, conditions.conditions, ports.diskTrouble);
   return {
     consumers,
     retention,

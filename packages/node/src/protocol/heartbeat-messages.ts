@@ -42,6 +42,8 @@ export interface HeartbeatRequest extends HandshakeRequest, LineageFields {
   readonly layout?: ClusterLayout | undefined;
   /** The sender can follow membership changes. Only releases up to c4149db read this. */
   readonly hasEpochs?: true | undefined;
+  /** The sender's release has serial partitions. */
+  readonly hasConditions?: true | undefined;
   /** Identifies the secret with which the sender's record hashes are keyed. */
   readonly secretCheck?: string | undefined;
 }
@@ -79,6 +81,8 @@ export interface Heartbeat extends HandshakeResponse, LineageFields, FeatureFlag
   readonly hintsFor?: readonly string[];
   /** Set if some of the responder's pending hints hold writes at ANY, which no replica may have yet. */
   readonly hasPayloads?: true;
+  /** Set once the responder knows that the cluster has used serial partitions. */
+  readonly usesSerial?: true;
   /** The rate limit of healing, if it was changed at run time. */
   readonly healingRate?: RateOverride;
   /** A digest of the reports of data loss that peers should copy from the responder. Absent if it knows of none. */

@@ -5,6 +5,7 @@
 import { type ApplyResult, encodePacked, MendlogError, type PackedGroup, packItems } from '@mendlog/core';
 import { majorityOf } from '@mendlog/core/quorum';
 import type { CommonParts } from '../peers/common-parts.js';
+import type { Loaded } from '../protocol/loaded.js';
 
 interface LoadParts extends CommonParts<'store' | 'peers' | 'placement'> {
   readonly placedWrites: { apply(groups: readonly PackedGroup[], hints: []): Promise<ApplyResult> };
@@ -18,7 +19,7 @@ export function loadFrames(
   { store, peers, placement, placedWrites }: LoadParts,
   partition: string,
   frames: readonly Uint8Array[],
-): Promise<{ added: number; trimmedTo: number; fencedTo: number }> {
+): Promise<Loaded> {
   const groups = [packItems(partition, frames)];
   const storeAt = async (node: string, epoch: number): Promise<ApplyResult> => {
     const peer = node === peers.self ? undefined : peers.connectionTo(node).call.peer;

@@ -17,7 +17,9 @@ import type { Placement } from '../peers/placement.js';
 import type { ReplicationMetrics } from '../ports/metrics.js';
 import type { ReplicationObserver } from '../ports/observer.js';
 import type { CallsOf } from '../protocol/handler-types.js';
+import type { Loaded } from '../protocol/loaded.js';
 import type { RecordService } from '../protocol/record-service.js';
+import type { RequestCaller } from '../protocol/request-caller.js';
 import type { ForegroundLoad } from '../quorum/foreground-load.js';
 import type { NodeCoordinator } from '../quorum/node-coordinator.js';
 import type { PartitionSurvey } from '../quorum/partition-survey.js';
@@ -89,6 +91,8 @@ interface QuorumAccess {
   readonly ranges: Pick<RangeCoordinator, 'read'>;
   readonly survey: PartitionSurvey;
   readonly levelOf: ClusterParts['levelOf'];
+  /** Stores records under their own versions on a majority, except those that are trimmed or fenced. */
+  readonly loadFrames: (partition: string, frames: readonly Uint8Array[]) => Promise<Loaded>;
 }
 
 /** What repair has found and has yet to do, and the ways to ask it for a comparison. */
@@ -103,10 +107,24 @@ export interface RepairAccess {
 
 export type DropListener = (partitions: readonly string[]) => Promise<void>;
 
+/** The end of a serial partition at one moment between two batches. */
+export interface LastRecords {
+  readonly head: number;
+  /** All requested records up to the head. Missing if they could not be read in one page. */
+  readonly packed?: Uint8Array | undefined;
+}
+
 /** Serves the serial partitions, whose writes go through their owner, and whose trims and drops must wait for it. */
 export interface SerialPartitions extends PartitionGuard, Pick<RecordService, 'writeAll' | 'head'> {
   /** Coordinates a write request on this node, and passes the groups of other partitions on to the coordinator. */
   readonly writeHere: RecordService['write'];
+  /**
+   * Has the owner store records under their own versions, and raise the head to at least `head`. Rejects with
+   * PARTITION_EXISTS once the partition has had a write.
+   */
+  load(partition: string, frames: readonly Uint8Array[], head: number): Promise<Loaded>;
+  /** Has the owner read the records above a counter. */
+  lastRecords(partition: string, after: number, caller: RequestCaller): Promise<LastRecords>;
   /** Completes the writes in flight. Called while the coordinator still takes writes. */
   close(): Promise<void>;
 }

@@ -4,6 +4,7 @@ import { majorityOf } from '@mendlog/core/quorum';
 import { awaitAdmission, removedError } from '../peers/await-admission.js';
 import { checkLayout } from '../peers/layout-recorder.js';
 import type { PeerCalls } from '../peers/peers.js';
+import { loadFrames } from '../quorum/load-frames.js';
 import { type ClusterParts, startClusterParts } from './assembly/cluster-parts.js';
 import type { ReplicationContext } from './assembly/config.js';
 import { type MoveParts, startMoveParts } from './assembly/move-parts.js';
@@ -66,7 +67,15 @@ export function extensionHostOf<Calls extends PeerCalls>(replica: Replica<Calls>
     },
     local: { store, lineage, recovery, load, diskMonitor },
     cluster: { peers, placement, clocks, catalog, entries, changes },
-    quorum: { records, coordinator, ranges, survey, levelOf },
+    quorum: {
+      records,
+      coordinator,
+      ranges,
+      survey,
+      levelOf,
+      loadFrames: (partition, frames) =>
+        loadFrames({ store, peers, placement, placedWrites: catalog.writes }, partition, frames),
+    },
     repair: { antiEntropy, hints, verifier, purger, losses, recorder },
     hooks: replica.hooks,
   };

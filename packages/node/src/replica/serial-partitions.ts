@@ -15,6 +15,8 @@ export function unservedSerialPartitions(coordinator: Pick<NodeCoordinator, 'wri
         : await coordinator.write(groups, how, caller),
     writeAll: async (writes) => writes.map(() => refusedWrite(refusal())),
     head: () => Promise.reject(refusal()),
+    load: () => Promise.reject(refusal()),
+    lastRecords: () => Promise.reject(refusal()),
     admitName: async () => {},
     removableTo: async (_, counter) => counter,
     settle: async () => {},

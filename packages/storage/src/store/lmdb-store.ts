@@ -149,7 +149,10 @@ export class LmdbStore extends BlockStore {
     this.#backups = backups;
     this.losses = losses;
     forgetCleanStop(dataDir);
-    this.lineage = new StoreLineage(this, meta);
+    this.lineage = new StoreLineage(this, meta, {
+      isSet: () => this.#hasSerial,
+      set: () => this.#noteSerial(),
+    });
     this.#notePeers();
     this.#hasErasers = this.document('notes', ERASERS_NOTE) === true;
     this.#hasSerial = this.document('notes', SERIAL_NOTE) === true;
@@ -186,8 +189,9 @@ export class LmdbStore extends BlockStore {
     this.#hasErasers = true;
   }
 
-  /** Like #noteErasers(), for the first record of a serial partition or of their registers. */
+  /** Like #noteErasers(), for the first sign that the cluster uses serial partitions. */
   async #noteSerial(): Promise<void> {
+    if (this.#hasSerial) return;
     await this.putDocuments('notes', [[SERIAL_NOTE, true]]);
     this.#raiseFormat(SERIAL_FORMAT);
     this.#hasSerial = true;

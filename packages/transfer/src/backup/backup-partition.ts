@@ -28,7 +28,7 @@ export async function backupPartition(
   { name, records, bytes }: PartitionTotals,
   { source, writer, previous, onFrames, onChunk, onWarning }: PartitionBackupParts,
 ): Promise<BackedUpPartition> {
-  const start = await source.describe();
+  const start = await source.begin();
   const { head, options } = start;
   let { trimmedTo } = start;
   // A trim that overtakes the read would leave a hole, so the backup adopts the trim's watermark.
@@ -93,13 +93,15 @@ export async function backupPartition(
   if (trimmedTo > start.trimmedTo)
     onWarning(`${name} was trimmed during the backup, which lacks its records up to ${trimmedTo}`);
   const end = await source.describe();
+  const rewritten = await writer.write(source.rewrittenKeys(start, end), onChunk);
   return {
     name,
     options,
     trimmedTo,
     purgedTo: end.purgedTo,
     ranges: ranges.filter(({ to }) => to > trimmedTo),
-    rewritten: await writer.write(source.rewrittenKeys(start, end), onChunk),
+    rewritten,
+    head: source.snapshotHead,
   };
 }
 

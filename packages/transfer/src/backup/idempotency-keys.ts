@@ -3,7 +3,8 @@
  *
  * A key is registered before its record is sent, and the keys are read after the records, so each record in a backup
  * has its key. A key may lack its record. Its outcome then counts as unknown, and a retry stores what is missing, except
- * the records that a receipt names as erased.
+ * the records that a receipt names as erased. The backup of a serial partition is a snapshot, so there a key is kept if
+ * its write is in that snapshot.
  */
 import { bytesCodec, jsonCodec } from '@mendlog/client';
 import { forEachConcurrently, formatVersion, readFrame } from '@mendlog/core';
@@ -11,7 +12,7 @@ import { IDEMPOTENCY_PARTITION, type IdempotencyState } from '@mendlog/core/logs
 import { loadFrames } from '../cluster/load-frames.js';
 import type { PartitionSource } from '../cluster/partition-source.js';
 import { type ChunkWriter, readChunk } from './chunks.js';
-import type { InternalChunk, Manifest } from './manifest.js';
+import type { BackedUpPartition, InternalChunk, Manifest } from './manifest.js';
 import type { RestoreParts } from './partition-loader.js';
 import { ErasedRecords } from './receipts.js';
 
@@ -56,7 +57,7 @@ function registerOf(frame: Uint8Array): string | undefined {
 export async function restoreIdempotencyKeys(manifest: Manifest, parts: RestoreParts): Promise<void> {
   const { client, calls, store } = parts;
   const registers = client.partition(IDEMPOTENCY_PARTITION, { codec: jsonCodec() });
-  const watermarks = new Map(manifest.partitions.map(({ name, trimmedTo }) => [name, trimmedTo]));
+  const partitions = new Map(manifest.partitions.map((partition) => [partition.name, partition]));
   const receipts = new Map<string, Promise<ErasedRecords>>();
   const erasedIn = (partition: string): Promise<ErasedRecords> => {
     const erased = receipts.get(partition) ?? ErasedRecords.read(store, partition, calls.signal);
@@ -68,7 +69,7 @@ export async function restoreIdempotencyKeys(manifest: Manifest, parts: RestoreP
       const saved: IdempotencyState | null = JSON.parse(Buffer.from(readFrame(frame).value).toString());
       const state =
         saved &&
-        (await restoredState(saved, watermarks.get(saved.partition), { ...parts, manifest, erasedIn }));
+        (await restoredState(saved, partitions.get(saved.partition), { ...parts, manifest, erasedIn }));
       if (state !== null)
         await calls.retried(() => registers.put(`${registerOf(frame)}/restored`, state, QUORUM));
     });
@@ -77,10 +78,11 @@ export async function restoreIdempotencyKeys(manifest: Manifest, parts: RestoreP
 /** Returns the state that a key has in the restored cluster, or null if its records were trimmed or dropped. */
 async function restoredState(
   saved: IdempotencyState,
-  trimmedTo: number | undefined,
+  backedUp: BackedUpPartition | undefined,
   { client, calls, manifest, erasedIn }: KeyRestoreParts,
 ): Promise<IdempotencyState | null> {
-  if (trimmedTo === undefined) return null;
+  if (backedUp === undefined) return null;
+  const { trimmedTo, head } = backedUp;
   const erased = await erasedIn(saved.partition);
   const ids = saved.appendKeys.map((key) => Buffer.from(key, 'base64'));
   let unknown = saved;
@@ -88,6 +90,7 @@ async function restoredState(
     const { written, ...sent } = saved;
     const { firstCounter, origin } = written;
     if (firstCounter + ids.length - 1 <= trimmedTo) return null;
+    if (head !== undefined) return firstCounter <= head ? saved : null;
     // Check the last record that was not erased, because a backup may hold only the first part of a batch.
     const last = ids.findLastIndex((id) => !erased.has(id));
     if (last < 0 || firstCounter + last <= trimmedTo) return saved;

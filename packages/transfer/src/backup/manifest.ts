@@ -60,8 +60,10 @@ export interface BackedUpPartition {
   /** The purge watermark after the records were read. */
   readonly purgedTo?: number | undefined;
   readonly ranges: readonly BackedUpRange[];
-  /** The chunks with the keys that were written during the backup. */
+  /** The chunks with the keys that were written during the backup. Of a serial partition, all such records. */
   readonly rewritten: readonly Chunk[];
+  /** The head of a serial partition. The backup has all writes up to it, and no others. */
+  readonly head?: number | undefined;
 }
 
 export interface InternalChunk extends Chunk {

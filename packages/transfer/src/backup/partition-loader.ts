@@ -66,14 +66,15 @@ export class PartitionLoader {
   }
 
   async load(
-    { name, rewritten, trimmedTo }: BackedUpPartition,
+    { name, rewritten, trimmedTo, head }: BackedUpPartition,
     chunk: Chunk,
     frames: readonly Uint8Array[],
   ): Promise<Loaded> {
     const loaded = await loadFrames(this.#calls, name, frames);
     // A tombstone purge during the restore makes the replicas refuse versions up to those loaded so far. Ranges are
     // loaded in ascending order, so only the rewritten keys, which come last, can be refused. Put those again.
-    if (rewritten.includes(chunk) && loaded.trimmedTo <= trimmedTo)
+    // A serial partition's backup, which has a head, is in ascending order throughout.
+    if (rewritten.includes(chunk) && head === undefined && loaded.trimmedTo <= trimmedTo)
       await this.#putAgain(
         name,
         frames.filter((frame) => frameCounter(frame) <= loaded.fencedTo),

@@ -10,6 +10,7 @@ import {
   formatVersion,
   ImportConflicts,
   type IndexRange,
+  isSerialPartition,
   LIMITS,
   type LogRecord,
   MendlogError,
@@ -19,9 +20,9 @@ import {
 } from '@mendlog/core';
 import { CONSUMERS_PARTITION, importedUntilKey } from '@mendlog/core/logs';
 import type { Loaded } from '@mendlog/node';
-import type { ImportOptions, ImportTarget } from '@mendlog/node/formats';
+import { type ImportOptions, type ImportTarget, NOTHING_LOADED, sumOfLoads } from '@mendlog/node/formats';
 import { ClusterCalls } from './cluster-calls.js';
-import { batchesOf, loadFrames, sumOfLoads } from './load-frames.js';
+import { batchesOf, loadFrames } from './load-frames.js';
 import { PartitionSource } from './partition-source.js';
 
 /** An upper bound on the time to store one batch, including all its retries. */
@@ -46,7 +47,7 @@ export class ClusterTarget implements ImportTarget {
   readonly #held: PartitionSource;
   readonly #conflicts: ImportConflicts;
   #toldUntilMs = 0;
-  #loaded: Loaded = { added: 0, trimmedTo: 0, fencedTo: 0 };
+  #loaded: Loaded = NOTHING_LOADED;
 
   constructor(
     client: Client,
@@ -117,11 +118,20 @@ export class ClusterTarget implements ImportTarget {
   /**
    * Writes values as new records. The node that writes them may issue the same versions in the source partition, whose
    * records could then not be imported later. So in an import under another name, each new record is replaced by a copy
-   * with the same counter and this import's writer ID.
+   * with the same counter and this import's writer ID. In a serial partition, a write would end the import, so only such
+   * copies are stored.
    */
   async #rewrite(records: readonly (readonly [key: string, record: LogRecord])[]): Promise<void> {
     if (records.length === 0) return;
     await this.#calls.expectSecret();
+    if (isSerialPartition(this.#partition)) {
+      const [{ head }, timeMs, origin] = [await this.#held.describe(), Date.now(), this.#origin];
+      const frames = records.map(([, record], i) =>
+        encodeFrame({ ...record, timeMs, version: { counter: head + 1 + i, origin } }),
+      );
+      await loadFrames(this.#calls, this.#partition, frames);
+      return;
+    }
     const how = { consistency: 'QUORUM' } as const;
     const written = await Promise.all(
       records.map(([key, { tombstone, value }]) =>

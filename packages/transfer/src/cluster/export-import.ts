@@ -1,6 +1,6 @@
 /** Exports from and imports into a running cluster, in the same format as for a stopped node. */
 import type { Client } from '@mendlog/client';
-import { checkPartitionName, MendlogError } from '@mendlog/core';
+import { checkPartitionName, MendlogError, withoutErasers } from '@mendlog/core';
 import {
   type Chunks,
   endLine,
@@ -37,14 +37,15 @@ export async function* exportFromCluster(
 ): AsyncGenerator<string> {
   checkPartitionName(partition);
   const source = new PartitionSource(new ClusterCalls(client, signal), partition, { skipsLost: true });
-  const start = await source.describe();
+  const start = await source.begin();
   const { head, trimmedTo, options } = start;
   if (options === undefined && head <= trimmedTo)
     throw new MendlogError('NOT_FOUND', `there is no partition ${partition}`);
   yield headerLine({ partition, head, trimmedTo });
   let records = 0;
   for (const pages of [source.pages({ from: trimmedTo + 1, to: head }), source.rewrittenKeys(start)])
-    for await (const frames of pages) {
+    for await (const page of pages) {
+      const frames = withoutErasers(page);
       records += frames.length;
       if (frames.length > 0) yield frames.map(recordLine).join('');
       onProgress?.(records);

@@ -1,6 +1,7 @@
 /** Stores frames in a running cluster under their own versions. */
 import { encodeItems, LIMITS } from '@mendlog/core';
 import type { Loaded } from '@mendlog/node';
+import { NOTHING_LOADED, sumOfLoads } from '@mendlog/node/formats';
 import type { ClusterCalls } from './cluster-calls.js';
 
 const REQUEST_BYTES = 1024 * 1024;
@@ -10,20 +11,12 @@ export async function loadFrames(
   partition: string,
   frames: readonly Uint8Array[],
 ): Promise<Loaded> {
-  let total: Loaded = { added: 0, trimmedTo: 0, fencedTo: 0 };
+  let total = NOTHING_LOADED;
   for (const batch of batchesOf(frames, LIMITS.batchRecordsMax)) {
     const input = { partition, packed: encodeItems(partition, batch) };
     total = sumOfLoads(total, await calls.call(partition, (call) => call.transfer.load.mutate(input)));
   }
   return total;
-}
-
-export function sumOfLoads(a: Loaded, b: Loaded): Loaded {
-  return {
-    added: a.added + b.added,
-    trimmedTo: Math.max(a.trimmedTo, b.trimmedTo),
-    fencedTo: Math.max(a.fencedTo, b.fencedTo),
-  };
 }
 
 /** Splits frames into batches that each fit in one request. */

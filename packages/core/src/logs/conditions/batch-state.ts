@@ -1,10 +1,10 @@
 /**
  * The state of a serial partition's register, which is a batch of finished records, and its encoding.
  *
- *   u8 format | u32 length | JSON of that length: head and keys | packed groups
+ *   u8 format | u32 length | JSON of that length: all other fields | packed groups
  */
 import { MendlogError } from '../../errors/mendlog-error.js';
-import { decodePacked, encodePacked, type PackedGroup } from '../../protocol/packed.js';
+import { decodePacked, encodePacked, itemsOf, type PackedGroup } from '../../protocol/packed.js';
 import { frameCounter } from '../../record/record.js';
 import { keyText } from '../../record/record-key.js';
 import type { StoredKey } from '../idempotency-keys.js';
@@ -12,10 +12,12 @@ import type { StoredKey } from '../idempotency-keys.js';
 export interface BatchState {
   /** The head before this batch. All records up to it are published. */
   readonly head: number;
-  /** The batch's records in order. The counters of one run are consecutive. */
+  /** The batch's records in order. The counters of one run are consecutive, unless they are imported. */
   readonly runs: readonly PackedGroup[];
   /** The idempotency keys of the batch's writes, by the name of their register. */
   readonly keys: readonly (readonly [name: string, state: StoredKey])[];
+  /** Set as long as all of the partition's records, including these, come from imports or restores. */
+  readonly isImported?: true | undefined;
 }
 
 const STATE_FORMAT = 1;
@@ -26,14 +28,18 @@ export function emptyBatch(head: number): BatchState {
 }
 
 /** The partition's head once the batch is published. */
-export function headAfter({ head, runs }: BatchState): number {
+export function headAfter({ head, runs, isImported }: BatchState): number {
+  if (isImported)
+    return runs
+      .flatMap((run) => [...itemsOf(run)])
+      .reduce((max, frame) => Math.max(max, frameCounter(frame)), head);
   const last = runs.at(-1);
   return last === undefined ? head : frameCounter(last.bytes) + last.ends.length - 1;
 }
 
-export function encodeBatchState({ head, runs, keys }: BatchState): Uint8Array {
+export function encodeBatchState({ head, runs, keys, isImported }: BatchState): Uint8Array {
   // Names and hashes are ASCII.
-  const json = JSON.stringify({ head, keys });
+  const json = JSON.stringify({ head, keys, isImported });
   const packed = encodePacked(runs);
   const bytes = new Uint8Array(JSON_AT + json.length + packed.length);
   bytes[0] = STATE_FORMAT;
@@ -51,6 +57,6 @@ export function decodeBatchState(bytes: Uint8Array): BatchState {
       `a serial partition's register has the unknown format ${bytes[0]}`,
     );
   const packedAt = JSON_AT + new DataView(bytes.buffer, bytes.byteOffset).getUint32(1);
-  const { head, keys } = JSON.parse(keyText(bytes.subarray(JSON_AT, packedAt)));
-  return { head, keys, runs: decodePacked(bytes.subarray(packedAt)) };
+  const { head, keys, isImported } = JSON.parse(keyText(bytes.subarray(JSON_AT, packedAt)));
+  return { head, keys, ...(isImported && { isImported }), runs: decodePacked(bytes.subarray(packedAt)) };
 }

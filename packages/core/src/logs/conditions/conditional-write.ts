@@ -33,7 +33,7 @@ export interface ConditionalWrite extends PackedGroup {
 }
 
 /** The space for writes in a batch, which must fit in one value of the register. */
-const SERIAL_BATCH_BYTES_MAX = LIMITS.valueBytesMax - 512;
+export const SERIAL_BATCH_BYTES_MAX = LIMITS.valueBytesMax - 512;
 
 /** An upper bound on the bytes that a write takes in the register: its records, and its idempotency key's state. */
 export function bytesInBatch({ partition, bytes, ends, idempotencyKey }: ConditionalWrite): number {
@@ -50,14 +50,10 @@ export function expectSerialPartition(partition: string, what: string): void {
   );
 }
 
-/** Throws BAD_REQUEST for a serial partition or their registers. `what` would write there without the owner. */
-export function refuseSerial(what: string, partition: string): void {
-  if (!isSerialPartition(partition) && partition !== BALLOTS_PARTITION) return;
-  const kind = partition === BALLOTS_PARTITION ? 'internal' : 'serial';
-  throw new MendlogError(
-    'BAD_REQUEST',
-    `${what} is not supported in the ${kind} partition ${partition}: nothing was changed`,
-  );
+/** Throws BAD_REQUEST for the partition of the registers, which only the owners may change. */
+export function expectNotBallots(partition: string): void {
+  if (partition === BALLOTS_PARTITION)
+    throw new MendlogError('BAD_REQUEST', `${partition} is internal, and cannot be changed`);
 }
 
 /** Whether the value is a full version. A counter is not enough for a condition, because a restore reuses counters. */
@@ -108,6 +104,16 @@ export function checkConditionalWrite(write: ConditionalWrite): void {
 /** Catch handler that explains the refusal of a node or gateway whose release has no conditional writes. */
 export function unlessConditionsUnknown(cause: unknown): never {
   if (!(cause instanceof MendlogError) || cause.code !== 'NOT_FOUND') throw cause;
+  throw conditionsUnknown(cause);
+}
+
+/** Explains the error of a server that rejects a valid serial name, as earlier releases do. Returns others as they are. */
+export function explainSerialName(error: MendlogError, partition: string): MendlogError {
+  const isOfName = error.code === 'BAD_REQUEST' && error.message.includes('a partition name must have');
+  return isOfName && isSerialPartition(partition) ? conditionsUnknown(error) : error;
+}
+
+function conditionsUnknown(cause: MendlogError): MendlogError {
   const why = 'a server runs a release without conditional writes, and nothing was written: upgrade it';
-  throw new MendlogError('UNAVAILABLE', why, { cause });
+  return new MendlogError('UNAVAILABLE', why, { cause });
 }

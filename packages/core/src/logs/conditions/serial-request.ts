@@ -3,15 +3,16 @@ import type { MendlogError } from '../../errors/mendlog-error.js';
 import { itemAt } from '../../protocol/packed.js';
 import type { Caller } from '../../quorum/caller.js';
 import type { KeyOutcome } from '../../quorum/key-reads/key-read-request.js';
-import { frameIsTombstone, frameKey, frameVersion } from '../../record/record.js';
+import { victimOf } from '../../record/eraser.js';
+import { decodeFrame, frameIsEraser, frameIsTombstone, frameKey, frameVersion } from '../../record/record.js';
 import { APPEND_NAMESPACE, type RecordKey } from '../../record/record-key.js';
-import type { Version } from '../../record/version.js';
+import { parseRecordId, type Version } from '../../record/version.js';
 import type { ConditionalWrite } from './conditional-write.js';
 
 export interface SerialRequest {
   readonly write: ConditionalWrite;
   readonly caller: Caller;
-  /** The key of each draft, or undefined for an append without a key. */
+  /** The key of each draft, or undefined for an eraser and for an append without a key. */
   readonly keys: readonly (DraftKey | undefined)[];
   /** A counter that the versions must exceed, and whether a token claims it. */
   readonly floor?: { readonly counter: number; readonly byToken: boolean } | undefined;
@@ -66,8 +67,13 @@ export function keysToRead(requests: readonly SerialRequest[]): Map<string, Reco
   return wanted;
 }
 
-/** Converts a quorum read. Every stored record is decided, so one replica's memory of a trimmed append is enough. */
+/**
+ * Converts a quorum read. Every stored record is decided, so one replica's memory of a trimmed append is enough. An
+ * erased append keeps its version.
+ */
 export function keyStateOf(key: RecordKey, { frame, trimmed }: Extract<KeyOutcome, { ok: true }>): KeyState {
+  if (frame !== undefined && frameIsEraser(frame))
+    return parseRecordId(victimOf(decodeFrame(frame)).version) as Version;
   if (frame !== undefined) return frameIsTombstone(frame) ? 'absent' : frameVersion(frame);
   if (trimmed === undefined || key[0] !== APPEND_NAMESPACE) return 'absent';
   return trimmed.version.counter > 0 ? trimmed.version : 'forgotten';

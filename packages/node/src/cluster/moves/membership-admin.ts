@@ -21,6 +21,7 @@ import type { NetworkPorts } from '@mendlog/transport/socket';
 import type { CommonParts } from '../../peers/common-parts.js';
 import { isUsableUrl } from '../../peers/epoch-gossip.js';
 import type { PeerCalls } from '../../peers/peers.js';
+import type { SerialUse } from '../../peers/serial-use.js';
 import { announces, expectSupportedRelease } from '../../protocol/features.js';
 import type { Heartbeat } from '../../protocol/heartbeat-messages.js';
 import type { MemberReport, PlannedCopy } from '../../protocol/membership-messages.js';
@@ -29,6 +30,7 @@ import { summed } from './move-sources.js';
 
 interface MembershipAdminOptions extends NetworkPorts, CommonParts<'peers' | 'view'> {
   readonly keys: readonly ConnectionKey[];
+  readonly serialUse: Pick<SerialUse, 'expectSupportedBy'>;
   readonly proposer: EpochProposer;
   readonly catalog: { existing(): CatalogEntry[] };
   readonly ownReport: () => MemberReport;
@@ -154,6 +156,7 @@ export class MembershipAdmin {
       connection.close();
     }
     expectSupportedRelease(heartbeat);
+    this.#options.serialUse.expectSupportedBy(heartbeat);
     const usesTextFields = this.#options.catalog
       .existing()
       .some(({ options }) => options.logFormat?.textFields);

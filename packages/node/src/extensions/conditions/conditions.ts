@@ -1,19 +1,27 @@
 /** Conditional writes on a node: the owners of serial partitions, the routes to them, and what other features ask. */
-import { isSerialPartition, MendlogError, type PackedGroup } from '@mendlog/core';
+import {
+  encodeItems,
+  forEachConcurrently,
+  isSerialPartition,
+  MendlogError,
+  type PackedGroup,
+} from '@mendlog/core';
 import {
   BALLOTS_PARTITION,
   type ConditionalWrite,
   expectSerialPartition,
+  importBatches,
   type SerialOutcome,
 } from '@mendlog/core/logs';
-import { refusedWrite, type WriteOptions, type WriteOutcome } from '@mendlog/core/quorum';
+import { refusedWrite, type WriteLevel, type WriteOptions, type WriteOutcome } from '@mendlog/core/quorum';
 import { coordinatorOf } from '../../peers/choose-coordinator.js';
 import { packConditionalWrites } from '../../protocol/conditional-writes.js';
+import { type Loaded, NOTHING_LOADED, sumOfLoads } from '../../protocol/loaded.js';
 import type { KeyedAppend, KeyedResult } from '../../protocol/record-service.js';
 import { forwardedFor, LOCAL_CALLER, type RequestCaller } from '../../protocol/request-caller.js';
 import { rerouted } from '../../quorum/reroute.js';
 import { expectSerialSupport, routeWrites } from '../../quorum/route-writes.js';
-import type { SerialPartitions, Uses } from '../../replica/extension-host.js';
+import type { LastRecords, SerialPartitions, Uses } from '../../replica/extension-host.js';
 import { recordedHead } from './owned-ballot.js';
 import type { OwnerPorts } from './owner-ports.js';
 import type { PartitionOwners } from './partition-owners.js';
@@ -29,6 +37,8 @@ interface ConditionsOptions extends Uses<'store' | 'placement' | 'coordinator'> 
 
 /** The key that marks serial partitions as used before their first write. No partition has this name. */
 const USED_KEY = '@used';
+/** The number of registers that are emptied at a time. */
+const PARALLEL_REGISTERS = 32;
 
 export class Conditions implements SerialPartitions {
   readonly #options: ConditionsOptions;
@@ -105,6 +115,63 @@ export class Conditions implements SerialPartitions {
     );
   }
 
+  /** Coordinates a group of erasers, or hands it to the owner if its partition is serial. */
+  async writeErasersHere(
+    group: PackedGroup,
+    level: WriteLevel,
+    caller: RequestCaller,
+  ): Promise<WriteOutcome | undefined> {
+    const { writes, coordinator } = this.#options;
+    if (isSerialPartition(group.partition)) return await writes.writeErasers(group, caller);
+    return (await coordinator.write([group], { level, areErasers: true }, caller))[0];
+  }
+
+  load(partition: string, frames: readonly Uint8Array[], head: number): Promise<Loaded> {
+    const { peers } = this.#options;
+    return rerouted(async () => {
+      const nodeId = this.#ownerOf(partition);
+      if (nodeId === peers.self) return await this.loadHere(partition, frames, head);
+      const packed = encodeItems(partition, frames);
+      return await peers.connectionTo(nodeId).call.peer.serialLoad.mutate({ partition, packed, head });
+    });
+  }
+
+  async loadHere(partition: string, frames: readonly Uint8Array[], head: number): Promise<Loaded> {
+    expectSerialPartition(partition, 'an import by an owner');
+    let total = NOTHING_LOADED;
+    for (const batch of importBatches(partition, frames, head)) {
+      const bytes = batch.runs[0]?.bytes.length ?? 0;
+      const loaded = await this.#options.owners.run<Loaded>(partition, {
+        caller: LOCAL_CALLER,
+        bytes,
+        run: (ballot) => ballot.load(batch),
+      });
+      total = sumOfLoads(total, loaded);
+    }
+    return total;
+  }
+
+  lastRecords(partition: string, after: number, caller: RequestCaller): Promise<LastRecords> {
+    const { peers } = this.#options;
+    return rerouted(async () => {
+      const nodeId = this.#ownerOf(partition);
+      if (nodeId === peers.self) return await this.lastRecordsHere(partition, after, caller);
+      return await peers
+        .connectionTo(nodeId)
+        .call.peer.lastRecords.query({ partition, after }, forwardedFor(caller));
+    });
+  }
+
+  async lastRecordsHere(partition: string, after: number, caller: RequestCaller): Promise<LastRecords> {
+    const head = await this.headHere(partition, caller, { empties: false });
+    if (head <= after) return { head, packed: encodeItems(partition, []) };
+    return await this.#options.owners.run<LastRecords>(partition, {
+      caller,
+      bytes: 0,
+      run: (ballot) => ballot.readAfter(after),
+    });
+  }
+
   /** Executes an append with an idempotency key. Returns undefined for an ordinary partition. */
   appendOnceHere(append: KeyedAppend, caller: RequestCaller): Promise<KeyedResult> | undefined {
     if (append.partition === BALLOTS_PARTITION) return Promise.reject(isInternal());
@@ -141,6 +208,12 @@ export class Conditions implements SerialPartitions {
   /** Resolves once every batch of the partition that was decided so far is published, and gone from its register. */
   async settle(partition: string): Promise<void> {
     if (isSerialPartition(partition)) await this.head(partition, LOCAL_CALLER, { empties: true });
+  }
+
+  /** Settles every partition whose register holds records, in the state of any ballot. */
+  async emptyRegisters(): Promise<void> {
+    for await (const partitions of this.#options.ports.registersWithRecords())
+      await forEachConcurrently(partitions, PARALLEL_REGISTERS, (partition) => this.settle(partition));
   }
 
   /** Rejects queued and new requests. Resolves when the batches in flight have ended. */

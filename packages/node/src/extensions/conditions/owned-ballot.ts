@@ -4,11 +4,12 @@
  *
  *   takeover   start a ballot --> read the highest state --> propose --> confirm --> publish --> read the head
  *   batch      evaluate --> propose --> confirm --> publish
+ *   import     propose --> confirm --> publish
  *
  * Invariant: a record reaches a replica of the partition only after its batch is decided, and a batch is proposed only
  * after all earlier ones are published.
  */
-import { frameCounter, frameTimeMs, type MendlogError, type PackedGroup } from '@mendlog/core';
+import { encodeItems, frameCounter, frameTimeMs, MendlogError, type PackedGroup } from '@mendlog/core';
 import {
   BatchEvaluation,
   type BatchState,
@@ -23,7 +24,9 @@ import {
   type StoredKey,
 } from '@mendlog/core/logs';
 import { asBuffer } from '@mendlog/transport/as-buffer';
+import { type Loaded, NOTHING_LOADED } from '../../protocol/loaded.js';
 import { type Ballot, KeyRegister } from '../../quorum/key-register.js';
+import type { LastRecords } from '../../replica/extension-host.js';
 import type { OwnerPorts } from './owner-ports.js';
 
 export interface EvaluatedBatch {
@@ -44,6 +47,8 @@ export class OwnedBallot {
   #head = 0;
   /** Whether this ballot's state holds records. */
   #holdsRecords = false;
+  /** Whether all of the partition's records come from imports. */
+  #isImported: true | undefined;
   /** Whether states of lower ballots may remain. */
   #followsOthers: boolean;
 
@@ -123,15 +128,43 @@ export class OwnedBallot {
     this.#head = headAfter(state);
   }
 
+  /**
+   * Decides and publishes a batch of imported records. Once the partition has had a write, it resolves to an error
+   * instead, because the records could take that write's counters, or change a key behind its condition.
+   */
+  async load(batch: BatchState): Promise<Loaded | MendlogError> {
+    if (batch.runs.length === 0 && batch.head <= this.#head) return NOTHING_LOADED;
+    if (this.#head > 0 && !this.#isImported)
+      return new MendlogError(
+        'PARTITION_EXISTS',
+        `the serial partition ${this.#partition} has had a write, so it takes no more imported or restored records: choose a new name with --into (into)`,
+      );
+    const state = { ...batch, head: Math.max(batch.head, this.#head) };
+    await this.#decide(state);
+    const [records] = state.runs;
+    const loaded = records === undefined ? NOTHING_LOADED : await this.#ports.publishImported(records);
+    this.#head = headAfter(state);
+    return loaded;
+  }
+
+  /** Reads the records above a counter, if they fit in one page. No write takes effect meanwhile. */
+  async readAfter(counter: number): Promise<LastRecords> {
+    const head = this.#head;
+    const frames = await this.#ports.readPage(this.#partition, { from: counter + 1, to: head });
+    await this.#ballot.confirm();
+    return { head, packed: frames && encodeItems(this.#partition, frames) };
+  }
+
   /** Removes all values from the register. The highest state stays, because it hides the undecided ones. */
   async cleanUp(): Promise<void> {
-    await this.#decide(emptyBatch(this.#head));
+    await this.#decide({ ...emptyBatch(this.#head), isImported: this.#isImported });
     await this.#ports.deleteStatesAfter(this.#partition, this.#ballot.key);
     this.#followsOthers = false;
   }
 
   async #decide(state: BatchState): Promise<void> {
     this.#holdsRecords = state.runs.length > 0;
+    this.#isImported = state.isImported;
     await this.#ballot.set(state);
   }
 
@@ -139,10 +172,11 @@ export class OwnedBallot {
     const first: PackedGroup | undefined = found.runs[0];
     if (first === undefined) return;
     try {
-      await this.#publishRecords(found);
+      await (found.isImported ? this.#ports.publishImported(first) : this.#publishRecords(found));
     } catch (thrown) {
       // Trims and fences never pass the published head. So if one has reached the batch, it was published before.
-      if ((await this.#ports.readWatermark(this.#partition)) < frameCounter(first.bytes)) throw thrown;
+      if (found.isImported || (await this.#ports.readWatermark(this.#partition)) < frameCounter(first.bytes))
+        throw thrown;
     }
     await this.#publishKeys(found);
     await this.#ports.notePublished(this.#partition, frameTimeMs(first.bytes));

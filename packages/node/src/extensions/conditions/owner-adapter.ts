@@ -9,16 +9,24 @@ import {
   draftBytes,
   draftOf,
   encodeDrafts,
+  itemsOf,
   LIMITS,
   MendlogError,
   type PackedGroup,
   putKey,
   type RecordKey,
+  rangeOfCounters,
   readFrame,
   toMendlogError,
   type Version,
 } from '@mendlog/core';
-import { BALLOTS_PARTITION, type IdempotencyState, type KeyState, keyStateOf } from '@mendlog/core/logs';
+import {
+  BALLOTS_PARTITION,
+  decodeBatchState,
+  type IdempotencyState,
+  type KeyState,
+  keyStateOf,
+} from '@mendlog/core/logs';
 import {
   type KeyOutcome,
   type KeyQuery,
@@ -37,7 +45,7 @@ import type { OwnerPorts } from './owner-ports.js';
 
 export interface OwnerAdapterOptions
   extends Uses<'runtime' | 'incarnation' | 'writeTimeoutMs' | 'store'>,
-    Uses<'peers' | 'placement' | 'records' | 'coordinator' | 'survey'> {
+    Uses<'peers' | 'placement' | 'records' | 'loadFrames' | 'coordinator' | 'survey'> {
   readonly stampMs: () => number;
   /** The registers of idempotency keys. */
   readonly usedKeys: Pick<RegisterStore, 'put' | 'first'>;
@@ -96,6 +104,17 @@ export function ownerPorts(options: OwnerAdapterOptions): OwnerPorts {
       }
     },
 
+    async *registersWithRecords() {
+      let after: string | undefined;
+      do {
+        const { frames, next } = await statesOf('', after, LIMITS.rangesMax);
+        const states = frames.map(readFrame).filter(({ key }) => key?.includes('/'));
+        const filled = states.filter(({ value }) => decodeBatchState(value).runs.length > 0);
+        yield [...new Set(filled.map(({ key = '' }) => key.slice(0, key.indexOf('/'))))];
+        after = next;
+      } while (after !== undefined);
+    },
+
     async expectSupported() {
       if (store.head(BALLOTS_PARTITION) > 0) return;
       try {
@@ -145,6 +164,14 @@ export function ownerPorts(options: OwnerAdapterOptions): OwnerPorts {
     async publish(run, level) {
       const send = (runs: readonly PackedGroup[]) => coordinator.write(runs, { level, areDecided: true });
       return written(await publications.submit(levelText(level), run, send));
+    },
+
+    publishImported: (records) => options.loadFrames(records.partition, [...itemsOf(records)]),
+
+    async readPage(partition, counters) {
+      const range = { ...rangeOfCounters(counters), withErasers: true };
+      const page = await records.scan(partition, range, 'QUORUM').catch(() => undefined);
+      return page?.next === undefined ? page?.frames : undefined;
     },
 
     readHead: async (partition) => Math.max(...(await outlines(partition)).map(({ head }) => head)),

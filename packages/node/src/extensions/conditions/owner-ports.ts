@@ -1,8 +1,9 @@
 /** The I/O that the owners of serial partitions need. owner-adapter.ts implements it on a replica. */
-import type { MendlogError, PackedGroup, RecordKey } from '@mendlog/core';
+import type { IndexRange, MendlogError, PackedGroup, RecordKey } from '@mendlog/core';
 import type { KeyState, StoredKey } from '@mendlog/core/logs';
 import type { WriteLevel } from '@mendlog/core/quorum';
 import type { Runtime } from '@mendlog/transport/runtime';
+import type { Loaded } from '../../protocol/loaded.js';
 import type { WrittenGroup } from '../../protocol/record-service.js';
 import type { RegisterStore } from '../../quorum/key-register.js';
 
@@ -16,6 +17,8 @@ export interface OwnerPorts {
   readonly registers: RegisterStore;
   /** Deletes the states of a register that sort after this key, which are those of lower ballots. */
   deleteStatesAfter(partition: string, key: string): Promise<void>;
+  /** Yields, page by page, the partitions whose register has a state with records. */
+  registersWithRecords(): AsyncIterable<readonly string[]>;
   /** Rejects with UNAVAILABLE if serial partitions were never used, and a node may run a release without them. */
   expectSupported(): Promise<void>;
   majorityOf(partition: string): number;
@@ -26,6 +29,10 @@ export interface OwnerPorts {
   putUsedKey(name: string, state: StoredKey): Promise<void>;
   /** Stores records with their versions, and keeps hints for the replicas that miss them. */
   publish(run: PackedGroup, level: WriteLevel): Promise<WrittenGroup>;
+  /** Stores imported records on a majority, except those that are trimmed or fenced. */
+  publishImported(records: PackedGroup): Promise<Loaded>;
+  /** Reads counters at QUORUM, with erasers. Resolves to undefined if that fails, or needs more than one page. */
+  readPage(partition: string, counters: IndexRange): Promise<readonly Uint8Array[] | undefined>;
   /** The highest counter on a majority of the replicas. */
   readHead(partition: string): Promise<number>;
   /** The highest trim watermark or fence among the replicas that respond. */

@@ -38,7 +38,22 @@ interface QueuedHead {
   reject(error: MendlogError): void;
 }
 
-type Queued = QueuedWrite | QueuedHead;
+/** Work that runs between two batches, and answers its caller itself. It may be run again under another ballot. */
+interface QueuedTask {
+  readonly request?: undefined;
+  readonly caller: Caller;
+  /** The size of the records that it writes. */
+  readonly bytes: number;
+  run(ballot: OwnedBallot): Promise<void>;
+  reject(error: MendlogError): void;
+}
+
+type Queued = QueuedWrite | QueuedHead | QueuedTask;
+
+export interface OwnerTask<Result> extends Pick<QueuedTask, 'caller' | 'bytes'> {
+  /** A rejection ends the ballot. To refuse the request without that, resolve to the error. */
+  run(ballot: OwnedBallot): Promise<Result | MendlogError>;
+}
 
 interface OwnerHooks {
   /** Runs a batch together with those of the node's other owners. */
@@ -100,6 +115,20 @@ export class PartitionOwner {
     return new Promise((resolve, reject) => this.#enqueue({ caller, empties, resolve, reject }, 0));
   }
 
+  /** Runs a task while no batch is in flight. Throws OVERLOADED. */
+  run<Result>(task: OwnerTask<Result>): Promise<Result> {
+    const { caller, bytes } = task;
+    this.#expectCapacity(bytes);
+    return new Promise((resolve, reject) => {
+      const run = async (ballot: OwnedBallot): Promise<void> => {
+        const result = await task.run(ballot);
+        if (result instanceof MendlogError) reject(result);
+        else resolve(result);
+      };
+      this.#enqueue({ caller, bytes, run, reject }, bytes);
+    });
+  }
+
   /** Rejects the queued requests, completes the batch in flight, and cleans up if it can. */
   async close(): Promise<void> {
     this.#isClosed = true;
@@ -146,7 +175,8 @@ export class PartitionOwner {
     for (let next = this.#queue.oldest; next !== undefined; next = this.#queue.oldest) {
       const write = next.request?.write;
       bytes += write === undefined ? 0 : bytesInBatch(write);
-      records += write?.ends.length ?? 1;
+      // A task is a batch by itself.
+      records += 'run' in next ? Number.POSITIVE_INFINITY : (write?.ends.length ?? 1);
       if (batch.length > 0 && (bytes > LIMITS.batchBytesTarget || records > LIMITS.batchRecordsMax)) break;
       this.#queue.takeOldest();
       batch.push(next);
@@ -182,11 +212,12 @@ export class PartitionOwner {
   async #attempt(batch: readonly Queued[], proposed: Set<Queued>): Promise<void> {
     const { runtime, registers } = this.#ports;
     const writes = batch.filter((queued) => queued.request !== undefined);
-    const heads = batch.filter((queued) => queued.request === undefined);
+    const heads = batch.filter((queued) => 'empties' in queued);
+    const task = batch.find((queued) => 'run' in queued);
     if (this.#ballot === undefined) {
       // Nobody may end another owner's ballot for nothing, nor create a register by reading.
       if (batch.every(({ caller }) => caller.isCancelled)) return refuse(batch, requestAbandoned());
-      if (writes.length === 0 && (await registers.get(this.#partition)) === undefined) {
+      if (heads.length === batch.length && (await registers.get(this.#partition)) === undefined) {
         for (const { resolve } of heads) resolve(0);
         return;
       }
@@ -194,6 +225,10 @@ export class PartitionOwner {
       this.#confirmedMs = runtime.now();
     }
     const ballot = this.#ballot;
+    if (task !== undefined) {
+      if (task.bytes > 0) proposed.add(task);
+      return await task.run(ballot);
+    }
     const requests = writes.map(({ request }) => request);
     const [{ state, outcomes }] = await Promise.all([
       ballot.evaluate(requests, (jump) => this.#hooks.spendJump(jump)),

@@ -5,7 +5,7 @@ import { type Caller, CounterAdvanceLimit, refusedWrite } from '@mendlog/core/qu
 import { tasksOf } from '@mendlog/transport/tasks';
 import { BatchRounds } from './batch-rounds.js';
 import type { OwnerPorts } from './owner-ports.js';
-import { closing, PartitionOwner } from './partition-owner.js';
+import { closing, type OwnerTask, PartitionOwner } from './partition-owner.js';
 
 interface OwnerLimits {
   readonly ownersMax: number;
@@ -60,6 +60,19 @@ export class PartitionOwners {
       return await this.#ownerOf(partition).head(caller, { empties });
     } finally {
       this.#requests--;
+    }
+  }
+
+  /** Runs a task between two batches of the partition. */
+  async run<Result>(partition: string, task: OwnerTask<Result>): Promise<Result> {
+    const { bytes } = task;
+    this.#requests++;
+    this.#bytes += bytes;
+    try {
+      return await this.#ownerOf(partition).run(task);
+    } finally {
+      this.#requests--;
+      this.#bytes -= bytes;
     }
   }
 

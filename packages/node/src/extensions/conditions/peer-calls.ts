@@ -3,14 +3,22 @@
 import type { SerialOutcome } from '@mendlog/core/logs';
 import { z } from 'zod';
 import { ConditionalWritesInput } from '../../protocol/conditional-writes.js';
+import type { Loaded } from '../../protocol/loaded.js';
 import { mutation, query } from '../../protocol/peer-call.js';
 import { FORWARDED } from '../../protocol/peer-calls/shapes.js';
-import { PartitionId } from '../../protocol/schemas.js';
-import type { PeersWith } from '../../replica/extension-host.js';
+import { Bytes, Counter, PartitionId } from '../../protocol/schemas.js';
+import type { LastRecords, PeersWith } from '../../replica/extension-host.js';
 
 export const conditionCalls = {
   /** Forwarded writes, for this node to execute as the owner of their partitions. */
   writeAll: mutation(ConditionalWritesInput, FORWARDED).returns<SerialOutcome[]>(),
+  /** Imported or restored records, and a counter to which the head is raised. */
+  serialLoad: mutation(
+    z.object({ partition: PartitionId, packed: Bytes, head: Counter }),
+    FORWARDED,
+  ).returns<Loaded>(),
+  /** The records above a counter, read between two batches. */
+  lastRecords: query(z.object({ partition: PartitionId, after: Counter }), FORWARDED).returns<LastRecords>(),
   /** The partition's published head. With `empties`, its register then holds no values. */
   serialHead: query(z.object({ partition: PartitionId, empties: z.boolean() }), FORWARDED).returns<number>(),
 };

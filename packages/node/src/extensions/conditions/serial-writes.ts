@@ -92,6 +92,13 @@ export class SerialWrites {
     return this.write({ ...group, consistency: how.level }, caller, { plain: how });
   }
 
+  /** Executes a group of erasers. They have their victims' append keys, but must not count as repeats. */
+  async writeErasers(write: PackedGroup, caller: RequestCaller): Promise<SerialOutcome> {
+    this.#expectAlive(write.partition, 'QUORUM');
+    this.#expectAlive(BALLOTS_PARTITION, 'QUORUM');
+    return await this.#options.owners.write({ write, caller, keys: Array.from(write.ends, () => undefined) });
+  }
+
   /** Executes an append with an idempotency key. Rejects like a write. */
   async appendOnce(append: KeyedAppend, caller: RequestCaller): Promise<KeyedResult> {
     const { partition, values, key: idempotencyKey, token, consistency, batchHash } = append;

@@ -1,5 +1,6 @@
 /** Conditional writes: in a serial partition, one owner decides each batch of writes before it is stored. */
 
+import { decodeItems } from '@mendlog/core';
 import { unpackConditionalWrites } from '../../protocol/conditional-writes.js';
 import type { Handlers } from '../../protocol/handler-types.js';
 import type { HostWith } from '../../replica/extension-host.js';
@@ -24,7 +25,7 @@ export function startConditions(
   const { runtime, incarnation, writeTimeoutMs } = host.process;
   const { store } = host.local;
   const { peers, placement, clocks } = host.cluster;
-  const { records, coordinator, survey, levelOf } = host.quorum;
+  const { records, coordinator, survey, levelOf, loadFrames } = host.quorum;
   const ports = ownerPorts({
     runtime,
     incarnation,
@@ -35,6 +36,7 @@ export function startConditions(
     coordinator,
     survey,
     records,
+    loadFrames,
     usedKeys: idempotency.registers,
     drops: idempotency.drops,
     stampMs: () => clocks.stampMs(),
@@ -51,6 +53,9 @@ export function startConditions(
     peerHandlers: {
       writeAll: async (input, caller) =>
         await conditions.writeAllHere(unpackConditionalWrites(input), caller),
+      serialLoad: async ({ partition, packed, head }) =>
+        await conditions.loadHere(partition, decodeItems(packed), head),
+      lastRecords: ({ partition, after }, caller) => conditions.lastRecordsHere(partition, after, caller),
       serialHead: ({ partition, empties }, caller) => conditions.headHere(partition, caller, { empties }),
     },
   };

@@ -21,23 +21,26 @@ import {
   frameIsTombstone,
   frameVersion,
   MendlogError,
+  type PackedGroup,
   parseRecordId,
   readFrame,
   type Version,
   victimOf,
 } from '@mendlog/core';
-import { refuseSerial } from '@mendlog/core/logs';
+import { expectNotBallots } from '@mendlog/core/logs';
 import { majorityOf } from '@mendlog/core/quorum';
 import { expectErasers } from '../../peers/peer-features.js';
 import type { RequestCaller } from '../../protocol/request-caller.js';
 import type { Uses } from '../../replica/extension-host.js';
+import type { Conditions } from '../conditions/conditions.js';
 import type { Erasure, Victim } from './messages.js';
 import type { ErasurePeers } from './peer-calls.js';
 
 export interface ErasingParts
   extends Uses<'runtime' | 'store' | 'recovery' | 'placement' | 'catalog'>,
-    Uses<'coordinator' | 'survey' | 'recorder'> {
+    Uses<'survey' | 'recorder'> {
   readonly peers: ErasurePeers;
+  readonly conditions: Pick<Conditions, 'writeErasersHere'>;
 }
 
 export interface EraseRequest {
@@ -68,7 +71,7 @@ export async function eraseRecords(
 ): Promise<Erasure> {
   expectErasers(parts.peers.features, parts.store);
   const { partitionId } = request;
-  refuseSerial('erasing', partitionId);
+  expectNotBallots(partitionId);
   if (
     parts.store.head(partitionId) === 0 &&
     !parts.catalog.exists(partitionId) &&
@@ -176,17 +179,17 @@ function lookUp(
 }
 
 async function write(
-  { peers, coordinator, recorder }: ErasingParts,
+  { peers, conditions, recorder }: ErasingParts,
   { partitionId, by }: EraseRequest,
   { erasers, floor }: { readonly erasers: readonly Eraser[]; readonly floor: number },
   caller: RequestCaller,
 ): Promise<void> {
-  const groups = decodePacked(
+  const [group] = decodePacked(
     encodeDrafts([{ partition: partitionId, drafts: erasers.map(draftOf), floor }]),
   );
   // @mutation erased-on-one-replica
   const level = 'QUORUM';
-  const [outcome] = await coordinator.write(groups, { level, areErasers: true }, caller);
+  const outcome = await conditions.writeErasersHere(group as PackedGroup, level, caller);
   if (outcome?.ok === false) throw MendlogError.fromShape(outcome.error);
   const counts = [{ partitionId, records: erasers.length, bytes: 0 }];
   recorder?.event({ kind: 'records-erased', node: peers.self, reason: by.slice(0, NAME_LENGTH_MAX), counts });

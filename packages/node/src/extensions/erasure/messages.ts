@@ -76,6 +76,8 @@ export interface WipeState {
    */
   readonly hasHints: boolean;
   readonly isRepairing: boolean;
+  /** Set if the node stores registers of serial partitions. */
+  readonly hasRegisters?: true;
   /** Why the node's disk refuses writes, if it does. */
   readonly disk?: string;
 }

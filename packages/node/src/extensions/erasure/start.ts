@@ -2,6 +2,7 @@
 
 import type { Handlers } from '../../protocol/handler-types.js';
 import type { HostWith } from '../../replica/extension-host.js';
+import type { Conditions } from '../conditions/conditions.js';
 import { eraseRecords, victimsHere } from './erase-records.js';
 import { erasureOnNode } from './handlers.js';
 import { LocalWipes } from './local-wipes.js';
@@ -11,16 +12,17 @@ import { type WipingParts, wipeStateOf } from './wipe-cluster.js';
 
 export function startErasure(
   host: HostWith<typeof erasureCalls>,
+  conditions: Pick<Conditions, 'writeErasersHere' | 'emptyRegisters'>,
   diskTrouble: WipingParts['diskTrouble'],
 ): { readonly handlers: Handlers<typeof erasure>; readonly peerHandlers: Handlers<typeof erasureCalls> } {
   const { runtime, log, incarnation } = host.process;
   const { store, recovery, diskMonitor } = host.local;
   const { peers, placement, catalog } = host.cluster;
-  const { coordinator, survey } = host.quorum;
+  const { survey } = host.quorum;
   const { antiEntropy, hints, verifier, recorder } = host.repair;
   const wipes = new LocalWipes({ self: peers.self, runtime, store });
-  const shared = { runtime, store, peers, placement, catalog };
-  const erasing = { ...shared, recovery, survey, coordinator, recorder };
+  const shared = { runtime, store, peers, placement, catalog, conditions };
+  const erasing = { ...shared, recovery, survey, recorder };
   const wiping = {
     ...shared,
     log,

@@ -11,11 +11,13 @@
 
 import { createHash } from 'node:crypto';
 import { MendlogError, rowCount } from '@mendlog/core';
+import { BALLOTS_PARTITION } from '@mendlog/core/logs';
 import type { NodeTotals } from '../../protocol/node-status.js';
 import type { ReplicaProblem } from '../../protocol/proof-messages.js';
 import type { RequestCaller } from '../../protocol/request-caller.js';
 import { ReplicaReaders } from '../../repair/verification/replica-readers.js';
 import type { RepairAccess, Uses } from '../../replica/extension-host.js';
+import type { Conditions } from '../conditions/conditions.js';
 import type { LocalWipes } from './local-wipes.js';
 import type { NodeWipe, WipeState, WipeStatus } from './messages.js';
 import type { ErasurePeers } from './peer-calls.js';
@@ -24,6 +26,7 @@ export interface WipingParts
   extends Uses<'runtime' | 'log' | 'incarnation' | 'store' | 'diskMonitor' | 'placement' | 'catalog'>,
     Pick<RepairAccess, 'antiEntropy' | 'hints' | 'verifier'> {
   readonly peers: ErasurePeers;
+  readonly conditions: Pick<Conditions, 'emptyRegisters'>;
   readonly diskTrouble: () => NodeTotals['disk'];
   readonly wipes: LocalWipes;
 }
@@ -48,6 +51,7 @@ const NODE_PROBLEMS: Record<ReplicaProblem, string> = {
 
 export function wipeStateOf({
   incarnation,
+  store,
   catalog,
   hints,
   antiEntropy,
@@ -59,6 +63,7 @@ export function wipeStateOf({
     catalog: catalog.digest.join(),
     hasHints: hints.targets.length > 0 || hints.hasPayloads,
     isRepairing: antiEntropy.isCopying,
+    ...(store.head(BALLOTS_PARTITION) > 0 && { hasRegisters: true }),
     ...(disk !== undefined && { disk }),
   };
 }
@@ -81,8 +86,9 @@ export async function advanceWipe(
     if (absent.length > 0) return unfinished(absent);
     const { states, signature } = await statesOf(parts);
     if (cursor?.startsWith(signature) !== true) {
+      const hasRegisters = states.some(([, state]) => state.hasRegisters);
       // @mutation wipe-skips-healing
-      const obstacles = await unhealed(parts, caller);
+      const obstacles = await unhealed(parts, caller, { hasRegisters });
       if (obstacles.length === 0) return unfinished([], `${signature}-${runtime.randomUUID()}`);
       // A disk that refuses writes is the likely reason why its replicas do not heal.
       const disks = states.flatMap(([node, { disk }]) =>
@@ -148,8 +154,13 @@ async function statesOf(parts: WipingParts): Promise<{ states: [string, WipeStat
  * Returns the obstacles that keep the wipe from starting, and requests repairs for them. Stops at the first check that
  * finds any, because each check relies on those before it.
  */
-async function unhealed(parts: WipingParts, caller: RequestCaller): Promise<string[]> {
-  for (const check of [busyMembers, differingReplicas, lingeringRecords, busyMembers]) {
+async function unhealed(
+  parts: WipingParts,
+  caller: RequestCaller,
+  { hasRegisters }: { readonly hasRegisters: boolean },
+): Promise<string[]> {
+  const ofRegisters = hasRegisters ? [filledRegisters, differingReplicas] : [];
+  for (const check of [busyMembers, differingReplicas, ...ofRegisters, lingeringRecords, busyMembers]) {
     const obstacles = await check(parts, caller);
     if (obstacles.length > 0)
       return parts.antiEntropy.isPaused
@@ -167,6 +178,20 @@ async function busyMembers(parts: WipingParts): Promise<string[]> {
     if (hasHints) return `${node} has hints to deliver: wait for that`;
     return isRepairing ? `${node} is repairing replicas: wait for that` : [];
   });
+}
+
+/**
+ * Empties the registers of serial partitions, which hold copies of the values of recent writes. The replicas must agree
+ * first, or a quorum could miss the state of an owner that failed, and again afterwards.
+ */
+async function filledRegisters({ conditions }: WipingParts): Promise<string[]> {
+  try {
+    await conditions.emptyRegisters();
+    return [];
+  } catch (thrown) {
+    if (!(thrown instanceof MendlogError)) throw thrown;
+    return [`the register of a serial partition cannot be emptied yet: ${thrown.message}`];
+  }
 }
 
 async function differingReplicas(

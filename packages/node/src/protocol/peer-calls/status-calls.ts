@@ -19,6 +19,7 @@ const HandshakeRequest = z.object({
   votes: z.boolean(),
   process: z.string().max(100).optional(),
   at: z.string().max(1000).optional(),
+  hasConditions: z.literal(true).optional(),
   secretCheck: z.string().max(100).optional(),
   position: Position.optional(),
   seen: Position.optional(),

@@ -15,6 +15,7 @@ import { newestRecordMs } from '../../peers/newest-record.js';
 import { PeerAdmission } from '../../peers/peer-admission.js';
 import { type PeerCalls, Peers } from '../../peers/peers.js';
 import { Placement } from '../../peers/placement.js';
+import { SerialUse } from '../../peers/serial-use.js';
 import { ForegroundLoad } from '../../quorum/foreground-load.js';
 import { PartitionSurvey } from '../../quorum/partition-survey.js';
 import { LineageChecks } from '../../repair/recovery/lineage-checks.js';
@@ -31,6 +32,7 @@ export interface ClusterParts<Calls extends PeerCalls = PeerCalls> {
   readonly storedMembership: StoredMembership;
   readonly peers: Peers<Calls>;
   readonly admission: PeerAdmission;
+  readonly serialUse: SerialUse;
   readonly placement: Placement;
   readonly catalog: Catalog;
   readonly catalogSync: CatalogSync;
@@ -100,6 +102,7 @@ export function startClusterParts<Calls extends PeerCalls>(context: ReplicationC
     view,
     isAlive: (nodeId) => peers.isAlive(nodeId),
   });
+  const serialUse = new SerialUse(store, lineage);
   const [key, ...otherKeys] = context.keys;
   const peers: Peers<Calls> = new Peers({
     self,
@@ -119,12 +122,18 @@ export function startClusterParts<Calls extends PeerCalls>(context: ReplicationC
       process: incarnation,
       at: context.address,
       hasEpochs: true,
+      hasConditions: true,
       secretCheck: secretCheck,
       layout,
       ...recovery.greeting,
       ...lineageChecks?.fieldsFor(nodeId),
     }),
-    admit: (heartbeat) => lineageChecks?.onResponse(heartbeat),
+    admit(heartbeat) {
+      serialUse.expectSupportedBy(heartbeat);
+      lineageChecks?.onResponse(heartbeat);
+      // After a failure, as on a full disk, the next heartbeat tries again.
+      if (heartbeat.usesSerial) serialUse.note().catch(() => {});
+    },
     admitEpoch(heartbeat, membership) {
       lineageChecks?.cluster.admit(heartbeat, 'response');
       rejoinGuard.admit(heartbeat, membership);
@@ -186,6 +195,7 @@ export function startClusterParts<Calls extends PeerCalls>(context: ReplicationC
     storedMembership,
     peers,
     admission,
+    serialUse,
     placement,
     catalog,
     catalogSync,

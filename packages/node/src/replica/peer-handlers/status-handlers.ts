@@ -40,6 +40,7 @@ export function statusHandlers(
   const follow = (sender: HeartbeatRequest, state: Membership | undefined): void => {
     try {
       admission.expectCompatible(sender);
+      replica.serialUse.expectSupportedBy(sender);
       if (state === undefined || !view.isNews(state)) return;
       if (lineageChecks?.cluster.admit(sender, 'request') === false) return;
       replica.rejoinGuard.admit(sender, state);
@@ -87,6 +88,7 @@ export function statusHandlers(
         ...OWN_FEATURES,
         hasErasers: replica.store.storesErasers || undefined,
         hasFingerprints: fingerprints !== undefined,
+        ...(replica.serialUse.isUsed && { usesSerial: true }),
         hintsFor: hints.targets,
         ...(lossDigest !== undefined && { lossDigest }),
         ...(rate.override && { healingRate: rate.override }),

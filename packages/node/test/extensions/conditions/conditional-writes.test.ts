@@ -237,7 +237,7 @@ test('serial partitions: nothing writes around the owner, or changes the registe
   const { version } = await client.partition('guarded@serial').append(1);
   const ballots = client.partition(BALLOTS_PARTITION);
   const calls = [
-    () => client.partition('guarded@serial').erase([version]),
+    () => ballots.erase([version]),
     () => ballots.put('guarded@serial', 1),
     () => ballots.append(1, { idempotencyKey: 'k' }),
     () => ballots.trim(1),

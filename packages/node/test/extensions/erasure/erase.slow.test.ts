@@ -1,15 +1,20 @@
 // Erasing and wiping on real nodes. The simulations `erasure` and `wipes` cover faults and crashes.
 import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { createClient } from '@mendlog/client';
+import { createClient, type Partition } from '@mendlog/client';
 import { poolOf } from '@mendlog/client/internal';
-import { draftOf, encodeDrafts } from '@mendlog/core';
+import { draftOf, encodeDrafts, encodeFrame, MendlogError, ORIGIN_LOWEST, packItems } from '@mendlog/core';
+import { BALLOTS_PARTITION, encodeBatchState } from '@mendlog/core/logs';
+import { refusedWrite } from '@mendlog/core/quorum';
 import { readMeta } from '@mendlog/storage/data-dir';
 import { findBlocks } from '@mendlog/storage/engine';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { all, allValues } from '@mendlog/test-support/collect';
 import { CLOSED, gatewayOf, ownerOf } from '@mendlog/test-support/token-requests';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
+import { OwnedBallot } from '../../../src/extensions/conditions/owned-ballot.js';
+import { stateKeyOf } from '../../../src/quorum/key-register.js';
+import { NodeCoordinator } from '../../../src/quorum/node-coordinator.js';
 
 const SECRET = 'hunter2hunter2';
 const lines = (count: number) =>
@@ -210,3 +215,93 @@ test.each(['delete', 'overwrite', 'trim', 'drop'] as const)(
   },
   90_000,
 );
+
+test('erase: in a serial partition, erasers advance the head, and a repeat stores nothing', async () => {
+  await using cluster = await BareCluster.start(3);
+  const client = cluster.client('n1');
+  const app = client.partition('app@serial');
+  await app.appendAll(lines(300));
+  const first = await app.append(SECRET, { idempotencyKey: 'k' });
+  expect(await client.erase('app*', SECRET)).toMatchObject({ erased: 4, isComplete: true });
+  expect(await app.append(SECRET, { idempotencyKey: 'k' })).toMatchObject({ version: first.version });
+  await expect(app.append('late', { ifHead: 301 })).rejects.toMatchObject({ details: { head: 305 } });
+  expect(await all(app.scan())).toHaveLength(297);
+  await client.cluster.wipe();
+  expect(filesWithSecret(cluster)).toEqual([]);
+}, 60_000);
+
+/** Leaves a batch in its register: owners that are idle or closing do not clean up, as if they had crashed. */
+function crashingOwners() {
+  return vi.spyOn(OwnedBallot.prototype, 'needsCleanUp', 'get').mockReturnValue(false);
+}
+
+const LEFT_IN_REGISTER: Record<string, (cluster: BareCluster, app: Partition<unknown>) => Promise<unknown>> =
+  {
+    'a trimmed record': async (_, app) => app.trim((await app.append(SECRET)).id),
+    'a record of a dropped partition': async (_, app) => {
+      await app.append(SECRET);
+      await app.drop();
+    },
+    'a value of a crashed owner': async (cluster, app) => {
+      await app.put('k', SECRET);
+      await cluster.stopAll();
+      await cluster.startAll();
+      await cluster.allSeen();
+      await cluster.client('n1').partition(app.name).delete('k');
+    },
+    'a batch that was decided, but not published': async (cluster, app) => {
+      await app.append('kept');
+      const { write } = NodeCoordinator.prototype;
+      using failing = vi.spyOn(NodeCoordinator.prototype, 'write');
+      failing.mockImplementation(async function (this: NodeCoordinator, groups, how, caller) {
+        if (!how.areDecided) return await write.call(this, groups, how, caller);
+        return groups.map(() => refusedWrite(new MendlogError('WRITE_TIMEOUT', 'planted')));
+      });
+      await expect(app.writeAll([{ append: SECRET }, { put: 'k', value: 1 }])).rejects.toThrow('planted');
+      failing.mockRestore();
+      expect(await cluster.client('n1').erase(app.name, SECRET)).toMatchObject({
+        erased: 1,
+        isComplete: true,
+      });
+    },
+    'a state of a lower ballot that reached one replica': async (cluster, app) => {
+      await app.append('kept');
+      const version = { counter: 1, origin: ORIGIN_LOWEST };
+      const run = packItems(app.name, [encodeFrame({ version, timeMs: 1, value: Buffer.from(SECRET) })]);
+      const value = encodeBatchState({ head: 0, runs: [run], keys: [] });
+      const state = encodeFrame({ version, timeMs: 1, key: stateKeyOf(app.name, version), value });
+      await cluster.storeOnlyOn('n3', [packItems(BALLOTS_PARTITION, [state])]);
+    },
+  };
+
+test.each(Object.keys(LEFT_IN_REGISTER))(
+  'wipe: no register of a serial partition keeps %s',
+  async (what) => {
+    using _ = crashingOwners();
+    await using cluster = await BareCluster.start(3, { reconciliation: {} });
+    await LEFT_IN_REGISTER[what]?.(cluster, cluster.client('n1').partition('app@serial'));
+    expect(filesWithSecret(cluster)).not.toEqual([]);
+    await cluster.client('n2').cluster.wipe();
+    expect(filesWithSecret(cluster)).toEqual([]);
+  },
+  60_000,
+);
+
+test('wipe: completes while a serial partition is written all the time', async () => {
+  await using cluster = await BareCluster.start(3, { reconciliation: {} });
+  const app = cluster.client('n1').partition('app@serial');
+  await app.put('k', SECRET);
+  await app.delete('k');
+  let isOver = false;
+  const writing = (async () => {
+    for (let i = 0; !isOver; i++) await app.put('busy', i);
+  })();
+  await cluster
+    .client('n2')
+    .cluster.wipe()
+    .finally(() => {
+      isOver = true;
+    });
+  await writing;
+  expect(filesWithSecret(cluster)).toEqual([]);
+}, 60_000);

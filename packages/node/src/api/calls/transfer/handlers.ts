@@ -1,9 +1,16 @@
 /** Handlers for the calls of backups and restores. */
 
 import { createHash } from 'node:crypto';
-import { allRows, decodeItems, frameIsEraser, MendlogError, rowIndexOf } from '@mendlog/core';
+import {
+  allRows,
+  decodeItems,
+  frameIsEraser,
+  isSerialPartition,
+  MendlogError,
+  rowIndexOf,
+} from '@mendlog/core';
 import { CLOCKS_APART_MS } from '@mendlog/core/cluster';
-import { refuseSerial } from '@mendlog/core/logs';
+import { expectNotBallots } from '@mendlog/core/logs';
 import type { Level } from '@mendlog/core/quorum';
 import { compareOutlines } from '@mendlog/query';
 import { addToken } from '../../../cluster/tokens/create-revoke.js';
@@ -68,13 +75,20 @@ export function transferOnNode(replica: Replica): Handlers<typeof transfer> {
       }
     },
 
+    lastRecords: ({ partition, after }, caller) => replica.serial().lastRecords(partition, after, caller),
     lost: ({ partition, range }) => findLost(replica, partition, range),
     founders: () => replica.lineage?.cluster?.founders ?? [],
 
     async load({ partition, packed, trimTo = 0 }) {
-      refuseSerial('importing or restoring', partition);
+      expectNotBallots(partition);
       const frames = decodeItems(packed);
       if (frames.some((frame) => frameIsEraser(frame))) expectErasers(replica.peers.features, replica.store);
+      if (isSerialPartition(partition)) {
+        // Only counters up to the head can be trimmed, so the owner raises that first.
+        const loaded = await replica.serial().load(partition, frames, trimTo);
+        await changes.trimReplicas(partition, trimTo);
+        return loaded;
+      }
       if (trimTo > 0) await changes.trimReplicas(partition, trimTo);
       return await loadFrames({ store, peers, placement, placedWrites: catalog.writes }, partition, frames);
     },

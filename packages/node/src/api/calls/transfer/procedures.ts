@@ -5,8 +5,10 @@ import type { PartitionOptions, TokenEntry } from '@mendlog/core/cluster';
 import { TokenEntryShape } from '@mendlog/storage/formats';
 import { z } from 'zod';
 import { mutation, query } from '../../../protocol/binary-call.js';
+import type { Loaded } from '../../../protocol/loaded.js';
 import { Bytes, Counter, Level, PartitionId, RangeShape } from '../../../protocol/schemas.js';
 import type { LostRun } from '../../../quorum/find-lost.js';
+import type { LastRecords } from '../../../replica/extension-host.js';
 
 const AtLevel = z.object({ partition: PartitionId, consistency: Level });
 
@@ -30,15 +32,7 @@ export interface Segment {
   readonly digest?: Uint8Array | undefined;
 }
 
-export interface Loaded {
-  readonly added: number;
-  /**
-   * `trimmedTo` and `fencedTo` are the trim watermark and the fence at or below which the replicas rejected records.
-   * Each is 0 if it caused no rejection.
-   */
-  readonly trimmedTo: number;
-  readonly fencedTo: number;
-}
+export type { Loaded };
 
 export interface Segments {
   readonly segments: readonly Segment[];
@@ -55,6 +49,8 @@ export const transfer = {
    * Returns none once `from` is past the last.
    */
   segments: query(AtLevel.extend({ from: Counter }), READ).returns<Segments>(),
+  /** Returns the records of a serial partition above a counter, as they are at one moment. */
+  lastRecords: query(z.object({ partition: PartitionId, after: Counter }), READ).returns<LastRecords>(),
   /** Returns the run of lost records at the start of a range: those of which no live replica has an intact copy. */
   lost: query(z.object({ partition: PartitionId, range: RangeShape }), READ).returns<LostRun>(),
   /**

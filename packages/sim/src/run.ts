@@ -37,6 +37,7 @@ import { RecordsWorkload } from './workloads/records.js';
 import { retentionWorkload } from './workloads/retention.js';
 import { rulesWorkload } from './workloads/rules.js';
 import { SearchWorkload } from './workloads/search.js';
+import { serialWorkloads } from './workloads/serial.js';
 import { TailWorkload } from './workloads/tails.js';
 import { TokensWorkload } from './workloads/tokens.js';
 import type { Workload, WorkloadContext } from './workloads/workload.js';
@@ -75,6 +76,7 @@ const STORE_RUNS: Partial<Record<Simulation, typeof runStorage>> = { storage: ru
 const OWN_CLIENTS: Partial<Record<Simulation, typeof erasureWorkloads>> = {
   idempotency: idempotencyWorkloads,
   erasure: erasureWorkloads,
+  serial: serialWorkloads,
 };
 const EPILOGUES = {
   'second cluster': checkSecondCluster,
@@ -134,7 +136,7 @@ async function runCluster(world: World, scenario: Scenario): Promise<void> {
 
   const context = { cluster, monitors, recorder: new Recorder(world) };
   const tail =
-    scenario.simulation === 'records' && world.randomOf('tails').chance(0.5)
+    ['records', 'serial'].includes(scenario.simulation) && world.randomOf('tails').chance(0.5)
       ? new TailWorkload(context)
       : undefined;
   const degraded = scenario.degradation && new DegradedRun(context, scenario.degradation);

@@ -50,6 +50,7 @@ export const SIMULATIONS = [
   'proof',
   'erasure',
   'wipes',
+  'serial',
 ] as const;
 export type Simulation = (typeof SIMULATIONS)[number];
 
@@ -407,6 +408,29 @@ export const SCENARIOS: Record<Simulation, (random: Random) => Scenario> = {
     };
   },
 
+  /** Conditional writes. In the split runs, two nodes keep taking the partition over from each other. */
+  serial(random) {
+    const partitions = ['strict-1@serial', 'trimmed-1@serial'] as const;
+    const base = random.chance(0.2)
+      ? SCENARIOS.members(random)
+      : recordsScenario(random, random.of([HEALINGS[0], HEALINGS[2]]), partitions[0], 0.35);
+    const scenario: Scenario = {
+      ...base,
+      simulation: 'serial',
+      node: { ...base.node, access: 'open', readRepair: 'blocking', retention: { intervalMs: 400 } },
+      // A register's state is larger than the smallest write queues.
+      limits: { ...base.limits, writeQueueBytesMax: 8000 },
+      partitions: partitions.slice(0, random.between(1, 2)),
+      keys: [...'uxyz'].slice(-random.of([1, 2, 4])),
+      durationMs: Math.min(base.durationMs, 4000),
+      thinkMsMax: random.of([40, 120, 400]),
+      areHintsSafe: false,
+      wrongClocks: [],
+      epilogue: base.epilogue === 'minority down' ? base.epilogue : 'no epilogue',
+    };
+    return random.chance(0.05) ? onBlockStores(scenario, random) : scenario;
+  },
+
   /** Runs one store and no cluster, so only the scenario's `limits` and `digestLayout` apply. */
   storage: (random) => ({
     ...recordsScenario(random),
@@ -525,6 +549,7 @@ function recordsScenario(
   random: Random,
   healing = random.of([HEALINGS[0], ...HEALINGS]),
   shared = 'strict-1',
+  splitRate = 0.2,
 ): Scenario {
   const replicationFactor = random.chance(0.75) ? 3 : random.of([1, 2, 4, 5]);
   const nodeIds = NODE_IDS.slice(
@@ -544,7 +569,7 @@ function recordsScenario(
   const isTight = !isHintsAlone && random.chance(0.25);
   // In a split run, two nodes coordinate the same partition, and late responses make their view of it stale.
   const [first = '', second] = preferenceList(shared, nodeIds, replicationFactor).primaries;
-  const isSplit = second !== undefined && random.chance(0.2);
+  const isSplit = second !== undefined && random.chance(splitRate);
   const lateRate = isSplit ? 0.2 : random.of([0, 0, 0.02]);
   return {
     simulation: 'records',

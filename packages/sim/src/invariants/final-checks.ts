@@ -33,13 +33,18 @@ export function checkHistories(
   };
   for (const collector of Object.values(histories))
     checkAbandonedWrites(world, monitors.ledger, collector.history().operations);
+  for (const monitor of monitors.serial.values()) monitor.checkEnd();
   const loose = historyOf('loose');
+  const trimmed = historyOf('trimmed');
+  const serial = trimmed.operations.filter(({ partition }) => monitors.serial.has(partition));
   const reports = [
     ...checkHistory(historyOf('strict')),
     ...scans.reports(),
     checkExactlyOnce(loose),
     checkUniqueVersions(loose),
-    checkUniqueVersions(historyOf('trimmed')),
+    checkUniqueVersions(trimmed),
+    // The clients of serial partitions leave out the reads that a trim explains.
+    ...checkHistory({ ...trimmed, operations: serial }),
   ];
   for (const report of reports)
     for (const violation of report.violations) {

@@ -1,6 +1,6 @@
 /** Connects the monitors to the nodes: to their stores, their request handlers, and their decisions. */
 
-import { decodeItems, decodePacked, frameVersion, itemsOf, type PackedGroup } from '@mendlog/core';
+import { decodeItems, decodePacked, frameVersion, isSerialPartition, itemsOf, type PackedGroup } from '@mendlog/core';
 import type { Membership } from '@mendlog/core/cluster';
 import { NO_VOTE } from '@mendlog/core/quorum';
 import type { MembershipNote } from '@mendlog/node';
@@ -20,6 +20,7 @@ import { RecordLedger } from './record-ledger.js';
 import { ReplicaMonitor } from './replica-monitor.js';
 import { RetentionMonitor } from './retention-monitor.js';
 import { RuleMonitor } from './rule-monitor.js';
+import { SerialMonitor } from './serial-monitor.js';
 
 type WriteHandler = NodeHandlers['batches']['write'];
 
@@ -29,6 +30,8 @@ export class Monitors implements NodeObserver {
   readonly retention: RetentionMonitor;
   readonly rules: RuleMonitor;
   readonly membership: MembershipMonitor;
+  /** The monitor of each serial partition. */
+  readonly serial = new Map<string, SerialMonitor>();
   /** How many pages of scans did not reach the end of their range. */
   partialPages = 0;
   readonly #peerHandlers = new Map<Machine, { readonly peer: NodeHandlers['peer']; readonly disk: Disk }>();
@@ -43,6 +46,8 @@ export class Monitors implements NodeObserver {
     this.membership = new MembershipMonitor(cluster, this.ledger);
     this.rules = new RuleMonitor(cluster, this.ledger, this.catalog);
     this.retention = new RetentionMonitor(cluster, this.ledger, this.catalog);
+    for (const partition of cluster.scenario.partitions.filter(isSerialPartition))
+      this.serial.set(partition, new SerialMonitor(cluster, this.ledger, partition));
   }
 
   stored(disk: Disk, groups: readonly PackedGroup[]): void {
@@ -103,7 +108,7 @@ export class Monitors implements NodeObserver {
   }
 
   serving(machine: Machine, { batches, peer }: NodeHandlers): void {
-    const { scan, get } = batches;
+    const { scan, get, writeAll } = batches;
     this.#peerHandlers.set(machine, { peer, disk: machine.disk });
     const { pageRecordsMax = Number.POSITIVE_INFINITY } = this.#cluster.scenario;
     const watchedScan: typeof scan = async (input, caller) => {
@@ -124,7 +129,14 @@ export class Monitors implements NodeObserver {
       if (outcomes.failed.length === 0) for (const onRead of onReads) onRead();
       return outcomes;
     };
+    const watchedWriteAll: typeof writeAll = async (input, caller) => {
+      const onOutcomes = decodePacked(input.packed).map((group) => this.#replicas.writing(machine, group, false));
+      const outcomes = await writeAll(input, caller);
+      for (const [i, outcome] of outcomes.entries()) onOutcomes[i]?.(outcome);
+      return outcomes;
+    };
     Object.assign(batches, {
+      writeAll: watchedWriteAll,
       write: this.#watched(machine, batches.write, (partition) => coordinates(machine, partition)),
       scan: watchedScan,
       get: watchedGet,

@@ -25,7 +25,7 @@ export interface LedgerRecord extends KeyClaim, StoredRecord {
   writtenMs: number;
   /** When the write was acknowledged, in virtual time. Infinity until then. */
   acknowledgedMs: number;
-  /** When the request that was acknowledged reached its node. */
+  /** When the request that was acknowledged reached its node, or 0 if an earlier one may have stored it. */
   requestedMs: number;
 }
 

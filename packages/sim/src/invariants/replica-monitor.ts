@@ -93,7 +93,7 @@ export class ReplicaMonitor {
       for (let i = 0; i < group.ends.length; i++)
         this.#acknowledged(
           { partition, version: { counter: firstCounter + i, origin } },
-          { needed, requestedMs, isCarried: level === 'ANY' },
+          { needed, requestedMs: isRetry ? 0 : requestedMs, isCarried: level === 'ANY' },
         );
       // A retry may be acknowledged at the version of an earlier attempt.
       if (isRetry || origin !== machine.node?.replica.incarnation) return;

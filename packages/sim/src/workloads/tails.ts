@@ -8,11 +8,10 @@ import { toMendlogError } from '@mendlog/core';
 import type { Random } from '../world/random.js';
 import type { Workload, WorkloadContext } from './workload.js';
 
-const PARTITION = 'strict-1';
-
 export class TailWorkload implements Workload {
   readonly #context: WorkloadContext;
   readonly #client: Client;
+  readonly #partition: string;
   readonly #delivered = new Set<string>();
   #from: 'start' | 'now' | TailCursor;
   /** When the tail began. It must deliver every append that started after that. */
@@ -23,6 +22,7 @@ export class TailWorkload implements Workload {
   constructor(context: WorkloadContext) {
     this.#random = context.cluster.world.randomOf('tails');
     this.#context = context;
+    this.#partition = context.cluster.scenario.partitions[0] ?? '';
     this.#client = context.cluster.connect('consumer');
     this.#from = this.#random.of(['start', 'now'] as const);
   }
@@ -43,7 +43,7 @@ export class TailWorkload implements Workload {
       .history()
       .operations.filter(
         ({ op, partition, outcome, start }) =>
-          op === 'append' && partition === PARTITION && outcome === 'ok' && start > this.#beganNs,
+          op === 'append' && partition === this.#partition && outcome === 'ok' && start > this.#beganNs,
       )
       .flatMap(({ value }) => (value === null || this.#delivered.has(value) ? [] : value));
   }
@@ -68,7 +68,7 @@ export class TailWorkload implements Workload {
     };
     const onGap = (): void => world.count('tail gap');
     try {
-      const partition = this.#client.partition(PARTITION, { codec: textCodec });
+      const partition = this.#client.partition(this.#partition, { codec: textCodec });
       for await (const { value, version, cursor } of partition.tail({
         from: this.#from,
         signal,
@@ -80,12 +80,12 @@ export class TailWorkload implements Workload {
         if (value !== undefined) this.#delivered.add(value);
         this.#from = cursor;
         world.count('tailed');
-        world.trace.note('consumer', `gets ${PARTITION}/${version} ${value} from ${cursor.node}`);
+        world.trace.note('consumer', `gets ${this.#partition}/${version} ${value} from ${cursor.node}`);
       }
     } catch (thrown) {
       if (signal.aborted) return;
       const { code, message } = toMendlogError(thrown);
-      if (code !== 'UNREACHABLE') world.violated('I14', `a tail ends with ${code}: ${message}`, PARTITION);
+      if (code !== 'UNREACHABLE') world.violated('I14', `a tail ends with ${code}: ${message}`, this.#partition);
       this.#running = undefined;
     }
   }

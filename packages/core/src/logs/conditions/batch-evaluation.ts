@@ -55,6 +55,7 @@ export class BatchEvaluation {
 
   /** Judges the next write. Its outcome holds only once the batch is decided and published. */
   judge(request: SerialRequest): SerialOutcome {
+    // @mutation expired-request-runs
     if (request.caller.isCancelled) return refusedWrite(requestAbandoned());
     return (
       this.#repeatOfKey(request) ??
@@ -126,6 +127,7 @@ export class BatchEvaluation {
     else run.groups.push(write);
     this.#head = before + keys.length;
     for (const [i, key] of keys.entries()) {
+      // @mutation blind-within-batch
       if (key !== undefined)
         records.set(key.id, key.isTombstone ? 'absent' : { counter: before + 1 + i, origin });
     }

@@ -58,6 +58,7 @@ export function draftKeysOf(write: ConditionalWrite): (DraftKey | undefined)[] {
 export function keysToRead(requests: readonly SerialRequest[]): Map<string, RecordKey> {
   const wanted = new Map<string, RecordKey>();
   for (const { write, keys } of requests) {
+    // @mutation first-attempt-not-looked-up
     for (const key of keys) if (key?.isAppend) wanted.set(key.id, key.key);
     for (const { index } of write.conditions ?? []) {
       const { id, key } = keys[index] as DraftKey;

@@ -198,6 +198,7 @@ export class Conditions implements SerialPartitions {
     const recorded = await recordedHead(this.#options.ports, partition);
     if (counter <= recorded) return counter;
     try {
+      // @mutation watermark-passes-head
       return Math.min(counter, await this.head(partition, LOCAL_CALLER));
     } catch (thrown) {
       if (recorded > this.#options.store.trimmedTo(partition)) return recorded;

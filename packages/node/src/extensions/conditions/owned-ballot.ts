@@ -64,8 +64,10 @@ export class OwnedBallot {
     await ports.expectSupported();
     const ballot = await new KeyRegister<BatchState>(ports.registers, partition, CODEC).takeOver();
     const owned = new OwnedBallot(ports, partition, ballot);
+    // @mutation takeover-drops-batch
     const found = ballot.found ?? emptyBatch(0);
     // Even an empty state is proposed, because it hides the undecided states of lower ballots.
+    // @mutation takeover-skips-deciding
     await owned.#decide(found);
     await owned.#publishFound(found);
     owned.#head = Math.max(headAfter(found), await ports.readHead(partition));
@@ -120,10 +122,13 @@ export class OwnedBallot {
   /** Decides and publishes a batch. If it rejects, the batch's records may still appear, at a later takeover. */
   async commit(state: BatchState): Promise<void> {
     if (state.runs.length === 0) {
+      // @mutation answer-without-check
       await this.#ballot.confirm();
       return;
     }
+    // @mutation publish-while-deciding
     await this.#decide(state);
+    // @mutation answer-before-publish
     await Promise.all([this.#publishRecords(state), this.#publishKeys(state)]);
     this.#head = headAfter(state);
   }
@@ -158,6 +163,7 @@ export class OwnedBallot {
   /** Removes all values from the register. The highest state stays, because it hides the undecided ones. */
   async cleanUp(): Promise<void> {
     await this.#decide({ ...emptyBatch(this.#head), isImported: this.#isImported });
+    // @mutation cleanup-deletes-own-state
     await this.#ports.deleteStatesAfter(this.#partition, this.#ballot.key);
     this.#followsOthers = false;
   }
@@ -178,6 +184,7 @@ export class OwnedBallot {
       if (found.isImported || (await this.#ports.readWatermark(this.#partition)) < frameCounter(first.bytes))
         throw thrown;
     }
+    // @mutation takeover-drops-keys
     await this.#publishKeys(found);
     await this.#ports.notePublished(this.#partition, frameTimeMs(first.bytes));
   }

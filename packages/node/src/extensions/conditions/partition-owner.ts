@@ -196,7 +196,9 @@ export class PartitionOwner {
         return;
       } catch (thrown) {
         const error = toMendlogError(thrown);
+        // @mutation ballot-survives-error
         this.#ballot = undefined;
+        // @mutation replaced-means-refused
         refuse(proposed, outcomeUnknown(error));
         left = left.filter((queued) => !proposed.has(queued));
         if (!isReplaced(error) || ballots === BALLOTS_MAX || this.#isClosed) {

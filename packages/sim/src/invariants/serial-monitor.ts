@@ -1,0 +1,245 @@
+/**
+ * Checks the calls to one serial partition against its log: every record that any disk was asked to store, by counter.
+ * The history checkers show that each key is linearizable in the order of its versions. A compare-and-set is then
+ * atomic if the record before it in the log is the one that it expected.
+ *
+ *   I33  a write's conditions held at its place in the log, and a conflict names a state that makes one false
+ *   I34  a counter has one record, and a write or an idempotency key has one place, with all its records or none;
+ *        writes and heads follow real time
+ *   I35  a majority has every record up to a reported head, a scan finds them, and none is added there later
+ *   I36  a refused write is never stored, nor one with an unknown outcome once it is settled
+ */
+import { decodeFrame, formatVersion, groupBy } from '@mendlog/core';
+import { majorityOf } from '@mendlog/core/quorum';
+import type { Cluster } from '../cluster/cluster.js';
+import type { LedgerRecord, RecordLedger } from './record-ledger.js';
+import { describeCall, isAnswered, positionOf, type SerialCall, type SerialWrite } from './serial-call.js';
+
+interface LogEntry extends Pick<SerialWrite, 'key' | 'value'> {
+  readonly record: LedgerRecord;
+  readonly counter: number;
+  /** How many records had reached a disk before this one. */
+  readonly arrival: number;
+}
+
+interface EndedCall extends SerialCall {
+  /** How many records had reached a disk when the call ended, and the highest watermark by then. */
+  readonly arrivals: number;
+  readonly trimmedTo: number;
+}
+
+/** Allows for the drift of the clocks that measure a timeout. */
+const TIMEOUT_FACTOR = 1.05;
+
+export class SerialMonitor {
+  readonly #cluster: Cluster;
+  readonly #ledger: RecordLedger;
+  readonly #partition: string;
+  readonly #calls: EndedCall[] = [];
+  /** In the order of arrival. */
+  readonly #entries: LogEntry[] = [];
+  #publishedTo = 0;
+
+  constructor(cluster: Cluster, ledger: RecordLedger, partition: string) {
+    this.#cluster = cluster;
+    this.#ledger = ledger;
+    this.#partition = partition;
+  }
+
+  /** The highest counter that any answer has shown to be published. */
+  get publishedTo(): number {
+    return this.#publishedTo;
+  }
+
+  ended(call: SerialCall): void {
+    this.#calls.push({ ...call, arrivals: this.#log().length, trimmedTo: this.#trimmedTo() });
+    const head = positionOf(call);
+    if (call.outcome === 'conflict' && call.head !== undefined && call.head === (call.ifHead ?? call.head))
+      this.#violated('I33', `${describeCall(call)} conflicts with the head ${head}`);
+    if (head <= this.#publishedTo) return;
+    this.#checkPublished(head);
+    this.#publishedTo = head;
+  }
+
+  /** Checks the conflict of a write, which names this version of its key. Returns the key's value at that version. */
+  conflicted({ key, expected }: SerialWrite, version: string | null): string | null {
+    const found = this.#log().find(({ record }) => record.name === version);
+    if (expected === undefined || expected === version)
+      this.#violated('I33', `a write of ${key} that expects ${expected} conflicts with ${version}`);
+    else if (version !== null && (found?.key !== key || found.value === null))
+      this.#violated('I33', `a conflict names ${version}, which is no stored value of ${key}`);
+    return found?.value ?? null;
+  }
+
+  /** Checks the versions that a scan has found. It began after `head` was reported. */
+  scanned(head: number, versions: ReadonlySet<string>): void {
+    const missed = this.#retained(0, head).find(({ record }) => !versions.has(record.name ?? ''));
+    if (missed !== undefined) this.#violated('I35', `a scan up to ${head} misses ${missed.record.name}`);
+  }
+
+  /** The version at which a value is stored. */
+  versionOf(value: string): string | undefined {
+    return this.#log().find((entry) => entry.value === value)?.record.name;
+  }
+
+  /** Whether a trim explains that a call found a key absent, if `publishedTo` had this value when the call began. */
+  mayBeTrimmed(key: string, publishedTo: number): boolean {
+    const counters = this.#log().flatMap((entry) => (entry.key === key ? entry.counter : []));
+    const current = Math.max(0, ...counters.filter((counter) => counter <= publishedTo));
+    const trimmedTo = this.#trimmedTo();
+    return counters.some((counter) => counter >= current && counter <= trimmedTo);
+  }
+
+  checkEnd(): void {
+    const log = this.#log().toSorted((a, b) => a.counter - b.counter);
+    for (const [i, { counter, record }] of log.entries())
+      if (counter === log[i - 1]?.counter)
+        this.#violated('I34', `${record.name} and ${log[i - 1]?.record.name} have one counter`);
+    const byValue = groupBy(log, ({ value }) => value);
+    const explained = new Set<LogEntry>();
+    const requests = groupBy(this.#calls, ({ writes }) => writes);
+    for (const calls of requests.values())
+      for (const entry of this.#checkRequest(calls, log, byValue)) explained.add(entry);
+    for (const entry of log)
+      if (!explained.has(entry) && !this.#mayBeDeleteInDoubt(entry, log))
+        this.#violated('I36', `no write that may have taken effect explains ${entry.record.name}`);
+    this.#checkRealTime();
+  }
+
+  /** Checks a write and its repeats. Returns its records. */
+  #checkRequest(
+    calls: readonly EndedCall[],
+    log: readonly LogEntry[],
+    byValue: ReadonlyMap<string | null, readonly LogEntry[]>,
+  ): LogEntry[] {
+    const [call] = calls as [EndedCall];
+    const { writes } = call;
+    const places = new Set([
+      ...writes.flatMap(({ value }, i) =>
+        value === null ? [] : (byValue.get(value) ?? []).map(({ counter }) => counter - i),
+      ),
+      ...calls.flatMap(({ versions }) => versions?.[0]?.counter ?? []),
+    ]);
+    const [first] = places;
+    if (first === undefined) return [];
+    if (places.size > 1) this.#violated('I34', `${describeCall(call)} is at the counters ${[...places]}`);
+    const entries = writes.flatMap(
+      ({ key, value }, i) =>
+        log.find((entry) => entry.counter === first + i && entry.key === key && entry.value === value) ?? [],
+    );
+    const names = entries.map(({ record }) => record.name).join();
+    const isMisnamed = calls.some(({ versions }) => versions && versions.map(formatVersion).join() !== names);
+    // A batch is complete only up to a reported head.
+    if (isMisnamed || (entries.length < writes.length && first <= this.#publishedTo))
+      this.#violated('I34', `${describeCall(call)} is stored as [${names}]`);
+    const trimmedTo = calls.find(({ outcome }) => outcome === 'ok')?.trimmedTo ?? this.#trimmedTo();
+    if (!holdsAt(call, { log, first, trimmedTo }))
+      this.#violated('I33', `${describeCall(call)} is stored at ${first}, where its condition is false`);
+    const possible = calls.filter(({ outcome }) => outcome === 'ok' || outcome === 'unknown');
+    if (possible.length === 0) this.#violated('I36', `${describeCall(call)} is stored as [${names}]`);
+    else if (entries.some((entry) => possible.every((one) => this.#isSettledBefore(one, entry))))
+      this.#violated('I36', `${describeCall(call)} is stored as [${names}] after it was settled`);
+    return entries;
+  }
+
+  /** A delete has no value by which to recognize it, so any that fits explains a tombstone. */
+  #mayBeDeleteInDoubt(entry: LogEntry, log: readonly LogEntry[]): boolean {
+    const place = { log, first: entry.counter, trimmedTo: this.#trimmedTo() };
+    return this.#calls.some(
+      (call) =>
+        call.outcome === 'unknown' &&
+        call.writes.some(({ key, value }) => key === entry.key && value === entry.value) &&
+        (call.writes.length > 1 || holdsAt(call, place)) &&
+        !this.#isSettledBefore(call, entry),
+    );
+  }
+
+  /** Whether a call that began after this one's timeout was answered before the record reached a disk. */
+  #isSettledBefore(call: EndedCall, { arrival }: LogEntry): boolean {
+    const expiry = call.end + this.#cluster.scenario.clientTimeoutMs * TIMEOUT_FACTOR * 1e6;
+    return (
+      call.arrivals <= arrival &&
+      this.#calls.some((other) => isAnswered(other) && other.start > expiry && other.arrivals <= arrival)
+    );
+  }
+
+  #checkRealTime(): void {
+    const answered = this.#calls.filter(isAnswered);
+    const log = this.#log();
+    for (const call of answered) {
+      const before = answered.reduce((most, one) => Math.max(most, one.end < call.start ? positionOf(one) : 0), 0);
+      const isFirst = this.#calls.every((one) => one === call || one.writes !== call.writes);
+      const first = isFirst ? call.versions?.[0]?.counter : undefined;
+      if ((call.head ?? before) < before || (first ?? Number.POSITIVE_INFINITY) <= before)
+        this.#violated('I34', `${describeCall(call)} is at ${positionOf(call)}, after an answer at ${before}`);
+      const late = log.slice(call.arrivals).find(({ counter }) => counter <= positionOf(call));
+      if (late !== undefined)
+        this.#violated('I35', `${late.record.name} is first stored after ${describeCall(call)}`);
+    }
+  }
+
+  /** A reported head acknowledges the records up to it, so the other monitors then watch over them. */
+  #checkPublished(head: number): void {
+    const replicas = this.#cluster.replicasOf(this.#partition);
+    for (const { record } of this.#retained(this.#publishedTo, head)) {
+      const lacking = replicas.filter(({ disk }) => disk.isInSync && !disk.holds(record)).map(({ id }) => id);
+      if (lacking.length >= majorityOf(replicas.length))
+        this.#violated('I35', `the head ${head} is reported while [${lacking}] lack ${record.name}`);
+      record.acknowledgedMs = Math.min(record.acknowledgedMs, this.#cluster.world.scheduler.nowMs);
+    }
+  }
+
+  /** The records in a range of counters that nothing has deleted, replaced or trimmed. */
+  #retained(after: number, to: number): LogEntry[] {
+    const from = Math.max(after, this.#trimmedTo());
+    return this.#log().filter(
+      ({ counter, record: { isTombstone, rivals } }) =>
+        counter > from &&
+        counter <= to &&
+        !isTombstone &&
+        rivals.every(({ version }) => version.counter <= counter),
+    );
+  }
+
+  #log(): readonly LogEntry[] {
+    for (const record of this.#ledger.all(this.#partition).slice(this.#entries.length)) {
+      const { key = null, value } = decodeFrame(record.frame);
+      this.#entries.push({
+        record,
+        key,
+        value: record.isTombstone ? null : Buffer.from(value).toString(),
+        counter: record.version.counter,
+        arrival: this.#entries.length,
+      });
+    }
+    return this.#entries;
+  }
+
+  #trimmedTo(): number {
+    const disks = this.#cluster.machines.flatMap(({ disk, lostDisks }) => [disk, ...lostDisks]);
+    const partition = this.#partition;
+    return Math.max(
+      ...disks.map(({ flushed, contents }) =>
+        Math.max(flushed.trimmedTo(partition), contents.catalog.get(partition)?.floor ?? 0),
+      ),
+    );
+  }
+
+  #violated(invariant: string, message: string): void {
+    this.#cluster.world.violated(invariant, `${this.#partition}: ${message}`, this.#partition);
+  }
+}
+
+/** Whether a call's conditions hold just before the counter `first`. A trimmed record may count as absent. */
+function holdsAt(
+  { writes, ifHead }: SerialCall,
+  { log, first, trimmedTo }: { log: readonly LogEntry[]; first: number; trimmedTo: number },
+): boolean {
+  if (ifHead !== undefined && first !== ifHead + 1) return false;
+  return writes.every(({ key, expected }) => {
+    if (expected === undefined) return true;
+    const last = log.findLast((entry) => entry.key === key && entry.counter < first);
+    if (last === undefined || last.value === null) return expected === null;
+    return expected === null ? last.counter <= trimmedTo : expected === last.record.name;
+  });
+}

@@ -263,7 +263,7 @@ export function createClientOn(
     }),
   );
   const keyed = new KeyedAppends(pool, seen, retries);
-  const conditional = new ConditionalWrites(pool, seen, retries);
+  const conditional = new ConditionalWrites(pool, { seen, retries, limits: batcher.limits });
   const modifier = new KeyModifier(network.runtime);
   const shared = {
     consistency,

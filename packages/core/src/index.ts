@@ -200,6 +200,7 @@ export {
   draftHasPutKey,
   draftIsTombstone,
   draftOf,
+  draftPutKey,
   ERASER_ATTEMPT,
   encodeDraft,
   encodeFrame,

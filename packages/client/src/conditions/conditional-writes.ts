@@ -11,17 +11,25 @@ import {
   toMendlogError,
 } from '@mendlog/core';
 import { type AtomicDrafts, unlessConditionsUnknown } from '@mendlog/core/logs';
-import { decideRetry, FIRST_SEND, requestedDelayMs } from '@mendlog/core/quorum';
+import { decideRetry, FIRST_SEND, isOutcomeUnknown, requestedDelayMs } from '@mendlog/core/quorum';
 import { mayWorkElsewhere, type NodeConnection, type NodePool } from '../connections/node-pool.js';
+import type { HeadLimits } from '../writes/head-limits.js';
 import { type AppendRetries, pauseAfter } from '../writes/resend-append.js';
 import type { SeenCounters } from '../writes/seen-counters.js';
 import { withRepeat } from '../writes/settled-writes.js';
 import type { WriteHow, WriteResult } from '../writes/write-run.js';
 import { bytesOf, ConditionalCalls, type WireWrite } from './conditional-calls.js';
+import { WriteBounds } from './write-bounds.js';
 
 export interface ConditionalRequest extends AtomicDrafts, Pick<WriteHow, 'level' | 'signal'> {
   readonly partition: string;
   readonly idempotencyKey?: string | undefined;
+}
+
+interface SharedParts {
+  readonly seen: SeenCounters;
+  readonly retries: AppendRetries;
+  readonly limits: HeadLimits;
 }
 
 /** The bytes that a write counts toward the queue limit, in addition to its records. */
@@ -31,10 +39,12 @@ export class ConditionalWrites {
   readonly #pool: NodePool;
   readonly #seen: SeenCounters;
   readonly #retries: AppendRetries;
+  readonly #limits: HeadLimits;
   readonly #calls: ConditionalCalls;
   #bytes = 0;
 
-  constructor(pool: NodePool, seen: SeenCounters, retries: AppendRetries) {
+  constructor(pool: NodePool, { seen, retries, limits }: SharedParts) {
+    this.#limits = limits;
     this.#pool = pool;
     this.#seen = seen;
     this.#retries = retries;
@@ -50,9 +60,17 @@ export class ConditionalWrites {
         new MendlogError('OVERLOADED', 'too many writes are waiting; await some before you send more'),
       );
     this.#bytes += bytes;
+    const bounds = new WriteBounds(request, this.#limits, this.#seen);
+    const abandon = (): void => bounds.abandon();
+    request.signal?.addEventListener('abort', abandon);
     try {
-      return await this.#retried(request);
+      return await this.#retried(request, bounds);
+    } catch (thrown) {
+      const error = toMendlogError(thrown);
+      if (isOutcomeUnknown(error) || error.code === 'CLOSED') abandon();
+      throw thrown;
     } finally {
+      request.signal?.removeEventListener('abort', abandon);
       this.#bytes -= bytes;
     }
   }
@@ -63,29 +81,37 @@ export class ConditionalWrites {
     return this.#pool.read(partition, send, signal);
   }
 
-  async #retried(request: ConditionalRequest): Promise<WriteResult[]> {
+  async #retried(request: ConditionalRequest, bounds: WriteBounds): Promise<WriteResult[]> {
     const { partition, drafts, conditions, ifHead, idempotencyKey, level, signal } = request;
     const areAppends = !drafts.some(draftHasPutKey);
     const attemptsMax = areAppends || idempotencyKey !== undefined ? Number.POSITIVE_INFINITY : 1;
     const how = { conditions, ifHead, idempotencyKey, consistency: level };
+    const { runtime, timeoutMs } = this.#pool;
+    /** The time after which no node starts any of the sends with an unknown outcome. */
+    let expiryMs = Number.NEGATIVE_INFINITY;
     for (let send = FIRST_SEND; ; ) {
       signal?.throwIfAborted();
-      const group = {
-        partition,
-        drafts: areAppends ? draftsOfAttempt(drafts, send.attempt) : drafts,
-        floor: 0,
-      };
+      const { floor, headMax } = bounds.next();
+      const group = { partition, drafts: areAppends ? draftsOfAttempt(drafts, send.attempt) : drafts, floor };
+      const isLastSend = runtime.now() >= expiryMs;
       try {
-        return await this.#sendOnce({ group, how }, signal);
+        return await this.#sendOnce({ group, how: { ...how, headMax } }, signal);
       } catch (thrown) {
         const error = toMendlogError(thrown);
-        // A condition is judged only if no earlier send was stored, so a conflict settles an unknown outcome.
-        if (error.code === 'CONFLICT') throw error;
+        if (bounds.isOutdatedBy(error)) continue;
+        if (error.code === 'CONFLICT') {
+          // No earlier send is stored, but one that is still on its way could find the condition true again.
+          // @mutation conflict-hides-late-send
+          if (isLastSend || staysFalse(request, error)) throw error;
+          await new Promise<void>((resolve) => runtime.setTimeout(resolve, Math.max(0, expiryMs - runtime.now())));
+          continue;
+        }
+        if (isOutcomeUnknown(error)) expiryMs = runtime.now() + timeoutMs;
         const requestedMs = requestedDelayMs(error);
         const budget = { waitsOut: () => requestedMs > 0, ...this.#retries.budgetAfter(error), attemptsMax };
         const decision = decideRetry(error, send, budget);
         if (decision.action !== 'retry') throw decision.error;
-        await pauseAfter(this.#pool.runtime, {
+        await pauseAfter(runtime, {
           backoff: this.#retries.backoff,
           failures: send.sends,
           requestedMs,
@@ -111,6 +137,13 @@ export class ConditionalWrites {
       return withRepeat({ version: formatVersion({ counter: id, origin }), id, acks }, repeat);
     });
   }
+}
+
+/** Whether the condition that a conflict names can never hold again, because heads and versions only rise. */
+function staysFalse({ ifHead, conditions }: AtomicDrafts, { details }: MendlogError): boolean {
+  if (typeof details.head === 'number') return details.head > (ifHead ?? 0);
+  const expected = conditions?.find(({ index }) => index === details.index)?.expected;
+  return details.version !== undefined && Array.isArray(expected);
 }
 
 /** Throws TOO_LARGE for a write that no call can carry. The owner checks its exact size. */

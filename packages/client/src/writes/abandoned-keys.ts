@@ -11,6 +11,9 @@ import type { WriteRun } from './write-run.js';
  */
 export const ABANDONED_KEYS_MAX = 16_384;
 
+/** Writes to one partition. */
+export type KeyedWrites = Pick<WriteRun, 'partition' | 'hasPutKeys' | 'putKeys'>;
+
 export class AbandonedKeys {
   readonly #seen: SeenCounters;
   readonly #partitions = new Map<string, { counterMax: number; readonly keys: Set<string> }>();
@@ -20,7 +23,7 @@ export class AbandonedKeys {
     this.#seen = seen;
   }
 
-  add(run: WriteRun, counterMax: number): void {
+  add(run: KeyedWrites, counterMax: number): void {
     if (!run.hasPutKeys) return;
     const abandoned = this.#partitions.get(run.partition) ?? { counterMax, keys: new Set<string>() };
     this.#partitions.set(run.partition, abandoned);
@@ -35,7 +38,7 @@ export class AbandonedKeys {
   }
 
   /** The counter that a group of writes must exceed. */
-  floorFor(partition: string, runs: readonly WriteRun[]): number {
+  floorFor(partition: string, runs: readonly KeyedWrites[]): number {
     const seen = this.#seen.of(partition);
     const abandoned = this.#partitions.get(partition);
     if (abandoned === undefined) return seen;

@@ -9,7 +9,7 @@
 import { LIMITS, type MendlogError } from '@mendlog/core';
 import { headInRefusal, isOutcomeUnknown } from '@mendlog/core/quorum';
 import type { NodeConnection } from '../connections/node-pool.js';
-import { AbandonedKeys } from './abandoned-keys.js';
+import { AbandonedKeys, type KeyedWrites } from './abandoned-keys.js';
 import type { SeenCounters } from './seen-counters.js';
 import type { WriteRun } from './write-run.js';
 
@@ -62,14 +62,28 @@ export class HeadLimits {
     const previous = how.isRetry ? undefined : others?.find((other) => holdsUp(other, connection));
     if (previous === undefined && !runs.some(({ hasPutKeys }) => hasPutKeys))
       return { connection, partition, runs, floor: this.#seen.of(partition), headMax: 0 };
-    for (const other of others ?? []) this.#abandon(other, other.runs.filter(isAborted));
-    const floor = this.#abandoned.floorFor(partition, runs);
-    const isFarAhead = floor - this.#seen.of(partition) > ABANDONED.marginsMax * LIMITS.headMargin;
-    const factor = isFarAhead ? ABANDONED.marginFactor : Math.min(2 ** limitRefusals, MARGIN_FACTOR_MAX);
-    const margin = Math.ceil(LIMITS.headMargin * factor);
-    const group = { connection, partition, runs, floor, headMax: previous?.headMax ?? floor + margin };
+    const { floor, headMax } = this.boundsOf(partition, runs, limitRefusals);
+    const group = { connection, partition, runs, floor, headMax: previous?.headMax ?? headMax };
     this.#inFlight.set(partition, [...(others ?? []), group]);
     return group;
+  }
+
+  /** The floor and the head limit for writes whose limit has been refused this often. */
+  boundsOf(
+    partition: string,
+    writes: readonly KeyedWrites[],
+    limitRefusals: number,
+  ): Pick<SentGroup, 'floor' | 'headMax'> {
+    for (const other of this.#inFlight.get(partition) ?? []) this.#abandon(other, other.runs.filter(isAborted));
+    const floor = this.#abandoned.floorFor(partition, writes);
+    const isFarAhead = floor - this.#seen.of(partition) > ABANDONED.marginsMax * LIMITS.headMargin;
+    const factor = isFarAhead ? ABANDONED.marginFactor : Math.min(2 ** limitRefusals, MARGIN_FACTOR_MAX);
+    return { floor, headMax: floor + Math.ceil(LIMITS.headMargin * factor) };
+  }
+
+  /** Records writes outside any group whose outcome is unknown, with the highest counter that they can have. */
+  abandon(writes: KeyedWrites, counterMax: number): void {
+    this.#abandoned.add(writes, counterMax);
   }
 
   /** Records a group's outcome. Returns true if only its limit was refused, and its runs should be queued again. */

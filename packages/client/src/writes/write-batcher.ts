@@ -56,9 +56,10 @@ const DEADLINE_SLACK_SHARE = 0.001;
 const HELD_REVIEW_MS = 100;
 
 export class WriteBatcher {
+  /** Shared with conditional writes, which follow the same abandoned puts. */
+  readonly limits: HeadLimits;
   readonly #pool: NodePool;
   readonly #seen: SeenCounters;
-  readonly #limits: HeadLimits;
   readonly #order: PutOrder;
   /** Set while writes are held for earlier puts. */
   #holdTimer: Timer | undefined;
@@ -77,7 +78,7 @@ export class WriteBatcher {
   constructor(pool: NodePool, seen: SeenCounters, timeoutMs: number) {
     this.#pool = pool;
     this.#seen = seen;
-    this.#limits = new HeadLimits(seen);
+    this.limits = new HeadLimits(seen);
     this.#order = new PutOrder(pool.runtime);
     this.#timeoutMs = timeoutMs;
     this.#rejected = new RejectedWrites(pool.runtime, () => this.#schedule());
@@ -305,7 +306,7 @@ export class WriteBatcher {
   #pump({ connection, queue, pacer }: Lane): void {
     while (
       !queue.isEmpty &&
-      !this.#limits.isPaused(connection) &&
+      !this.limits.isPaused(connection) &&
       pacer.canSend(queue.hasFullBatch, queue.isMixed)
     ) {
       const queuedBytes = queue.bytes;
@@ -357,7 +358,7 @@ export class WriteBatcher {
     byPartition: readonly WriteRun[][],
   ): Promise<void> {
     const { level, order } = (batch[0] as WriteRun).how;
-    const groups = byPartition.map((runs) => this.#limits.begin(connection, runs));
+    const groups = byPartition.map((runs) => this.limits.begin(connection, runs));
     const signal = this.#notePuts(connection, batch);
     // @mutation put-abandoned-on-suspicion
     const mayAbandon = batch.every((run) => run.isRepeatable);
@@ -387,7 +388,7 @@ export class WriteBatcher {
       const isUnknown = error.code === 'CLOSED';
       const why = 'the client was closed before the response arrived: the outcome is unknown';
       const reported = isUnknown ? new MendlogError('CONNECTION_LOST', why, { cause: error }) : error;
-      for (const group of groups) this.#limits.end(group, reported);
+      for (const group of groups) this.limits.end(group, reported);
       this.#failed(batch, connection, reported);
     }
     if (signal !== undefined) for (const run of batch) this.#order.setFlight(run, undefined);
@@ -405,11 +406,11 @@ export class WriteBatcher {
       let counter = counters[i];
       if (refusal !== undefined || counter === undefined) {
         const error = refusal === undefined ? missingOutcome() : MendlogError.fromShape(refusal);
-        if (this.#limits.end(group, error)) resent.push(...runs);
+        if (this.limits.end(group, error)) resent.push(...runs);
         else this.#failed(runs, connection, error);
         continue;
       }
-      this.#limits.end(group);
+      this.limits.end(group);
       const origin = origins[originOf[i] ?? 0] ?? '';
       for (const run of runs) {
         run.acknowledge({ counter, origin }, acks[i] ?? 0);

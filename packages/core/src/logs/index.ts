@@ -38,6 +38,7 @@ export {
 export { importBatches } from './conditions/import-batches.js';
 export { KeyModifier } from './conditions/key-modifier.js';
 export {
+  type DraftKey,
   draftKeysOf,
   type KeyState,
   keyStateOf,

@@ -22,6 +22,8 @@ export const ConditionalWritesInput = z.strictObject({
           .readonly()
           .optional(),
         ifHead: Counter.optional(),
+        /** The head limit, as in a plain write. */
+        headMax: Counter.optional(),
         idempotencyKey: IdempotencyKey.optional(),
         /** The ID of the caller's token. Set by a gateway or node that forwards the write. */
         token: z.string().optional(),
@@ -36,9 +38,10 @@ type PackedWrites = z.infer<typeof ConditionalWritesInput>;
 export function packConditionalWrites(writes: readonly ConditionalWrite[]): PackedWrites {
   return {
     packed: encodePacked(writes),
-    writes: writes.map(({ conditions, ifHead, idempotencyKey, token, consistency }) => ({
+    writes: writes.map(({ conditions, ifHead, headMax, idempotencyKey, token, consistency }) => ({
       conditions,
       ifHead,
+      headMax,
       idempotencyKey,
       token,
       consistency,

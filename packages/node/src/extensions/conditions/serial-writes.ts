@@ -4,6 +4,7 @@ import {
   decodePacked,
   draftFloor,
   encodeDrafts,
+  frameCounter,
   frameIsTombstone,
   itemsOf,
   MendlogError,
@@ -17,6 +18,7 @@ import {
   BALLOTS_PARTITION,
   type ConditionalWrite,
   checkConditionalWrite,
+  type DraftKey,
   draftKeysOf,
   type SerialOutcome,
   type SerialRequest,
@@ -43,8 +45,8 @@ export interface SerialWritesOptions extends Uses<'peers' | 'placement' | 'recor
 }
 
 interface WriteExtras {
-  /** Set for a plain write, whose first draft may carry a floor. */
-  readonly plain?: Pick<WriteOptions, 'byToken'>;
+  /** Whether a token claims the floor in the first draft. By default, that is so if the write names a token. */
+  readonly byToken?: boolean | undefined;
   readonly batchHash?: string | undefined;
 }
 
@@ -59,18 +61,18 @@ export class SerialWrites {
   async write(
     write: ConditionalWrite,
     caller: RequestCaller,
-    { plain, batchHash }: WriteExtras = {},
+    { byToken = write.token !== undefined, batchHash }: WriteExtras = {},
   ): Promise<SerialOutcome> {
     try {
       checkConditionalWrite(write);
       const { partition, bytes, token, idempotencyKey: key } = write;
       const level = this.#levelOf(write);
-      const counter = plain === undefined ? 0 : draftFloor(new DataView(bytes.buffer), bytes.byteOffset);
+      const counter = draftFloor(new DataView(bytes.buffer), bytes.byteOffset);
       const request: SerialRequest = {
         write,
         caller,
         keys: draftKeysOf(write),
-        floor: { counter, byToken: plain?.byToken === true },
+        floor: { counter, byToken },
         once:
           key === undefined
             ? undefined
@@ -81,7 +83,7 @@ export class SerialWrites {
               },
       };
       const outcome = await this.#options.owners.write(request);
-      return outcome.ok && level !== 'QUORUM' ? await this.#spread(write, outcome, level) : outcome;
+      return outcome.ok && level !== 'QUORUM' ? await this.#spread(request, outcome, level) : outcome;
     } catch (thrown) {
       return refusedWrite(toMendlogError(thrown));
     }
@@ -89,7 +91,7 @@ export class SerialWrites {
 
   /** Executes a group of an ordinary write request. Never rejects. */
   writePlain(group: PackedGroup, how: WriteOptions, caller: RequestCaller): Promise<SerialOutcome> {
-    return this.write({ ...group, consistency: how.level }, caller, { plain: how });
+    return this.write({ ...group, consistency: how.level }, caller, { byToken: how.byToken });
   }
 
   /** Executes a group of erasers. They have their victims' append keys, but must not count as repeats. */
@@ -132,10 +134,11 @@ export class SerialWrites {
 
   /**
    * Stores a published write's records on more than a majority. This happens after its batch, so that a slow replica
-   * holds up only the writes that need it.
+   * holds up only the writes that need it. The record that has replaced one of them is stored in its place. If one is
+   * gone, as after a trim, the outcome stays that of a majority.
    */
   async #spread(
-    { partition, ends }: PackedGroup,
+    { write: { partition, ends }, keys }: SerialRequest,
     written: KeyedResult,
     level: WriteLevel,
   ): Promise<SerialOutcome> {
@@ -148,7 +151,17 @@ export class SerialWrites {
     };
     try {
       const { frames } = await records.scan(partition, range, 'QUORUM');
-      await Promise.all(frames.map((frame) => ports.publish(packItems(partition, [frame]), level)));
+      const found = new Map(frames.map((frame) => [frameCounter(frame), frame]));
+      const frameOf = async (key: DraftKey | undefined, i: number): Promise<Uint8Array | undefined> => {
+        if (found.has(counter + i) || key === undefined) return found.get(counter + i);
+        const [read] = await records.readKeys([{ partition, key: key.key }], 'QUORUM');
+        if (read?.ok === false) throw MendlogError.fromShape(read.error);
+        return read?.frame;
+      };
+      // @mutation replaced-write-not-spread
+      const current = (await Promise.all(keys.map(frameOf))).filter((frame) => frame !== undefined);
+      await Promise.all(current.map((frame) => ports.publish(packItems(partition, [frame]), level)));
+      if (current.length < keys.length) return written;
       return { ...written, level, acks: acknowledgementsNeeded(level, placement.replicaSet(partition)) };
     } catch (thrown) {
       return refusedWrite(outcomeUnknown(toMendlogError(thrown)));

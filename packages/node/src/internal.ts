@@ -15,4 +15,5 @@ export { NO_DISK } from './process/lifecycle/node-store.js';
 export type { OpenSideFile } from './process/lifecycle/side-files.js';
 export { startProofTask } from './process/lifecycle/verified-times-task.js';
 export { unpackOutcomes } from './protocol/packed-outcomes.js';
-export { LOCAL_CALLER } from './protocol/request-caller.js';
+export type { ConditionPeers } from './extensions/conditions/peer-calls.js';
+export { forwardedFor, LOCAL_CALLER } from './protocol/request-caller.js';

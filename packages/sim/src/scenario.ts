@@ -114,6 +114,8 @@ export interface Scenario {
   readonly degradation?: Degradation;
   /** Pairs of hosts in which the first cannot connect to the second, for the whole run. */
   readonly blocked: readonly (readonly [string, string])[];
+  /** The share of conditional writes and `head()` calls that a node sends to a random member instead of the owner. */
+  readonly rivalRate?: number;
   /** Extra network latency that applies for the whole run. */
   readonly latency: Partial<Latency> | undefined;
   /** A minority of nodes whose clocks are wrong by days. */
@@ -408,12 +410,12 @@ export const SCENARIOS: Record<Simulation, (random: Random) => Scenario> = {
     };
   },
 
-  /** Conditional writes. In the split runs, two nodes keep taking the partition over from each other. */
+  /** Conditional writes. In most runs, several nodes keep taking the partition over from each other. */
   serial(random) {
     const partitions = ['strict-1@serial', 'trimmed-1@serial'] as const;
     const base = random.chance(0.2)
       ? SCENARIOS.members(random)
-      : recordsScenario(random, random.of([HEALINGS[0], HEALINGS[2]]), partitions[0], 0.35);
+      : recordsScenario(random, random.of([HEALINGS[0], HEALINGS[2]]), partitions[0]);
     const scenario: Scenario = {
       ...base,
       simulation: 'serial',
@@ -424,6 +426,7 @@ export const SCENARIOS: Record<Simulation, (random: Random) => Scenario> = {
       keys: [...'uxyz'].slice(-random.of([1, 2, 4])),
       durationMs: Math.min(base.durationMs, 4000),
       thinkMsMax: random.of([40, 120, 400]),
+      rivalRate: random.of([0, 0.05, 0.3]),
       areHintsSafe: false,
       wrongClocks: [],
       epilogue: base.epilogue === 'minority down' ? base.epilogue : 'no epilogue',
@@ -549,7 +552,6 @@ function recordsScenario(
   random: Random,
   healing = random.of([HEALINGS[0], ...HEALINGS]),
   shared = 'strict-1',
-  splitRate = 0.2,
 ): Scenario {
   const replicationFactor = random.chance(0.75) ? 3 : random.of([1, 2, 4, 5]);
   const nodeIds = NODE_IDS.slice(
@@ -569,7 +571,7 @@ function recordsScenario(
   const isTight = !isHintsAlone && random.chance(0.25);
   // In a split run, two nodes coordinate the same partition, and late responses make their view of it stale.
   const [first = '', second] = preferenceList(shared, nodeIds, replicationFactor).primaries;
-  const isSplit = second !== undefined && random.chance(splitRate);
+  const isSplit = second !== undefined && random.chance(0.2);
   const lateRate = isSplit ? 0.2 : random.of([0, 0, 0.02]);
   return {
     simulation: 'records',

@@ -14,6 +14,7 @@ import {
 import type { Cluster } from '../cluster/cluster.js';
 import type { Disk } from '../cluster/disk.js';
 import type { Machine, NodeObserver } from '../cluster/machine.js';
+import { misrouteSerialCalls } from '../faults/rival-owners.js';
 import { CatalogMonitor } from './catalog-monitor.js';
 import { MembershipMonitor } from './membership-monitor.js';
 import { RecordLedger } from './record-ledger.js';
@@ -108,6 +109,7 @@ export class Monitors implements NodeObserver {
   }
 
   serving(machine: Machine, { batches, peer }: NodeHandlers): void {
+    if (this.#cluster.scenario.rivalRate) misrouteSerialCalls(this.#cluster, machine, batches);
     const { scan, get, writeAll } = batches;
     this.#peerHandlers.set(machine, { peer, disk: machine.disk });
     const { pageRecordsMax = Number.POSITIVE_INFINITY } = this.#cluster.scenario;

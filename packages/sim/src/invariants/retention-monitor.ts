@@ -36,8 +36,10 @@ export class RetentionMonitor {
     const entries = this.#catalog.entriesFromNow(partition);
     return (counter) => {
       world.count('retention trim');
+      // An operator may have trimmed or dropped records too.
+      const trimmedTo = leader.flushed.trimmedTo(partition);
       const unseen = this.#live(partition).find(
-        (record) => record.acknowledgedMs < beganMs && !leader.holds(record),
+        (record) => record.acknowledgedMs < beganMs && record.version.counter > trimmedTo && !leader.holds(record),
       );
       if (unseen !== undefined)
         world.violated('I12', `a leader trims without knowing of ${recordName(unseen)}`, partition);

@@ -22,6 +22,7 @@ import {
 import { PROGRESS_MUTATIONS } from './progress-mutations.js';
 import { PROOF_MUTATIONS } from './proof-mutations.js';
 import { REGRESSION_MUTATIONS } from './regression-mutations.js';
+import { SERIAL_MUTATIONS } from './serial-mutations.js';
 import { STORAGE_MUTATIONS } from './storage-mutations.js';
 
 export const MUTATIONS: readonly Mutation[] = [
@@ -928,5 +929,6 @@ export const MUTATIONS: readonly Mutation[] = [
   ...PROGRESS_MUTATIONS,
   ...PROOF_MUTATIONS,
   ...REGRESSION_MUTATIONS,
+  ...SERIAL_MUTATIONS,
   ...STORAGE_MUTATIONS,
 ];

@@ -18,6 +18,7 @@ import { REGRESSION_SCRIPTS } from './regression-scripts.js';
 import { RETENTION_SCRIPTS } from './retention-scripts.js';
 import { SCAN_SCRIPTS } from './scan-scripts.js';
 import type { Scripts } from './scripted-cluster.js';
+import { SERIAL_SCRIPTS } from './serial-scripts.js';
 import { STORAGE_SCRIPTS } from './storage-scripts.js';
 import { TAIL_SCRIPTS } from './tail-scripts.js';
 import { TOKEN_SCRIPTS } from './token-scripts.js';
@@ -34,6 +35,7 @@ export const SCRIPTS: Scripts = {
   ...HISTORY_SCRIPTS,
   ...ERASURE_SCRIPTS,
   ...IDEMPOTENCY_SCRIPTS,
+  ...SERIAL_SCRIPTS,
   ...STORAGE_SCRIPTS,
   ...CATALOG_SCRIPTS,
   ...RETENTION_SCRIPTS,

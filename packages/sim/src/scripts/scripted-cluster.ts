@@ -183,11 +183,22 @@ export class ScriptedCluster implements WorkloadContext {
 
   /** Delays the requests, or the responses, of these calls until they are released. */
   hold(ids: string, what: 'requests' | 'responses', ...calls: CallName[]): HeldCalls {
+    return this.holdIf(ids, what, calls, () => true);
+  }
+
+  /** Like `hold`, for the calls whose input matches. */
+  holdIf(
+    ids: string,
+    what: 'requests' | 'responses',
+    calls: readonly CallName[],
+    matches: (input: unknown) => boolean,
+  ): HeldCalls {
     const held = { count: 0, release: (): void => {} };
     const released = new Promise<void>((resolve) => {
       held.release = () => resolve(end());
     });
-    const end = this.intercept(ids, calls, async (serve) => {
+    const end = this.intercept(ids, calls, async (serve, input) => {
+      if (!matches(input)) return await serve();
       const response = what === 'responses' ? { value: await serve() } : undefined;
       held.count++;
       await released;

@@ -83,7 +83,8 @@ export class SerialClient {
   async head(): Promise<number | undefined> {
     const request = { writes: [] };
     const beginning = this.#begin(request);
-    const { outcome, result } = await this.#context.recorder.attempt('get', () => this.partition.head());
+    // It can fail like a write, because a takeover writes to the register.
+    const { outcome, result } = await this.#context.recorder.attempt('change', () => this.partition.head());
     this.#end(request, beginning, { outcome, head: result });
     return result;
   }
@@ -172,8 +173,8 @@ export class SerialClient {
   #addWrites(request: SerialRequest, call: SerialCall): SerialCall {
     const { start, end, versions } = call;
     const outcome = call.outcome === 'conflict' ? 'fail' : call.outcome;
-    // Only plain writes carry the floors and head limits that order a client's writes (I27).
-    const client = kindOf(request) === 'plain write' ? this.#number : -start;
+    // Any client may repeat a write with an idempotency key later, so it has no place among this client's writes (I27).
+    const client = request.idempotencyKey === undefined ? this.#number : -start;
     for (const [i, { key, value }] of request.writes.entries()) {
       const op = key === null ? 'append' : value === null ? 'delete' : 'put';
       const version = versions?.[i] ?? null;

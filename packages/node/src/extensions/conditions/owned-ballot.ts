@@ -65,6 +65,7 @@ export class OwnedBallot {
     const ballot = await new KeyRegister<BatchState>(ports.registers, partition, CODEC).takeOver();
     const owned = new OwnedBallot(ports, partition, ballot);
     // @mutation takeover-drops-batch
+    // @mutation takeover-restamps
     const found = ballot.found ?? emptyBatch(0);
     // Even an empty state is proposed, because it hides the undecided states of lower ballots.
     // @mutation takeover-skips-deciding
@@ -171,6 +172,8 @@ export class OwnedBallot {
   async #decide(state: BatchState): Promise<void> {
     this.#holdsRecords = state.runs.length > 0;
     this.#isImported = state.isImported;
+    // @mutation batch-not-confirmed
+    // @mutation confirm-before-propose
     await this.#ballot.set(state);
   }
 

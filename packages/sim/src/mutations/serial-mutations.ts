@@ -1,0 +1,148 @@
+/** Planted bugs in the owner of a serial partition, and in the client of conditional writes. */
+import type { Mutation } from './mutation.js';
+import { twoCoordinators } from './needs.js';
+
+const PROPOSE = 'await this.#ports.registers.put(this.#ballot.key, encodeBatchState(state))';
+const RESTAMPED = `await (async (old) => {
+  const head = await ports.readHead(partition);
+  const input = { head, origin: ports.origin, timeMs: ports.stampMs(), records: new Map() };
+  const batch = new BatchEvaluation(input);
+  for (const write of old.runs) batch.judge({ write, caller: {}, keys: Array.from(write.ends, () => undefined) });
+  return { ...batch.finish(), keys: old.keys };
+})($&)`;
+
+const BUGS: readonly Omit<Mutation, 'simulation'>[] = [
+  {
+    name: 'batch-not-confirmed',
+    breaks: 'an owner publishes a batch without reading the ballot',
+    change: { statement: PROPOSE },
+    invariants: ['I33', 'I34'],
+    script: 'a proposal that arrives after a takeover never reaches the partition',
+  },
+  {
+    name: 'confirm-before-propose',
+    breaks: 'an owner reads the ballot before it proposes',
+    change: { statement: `await this.#ballot.confirm(); ${PROPOSE}` },
+    invariants: ['I33', 'I34'],
+    script: 'a proposal that arrives after a takeover never reaches the partition',
+  },
+  {
+    name: 'publish-while-deciding',
+    breaks: 'an owner stores records while their batch is being decided',
+    change: { statement: 'await Promise.all([this.#decide(state), this.#publishRecords(state)])' },
+    invariants: ['I33', 'I34'],
+    script: 'a proposal that arrives after a takeover never reaches the partition',
+  },
+  {
+    name: 'ballot-survives-error',
+    breaks: 'an owner keeps its ballot after a step has failed',
+    change: { statement: 'if (isReplaced(error)) $&' },
+    invariants: ['I6', 'I33', 'I34'],
+    script: 'no write, trim or head passes a batch that only one replica has',
+  },
+  {
+    name: 'takeover-drops-batch',
+    breaks: 'a takeover does not publish the batch that it finds',
+    change: { value: 'emptyBatch(0)' },
+    invariants: ['I34', 'I35'],
+    script: 'no write, trim or head passes a batch that only one replica has',
+  },
+  {
+    name: 'takeover-drops-keys',
+    breaks: 'a takeover publishes records without their idempotency keys',
+    change: { statement: '' },
+    invariants: ['I34'],
+    script: 'a takeover completes a batch with its idempotency keys',
+  },
+  {
+    name: 'takeover-skips-deciding',
+    breaks: 'a takeover publishes the batch that it finds without deciding it again',
+    change: { statement: '' },
+    invariants: ['I34', 'I35', 'I36'],
+    script: 'writes that a head has settled never appear',
+  },
+  {
+    name: 'takeover-restamps',
+    breaks: 'a takeover gives the batch that it finds new versions',
+    change: { value: RESTAMPED },
+    invariants: ['I34'],
+    needs: twoCoordinators,
+  },
+  {
+    name: 'blind-within-batch',
+    breaks: 'a condition is judged without the earlier writes of its batch',
+    change: { condition: 'false' },
+    invariants: ['I33'],
+  },
+  {
+    name: 'expired-request-runs',
+    breaks: 'an owner judges a request after its timeout',
+    change: { condition: 'false' },
+    invariants: ['I36'],
+    script: 'writes that a head has settled never appear',
+  },
+  {
+    name: 'first-attempt-not-looked-up',
+    breaks: 'an owner looks up the append keys of retries only',
+    change: { find: 'key?.isAppend', replace: 'key?.isAppend && key.attempt > 0' },
+    invariants: ['I34'],
+    script: 'a first attempt that arrives after its retry is not appended again',
+  },
+  {
+    name: 'answer-before-publish',
+    breaks: 'an owner acknowledges a batch as soon as it is decided',
+    change: { statement: 'Promise.all([this.#publishRecords(state), this.#publishKeys(state)]).catch(() => {})' },
+    invariants: ['I35'],
+  },
+  {
+    name: 'answer-without-check',
+    breaks: 'an owner answers a batch without writes, and does not read the ballot',
+    change: { statement: '' },
+    invariants: ['I34'],
+    script: 'a replaced owner reports neither its old head nor that its proposal was refused',
+  },
+  {
+    name: 'replaced-means-refused',
+    breaks: 'an owner that was replaced after its proposal says that nothing was written',
+    change: { statement: 'refuse(proposed, (isReplaced(error) ? nothingWritten : outcomeUnknown)(error))' },
+    invariants: ['I36'],
+    script: 'a replaced owner reports neither its old head nor that its proposal was refused',
+  },
+  {
+    name: 'cleanup-deletes-own-state',
+    breaks: 'an idle owner deletes the highest state of its register',
+    change: { find: 'this.#ballot.key', replace: 'this.#partition + "/"' },
+    invariants: ['I34', 'I35', 'I36'],
+    script: 'a proposal that arrives after a clean-up stays hidden',
+  },
+  {
+    name: 'watermark-passes-head',
+    breaks: 'a trim or fence passes the published head',
+    change: { value: 'counter' },
+    invariants: ['I16', 'I34', 'I35'],
+    script: 'no write, trim or head passes a batch that only one replica has',
+  },
+  {
+    name: 'replaced-write-not-spread',
+    breaks: 'a write at ALL is acknowledged although a replica has neither it nor the write that replaced it',
+    change: { value: '(keys = [], frames)' },
+    invariants: ['I1'],
+    script: 'a write at ALL that its batch replaces still needs every replica',
+  },
+  {
+    name: 'conflict-hides-late-send',
+    breaks: 'a client reports a conflict while an earlier send of the write can still be stored',
+    change: { condition: 'true' },
+    invariants: ['I36'],
+    script: 'a write that got a conflict is not stored by its delayed first send',
+  },
+  {
+    name: 'conditional-write-unbounded',
+    breaks: 'a conditional or atomic write has neither a floor nor a head limit',
+    change: { condition: 'true' },
+    invariants: ['I27'],
+    script: 'an abandoned write does not replace the next one, whether either is plain or atomic',
+  },
+];
+
+export const SERIAL_MUTATIONS: readonly Mutation[] = BUGS.map((bug) => ({ ...bug, simulation: 'serial' }));

@@ -1,0 +1,244 @@
+/** Scripts of serial partitions: an owner that is replaced between two of its steps, and requests that arrive late. */
+import { serialize } from 'node:v8';
+import { textCodec } from '@mendlog/client';
+import { MendlogError } from '@mendlog/core';
+import { BALLOTS_PARTITION } from '@mendlog/core/logs';
+import type { SerialCall, SerialRequest } from '../invariants/serial-call.js';
+import { SerialClient } from '../workloads/serial-client.js';
+import type { World } from '../world/world.js';
+import { HEALING_CALLS, refuseRecords } from './replica-steps.js';
+import { type CallName, type HeldCalls, NO_HEALING, required, ScriptedCluster, type Scripts } from './scripted-cluster.js';
+
+/** The preference list of both is a, b, c. */
+const SERIAL = 'strict-3@serial';
+const TRIMMED_SERIAL = 'trimmed-2@serial';
+const STORES: readonly CallName[] = ['peer.store', 'peer.propose'];
+const TIMEOUT_MS = 2000;
+/** Longer than an owner is idle before it cleans up its register. */
+const IDLE_MS = 1300;
+
+export const SERIAL_SCRIPTS: Scripts = {
+  async 'a proposal that arrives after a takeover never reaches the partition'(world) {
+    const { s, atA, atB, end } = await startRivals(world);
+    const held = holdMentions(s, 'requests', STORES, 'late');
+    const late = atA.write(put('key', 'late'));
+    await s.until('the proposal is held', () => held.count > 0);
+    await expectOk(atB.write(put('key', 'new')));
+    held.release();
+    await late;
+    await end();
+  },
+
+  async 'a proposal that arrives after a clean-up stays hidden'(world) {
+    const { s, atA, atB, end } = await startRivals(world);
+    const held = holdMentions(s, 'responses', ['peer.keys'], 'slow-key');
+    const late = atA.write({ writes: [{ key: 'slow-key', value: 'late', expected: null }] });
+    await s.until('the evaluation is held', () => held.count > 0);
+    await expectOk(atB.write(put('key', 'new')));
+    await s.sleep(IDLE_MS);
+    // a learns the register's counters, so that its proposal outranks the deletion of its state.
+    s.intercept('bc', HEALING_CALLS, (serve) => serve());
+    await s.repair('a', BALLOTS_PARTITION);
+    await s.sleep(300);
+    held.release();
+    required((await late).outcome === 'unknown', 'the late write was not proposed');
+    await end();
+  },
+
+  async 'writes that a head has settled never appear'(world) {
+    const { s, atA, atB, end } = await startRivals(world, { clientTimeoutMs: 500 });
+    const held = holdMentions(s, 'requests', STORES, 'proposed');
+    const proposed = atA.write(put('key', 'proposed'));
+    await s.until('the proposal is held', () => held.count > 0);
+    await Promise.all([proposed, atA.write(put('other', 'queued'))]);
+    await s.sleep(600);
+    required(await atB.head(), 'the head is not known');
+    const next = atA.write(append('next'));
+    await s.sleep(100);
+    held.release();
+    await expectOk(next);
+    await end();
+  },
+
+  async 'a replaced owner reports neither its old head nor that its proposal was refused'(world) {
+    const { s, atA, atB, end } = await startRivals(world);
+    await expectOk(atB.write(put('key', 'first')));
+    required(await atA.head(), 'a has not taken over');
+    const held = holdMentions(s, 'responses', STORES, 'proposed');
+    const proposed = atA.write(put('key', 'proposed'));
+    await s.until('b and c have the proposal', () => held.count >= 2);
+    s.intercept('bc', STORES, (serve) => serve());
+    required(await atB.head(), 'b has not taken over');
+    held.release();
+    await proposed;
+    await end();
+  },
+
+  async 'a takeover completes a batch with its idempotency keys'(world) {
+    const { s, atA, atB, end } = await startRivals(world);
+    const held = holdMentions(s, 'responses', STORES, 'proposed');
+    const request = { ...put('key', 'proposed'), idempotencyKey: 'once' };
+    const leaving = new AbortController();
+    const first = atA.write(request, { signal: leaving.signal });
+    await s.until('b and c have the proposal', () => held.count >= 2);
+    leaving.abort(new MendlogError('CONNECTION_LOST', 'the caller has given up'));
+    await first;
+    await s.stop('a', 'crash', 0);
+    held.release();
+    await expectOk(atB.repeat(request));
+    await s.start('a', 1000);
+    await end();
+  },
+
+  async 'no write, trim or head passes a batch that only one replica has'(world) {
+    const { s, atA, atB, end } = await startRivals(world, { partitions: [TRIMMED_SERIAL] });
+    const endRefusal = s.intercept('bc', STORES, (serve, input) =>
+      mentions(input, 'unpublished') && !mentions(input, BALLOTS_PARTITION) ? Promise.reject(refusal()) : serve(),
+    );
+    const writes = [1, 2, 3].map((i) => ({ key: `key${i}`, value: `unpublished${i}` }));
+    const first = atA.lastHead + 1;
+    required((await atA.write({ writes })).outcome === 'unknown', 'the batch was published');
+    await atA.write(append('next'));
+    await Promise.allSettled([atA.partition.trim(first)]);
+    await atA.head();
+    endRefusal();
+    required(await atB.scan(), 'the scan has failed');
+    await end();
+  },
+
+  async 'a first attempt that arrives after its retry is not appended again'(world) {
+    const { s, client } = await startSerial(world);
+    const deliver = delayNext(s, 'batches.write');
+    await expectOk(client.write(append('twice')));
+    await deliver();
+    await s.checkAll();
+  },
+
+  async 'a write that got a conflict is not stored by its delayed first send'(world) {
+    const { s, client } = await startSerial(world);
+    await expectOk(client.write(put('key', 'taken')));
+    const deliver = delayNext(s, 'batches.writeAll');
+    const write = client.write({ writes: [{ key: 'key', value: 'late', expected: null }], idempotencyKey: 'once' });
+    await s.sleep(TIMEOUT_MS / 2);
+    await expectOk(clientOf(s, 2).write(put('key', null)));
+    await deliver();
+    await write;
+    await s.checkAll();
+  },
+
+  async 'an abandoned write does not replace the next one, whether either is plain or atomic'(world) {
+    const { s, client } = await startSerial(world);
+    const plain = (): SerialRequest => put('key', client.newValue());
+    const atomic = (): SerialRequest => ({ writes: [...plain().writes, ...append(client.newValue()).writes] });
+    for (const [call, abandoned, next] of [
+      ['batches.writeAll', atomic, plain],
+      ['batches.write', plain, atomic],
+    ] as const) {
+      const deliver = delayNext(s, call);
+      required((await client.write(abandoned())).outcome === 'unknown', 'the late write has an outcome');
+      await expectOk(client.write(next()));
+      await deliver();
+    }
+    await s.checkAll();
+  },
+
+  async 'a write at ALL that its batch replaces still needs every replica'(world) {
+    const { s, client } = await startSerial(world);
+    const endRefusal = refuseRecords(s, 'c');
+    const twice = (value: string): SerialRequest => ({ writes: [...put('x', `x${value}`).writes, ...put('y', `y${value}`).writes] });
+    await Promise.all([client.write(twice('1'), { consistency: 'ALL' }), expectOk(client.write(twice('2')))]);
+    endRefusal();
+    await s.repair('a', SERIAL);
+    s.checkHistories();
+  },
+};
+
+function put(key: string, value: string | null): SerialRequest {
+  return { writes: [{ key, value }] };
+}
+
+function append(value: string): SerialRequest {
+  return { writes: [{ key: null, value }] };
+}
+
+async function expectOk(call: Promise<SerialCall>): Promise<void> {
+  const { outcome, writes } = await call;
+  required(outcome === 'ok', `the outcome of ${JSON.stringify(writes)} is ${outcome}`);
+}
+
+function clientOf(s: ScriptedCluster, number: number, ids?: string): SerialClient {
+  const [name = ''] = s.cluster.scenario.partitions;
+  return new SerialClient(number, s.connect(`client${number}`, ids).partition(name, { codec: textCodec }), s);
+}
+
+async function startSerial(world: World): Promise<{ s: ScriptedCluster; client: SerialClient }> {
+  const s = await ScriptedCluster.start(world, 'abc', { partitions: [SERIAL], clientTimeoutMs: TIMEOUT_MS });
+  const client = clientOf(s, 1);
+  await expectOk(client.write(append('first')));
+  return { s, client };
+}
+
+interface Rivals {
+  readonly s: ScriptedCluster;
+  readonly atA: SerialClient;
+  readonly atB: SerialClient;
+  /** Has a take the partition over, heals the replicas, and checks everything. */
+  end(): Promise<void>;
+}
+
+/** Starts three nodes of which b cannot connect to a, so that each owns the partition for its clients. a has just written. */
+async function startRivals(
+  world: World,
+  settings: { readonly partitions?: readonly string[]; readonly clientTimeoutMs?: number } = {},
+): Promise<Rivals> {
+  const s = await ScriptedCluster.start(world, 'abc', {
+    partitions: [SERIAL],
+    node: NO_HEALING,
+    blocked: [['b', 'a']],
+    ...settings,
+  });
+  const endSplit = s.cluster.network.refuse(['b=>a']);
+  const endRefusal = s.refuse('abc', ...HEALING_CALLS);
+  const [atA, atB] = [clientOf(s, 1, 'a'), clientOf(s, 2, 'b')];
+  await s.sleep(4000);
+  required(await atB.get('key'), 'b does not answer');
+  await expectOk(atA.write(append('at a')));
+  const end = async (): Promise<void> => {
+    required(await atA.head(), 'a has not taken over');
+    endSplit();
+    endRefusal();
+    await s.sleep(3000);
+    await s.repair('a', atA.partition.name);
+    await s.checkAll();
+  };
+  return { s, atA, atB, end };
+}
+
+function mentions(input: unknown, text: string): boolean {
+  return serialize(input).includes(text);
+}
+
+function refusal(): MendlogError {
+  return new MendlogError('OVERLOADED', 'refused by a script');
+}
+
+/** Holds the calls to b and c that contain a text, until they are released. */
+function holdMentions(
+  s: ScriptedCluster,
+  what: 'requests' | 'responses',
+  calls: readonly CallName[],
+  text: string,
+): HeldCalls {
+  return s.holdIf('bc', what, calls, (input) => mentions(input, text));
+}
+
+/** Has a answer its next call with an unknown outcome. Returns a function that serves the call after all. */
+function delayNext(s: ScriptedCluster, call: CallName): () => Promise<unknown> {
+  let delayed: (() => Promise<unknown>) | undefined;
+  const end = s.intercept('a', [call], (serve) => {
+    delayed = serve;
+    end();
+    return Promise.reject(new MendlogError('CONNECTION_LOST', 'a gateway has lost the call: the outcome is unknown'));
+  });
+  return () => required(delayed, 'no call was delayed')();
+}

@@ -187,6 +187,19 @@ describe('simulator', { timeout: 1_200_000 }, () => {
     });
   });
 
+  test('simulator: conditional writes are atomic and ordered, and refused ones are never stored (I33 to I36)', async () => {
+    await sweep('serial', 100, (perRun) => {
+      for (const kind of ['conditional write', 'atomic write', 'keyed write'])
+        for (const outcome of ['ok', 'conflict', 'unknown'])
+          expect(perRun(`${kind} ${outcome}`), `${kind} ${outcome}`).toBeGreaterThan(0.3);
+      for (const name of ['plain write ok', 'modify ok', 'head ok', 'scan ok', 'tailed', 'rival owner'])
+        expect(perRun(name), name).toBeGreaterThan(1);
+      for (const name of ['serial trim ok', 'serial drop ok', 'retention trim', 'purge', 'epoch: committed'])
+        expect(perRun(name), name).toBeGreaterThan(0.05);
+      for (const kind of COMMON_FAULTS) expect(perRun(kind), kind).toBeGreaterThan(0.03);
+    });
+  });
+
   test('simulator: an erased record never returns, and no other is lost', async () => {
     await sweep('erasure', 20, (perRun) => {
       for (const name of ['erase ok', 'late attempt ok', 'read beside erasures ok'])

@@ -38,16 +38,15 @@ export class RetentionMonitor {
       world.count('retention trim');
       // An operator may have trimmed or dropped records too.
       const trimmedTo = leader.flushed.trimmedTo(partition);
-      const unseen = this.#live(partition).find(
-        (record) => record.acknowledgedMs < beganMs && record.version.counter > trimmedTo && !leader.holds(record),
-      );
+      const live = this.#live(partition).filter(({ version }) => version.counter > trimmedTo);
+      const unseen = live.find((record) => record.acknowledgedMs < beganMs && !leader.holds(record));
       if (unseen !== undefined)
         world.violated('I12', `a leader trims without knowing of ${recordName(unseen)}`, partition);
       const { fencedTo = 0 } = leader.contents.partitions.get(partition) ?? {};
       if (counter > fencedTo && entries().every(({ options }) => options.waitFor !== undefined))
         world.violated('I21', `${partition} waits for a consumer, and is trimmed above its fence`, partition);
       const limits = entries().flatMap(({ options }) => options.retention ?? []);
-      for (const record of this.#live(partition).filter(({ version }) => version.counter <= counter)) {
+      for (const record of live.filter(({ version }) => version.counter <= counter)) {
         const newer = this.#countNewer(record, beganMs);
         const ageMs = Math.round(world.trueMs - record.writtenMs);
         const isExceeded = ({

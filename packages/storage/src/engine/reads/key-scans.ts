@@ -134,9 +134,12 @@ class Scanner {
 
   /** Adds the first key from `from` on. Returns where the next one may begin. */
   #addRow(name: string, from: string): string {
-    const tag = tombstoneTag(this.#partition, name);
+    const put = this.#partition.puts.get(name);
     const next = `${name}\0`;
     this.#rows++;
+    // A trim leaves a key in the index if it cannot read the put.
+    if (put !== undefined && put.counter <= this.#partition.row.cleanedTo) return next;
+    const tag = tombstoneTag(this.#partition, name, put);
     if (tag !== undefined)
       this.#addTombstones({ from, first: name, last: name, next, count: 1, digest: tag, lastTag: tag });
     else {
@@ -189,8 +192,7 @@ function areMostlyDeleted(partition: Partition, names: readonly string[]): boole
 }
 
 /** The record hash of a key's tombstone, if it has one. The index tells, so no block is read. */
-function tombstoneTag(partition: Partition, name: string): Uint8Array | undefined {
-  const put = partition.puts.get(name);
+function tombstoneTag(partition: Partition, name: string, put = partition.puts.get(name)): Uint8Array | undefined {
   // A size of 0 marks a placeholder for a lost record.
   if (put === undefined || put.bytes === 0) return undefined;
   return findRecord(partition, put)?.run.kind === 'tombstone' ? put.tag : undefined;

@@ -5,6 +5,7 @@
 export type { Lineage } from '@mendlog/core';
 export { binaryEndpoint } from './api/http/binary-dispatch.js';
 export { type GuardedRequest, RequestGuard } from './api/http/request-guard.js';
+export type { ConditionPeers } from './extensions/conditions/peer-calls.js';
 export { coordinatorAmong } from './peers/choose-coordinator.js';
 export type { CatalogChangeObserver, ReplicationObserver } from './ports/observer.js';
 export { API } from './process/all-calls.js';
@@ -15,5 +16,4 @@ export { NO_DISK } from './process/lifecycle/node-store.js';
 export type { OpenSideFile } from './process/lifecycle/side-files.js';
 export { startProofTask } from './process/lifecycle/verified-times-task.js';
 export { unpackOutcomes } from './protocol/packed-outcomes.js';
-export type { ConditionPeers } from './extensions/conditions/peer-calls.js';
 export { forwardedFor, LOCAL_CALLER } from './protocol/request-caller.js';

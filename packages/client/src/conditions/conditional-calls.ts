@@ -15,7 +15,10 @@ import type { NodeConnection } from '../connections/node-pool.js';
 
 export interface WireWrite {
   readonly group: DraftGroup;
-  readonly how: Pick<ConditionalWrite, 'conditions' | 'ifHead' | 'headMax' | 'idempotencyKey' | 'consistency'>;
+  readonly how: Pick<
+    ConditionalWrite,
+    'conditions' | 'ifHead' | 'headMax' | 'idempotencyKey' | 'consistency'
+  >;
 }
 
 interface OpenCall {

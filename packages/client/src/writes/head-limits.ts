@@ -74,7 +74,8 @@ export class HeadLimits {
     writes: readonly KeyedWrites[],
     limitRefusals: number,
   ): Pick<SentGroup, 'floor' | 'headMax'> {
-    for (const other of this.#inFlight.get(partition) ?? []) this.#abandon(other, other.runs.filter(isAborted));
+    for (const other of this.#inFlight.get(partition) ?? [])
+      this.#abandon(other, other.runs.filter(isAborted));
     const floor = this.#abandoned.floorFor(partition, writes);
     const isFarAhead = floor - this.#seen.of(partition) > ABANDONED.marginsMax * LIMITS.headMargin;
     const factor = isFarAhead ? ABANDONED.marginFactor : Math.min(2 ** limitRefusals, MARGIN_FACTOR_MAX);

@@ -7,7 +7,11 @@ import type { Cluster } from '../cluster/cluster.js';
 import type { Machine } from '../cluster/machine.js';
 
 /** Wraps a node's handlers in place. */
-export function misrouteSerialCalls(cluster: Cluster, machine: Machine, batches: NodeHandlers['batches']): void {
+export function misrouteSerialCalls(
+  cluster: Cluster,
+  machine: Machine,
+  batches: NodeHandlers['batches'],
+): void {
   const { world, scenario } = cluster;
   const { writeAll, head } = batches;
   const rival = () => {
@@ -22,7 +26,8 @@ export function misrouteSerialCalls(cluster: Cluster, machine: Machine, batches:
     writeAll: async (input, caller) =>
       await (rival()?.writeAll.mutate(input, forwardedFor(caller)) ?? writeAll(input, caller)),
     head: async (input, caller) =>
-      await (rival()?.serialHead.query({ ...input, empties: false }, forwardedFor(caller)) ?? head(input, caller)),
+      await (rival()?.serialHead.query({ ...input, empties: false }, forwardedFor(caller)) ??
+        head(input, caller)),
   };
   Object.assign(batches, misrouted);
 }

@@ -1,6 +1,13 @@
 /** Connects the monitors to the nodes: to their stores, their request handlers, and their decisions. */
 
-import { decodeItems, decodePacked, frameVersion, isSerialPartition, itemsOf, type PackedGroup } from '@mendlog/core';
+import {
+  decodeItems,
+  decodePacked,
+  frameVersion,
+  isSerialPartition,
+  itemsOf,
+  type PackedGroup,
+} from '@mendlog/core';
 import type { Membership } from '@mendlog/core/cluster';
 import { NO_VOTE } from '@mendlog/core/quorum';
 import type { MembershipNote } from '@mendlog/node';
@@ -132,7 +139,9 @@ export class Monitors implements NodeObserver {
       return outcomes;
     };
     const watchedWriteAll: typeof writeAll = async (input, caller) => {
-      const onOutcomes = decodePacked(input.packed).map((group) => this.#replicas.writing(machine, group, false));
+      const onOutcomes = decodePacked(input.packed).map((group) =>
+        this.#replicas.writing(machine, group, false),
+      );
       const outcomes = await writeAll(input, caller);
       for (const [i, outcome] of outcomes.entries()) onOutcomes[i]?.(outcome);
       return outcomes;

@@ -167,11 +167,17 @@ export class SerialMonitor {
     const answered = this.#calls.filter(isAnswered);
     const log = this.#log();
     for (const call of answered) {
-      const before = answered.reduce((most, one) => Math.max(most, one.end < call.start ? positionOf(one) : 0), 0);
+      const before = answered.reduce(
+        (most, one) => Math.max(most, one.end < call.start ? positionOf(one) : 0),
+        0,
+      );
       const isFirst = this.#calls.every((one) => one === call || one.writes !== call.writes);
       const first = isFirst ? call.versions?.[0]?.counter : undefined;
       if ((call.head ?? before) < before || (first ?? Number.POSITIVE_INFINITY) <= before)
-        this.#violated('I34', `${describeCall(call)} is at ${positionOf(call)}, after an answer at ${before}`);
+        this.#violated(
+          'I34',
+          `${describeCall(call)} is at ${positionOf(call)}, after an answer at ${before}`,
+        );
       const late = log.slice(call.arrivals).find(({ counter }) => counter <= positionOf(call));
       if (late !== undefined)
         this.#violated('I35', `${late.record.name} is first stored after ${describeCall(call)}`);

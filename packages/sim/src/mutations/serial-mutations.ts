@@ -91,7 +91,9 @@ const BUGS: readonly Omit<Mutation, 'simulation'>[] = [
   {
     name: 'answer-before-publish',
     breaks: 'an owner acknowledges a batch as soon as it is decided',
-    change: { statement: 'Promise.all([this.#publishRecords(state), this.#publishKeys(state)]).catch(() => {})' },
+    change: {
+      statement: 'Promise.all([this.#publishRecords(state), this.#publishKeys(state)]).catch(() => {})',
+    },
     invariants: ['I35'],
   },
   {

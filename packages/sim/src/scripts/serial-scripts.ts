@@ -7,7 +7,14 @@ import type { SerialCall, SerialRequest } from '../invariants/serial-call.js';
 import { SerialClient } from '../workloads/serial-client.js';
 import type { World } from '../world/world.js';
 import { HEALING_CALLS, refuseRecords } from './replica-steps.js';
-import { type CallName, type HeldCalls, NO_HEALING, required, ScriptedCluster, type Scripts } from './scripted-cluster.js';
+import {
+  type CallName,
+  type HeldCalls,
+  NO_HEALING,
+  required,
+  ScriptedCluster,
+  type Scripts,
+} from './scripted-cluster.js';
 
 /** The preference list of both is a, b, c. */
 const SERIAL = 'strict-3@serial';
@@ -93,7 +100,9 @@ export const SERIAL_SCRIPTS: Scripts = {
   async 'no write, trim or head passes a batch that only one replica has'(world) {
     const { s, atA, atB, end } = await startRivals(world, { partitions: [TRIMMED_SERIAL] });
     const endRefusal = s.intercept('bc', STORES, (serve, input) =>
-      mentions(input, 'unpublished') && !mentions(input, BALLOTS_PARTITION) ? Promise.reject(refusal()) : serve(),
+      mentions(input, 'unpublished') && !mentions(input, BALLOTS_PARTITION)
+        ? Promise.reject(refusal())
+        : serve(),
     );
     const writes = [1, 2, 3].map((i) => ({ key: `key${i}`, value: `unpublished${i}` }));
     const first = atA.lastHead + 1;
@@ -118,7 +127,10 @@ export const SERIAL_SCRIPTS: Scripts = {
     const { s, client } = await startSerial(world);
     await expectOk(client.write(put('key', 'taken')));
     const deliver = delayNext(s, 'batches.writeAll');
-    const write = client.write({ writes: [{ key: 'key', value: 'late', expected: null }], idempotencyKey: 'once' });
+    const write = client.write({
+      writes: [{ key: 'key', value: 'late', expected: null }],
+      idempotencyKey: 'once',
+    });
     await s.sleep(TIMEOUT_MS / 2);
     await expectOk(clientOf(s, 2).write(put('key', null)));
     await deliver();
@@ -129,7 +141,9 @@ export const SERIAL_SCRIPTS: Scripts = {
   async 'an abandoned write does not replace the next one, whether either is plain or atomic'(world) {
     const { s, client } = await startSerial(world);
     const plain = (): SerialRequest => put('key', client.newValue());
-    const atomic = (): SerialRequest => ({ writes: [...plain().writes, ...append(client.newValue()).writes] });
+    const atomic = (): SerialRequest => ({
+      writes: [...plain().writes, ...append(client.newValue()).writes],
+    });
     for (const [call, abandoned, next] of [
       ['batches.writeAll', atomic, plain],
       ['batches.write', plain, atomic],
@@ -145,7 +159,9 @@ export const SERIAL_SCRIPTS: Scripts = {
   async 'a write at ALL that its batch replaces still needs every replica'(world) {
     const { s, client } = await startSerial(world);
     const endRefusal = refuseRecords(s, 'c');
-    const twice = (value: string): SerialRequest => ({ writes: [...put('x', `x${value}`).writes, ...put('y', `y${value}`).writes] });
+    const twice = (value: string): SerialRequest => ({
+      writes: [...put('x', `x${value}`).writes, ...put('y', `y${value}`).writes],
+    });
     await Promise.all([client.write(twice('1'), { consistency: 'ALL' }), expectOk(client.write(twice('2')))]);
     endRefusal();
     await s.repair('a', SERIAL);
@@ -238,7 +254,9 @@ function delayNext(s: ScriptedCluster, call: CallName): () => Promise<unknown> {
   const end = s.intercept('a', [call], (serve) => {
     delayed = serve;
     end();
-    return Promise.reject(new MendlogError('CONNECTION_LOST', 'a gateway has lost the call: the outcome is unknown'));
+    return Promise.reject(
+      new MendlogError('CONNECTION_LOST', 'a gateway has lost the call: the outcome is unknown'),
+    );
   });
   return () => required(delayed, 'no call was delayed')();
 }

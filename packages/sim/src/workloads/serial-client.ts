@@ -116,7 +116,8 @@ export class SerialClient {
     const [write] = writes as [SerialWrite];
     const options = { ...how, ...(idempotencyKey && { idempotencyKey }) };
     const appendOptions = { ...options, ...(ifHead !== undefined && { ifHead }) };
-    if (writes.length === 1 && write.key === null) return [await partition.append(write.value ?? '', appendOptions)];
+    if (writes.length === 1 && write.key === null)
+      return [await partition.append(write.value ?? '', appendOptions)];
     if (idempotencyKey !== undefined) return await partition.writeAll(atomic, options);
     if (appends.length === writes.length && ifHead !== undefined)
       return await partition.appendAll(appends, appendOptions);
@@ -156,14 +157,27 @@ export class SerialClient {
     const { writes, ifHead, idempotencyKey } = request;
     const { conflict, outcome, versions, head } = ending;
     const { start } = beginning;
-    const call = { writes, ifHead, idempotencyKey, outcome, versions, head, start, end: recorder.instantNs() };
+    const call = {
+      writes,
+      ifHead,
+      idempotencyKey,
+      outcome,
+      versions,
+      head,
+      start,
+      end: recorder.instantNs(),
+    };
     if (cluster.world.trace.isOn) this.#note(request, JSON.stringify(ending));
     cluster.world.count(`${kindOf(request)} ${outcome}`);
     const write = writes[Number(conflict?.index)];
     if (write?.key) {
       const version = (conflict?.version ?? null) as string | null;
       const value = this.#monitor.conflicted(write, version);
-      this.#addRead(write.key, version === null || value === null ? undefined : { version, value }, beginning);
+      this.#addRead(
+        write.key,
+        version === null || value === null ? undefined : { version, value },
+        beginning,
+      );
     }
     this.#monitor.ended(call);
     this.lastHead = Math.max(this.lastHead, head ?? versions?.at(-1)?.counter ?? 0);
@@ -207,7 +221,10 @@ export class SerialClient {
 
   #note({ writes, ifHead, idempotencyKey }: SerialRequest, text: string): void {
     const what = JSON.stringify({ writes, ifHead, idempotencyKey });
-    this.#context.cluster.world.trace.note(`client${this.#number}`, `${this.partition.name} ${what}: ${text}`);
+    this.#context.cluster.world.trace.note(
+      `client${this.#number}`,
+      `${this.partition.name} ${what}: ${text}`,
+    );
   }
 }
 

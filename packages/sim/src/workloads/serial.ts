@@ -140,7 +140,8 @@ class SerialWorkload implements Workload {
     if (request.idempotencyKey !== undefined && (outcome === 'ok' || outcome === 'unknown'))
       this.#shared.keyed.get(client.partition.name)?.push(request);
     // Back off, or calls that fail immediately would make up most of a run.
-    if (outcome === 'fail') await this.#context.cluster.world.scheduler.sleep(this.#random.below(BACKOFF_MS_MAX));
+    if (outcome === 'fail')
+      await this.#context.cluster.world.scheduler.sleep(this.#random.below(BACKOFF_MS_MAX));
   }
 
   #how(): { consistency: 'QUORUM' | 'ONE' | 'ALL'; signal: AbortSignal | undefined } {
@@ -155,7 +156,11 @@ class SerialWorkload implements Workload {
 }
 
 /** An operator who trims a partition, up to and beyond its head, limits its records and drops it. */
-function removals(name: string, { cluster, monitors, recorder }: WorkloadContext, shared: SharedState): Workload {
+function removals(
+  name: string,
+  { cluster, monitors, recorder }: WorkloadContext,
+  shared: SharedState,
+): Workload {
   const { world } = cluster;
   const random = world.randomOf('removals');
   const client = cluster.connect('operator');
@@ -163,7 +168,8 @@ function removals(name: string, { cluster, monitors, recorder }: WorkloadContext
   // This limit is never reached. Incrementing it makes each setting unique.
   let maxBytes = 1_000_000_000;
   const changes = {
-    trim: () => partition.trim(Math.max(1, (monitors.serial.get(name)?.publishedTo ?? 0) + random.between(-6, 4))),
+    trim: () =>
+      partition.trim(Math.max(1, (monitors.serial.get(name)?.publishedTo ?? 0) + random.between(-6, 4))),
     limit: () => partition.configure({ retention: { maxRecords: random.of([2, 8]), maxBytes: maxBytes++ } }),
     drop: () => partition.drop(),
   };

@@ -85,7 +85,8 @@ export class TailWorkload implements Workload {
     } catch (thrown) {
       if (signal.aborted) return;
       const { code, message } = toMendlogError(thrown);
-      if (code !== 'UNREACHABLE') world.violated('I14', `a tail ends with ${code}: ${message}`, this.#partition);
+      if (code !== 'UNREACHABLE')
+        world.violated('I14', `a tail ends with ${code}: ${message}`, this.#partition);
       this.#running = undefined;
     }
   }

@@ -192,7 +192,11 @@ function areMostlyDeleted(partition: Partition, names: readonly string[]): boole
 }
 
 /** The record hash of a key's tombstone, if it has one. The index tells, so no block is read. */
-function tombstoneTag(partition: Partition, name: string, put = partition.puts.get(name)): Uint8Array | undefined {
+function tombstoneTag(
+  partition: Partition,
+  name: string,
+  put = partition.puts.get(name),
+): Uint8Array | undefined {
   // A size of 0 marks a placeholder for a lost record.
   if (put === undefined || put.bytes === 0) return undefined;
   return findRecord(partition, put)?.run.kind === 'tombstone' ? put.tag : undefined;

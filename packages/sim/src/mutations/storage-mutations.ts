@@ -112,6 +112,12 @@ const BUGS: readonly Pick<Mutation, 'name' | 'breaks' | 'change' | 'script'>[] =
     change: { condition: 'false' },
   },
   {
+    name: 'trimmed-key-scanned',
+    breaks: 'a scan of keys returns one that a trim has left in the index',
+    change: { condition: 'false' },
+    script: 'a key is not listed after a trim that could not read its put',
+  },
+  {
     name: 'interrupted-rebuild-not-resumed',
     breaks: 'a half-rebuilt index is used',
     change: { condition: 'corrupt.length > 0' },

@@ -112,6 +112,21 @@ export const STORAGE_SCRIPTS: Scripts = {
     rig.check();
   },
 
+  async 'a key is not listed after a trim that could not read its put'(world) {
+    const rig = rigOf(world);
+    const { files } = rig.volume;
+    const version = { counter: 1, origin: originFromBits(1n) };
+    const put = encodeFrame({ version, timeMs: 1, key: 'key', value: Buffer.from('value '.repeat(20)) });
+    await rig.store.apply([packItems('a', [put])], [], 'write');
+    await rig.store.checkpoint();
+    rig.crash();
+    for (const name of files.names('.segment')) files.unreadable.add(name);
+    await rig.store.trim('a', 1);
+    await rig.store.checkpoint();
+    files.unreadable.clear();
+    rig.check();
+  },
+
   async 'a rebuild of the index resumes after a failure, and forgets no trimmed key'(world) {
     const rig = rigOf(world);
     for (let commits = 0; commits < 4 && world.violations.length === 0; commits++) {

@@ -138,6 +138,7 @@ class Scanner {
     const next = `${name}\0`;
     this.#rows++;
     // A trim leaves a key in the index if it cannot read the put.
+    // @mutation trimmed-key-scanned
     if (put !== undefined && put.counter <= this.#partition.row.cleanedTo) return next;
     const tag = tombstoneTag(this.#partition, name, put);
     if (tag !== undefined)

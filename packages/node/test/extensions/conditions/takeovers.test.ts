@@ -111,7 +111,9 @@ test.each(['trimmed', 'purged'])('takeover: a batch that was %s counts as publis
   await (how === 'trimmed' ? keys.trim(2) : cluster.purge(keys.name));
   failWrites(BALLOTS_PARTITION, 1);
   await expect(keys.put('c', 1)).rejects.toMatchObject(UNKNOWN);
-  expect(await keys.put('c', 2, { ifAbsent: true })).toMatchObject({ id: 3 });
+  // The next write of c itself would skip IDs, to outrank the failed one.
+  expect(await keys.put('d', 2, { ifAbsent: true })).toMatchObject({ id: 3 });
+  expect(await keys.get('c')).toBeUndefined();
 });
 
 test('trims: without a working owner, as on a full disk, all batches but the last are trimmed', async () => {

@@ -140,6 +140,8 @@ test('owners: rivals lose no update, and leave one empty state when they are idl
   });
   for (let i = 0; nodes.length < 3; i++)
     await client.partition(`find${i}@serial`).put('k', 0, { ifAbsent: true });
+  // The key exists first, because a client skips IDs after a put with ifAbsent whose outcome is unknown.
+  await client.partition<string[]>('rivals@serial').put('k', ['first']);
 
   const outcomes = await Promise.all(
     cluster.ids.map(async (id) => {

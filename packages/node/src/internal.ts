@@ -5,7 +5,7 @@
 export type { Lineage } from '@mendlog/core';
 export { binaryEndpoint } from './api/http/binary-dispatch.js';
 export { type GuardedRequest, RequestGuard } from './api/http/request-guard.js';
-export type { ConditionPeers } from './extensions/conditions/peer-calls.js';
+export type { ConditionPeers } from './extensions/conditional-writes/peer-calls.js';
 export { coordinatorAmong } from './peers/choose-coordinator.js';
 export type { CatalogChangeObserver, ReplicationObserver } from './ports/observer.js';
 export { API } from './process/all-calls.js';

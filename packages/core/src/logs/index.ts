@@ -5,22 +5,22 @@ export {
   type AtomicWrite,
   atomicDrafts,
   conditionsOf,
-} from './conditions/atomic-writes.js';
-export { BatchEvaluation, type SerialOutcome } from './conditions/batch-evaluation.js';
+} from './conditional-writes/atomic-writes.js';
+export { BatchEvaluation, type SerialOutcome } from './conditional-writes/batch-evaluation.js';
 export {
   type BatchState,
   decodeBatchState,
   emptyBatch,
   encodeBatchState,
   headAfter,
-} from './conditions/batch-state.js';
+} from './conditional-writes/batch-state.js';
 export {
   expectedHeadOf,
   expectedOf,
   type HeadCondition,
   type KeyConditions,
   refuseIfCondition,
-} from './conditions/condition-options.js';
+} from './conditional-writes/condition-options.js';
 export {
   BALLOTS_PARTITION,
   bytesInBatch,
@@ -34,9 +34,9 @@ export {
   isExpectedVersion,
   type KeyCondition,
   unlessConditionsUnknown,
-} from './conditions/conditional-write.js';
-export { importBatches } from './conditions/import-batches.js';
-export { KeyModifier } from './conditions/key-modifier.js';
+} from './conditional-writes/conditional-write.js';
+export { importBatches } from './conditional-writes/import-batches.js';
+export { KeyModifier } from './conditional-writes/key-modifier.js';
 export {
   type DraftKey,
   draftKeysOf,
@@ -44,7 +44,7 @@ export {
   keyStateOf,
   keysToRead,
   type SerialRequest,
-} from './conditions/serial-request.js';
+} from './conditional-writes/serial-request.js';
 export { CONSUMER_LEASE_MS, CONSUMER_LEASE_MS_MAX, ConsumerLeases } from './consumers/consumer-leases.js';
 export {
   isLimitReached,

@@ -1,4 +1,4 @@
-import { BALLOTS_PARTITION } from './conditions/conditional-write.js';
+import { BALLOTS_PARTITION } from './conditional-writes/conditional-write.js';
 import { CONSUMERS_PARTITION } from './consumers/consumer-names.js';
 import { IDEMPOTENCY_PARTITION } from './idempotency-keys.js';
 

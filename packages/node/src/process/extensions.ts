@@ -9,8 +9,8 @@ import type { HandlersOf, ReplicaHandlers, SomeHandlers } from '../api/calls/han
 import { recordHandlers } from '../api/calls/records/handlers.js';
 import type { RestAdditions } from '../api/http/routes.js';
 import type { ExtensionGauge } from '../api/metrics/state-gauges.js';
-import { conditionCalls } from '../extensions/conditions/peer-calls.js';
-import { startConditions } from '../extensions/conditions/start.js';
+import { conditionCalls } from '../extensions/conditional-writes/peer-calls.js';
+import { startConditions } from '../extensions/conditional-writes/start.js';
 import { authorizedConsumers } from '../extensions/consumers/authorized-consumers.js';
 import { authorizedLeases } from '../extensions/consumers/authorized-leases.js';
 import { consumerCalls } from '../extensions/consumers/peer-calls.js';

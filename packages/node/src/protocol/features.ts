@@ -30,7 +30,7 @@ const FLAGS = [
   'hasWipes', // `wipeState` and `wipe`
   'hasErasers', // `erase` and `victims`; only if its storage engine stores erasers
   'hasReadBatches', // `digestsOfEach`, and the public `batches.readEach`
-  'hasConditions', // serial partitions; the calls in extensions/conditions/peer-calls.ts
+  'hasConditions', // serial partitions; the calls in extensions/conditional-writes/peer-calls.ts
 ] as const;
 
 type Flag = (typeof FLAGS)[number];

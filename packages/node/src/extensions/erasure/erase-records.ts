@@ -32,7 +32,7 @@ import { majorityOf } from '@mendlog/core/quorum';
 import { expectErasers } from '../../peers/peer-features.js';
 import type { RequestCaller } from '../../protocol/request-caller.js';
 import type { Uses } from '../../replica/extension-host.js';
-import type { Conditions } from '../conditions/conditions.js';
+import type { ConditionalWrites } from '../conditional-writes/conditional-writes.js';
 import type { Erasure, Victim } from './messages.js';
 import type { ErasurePeers } from './peer-calls.js';
 
@@ -40,7 +40,7 @@ export interface ErasingParts
   extends Uses<'runtime' | 'store' | 'recovery' | 'placement' | 'catalog'>,
     Uses<'survey' | 'recorder'> {
   readonly peers: ErasurePeers;
-  readonly conditions: Pick<Conditions, 'writeErasersHere'>;
+  readonly conditions: Pick<ConditionalWrites, 'writeErasersHere'>;
 }
 
 export interface EraseRequest {

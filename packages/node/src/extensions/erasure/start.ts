@@ -2,7 +2,7 @@
 
 import type { Handlers } from '../../protocol/handler-types.js';
 import type { HostWith } from '../../replica/extension-host.js';
-import type { Conditions } from '../conditions/conditions.js';
+import type { ConditionalWrites } from '../conditional-writes/conditional-writes.js';
 import { eraseRecords, victimsHere } from './erase-records.js';
 import { erasureOnNode } from './handlers.js';
 import { LocalWipes } from './local-wipes.js';
@@ -12,7 +12,7 @@ import { type WipingParts, wipeStateOf } from './wipe-cluster.js';
 
 export function startErasure(
   host: HostWith<typeof erasureCalls>,
-  conditions: Pick<Conditions, 'writeErasersHere' | 'emptyRegisters'>,
+  conditions: Pick<ConditionalWrites, 'writeErasersHere' | 'emptyRegisters'>,
   diskTrouble: WipingParts['diskTrouble'],
 ): { readonly handlers: Handlers<typeof erasure>; readonly peerHandlers: Handlers<typeof erasureCalls> } {
   const { runtime, log, incarnation } = host.process;

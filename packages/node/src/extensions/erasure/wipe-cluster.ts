@@ -17,7 +17,7 @@ import type { ReplicaProblem } from '../../protocol/proof-messages.js';
 import type { RequestCaller } from '../../protocol/request-caller.js';
 import { ReplicaReaders } from '../../repair/verification/replica-readers.js';
 import type { RepairAccess, Uses } from '../../replica/extension-host.js';
-import type { Conditions } from '../conditions/conditions.js';
+import type { ConditionalWrites } from '../conditional-writes/conditional-writes.js';
 import type { LocalWipes } from './local-wipes.js';
 import type { NodeWipe, WipeState, WipeStatus } from './messages.js';
 import type { ErasurePeers } from './peer-calls.js';
@@ -26,7 +26,7 @@ export interface WipingParts
   extends Uses<'runtime' | 'log' | 'incarnation' | 'store' | 'diskMonitor' | 'placement' | 'catalog'>,
     Pick<RepairAccess, 'antiEntropy' | 'hints' | 'verifier'> {
   readonly peers: ErasurePeers;
-  readonly conditions: Pick<Conditions, 'emptyRegisters'>;
+  readonly conditions: Pick<ConditionalWrites, 'emptyRegisters'>;
   readonly diskTrouble: () => NodeTotals['disk'];
   readonly wipes: LocalWipes;
 }

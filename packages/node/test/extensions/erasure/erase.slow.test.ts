@@ -12,7 +12,7 @@ import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { all, allValues } from '@mendlog/test-support/collect';
 import { CLOSED, gatewayOf, ownerOf } from '@mendlog/test-support/token-requests';
 import { expect, test, vi } from 'vitest';
-import { OwnedBallot } from '../../../src/extensions/conditions/owned-ballot.js';
+import { OwnedBallot } from '../../../src/extensions/conditional-writes/owned-ballot.js';
 import { stateKeyOf } from '../../../src/quorum/key-register.js';
 import { NodeCoordinator } from '../../../src/quorum/node-coordinator.js';
 

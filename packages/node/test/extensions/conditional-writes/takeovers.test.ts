@@ -8,8 +8,8 @@ import { refusedWrite } from '@mendlog/core/quorum';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { all } from '@mendlog/test-support/collect';
 import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest';
-import { Conditions } from '../../../src/extensions/conditions/conditions.js';
-import { OwnedBallot } from '../../../src/extensions/conditions/owned-ballot.js';
+import { Conditions } from '../../../src/extensions/conditional-writes/conditional-writes.js';
+import { OwnedBallot } from '../../../src/extensions/conditional-writes/owned-ballot.js';
 import { PeerFeatures } from '../../../src/peers/peer-features.js';
 import { NodeCoordinator } from '../../../src/quorum/node-coordinator.js';
 

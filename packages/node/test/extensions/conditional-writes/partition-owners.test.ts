@@ -4,8 +4,8 @@ import { draftKeysOf } from '@mendlog/core/logs';
 import { NO_DEADLINE } from '@mendlog/core/quorum';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { expect, test } from 'vitest';
-import type { OwnerPorts } from '../../../src/extensions/conditions/owner-ports.js';
-import { PartitionOwners } from '../../../src/extensions/conditions/partition-owners.js';
+import type { OwnerPorts } from '../../../src/extensions/conditional-writes/owner-ports.js';
+import { PartitionOwners } from '../../../src/extensions/conditional-writes/partition-owners.js';
 
 function stalledOwners(limits: object) {
   const takeovers: (() => void)[] = [];

@@ -40,7 +40,7 @@ const USED_KEY = '@used';
 /** The number of registers that are emptied at a time. */
 const PARALLEL_REGISTERS = 32;
 
-export class Conditions implements SerialPartitions {
+export class ConditionalWrites implements SerialPartitions {
   readonly #options: ConditionsOptions;
 
   constructor(options: ConditionsOptions) {

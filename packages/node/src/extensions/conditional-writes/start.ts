@@ -6,14 +6,14 @@ import type { Handlers } from '../../protocol/handler-types.js';
 import type { HostWith } from '../../replica/extension-host.js';
 import type { Consumers } from '../consumers/start.js';
 import type { Idempotency } from '../idempotency/start.js';
-import { Conditions } from './conditions.js';
+import { ConditionalWrites } from './conditional-writes.js';
 import { ownerPorts } from './owner-adapter.js';
 import { PartitionOwners } from './partition-owners.js';
 import type { conditionCalls } from './peer-calls.js';
 import { SerialWrites } from './serial-writes.js';
 
 export interface RunningConditions {
-  readonly conditions: Conditions;
+  readonly conditions: ConditionalWrites;
   readonly peerHandlers: Handlers<typeof conditionCalls>;
 }
 
@@ -45,7 +45,7 @@ export function startConditions(
   const owners = new PartitionOwners(ports);
   const { registerNameOf } = idempotency;
   const writes = new SerialWrites({ owners, ports, peers, placement, records, levelOf, registerNameOf });
-  const conditions = new Conditions({ ports, owners, writes, store, peers, placement, coordinator });
+  const conditions = new ConditionalWrites({ ports, owners, writes, store, peers, placement, coordinator });
   host.hooks.serveSerialPartitions(conditions);
   idempotency.divert((append, caller) => conditions.appendOnceHere(append, caller));
   return {

@@ -2,6 +2,7 @@
 import { errorOfCall, MendlogError, RecentVersions } from '@mendlog/core';
 import {
   type AtomicWrite,
+  checkSerialOptions,
   conditionsOf,
   expectedHeadOf,
   expectedOf,
@@ -9,6 +10,7 @@ import {
   type HeadCondition,
   type KeyConditions,
   KeyModifier,
+  modifiedValue,
   refuseIfCondition,
   unlessConditionsUnknown,
 } from '@mendlog/core/logs';
@@ -117,7 +119,7 @@ export class BrowserPartition {
   append(value: unknown, options: AppendOptions = {}): Promise<WriteResult> {
     const message = textOf(value);
     return this.#named('append', () => {
-      refuseOtherConditions('append', options, ['ifHead']);
+      refuseOtherOptions(this.name, 'append', options, ['ifHead', 'idempotencyKey']);
       const ifHead = expectedHeadOf(this.name, options);
       return this.#write('append', { message, idempotencyKey: options.idempotencyKey, ifHead });
     });
@@ -144,7 +146,7 @@ export class BrowserPartition {
    */
   writeAll(writes: readonly AtomicWrite<unknown>[], options: WriteAllOptions = {}): Promise<WriteResult[]> {
     return this.#named('writeAll', async () => {
-      refuseOtherConditions('writeAll', options, []);
+      refuseOtherOptions(this.name, 'writeAll', options, ['idempotencyKey']);
       expectSerialPartition(this.name, 'writeAll');
       if (!Array.isArray(writes)) throw new MendlogError('BAD_REQUEST', 'writeAll takes an array of writes');
       conditionsOf(this.name, writes);
@@ -168,12 +170,12 @@ export class BrowserPartition {
     options: Record<string, never> = {},
   ): Promise<WriteResult & { readonly value: Result }> {
     await this.#named('modify', async () => {
-      refuseOtherConditions('modify', options, []);
+      refuseOtherOptions(this.name, 'modify', options, []);
       expectSerialPartition(this.name, 'modify');
     });
     return await this.#modifier.run(`${this.name}/${key}`, async () => {
       const record = await this.#find('get', { key, consistency: 'QUORUM' });
-      const value = await change(record?.value);
+      const value = modifiedValue(await change(record?.value));
       const condition = record === undefined ? { ifAbsent: true } : { ifVersion: record.version };
       try {
         return { ...(await this.put(key, value, condition)), value };
@@ -276,7 +278,7 @@ export class BrowserPartition {
 
   /** Returns the fields for the condition of a put or delete. A plain write has none, so older servers accept it. */
   #conditionIn(call: string, options: KeyConditions): KeyConditions {
-    refuseOtherConditions(call, options, ['ifAbsent', 'ifVersion']);
+    refuseOtherOptions(this.name, call, options, ['ifAbsent', 'ifVersion']);
     if (expectedOf(this.name, options) === undefined) return {};
     return { ifAbsent: options.ifAbsent, ifVersion: options.ifVersion };
   }
@@ -337,7 +339,13 @@ function newModifier(): KeyModifier {
 }
 
 /** Throws BAD_REQUEST for a condition that is misspelled, or is not among those that the call takes. */
-function refuseOtherConditions(call: string, options: object, taken: readonly string[]): void {
+function refuseOtherOptions(
+  partition: string,
+  call: string,
+  options: object,
+  taken: readonly string[],
+): void {
+  checkSerialOptions(partition, call, options, new Set(taken));
   for (const name in options)
     if (!taken.includes(name)) refuseIfCondition(call, name, Reflect.get(options, name));
 }

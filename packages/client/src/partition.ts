@@ -27,10 +27,12 @@ import {
   atomicDrafts,
   checkConsumerName,
   checkIdempotencyKey,
+  checkSerialOptions,
   expectedHeadOf,
   expectedOf,
   expectSerialPartition,
   type KeyModifier,
+  modifiedValue,
 } from '@mendlog/core/logs';
 import type { Level } from '@mendlog/core/quorum';
 import type { Erasure } from '@mendlog/node';
@@ -165,7 +167,7 @@ export class Partition<T, Input = never> {
    */
   append(value: T | Input, options: AppendOptions = {}): Promise<WriteResult> {
     return this.#promised('append', options, () => {
-      checkNames('append', options, OPTION_NAMES.append);
+      checkWriteOptions(this.name, 'append', options, OPTION_NAMES.append);
       const ifHead = expectedHeadOf(this.name, options);
       if (ifHead !== undefined) {
         checkAppend(options);
@@ -219,7 +221,7 @@ export class Partition<T, Input = never> {
     if (ifHead !== undefined) {
       const writes = Array.from(values, (append) => ({ append, ifHead }));
       return await this.#promised('appendAll', options, () => {
-        checkNames('appendAll', options, OPTION_NAMES.append);
+        checkWriteOptions(this.name, 'appendAll', options, OPTION_NAMES.append);
         checkAppend(options);
         if (writes.length === 0) throw new MendlogError('BAD_REQUEST', 'ifHead needs at least one value');
         return this.#writeAll('appendAll', writes, options);
@@ -237,7 +239,7 @@ export class Partition<T, Input = never> {
     const { codec, keyed, pending } = this.#options;
     const appends = values.map((given, index) => {
       try {
-        checkNames('append', options, OPTION_NAMES.append);
+        checkWriteOptions(this.name, 'append', options, OPTION_NAMES.append);
         checkAppend(options);
         checkSignal(options.signal);
         pending.expectOpen();
@@ -283,7 +285,7 @@ export class Partition<T, Input = never> {
    */
   put(key: string, value: T | Input, options: PutOptions = {}): Promise<WriteResult> {
     return this.#promised('put', options, () => {
-      checkNames('put', options, OPTION_NAMES.write);
+      checkWriteOptions(this.name, 'put', options, OPTION_NAMES.write);
       checkKey(key);
       if (expectedOf(this.name, options) !== undefined) {
         const { ifAbsent, ifVersion } = options;
@@ -298,7 +300,7 @@ export class Partition<T, Input = never> {
   /** Deletes a key. Succeeds even if the key does not exist. Rejects like `put()`. */
   delete(key: string, options: PutOptions = {}): Promise<WriteResult> {
     return this.#promised('delete', options, () => {
-      checkNames('delete', options, OPTION_NAMES.write);
+      checkWriteOptions(this.name, 'delete', options, OPTION_NAMES.write);
       checkKey(key);
       if (expectedOf(this.name, options) !== undefined) {
         const { ifAbsent, ifVersion } = options;
@@ -318,7 +320,7 @@ export class Partition<T, Input = never> {
    */
   writeAll(writes: readonly AtomicWrite<T | Input>[], options: WriteAllOptions = {}): Promise<WriteResult[]> {
     return this.#promised('writeAll', options, () => {
-      checkNames('writeAll', options, OPTION_NAMES.writeAll);
+      checkWriteOptions(this.name, 'writeAll', options, OPTION_NAMES.writeAll);
       expectSerialPartition(this.name, 'writeAll');
       if (!Array.isArray(writes)) throw new MendlogError('BAD_REQUEST', 'writeAll takes an array of writes');
       if (options.idempotencyKey !== undefined) checkIdempotencyKey(options.idempotencyKey);
@@ -340,7 +342,7 @@ export class Partition<T, Input = never> {
     const { modifier, pending } = this.#options;
     const { consistency, signal } = options;
     try {
-      checkNames('modify', options, OPTION_NAMES.read);
+      checkWriteOptions(this.name, 'modify', options, OPTION_NAMES.read);
       expectSerialPartition(this.name, 'modify');
       checkKey(key);
       if (typeof change !== 'function')
@@ -351,7 +353,8 @@ export class Partition<T, Input = never> {
     }
     const attempt = async () => {
       const record = await this.get(key, { consistency: 'QUORUM', signal });
-      const value = await change(record?.value);
+      // An abort ends the key's turn even if the function never settles.
+      const value = modifiedValue(await untilAborted(signal, async () => await change(record?.value)));
       const write = { put: key, value, ifAbsent: record === undefined, ifVersion: record?.version };
       try {
         return { ...only(await this.#send([write], { consistency, signal })), value };
@@ -714,4 +717,14 @@ function recordIdText(id: string | number): string {
 
 function idOf(id: string | number): RecordId {
   return parseRecordId(String(id));
+}
+
+function checkWriteOptions(
+  partition: string,
+  call: string,
+  options: object,
+  names: ReadonlySet<string>,
+): void {
+  checkSerialOptions(partition, call, options, names);
+  checkNames(call, options, names);
 }

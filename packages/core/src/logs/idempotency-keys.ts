@@ -49,9 +49,13 @@ export function idempotencyConflict(state: IdempotencyState): MendlogError {
   const remedy = 'repeat that value, or use a new key';
   if (state.step === 'sending') return new MendlogError('IDEMPOTENCY_CONFLICT', `${problem}: ${remedy}`);
   const version = formatVersion({ counter: state.written.firstCounter, origin: state.written.origin });
-  return new MendlogError('IDEMPOTENCY_CONFLICT', `${problem}, stored as record ${version}: ${remedy}`, {
-    details: { version },
-  });
+  return new MendlogError(
+    'IDEMPOTENCY_CONFLICT',
+    `${problem}, stored as record ${version}: ${remedy} only for another request`,
+    {
+      details: { version },
+    },
+  );
 }
 
 /** Catch handler that explains the refusal of a node whose release has no idempotency keys. */

@@ -15,6 +15,7 @@ export {
   headAfter,
 } from './conditional-writes/batch-state.js';
 export {
+  checkSerialOptions,
   expectedHeadOf,
   expectedOf,
   type HeadCondition,
@@ -36,7 +37,7 @@ export {
   unlessConditionsUnknown,
 } from './conditional-writes/conditional-write.js';
 export { importBatches } from './conditional-writes/import-batches.js';
-export { KeyModifier } from './conditional-writes/key-modifier.js';
+export { KeyModifier, modifiedValue } from './conditional-writes/key-modifier.js';
 export {
   type DraftKey,
   draftKeysOf,

@@ -98,6 +98,8 @@ export class ReplicaMonitor {
       // A retry may be acknowledged at the version of an earlier attempt.
       if (isRetry || origin !== machine.node?.replica.incarnation) return;
       const first = this.#ledger.find(partition, { counter: firstCounter, origin });
+      // In a serial partition, a first attempt that arrives after its retry is acknowledged at the retry's version.
+      if (first !== undefined && first.attempt > 0) return;
       if (first !== undefined) first.writtenMs = Math.max(first.writtenMs, trueMs);
       // A write that a new epoch has refused is routed again.
       if (!isCoordinated || epoch !== machine.node.replica.view.epoch) return;

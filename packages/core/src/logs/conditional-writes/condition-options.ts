@@ -34,6 +34,29 @@ export function refuseIfCondition(call: string, name: string, value: unknown): v
     );
 }
 
+/**
+ * Throws BAD_REQUEST if a write to a serial partition has an option that it does not take. Whatever its name, such as
+ * `ifMatch` or `version`, it may be meant as a condition.
+ */
+export function checkSerialOptions(
+  partition: string,
+  call: string,
+  options: unknown,
+  names: ReadonlySet<string>,
+): void {
+  if (!isSerialPartition(partition)) return;
+  const refusal = (problem: string, advice: string) =>
+    new MendlogError('BAD_REQUEST', `${problem}: ${advice}. Nothing was changed`);
+  if (typeof options !== 'object')
+    throw refusal(`the options of ${call} must be an object`, CONDITIONS_ADVICE);
+  for (const name in options) {
+    if (names.has(name) || Reflect.get(options, name) === undefined) continue;
+    const advice =
+      name === 'idempotencyKey' ? 'use writeAll, which can be repeated under a key' : CONDITIONS_ADVICE;
+    throw refusal(`${call} has no option ${name}`, advice);
+  }
+}
+
 /** Returns the state that a put or delete expects of its key, if any. Throws BAD_REQUEST. */
 export function expectedOf(partition: string, options: KeyConditions): KeyCondition['expected'] | undefined {
   const { ifAbsent = false, ifVersion } = options;
@@ -43,7 +66,7 @@ export function expectedOf(partition: string, options: KeyConditions): KeyCondit
   }
   expectSerialPartition(partition, ifVersion === undefined ? 'ifAbsent' : 'ifVersion');
   if (typeof ifAbsent !== 'boolean')
-    throw new MendlogError('BAD_REQUEST', `ifAbsent is ${String(ifAbsent)}: expected true or false`);
+    throw new MendlogError('BAD_REQUEST', `ifAbsent is ${shown(ifAbsent)}: expected true or false`);
   if (ifVersion === undefined) return 'absent';
   if (ifAbsent)
     throw new MendlogError('BAD_REQUEST', 'ifAbsent and ifVersion cannot both hold: pass one of them');
@@ -62,7 +85,7 @@ export function expectedHeadOf(partition: string, options: HeadCondition): numbe
   if (Number.isSafeInteger(ifHead) && ifHead >= 0) return ifHead;
   throw new MendlogError(
     'BAD_REQUEST',
-    `ifHead is ${String(ifHead)}: expected a counter from head(), or a record's id`,
+    `ifHead is ${shown(ifHead)}: expected a counter from head(), or a record's id`,
   );
 }
 
@@ -71,6 +94,10 @@ function refuseUndefined(partition: string, options: object, name: string): void
   if (typeof options === 'object' && name in options && isSerialPartition(partition))
     throw new MendlogError(
       'BAD_REQUEST',
-      `${name} is undefined: give it a value, or leave it out for a plain write`,
+      `${name} is undefined: give it a value${name === 'ifVersion' ? ', or use ifAbsent for a key that does not exist' : ''}`,
     );
+}
+
+function shown(value: unknown): string {
+  return typeof value === 'string' ? JSON.stringify(value) : String(value);
 }

@@ -11,6 +11,16 @@ interface Pauses {
 const PAUSE: Backoff = { firstMs: 4, maxMs: 48 };
 const MODIFY_ATTEMPTS_MAX = 256;
 
+/** Returns the result of the function of `modify()`. Throws BAD_REQUEST for the results of its usual mistakes. */
+export function modifiedValue<Value>(value: Value): Value {
+  if (value !== undefined && !Number.isNaN(value)) return value;
+  const advice =
+    value === undefined
+      ? 'return the new value'
+      : 'an absent key is undefined, so give its parameter a default';
+  throw new MendlogError('BAD_REQUEST', `the function of modify() returned ${value}: ${advice}`);
+}
+
 export class KeyModifier {
   readonly #runtime: Pauses;
   /** The end of the last call for each key that has one in flight. */

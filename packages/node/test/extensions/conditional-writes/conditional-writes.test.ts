@@ -123,6 +123,14 @@ test("modify: one client's calls run in turn, and an error of the function write
   expect([add.mock.calls.length, await counters.head()]).toEqual([10, 10]);
 });
 
+test('modify: an abort lets the next call for the key run, even if the function never settles', async () => {
+  const counters = client.partition<number>('hung@serial');
+  const stop = new AbortController();
+  const hang = () => new Promise<number>(() => stop.abort(new RangeError('gave up')));
+  await expect(counters.modify('n', hang, { signal: stop.signal })).rejects.toThrow('gave up');
+  expect((await counters.modify('n', (n = 0) => n + 1)).value).toBe(1);
+});
+
 test('conditions: none is ignored', async () => {
   const [plain, serial] = [client.partition('plain'), client.partition('strict@serial')];
   const version = '1-0000000000000';
@@ -157,6 +165,14 @@ test('conditions: none is ignored', async () => {
     () => serial.writeAll([{ append: 1 }], untyped({ ifHead: 5 })),
     () => serial.writeAll([{ append: 1, ...untyped({ ifAbsent: true }) }]),
     () => serial.modify('k', () => 1, untyped({ ifAbsent: true })),
+    ...['ifMatch', 'version', 'expectedVersion', 'ifNotExists', 'idempotencyKey'].flatMap((name) => [
+      () => serial.put('k', 1, untyped({ [name]: version })),
+      () => serial.delete('k', untyped({ [name]: version })),
+      () => serial.modify('k', () => 1, untyped({ [name]: version })),
+    ]),
+    () => serial.put('k', 1, version as never),
+    () => serial.modify('k', (n) => Number(n) + 1),
+    () => serial.modify('k', () => undefined),
     () => serial.drop(untyped({ ifHead: 0 })),
   ];
   for (const call of misused)

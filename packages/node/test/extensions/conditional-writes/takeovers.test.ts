@@ -8,7 +8,7 @@ import { refusedWrite } from '@mendlog/core/quorum';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { all } from '@mendlog/test-support/collect';
 import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest';
-import { Conditions } from '../../../src/extensions/conditional-writes/conditional-writes.js';
+import { ConditionalWrites } from '../../../src/extensions/conditional-writes/conditional-writes.js';
 import { OwnedBallot } from '../../../src/extensions/conditional-writes/owned-ballot.js';
 import { PeerFeatures } from '../../../src/peers/peer-features.js';
 import { NodeCoordinator } from '../../../src/quorum/node-coordinator.js';
@@ -131,10 +131,13 @@ test('trims: without a working owner, as on a full disk, all batches but the las
 
 test('owners: rivals lose no update, and leave one empty state when they are idle', async () => {
   // Execute each call on the next node in turn.
-  const nodes: Conditions[] = [];
-  const { writeAllHere } = Conditions.prototype;
+  const nodes: ConditionalWrites[] = [];
+  const { writeAllHere } = ConditionalWrites.prototype;
   let calls = 0;
-  vi.spyOn(Conditions.prototype, 'writeAllHere').mockImplementation(function (this: Conditions, ...given) {
+  vi.spyOn(ConditionalWrites.prototype, 'writeAllHere').mockImplementation(function (
+    this: ConditionalWrites,
+    ...given
+  ) {
     if (!nodes.includes(this)) nodes.push(this);
     return writeAllHere.apply(nodes[calls++ % nodes.length] ?? this, given);
   });

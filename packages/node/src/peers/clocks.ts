@@ -75,7 +75,7 @@ export class Clocks {
       .withoutBackoff();
   }
 
-  /** The clock readings sent to peers.  */
+  /** The clock readings sent to peers. */
   get note(): ClockNote {
     const now = this.#reading();
     const correctionMs = this.#correctionAt(now);

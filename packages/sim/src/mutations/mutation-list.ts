@@ -525,7 +525,7 @@ export const MUTATIONS: readonly Mutation[] = [
   {
     name: 'rule-uses-own-clock',
     breaks: 'a rule judges ages by the clock of the leader',
-    change: { value: 'this.#options.runtime.wallMs()' },
+    change: { value: 'clocks.note.timeMs' },
     script: 'a rule keeps young records although the clock of the leader is ahead',
     invariants: ['I23'],
   },

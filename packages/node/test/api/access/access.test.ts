@@ -80,6 +80,7 @@ const ALLOWED: Readonly<Record<string, readonly (Operation | 'any' | 'nobody')[]
   'transfer.tokens': [],
   'transfer.founders': [],
   'transfer.lost': ['read'],
+  'transfer.lastRecords': ['read'],
   'transfer.loadTokens': [],
   'cluster.layout': ['any'],
   'cluster.health': ['any', 'nobody'],
@@ -178,6 +179,7 @@ const inputOf = (partitionId: string): Readonly<Record<string, object>> => ({
   'transfer.segments': { partition: partitionId, consistency: 'ONE', from: 1 },
   'transfer.load': { partition: partitionId, packed: encodePacked([]) },
   'transfer.tokens': { after: '' },
+  'transfer.lastRecords': { partition: partitionId, after: 0 },
   'transfer.founders': {},
   'transfer.lost': { partition: partitionId, range: rangeOfCounters({ from: 1, to: 1 }) },
   'transfer.loadTokens': { tokens: [] },
@@ -297,7 +299,7 @@ describe('access', () => {
             const [subject = '', name = ''] = call.split('.');
             const asked = Reflect.get(Reflect.get(connection.call, subject), name);
             const isQuery =
-              /\.(get|read|readEach|scan|tailEnd|head|heads|records|count|rows|entries|describe|segments|lost|founders|tokens|preview)$/.test(
+              /\.(get|read|readEach|scan|tailEnd|head|heads|records|count|rows|entries|describe|segments|lastRecords|lost|founders|tokens|preview)$/.test(
                 call,
               );
             const outcome = await codeOf(() =>

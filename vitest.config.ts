@@ -68,7 +68,10 @@ const files = testFiles().filter((file) => tiersOf(file).some((one) => tier === 
 const long = files.filter((file) => file.startsWith('tests/long/'));
 const system = files.filter((file) => file.startsWith('tests/system/'));
 const benchmarks = files.filter((file) => file.startsWith('bench/'));
-const plain = files.filter((file) => ![long, system, benchmarks].some((group) => group.includes(file)));
+const timed = files.filter((file) => file === 'tests/cluster/paused-nodes.slow.test.ts');
+const plain = files.filter(
+  (file) => ![long, system, benchmarks, timed].some((group) => group.includes(file)),
+);
 const isolated = plain.filter((file) => NEEDS_OWN_PROCESS.test(sourceOf(file)));
 const shared = plain.filter((file) => !isolated.includes(file));
 
@@ -87,6 +90,11 @@ const projects: TestProjectInlineConfiguration[] = [
   { test: { ...EXTERNAL, name: 'long', include: long, testTimeout: 600_000 } },
   {
     test: { ...COMMON, name: 'shared', include: shared, isolate: false },
+    plugins: [compiledSources, storageSources],
+  },
+  // This file pauses nodes for just under a limit, so it runs alone: the load of another file would lengthen the pauses.
+  {
+    test: { ...COMMON, name: 'timed', include: timed, sequence: { groupOrder: 2 } },
     plugins: [compiledSources, storageSources],
   },
 ];

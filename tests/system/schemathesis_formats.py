@@ -1,9 +1,10 @@
-"""Generates the string formats that only Mendlog's OpenAPI document has."""
+"""Generates the string formats that only Mendlog's OpenAPI document has, and states what its schemas cannot."""
 
 import re
 
 import schemathesis
 from hypothesis import strategies
+from schemathesis.openapi.checks import RejectedPositiveData
 
 schemathesis.openapi.format("time-zone", strategies.sampled_from(["UTC", "Europe/Berlin", "+05:30"]))
 schemathesis.openapi.format("line-pattern", strategies.sampled_from(["<time>|<user>|<_message>", "[<level>] <a>"]))
@@ -25,3 +26,16 @@ def filter_case(context, case):
     if not fields or not isinstance(log_format, dict):
         return True
     return not all(is_field_name(log_format.get(field)) for field in fields)
+
+
+@schemathesis.hook
+def filter_failure(context, failure, case, response):
+    """A condition may be false. It also needs a serial partition, and must agree with the request's other conditions."""
+    if not isinstance(failure, RejectedPositiveData):
+        return True
+    if response.status_code == 412:
+        return False
+    request = f"{case.path} {case.query} {case.headers} {case.body}"
+    has_condition = re.search(r"/api/(head|write-all)/|if-?(match|none-match|absent|version|head)", request, re.I)
+    is_about_it = re.search(r"@serial|If-(None-)?Match|if(Absent|Version|Head)", response.text)
+    return not (response.status_code == 400 and has_condition and is_about_it)

@@ -74,6 +74,7 @@ export class ConditionalWrites implements SerialPartitions {
   head(partition: string, caller: RequestCaller = LOCAL_CALLER, { empties = false } = {}): Promise<number> {
     const { peers } = this.#options;
     return rerouted(async () => {
+      expectSerialPartition(partition, 'head');
       const nodeId = this.#ownerOf(partition);
       if (nodeId === peers.self) return await this.headHere(partition, caller, { empties });
       return await peers

@@ -120,6 +120,21 @@ test.each<[string, Reports, string, string?]>([
   expect(asideReasonOf('a', REPLICAS, cluster)).toBe(reason);
 });
 
+test('coordinator: the replica that reaches both sides is chosen as soon as one side has lost its quorum', () => {
+  const silent = (to: string) => [{ to, state: 'silent' as const, latencyMs: 0, isAvoided: true }];
+  const links = { a: silent('b'), b: silent('a'), c: [] };
+  const coordinatorIfLostBy = (lost?: string) =>
+    chooseCoordinator(REPLICAS, {
+      isAlive: () => true,
+      isSuspected: () => false,
+      conditionOf: (id) => ({ links: links[id as 'a'], lagMs: 0 }),
+      blameOf: () => undefined,
+      isCut: () => false,
+      hasLostQuorum: (id) => id === lost,
+    });
+  expect([undefined, 'a', 'b'].map(coordinatorIfLostBy)).toEqual(['a', 'c', 'c']);
+});
+
 test('coordinator: a suspected replica is chosen only if there is no other', () => {
   const cluster = {
     isAlive: () => true,

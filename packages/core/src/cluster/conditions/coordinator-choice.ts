@@ -24,6 +24,8 @@ export interface ClusterConditions {
   isCut(from: string, to: string): boolean;
   /** Whether any node reports that the given node lacks records; see LinkCondition.isBehind. */
   isBehind?(nodeId: string): boolean;
+  /** Whether a node has announced that it cannot reach a majority of the cluster. */
+  hasLostQuorum?(nodeId: string): boolean;
   /** Whether a node has announced that it lacks a quorum, and its report with the details has yet to arrive. */
   isReportAwaited?(nodeId: string): boolean;
 }
@@ -100,9 +102,9 @@ function handicapOf(nodeId: string, replicas: ReplicaSet, cluster: ClusterCondit
   if (blame === 'reported' || condition?.isReconnecting) return 'hard to reach';
   // Ignore a report from a node that itself lacks reliable links to a majority of these replicas.
   const isAvoidedBy = (other: string): boolean =>
-    cluster.isCut(other, nodeId) && hasMajority(cluster.conditionOf(other), replicas, isUnreliable);
+    countsAsCut(other, nodeId, cluster) && hasMajority(cluster.conditionOf(other), replicas, isUnreliable);
   const isMissed = (other: string): boolean =>
-    cluster.isCut(nodeId, other) &&
+    countsAsCut(nodeId, other, cluster) &&
     isReachedByTheRest(
       other,
       replicas.filter((id) => id !== nodeId),
@@ -110,6 +112,16 @@ function handicapOf(nodeId: string, replicas: ReplicaSet, cluster: ClusterCondit
     );
   const sound = replicas.filter((other) => cluster.blameOf(other) !== 'lossy');
   return sound.some((other) => isAvoidedBy(other) || isMissed(other)) ? 'hard to reach' : 'none';
+}
+
+/**
+ * Whether a link is cut, or is broken and one of its ends has lost its quorum. The loss has already moved the
+ * coordinator, which would otherwise move back until the link is cut.
+ */
+function countsAsCut(from: string, to: string, cluster: ClusterConditions): boolean {
+  if (cluster.isCut(from, to)) return true;
+  const hasLostQuorum = cluster.hasLostQuorum?.(from) || cluster.hasLostQuorum?.(to);
+  return hasLostQuorum === true && isBroken(linkTo(cluster.conditionOf(from), to));
 }
 
 /**

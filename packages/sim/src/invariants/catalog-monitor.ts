@@ -125,6 +125,9 @@ export class CatalogMonitor {
 
   inSync(disk: Disk): void {
     const id = this.#cluster.machines.find((machine) => machine.disk === disk)?.id ?? '';
+    // A joining store belongs to a new member, which has promised nothing, even if it reuses a former member's ID.
+    if (this.#cluster.membership.move?.stores.includes(disk.meta.storeId))
+      for (const { sharedBallots } of this.#logs.values()) sharedBallots.delete(id);
     for (const [partition, { sharedBallots }] of this.#logs)
       if (ballotOf(disk, partition) < (sharedBallots.get(id) ?? 0))
         this.#violated(

@@ -28,11 +28,11 @@ export const REGRESSION_SCRIPTS: Scripts = {
     recordOf(await client.put('key'));
     s.cut('a', 'bc');
     // While no other node responds, the client cannot abandon a, and so receives its error.
-    const restore = s.cluster.network.cut(['client1=>b', 'client1=>c']);
+    const probes = s.hold('bc', 'requests', 'cluster.layout');
     const read = client.get('key');
     await s.until('a has given up on its peers', () => ![...'bc'].some((id) => peersOf(s, 'a').isAlive(id)));
     await s.sleep(50);
-    restore();
+    probes.release();
     const { outcome } = await read;
     s.expect('I24', outcome === 'ok', 'a get fails although b and c have a quorum');
   },

@@ -20,7 +20,10 @@ import { ScriptedClient } from './scripted-client.js';
 export type Scripts = Readonly<Record<string, (world: World) => Promise<void>>>;
 
 export type Settings = Partial<Omit<Scenario, 'node'>> & { readonly node?: Partial<Scenario['node']> };
-export type CallName = `peer.${keyof NodeHandlers['peer']}` | `batches.${keyof NodeHandlers['batches']}`;
+export type CallName =
+  | `peer.${keyof NodeHandlers['peer']}`
+  | `batches.${keyof NodeHandlers['batches']}`
+  | 'cluster.layout';
 /** Runs instead of a handler. `serve` calls the handler. */
 export type Interceptor = (serve: () => Promise<unknown>, input: never) => Promise<unknown>;
 
@@ -99,7 +102,7 @@ export class ScriptedCluster implements WorkloadContext {
     const watch = monitors.serving.bind(monitors);
     monitors.serving = (machine, handlers) => {
       watch(machine, handlers);
-      for (const group of ['peer', 'batches'] as const)
+      for (const group of ['peer', 'batches', 'cluster'] as const)
         this.#interpose(`${machine.id} ${group}`, handlers[group]);
     };
     this.monitors = monitors;

@@ -630,17 +630,12 @@ export class Partition<T, Input = never> {
   #send(writes: readonly AtomicWrite<T | Input>[], options: WriteAllOptions): Promise<WriteResult[]> {
     const { codec, conditional, pool } = this.#options;
     const { level, signal } = this.#how(options);
-    const drafts = atomicDrafts(this.name, writes, {
+    const { drafts, conditions, ifHead } = atomicDrafts(this.name, writes, {
       encode: (value) => Buffer.from(encoded(codec, value)),
       appendDraft: (value) => newAppendDraft(pool.runtime, this.name, value),
     });
-    return conditional.write({
-      ...drafts,
-      partition: this.name,
-      idempotencyKey: options.idempotencyKey,
-      level,
-      signal,
-    });
+    const { idempotencyKey } = options;
+    return conditional.write({ partition: this.name, drafts, conditions, ifHead, idempotencyKey, level, signal });
   }
 
   #write(draft: Draft, how: WriteHow): Promise<WriteResult> {

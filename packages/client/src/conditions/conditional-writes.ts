@@ -82,10 +82,9 @@ export class ConditionalWrites {
   }
 
   async #retried(request: ConditionalRequest, bounds: WriteBounds): Promise<WriteResult[]> {
-    const { partition, drafts, conditions, ifHead, idempotencyKey, level, signal } = request;
+    const { partition, drafts, idempotencyKey, signal } = request;
     const areAppends = !drafts.some(draftHasPutKey);
     const attemptsMax = areAppends || idempotencyKey !== undefined ? Number.POSITIVE_INFINITY : 1;
-    const how = { conditions, ifHead, idempotencyKey, consistency: level };
     const { runtime, timeoutMs } = this.#pool;
     /** The time after which no node starts any of the sends with an unknown outcome. */
     let expiryMs = Number.NEGATIVE_INFINITY;
@@ -95,7 +94,7 @@ export class ConditionalWrites {
       const group = { partition, drafts: areAppends ? draftsOfAttempt(drafts, send.attempt) : drafts, floor };
       const isLastSend = runtime.now() >= expiryMs;
       try {
-        return await this.#sendOnce({ group, how: { ...how, headMax } }, signal);
+        return await this.#sendOnce({ group, how: wireOptions(request, headMax) }, signal);
       } catch (thrown) {
         const error = toMendlogError(thrown);
         if (bounds.isOutdatedBy(error)) continue;
@@ -139,6 +138,18 @@ export class ConditionalWrites {
       return withRepeat({ version: formatVersion({ counter: id, origin }), id, acks }, repeat);
     });
   }
+}
+
+/** The options that are set. Unset ones would be sent too, and both sides would pay for their names. */
+function wireOptions(request: ConditionalRequest, headMax: number | undefined): WireWrite['how'] {
+  const { conditions, ifHead, idempotencyKey, level } = request;
+  const how: { -readonly [Name in keyof WireWrite['how']]: WireWrite['how'][Name] } = {};
+  if (conditions !== undefined) how.conditions = conditions;
+  if (ifHead !== undefined) how.ifHead = ifHead;
+  if (headMax !== undefined) how.headMax = headMax;
+  if (idempotencyKey !== undefined) how.idempotencyKey = idempotencyKey;
+  if (level !== undefined) how.consistency = level;
+  return how;
 }
 
 /** Whether the condition that a conflict names can never hold again, because heads and versions only rise. */

@@ -56,10 +56,11 @@ export function expectNotBallots(partition: string): void {
     throw new MendlogError('BAD_REQUEST', `${partition} is internal, and cannot be changed`);
 }
 
+const FULL_VERSION = new RegExp(`^[1-9][0-9]{0,15}-${ORIGIN_PATTERN.source.slice(1)}`);
+
 /** Whether the value is a full version. A counter is not enough for a condition, because a restore reuses counters. */
 export function isExpectedVersion(version: unknown): version is string {
-  const [, origin = ''] = (typeof version === 'string' && /^[1-9][0-9]{0,15}-(.+)$/.exec(version)) || [];
-  return ORIGIN_PATTERN.test(origin);
+  return typeof version === 'string' && FULL_VERSION.test(version);
 }
 
 /** Whether a key with this version, or an absent one, is in the expected state. */

@@ -1,4 +1,4 @@
-// The file patterns of `mendlog ship`, with backslashes in names and with Windows root paths.
+// The file patterns of `mendlog ship`, with special characters in names and with Windows root paths.
 import { mkdirSync, realpathSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, relative, win32 } from 'node:path';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
@@ -25,6 +25,58 @@ test.runIf(process.platform !== 'win32').each([
   symlinkSync('a\\x2db', join(root, 'link'));
   const { names } = matchPatterns([join(root, pattern)], new Unreadable());
   expect([...names.keys()].map((path) => relative(root, path)).sort()).toEqual(expected);
+});
+
+/** Creates the files, and returns those that each pattern matches. */
+function matchesAmong(files: readonly string[], patterns: readonly string[]): string[][] {
+  using folder = temporaryFolder();
+  const root = realpathSync(folder.path);
+  for (const file of files) {
+    mkdirSync(join(root, file, '..'), { recursive: true });
+    writeFileSync(join(root, file), '');
+  }
+  return patterns.map((pattern) => {
+    const { names } = matchPatterns([join(root, pattern)], new Unreadable());
+    return [...names.keys()].map((path) => relative(root, path)).sort();
+  });
+}
+
+const ORDINARY = [...'!"#$%&\'()+,-.:;<=>@^_`|~ '].flatMap((one) => [
+  `a${one}b`,
+  `${one}(a)`,
+  `a${one}${one}`,
+]);
+const DECOYS = ['a', 'b', 'ab', 'aab'];
+
+test.runIf(process.platform !== 'win32')(
+  'ship: only the documented characters are special in a pattern',
+  () => {
+    const names = [...ORDINARY.filter((name) => !name.startsWith('.')), 'Shop (prod)', '(a|b)', '"a"'];
+    const files = [...names, ...DECOYS].map((name) => `x/${name}/${name}.log`);
+    for (const form of ['x/NAME/*.log', '*/NAME/*.log', '**/NAME.l?g', '{x,y}/*/NAME.[k-m]og']) {
+      const patterns = names.map((name) => form.replace('NAME', () => name));
+      expect(matchesAmong(files, patterns), form).toEqual(names.map((name) => [`x/${name}/${name}.log`]));
+    }
+  },
+);
+
+test.runIf(process.platform !== 'win32')('ship: a file or directory that exists is taken literally', () => {
+  const names = ['[ab]', '[a-c]', '[!a]', '{a,b}', 'a{1..3}', 'a[', 'a}', '!(a) [1] {2,3} +@'];
+  const files = [...names, ...DECOYS].map((name) => `${name}/${name}/${name}`);
+  for (const form of ['NAME/NAME/NAME', 'NAME/NAME/*', 'NAME/**', 'a/../NAME/*/*']) {
+    const patterns = names.map((name) => form.replaceAll('NAME', name));
+    expect(matchesAmong(files, patterns), form).toEqual(names.map((name) => [`${name}/${name}/${name}`]));
+  }
+});
+
+test.runIf(process.platform !== 'win32').each([
+  ['[ab]/*', ['a/1', 'b/1']],
+  ['[!a(*]/*', ['b/1']],
+  ['{a,c (d)}/?', ['a/1', 'c (d)/1']],
+  ['c \\(d\\)/*', ['c (d)/1']],
+  ['*/?', ['*/1', 'a/1', 'b/1', 'c (d)/1']],
+])('ship: the pattern %s matches %j', (pattern, expected) => {
+  expect(matchesAmong(['*/1', 'a/1', 'b/1', 'c (d)/1'], [pattern])).toEqual([expected]);
 });
 
 const WINDOWS_FILES = ['C:\\', 'D:\\', '\\\\server\\share\\', '\\\\?\\C:\\'].flatMap((root) =>

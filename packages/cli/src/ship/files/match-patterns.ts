@@ -4,7 +4,6 @@
  */
 import { accessSync, constants, existsSync, readdirSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, posix, resolve, sep } from 'node:path';
-import { isDynamicPattern } from 'tinyglobby';
 import { type Entry, glob } from './glob.js';
 import { formerNames } from './rotated-names.js';
 import type { Unreadable } from './unreadable.js';
@@ -90,6 +89,6 @@ function entriesOf(directory: string): Entry[] {
 /** The directories that a pattern leads through. */
 function directoriesOf(pattern: string): string[] {
   const parent = posix.dirname(pattern);
-  if (!isDynamicPattern(parent)) return [parent];
+  if (!/[*?[{]/.test(parent) || (!parent.includes('*') && existsSync(parent))) return [parent];
   return [...directoriesOf(parent), ...glob(parent, { onlyDirectories: true })];
 }

@@ -1,4 +1,5 @@
 // The partition name that `mendlog ship` derives from a file name with the `{name}` placeholder.
+import { basename, join } from 'node:path';
 import { checkPartitionName } from '@mendlog/core';
 import { expect, test } from 'vitest';
 import { logName, partitionFor } from '../src/ship/files/partition-names.js';
@@ -10,9 +11,47 @@ test.each([
   ['web-1', ['web-1', 'web-1.log']],
   ['10.0.0.1', ['10.0.0.1', '10.0.0.1.log']],
   ['shop.error', ['shop.error.log']],
+  ['web-20261399-a', ['web-20261399-a.log']],
+  ['3f20261228ab', ['3f20261228ab.log']],
   ['my_app__', ['my app$&.log']],
 ])('ship: {name} is %s for %j', (name, files) => {
   expect(new Set(files.map(partitionOf))).toEqual(new Set([name]));
+});
+
+const DATES = ['2026-12-28', '20261228', '2026_12_28', '2026.12.28', '28-12-2026', '12-28-2026'];
+const STAMPS = DATES.flatMap((date) =>
+  ['', '-14', 'T14-01-02', '_140102', 'T14:01:02.250Z', ' 14.01'].map((time) => date + time),
+);
+
+test.each([
+  ['DATE-error.log', 'error'],
+  ['DATE_error.log.1.gz', 'error'],
+  ['DATE.error.json', 'error'],
+  ['[DATE] error.log', 'error'],
+  ['DATE-2fa.log', '2fa'],
+  ['shop-DATE-error.log', 'shop-error'],
+  ['shop.DATE.error.log', 'shop.error'],
+  ['web-1-DATE.log', 'web-1'],
+  ['errorDATE.txt', 'error'],
+  ['error (DATE).log', 'error'],
+  ['error.log.DATE', 'error'],
+  ['DATE_DATE-error.log', 'error'],
+  ['DATE.log', 'shop'],
+  ['DATE', 'shop'],
+])('ship: {name} of shop/%s is %s for any form of date', (form, name) => {
+  const files = STAMPS.map((stamp) => form.replaceAll('DATE', stamp));
+  expect(files.filter((file) => logName(file, join('shop', file)) !== name)).toEqual([]);
+});
+
+test.each([
+  ['2026-12-28-10.0.0.1.log', '10.0.0.1'],
+  ['ip-10-0-11-12-2026-12-28-error.log', 'ip-10-0-11-12-error'],
+  ['logs/2026-12-28-1.log.gz', 'logs'],
+  ['2026-12-28-404.log', '404'],
+  ['2026-12-28/2026-12-28.log', 'log'],
+  ['/2026-12-28.log', 'log'],
+])('ship: {name} of %s is %s', (path, name) => {
+  expect(logName(basename(path), path)).toBe(name);
 });
 
 test('ship: any file name gives a valid partition of its own', () => {

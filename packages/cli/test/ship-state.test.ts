@@ -15,7 +15,7 @@ import { join, sep } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { type TemporaryFolder, temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { SteppedShipper } from './support/stepped-shipper.js';
+import { SteppedShipper, type Stored } from './support/stepped-shipper.js';
 
 let folder: TemporaryFolder;
 const at = (name: string): string => join(folder.path, name);
@@ -33,9 +33,9 @@ async function run(): Promise<string[]> {
 }
 
 /** The fixture has the logs in base64, and the positions with placeholders for the directory and the inodes. */
-function restoreReleased(hasSameInodes: boolean): void {
+function restoreReleased(release: string, hasSameInodes: boolean): void {
   const { logs, positions }: { logs: Record<string, string>; positions: object } = JSON.parse(
-    readFileSync(join(import.meta.dirname, 'fixtures/ship-bd029b3.json'), 'utf8'),
+    readFileSync(join(import.meta.dirname, `fixtures/ship-${release}.json`), 'utf8'),
   );
   // The shipper saves resolved paths.
   const directory = JSON.stringify(join(realpathSync.native(folder.path), sep)).slice(1, -1);
@@ -56,12 +56,34 @@ test.each([
 ])(
   'ship: the state of bd029b3 resumes without repeats (gunzip %s the upgrade, same inodes: %s)',
   async (when, isSame) => {
-    restoreReleased(isSame);
+    restoreReleased('bd029b3', isSame);
     if (when === 'after') expect(await run()).toEqual([]);
     writeFileSync(at('app.log.2'), gunzipSync(readFileSync(at('app.log.2.gz'))));
     rmSync(at('app.log.2.gz'));
     appendFileSync(at('app.log'), 'new\n');
     expect([await run(), await run()]).toEqual([['new'], []]);
+  },
+);
+
+test.each([true, false])(
+  'ship: files that c4149db has begun keep the date in their partition (same inodes: %s)',
+  async (isSame) => {
+    restoreReleased('c4149db', isSame);
+    for (const name of ['2026-12-28-error.log', '2026-12-28.log', '2026-12-29-error.log'])
+      appendFileSync(at(name), `new in ${name}\n`);
+    const stored: Stored[] = [];
+    for (const line of ['', 'after a restart\n']) {
+      appendFileSync(at('2026-12-28-error.log'), line);
+      using shipper = new SteppedShipper('app.{name}', [at('*.log')], at('state'));
+      await shipper.scan();
+      stored.push(...(await shipper.send()));
+    }
+    expect(stored.map(({ partition, line }) => `${partition}: ${line}`).sort()).toEqual([
+      'app.2026-12-28-error: after a restart',
+      'app.2026-12-28-error: new in 2026-12-28-error.log',
+      'app.2026-12-28: new in 2026-12-28.log',
+      'app.error: new in 2026-12-29-error.log',
+    ]);
   },
 );
 

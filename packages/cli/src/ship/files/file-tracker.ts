@@ -193,7 +193,7 @@ export class FileTracker implements Disposable {
       if (verdict !== 'new') continue;
       const name =
         (path === origin ? undefined : names.get(origin)) ??
-        logName(matches.names.get(origin) ?? matches.vacant.get(origin) ?? basename(origin));
+        logName(matches.names.get(origin) ?? matches.vacant.get(origin) ?? basename(origin), origin);
       const generation = new Generation(
         {
           origin,

@@ -50,7 +50,7 @@ export class Generation {
       hasEnded: _,
       ...main
     } = position;
-    this.name = name ?? logName(basename(origin));
+    this.name = name ?? logName(basename(origin), origin);
     this.holes = new Holes(holes, acknowledged);
     this.origin = origin;
     this.isOriginGuessed = isOriginGuessed;

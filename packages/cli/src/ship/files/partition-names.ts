@@ -1,17 +1,52 @@
 /** Partition names that contain the name of a log or of its directory, as in app.{dir}.{name}. */
-import { dirname, sep } from 'node:path';
+import { basename, dirname, sep } from 'node:path';
 import { crc32 } from 'node:zlib';
 import { unpacked } from './rotated-names.js';
 
 /** Matches a placeholder: {name} is the log's name, {dir} its directory, {dir2} the one above that, and so on. */
 export const PLACEHOLDER = /\{(?:name|dir([1-9])?)\}/g;
 const PARTITION_LENGTH_MAX = 200;
-const DATE = /(?<=.)[._-](19|20)\d\d-?[01]\d-?[0-3]\d([._T-][\d._:TZ-]*|\d{2,6})?$/;
+/** Matches a date at the end of a name, with any time or counter after it. */
+const FINAL_DATE = /(?<=.)[._-](19|20)\d\d-?[01]\d-?[0-3]\d([._T-][\d._:TZ-]*|\d{2,6})?$/;
 const EXTENSION = /(?<=.)(\.log([._-].*)?|\.[a-z]+([._-]\d+)?)$/is;
 
-/** A file's name without its extension, and without what a rotation adds. */
-export function logName(fileName: string): string {
-  return unpacked(fileName).replace(DATE, '').replace(EXTENSION, '').replace(DATE, '');
+const [YEAR, MONTH, DAY] = [
+  String.raw`(?:19|20)\d\d`,
+  '(?:0[1-9]|1[0-2])',
+  String.raw`(?:0[1-9]|[12]\d|3[01])`,
+];
+const ISO_DATE = separated(YEAR, MONTH, DAY);
+const LAST_YEAR = `(?!${ISO_DATE})${YEAR}`;
+const YEAR_LAST_DATE = `${separated(DAY, MONTH, LAST_YEAR)}|${separated(MONTH, DAY, LAST_YEAR)}`;
+/** Eight digits, unless they are a part of a longer word, such as a hexadecimal ID. */
+const COMPACT_DATE = `${YEAR}${MONTH}${DAY}(?![a-zA-SU-Z])`;
+const DATE = `(?:${ISO_DATE}|${YEAR_LAST_DATE}|${COMPACT_DATE})`;
+const ADDRESS = String.raw`\d+(?:\.\d+){3}`;
+/** A time of day, or a counter of one digit. */
+const TIME = String.raw`(?:[T ._-]?[0-2]\d(?:(?![._-]${DATE})[:._-]?[0-5]\d){0,2}(?:\.\d{3,9})?Z?|[._-]\d$)(?![\da-zA-Z])`;
+const STAMP = String.raw`[[(]?(?<!\d)${DATE}(?:(?![ ._-](?:${DATE}|${ADDRESS}))${TIME}|(?!\d))[\])]?`;
+/** Matches a date or a range of two, with their times, and captures the separators before and after it. */
+const DATES = new RegExp(`([ ._-]*)${STAMP}(?:[ ._-]+${STAMP})?([ ._-]*)`, 'g');
+
+/**
+ * A file's name without its extension, its date, and what a rotation adds. If nothing else is left, as of 2026-01-31.log,
+ * the log is named after the directory of `path`.
+ */
+export function logName(fileName: string, path = ''): string {
+  const stem = unpacked(fileName).replace(FINAL_DATE, '').replace(EXTENSION, '').replace(FINAL_DATE, '');
+  return withoutDates(stem) || withoutDates(basename(dirname(path))).replace(/^\.$/, '') || 'log';
+}
+
+/** Returns a regular expression for the parts of a date, with the same separator between all of them. */
+function separated(...parts: string[]): string {
+  return ['-', '_', '[.]'].map((separator) => parts.join(separator)).join('|');
+}
+
+/** Removes the dates from a name. Between two words, one separator stays. */
+function withoutDates(name: string): string {
+  return name.replace(DATES, (date: string, before: string, after: string, at: number) =>
+    at === 0 || at + date.length === name.length ? '' : before || after,
+  );
 }
 
 /**

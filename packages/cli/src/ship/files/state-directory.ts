@@ -31,7 +31,7 @@ export interface Position extends SavedFile {
    * Whether `origin` was derived from the name of an archive or a renamed file, so no logger is known to write there.
    */
   isOriginGuessed?: boolean | undefined;
-  /** The log's name, which replaces {name} in the partition name. */
+  /** The log's name, which replaces {name}. It is saved so that a file keeps its partition if the naming rules change. */
   name?: string;
   copies?: readonly SavedFile[] | undefined;
   holes?: readonly Range[] | undefined;

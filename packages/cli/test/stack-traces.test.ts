@@ -1,7 +1,9 @@
 // `mendlog ship --multiline auto`: the lines of a stack trace, and the parts of a split container log line, are
 // joined into one record.
 import { Seeded } from '@mendlog/core/conformance';
-import { expect, test } from 'vitest';
+import { replay, SEED } from '@mendlog/test-support/seed';
+import { describe, expect, test } from 'vitest';
+import { LineJoiner } from '../src/records/line-joiner.js';
 import { isStackFrame } from '../src/records/stack-traces.js';
 import { type CutOptions, cutRecords } from '../src/ship/files/cut-records.js';
 
@@ -114,6 +116,72 @@ test('multiline auto: lines between the parts of a split line stay in the file u
     `${TIME} stdout P a\n${TIME} stderr F level=warn\n${TIME} stderr F level=error\n`,
   );
   expect(cut(input, 'nothing')).toMatchObject({ records: [], bytes: 0 });
+});
+
+const STREAMS: Record<string, (stream: string, text: string, isPartial: boolean) => string> = {
+  cri: (stream, text, isPartial) => `${TIME} ${stream} ${isPartial ? 'P' : 'F'} ${text}`,
+  docker: (stream, text, isPartial) =>
+    JSON.stringify({ log: isPartial ? text : `${text}\n`, stream, time: TIME }),
+};
+
+describe.each(Object.entries(STREAMS))('multiline auto: overlapping split lines in %s', (_, wrap) => {
+  test('each is joined, in the order of first parts, and once across a restart at any byte', () => {
+    for (let seed = SEED; seed < SEED + 20; seed++) {
+      const random = new Seeded(seed);
+      const [lines, records]: [string[], string[]] = [[], []];
+      const streams = ['stdout', 'stderr'].map((name) => ({ name, unwritten: '' }));
+      while (records.length < 8 || streams.some(({ unwritten }) => unwritten !== '')) {
+        const stream = random.of(streams);
+        if (stream.unwritten === '') {
+          if (records.length >= 8) continue;
+          stream.unwritten = `{"order":${records.length}}`;
+          records.push(wrap(stream.name, stream.unwritten, false));
+        }
+        const part = stream.unwritten.slice(0, 1 + random.below(12));
+        stream.unwritten = stream.unwritten.slice(part.length);
+        lines.push(wrap(stream.name, part, stream.unwritten !== ''));
+      }
+      const file = Buffer.from(`${lines.join('\n')}\n`);
+      for (let stop = random.below(20); stop <= file.length; stop += 1 + random.below(20)) {
+        const before = cut(file.subarray(0, stop), 'nothing');
+        const after = cut(file.subarray(before.bytes));
+        expect([...before.records, ...after.records], replay('stack-traces', seed)).toEqual(records);
+      }
+    }
+  });
+
+  test('a stack trace stays with the split line that reports it', () => {
+    const lines = [
+      wrap('stdout', 're', true),
+      wrap('stderr', FAILED, true),
+      wrap('stdout', 'ply', false),
+      wrap('stderr', '!', false),
+      wrap('stderr', '\tat pay', false),
+    ];
+    expect(cut(Buffer.from(lines.join('\n'))).records).toEqual([
+      wrap('stdout', 'reply', false),
+      wrap('stderr', `${FAILED}!\n\tat pay`, false),
+    ]);
+  });
+
+  test.each([
+    { bound: '64 overlaps', part: 'x', heldMax: 65 },
+    { bound: '1 MiB', part: 'x'.repeat(100_000), heldMax: 5 },
+  ])('an endless chain of them is cut at $bound, and loses no text', ({ part, heldMax }) => {
+    const records: string[] = [];
+    const joiner = new LineJoiner('auto', (record) => records.push(Buffer.from(record).toString()));
+    joiner.add(Buffer.from(wrap('stdout', part, true)));
+    let [begun, held] = [1, 0];
+    for (; begun < 2 * heldMax; begun++) {
+      const [starting, ending] = begun % 2 === 1 ? ['stderr', 'stdout'] : ['stdout', 'stderr'];
+      if (records.length === 0) held = begun;
+      joiner.add(Buffer.from(wrap(starting, part, true)));
+      joiner.add(Buffer.from(wrap(ending, part, false)));
+    }
+    joiner.flush();
+    expect(held).toBe(heldMax);
+    expect(records.join('').replace(/[^x]+/g, '').length).toBe((2 * begun - 1) * part.length);
+  });
 });
 
 test('multiline auto: the lines of two containers or streams are never joined', () => {

@@ -1,8 +1,11 @@
 /**
  * Joins the lines of one event, such as a stack trace, into one record. A line that matches the pattern
  * starts a record, and the others continue it. Lines before the first match are records of their own.
- * With `auto`, stack-traces.ts decides, by the text inside a container's envelope. Lines of another stream that come
- * between the parts of a split line are reported right after the joined line.
+ * With `auto`, stack-traces.ts decides, by the text inside a container's envelope.
+ *
+ * Lines of another stream may come between the parts of a split line, and may be split too. The records that overlap in
+ * this way are reported together, in the order of their first lines. So the reported records always cover a prefix of
+ * the input, and a shipper can resume after them.
  *
  * A record also ends when it is full, or when a live input pauses. Its remaining lines then form the next.
  */
@@ -15,22 +18,28 @@ import { continueRecord, startRecord, type TraceState } from './stack-traces.js'
 export type Multiline = RegExp | 'auto';
 
 const LINES_MAX = 10_000;
-/** The most lines of other streams that may come between the parts of a split line. */
-const DEFERRED_LINES_MAX = 64;
+/** The most lines that may begin while a split line of another stream is incomplete, in one run of such overlaps. */
+const OVERLAPS_MAX = 64;
 /** How long a record waits for its next line, and for all its lines together. */
 const IDLE_MS_MAX = 1000;
 const WAIT_MS_MAX = 5000;
 
+interface PendingRecord {
+  readonly lines: ContainerLine[];
+  last: ContainerLine;
+  trace?: TraceState | undefined;
+}
+
 export class LineJoiner {
   readonly #firstLine: Multiline;
   readonly #onRecord: (record: Uint8Array, lineCount: number) => void;
-  #lines: ContainerLine[] = [];
-  /** The lines of other streams that wait for the rest of a split line. */
-  #deferred: Uint8Array[] = [];
-  /** Size of the record and the deferred lines as JSON strings, which is their largest stored form. */
+  /** The records that are not reported yet. There are several only if they overlap. */
+  #pending: PendingRecord[] = [];
+  #lineCount = 0;
+  #overlaps = 0;
+  /** Size of the pending lines as JSON strings, which is their largest stored form. */
   #storedBytes = 0;
   #waitedMs = 0;
-  #trace: TraceState | undefined;
   #hasMatched: boolean;
 
   /** Pass `hasMatched` to resume an input in which an earlier line has already matched `firstLine`. */
@@ -56,50 +65,34 @@ export class LineJoiner {
     const inner = this.#firstLine === 'auto' ? unwrapLine(bytes, text) : plainLine(bytes, text);
     // The two quotes that JSON.stringify() adds are as long as the escaped line break between joined lines.
     const storedBytes = Buffer.byteLength(JSON.stringify(text));
-    const fits = this.#storedBytes + storedBytes <= LIMITS.valueBytesMax;
-    if (fits && this.#interruptsSplitLine(inner) && this.#deferred.length < DEFERRED_LINES_MAX) {
-      this.#deferred.push(line);
-      this.#storedBytes += storedBytes;
-      return;
-    }
-    const isFirst = this.#firstLine === 'auto' ? !this.#continuesWith(inner) : this.#firstLine.test(text);
+    const own = this.#pending.findLast(({ last }) => last.source === inner.source);
+    const isFirst =
+      this.#firstLine === 'auto' ? own === undefined || !continues(own, inner) : this.#firstLine.test(text);
     this.#hasMatched ||= isFirst;
-    if (isFirst || !fits) this.flush();
-    this.#lines.push(inner);
+    const overlaps =
+      inner.source !== '' && !own?.last.isPartial && this.#pending.some(({ last }) => last.isPartial);
+    if (overlaps) this.#overlaps++;
+    const fits = this.#storedBytes + storedBytes <= LIMITS.valueBytesMax && this.#overlaps <= OVERLAPS_MAX;
+    if (!fits || (isFirst && !overlaps)) this.flush();
+    if (own === undefined || isFirst || !fits) this.#pending.push({ lines: [inner], last: inner });
+    else {
+      own.lines.push(inner);
+      own.last = inner;
+    }
     this.#storedBytes += storedBytes;
-    const isFull = this.#lines.length >= LINES_MAX || this.#storedBytes >= LIMITS.valueBytesMax;
-    if (isFull || !this.#hasMatched || (this.#deferred.length > 0 && !inner.isPartial)) this.flush();
+    const isFull = ++this.#lineCount >= LINES_MAX || this.#storedBytes >= LIMITS.valueBytesMax;
+    if (isFull || !this.#hasMatched) this.flush();
   }
 
-  #interruptsSplitLine({ source }: ContainerLine): boolean {
-    const last = this.#lines.at(-1);
-    return last?.isPartial === true && source !== '' && source !== last.source;
-  }
-
-  #continuesWith({ source, text, time = '' }: ContainerLine): boolean {
-    const last = this.#lines.at(-1);
-    if (last?.source !== source) return false;
-    if (last.isPartial) return true;
-    this.#trace = continueRecord(
-      this.#trace ?? startRecord(this.#lines.map((part) => part.text).join('')),
-      text,
-    );
-    // Also end the record at a long gap between the envelopes' timestamps, as a pause in a live input would.
-    return this.#trace !== undefined && !(Date.parse(time) - Date.parse(last.time ?? '') > WAIT_MS_MAX);
-  }
-
-  /** Reports all lines that have been added, so that the records so far cover a prefix of the input. */
+  /** Reports all lines that have been added. */
   flush(): void {
-    const [lines, deferred] = [this.#lines, this.#deferred];
-    this.#lines = [];
-    this.#deferred = [];
-    this.#trace = undefined;
+    const pending = this.#pending;
+    this.#pending = [];
+    this.#lineCount = 0;
+    this.#overlaps = 0;
     this.#storedBytes = 0;
     this.#waitedMs = 0;
-    if (lines.length === 0) return;
-    this.#onRecord(joinLines(lines), lines.length);
-    for (const line of deferred) this.add(line);
-    this.flush();
+    for (const { lines } of pending) this.#onRecord(joinLines(lines), lines.length);
   }
 
   /** Passes a live input through, and ends the current record when it has waited too long for that input. */
@@ -118,7 +111,7 @@ export class LineJoiner {
     try {
       for await (const batch of input) {
         cancel();
-        if (this.#lines.length > 0) this.#waitedMs += performance.now() - sinceMs;
+        if (this.#pending.length > 0) this.#waitedMs += performance.now() - sinceMs;
         if (this.#waitedMs >= WAIT_MS_MAX) this.flush();
         yield batch;
         sinceMs = performance.now();
@@ -128,4 +121,13 @@ export class LineJoiner {
       cancel();
     }
   }
+}
+
+/** Whether a line continues the latest record of its stream. Advances that record's `trace`. */
+function continues(record: PendingRecord, { text, time = '' }: ContainerLine): boolean {
+  const { lines, last } = record;
+  if (last.isPartial) return true;
+  record.trace = continueRecord(record.trace ?? startRecord(lines.map((part) => part.text).join('')), text);
+  // Also end the record at a long gap between the envelopes' timestamps, as a pause in a live input would.
+  return record.trace !== undefined && !(Date.parse(time) - Date.parse(last.time ?? '') > WAIT_MS_MAX);
 }

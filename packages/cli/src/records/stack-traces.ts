@@ -1,9 +1,11 @@
 /**
- * Recognizes the stack traces of Java, Python, Node.js, Go and PHP, and the untimed lines after a timestamped one.
+ * Recognizes the stack traces of Java, Python, Node.js, .NET, Go and PHP, the entries of a slow log, and the untimed
+ * lines after a timestamped one. A line with a level of its own starts a record, because a record has only one level.
  *
  * Whether a line continues a record depends only on that record. So a shipper that resumes at the start of any record
  * cuts the file as if it had never stopped.
  */
+import { levelRank } from './line-levels.js';
 
 /** Which part of a log message or stack trace a record's latest line is in. This decides which lines may follow. */
 type Phase =
@@ -17,7 +19,10 @@ type Phase =
   | 'chained'
   | 'location'
   | 'source'
-  | 'goroutines';
+  | 'goroutines'
+  | 'slow-time'
+  | 'slow-user'
+  | 'slow-statement';
 
 export interface TraceState {
   /** The start of the record's first line. */
@@ -42,12 +47,15 @@ const FRAME =
 const CAUSE =
   /^(?:Caused by|Wrapped by|Suppressed):|^Next [\w\\]+(?:Exception|Error)\b|^Next (?:Exception|Error):|^\[previous exception\]/;
 const FRAMES_TITLE = /^(?:(?:\[[^\]]+\] )?PHP )?Stack trace:\s*$|^\[stacktrace\]/;
-const FRAMES_END = /^["}\]][\s"{}[\]),]*$|^\.\.\. \d+ (?:more|common)|^Node\.js v\d|^Emitted 'error' event/;
+const FRAMES_END =
+  /^["}\]][\s"{}[\]),]*$|^--- End of |^\.\.\. \d+ (?:more|common)|^Node\.js v\d|^Emitted 'error' event/;
 const JAVA_EXCEPTION =
   /^(?:[a-z]\w*\.)+[\w$]*(?:Exception|Error|Throwable|Failure|Fault)[\w$]*(?::|$)|^(?:[a-z]\w*\.){2,}[A-Z][\w$]*(?::|$)/;
 /** Matches the first line of a java.util.logging entry, which has the time. The level and message are on the next. */
-const JAVA_HEADING = /^\w{3} \d\d, \d{4} [\d:]+\s[AP]M [\w$]+\.[\w.$]+ \S+$/;
-const EXCEPTION = /^(?:Uncaught |\[)?[\w\\.]*(?:Error|Exception)(?: \[\w+\])?(?::|$)/;
+const JAVA_HEADING =
+  /^(?:Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec) \d\d, \d{4} [\d:]+\s[AP]M (?:[\w$]+\.[\w.$]+ \S+|[a-z][\w.$]*)$/;
+const JAVA_LEVEL = /^[A-Z]+: /;
+const EXCEPTION = /^(?:Uncaught |\[)?[\w\\.]*(?:Error|Exception)(?: \[\w+\]| \(\w+\))?(?::|$)/;
 const TRACEBACK = /^(?:Traceback|Stack) \(most recent call last\):/;
 const CHAIN = /^(?:During handling of the above exception|The above exception was the direct cause)/;
 const RAISED = /^[A-Za-z_][\w.<>]*(?::|$)/;
@@ -57,6 +65,23 @@ const PANIC = /^(?:panic|fatal error): /;
 const GOROUTINE = /^goroutine \d+ (?:gp=.* )?\[|^runtime stack:|^\[signal SIG/;
 const GO_CALL = /^[\w./%~-]+\.\S+\(|^panic\(|^created by |^exit status \d|^\.\.\..*frames elided/;
 const INDENTED = /^(?:\s|$)/;
+/**
+ * Matches a line that is a part of another even if it reads like a level: one that is indented further than a level is
+ * ever padded, a stack frame, or a property of a printed object, such as `  error: 'timeout'`.
+ */
+const NESTED = /^(?:\t| {5}|\s*$| +at | {2,}[A-Za-z][a-z]+: )/;
+/** Matches the names of exceptions that are also names of levels. */
+const LEVEL_EXCEPTION = /^(?:Error|Warning): /;
+const JSON_OBJECT = /^\{\s*"/;
+
+/** The header lines of an entry in the slow log of MySQL or MariaDB, in order. An entry may start at any of them. */
+const SLOW_HEADERS: readonly { line: RegExp; phase: Phase }[] = [
+  { line: /^# Time: \d/, phase: 'slow-time' },
+  { line: /^# User@Host: /, phase: 'slow-user' },
+  { line: /^# Query_time: /, phase: 'slow-statement' },
+];
+/** Matches the line that the server writes to its slow log when it opens the file. */
+const SLOW_BANNER = /, Version: .* started with:$/;
 
 /** The state of a record that starts with this line. */
 export function startRecord(line: string): TraceState {
@@ -64,6 +89,8 @@ export function startRecord(line: string): TraceState {
   // An empty line or a complete JSON object takes no further lines, which would make the JSON invalid.
   if (first === '' || (first.startsWith('{') && line.trimEnd().endsWith('}')))
     return { first, phase: 'closed' };
+  const header = slowHeader(first);
+  if (header !== undefined) return { first, phase: header.phase };
   if (JAVA_HEADING.test(first)) return { first, phase: 'heading' };
   if (line.endsWith('(most recent call last):')) return { first, phase: 'traceback' };
   return { first, phase: openedBy(first)?.phase ?? nextPhase({ first, phase: 'text' }, first) ?? 'text' };
@@ -71,8 +98,36 @@ export function startRecord(line: string): TraceState {
 
 /** Returns a record's state after adding this line, or undefined if the line starts the next record. */
 export function continueRecord(state: TraceState, line: string): TraceState | undefined {
-  const phase = nextPhase(state, startOf(line));
-  return phase && { first: state.first, phase };
+  const start = startOf(line);
+  const phase = nextPhase(state, start);
+  if (phase === undefined || (mayHaveOwnLevel(state, start) && !mayJoinByLevel(state, line)))
+    return undefined;
+  return { first: state.first, phase };
+}
+
+/** Whether a line could be an event with a level, rather than a part that the record's syntax calls for. */
+function mayHaveOwnLevel({ phase }: TraceState, line: string): boolean {
+  if (NESTED.test(line) || (phase === 'heading' && JAVA_LEVEL.test(line))) return false;
+  if (phase === 'traceback' || phase === 'location' || phase === 'source')
+    return !line.startsWith('  ') && !LEVEL_EXCEPTION.test(line);
+  return !(isSlowEntry(phase) && /^(?:# |SET timestamp=| +\w+=)/.test(line));
+}
+
+/**
+ * Whether a line's level allows it to continue a record. It does if there is none, or if the line is an exception, such
+ * as `Error: timeout`, and the record's level is at least as high.
+ */
+function mayJoinByLevel({ first }: TraceState, line: string): boolean {
+  const rank = levelRank(line);
+  return rank === 0 || (EXCEPTION.test(startOf(line)) && levelRank(first) >= rank);
+}
+
+function slowHeader(line: string): (typeof SLOW_HEADERS)[number] | undefined {
+  return line.startsWith('# ') ? SLOW_HEADERS.find((header) => header.line.test(line)) : undefined;
+}
+
+function isSlowEntry(phase: Phase): boolean {
+  return phase.startsWith('slow-');
 }
 
 function startOf(line: string): string {
@@ -81,8 +136,14 @@ function startOf(line: string): string {
 
 function nextPhase({ first, phase }: TraceState, line: string): Phase | undefined {
   if (phase === 'traceback' && line.startsWith('  ')) return phase;
-  if (phase === 'heading' && /^[A-Z]+: /.test(line)) return 'text';
+  if (phase === 'heading' && JAVA_LEVEL.test(line)) return 'text';
   if (phase === 'closed' || ENTRY.test(line)) return undefined;
+  const header = slowHeader(line);
+  if (header !== undefined) {
+    const isLater = SLOW_HEADERS.slice(0, SLOW_HEADERS.indexOf(header)).some((one) => one.phase === phase);
+    return isLater ? header.phase : undefined;
+  }
+  if (isSlowEntry(phase)) return SLOW_BANNER.test(line) ? undefined : phase;
   if (phase === 'location') return 'source';
   if (phase === 'traceback' && RAISED.test(line)) return 'raised';
   if (phase === 'goroutines' && GO_CALL.test(line)) return phase;
@@ -98,7 +159,7 @@ function nextPhase({ first, phase }: TraceState, line: string): Phase | undefine
     return phase === 'chained' || (phase === 'text' && opened.follows(first)) ? opened.phase : undefined;
   // The further lines of a message differ from log lines in having no time.
   const mayBelong = phase === 'exception' || phase === 'raised' || !OTHER_ENTRY.test(line);
-  if (mayBelong && STAMPED.test(first) && !STAMPED.test(line) && !line.startsWith('{"')) return phase;
+  if (mayBelong && STAMPED.test(first) && !STAMPED.test(line) && !JSON_OBJECT.test(line)) return phase;
   return phase === 'exception' && /^Require stack:|^[-+] /.test(line) ? phase : undefined;
 }
 
@@ -110,7 +171,11 @@ const OPENINGS: readonly { line: RegExp; phase: Phase; follows: (first: string) 
   { line: TRACEBACK, phase: 'traceback', follows: () => true },
   { line: JAVA_EXCEPTION, phase: 'exception', follows: () => true },
   { line: EXCEPTION, phase: 'exception', follows: (first) => ALARMING.test(first) || !ROUTINE.test(first) },
-  { line: /^Exception in thread "/, phase: 'exception', follows: (first) => ALARMING.test(first) },
+  {
+    line: /^Exception in thread "|^Unhandled exception\. /,
+    phase: 'exception',
+    follows: (first) => ALARMING.test(first),
+  },
   { line: LOCATION, phase: 'location', follows: (first) => ALARMING.test(first) },
   { line: PANIC, phase: 'goroutines', follows: (first) => ALARMING.test(first) },
 ];

@@ -1,0 +1,42 @@
+/** Finds the level of a line with the reader that queries use, so that joining and querying agree about it. */
+import { encodeFrame, LIMITS, packItems, VERSION_LOWEST } from '@mendlog/core';
+import { type CompiledQuery, planQuery, readingOf } from '@mendlog/query';
+import { loadMatcher } from '@mendlog/query/matcher';
+
+const LEVELS = ['trace', 'debug', 'info', 'warn', 'error', 'fatal'];
+const VERSION = { ...VERSION_LOWEST, counter: 1 };
+
+/**
+ * Matches a line of words, and captures the first. With no time, bracket, object or column, such a line has no header
+ * but that word, which therefore decides its level.
+ */
+const PLAIN_LINE = /^([A-Za-z][\w.$]{0,100}:? )(?!.*(?:[[{|\p{Cc}]|\d:\d))/su;
+const FIRST_WORDS_MAX = 1000;
+
+/** The ranks of plain lines, by their first word. A call of the reader costs more than all other work on a line. */
+const ranksByFirstWord = new Map<string, number>();
+/** For each level, a filter for that level and the higher ones. Many logs never need them, so they load on first use. */
+let filters: readonly CompiledQuery[] | undefined;
+
+/** Returns the rank of a line's level, from 1 for trace to 6 for fatal, or 0 if it has none. */
+export function levelRank(line: string): number {
+  const word = PLAIN_LINE.exec(line)?.[1];
+  if (word === undefined) return readRank(line);
+  if (ranksByFirstWord.size >= FIRST_WORDS_MAX) ranksByFirstWord.clear();
+  const rank = ranksByFirstWord.get(word) ?? readRank(`${word}text`);
+  ranksByFirstWord.set(word, rank);
+  return rank;
+}
+
+function readRank(line: string): number {
+  filters ??= compileFilters();
+  const value = Buffer.from(line).subarray(0, LIMITS.valueBytesMax);
+  const frames = packItems('', [encodeFrame({ version: VERSION, timeMs: 0, value })]);
+  const above = filters.findIndex((filter) => filter.match(frames).positions.length === 0);
+  return above === -1 ? LEVELS.length : above;
+}
+
+function compileFilters(): CompiledQuery[] {
+  const matcher = loadMatcher();
+  return LEVELS.map((level) => matcher.compilePlan(planQuery(`_level:>=${level}`)).on('', readingOf({})));
+}

@@ -36,6 +36,8 @@ const EXAMINED_LENGTH = 300;
 const STAMPED = /^.{0,60}?\d:\d\d:\d\d/;
 const ENTRY =
   /^ {0,4}\[?(?:(?:TRACE|DEBUG|INFO|WARN|WARNING|ERROR|FATAL|CRITICAL)\b|[\d/.-]{6,10}[T ]\d\d?:\d\d)/;
+/** Matches a line of koa-logger, which indents all of them. */
+const KOA_ENTRY = /^ +(?:<--|-->|xxx|-x-) [A-Z]+ /;
 /** Matches a log line that has no time of day near its start, but has a level, a Unix time, or an HTTP request. */
 const OTHER_ENTRY =
   /^\[?(?:debug|info|warn|warning|error|fatal)[\]:]|(?:^| )(?:level|lvl|ts|time)=|^\[?1\d{9}|^<\d+>|\b(?:GET|POST|PUT|PATCH|DELETE|HEAD|OPTIONS) +\/\S* .{0,20}?\b[1-5]\d\d\b|\bCompleted \d{3} /;
@@ -137,7 +139,7 @@ function startOf(line: string): string {
 function nextPhase({ first, phase }: TraceState, line: string): Phase | undefined {
   if (phase === 'traceback' && line.startsWith('  ')) return phase;
   if (phase === 'heading' && JAVA_LEVEL.test(line)) return 'text';
-  if (phase === 'closed' || ENTRY.test(line)) return undefined;
+  if (phase === 'closed' || ENTRY.test(line) || KOA_ENTRY.test(line)) return undefined;
   const header = slowHeader(line);
   if (header !== undefined) {
     const isLater = SLOW_HEADERS.slice(0, SLOW_HEADERS.indexOf(header)).some((one) => one.phase === phase);

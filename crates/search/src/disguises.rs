@@ -1,9 +1,10 @@
-//! Finds two rare ways in which stored bytes hide words. Every search has to rule them out, so it takes one
+//! Finds three rare ways in which stored bytes hide words. Every search has to rule them out, so it takes one
 //! pass.
 
 use wide::bytemuck::cast;
 use wide::{u8x16, u16x8};
 
+use crate::octal;
 use crate::readable::ESCAPE;
 
 const CHUNK_BYTES: usize = 64;
@@ -12,6 +13,8 @@ const CHUNK_BYTES: usize = 64;
 pub struct Disguises {
     /// The text contains terminal control sequences, such as colour codes.
     pub has_colours: bool,
+    /// The text contains what may be an escape of rsyslog, such as `#012`.
+    pub has_octals: bool,
     /// The text contains a `MESSAGE` field that is an array, which is how journalctl writes a message with
     /// control characters.
     pub has_byte_message: bool,
@@ -41,6 +44,7 @@ impl Disguises {
     fn examine(&mut self, text: &[u8], at: usize) {
         match &text[at..] {
             [ESCAPE, b'[' | b'(', ..] => self.has_colours = true,
+            rest @ [b'#', ..] => self.has_octals |= octal::leading(rest).is_some(),
             [b'S', b'A', b'G', b'E', rest @ ..] if text[..at].ends_with(b"MES") => {
                 let mut marks = rest.iter().filter(|&&byte| byte > b' ' && byte != b'\\');
                 self.has_byte_message |= b"\":[".iter().all(|byte| marks.next() == Some(byte));
@@ -50,10 +54,12 @@ impl Disguises {
     }
 }
 
-/// Marks each escape character, and the second S of each `MESSAGE`: either its `SS` or its `SA` is at an even
+/// Marks each escape character and `#`, and the second S of each `MESSAGE`: either its `SS` or its `SA` is at an even
 /// offset.
 #[inline(always)]
 fn candidates(bytes: u8x16) -> u8x16 {
     let is_pair = |pair: &[u8; 2]| cast::<_, u16x8>(bytes).simd_eq(u16x8::splat(u16::from_ne_bytes(*pair)));
-    bytes.simd_eq(u8x16::splat(ESCAPE)) | cast::<_, u8x16>(is_pair(b"SS") | is_pair(b"SA"))
+    bytes.simd_eq(u8x16::splat(ESCAPE))
+        | bytes.simd_eq(u8x16::splat(b'#'))
+        | cast::<_, u8x16>(is_pair(b"SS") | is_pair(b"SA"))
 }

@@ -12,6 +12,7 @@ mod documents;
 mod doubt;
 mod durations;
 mod envelopes;
+mod half_day;
 mod header;
 mod layout;
 mod layouts;
@@ -29,7 +30,8 @@ mod words;
 mod zones;
 
 use crate::fields::{Fields, Source, Span};
-use crate::readable::{ESCAPE, without_colours};
+use crate::octal::{self, Certainty};
+use crate::readable::{may_have_colours, without_colours};
 use doubt::Doubt;
 pub use durations::DURATION;
 use layouts::Body;
@@ -72,7 +74,7 @@ pub fn is_layout_field(name: &[u8]) -> bool {
 /// of the raw line in `fields`.
 pub fn detect(line: &[u8], fields: &mut Fields) -> (Event, Span) {
     let raw = fields.store(line);
-    if memchr::memchr(ESCAPE, line).is_none() {
+    if !may_have_colours(line) {
         return (read_record(Source { bytes: line, start: raw.start }, fields), raw);
     }
     fields.trace.has_colours = true;
@@ -179,6 +181,8 @@ fn read_text(line: Source, fields: &mut Fields, depth: usize) -> Event {
     if matches!(body, Some(Body::SlowQuery)) {
         documents::read_slow_query(line, fields, &mut event);
     }
+    let decoded = (event.format == "syslog").then(|| octal::decoded(rest.bytes, Certainty::Likely)).flatten();
+    let rest = decoded.as_deref().map_or(rest, |bytes| Source { bytes, start: fields.store(bytes).start });
     let header = first..fields.list.len();
     let event = read_body(event, body, [line, rest], fields, depth);
     Holder::Record.protect(fields, header, None);

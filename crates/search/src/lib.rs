@@ -26,6 +26,7 @@ mod json;
 mod needle;
 mod number;
 mod occurrences;
+mod octal;
 mod pattern;
 mod phrase;
 mod pipe;

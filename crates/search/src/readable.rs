@@ -1,18 +1,25 @@
-//! The readable form of a text: without terminal colours, and with the escapes of JSON and of `key="value"`
-//! inside it decoded. A container runtime puts an application's JSON line into a string, or behind a prefix.
-//! Terms match either form.
+//! The readable form of a text: without terminal colours, and with the escapes of rsyslog, of JSON and of
+//! `key="value"` inside it decoded. A container runtime puts an application's JSON line into a string, or
+//! behind a prefix. Terms match either form.
 
-use memchr::{memchr, memchr_iter, memchr2};
+use memchr::{memchr_iter, memchr2, memchr2_iter, memchr3};
 
 use crate::escapes::{Decoded, has_backslash};
 use crate::json::Cursor;
+use crate::octal::{self, Certainty};
 
 pub const ESCAPE: u8 = 0x1b;
 /// Maximum number of levels of JSON within JSON that are decoded.
 const LEVELS_MAX: usize = 3;
 
 pub fn may_differ(text: &[u8]) -> bool {
-    memchr2(ESCAPE, b'\\', text).is_some()
+    memchr3(ESCAPE, b'\\', b'#', text)
+        .is_some_and(|at| memchr2(ESCAPE, b'\\', &text[at..]).is_some() || octal::has_escape(text))
+}
+
+/// Whether `without_colours` may change the text.
+pub fn may_have_colours(text: &[u8]) -> bool {
+    memchr2_iter(ESCAPE, b'#', text).any(|at| text[at] == ESCAPE || sequence_length(&text[at..]).is_some())
 }
 
 /// Returns the text with its escapes decoded and terminal colours removed, or `None` if that changes nothing.
@@ -21,6 +28,7 @@ pub fn readable(text: &[u8]) -> Option<Vec<u8>> {
         return None;
     }
     let result = without_colours(&unescaped(text, LEVELS_MAX));
+    let result = octal::decoded(&result, Certainty::Possible).unwrap_or(result);
     (result.len() < text.len()).then_some(result)
 }
 
@@ -60,20 +68,28 @@ fn find_object(text: &[u8], quote: &[u8]) -> Option<usize> {
 }
 
 /// Removes the control sequences of ECMA-48 (`ESC [`, parameters, and a letter), and the `ESC ( B` of
-/// `tput sgr0`.
+/// `tput sgr0`. Where rsyslog has written `#033` for `ESC`, removes only those that come with colours.
 pub fn without_colours(mut text: &[u8]) -> Vec<u8> {
     let mut out = Vec::with_capacity(text.len());
-    while let Some(at) = memchr(ESCAPE, text) {
-        let length = sequence_length(&text[at + 1..]);
+    while let Some(at) = memchr2(ESCAPE, b'#', text) {
+        let length = sequence_length(&text[at..]);
         out.extend_from_slice(&text[..at + usize::from(length.is_none())]);
-        text = &text[at + 1 + length.unwrap_or(0)..];
+        text = &text[at + length.unwrap_or(1)..];
     }
     out.extend_from_slice(text);
     out
 }
 
 fn sequence_length(text: &[u8]) -> Option<usize> {
-    let rest = text.strip_prefix(b"[").or(text.strip_prefix(b"("))?;
+    let ([ESCAPE, b'[' | b'(', rest @ ..] | [b'#', b'0', b'3', b'3', b'[' | b'(', rest @ ..]) = text else {
+        return None;
+    };
     let parameters = rest.iter().position(|byte| !matches!(byte, b'0'..=b'?'))?;
-    rest[parameters].is_ascii_alphabetic().then_some(parameters + 2)
+    let is_end = match rest[parameters..] {
+        [letter, ..] if text[0] == ESCAPE => letter.is_ascii_alphabetic(),
+        [b'm' | b'K', ..] => text[4] == b'[',
+        [b'B', b'#', ..] => true,
+        _ => false,
+    };
+    is_end.then_some(text.len() - rest.len() + parameters + 1)
 }

@@ -11,6 +11,7 @@ use crate::fields::{Source, Span};
 use crate::json::{Cursor, Leaf, is_json};
 use crate::needle::Needle;
 use crate::occurrences::Occurrences;
+use crate::octal;
 use crate::readable::{ESCAPE, may_differ, readable};
 use crate::time::{EventTime, parse_event_time};
 
@@ -30,7 +31,7 @@ pub struct Record<'a> {
     line: Decoded,
     text: Decoded,
     ascii_escapes: Occurrences,
-    /// Whether terminal colours or byte-array messages occur anywhere in the batch.
+    /// Whether terminal colours, rsyslog's escapes or byte-array messages occur anywhere in the batch.
     disguises: Disguises,
 }
 
@@ -71,7 +72,10 @@ impl<'a> Record<'a> {
     /// Whether decoding, or removing colours, may produce ASCII text that the stored bytes do not show.
     #[inline]
     pub fn hides_ascii(&mut self) -> bool {
-        if self.disguises.has_colours && self.value.contains(&ESCAPE) || self.has_byte_message() {
+        if self.disguises.has_colours && self.value.contains(&ESCAPE)
+            || self.disguises.has_octals && octal::has_escape(self.value)
+            || self.has_byte_message()
+        {
             return true;
         }
         let mut hides = |_, end: usize| matches!(self.value.get(end), Some(b'1'..=b'7' | b'\\'));

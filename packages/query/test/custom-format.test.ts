@@ -46,6 +46,12 @@ describe.each(MATCHERS)('custom format ($kind)', ({ matcher }) => {
       { _time: '2026-01-03T11:00:00.000Z' },
     ],
     [{ timeLayout: '%A, %B %e %I:%M:%S %p %Z' }, 'n1 Friday, APRIL  3 11:05:06 pm CEST up', { _time }],
+    [{ timeLayout: '%d|%m|%Y %I:%M:%S %p' }, '03|04|2026 9:05:06\u202fPM up', { _time }],
+    [{ timeLayout: '%d|%m|%Y %I:%M:%S %p' }, '03|04|2026 9:05:06 p.\u00a0m. up', { _time }],
+    [{ timeLayout: '%d|%m|%Y %p%I:%M:%S' }, '03|04|2026 下午9:05:06 up', { _time }],
+    [{ timeLayout: '%d|%m|%Y %T' }, '03|04|2026 9:05:06 p.m. up', { _time }],
+    [{ timeLayout: '%d|%m|%Y %T' }, '03|04|2026 12:05:06 AM up', { _time: '2026-04-03T00:05:06.000Z' }],
+    [TILL, `#033[31m${LINE}#033[0m`, { _time, _level: 'warn' }],
     [{ timeLayout: '%d.%m.%Y' }, `${_time} due 01.02.2027`, { _time }],
     [
       { timeField: 'm.at', timeLayout: '%m/%d/%Y %T%z' },

@@ -34,17 +34,47 @@ describe.for(MATCHERS)('formats in blocks ($kind)', ({ matcher }) => {
     return result;
   }
 
-  test.for(ALL_FORMATS)('$name is found by its fields', ({ line, time, level, fields }) => {
-    const terms = Object.entries({ ...fields, ...(level && { _level: level }) }).map(
-      ([name, value]) => `${name}:* ${name}:=${JSON.stringify(value)}`,
-    );
-    const query = `_time:"${time.slice(0, -1)}" ${terms.join(' ')} | stats count() n`;
-    expect(compare(query, [line, JSON.stringify(line)]).answer).toMatchObject({ rows: [{ n: 2 }] });
+  function expectFound(filter: string, line: string) {
+    const query = `${filter} | stats count() n`;
+    expect(compare(query, [line, JSON.stringify(line)]).answer, `${filter} in ${line}`).toMatchObject({
+      rows: [{ n: 2 }],
+    });
     const { tokens } = matcher.summarize(framesOf([line]), { wantsColumns: true });
     const required = matcher.compilePlan(planQuery(query)).on('p', timeZoneNamed()).requiredTokens();
     expect(candidatesFor(required, [line], (token, left) => (tokens.includes(token) ? left : []))).toEqual([
       line,
     ]);
+  }
+
+  test("the words around rsyslog's escapes are found, and so is the text as it is written", () => {
+    const separator = fc.constantFrom(
+      ...'#012 #011 #015#012 #012#011 #000 #033[0m#012'.split(' '),
+      ' #012',
+      ' #012 ',
+      ' #033[1;31m',
+    );
+    const part = fc.tuple(fc.constantFrom('KeyError', 'failed', 'order', 'échec'), separator);
+    const holder = fc.constantFrom<(text: string) => string>(
+      (text) => `<11>1 2026-12-28T14:01:02Z web1 shop - - - ${text}`,
+      (text) => `Dec 28 14:01:02 web1 shop[7]: ${text}`,
+      (text) => JSON.stringify({ host: 'web1', message: text }),
+      (text) => text,
+    );
+    fc.assert(
+      fc.property(fc.array(part, { minLength: 1, maxLength: 4 }), holder, (parts, hold) => {
+        const text = `${parts.flat().join('')}last`;
+        const words = [...parts.map(([word]) => word), 'last'];
+        for (const filter of [...words.flatMap((word) => [word, `_message:${word}`]), `"${text}"`])
+          expectFound(filter, hold(text));
+      }),
+    );
+  });
+
+  test.for(ALL_FORMATS)('$name is found by its fields', ({ line, time, level, fields }) => {
+    const terms = Object.entries({ ...fields, ...(level && { _level: level }) }).map(
+      ([name, value]) => `${name}:* ${name}:=${JSON.stringify(value)}`,
+    );
+    expectFound(`_time:"${time.slice(0, -1)}" ${terms.join(' ')}`, line);
   });
 
   test('the incident guide finds the failed request of every request log', () => {

@@ -21,6 +21,8 @@ describe.each(MATCHERS)('formats ($kind)', ({ matcher }) => {
     ['Completed 500', 'status'],
     ['PUT /a 500 MB', 'status'],
     ['GET /a returned 503, retrying in 5s', 'duration_ms'],
+    ['GET /a - - - - ms', 'status'],
+    ['GET /a - - ms - -', 'duration_ms'],
     ['[worker-1] received {"level":"error","msg":"x"}', '_level'],
   ])('the message %s gives no %s', (message, field) => {
     expect(run(`NOT ${field}:*`, [`2026-12-28T14:01:02Z ${message}`]).rows).toHaveLength(1);
@@ -112,11 +114,73 @@ describe.each(MATCHERS)('formats ($kind)', ({ matcher }) => {
         { message: 'GET /a 500', labels: { status: 'live' } },
       ],
     ],
+    ['123', ['order#012123'], ['order #012123', { colour: '#012123' }]],
     ['two', ['msg="one\\ntwo"'], ['C:\\ntwo']],
     ['/a|b/ "c|d" || e', ['a c|d', 'e'], ['c|d']],
   ])('evaluates the filter %s', (query, matching, others) => {
     expect(run(query, matching).rows).toHaveLength(matching.length);
     expect(run(query, others).rows).toEqual([]);
+  });
+
+  test('a 12-hour clock gives the right time or none, in every locale', () => {
+    const locales = 'en-US en-CA en-AU en-IN es-MX es-CO es-CL el sq ko ja zh-TW ar de nl tr'.split(' ');
+    const read = new Set<string>();
+    for (const locale of locales)
+      for (const space of [' ', '\u00a0', '\u202f'])
+        for (let hour = 0; hour < 24; hour++) {
+          const time = new Date(Date.UTC(2026, 11, 28, hour, 1, 2));
+          const stamp = time
+            .toLocaleString(locale, { timeZone: 'UTC', hour12: true })
+            .replace(/(?<=:02.*)\s/g, space);
+          const [row] = run('* | fields _time, _time_fallback', [`${stamp} ERROR x`]).rows;
+          if (row?._time_fallback !== undefined) continue;
+          expect(row?._time, stamp).toBe(time.toISOString());
+          read.add(locale);
+        }
+    expect([...read]).toEqual(expect.arrayContaining(['en-US', 'en-CA', 'es-CO', 'el']));
+  });
+
+  test.each([
+    ['02:01:02PM', 14],
+    ['2:01:02?PM', 14],
+    ['02:01:02.000 P.M. UTC', 14],
+    ['2:01:02 午後', 14],
+    ['14:01:02 am', 14],
+    ['02:01:02 pm-utils', 2],
+    ['02:01:02 PM2', 2],
+    ['02:01:02 下午茶', 2],
+  ])('the hour of %s is %i', (clock, hour) => {
+    const [row] = run('*', [`2026-12-28 ${clock} x`]).rows;
+    expect(row?._time).toBe(new Date(Date.UTC(2026, 11, 28, hour, 1, 2)).toISOString());
+  });
+
+  test.each([
+    ['999ms', 999],
+    ['1,501ms', 1501],
+    ['1,501.5 ms', 1501.5],
+    ['1,000,000 ms', 1_000_000],
+    ['2.5min', 150_000],
+    ...['1,501 ms', '1,501s', '0,501ms', '12,3456ms', '1.501,5ms', "1'501ms", '1\u202f501 ms'].map(
+      (text) => [text, undefined] as const,
+    ),
+  ] as const)('the duration %s is read as %s, or else a sum warns', (text, ms) => {
+    const { rows, warnings } = run('* | stats sum(duration_ms) ms', ['GET /a 200 1ms', `GET /a 200 ${text}`]);
+    expect(rows).toEqual([{ ms: 1 + (ms ?? 0) }]);
+    expect(warnings).toEqual(ms === undefined ? [expect.stringContaining(`"${text}"`)] : []);
+  });
+
+  test.each([
+    ['GET HTTPS://ann@shop.example:8443/a/b?c=http://d/e', '/a/b'],
+    ['GET ws://[::1]/a', '/a'],
+    ['GET /http://shop.example/a', '/http://shop.example/a'],
+    ['GET http://shop.example?a=/b', undefined],
+    ['CONNECT shop.example:443', undefined],
+    ['OPTIONS *', '*'],
+  ])('the path of %s is %s', (request, path) => {
+    const line = `::1 - - [28/Dec/2026:14:01:02 +0000] "${request} HTTP/1.1" 200 2`;
+    expect(run('* | fields method, path, protocol', [line]).rows).toEqual([
+      { method: request.split(' ')[0], path, protocol: 'HTTP/1.1' },
+    ]);
   });
 
   test('every named zone is read, in winter and in summer', () => {

@@ -16,7 +16,9 @@ const NUMBER = /^(-?\d+)(?:\.(\d+))?(?:[eE]([+-]?\d{1,9}))?$/;
 const ISO =
   /^(\d{4}-\d\d-\d\d)(?:[Tt ]([01]\d|2[0-3]):([0-5]\d)(?::([0-5]\d|60)(?:[.,](\d+))?)? ?(?:[Zz]|([+-])([01]\d|2[0-3])(?::?([0-5]\d))?)?)?$/;
 const ESCAPE = '\x1b';
-const COLOUR = new RegExp(`${ESCAPE}[[(][0-?]*[a-zA-Z]`, 'g');
+const COLOUR = new RegExp(`${ESCAPE}[[(][0-?]*[a-zA-Z]|#033\\[[0-?]*[mK]|#033[[(][0-?]*B(?=#)`, 'g');
+/** An escape of rsyslog. At the start of a word, only white space before a letter is one, or the start of a sequence. */
+const OCTAL = /(?<=[^ (["'=])#0[0-3][0-7]|#01[125](?=[a-zA-Z_]|\P{ASCII})|#033(?=[[(])/gu;
 const TOKEN = /[\p{Alphabetic}\p{N}_]/u;
 
 export class OracleRecord {
@@ -33,7 +35,9 @@ export class OracleRecord {
     const text = isJson ? decoded(line) : line;
     const strings = isJson ? values.filter(({ kind }) => kind === 'string').map(textOf) : [];
     const parts =
-      text.includes('\\') || text.includes(ESCAPE) ? [...strings, ...(isJson && isWhole ? [] : [line])] : [];
+      text.includes('\\') || text.includes(ESCAPE) || text.search(OCTAL) >= 0
+        ? [...strings, ...(isJson && isWhole ? [] : [line])]
+        : [];
     this.#texts = [text, ...parts.filter((part) => readable(part) !== part).map(readable)];
     this.#values = /^[ \t\n\r]*\{/.test(line) ? values : [];
   }
@@ -171,7 +175,9 @@ function readable(text: string): string {
     const pairs = prefix.replace(/="((?:[^"\\]|\\.?)*)/gs, (_, value) => `="${again(value)}`);
     return pairs + decoded(outer) + again(inner);
   };
-  return unescaped(text, 3).replace(COLOUR, '');
+  return unescaped(text, 3)
+    .replace(COLOUR, '')
+    .replace(OCTAL, (code) => String.fromCharCode(Number.parseInt(code.slice(1), 8)));
 }
 
 function decoded(text: string): string {

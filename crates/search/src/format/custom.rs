@@ -19,7 +19,7 @@ use super::{Event, detect, read_message, read_structured, with_inferred};
 use crate::Error;
 use crate::fields::{Field, Fields, Kind, Source, Span, is_within};
 use crate::json::Leaf;
-use crate::readable::{ESCAPE, without_colours};
+use crate::readable::{may_have_colours, without_colours};
 use crate::reader::Reader;
 use line_pattern::LinePattern;
 use time_layout::TimeLayout;
@@ -75,7 +75,7 @@ impl CustomFormat {
         let first = fields.list.len();
         fields.trace.displaced.clear();
         fields.ignores_text = self.ignores_text;
-        let plain = line.contains(&ESCAPE).then(|| without_colours(line));
+        let plain = may_have_colours(line).then(|| without_colours(line));
         let text = plain.as_deref().unwrap_or(line);
         let (mut event, raw, is_match) = if let Some(event) = self.read_pattern(text, fields) {
             (event, fields.store(line), true)

@@ -6,7 +6,8 @@ use super::pairs::Syntax;
 use super::precedence::Holder;
 use super::stated_time::StatedTime;
 use super::words::{
-    after_gap, has_shape, later_duration, later_level, leading_level, value_length, without_port,
+    after_gap, after_origin, has_shape, later_duration, later_level, leading_level, value_length,
+    without_port,
 };
 use super::{Event, durations, pairs, structured_data, timestamp};
 use crate::fields::{Fields, Source};
@@ -144,10 +145,7 @@ impl<'a> Reader<'a> {
                 return Some(rest);
             }
             Part::Message => return Some(*self.progress.message.insert(text)),
-            Part::Origin => {
-                let host = text.strip_prefix(b"https://").or(text.strip_prefix(b"http://"));
-                return Some(host.map_or(text, |host| &host[value_length(host, Shape::Word, b"/\"")..]));
-            }
+            Part::Origin => return Some(after_origin(text)),
             Part::LaterDuration => {
                 self.values.extend(later_duration(text).map(|value| ("", Shape::Duration, value)));
                 return Some(text);

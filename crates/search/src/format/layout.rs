@@ -52,6 +52,8 @@ pub enum Shape {
     Int,
     /// A size in bytes: an integer, or a hyphen for 0.
     Size,
+    /// An integer, or a hyphen for none.
+    Code,
     /// Syslog's priority number, which encodes the facility and the level.
     Priority,
     Capitals,
@@ -139,6 +141,7 @@ fn field(notation: &str) -> Step {
         "text" => Shape::Text,
         "int" => Shape::Int,
         "size" => Shape::Size,
+        "code" => Shape::Code,
         "priority" => Shape::Priority,
         "capitals" => Shape::Capitals,
         "host" => Shape::Host,

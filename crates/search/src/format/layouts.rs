@@ -26,12 +26,12 @@ pub enum Body {
     SlowQuery,
 }
 
-const ACCESS: &str = r#"[{time}] "({method:capitals} {path}(?({query}))( {protocol:protocol})){:text}" {status:int} {bytes:size}( "{referer:text}" "{user_agent:text}")( {:int} {duration_ms:seconds} [)( {:int} "{:text}" {} {duration_ms:duration})( (- ){duration_ms:duration} )"#;
+const ACCESS: &str = r#"[{time}] "({method:capitals} {origin}({path})(?({query}))( {protocol:protocol})){:text}" {status:code} {bytes:size}( "{referer:text}" "{user_agent:text}")( {:int} {duration_ms:seconds} [)( {:int} "{:text}" {} {duration_ms:duration})( (- ){duration_ms:duration} )"#;
 /// Layout fragment for the target of an HTTP request: a path or a whole URL.
 pub const TARGET: &str = "{origin}{path:path}(?({query}))";
 /// Layout fragment for a quoted HTTP request line. Most of it is optional, because a proxy also logs requests
 /// that it could not parse, and may truncate long ones.
-const REQUEST: &str = r#""({method:capitals} {origin}{path}(?({query}))( {protocol:protocol})){:text}(")"#;
+const REQUEST: &str = r#""({method:capitals} {origin}({path})(?({query}))( {protocol:protocol})){:text}(")"#;
 const ELB: &str = "{elb} {client:endpoint} {upstream} {:seconds} {duration_ms:seconds} {:seconds} {status} {upstream_status} {:int} {bytes:int} ";
 const AGENT: &str = r#"( "{user_agent:text}")"#;
 const HAPROXY: &str = "{client:endpoint} [{time}] {frontend} {backend}/{server} {}/{}/";
@@ -54,7 +54,8 @@ const TABLE: &[(&str, &[&str], Body)] = &[
         ],
         Body::Fields,
     ),
-    // Common and combined access logs, also after a virtual host
+    // Common and combined access logs, also after Python's header or a virtual host
+    ("access", &["{LEVEL}:({logger}:){client} {} {user} ", ACCESS], Body::Extras),
     ("access", &["{client} {} {user} ", ACCESS], Body::Extras),
     ("access", &["{client}, ({}, )({}, ){} {} {user} ", ACCESS], Body::Extras),
     ("access", &[ACCESS], Body::Extras),

@@ -92,6 +92,8 @@ const TABLE: &[(&str, Anchor, &[&str])] = &[
             "({:label} )({:label} ){status:status} {:int} {:int} ",
         ],
     ),
+    // morgan, if the client has left before the response
+    ("request", Method, &[METHOD, TARGET, CLOSING, " - -{later_duration} "]),
     (
         "ktor",
         Start,

@@ -1,5 +1,6 @@
 //! The spellings of a timestamp.
 
+use super::half_day;
 use super::stated_time::{StatedTime, TimeFields};
 use super::zones::{abbreviation, leading_region};
 use crate::time::parse_event_time;
@@ -124,15 +125,13 @@ impl Parts<'_> {
         for (index, max) in [23, 59, 60].into_iter().enumerate() {
             if has_colons && index > 0 && self.take(b":").is_none() {
                 self.fields.seconds *= 60;
-                return (index == 2 && self.fields.year.is_some()).then(|| self.attempt(Self::half_day));
+                return (index == 2 && self.fields.year.is_some()).then(|| self.half_day());
             }
             let number = self.number(if has_colons { 1 } else { 2 }, 2).filter(|&number| number <= max)?;
             self.fields.seconds = self.fields.seconds * 60 + number;
         }
         self.attempt(Self::fraction);
-        if matches!(self.ahead(), [_, b'M' | b'm', ..]) {
-            self.attempt(Self::half_day);
-        }
+        self.half_day();
         Some(())
     }
 
@@ -147,11 +146,10 @@ impl Parts<'_> {
         Some(())
     }
 
-    fn half_day(&mut self) -> Option<()> {
-        self.take(b" ");
-        let half = self.name(&[b"AM", b"PM", b"am", b"pm"])? % 2;
-        self.fields.seconds = self.fields.seconds % 43_200 + half * 43_200;
-        self.is_at_boundary().then_some(())
+    fn half_day(&mut self) {
+        if let Some(marked) = half_day::after_clock(self.fields.seconds, self.rest) {
+            (self.fields.seconds, self.rest) = marked;
+        }
     }
 
     fn numeric_zone(&mut self) -> Option<()> {

@@ -41,8 +41,8 @@ pub fn has_shape(value: &[u8], shape: Shape, rest: &[u8]) -> bool {
         |others: &[u8]| value.iter().all(|byte| byte.is_ascii_alphanumeric() || others.contains(byte));
     match shape {
         Shape::Word | Shape::Text => true,
-        Shape::Size if value == b"-" => true,
-        Shape::Int | Shape::Size | Shape::Priority => value.iter().all(u8::is_ascii_digit),
+        Shape::Size | Shape::Code if value == b"-" => true,
+        Shape::Int | Shape::Size | Shape::Code | Shape::Priority => value.iter().all(u8::is_ascii_digit),
         Shape::Capitals => value.iter().all(u8::is_ascii_uppercase),
         Shape::Thread => Level::named(value).is_none(),
         Shape::Container => {
@@ -59,6 +59,7 @@ pub fn has_shape(value: &[u8], shape: Shape, rest: &[u8]) -> bool {
         Shape::Path => *first == b'/',
         Shape::Status => is_status(value, rest),
         Shape::Label => !value.iter().all(u8::is_ascii_digit),
+        Shape::Duration if durations::is_duration(value) => true,
         Shape::Duration | Shape::Seconds | Shape::Milliseconds => {
             value == b"-" || durations::milliseconds(value, shape).is_some()
         }
@@ -117,7 +118,7 @@ pub fn later_duration(text: &[u8]) -> Option<&[u8]> {
     starts.take(SKIPPED_MAX + 1).take_while(|&at| !is_wait(at)).find_map(|at| {
         let ([b'(' | b'[' | b'+', rest @ ..] | rest) = &text[at..];
         let value = &rest[..durations::length(rest)];
-        durations::milliseconds(value, Shape::Duration).filter(|_| value.ends_with(b"s")).and(Some(value))
+        ((value.ends_with(b"s") || value.ends_with(b"min")) && durations::is_duration(value)).then_some(value)
     })
 }
 
@@ -211,6 +212,19 @@ pub fn later_level(mut text: &[u8]) -> Option<(Level, &[u8])> {
         text = after_gap(rest);
     }
     None
+}
+
+/// Skips the scheme and host of a URL, or the host and port that are the target of `CONNECT`.
+pub fn after_origin(target: &[u8]) -> &[u8] {
+    if target.starts_with(b"/") {
+        return target;
+    }
+    let scheme = target.iter().take_while(|byte| byte.is_ascii_alphabetic()).count();
+    let url = target[scheme..].strip_prefix(b"://");
+    let text = url.unwrap_or(target);
+    let (host, rest) = text.split_at(value_length(text, Shape::Word, b"/?\""));
+    let has_port = memchr::memrchr(b':', host).is_some_and(|at| small_integer(&host[at + 1..]).is_some());
+    if url.is_some() || has_port && !rest.starts_with(b"/") { rest } else { target }
 }
 
 pub fn without_port(endpoint: &[u8]) -> &[u8] {

@@ -16,7 +16,7 @@ export interface FilterHint {
   readonly where?: string;
   /** The hint is not given if a record matches this filter, which shows that the text was meant. */
   readonly unless?: string;
-  /** Used with `unless`: the hint is given only if a record matches this filter. */
+  /** Used with `where` or `unless`: the hint is given only if a record matches this filter. */
   readonly provided?: string;
 }
 

@@ -6,7 +6,7 @@
 import { ALL_RECORDS } from '../filters/parse-query.js';
 import { quotedName } from '../filters/query-reader.js';
 import { type FilterHint, filterHints } from './filter-hints.js';
-import { mathHints } from './math-hints.js';
+import { numberHints } from './number-hints.js';
 import { splitPipeline } from './parse-pipeline.js';
 import { BUILT_IN_FIELDS, type Pipe, type Pipeline } from './pipe.js';
 import { addedFields, fieldUse, hasField, inputsOf, termsIn } from './pipeline-fields.js';
@@ -27,7 +27,7 @@ function pipeHints(text: string, pipe: Pipe, earlier: Pipeline): FilterHint[] {
       ({ where }) => where === undefined,
     );
   const made = earlier.pipes.flatMap(addedFields);
-  const hints = [...filterHints(terms, { text, made }), ...mathHints(pipe)];
+  const hints = [...filterHints(terms, { text, made }), ...numberHints(pipe)];
   if (made.length === 0) return hints;
   const source = sourceOf(text, earlier);
   return [...hints, ...unpackHints(pipe, earlier)].map(({ message, where, unless, provided }) => ({

@@ -1,8 +1,8 @@
 //! Reads times by a layout in the notation of strptime.
 
 use crate::format::stated_time::{StatedTime, TimeFields};
-use crate::format::timestamp;
 use crate::format::zones::{abbreviation, leading_region};
+use crate::format::{half_day, timestamp};
 use crate::time::parse_event_time;
 
 /// How far into a line a time is sought.
@@ -51,9 +51,15 @@ impl TimeLayout {
         while let Some(&byte) = layout.split_off_first() {
             match byte {
                 b'%' => parts.read(*layout.split_off_first()?, layout)?,
-                b' ' => _ = parts.run(u8::is_ascii_whitespace)?,
+                b' ' => parts.space()?,
                 _ => parts.take(byte)?,
             }
+        }
+        if let Some(is_afternoon) = parts.is_afternoon {
+            parts.fields.seconds = half_day::since_midnight(parts.fields.seconds, is_afternoon)?;
+        } else if let Some(marked) = half_day::after_clock(parts.fields.seconds, parts.rest) {
+            // A mark counts even if the layout omits it.
+            (parts.fields.seconds, parts.rest) = marked;
         }
         (!parts.rest.first().is_some_and(u8::is_ascii_digit)).then_some((parts.fields.time()?, parts.rest))
     }
@@ -69,6 +75,7 @@ fn since_1970(text: &[u8]) -> Option<(StatedTime, &[u8])> {
 struct Parts<'a> {
     rest: &'a [u8],
     fields: TimeFields,
+    is_afternoon: Option<bool>,
 }
 
 impl<'a> Parts<'a> {
@@ -84,9 +91,8 @@ impl<'a> Parts<'a> {
             b'H' => self.fields.seconds += 3600 * self.number(2, 0, 23)?,
             b'I' => self.fields.seconds += 3600 * (self.number(2, 1, 12)? % 12),
             b'p' => {
-                let name = self.rest.split_off(..2)?;
-                self.fields.seconds +=
-                    43_200 * [b"am", b"pm"].iter().position(|half| name.eq_ignore_ascii_case(*half))? as i64;
+                let (is_afternoon, rest) = half_day::leading(self.rest)?;
+                (self.is_afternoon, self.rest) = (Some(is_afternoon), rest);
             }
             b'M' => self.fields.seconds += 60 * self.number(2, 0, 59)?,
             b'S' => {
@@ -105,6 +111,13 @@ impl<'a> Parts<'a> {
             _ => return None,
         }
         Some(())
+    }
+
+    /// Reads white space, or one of the spaces of locale data.
+    fn space(&mut self) -> Option<()> {
+        let before = self.rest.len();
+        self.rest = half_day::after_space(self.rest).trim_ascii_start();
+        (self.rest.len() < before).then_some(())
     }
 
     fn month_name(&mut self) -> Option<i64> {

@@ -25,6 +25,7 @@ const LOGS = {
     ...many(() => pino({})),
   ],
   cloud: [pino({ level: 1, reqId: 'a', app: 'cron' })],
+  koa: [`${TIME} --> GET /a 200 1,200s 2b`, ...many((n) => `${TIME} --> GET /a 200 ${n}ms 2b`)],
   events: many((n) => JSON.stringify({ n })),
 };
 
@@ -92,6 +93,9 @@ describe.each(['rows.', 'columns.'])('warnings (%s)', (prefix) => {
     ['mixed', '_level:error', 'unknown scale'],
     ['cloud', 'level:>=warn', 'write _level:>=warn'],
     ['mixed', 'via:10.0.0.0/8', 'lists of addresses'],
+    ['koa', '* | sort by (duration_ms desc) | limit 1', 'sort ranks above every number'],
+    ['koa', 'duration_ms:>1s', 'duration_ms has text'],
+    ['koa', '* | max(duration_ms)', 'skipped 1 value that is not a number in duration_ms'],
     ['mixed', '* | math tries * 2 as x', 'math treats as missing'],
     ['api', '* | rename wait as w | math w * 2 as x', 'math treats as missing'],
     ['jobs', '_time:>1h | extract "took=<t>" | filter t:>2', 'unit'],
@@ -146,6 +150,7 @@ describe.each(['rows.', 'columns.'])('warnings (%s)', (prefix) => {
         '* | stats by (_time:1m, _level) sum(bytes), max(_time)',
         '* | stats count() if (status:>=500) bad, count() total | math bad / total as ratio | filter ratio:>0.1',
         '* | rename status as s | filter s:502 | uniq by (s)',
+        '* | sort by (path) | limit 1',
         '* | delete path | sort by (bytes desc) | limit 1',
         '* | extract_regexp "id=(?P<id>[0-9]+)" from query | filter id:>1',
         'status:502 | limit 1 | stream_context before 1',

@@ -54,7 +54,10 @@ async function allWarnings(evidence: Evidence, answer: Answer): Promise<string[]
   await evidence.takeSamples();
   const partitions = selectedPartitions(evidence, answer);
   const hints = new Map(
-    pipelineHints(answer.text, answer.pipeline).map((hint) => [hint.where ?? hint.message, hint]),
+    pipelineHints(answer.text, answer.pipeline).map((hint) => [
+      hint.provided === undefined ? (hint.where ?? hint.message) : hint.message,
+      hint,
+    ]),
   );
   // The query's result is already complete, so a check that fails on the replicas must not fail the query.
   const checks = await Promise.allSettled([
@@ -100,6 +103,11 @@ async function hintWarnings(
   if (where !== undefined) {
     const found = await evidence.find(where, partitions, { isRecent: true });
     if (found.length === 0) return [];
+    if (
+      provided !== undefined &&
+      (await evidence.find(provided, partitions, { isRecent: true })).length === 0
+    )
+      return [];
     return [found.length === partitions.length ? message : `in ${evidence.list(found)}: ${message}`];
   }
   if (unless === undefined) return [message];

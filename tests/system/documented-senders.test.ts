@@ -11,6 +11,7 @@ import { numbered, portOf, stopCleanly } from '@mendlog/test-support/shipper';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { startWebhook } from '@mendlog/test-support/webhook';
 import { expect, test } from 'vitest';
+import { startRsyslog } from './support/rsyslog.js';
 import { runTool } from './support/tool.js';
 
 const LINES = 200;
@@ -18,17 +19,7 @@ const secret = 'a secret for the tests of senders';
 /** The senders are five hours behind UTC. */
 const ZONE = { TZ: 'EST5' };
 
-function rsyslog(cwd: string, settings: string): Command {
-  writeFileSync(
-    join(cwd, 'conf'),
-    `global(workDirectory="${cwd}" processInternalMessages="on")
-    module(load="imuxsock" SysSock.Use="off")
-    input(type="imuxsock" socket="${cwd}/socket")
-    if $inputname != "imuxsock" then stop
-    ${settings}`,
-  );
-  return startCommand('rsyslogd', ['-n', '-f', `${cwd}/conf`, '-i', `${cwd}/pid`], { env: ZONE });
-}
+const rsyslog = (cwd: string, settings: string) => startRsyslog(cwd, settings, ZONE);
 
 function syslogNg(cwd: string, settings: string): Command {
   writeFileSync(

@@ -635,7 +635,15 @@ export class Partition<T, Input = never> {
       appendDraft: (value) => newAppendDraft(pool.runtime, this.name, value),
     });
     const { idempotencyKey } = options;
-    return conditional.write({ partition: this.name, drafts, conditions, ifHead, idempotencyKey, level, signal });
+    return conditional.write({
+      partition: this.name,
+      drafts,
+      conditions,
+      ifHead,
+      idempotencyKey,
+      level,
+      signal,
+    });
   }
 
   #write(draft: Draft, how: WriteHow): Promise<WriteResult> {

@@ -1,4 +1,7 @@
-/** Batches the conditional writes that go to the same node in one event-loop iteration into one call. */
+/**
+ * Batches the conditional writes that go to the same node into one call. As with plain writes, they accumulate while a
+ * call is in flight (request-pacer.ts), so that the node's owners get them together and share their steps.
+ */
 import {
   type DraftGroup,
   draftBytes,
@@ -12,6 +15,7 @@ import {
 import { type ConditionalWrite, type SerialOutcome, unlessConditionsUnknown } from '@mendlog/core/logs';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { NodeConnection } from '../connections/node-pool.js';
+import { RequestPacer } from '../connections/request-pacer.js';
 
 export interface WireWrite {
   readonly group: DraftGroup;
@@ -21,16 +25,26 @@ export interface WireWrite {
   >;
 }
 
+/** The longest time that a write is held back. Its timeout only starts once it is sent. */
+const HOLD_MS_MAX = 20;
+
 interface OpenCall {
   readonly writes: WireWrite[];
   readonly outcomes: Promise<readonly SerialOutcome[]>;
+  readonly send: () => void;
   /** The share of the call's capacity that is taken. */
   load: number;
 }
 
+/** The calls to one node. */
+interface Lane {
+  readonly pacer: RequestPacer;
+  open: OpenCall | undefined;
+}
+
 export class ConditionalCalls {
   readonly #runtime: Runtime;
-  readonly #open = new Map<NodeConnection, OpenCall>();
+  readonly #lanes = new Map<NodeConnection, Lane>();
 
   constructor(runtime: Runtime) {
     this.#runtime = runtime;
@@ -50,19 +64,46 @@ export class ConditionalCalls {
   }
 
   #join(connection: NodeConnection, write: WireWrite): [OpenCall['outcomes'], number] {
-    const load = loadOf(write);
-    let call = this.#open.get(connection);
-    if (call === undefined || call.load + load > 1) {
-      const writes: WireWrite[] = [];
-      const outcomes = this.#runtime.nextIteration().then(() => {
-        if (this.#open.get(connection)?.writes === writes) this.#open.delete(connection);
-        return sendAll(connection, writes, undefined);
-      });
-      call = { writes, outcomes, load: 0 };
-      this.#open.set(connection, call);
-    }
-    call.load += load;
-    return [call.outcomes, call.writes.push(write) - 1];
+    const [lane, load] = [this.#laneOf(connection), loadOf(write)];
+    if (lane.open !== undefined && lane.open.load + load > 1) lane.open.send();
+    lane.open ??= this.#begin(connection, lane);
+    lane.open.load += load;
+    return [lane.open.outcomes, lane.open.writes.push(write) - 1];
+  }
+
+  #begin(connection: NodeConnection, lane: Lane): OpenCall {
+    const writes: WireWrite[] = [];
+    let send = (): void => {};
+    const outcomes = new Promise<readonly SerialOutcome[]>((resolve) => {
+      send = () => {
+        this.#runtime.clearTimeout(timer);
+        lane.open = undefined;
+        lane.pacer.sent();
+        resolve(sendAll(connection, writes, undefined).finally(() => lane.pacer.ended()));
+      };
+    });
+    const timer = this.#runtime.setTimeout(send, HOLD_MS_MAX);
+    this.#sendIfDue(lane);
+    return { writes, outcomes, send, load: 0 };
+  }
+
+  #sendIfDue(lane: Lane): void {
+    this.#runtime.setImmediate(() => {
+      if (lane.open !== undefined && lane.pacer.canSend(false)) lane.open.send();
+    });
+  }
+
+  #laneOf(connection: NodeConnection): Lane {
+    const known = this.#lanes.get(connection);
+    if (known !== undefined) return known;
+    for (const other of this.#lanes.keys()) if (!other.isOpen) this.#lanes.delete(other);
+    const moreMayCome = (): boolean => [...this.#lanes.values()].some(({ pacer }) => pacer.expectsResponse);
+    const lane: Lane = {
+      pacer: new RequestPacer(this.#runtime, () => this.#sendIfDue(lane), moreMayCome),
+      open: undefined,
+    };
+    this.#lanes.set(connection, lane);
+    return lane;
   }
 }
 

@@ -6,7 +6,7 @@
 //! ```
 
 use crate::frame::frames;
-use crate::json::field_text;
+use crate::json::field_place;
 use crate::program::Program;
 use crate::record::Record;
 use crate::time::{EventTime, TimeSpan};
@@ -37,7 +37,11 @@ pub fn filter(program: &mut Program, batch: &Batch) -> Result<Vec<u8>, Error> {
         }
         matches.push(frame.position, time);
         for field in &program.fields {
-            values.push(field_text(record.line(), field).unwrap_or_default());
+            let place = field_place(record.line(), field);
+            match place.as_ref().and_then(|place| record.corrected(field, place.start)) {
+                Some(line) => values.push(&line[field_place(&line, field).unwrap_or_default()]),
+                None => values.push(&record.line()[place.unwrap_or_default()]),
+            }
         }
     }
     Ok(matches.encode(&[&values.spans, &values.texts]))

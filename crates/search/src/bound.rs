@@ -10,6 +10,7 @@ use crate::format::names::scale_of;
 use crate::number::{Number, is_canonical, parse_float};
 use crate::quantity::Quantity;
 use crate::time::{EventTime, parse_event_time, parse_iso, parse_time};
+use crate::version::counter_of;
 
 pub const LESS: u32 = 1;
 pub const EQUAL: u32 = 2;
@@ -37,6 +38,10 @@ pub enum Value {
     Address(IpAddr, Vec<u8>),
     /// A range of IP addresses. Every address in the range compares as equal.
     Addresses(RangeInclusive<IpAddr>),
+    /// The counter and the text of a record's version.
+    Version(u64, Vec<u8>),
+    /// A number that the counter of a record's version is compared with.
+    Counter(Number<Vec<u8>>),
 }
 
 impl Bound {
@@ -51,8 +56,8 @@ impl Bound {
         Self { value, accepts }
     }
 
-    /// Parses a bound like `Bound::new`, but also recognizes levels, durations, sizes, IP addresses and times
-    /// with nanoseconds.
+    /// Parses a bound like `Bound::new`, but also recognizes levels, durations, sizes, IP addresses, versions of
+    /// records, and times with nanoseconds.
     pub fn by_meaning(field: &[u8], text: &[u8], flags: u32) -> Self {
         let Self { value, accepts } = Self::new(text, flags);
         let is_range = accepts != EQUAL;
@@ -68,6 +73,12 @@ impl Bound {
                 && let Some(time) = parse_event_time(text) =>
             {
                 Value::Instant(time)
+            }
+            Value::Number(number) | Value::Quoted(number, _) if field == b"_version" => {
+                Value::Counter(number)
+            }
+            Value::Text(text) if is_range && let Some(counter) = counter_of(&text) => {
+                Value::Version(counter, text)
             }
             // Zeros that a number would drop show that it is a version or an id, as in 1.10 and 007.
             Value::Quoted(_, text) if !is_canonical(&text) && !text.iter().any(u8::is_ascii_alphabetic) => {
@@ -102,6 +113,12 @@ impl Bound {
                 Some(address) => (address.is_ipv4() == bound.is_ipv4()).then(|| address.cmp(bound)),
                 None => is_version(text).then(|| text.cmp(spelling)),
             },
+            Value::Version(bound, spelling) => {
+                Some(counter_of(text).map_or(Ordering::Equal, |own| own.cmp(bound)).then(text.cmp(spelling)))
+            }
+            Value::Counter(bound) => {
+                Number::parse(text.split(|&byte| byte == b'-').next()?).map(|own| own.compare(bound))
+            }
             Value::Addresses(range) => {
                 parse_address(text).filter(|address| range.contains(address)).map(|_| Ordering::Equal)
             }

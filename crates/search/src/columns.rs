@@ -170,8 +170,9 @@ pub enum Role {
     Gap,
     /// A field of a line that is a JSON object.
     Member,
-    /// An empty object, `{}`, in a line that is a JSON object. Only `search` can group by such a value.
-    EmptyObject,
+    /// A member of the line's JSON object that only `search` sees, and whose value is not stored. It is an empty
+    /// object, or with `Kind::Json`, an envelope's line that has a field of the same name.
+    SearchOnly,
     /// A detected field that is not a member of the line's JSON object. Only `query` sees such fields.
     Field,
     /// `_message` or `_level`.

@@ -6,6 +6,7 @@ use crate::escapes::{Decoded, has_backslash};
 use crate::json::{Cursor, Leaf};
 use crate::number::is_canonical;
 use crate::readable::{ESCAPE, without_colours};
+use crate::repeats::replaced;
 use crate::texts::is_same;
 use crate::work::Work;
 
@@ -76,7 +77,18 @@ pub struct Fields {
     /// If set, no fields, time or level are detected in the text of a message.
     pub ignores_text: bool,
     pub work: Work,
+    /// A reused buffer for the members of the JSON object that is being read.
+    pub members: Vec<Member>,
     decoded: Decoded,
+}
+
+/// A member of a JSON object, or of an object that is nested in it.
+pub struct Member {
+    pub name: Span,
+    /// The object that has it: 0 for the outermost, otherwise the index of that object's member plus one.
+    pub scope: u32,
+    /// Whether the member is a field, and not an object that is flattened.
+    pub is_field: bool,
 }
 
 /// A record of how the fields of a line were detected, used to split the line into columns.
@@ -94,8 +106,19 @@ pub struct Trace {
     /// The fields of an inner line that were displaced by envelope fields of the same name. A partition's
     /// custom format may still take the time or the level from them.
     pub displaced: Vec<Field>,
+    /// The fields that a later one of the same name has replaced.
+    pub replaced: Vec<Field>,
+    /// The name of the line's own member that is no field, because the line in its value reuses that name.
+    pub carrier: Option<Span>,
     /// The names whose value is `{}`.
     pub empty_objects: Vec<Span>,
+}
+
+impl Trace {
+    /// The values of the line that are no fields.
+    pub fn hidden(&self) -> impl Iterator<Item = &Field> {
+        self.displaced.iter().chain(&self.replaced)
+    }
 }
 
 impl Fields {
@@ -158,6 +181,25 @@ impl Fields {
     pub fn remove_from(&mut self, first: usize, is_removed: impl Fn(&[u8]) -> bool) {
         let name_of = |field: &Field| &self.text[field.name.start as usize..field.name.end as usize];
         self.list.extract_if(first.., |field| is_removed(name_of(field))).for_each(drop);
+    }
+
+    /// Of the fields from `first` on that share a name, keeps only the last.
+    #[inline]
+    pub fn keep_last(&mut self, first: usize) {
+        let own = &self.list[first..];
+        if own.len() > 1 {
+            self.replace(first, &replaced(own.len(), |index| (0, self.get(own[index].name))));
+        }
+    }
+
+    /// Moves the fields at the ascending `indexes`, counted from `first`, to `trace.replaced`.
+    #[inline]
+    pub fn replace(&mut self, first: usize, indexes: &[usize]) {
+        if !indexes.is_empty() {
+            let (mut left, mut counter) = (indexes.iter().peekable(), 0..);
+            let is_listed = |_: &mut Field| left.next_if_eq(&&counter.next().unwrap_or(0)).is_some();
+            self.trace.replaced.extend(self.list.extract_if(first.., is_listed));
+        }
     }
 
     /// Adds a field from plain text, inferring its kind. The value is a number only if it is in canonical

@@ -28,8 +28,11 @@ mod traits;
 mod words;
 mod zones;
 
-use crate::fields::{Fields, Source, Span};
+use std::ops::Range;
+
+use crate::fields::{Field, Fields, Source, Span};
 use crate::readable::{ESCAPE, without_colours};
+use crate::texts::is_same;
 use doubt::Doubt;
 pub use durations::DURATION;
 use layouts::Body;
@@ -131,6 +134,7 @@ fn read_structured(line: Source, fields: &mut Fields, depth: usize, presumed: Ho
         "logfmt"
     } else if line.bytes.starts_with(b"<Event") {
         documents::read_windows_event(line, fields);
+        fields.keep_last(first);
         "windows-xml"
     } else {
         return None;
@@ -162,11 +166,26 @@ fn read_structured(line: Source, fields: &mut Fields, depth: usize, presumed: Ho
     let inner = read_line(Source { bytes: &text, start: event.message.start }, fields, depth + 1);
     holder.protect(fields, first..reserved.end, Some(event.message));
     fields.list.drain(reserved);
+    remove_carrier(fields, own, event.message, depth);
     // An envelope within a record's text is only text too.
     if holder == Holder::Record {
         fields.trace.displaced.truncate(displaced);
     }
     Some(holder.combine(event, inner))
+}
+
+/// Removes the field of `own` whose value is the line `carried`, if that line has a field of the same name.
+fn remove_carrier(fields: &mut Fields, own: Range<usize>, carried: Span, depth: usize) {
+    let inner = &fields.list[own.end..];
+    let is_replaced = |field: &Field| {
+        field.value == carried
+            && inner.iter().any(|later| is_same(fields.get(later.name), fields.get(field.name)))
+    };
+    let Some(index) = fields.list[own.clone()].iter().position(is_replaced) else { return };
+    let name = fields.list.remove(own.start + index).name;
+    if depth == 0 && fields.trace.members == Some(own.end) {
+        (fields.trace.members, fields.trace.carrier) = (Some(own.end - 1), Some(name));
+    }
 }
 
 fn read_text(line: Source, fields: &mut Fields, depth: usize) -> Event {
@@ -178,6 +197,7 @@ fn read_text(line: Source, fields: &mut Fields, depth: usize) -> Event {
     let body = found.map(|layout| layout.body);
     if matches!(body, Some(Body::SlowQuery)) {
         documents::read_slow_query(line, fields, &mut event);
+        fields.keep_last(first);
     }
     let header = first..fields.list.len();
     let event = read_body(event, body, [line, rest], fields, depth);

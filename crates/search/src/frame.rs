@@ -82,13 +82,7 @@ impl<'a> Frame<'a> {
     /// Appends the record's version as text, in the format of `formatVersion` in
     /// packages/core/src/record/version.ts.
     pub fn write_version(&self, out: &mut Vec<u8>) {
-        let origin = word_at(self.header, ORIGIN_AT);
-        out.extend(self.counter().to_string().bytes().chain([b'-']));
-        out.extend(
-            (0..13)
-                .rev()
-                .map(|digit| b"0123456789abcdefghjkmnpqrstvwxyz"[(origin >> (5 * digit)) as usize % 32]),
-        );
+        crate::version::write_version(self.counter(), word_at(self.header, ORIGIN_AT), out);
     }
 }
 

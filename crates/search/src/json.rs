@@ -4,11 +4,18 @@
 //! first fields. Strings may hold any bytes, and any bare word is a value, such as the NaN that Python
 //! writes.
 
+pub mod repeated_keys;
+
+use std::ops::Range;
+
 use crate::escapes::{Decoded, specials};
 use crate::needle::LANES;
 
 /// Maximum nesting depth that a path lookup descends to. Deeper values are skipped.
 pub const DEPTH_MAX: usize = 64;
+/// Maximum length of the dotted name of a nested object that is flattened. An object with a longer name stays
+/// one field, because each member would repeat the name. This also bounds the nesting depth.
+pub const NAME_LENGTH_MAX: usize = 200;
 
 /// A value that is neither an object nor an array.
 #[derive(Clone, Copy)]
@@ -191,7 +198,7 @@ impl<'a> Cursor<'a> {
 type Visit<'a, 'b> = dyn FnMut(&mut Cursor<'a>, bool) -> Option<()> + 'b;
 
 /// Visits each value at a dotted path. A dot may stand for a level or be part of a key, and a path passes
-/// through arrays.
+/// through arrays. This includes the values that a repeated key replaces: see `Record::corrected`.
 pub fn visit_field<'a>(line: &'a [u8], path: &[u8], visit: &mut Visit<'a, '_>) {
     let mut cursor = Cursor::new(line);
     if cursor.peek() == Some(b'{') {
@@ -205,14 +212,15 @@ pub fn visit_below<'a>(value: &'a [u8], path: &[u8], visit: &mut Visit<'a, '_>) 
     Cursor::new(value).descend(path, 0, visit)
 }
 
-/// The JSON text of the first value at exactly this path.
-pub fn field_text<'a>(line: &'a [u8], path: &[u8]) -> Option<&'a [u8]> {
-    let mut text = None;
+/// The place of the first value at exactly this path.
+pub fn field_place(line: &[u8], path: &[u8]) -> Option<Range<usize>> {
+    let mut place = None;
     visit_field(line, path, &mut |cursor, is_exact| {
-        text = is_exact.then_some(cursor.value_text()?);
-        text.is_none().then_some(())
+        let length = cursor.value_text()?.len();
+        place = is_exact.then_some(cursor.at - length..cursor.at);
+        place.is_none().then_some(())
     });
-    text
+    place
 }
 
 /// The number or bare word with which `bytes` starts.

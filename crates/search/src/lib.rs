@@ -35,6 +35,7 @@ mod query;
 mod readable;
 mod reader;
 mod record;
+mod repeats;
 mod scan;
 mod summary;
 mod table;
@@ -44,6 +45,7 @@ mod time;
 mod time_source;
 mod tokens;
 mod unicode;
+mod version;
 mod work;
 mod zone;
 

@@ -15,6 +15,8 @@ use crate::{Batch, Error};
 /// A table is processed once it holds this much text or this many rows.
 const TABLE_BYTES: usize = 512 << 10;
 const TABLE_ROWS: usize = 4096;
+/// An estimate of the text that a table has for each field.
+const FIELD_BYTES: usize = 24;
 /// Size limit for the rows returned as JSON. Allows for the largest record, whose text appears several times
 /// and may consist entirely of escapes.
 const ROW_BYTES_MAX: usize = 48 << 20;
@@ -33,6 +35,10 @@ pub fn scan(
     let has_pattern = format.is_some_and(CustomFormat::has_pattern);
     query.start_batch();
     let mut table = Table { frames: batch.frames, has_pattern, ..Table::default() };
+    // Growing these step by step would take a tenth of the time of a simple query.
+    let bytes = 2 * batch.frames.len().min(TABLE_BYTES);
+    table.fields.text.reserve(bytes);
+    table.fields.list.reserve(bytes / FIELD_BYTES);
     while frames.peek().is_some() {
         table.clear();
         while let Some(frame) =

@@ -97,14 +97,21 @@ impl Term {
         if self.field.is_empty() {
             return self.test.holds_for_record(record);
         }
-        let (mut result, mut decoded) = (Ok(false), Decoded::default());
-        visit_field(record.line(), &self.field, &mut |cursor, _| {
+        let Some(at) = self.first_match(record.line())? else { return Ok(false) };
+        record.corrected(&self.field, at).map_or(Ok(true), |line| Ok(self.first_match(&line)?.is_some()))
+    }
+
+    /// Returns the offset of the field's first value that passes the test.
+    fn first_match(&mut self, line: &[u8]) -> Result<Option<usize>, Error> {
+        let (mut result, mut at, mut decoded) = (Ok(false), 0, Decoded::default());
+        visit_field(line, &self.field, &mut |cursor, _| {
+            at = line.len() - cursor.rest().len();
             cursor.leaves(&mut |leaf| {
                 result = self.test.holds_for_leaf(leaf, &mut decoded);
                 matches!(result, Ok(false)).then_some(())
             })
         });
-        result
+        Ok(result?.then_some(at))
     }
 
     /// The rows of the selection that match.

@@ -57,10 +57,10 @@ test.each([
   expect(valueIn(entry(1, stored))).toEqual({ type, text });
 });
 
-test('fields: digits, order and repeated keys are kept', () => {
-  const json = String.raw`{"b":1e400, "2":-0, "b":1.10, "a\"":{"e":{ },"l":[[],{"s":"{\"x,"},true]},"__proto__":null}`;
+test('fields: digits and order are kept', () => {
+  const json = String.raw`{"c":1e400, "2":-0, "b":1.10, "a\"":{"e":{ },"l":[[],{"s":"{\"x,"},true]},"__proto__":null}`;
   expect(fieldsIn(json).map(({ label, name, type, text }) => [label, name, type, text])).toEqual([
-    ['b', 'b', 'number', '1e400'],
+    ['c', 'c', 'number', '1e400'],
     ['2', '2', 'number', '-0'],
     ['b', 'b', 'number', '1.10'],
     ['a".e', 'a".e', 'object', '{ }'],
@@ -70,6 +70,17 @@ test('fields: digits, order and repeated keys are kept', () => {
     ['__proto__', '__proto__', 'null', 'null'],
   ]);
   expect(fieldsIn(JSON.stringify('{"n":9007199254740993}'))).toMatchObject([{ text: '9007199254740993' }]);
+});
+
+test.for([
+  [String.raw`{"a":1,"b":2,"\u0061":3}`, 'b=2 a=3'],
+  ['{"a":{"b":1,"c":2},"a":{"c":3}}', 'a.c=3'],
+  ['{"a":[{"b":1,"b":2},{"b":3}]}', 'a[0].b=2 a[1].b=3'],
+  ['{"a.b":[1],"a":{"b":2,"c":3},"a.c":4}', 'a.b=2 a.c=4'],
+  [`{"a":[${'1,'.repeat(2 * FIELDS_MAX)}1],"a":2}`, 'a=2'],
+] as const)('fields: a repeated key has its last value (%#)', ([json, expected]) => {
+  const shown = fieldsIn(json).map(({ label, text }) => `${label}=${text}`);
+  expect(shown.join(' ')).toBe(expected);
 });
 
 test('fields: the widest, deepest and most escaped values are bounded', () => {

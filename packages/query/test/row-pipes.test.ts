@@ -163,7 +163,7 @@ describe.each(MATCHERS)('row pipes ($kind)', ({ matcher }) => {
     const long = `${'x'.repeat(300_000)}7`;
     expect(run('* | extract_regexp "(?P<a>[0-9])" | fields a', [long]).rows).toEqual([{ a: 7 }]);
     expect(() => run('* | extract_regexp "(?P<a>7|y{900})"', [long])).toThrow('too expensive');
-    const wide = Array(8).fill({ payload: 'a=1 '.repeat(10_000) });
+    const wide = Array(8).fill({ payload: Array.from({ length: 10_000 }, (_, i) => `a${i}=1`).join(' ') });
     expect(() =>
       run(`* | unpack_logfmt payload result_prefix ${'p'.repeat(4000)}`, wide, { batch: 8 }),
     ).toThrow('too much work');

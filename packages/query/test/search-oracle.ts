@@ -6,6 +6,13 @@ interface Value {
   readonly path: string;
   readonly kind: 'string' | 'bare' | 'container';
   readonly isTopLevel: boolean;
+  /** The container that has the value. */
+  readonly parent: Value | undefined;
+  /** The member's key, or undefined for an element of an array. */
+  readonly key: string | undefined;
+  /** The position of the member's key, or of the value if it has none. */
+  readonly start: number;
+  readonly isObject: boolean;
   /** Undefined for a container that does not end. */
   raw: string | undefined;
 }
@@ -35,7 +42,7 @@ export class OracleRecord {
     const parts =
       text.includes('\\') || text.includes(ESCAPE) ? [...strings, ...(isJson && isWhole ? [] : [line])] : [];
     this.#texts = [text, ...parts.filter((part) => readable(part) !== part).map(readable)];
-    this.#values = /^[ \t\n\r]*\{/.test(line) ? values : [];
+    this.#values = /^[ \t\n\r]*\{/.test(line) ? read(withoutReplaced(line)).values : [];
   }
 
   time(): { timeMs: number; nanos: number } | undefined {
@@ -178,6 +185,26 @@ function decoded(text: string): string {
   return text.replace(ESCAPES, (run) => Buffer.from(JSON.parse(`"${run}"`)).toString());
 }
 
+/** Removes each member whose object repeats its key, and then each field whose dotted name a later field has. */
+function withoutReplaced(line: string): string {
+  const { values } = read(line);
+  const isNamed = (value: Value | undefined): boolean =>
+    value?.parent === undefined || (value.key !== undefined && isNamed(value.parent));
+  const fields = values.filter((value) => !value.isObject && isNamed(value));
+  const firstRepeated = (list: Value[], isSame: (a: Value, b: Value) => boolean) =>
+    list.find((value, i) => list.slice(i + 1).some((later) => isSame(value, later)));
+  const gone =
+    firstRepeated(values, (a, b) => a.key !== undefined && a.key === b.key && a.parent === b.parent) ??
+    firstRepeated(fields, (a, b) => a.path === b.path);
+  if (gone === undefined) return line;
+  const [before, member] = [line.slice(0, gone.start), line.slice(gone.start)];
+  const after = member
+    .replace(/^[ \t\n\r]*"(?:[^"\\]|\\.)*"[ \t\n\r]*:[ \t\n\r]*/s, '')
+    .slice(gone.raw?.length);
+  const rest = after.replace(/^[ \t\n\r]*/, '');
+  return withoutReplaced(rest.startsWith(',') ? before + rest.slice(1) : before.replace(/,$/, '') + rest);
+}
+
 /** The values up to the first syntax error, in order. */
 function read(line: string): { values: Value[]; isWhole: boolean } {
   const values: Value[] = [];
@@ -189,24 +216,38 @@ function read(line: string): { values: Value[]; isWhole: boolean } {
     at += token?.length ?? 0;
     return token;
   };
-  const value = (keys: readonly string[], depth: number): boolean => {
+  const value = (keys: readonly string[], place: Pick<Value, 'parent' | 'key' | 'start'>): boolean => {
     const token = take(STRING) ?? take(/[a-zA-Z0-9+.-]+|[[{]/y);
     if (token === undefined) return false;
     const kind = token.startsWith('"') ? 'string' : /[[{]/.test(token) ? 'container' : 'bare';
-    const entry: Value = { path: keys.join('.'), kind, isTopLevel: depth === 1, raw: undefined };
+    const isTopLevel = place.parent !== undefined && place.parent.parent === undefined;
+    const entry: Value = {
+      ...place,
+      path: keys.join('.'),
+      kind,
+      isTopLevel,
+      isObject: token === '{',
+      raw: undefined,
+    };
     values.push(entry);
     const start = at - token.length;
     const closer = token === '{' ? /\}/y : /\]/y;
     if (kind === 'container' && !take(closer)) {
       do {
+        const memberStart = at;
         const key = token === '{' ? take(STRING) : undefined;
         if (token === '{' && (key === undefined || !take(/:/y))) return false;
-        if (!value(key === undefined ? keys : [...keys, decoded(key.slice(1, -1))], depth + 1)) return false;
+        const name = key && decoded(key.slice(1, -1));
+        const place = { parent: entry, key: name, start: memberStart };
+        if (!value(name === undefined ? keys : [...keys, name], place)) return false;
       } while (take(/,/y));
       if (!take(closer)) return false;
     }
     entry.raw = line.slice(start, at);
     return true;
   };
-  return { values, isWhole: value([], 0) && take(/$/y) !== undefined };
+  return {
+    values,
+    isWhole: value([], { parent: undefined, key: undefined, start: 0 }) && take(/$/y) !== undefined,
+  };
 }

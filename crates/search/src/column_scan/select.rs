@@ -5,7 +5,7 @@ use super::view::View;
 use crate::columns::block::{Block, Column, Grain};
 use crate::columns::values::gather;
 use crate::columns::{Form, Result, Role};
-use crate::fields::is_within;
+use crate::fields::{Kind, is_within};
 use crate::query::Query;
 use crate::table::load::is_built_in;
 use crate::term::Term;
@@ -193,7 +193,8 @@ impl View<'_> {
     fn test_field(&self, Term { field, test, .. }: &mut Term, grain: Grain) -> Result<Vec<Verdict>> {
         let (block, mut probe) = (self.block, FieldProbe::new(test));
         let mut found = self.columns_at(field)?;
-        found.retain(|(column, _)| column.form.role != Role::EmptyObject);
+        // An empty object matches no term.
+        found.retain(|(column, _)| column.form.role != Role::SearchOnly || column.form.kind == Kind::Json);
         if self.detects && is_built_in(field) && !matches!(&field[..], b"_level" | b"_message") {
             return match &field[..] {
                 b"_time" if found.is_empty() => self.test_time_field(&mut probe, grain),

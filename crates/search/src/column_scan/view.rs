@@ -92,7 +92,7 @@ impl<'a> View<'a> {
     fn sees(&self, Column { name, form, .. }: &Column) -> bool {
         match form.role {
             Role::Member | Role::Field if self.detects => !is_built_in(name),
-            Role::Member | Role::EmptyObject => !self.detects,
+            Role::Member | Role::SearchOnly => !self.detects,
             Role::BuiltIn => self.detects,
             Role::Field | Role::Gap => false,
         }

@@ -48,7 +48,7 @@ impl Encoder {
         let (words, payload) = frame.split_header(record.batch);
         self.headers.iter_mut().zip(words).for_each(|(list, word)| list.push(word));
         let is_usual = frame.is_append()
-            && fields.list.len() + fields.trace.displaced.len() + fields.trace.empty_objects.len()
+            && fields.list.len() + fields.trace.hidden().count() + fields.trace.empty_objects.len()
                 <= FIELDS_MAX
             && is_storable(searched);
         let times = match Clock::of(event.time, frame.written_ms).filter(|_| is_usual) {

@@ -82,7 +82,7 @@ impl Split {
             self.located.retain(|index| !inferred.contains(index) || is_alias(*index));
         }
         self.choose_pieces(message);
-        self.is_regular = members == Some(own)
+        self.is_regular = members.is_some_and(|count| count + fields.trace.replaced.len() == own)
             && self.pieces.len() == own
             && self.entries[message].keeping != Keeping::Piece;
         if !self.is_regular {
@@ -94,14 +94,14 @@ impl Split {
                 (entry.form.escapes, entry.form.is_wrapped) = (0, false);
                 let is_short = entry.value.range().len() <= COPY_BYTES_MAX;
                 let is_duration = entry.form.kind == Kind::Literal && fields.get(entry.name) == DURATION;
-                if entry.form.role != Role::EmptyObject && (is_short || is_duration) {
+                if entry.form.role != Role::SearchOnly && (is_short || is_duration) {
                     entry.keeping = Keeping::Copy;
                 }
             }
         }
     }
 
-    /// Fills `entries` with the record's fields, message, level and empty objects. Returns the index of the
+    /// Fills `entries` with the record's fields, message, level and what only `search` sees. Returns the index of the
     /// message, which follows the fields.
     fn list(&mut self, fields: &mut Fields, event: &Event, members: Option<usize>) -> usize {
         let entry = |name, value, form| Entry { name, value, form, ..Entry::default() };
@@ -115,11 +115,10 @@ impl Split {
                 Form { kind: field.kind, prefix_length: field.prefix_length, ..form(role) },
             )
         }));
-        // The values that an envelope hides are no fields, but compress better as pieces of their own.
+        // The values that an envelope or a repeated key hides are no fields, but compress better as pieces.
         let own = fields.list.len() - fields.trace.inferred;
-        if !fields.trace.displaced.is_empty() {
-            let hidden =
-                fields.trace.displaced.iter().map(|field| entry(field.name, field.value, Form::default()));
+        if fields.trace.hidden().next().is_some() {
+            let hidden = fields.trace.hidden().map(|field| entry(field.name, field.value, Form::default()));
             self.entries.splice(own..own, hidden);
         }
         let message = self.entries.len();
@@ -136,8 +135,10 @@ impl Split {
                 .trace
                 .empty_objects
                 .iter()
-                .map(|&name| entry(name, Span::default(), form(Role::EmptyObject))),
+                .map(|&name| entry(name, Span::default(), form(Role::SearchOnly))),
         );
+        let carried = Form { kind: Kind::Json, ..form(Role::SearchOnly) };
+        self.entries.extend(fields.trace.carrier.map(|name| entry(name, Span::default(), carried)));
         message
     }
 

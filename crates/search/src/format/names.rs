@@ -179,15 +179,15 @@ pub fn interpret(fields: &mut Fields, first: usize, line: Span) -> (Event, Optio
             Role::Message | Role::Line if field.kind == Kind::Literal && value == b"null" => {}
             Role::Message | Role::Line => {
                 message_name = Some(name);
-                // auditd
-                if let Some(stamp) = value.strip_prefix(b"audit(").and_then(|rest| rest.get(..14)) {
-                    time.offer(
-                        u8::MAX - 1,
-                        timestamp::parse_value(stamp).map(|stated| (stated, Doubt::None)),
-                    );
-                }
+                time.offer(u8::MAX - 1, audit_time(value));
                 message.offer(rank, Some((index, matches!(role, Role::Line))))
             }
+        }
+    }
+    // auditd has its time in the first of two `msg` fields.
+    for field in fields.trace.replaced.iter().rev().take_while(|field| line.contains(field.name)) {
+        if fields.get(field.name) == b"msg" {
+            time.offer(u8::MAX - 1, audit_time(fields.get(field.value)));
         }
     }
     level.offer(digit.rank, digit.value.and_then(|(name, digit)| siblings.level_of_digit(name, digit)));
@@ -219,6 +219,10 @@ pub fn interpret(fields: &mut Fields, first: usize, line: Span) -> (Event, Optio
         event = Holder::Collector.combine(entry, event);
     }
     (event, holder)
+}
+
+fn audit_time(message: &[u8]) -> Option<(StatedTime, Doubt)> {
+    Some((timestamp::parse_value(message.strip_prefix(b"audit(")?.get(..14)?)?, Doubt::None))
 }
 
 /// Classifies the object whose field at `index` may carry a line. If that field is a journald array of bytes,

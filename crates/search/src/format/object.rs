@@ -4,28 +4,66 @@
 
 use super::FIELDS_MAX;
 use super::envelopes::ENVELOPE_OBJECTS;
-use crate::fields::{Field, Fields, Kind, Source, Span};
-use crate::json::{Cursor, Leaf, bare_leaf};
-
-/// Maximum length of the dotted name of a nested object that is flattened. An object with a longer name stays
-/// one field, because each member would repeat the name. This also bounds the nesting depth.
-const NAME_LENGTH_MAX: u32 = 200;
+use crate::fields::{Field, Fields, Kind, Member, Source, Span};
+use crate::json::repeated_keys::{read_value, without_replaced};
+use crate::json::{Cursor, Leaf, NAME_LENGTH_MAX, bare_leaf};
+use crate::repeats::replaced;
 
 /// Appends the members of a JSON object to `fields`. Returns `None` if the object is invalid or exceeds
 /// `FIELDS_MAX`; the fields that could be read are kept.
 pub fn read(source: Source, fields: &mut Fields) -> Option<()> {
-    let (first, cursor) = (fields.list.len(), Cursor::new(source.bytes));
+    let first = fields.list.len();
     let (unescaped, empty_objects) = (fields.trace.unescaped.len(), fields.trace.empty_objects.len());
-    let mut flattener =
-        Flattener { source, cursor, fields, fields_end: first + FIELDS_MAX, is_lenient: false };
-    let outcome = flattener.object(None, 0);
-    if outcome.is_none() && source.bytes.ends_with(b"}") {
-        flattener.fields.list.truncate(first);
-        flattener.fields.trace.unescaped.truncate(unescaped);
-        flattener.fields.trace.empty_objects.truncate(empty_objects);
-        Flattener { cursor: Cursor::new(source.bytes), is_lenient: true, ..flattener }.object(None, 0);
+    let flatten = |source: Source, fields: &mut Fields, is_lenient| {
+        fields.members.clear();
+        fields.list.truncate(first);
+        fields.trace.unescaped.truncate(unescaped);
+        fields.trace.empty_objects.truncate(empty_objects);
+        let cursor = Cursor::new(source.bytes);
+        Flattener { source, cursor, fields, fields_end: first + FIELDS_MAX, is_lenient }.object(None, 0)
+    };
+    let outcome = flatten(source, fields, false);
+    if outcome.is_none() {
+        // The keys beyond the limit replace earlier ones too.
+        if fields.list.len() == first + FIELDS_MAX
+            && let Some(bytes) = &without_replaced(source.bytes)
+        {
+            flatten(Source { bytes, start: fields.store(bytes).start }, fields, true);
+        } else if source.bytes.ends_with(b"}") {
+            flatten(source, fields, true);
+        }
     }
+    remove_replaced(fields, first);
     outcome
+}
+
+/// Removes the fields of the object that later members replace, by the rules of json/repeated_keys.rs.
+#[inline(always)]
+fn remove_replaced(fields: &mut Fields, first: usize) {
+    let members = &fields.members;
+    let name_of = |index: usize| fields.get(members[index].name);
+    let mut indexes = replaced(members.len(), |index| (0, name_of(index)));
+    if indexes.is_empty() {
+        return;
+    }
+    let is_flat = members.len() == fields.list.len() - first;
+    if is_flat {
+        return fields.replace(first, &indexes);
+    }
+    // Indexed like a scope.
+    let mut is_gone = vec![false; members.len() + 1];
+    for index in replaced(members.len(), |index| (members[index].scope, name_of(index))) {
+        is_gone[index + 1] = true;
+    }
+    indexes.clear();
+    let mut field = 0;
+    for (index, member) in members.iter().enumerate() {
+        is_gone[index + 1] |= is_gone[member.scope as usize];
+        indexes.extend((member.is_field && is_gone[index + 1]).then_some(field));
+        field += usize::from(member.is_field);
+    }
+    fields.replace(first, &indexes);
+    fields.keep_last(first);
 }
 
 struct Flattener<'a> {
@@ -43,14 +81,17 @@ impl Flattener<'_> {
             self.fields.trace.empty_objects.extend(parent);
             return Some(());
         }
+        let scope = self.fields.members.len() as u32;
         while self.fields.list.len() < self.fields_end {
             let name = self.name(parent)?;
-            let length = name.end - name.start;
+            let length = name.range().len();
             if self.cursor.peek()? == b'{' && length <= NAME_LENGTH_MAX {
+                self.fields.members.push(Member { name, scope, is_field: false });
                 let is_envelope = ENVELOPE_OBJECTS.contains(&self.fields.get(name));
                 self.object(Some(name), if is_envelope { length as u8 + 1 } else { prefix_length })?;
             } else {
                 let (value, kind) = self.value()?;
+                self.fields.members.push(Member { name, scope, is_field: true });
                 self.fields.list.push(Field { name, value, kind, prefix_length });
             }
             if self.cursor.take(b',').is_none() {
@@ -75,7 +116,7 @@ impl Flattener<'_> {
     #[inline(always)]
     fn value(&mut self) -> Option<(Span, Kind)> {
         if self.cursor.is_at_container() {
-            return Some((self.source.span_of(self.cursor.value_text()?), Kind::Json));
+            return Some((self.container()?, Kind::Json));
         }
         if self.is_lenient
             && let Some(text) = self.unquoted()
@@ -84,6 +125,16 @@ impl Flattener<'_> {
         }
         let leaf = self.cursor.leaf()?;
         Some((self.span_of(leaf), if leaf.is_string { Kind::Text } else { Kind::Literal }))
+    }
+
+    /// Reads a value that is not flattened. If its objects repeat a key, returns a copy that does not.
+    fn container(&mut self) -> Option<Span> {
+        let rest = self.cursor.rest();
+        let (is_valid, kept) = read_value(&mut self.cursor);
+        is_valid.then(|| match kept {
+            Some(text) => self.fields.store(&text),
+            None => self.source.span_of(&rest[..rest.len() - self.cursor.rest().len()]),
+        })
     }
 
     /// Reads an unquoted value that is not valid JSON, up to the next member or the end of the object.

@@ -43,8 +43,8 @@ fn is_key_byte(byte: u8) -> bool {
     matches!(byte, b'0'..=b'9' | b'@'..=b'Z' | b'a'..=b'z' | b'_' | b'.' | b'-' | b'#' | 0x80..)
 }
 
-/// Appends the `key=value` pairs in `source` to `fields`, skipping other words. A pair inside a word, as in
-/// `Order(id=7,user=ann)`, does not replace one that starts a word.
+/// Appends the `key=value` pairs in `source` to `fields`, skipping other words. The last pair of a key counts,
+/// but a pair inside a word, as in `Order(id=7,user=ann)`, does not replace one that starts a word.
 pub fn read(source: Source, fields: &mut Fields, syntax: Syntax) {
     let (text, first) = (source.bytes, fields.list.len());
     let is_prose = LazyCell::new(|| syntax == Syntax::Prose || syntax == Syntax::Unknown && !is_logfmt(text));
@@ -64,9 +64,11 @@ pub fn read(source: Source, fields: &mut Fields, syntax: Syntax) {
             inner.extend(fields.list.pop());
         }
     }
+    fields.keep_last(first);
     if !inner.is_empty() {
         let own = first..fields.list.len();
         fields.list.append(&mut inner);
+        fields.keep_last(own.end);
         Holder::Record.protect(fields, own, None);
     }
 }
@@ -87,14 +89,15 @@ fn opens_pair(before: &[u8]) -> bool {
 }
 
 pub fn read_context(source: Source, fields: &mut Fields) {
-    let fields_end = fields.list.len() + FIELDS_MAX;
+    let first = fields.list.len();
     let mut rest = source.bytes;
-    while let Some(at) = memchr::memchr(b',', rest).filter(|_| fields.list.len() < fields_end) {
+    while let Some(at) = memchr::memchr(b',', rest).filter(|_| fields.list.len() < first + FIELDS_MAX) {
         rest = rest[at + 1..].trim_ascii_start();
         if let Some((key, value)) = split_key(rest, b": ") {
             rest = push_pair(source, fields, [key, value], || false);
         }
     }
+    fields.keep_last(first);
 }
 
 /// Appends a field named `key` with the value at the start of `text`. Returns the text after the value.

@@ -72,7 +72,8 @@ impl Holder {
     }
 
     /// Removes the fields after `own` that a filter or pipe would take for one of `own`, or for a part of one.
-    /// An envelope's line may reuse the name of the field whose value it is, which is `carried`.
+    /// An envelope's line may reuse the name of the field whose value it is, which is `carried`, and then
+    /// replaces that field.
     #[inline]
     pub fn protect(self, fields: &mut Fields, own: Range<usize>, carried: Option<Span>) {
         if !own.is_empty() && fields.list.len() > own.end {

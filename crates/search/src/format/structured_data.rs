@@ -21,10 +21,10 @@ pub fn after(mut text: &[u8]) -> Option<&[u8]> {
 }
 
 pub fn read(source: Source, fields: &mut Fields) {
-    let fields_end = fields.list.len() + FIELDS_MAX;
+    let first = fields.list.len();
     let ends_word = |byte: &u8| matches!(byte, b' ' | b']');
     let mut rest = source.bytes;
-    while let Some(at) = memchr::memchr(b'=', rest).filter(|_| fields.list.len() < fields_end) {
+    while let Some(at) = memchr::memchr(b'=', rest).filter(|_| fields.list.len() < first + FIELDS_MAX) {
         let key = &rest[rest[..at].iter().rposition(ends_word).map_or(0, |before| before + 1)..at];
         let (name, text) = (source.span_of(key), &rest[at + 1..]);
         if let Some((raw, after)) = quoted(text) {
@@ -42,6 +42,7 @@ pub fn read(source: Source, fields: &mut Fields) {
             fields.list.pop();
         }
     }
+    fields.keep_last(first);
 }
 
 /// Appends `raw` to `out`, removing the backslash before a quote, a backslash or a closing bracket. Any other

@@ -9,6 +9,7 @@ use crate::json::Leaf;
 use crate::number::{Number, is_canonical, parse_float};
 use crate::quantity::Quantity;
 use crate::time::parse_event_time;
+use crate::version::counter_of;
 
 #[derive(Clone, Copy, Default)]
 pub struct Value<'a> {
@@ -33,7 +34,7 @@ pub enum Class {
 }
 
 /// A sort key that orders values by meaning: by class, then as numbers, times or text. The `i128` orders long
-/// integers that round to the same float, and holds the nanoseconds of a time.
+/// integers that round to the same float, and holds the nanoseconds of a time or the counter of a version.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Rank<'a>(pub Class, i64, i128, &'a [u8]);
 
@@ -81,7 +82,8 @@ impl<'a> Value<'a> {
             Rank(Class::Time, time.ms, time.nanos.into(), b"")
         } else {
             let level = field.ends_with(b"level").then(|| Level::named(self.text)).flatten();
-            Rank(Class::Text, level.map_or(-1, |level| level as i64), 0, self.text)
+            let counter = counter_of(self.text).map_or(-1, i128::from);
+            Rank(Class::Text, level.map_or(-1, |level| level as i64), counter, self.text)
         }
     }
 }

@@ -1,4 +1,4 @@
-/** Reads stored values for display. Numbers are never converted, and repeated keys keep their order. */
+/** Reads stored values for display. Numbers are never converted, and a repeated key has its last value, as in a query. */
 import type { Entry } from './list.ts';
 
 type JsonType = 'object' | 'array' | 'string' | 'number' | 'boolean' | 'null';
@@ -20,8 +20,15 @@ export interface Field extends Value {
   readonly end: number;
 }
 
+type Path = readonly (string | number)[];
+/** An object by key, or an array by position, in the order of the text. */
+type Container = Map<string | number, Node>;
+type Node = Container | { readonly token: string; readonly start: number };
+
 export const FIELDS_MAX = 200;
 const DEPTH_MAX = 100;
+/** The longest name of an object that a query flattens. */
+const NAME_LENGTH_MAX = 200;
 
 const TYPES: Readonly<Record<string, JsonType>> = {
   '{': 'object',
@@ -64,23 +71,59 @@ export function fieldsOf({ type, text }: Value): Field[] {
   const isNested = type === 'string' && /^\s*\{/.test(text) && isJson(text);
   if (type !== 'object' && type !== 'array' && !isNested) return [];
   const fields: Field[] = [];
-  const path: (string | number)[] = [];
-  let isKey = false;
-  for (const { 0: token, index: start } of text.matchAll(TOKEN)) {
-    const place = path.at(-1);
-    if (token === '{' || token === '[') path.push(token === '{' ? '' : 0);
-    else if (token === '}' || token === ']') path.pop();
-    else if (token === ',') path[path.length - 1] = typeof place === 'number' ? place + 1 : '';
-    else if (isKey) path[path.length - 1] = JSON.parse(token);
-    else if (path.length > 0)
+  const add = (node: Node, path: Path): void => {
+    if (node instanceof Map) {
+      for (const [step, child] of node) if (fields.length <= FIELDS_MAX) add(child, [...path, step]);
+    } else if (path.length > 0) {
+      const { token, start } = node;
       fields.push({ ...jsonValue(token), ...namesOf(path), start, end: start + token.length });
-    if (fields.length > FIELDS_MAX || path.length > DEPTH_MAX) break;
-    isKey = token === '{' || (token === ',' && typeof place === 'string');
-  }
+    }
+  };
+  const tree = treeOf(text);
+  removeCollisions(tree, '', new Map());
+  add(tree, []);
   return fields;
 }
 
-function namesOf(path: readonly (string | number)[]): Pick<Field, 'name' | 'label'> {
+/** Parses valid JSON, up to the first value that is nested too deeply. */
+function treeOf(json: string): Node {
+  const root: Container = new Map();
+  const open = [{ container: root, isObject: false }];
+  let key: string | undefined;
+  for (const { 0: token, index: start } of json.matchAll(TOKEN)) {
+    const parent = open.at(-1);
+    if (parent === undefined || open.length > DEPTH_MAX + 1) break;
+    if (token === ',') continue;
+    if (token === '}' || token === ']') open.pop();
+    else if (parent.isObject && key === undefined) key = JSON.parse(token);
+    else {
+      const node: Node = token === '{' || token === '[' ? new Map() : { token, start };
+      const step = key ?? parent.container.size;
+      // A repeated key moves to its last place.
+      parent.container.delete(step);
+      parent.container.set(step, node);
+      if (node instanceof Map) open.push({ container: node, isObject: token === '{' });
+      key = undefined;
+    }
+  }
+  return root.get(0) ?? root;
+}
+
+/** Removes the values outside arrays whose dotted name a later value has. `removers` can remove each name so far. */
+function removeCollisions(node: Node, prefix: string, removers: Map<string, () => void>): void {
+  if (!(node instanceof Map) || node.has(0)) return;
+  for (const [key, child] of node) {
+    const name = prefix + key;
+    const isObject = child instanceof Map ? !child.has(0) : child.token.startsWith('{');
+    if (isObject && name.length <= NAME_LENGTH_MAX) removeCollisions(child, `${name}.`, removers);
+    else {
+      removers.get(name)?.();
+      removers.set(name, () => node.delete(key));
+    }
+  }
+}
+
+function namesOf(path: Path): Pick<Field, 'name' | 'label'> {
   return {
     name: path.filter((step) => typeof step === 'string').join('.'),
     label: path

@@ -1,0 +1,198 @@
+// A repeated key has its last value, in records and in column blocks. JSON.parse() is the oracle.
+import { candidatesFor, packItems } from '@mendlog/core';
+import { ALL_TIME, prepareSearch, type SearchGoal } from '@mendlog/query';
+import { WRITTEN_MS } from '@mendlog/test-support/log-formats';
+import { frameOf, MATCHERS } from '@mendlog/test-support/matchers';
+import { SEED, scaled } from '@mendlog/test-support/seed';
+import fc from 'fast-check';
+import { describe, expect, test } from 'vitest';
+import { joined, of, quoted } from './arbitraries.js';
+import { columnsOf, onColumns, onRows } from './column-search.js';
+import { ENVELOPES } from './envelopes.js';
+import { runnerOf } from './run-plan.js';
+
+const OPTIONS = { seed: SEED, numRuns: scaled(12), endOnFailure: true };
+const STAMP = '2026-12-28T14:01:02Z';
+const AGGREGATE: SearchGoal = { kind: 'aggregate', window: ALL_TIME };
+
+const scalar = fc.oneof(of(['1', '2', '30', 'null', 'true']), quoted(of(['red', 'green', 'two\nlines', ''])));
+const memberOf = (keys: string[], value: fc.Arbitrary<string>) =>
+  fc.tuple(quoted(of(keys)), of([':', ' : ']), value).map((parts) => parts.join(''));
+const objectOf = (member: fc.Arbitrary<string>, size: number) =>
+  joined(member, 0, size, ',').map((members) => `{${members}}`);
+const KEYS = ['a', 'b', 'é/'];
+const nested = (inner: fc.Arbitrary<string>) =>
+  fc.oneof(
+    scalar,
+    objectOf(memberOf(KEYS, inner), 4),
+    joined(inner, 0, 2, ',').map((items) => `[${items}]`),
+  );
+const object = objectOf(
+  fc.oneof(
+    { weight: 4, arbitrary: memberOf(KEYS, nested(nested(scalar))) },
+    memberOf(['level'], of(['30', '50', '"warn"', '"none"'])),
+    memberOf(['time'], of(['1798466462000', '1798466522000', '"soon"'])),
+    memberOf(['msg'], of(['"started"', '"failed"', 'null'])),
+  ),
+  12,
+);
+const pair = fc.oneof(
+  fc.tuple(of(['a', 'b', 'a.b']), of(['1', '2', 'red', '"two\\nlines"'])),
+  fc.tuple(of(['level']), of(['info', 'error'])),
+  fc.tuple(of(['msg']), of(['started', '"it failed"'])),
+);
+
+const PATHS = ['a', 'b', 'a.a', 'a.b', 'b.a.b', 'level'];
+const FILTERS = PATHS.flatMap((path) =>
+  [':*', ':=1', ':red', ':>1', ':lines'].flatMap((term) => [path + term, `NOT ${path}${term}`]),
+);
+const GROUPS = ['_time, _level', 'msg', ...PATHS].map((fields) => `* | stats by (${fields}) count()`);
+
+describe.for(MATCHERS)('repeated keys ($kind)', ({ matcher }) => {
+  const run = runnerOf(matcher);
+  const rowsOf = (query: string, lines: string[]) => run(query, lines, { batch: 100 }).rows;
+
+  /** Returns a function that answers from the records, and checks that their block and its summary agree. */
+  function blockOf(lines: string[]) {
+    const frames = packItems(
+      'p',
+      lines.map((line, n) =>
+        frameOf(line, { timeMs: WRITTEN_MS, version: { counter: n + 1, origin: '0123456789abc' } }),
+      ),
+    );
+    const [columns, { tokens }] = [
+      columnsOf(matcher, frames),
+      matcher.summarize(frames, { wantsColumns: true }),
+    ];
+    return (query: string, goal: SearchGoal = AGGREGATE) => {
+      const detection = goal.kind === 'aggregate' ? { name: 'p' } : undefined;
+      const start = prepareSearch(matcher, { partition: 'p', query, goal, detection });
+      const answer = onRows(start(goal), frames);
+      expect(onColumns(start(goal), columns).answer, query).toEqual(answer);
+      const { compiled } = start(goal);
+      const kept = candidatesFor(compiled.requiredTokens(), [1], (token, left) =>
+        tokens.includes(token) ? left : [],
+      );
+      if (kept.length === 0) expect(compiled.match(frames).positions, query).toHaveLength(0);
+      return answer;
+    };
+  }
+
+  /** `plain` has the same lines without the members that later ones replace. */
+  function expectSameFields(lines: string[], plain: string[]) {
+    const [actual, expected] = [blockOf(lines), blockOf(plain)];
+    for (const query of [...FILTERS.map((filter) => `${filter} | stats by (_version) count()`), ...GROUPS])
+      // The tallies may differ: a replaced time makes a line's time unreadable rather than missing.
+      expect(actual(query), query).toEqual({ ...expected(query), tallies: expect.anything() });
+    const shown = 'msg:* | filter NOT _message:done | fields _message';
+    for (const query of ['* | fields _time, _level, a, b, "é/"', shown, '* | field_names'])
+      expect(rowsOf(query, lines), query).toEqual(rowsOf(query, plain));
+    for (const word of ['red', 'green', 'lines', 'failed']) {
+      const n = lines.filter((line) => line.includes(word)).length;
+      expect(actual(`${word} | stats count() n`), word).toMatchObject({ rows: [{ n }] });
+    }
+    return [actual, expected] as const;
+  }
+
+  const parsed = (line: string) => JSON.stringify(JSON.parse(line));
+  const objects = fc.array(object, { minLength: 40, maxLength: 40 });
+
+  test('JSON has the fields that JSON.parse gives it, in query, search and count', () => {
+    fc.assert(
+      fc.property(objects, (lines) => {
+        const [actual, expected] = expectSameFields(lines, lines.map(parsed));
+        const count = { kind: 'count', window: ALL_TIME, everyMs: 60_000 } as const;
+        for (const filter of FILTERS) expect(actual(filter, count), filter).toEqual(expected(filter, count));
+        for (const by of PATHS) actual('*', { ...count, by });
+        const unpacked = (all: string[]) =>
+          rowsOf(
+            '* | unpack_json from p | filter NOT a:=1 | delete _*, p',
+            all.map((p) => JSON.stringify({ p })),
+          );
+        expect(unpacked(lines)).toEqual(unpacked(lines.map(parsed)));
+      }),
+      OPTIONS,
+    );
+  });
+
+  test('so has JSON in a string, in an envelope and after text', () => {
+    const wrappers = [
+      ...Object.values(ENVELOPES),
+      (line: string) => JSON.stringify(line),
+      (line: string) => `${STAMP} INFO done ${line}`,
+    ];
+    const colourless = wrappers.filter((wrap) => wrap !== ENVELOPES['journald with colours']);
+    fc.assert(
+      fc.property(objects, fc.nat(), (lines, first) => {
+        const wrapped = (all: string[]) =>
+          all.map((line, i) => {
+            const wrap = colourless[(first + i) % colourless.length] as (
+              line: string,
+              time: string,
+            ) => string;
+            return wrap(line, STAMP);
+          });
+        expectSameFields(wrapped(lines), wrapped(lines.map(parsed)));
+      }),
+      OPTIONS,
+    );
+  });
+
+  test('pairs have the last value of each key', () => {
+    const pairs = fc.array(fc.array(pair, { minLength: 1, maxLength: 30 }), { minLength: 40, maxLength: 40 });
+    fc.assert(
+      fc.property(pairs, of(['', `${STAMP} WARN seen `]), (lines, header) => {
+        const textOf = (line: Iterable<string[]>) =>
+          header + Array.from(line, (one) => one.join('=')).join(' ');
+        const lastOf = (line: [string, string][]) =>
+          line.filter(([key], i) => !line.slice(i + 1).some(([later]) => later === key));
+        const [actual, expected] = [blockOf(lines.map(textOf)), blockOf(lines.map(lastOf).map(textOf))];
+        for (const query of [
+          ...FILTERS.map((filter) => `${filter} | stats by (_version) count()`),
+          ...GROUPS,
+        ])
+          expect(actual(query), query).toEqual(expected(query));
+        const n = lines.map(textOf).filter((line) => line.includes('lines')).length;
+        expect(actual('lines | stats count() n')).toMatchObject({ rows: [{ n }] });
+      }),
+      OPTIONS,
+    );
+  });
+
+  const many = Array.from({ length: 300 }, (_, i) => `"k${i}":1`).join();
+  test.for([
+    ['a.b', '{"a.b":"old","a":{"b":"new"}}'],
+    ['a.b', '{"a":{"c":1,"b":["old"]},"a.b":"new"}'],
+    ['a.b', '{"a.b":"new","a":{"b":"old"},"a":{}}'],
+    ['a', '{"a":"old","a":"new","a":"cut'],
+    ['a', `{"a":"old",${many},"a":"new"}`],
+    ['a', `{${'"a":"old",'.repeat(50_000)}"a":"new"}`],
+    ['a', '{"a":"old","b":,"a":"new"}', 'only query'],
+    ['a', 'saved Order(a=old,a=new)', 'only query'],
+    ['a', `<28>1 ${STAMP} web1 shop 3 - [x@1 a="old"][y@1 a="new"] saved`, 'only query'],
+    ['a', '<Event><Data Name="a">old</Data><Data Name="a">new</Data></Event>', 'only query'],
+    ['host', '2026/12/28 14:01:02 [error] 7#7: *1 failed, host: "old", host: "new"', 'only query'],
+  ] as const)('the last value counts (%#)', ([field, line, isDetected]) => {
+    const ask = blockOf([line]);
+    const query = `old ${field}:=new NOT ${field}:old`;
+    expect(ask(`${query} | stats by (${field}) count() n`)).toMatchObject({
+      rows: [{ [field]: 'new', n: 1 }],
+    });
+    if (isDetected === undefined)
+      expect(ask(query, { kind: 'count', window: ALL_TIME, by: field })).toMatchObject({
+        groups: [{ value: '"new"', count: 1 }],
+      });
+  });
+
+  test('a field of a wrapped line replaces the field that holds the line, which search still sees', () => {
+    const ask = blockOf([
+      ENVELOPES.vector?.('{"level":"error","message":"failed","user":"ann"}', STAMP) ?? '',
+    ]);
+    expect(ask('ann message:=failed NOT message:ann | stats by (message) count() n')).toMatchObject({
+      rows: [{ message: 'failed', n: 1 }],
+    });
+    expect(ask('message:ann host:=web1', { kind: 'count', window: ALL_TIME, by: 'message' })).toMatchObject({
+      total: 1,
+    });
+  });
+});

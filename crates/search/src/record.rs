@@ -156,7 +156,7 @@ impl<'a> Record<'a> {
 
     /// Returns the line without the members that repeated keys replace, or `None` if that cannot change the
     /// value that was found for `path` at the offset `at`.
-    #[inline]
+    #[inline(always)]
     pub fn corrected(&mut self, path: &[u8], at: usize) -> Option<Vec<u8>> {
         (self.hides_ascii() || may_be_replaced(self.line(), path, at))
             .then(|| without_replaced(self.line()))?

@@ -19,7 +19,7 @@ use crate::readable::{may_differ, readable};
 use crate::record::{Record, is_time_name};
 use crate::table::cell::Value;
 use crate::texts::hasher;
-use crate::time::{EventTime, TimeSpan};
+use crate::time::{EventTime, TimeSpan, parse_event_time};
 use crate::time_source::FALLBACK_TOKEN;
 use crate::tokens::for_each_token;
 use crate::zone::Zone;
@@ -42,7 +42,7 @@ pub fn summarize(frames: &[u8], ends: &[u32], wants_columns: bool) -> Result<Vec
         fields.clear();
         let (event, _) = detect(record.line(), &mut fields);
         let written = EventTime::from_ms(frame.written_ms);
-        let time = may_state_time(&fields).then(|| record.time()).flatten().unwrap_or(written);
+        let time = searched_time(&mut record, &fields).unwrap_or(written);
         searched.include(time);
         if event.time.is_none() {
             add_tokens(FALLBACK_TOKEN);
@@ -79,10 +79,14 @@ pub fn summarize(frames: &[u8], ends: &[u32], wants_columns: bool) -> Result<Vec
     .concat())
 }
 
-/// Whether the record may have a time field that `search` recognizes. False if its JSON object was read to
-/// the end without finding one, which saves a second pass.
-fn may_state_time(fields: &Fields) -> bool {
-    fields.trace.members.is_none() || fields.list.iter().any(|field| is_time_name(fields.get(field.name)))
+/// Returns the time that `search` finds in the record. If its JSON object was read to the end, the fields have
+/// that time, which saves a second pass.
+fn searched_time(record: &mut Record, fields: &Fields) -> Option<EventTime> {
+    let Some(count) = fields.trace.members.filter(|_| !fields.trace.has_colours) else {
+        return record.time();
+    };
+    let mut times = fields.list[..count].iter().filter(|field| is_time_name(fields.get(field.name)));
+    times.find_map(|field| parse_event_time(fields.get(field.value)))
 }
 
 /// Returns the field names, values and message as filters see them, separated by spaces. With escapes decoded

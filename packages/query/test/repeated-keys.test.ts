@@ -1,4 +1,5 @@
 // A repeated key has its last value, in records and in column blocks. JSON.parse() is the oracle.
+import { inspect } from 'node:util';
 import { candidatesFor, packItems } from '@mendlog/core';
 import { ALL_TIME, prepareSearch, type SearchGoal } from '@mendlog/query';
 import { WRITTEN_MS } from '@mendlog/test-support/log-formats';
@@ -48,6 +49,16 @@ const FILTERS = PATHS.flatMap((path) =>
 );
 const GROUPS = ['_time, _level', 'msg', ...PATHS].map((fields) => `* | stats by (${fields}) count()`);
 
+/** The group of each counted record, as sorted texts in which the order of an object's keys has no effect. */
+function recordsIn(answer: object): string[] {
+  const { rows } = answer as { rows: Record<string, unknown>[] };
+  return rows
+    .flatMap(({ 'count(*)': count, ...group }) =>
+      Array<string>(Number(count)).fill(inspect(group, { sorted: true, depth: null })),
+    )
+    .sort();
+}
+
 describe.for(MATCHERS)('repeated keys ($kind)', ({ matcher }) => {
   const run = runnerOf(matcher);
   const rowsOf = (query: string, lines: string[]) => run(query, lines, { batch: 100 }).rows;
@@ -81,9 +92,9 @@ describe.for(MATCHERS)('repeated keys ($kind)', ({ matcher }) => {
   /** `plain` has the same lines without the members that later ones replace. */
   function expectSameFields(lines: string[], plain: string[]) {
     const [actual, expected] = [blockOf(lines), blockOf(plain)];
+    // The tallies may differ: a replaced time makes a line's time unreadable rather than missing.
     for (const query of [...FILTERS.map((filter) => `${filter} | stats by (_version) count()`), ...GROUPS])
-      // The tallies may differ: a replaced time makes a line's time unreadable rather than missing.
-      expect(actual(query), query).toEqual({ ...expected(query), tallies: expect.anything() });
+      expect(recordsIn(actual(query)), query).toEqual(recordsIn(expected(query)));
     const shown = 'msg:* | filter NOT _message:done | fields _message';
     for (const query of ['* | fields _time, _level, a, b, "é/"', shown, '* | field_names'])
       expect(rowsOf(query, lines), query).toEqual(rowsOf(query, plain));

@@ -43,7 +43,7 @@ pub fn read_value(cursor: &mut Cursor) -> (bool, Option<Vec<u8>>) {
 
 /// Whether the value at `at` of `line`, found at `path`, may be replaced or have a member that is. The line must
 /// not spell ASCII characters as `\u` escapes.
-#[inline]
+#[inline(always)]
 pub fn may_be_replaced(line: &[u8], path: &[u8], at: usize) -> bool {
     let mut cursor = Cursor { bytes: line, at };
     if cursor.is_at_container() && read_value(&mut cursor).1.is_some() {

@@ -1,7 +1,7 @@
 // A repeated key has its last value, in records and in column blocks. JSON.parse() is the oracle.
 import { inspect } from 'node:util';
 import { candidatesFor, packItems } from '@mendlog/core';
-import { ALL_TIME, prepareSearch, type SearchGoal } from '@mendlog/query';
+import { ALL_TIME, prepareSearch } from '@mendlog/query';
 import { WRITTEN_MS } from '@mendlog/test-support/log-formats';
 import { frameOf, MATCHERS } from '@mendlog/test-support/matchers';
 import { SEED, scaled } from '@mendlog/test-support/seed';
@@ -11,6 +11,8 @@ import { joined, of, quoted } from './arbitraries.js';
 import { columnsOf, onColumns, onRows } from './column-search.js';
 import { ENVELOPES } from './envelopes.js';
 import { runnerOf } from './run-plan.js';
+
+type SearchGoal = Parameters<typeof prepareSearch>[1]['goal'];
 
 const OPTIONS = { seed: SEED, numRuns: scaled(12), endOnFailure: true };
 const STAMP = '2026-12-28T14:01:02Z';

@@ -36,6 +36,7 @@ mod query;
 mod readable;
 mod reader;
 mod record;
+mod repeats;
 mod scan;
 mod summary;
 mod table;
@@ -45,6 +46,7 @@ mod time;
 mod time_source;
 mod tokens;
 mod unicode;
+mod version;
 mod work;
 mod zone;
 

@@ -1,4 +1,4 @@
-// Random queries against a real VictoriaLogs, which needs Go. docs/details/query.md lists the intended differences; the
+// Random queries against a real VictoriaLogs, which needs Go. docs/query.md lists the intended differences; the
 // generator avoids those of meaning, and `comparable` removes those of presentation.
 
 import { spawn } from 'node:child_process';

@@ -1,4 +1,4 @@
-// The checkers of the progress invariants (I24 and I32 in docs/internals/simulator.md), just within and just beyond
+// The checkers of the progress invariants (I24 and I32 in docs/internals/invariants.md), just within and just beyond
 // their limits.
 import { expect, test } from 'vitest';
 import {

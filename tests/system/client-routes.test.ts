@@ -12,7 +12,7 @@ let nginx: Awaited<ReturnType<typeof startNginx>>;
 beforeAll(async () => {
   await cluster.open();
   cluster.setFirewall('hold');
-  const manual = readFileSync(new URL('../../docs/details/access.md', import.meta.url), 'utf8');
+  const manual = readFileSync(new URL('../../docs/access.md', import.meta.url), 'utf8');
   const location = /```nginx\n(.*?)```/s.exec(manual)?.[1] ?? '';
   nginx = await startNginx(location.replace(/proxy_pass [^;]+/, `proxy_pass ${cluster.urlOf('n1')}`));
 });

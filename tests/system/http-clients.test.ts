@@ -42,7 +42,7 @@ test('nginx: the documented configuration forwards the client address, and a for
     http: { trustedProxies: ['127.0.0.1'] },
     limits: { requestsPerSecond: 10 },
   });
-  const page = readFileSync(join(import.meta.dirname, '../../docs/details/access.md'), 'utf8');
+  const page = readFileSync(join(import.meta.dirname, '../../docs/access.md'), 'utf8');
   const location = /```nginx\n(.*?)```/s.exec(page)?.[1] ?? '';
   await using nginx = await startNginx(location.replace('http://127.0.0.1:8081', node.url));
   await using client = createClient({ nodes: [nginx.url], token: node.token });

@@ -1,4 +1,4 @@
-// A restore installs tokens and trims partitions, which docs/details/access.md promises to audit.
+// A restore installs tokens and trims partitions, which docs/access.md promises to audit.
 import { createClient } from '@mendlog/client';
 import { createNode, silentLog } from '@mendlog/node';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';

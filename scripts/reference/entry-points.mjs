@@ -71,7 +71,7 @@ export const ENTRY_POINTS = [
     source: 'node/src/backup/index.ts',
     title: 'Node backups',
     purpose:
-      'Verifies and restores the backup of a single node, and exports or imports its partitions. See [backups](../details/backup.md).',
+      'Verifies and restores the backup of a single node, and exports or imports its partitions. See [backups](../backup.md).',
     main: ['verifyBackup', 'restoreBackup'],
   },
   {

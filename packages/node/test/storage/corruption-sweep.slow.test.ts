@@ -10,7 +10,7 @@
 //      partitions unless such a partition has the default replication factor.
 //   6. Acknowledging a loss and wiping change no record.
 //
-// Two kinds of damage leave no evidence, and are exempt where they hit a majority (docs/details/recovery.md):
+// Two kinds of damage leave no evidence, and are exempt where they hit a majority (docs/recovery.md):
 //
 //   - After a kill, a journal that ends early but is otherwise whole, because it is an older copy, its last commits
 //     were zeroed, or its last commit is corrupt like a torn one.

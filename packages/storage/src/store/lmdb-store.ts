@@ -257,7 +257,7 @@ export class LmdbStore extends BlockStore {
   /**
    * Takes an online backup into an empty or missing directory. It contains every write acknowledged so far,
    * and possibly some concurrent ones. Rejects with BAD_CONFIG, DISK_FULL, LOG_DAMAGED or CLOSED, leaving no
-   * files behind. See docs/details/backup.md.
+   * files behind. See docs/backup.md.
    */
   async backup(folder: string, options: BackupOptions = {}): Promise<BackupManifest> {
     const { dataDir, nodeId, kernel, secret, compresses = true } = this.#options;

@@ -186,7 +186,7 @@ export function clusterMismatch(node: string, peer: string, relation: ClusterRel
   return new MendlogError(
     'BAD_CONFIG',
     `${problem}, and merging them would lose records. On the node that differs from the majority, move the directory aside, start with an ` +
-      'empty one, and bring the records in with "mendlog export" and "mendlog import --into" (docs/details/recovery.md)',
+      'empty one, and bring the records in with "mendlog export" and "mendlog import --into" (docs/recovery.md)',
     { details: { refused: 'cluster' } },
   );
 }

@@ -20,7 +20,7 @@ interface RejoinGuardOptions extends CommonParts<'self' | 'runtime' | 'store' | 
 type Sender = Pick<HeartbeatRequest, 'node' | 'votes'>;
 
 const RESTORE_ADVICE =
-  'restore all nodes from backups taken before the change, or all from backups taken after it (docs/details/backup.md)';
+  'restore all nodes from backups taken before the change, or all from backups taken after it (docs/backup.md)';
 
 export class RejoinGuard {
   readonly #options: RejoinGuardOptions;
@@ -85,7 +85,7 @@ export class RejoinGuard {
     if (!this.#hasForked) return undefined;
     return (
       `${self} was rolled back to before a membership change and has taken writes since, which rejoining would lose. Move its data ` +
-      'directory aside, start it with an empty one and --join, and bring the records in with "mendlog export" and "mendlog import --into" (docs/details/recovery.md)'
+      'directory aside, start it with an empty one and --join, and bring the records in with "mendlog export" and "mendlog import --into" (docs/recovery.md)'
     );
   }
 

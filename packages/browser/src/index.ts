@@ -75,10 +75,10 @@ export interface TailOptions {
   /** Stops the tail. */
   readonly signal?: AbortSignal | undefined;
   /**
-   * Where to start. `now` (default): records written from now on. `start`: all existing records too. A `Date`: those
-   * since then.
+   * Where to start. `end` (default), or its synonym `now`: records written from now on. `start`: all existing records
+   * too. A `Date`: those since then.
    */
-  readonly from?: 'now' | 'start' | Date | undefined;
+  readonly from?: 'start' | 'end' | 'now' | Date | undefined;
   /** Called when a trim or purge has removed records that the tail had not delivered. */
   readonly onGap?: ((gap: TailGap) => void) | undefined;
   /** Called for each record of which no replica has an intact copy. By default, the console shows a warning. */
@@ -227,7 +227,7 @@ export class BrowserPartition {
    * recently yielded.
    */
   async *tail(options: TailOptions = {}): AsyncGenerator<BrowserRecord, void, undefined> {
-    const { signal, from = 'now', everyMs = EVERY_MS, patienceMs = PATIENCE_MS, onBegin, onGap } = options;
+    const { signal, from = 'end', everyMs = EVERY_MS, patienceMs = PATIENCE_MS, onBegin, onGap } = options;
     const yielded = new RecentVersions(REMEMBERED_MAX);
     const isOver = () => signal?.aborted === true;
     let lastEventId: string | undefined;
@@ -235,7 +235,8 @@ export class BrowserPartition {
     while (!isOver()) {
       const events = this.#caller.subscribe(
         'records.tail',
-        { partitionId: this.name, from, lastEventId },
+        // Servers of earlier releases know only `now`.
+        { partitionId: this.name, from: from === 'end' ? 'now' : from, lastEventId },
         signal,
       );
       try {

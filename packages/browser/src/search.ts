@@ -52,13 +52,16 @@ export interface BrowserSearch {
     query: string,
     options?: QueryOptions,
   ): Promise<QueryResult<Row>>;
-  /** Yields the matches in the partitions, given by name or as `prefix*`, latest event time first. */
+  /**
+   * Yields the matches in the partitions, given by name or as `prefix*`, latest event time first. Prefer `query()`,
+   * unless you need the records as they were stored instead of rows of fields.
+   */
   search(
     partitions: string | readonly string[],
     query: string,
     options?: SearchOptions,
   ): AsyncGenerator<SearchHit, void, undefined>;
-  /** Counts the records that match a query. */
+  /** Counts the records that `search()` would yield. Otherwise, prefer `query()` with `stats count()` or `top`. */
   count(partitions: string | readonly string[], query: string, options?: CountOptions): Promise<CountResult>;
 }
 

@@ -199,9 +199,12 @@ export const LAST_DATE_MS = Date.parse('9999-12-31T23:59:59.999Z');
  */
 export function timeOf(name: string, date: Date, words: readonly string[] = []): number {
   if (types.isDate(date) && date.getTime() <= LAST_DATE_MS) return Math.max(0, date.getTime());
-  const others = words.map((word) => `'${word}' or `).join('');
+  const others = words.length === 0 ? '' : `${words.map((word) => `'${word}'`).join(', ')} or `;
   throw new MendlogError(
     'BAD_REQUEST',
     `${name} is ${String(date)}: expected ${others}a valid Date before the year 10000`,
   );
 }
+
+/** The words that name a position in a partition. `now` is a synonym of `end`. */
+export const POSITION_WORDS: readonly string[] = ['start', 'end', 'now'];

@@ -131,13 +131,21 @@ export interface Client extends AsyncDisposable {
   /**
    * Yields the records that match a query, latest event time first. Partitions are names or `prefix*`
    * patterns. `timeoutMs` does not apply; a signal or leaving the loop cancels the search.
+   *
+   * Prefer `query()`, which came later and detects log formats. Use this to get the records as they were stored,
+   * decoded by a codec, instead of rows of fields.
    */
   search<T = unknown>(
     partitions: string | readonly string[],
     query: string,
     options?: SearchOptions<T>,
   ): AsyncGenerator<SearchHit<T>, void, undefined>;
-  /** Counts the records that match a query. Rejects with TOO_LARGE above 10,000 groups. */
+  /**
+   * Counts the records that match a query. Rejects with TOO_LARGE above 10,000 groups.
+   *
+   * Prefer `query()` with `stats count()` or `top`, which came later and detects log formats. Use this to count exactly
+   * the records that `search()` yields.
+   */
   count(partitions: string | readonly string[], query: string, options?: CountOptions): Promise<CountResult>;
   /**
    * Erases the appended records that match a filter of the query language, as `partition.erase()` does. Check the

@@ -258,7 +258,10 @@ export class Partition<T, Input = never> {
     return keyed.appendAll(appends).map((appending) => pending.track(appending.catch(fail)));
   }
 
-  /** Like `appendAll()`, but resolves even if records fail. Check the result of each. */
+  /**
+   * The earlier form of `appendAll()`. It resolves even if records fail, so check the `ok` of each result. `appendAll()`
+   * rejects instead, with the same results in its error.
+   */
   async appendMany(values: Iterable<T | Input>, options: AppendOptions = {}): Promise<WriteSettled[]> {
     if (options.ifHead !== undefined)
       throw new MendlogError('BAD_REQUEST', 'appendMany is not atomic, so it takes no ifHead: use appendAll');
@@ -268,7 +271,7 @@ export class Partition<T, Input = never> {
     );
   }
 
-  /** Puts several records. Like `appendMany()`, never rejects. If a key repeats, the later entry wins. */
+  /** Puts several records. It never rejects, so check the `ok` of each result. If a key repeats, the later entry wins. */
   async putMany(
     entries: Iterable<readonly [key: string, value: T | Input]>,
     options: PutOptions = {},
@@ -520,7 +523,7 @@ export class Partition<T, Input = never> {
   }
 
   /**
-   * Calls the handler with batches of records, at least once each, from the start of the partition or from where the
+   * Calls the handler with batches of records, at least once each, from the position `from` or from where the
    * consumer of this name stopped. Its cursor is committed when the handler has returned, and a handler that throws is
    * retried. If several processes use the same consumer name, one is active and the others stand by.
    *
@@ -567,22 +570,25 @@ export class Partition<T, Input = never> {
   }
 
   /**
-   * Replaces the partition's options. Omitted ones revert to the cluster defaults, except for `timeZone` and
-   * `logFormat`, which are kept. Rejects with NOT_FOUND if the partition does not exist. After WRITE_TIMEOUT or
-   * CONNECTION_LOST the change may still take effect: check with `details()`.
+   * The earlier form of `update()`. It replaces the partition's options: omitted ones revert to the cluster defaults,
+   * except for `timeZone` and `logFormat`, which are kept. Rejects like `update()`.
    */
   async configure(options: ConfigureOptions): Promise<PartitionDetails> {
     checkNames('configure', options, CHANGE_OPTION_NAMES.configure);
     return await this.#options.changes.configure(this.name, copyOptions(options));
   }
 
-  /** Changes only the options and retention limits that are named; null removes one. Rejects like `configure()`. */
+  /**
+   * Changes only the options and retention limits that are named; null removes one. Rejects with NOT_FOUND if the
+   * partition does not exist. After WRITE_TIMEOUT or CONNECTION_LOST the change may still take effect: check with
+   * `details()`.
+   */
   async update(options: UpdateOptions): Promise<PartitionDetails> {
     checkNames('update', options, CHANGE_OPTION_NAMES.update);
     return await this.#options.changes.update(this.name, copyOptions(options));
   }
 
-  /** Removes all records up to and including this version or counter. Rejects like `configure()`. */
+  /** Removes all records up to and including this version or counter. Rejects like `update()`. */
   async trim(to: string | number, options: ChangeOptions = {}): Promise<PartitionDetails> {
     checkNames('trim', options, CHANGE_OPTION_NAMES.change);
     return await this.#options.changes.trim(this.name, idOf(to).counter, options);
@@ -597,7 +603,7 @@ export class Partition<T, Input = never> {
     return eraseVersions(this.#options.pool, this.name, versions, options);
   }
 
-  /** Removes all records and options. A later write recreates the partition. Rejects like `configure()`. */
+  /** Removes all records and options. A later write recreates the partition. Rejects like `update()`. */
   async drop(options: ChangeOptions = {}): Promise<PartitionDetails> {
     checkNames('drop', options, CHANGE_OPTION_NAMES.change);
     return await this.#options.changes.drop(this.name, options);

@@ -184,7 +184,7 @@ test.each([
 
 test('options: a wrong start of a consumer lists the allowed values', async () => {
   const lines = client.partition('lines');
-  await expect(Reflect.apply(lines.consume, lines, ['c', () => {}, { from: 'now' }])).rejects.toThrow(
-    "from is now: expected 'start' or a valid Date",
+  await expect(Reflect.apply(lines.consume, lines, ['c', () => {}, { from: 'latest' }])).rejects.toThrow(
+    "from is latest: expected 'start', 'end', 'now' or a valid Date",
   );
 });

@@ -19,7 +19,7 @@ export function addConsumerCommands(program: Command): void {
     .argument('<consumer>', 'name of the consumer')
     .description('move a consumer to the start, the end or a time, or create it there')
     .addOption(
-      new Option('--to <place>', 'where it continues: start, end, a time, or an age such as 2h')
+      new Option('--to <place>', 'where it continues: start, end (or now), a time, or an age such as 2h')
         .argParser(consumerPlace)
         .makeOptionMandatory(),
     )
@@ -63,7 +63,8 @@ export function addConsumerCommands(program: Command): void {
 
 function consumerPlace(text: string): 'start' | 'end' | Date {
   if (text === 'start' || text === 'end') return text;
+  if (text === 'now') return 'end';
   if (/^[a-z]+$/i.test(text))
-    throw new InvalidArgumentError('expected start, end, a time, or an age such as 2h');
+    throw new InvalidArgumentError('expected start, end, now, a time, or an age such as 2h');
   return new Date(pastTimeMs(text));
 }

@@ -4,7 +4,7 @@ import { MendlogError } from '@mendlog/core';
 import { CONSUMER_LEASE_MS, CONSUMER_LEASE_MS_MAX, checkDeadLetter } from '@mendlog/core/logs';
 import { checkSignal } from '@mendlog/transport/abort-signals';
 import type { LostRecord, TailGap } from '@mendlog/transport/tail';
-import { timeOf } from '../call-options.js';
+import { POSITION_WORDS, timeOf } from '../call-options.js';
 import { namesOf } from '../option-names.js';
 
 /** The options of `partition.consume()`. */
@@ -12,10 +12,11 @@ export interface ConsumeOptions {
   /** Stops the consumer: it waits for the handler, commits, and lets another process take over. */
   readonly signal?: AbortSignal | undefined;
   /**
-   * Where a new consumer begins: at the `start` (default), or at a write time. An existing consumer ignores this and
-   * resumes from its committed position.
+   * Where a new consumer begins: at the `start` (default), at the `end` (or `now`), or at a write time. An existing
+   * consumer ignores this and resumes from its committed position. The end is fixed by the time of `onCaughtUp`. With a
+   * pattern, it applies to the partitions that have records when the call starts; others are consumed from their start.
    */
-  readonly from?: 'start' | Date | undefined;
+  readonly from?: 'start' | 'end' | 'now' | Date | undefined;
   /** The maximum number of records per batch, up to 100,000. Defaults to 1,000. */
   readonly batchRecordsMax?: number | undefined;
   /** The size at which a batch ends, up to 256 MiB. Defaults to 1 MiB. */
@@ -69,6 +70,7 @@ export interface ConsumeSettings extends ConsumeOptions {
   readonly partition: string;
   readonly consumer: string;
   readonly sinceMs: number | undefined;
+  readonly startsAtEnd: boolean;
   readonly batchRecordsMax: number;
   readonly batchBytesMax: number;
   readonly batchWaitMs: number;
@@ -124,11 +126,13 @@ export function consumeSettings(
     checkRange('handlerTimeoutMs', options.handlerTimeoutMs, [1, DAY_MS]);
   if (options.leaseMs !== undefined)
     checkRange('leaseMs', options.leaseMs, [CONSUMER_LEASE_MS, CONSUMER_LEASE_MS_MAX]);
+  const startsAtEnd = from === 'end' || from === 'now';
   return {
     ...options,
     partition,
     consumer,
-    sinceMs: from === 'start' ? undefined : timeOf('from', from, ['start']),
+    sinceMs: from === 'start' || startsAtEnd ? undefined : timeOf('from', from, POSITION_WORDS),
+    startsAtEnd,
     batchRecordsMax,
     batchBytesMax,
     batchWaitMs,

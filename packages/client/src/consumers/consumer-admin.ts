@@ -5,7 +5,7 @@ import { CONSUMERS_PARTITION } from '@mendlog/core/logs';
 import type { ConsumerState } from '@mendlog/node';
 import { untilAborted } from '@mendlog/transport/abort-signals';
 import type { ChangeOptions } from '../admin/partition-options.js';
-import { timeOf } from '../call-options.js';
+import { POSITION_WORDS, timeOf } from '../call-options.js';
 import type { NodePool } from '../connections/node-pool.js';
 
 /** The state of a named consumer of a partition. */
@@ -58,16 +58,17 @@ export class ConsumerAdmin {
   }
 
   /**
-   * Moves a consumer to the start or end of its partition, or to a write time, creating the consumer if it does not
-   * exist. A running consumer continues from the new position.
+   * Moves a consumer to the `start` or the `end` (or `now`) of its partition, or to a write time, creating the consumer
+   * if it does not exist. A running consumer continues from the new position.
    */
   async reset(
     partition: string,
     name: string,
-    { to, signal }: { readonly to: 'start' | 'end' | Date } & ChangeOptions,
+    { to, signal }: { readonly to: 'start' | 'end' | 'now' | Date } & ChangeOptions,
   ): Promise<Consumer> {
-    const place = typeof to === 'string' ? to : new Date(timeOf('to', to, ['start', 'end'])).toISOString();
-    const input = { partitionId: partition, name, to: place };
+    const place = typeof to === 'string' ? to : new Date(timeOf('to', to, POSITION_WORDS)).toISOString();
+    // Nodes of earlier releases know only `end`.
+    const input = { partitionId: partition, name, to: place === 'now' ? 'end' : place };
     return await untilAborted(signal, async () =>
       consumerOf(
         await this.#pool.request(

@@ -129,6 +129,8 @@ export class ConsumerGroup<Item extends { readonly version: string }> implements
     }))
       if (matches(patterns, name)) heads.set(name, head);
     const added = this.#follow(heads);
+    const isFirst = this.#backlog === undefined;
+    for (const one of isFirst ? this.#partitions.values() : added) if (!isFirst || !one.head) one.markNew();
     this.#backlog ??= new Map([...this.#partitions.values()].map((one) => [one, one.head ?? 0]));
     await this.#pollLeases(added);
   }

@@ -1,8 +1,10 @@
 /** A process's lease on a consumer: acquires and renews the lease, and commits cursors under it. */
 import { type Backoff, backoffMs, type ErrorCode, toMendlogError } from '@mendlog/core';
-import type { TailCursor } from '@mendlog/transport/tail';
+import { endCursor, type TailCursor } from '@mendlog/transport/tail';
 import type { NodePool } from '../connections/node-pool.js';
+import { tailNodesOf } from '../reads/tail-nodes.js';
 import type { ConsumeSettings } from './consume-options.js';
+import { ConsumerAdmin } from './consumer-admin.js';
 import { callLeases, leasePollsOf } from './lease-polls.js';
 
 export interface Progress {
@@ -51,15 +53,20 @@ const PERMANENT: ReadonlySet<ErrorCode> = new Set([
 ]);
 
 export class ConsumerLease {
+  /** Whether a consumer that this lease creates begins at the end of its partition. */
+  startsAtEnd: boolean;
   readonly #pool: NodePool;
   readonly #settings: ConsumeSettings;
   readonly #owner: string;
   #isFailing = false;
   #droppedTo = 0;
+  /** The first commit of a consumer that begins at the end, kept until the node has responded to it. */
+  #firstCommit: Progress | undefined;
 
   constructor(pool: NodePool, settings: ConsumeSettings) {
     this.#pool = pool;
     this.#settings = settings;
+    this.startsAtEnd = settings.startsAtEnd;
     this.#owner = pool.runtime.randomUUID();
   }
 
@@ -97,7 +104,38 @@ export class ConsumerLease {
    * handled everything up to the counter `unlessSeenTo`.
    */
   tryAcquire(unlessSeenTo?: number): Promise<Term | undefined> {
+    if (this.startsAtEnd) return this.#tryAcquireAtEnd(unlessSeenTo);
     return this.#send({ sinceMs: this.#settings.sinceMs, unlessSeenTo });
+  }
+
+  /**
+   * Nodes create a consumer at the start or at a time. To begin at the end, the call that creates it also commits the
+   * end's cursor, which needs no clock, no permission to reset, and no support from the node.
+   */
+  async #tryAcquireAtEnd(unlessSeenTo: number | undefined): Promise<Term | undefined> {
+    const { signal } = this.#settings;
+    try {
+      this.#firstCommit ??= await this.#endUnlessCreated();
+    } catch (thrown) {
+      if (signal?.aborted) return undefined;
+      throw thrown;
+    }
+    const commit = this.#firstCommit;
+    // If another process has meanwhile created the consumer and advanced it, the commit must not move it back.
+    const term = await this.#send(commit ? { commit, unlessSeenTo: commit.position + 1 } : { unlessSeenTo });
+    this.#firstCommit = undefined;
+    return term;
+  }
+
+  /** Returns the progress at the end of the partition, or undefined if the consumer exists. */
+  async #endUnlessCreated(): Promise<Progress | undefined> {
+    const { partition, consumer, signal } = this.#settings;
+    const exists = async (): Promise<boolean> =>
+      (await new ConsumerAdmin(this.#pool).list({ partition, signal })).some(({ name }) => name === consumer);
+    if (await exists()) return undefined;
+    const cursor = await endCursor(partition, tailNodesOf(this.#pool, partition, undefined), signal);
+    // Check again, so that the cursor is older than the consumer, and skips nothing that was written since its creation.
+    return (await exists()) ? undefined : { cursor, position: cursor.seenTo ?? 0, hasUsedLowWater: false };
   }
 
   /**

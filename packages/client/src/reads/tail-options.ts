@@ -22,16 +22,16 @@ import { tailNodesOf } from './tail-nodes.js';
 /** The options of `partition.tail()`. */
 export interface TailOptions {
   /**
-   * Where to start. `now` (default): records whose append starts after the first `next()` has reached the
-   * nodes. `start`: all existing records too. A `Date`: those written at or after that time.
+   * Where to start. `end` (default), or its synonym `now`: records whose append starts after the first `next()` has
+   * reached the nodes. `start`: all existing records too. A `Date`: those written at or after that time.
    * A cursor: the records after the one it came from.
    */
-  readonly from?: 'now' | 'start' | Date | TailCursor | undefined;
+  readonly from?: 'start' | 'end' | 'now' | Date | TailCursor | undefined;
   /** How long to retry without a reachable replica before throwing UNAVAILABLE. Defaults to 60,000. */
   readonly patienceMs?: number | undefined;
   /** Aborts the tail, even while it is waiting. It then throws the signal's reason. */
   readonly signal?: AbortSignal | undefined;
-  /** Called once a tail from `now` has reached the nodes. Records appended after that are delivered. */
+  /** Called once a tail from the end has reached the nodes. Records appended after that are delivered. */
   readonly onBegin?: (() => void) | undefined;
   /**
    * Called when a trim or purge has removed records that the tail had not delivered. The tail continues,
@@ -63,7 +63,8 @@ export async function* tailPages(
   pool: NodePool,
   options: TailOptions,
 ): AsyncGenerator<Iterable<TailedFrame>, void, undefined> {
-  const { from = 'now', signal } = options;
+  const { from: given = 'end', signal } = options;
+  const from = given === 'end' ? 'now' : given;
   if (types.isDate(from)) {
     const start = await untilAborted(signal, () => startAt(partition, pool, timeOf('from', from)));
     return yield* openTail(partition, pool, { ...options, ...start }).pages();

@@ -212,7 +212,7 @@ export function checkCursor(partition: string, cursor: TailCursor): void {
   if (!isCursor(cursor))
     throw new MendlogError(
       'BAD_REQUEST',
-      "from must be 'now', 'start', a Date or the cursor of a tailed record",
+      "from must be 'start', 'end', 'now', a Date or the cursor of a tailed record",
     );
   if ((cursor.partition ?? partition) !== partition)
     throw new MendlogError('BAD_REQUEST', `the cursor belongs to ${cursor.partition}, not ${partition}`);

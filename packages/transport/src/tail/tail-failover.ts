@@ -1,6 +1,6 @@
 /**
  * Follows a partition at one replica. After a failure it resumes at the same replica if that returns soon,
- * and otherwise fails over. It also leaves a replica that is silent, cut off or behind. See docs/details/client.md for
+ * and otherwise fails over. It also leaves a replica that is silent, cut off or behind. See docs/client.md for
  * the guarantees and tail-cursor.ts for why they hold.
  */
 

@@ -68,3 +68,8 @@ export const Time = z
     ),
   )
   .optional();
+
+/** A position in a partition: its start, its end (`now` is a synonym), or a write time. */
+export const Position = z.union([z.enum(['start', 'end', 'now']), Time.unwrap()], {
+  error: 'expected start, end, now, or a time such as 2026-11-24T12:00:00Z',
+});

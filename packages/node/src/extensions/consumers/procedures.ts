@@ -7,7 +7,7 @@ import type { TailCursor } from '@mendlog/transport/tail';
 import { z } from 'zod';
 import { mutation, query } from '../../api/calls/json-call.js';
 import { WRITE_ERRORS } from '../../api/calls/records/procedures.js';
-import { Time } from '../../api/calls/time-input.js';
+import { Position } from '../../api/calls/time-input.js';
 import { mutation as binaryMutation } from '../../protocol/binary-call.js';
 import { ConsumerName, Counter, PageLimit, PartitionId } from '../../protocol/schemas.js';
 import { type LeaseState, TailCursorShape } from './messages.js';
@@ -66,11 +66,8 @@ export const consumers = {
     scope: 'partition',
     audit: true,
     input: Named.extend({
-      to: z
-        .union([z.enum(['start', 'end']), Time.unwrap()], {
-          error: 'expected start, end, or a time such as 2026-11-24T12:00:00Z',
-        })
-        .nonoptional(),
+      // The parsed input may be forwarded to a node of an earlier release, which knows only `end`.
+      to: Position.nonoptional().transform((to) => (to === 'now' ? 'end' : to)),
     }),
     output: Consumer,
     errors: ['READ_TIMEOUT', 'TOO_LARGE', ...WRITE_ERRORS],

@@ -47,8 +47,8 @@ test('start at a time: tails and consumers get the records written since, also a
 
   const invalid = new Date('soon');
   await expect(partition.tail({ from: invalid }).next()).rejects.toThrow('expected a valid Date');
-  await expect(consume({ from: invalid })).rejects.toThrow("expected 'start' or a valid Date");
+  await expect(consume({ from: invalid })).rejects.toThrow("expected 'start', 'end', 'now' or a valid Date");
   await expect(client.consumers.reset('p', 'c', { to: invalid })).rejects.toThrow(
-    "expected 'start' or 'end' or a valid Date",
+    "expected 'start', 'end', 'now' or a valid Date",
   );
 });

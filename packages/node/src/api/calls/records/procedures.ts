@@ -14,7 +14,7 @@ import {
 } from '../../../protocol/schemas.js';
 import { mutation, query } from '../json-call.js';
 import { subscription } from '../json-subscription.js';
-import { Time } from '../time-input.js';
+import { Position, Time } from '../time-input.js';
 import type { TailEvent } from './tail-events.js';
 
 const messageOfWrite = {
@@ -339,13 +339,10 @@ export const records = {
     input: z.strictObject({
       partitionId: PartitionId,
       /**
-       * Where the tail starts: `now`, `start`, or a time, which delivers the records that were written then or later.
+       * Where the tail starts: `start`, `end` (or `now`), or a time, which delivers the records that were written then
+       * or later.
        */
-      from: z
-        .union([z.enum(['now', 'start']), Time.unwrap()], {
-          error: 'expected now, start, or a time such as 2026-11-24T12:00:00Z',
-        })
-        .default('now'),
+      from: Position.transform((from) => (from === 'end' ? 'now' : from)).default('now'),
       /** Delivers only the records that match this search query, each with its `eventTimeMs`. */
       query: z.string().optional(),
       /** Resumes after this event. It overrides `from`. */

@@ -185,6 +185,24 @@ describe.each(Object.entries(releases))('position words, with nodes of the relea
     stop.abort();
     await running;
   });
+
+  test('a pattern from the end skips nothing in a partition that was created while no process ran', async () => {
+    const run = async () => {
+      const stop = new AbortController();
+      const seen: unknown[] = [];
+      await client.consume('down.*', 'c', (records) => seen.push(...records.map(({ value }) => value)), {
+        from: 'end',
+        signal: stop.signal,
+        onCaughtUp: () => stop.abort(),
+      });
+      return seen.sort();
+    };
+    await client.partition('down.a').append('old');
+    expect(await run()).toEqual([]);
+    await client.partition('down.a').append('a');
+    await client.partition('down.b').append('b');
+    expect(await run()).toEqual(['a', 'b']);
+  });
 });
 
 test('position words: a tenant that may only read can consume from the end', async () => {

@@ -14,6 +14,7 @@ import { LinkedAbort, untilAborted } from '@mendlog/transport/abort-signals';
 import { PartitionAdmin } from '../admin/partition-admin.js';
 import type { NodePool } from '../connections/node-pool.js';
 import type { DeliveryParts } from './batch-delivery.js';
+import { ConsumerAdmin } from './consumer-admin.js';
 import { expectTransient } from './consumer-lease.js';
 import type { GroupSettings } from './group-options.js';
 import { leasePollsOf } from './lease-polls.js';
@@ -128,11 +129,23 @@ export class ConsumerGroup<Item extends { readonly version: string }> implements
       prefix: commonPrefix(patterns),
     }))
       if (matches(patterns, name)) heads.set(name, head);
-    const added = this.#follow(heads);
     const isFirst = this.#backlog === undefined;
-    for (const one of isFirst ? this.#partitions.values() : added) if (!isFirst || !one.head) one.markNew();
+    const isNew = !isFirst || (await this.#resumesFromEnd());
+    const added = this.#follow(heads);
+    for (const one of isFirst ? this.#partitions.values() : added) if (isNew || !one.head) one.markNew();
     this.#backlog ??= new Map([...this.#partitions.values()].map((one) => [one, one.head ?? 0]));
     await this.#pollLeases(added);
+  }
+
+  /**
+   * Whether `from` is the end, and the consumer has run before. A partition without a position is then newer than the
+   * consumer, so its records must not be skipped.
+   */
+  async #resumesFromEnd(): Promise<boolean> {
+    const { from, consumer, patterns } = this.settings;
+    if (from !== 'end' && from !== 'now') return false;
+    const all = await new ConsumerAdmin(this.#pool).list({ signal: this.signal });
+    return all.some(({ name, partition }) => name === consumer && matches(patterns, partition));
   }
 
   /** Updates the tracked partitions and their highest counters from a listing. Returns the partitions that are new. */

@@ -98,7 +98,7 @@ export class PartitionTurns<Item extends { readonly version: string }> {
     return this.#delivery.retryAtMs > nowMs || nowMs - this.#turn.beganMs >= TURN_MS[this.#turn.stage];
   }
 
-  /** Notes that all records of the partition are newer than the call, so that `from: 'end'` must not skip them. */
+  /** Notes that all records of the partition are newer than the consumer, so that `from: 'end'` must not skip them. */
   markNew(): void {
     this.#lease.startsAtEnd = false;
   }

@@ -1,4 +1,4 @@
-// `--multiline auto` hides nothing that a query finds without it: no level, and no entry of a slow log.
+// `--multiline auto` hides nothing that a query finds without it: no level, no request, and no entry of a slow log.
 import { packItems } from '@mendlog/core';
 import { Seeded } from '@mendlog/core/conformance';
 import { planQuery, type QueryRow, readingOf } from '@mendlog/query';
@@ -97,6 +97,9 @@ test.each([
     'Dec 28, 2026 2:01:02 PM c.Cart pay\nSEVERE: no\njava.io.IOException\n\tat c.Cart.pay(Cart.java:41)',
   ],
   ['error', 'Dec 28, 2026 2:01:02\u202fPM shop\nSEVERE: no'],
+  ['error', 'Dec 28, 2026 2:01:02?PM c.Cart pay\nSEVERE: no'],
+  ['error', 'Dec 28, 2026 2:01:02 pm c.Cart pay\nSEVERE: no'],
+  ['error', 'Dec 28, 2026 2:01:02 p.m. c.Cart pay\nSEVERE: no'],
   ['debug', 'Dec 28, 2026 2:01:02 PM c.Cart <init>\nFINE: created'],
   ['info', 'info: Shop.Cart[0]\n      Error: none was found\n      WARN is the threshold'],
   [
@@ -131,6 +134,30 @@ test.each([
 ])('multiline auto: an Error after a line of level %s gives the levels %j', (level, levels) => {
   const lines = [`2026-12-28 14:01:02 ${level} failed`, 'Error: no', '    at pay (/a.js:4:1)'];
   expect(levelsOf(joined(lines))).toEqual(levels);
+});
+
+test('multiline auto: each request starts a record, also if it was abandoned or has a long or whole URL', () => {
+  // ASP.NET indents a request under the line with its level.
+  const lines = ALL_FORMATS.filter(
+    ({ line, fields }) => fields.method && fields.path && !/^ {6}/.test(line),
+  ).map(({ line }) => line);
+  lines.push('GET /hung - - ms - -', 'GET http://shop/a 200 1 ms', `GET /a?${'q'.repeat(400)} 200 1 ms`);
+  for (const open of [STARTED, `${FAILED}\nError: no\n    at pay (/a.js:4:1)`])
+    expect(lines.filter((line) => joined([open, line]).at(-1) !== line)).toEqual([]);
+  expect(joined([FAILED, 'while serving GET /a'])).toHaveLength(1);
+});
+
+test('multiline auto: the lines of koa-logger are records of their own, although they are indented', () => {
+  const lines = [
+    STARTED,
+    '  <-- GET /a',
+    '  --> GET /a 200 1,501ms 2b',
+    '  \x1b[90m<--\x1b[39m \x1b[1mPOST\x1b[22m \x1b[90m/b\x1b[39m',
+    '  xxx POST /b 500 3ms -',
+    '  -x- GET /c 404 12s -',
+  ];
+  expect(joined(lines)).toEqual(lines);
+  expect(joined([FAILED, '  --> src/main.rs:4:5', '  xxx marks the spot'])).toHaveLength(1);
 });
 
 const STATEMENTS = [

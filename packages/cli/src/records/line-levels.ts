@@ -1,5 +1,5 @@
-/** Finds the level of a line with the reader that queries use, so that joining and querying agree about it. */
-import { encodeFrame, LIMITS, packItems, VERSION_LOWEST } from '@mendlog/core';
+/** Finds a line's level and request with the reader that queries use, so that joining and querying agree about them. */
+import { encodeFrame, LIMITS, type PackedGroup, packItems, VERSION_LOWEST } from '@mendlog/core';
 import { type CompiledQuery, planQuery, readingOf } from '@mendlog/query';
 import { loadMatcher } from '@mendlog/query/matcher';
 
@@ -17,6 +17,8 @@ const FIRST_WORDS_MAX = 1000;
 const ranksByFirstWord = new Map<string, number>();
 /** For each level, a filter for that level and the higher ones. Many logs never need them, so they load on first use. */
 let filters: readonly CompiledQuery[] | undefined;
+let requestFilter: CompiledQuery | undefined;
+const METHOD = /GET|POST|PUT|PATCH|DELETE|HEAD|OPTIONS|CONNECT|PROPFIND/;
 
 /** Returns the rank of a line's level, from 1 for trace to 6 for fatal, or 0 if it has none. */
 export function levelRank(line: string): number {
@@ -28,15 +30,25 @@ export function levelRank(line: string): number {
   return rank;
 }
 
+/** Whether a line is that of a request, even of one that was abandoned and so has no status. */
+export function isRequest(line: string): boolean {
+  if (!METHOD.test(line)) return false;
+  requestFilter ??= compile('method:* path:*');
+  return requestFilter.match(framesOf(line)).positions.length > 0;
+}
+
 function readRank(line: string): number {
-  filters ??= compileFilters();
-  const value = Buffer.from(line).subarray(0, LIMITS.valueBytesMax);
-  const frames = packItems('', [encodeFrame({ version: VERSION, timeMs: 0, value })]);
+  filters ??= LEVELS.map((level) => compile(`_level:>=${level}`));
+  const frames = framesOf(line);
   const above = filters.findIndex((filter) => filter.match(frames).positions.length === 0);
   return above === -1 ? LEVELS.length : above;
 }
 
-function compileFilters(): CompiledQuery[] {
-  const matcher = loadMatcher();
-  return LEVELS.map((level) => matcher.compilePlan(planQuery(`_level:>=${level}`)).on('', readingOf({})));
+function framesOf(line: string): PackedGroup {
+  const value = Buffer.from(line).subarray(0, LIMITS.valueBytesMax);
+  return packItems('', [encodeFrame({ version: VERSION, timeMs: 0, value })]);
+}
+
+function compile(filter: string): CompiledQuery {
+  return loadMatcher().compilePlan(planQuery(filter)).on('', readingOf({}));
 }

@@ -5,7 +5,7 @@
  * Whether a line continues a record depends only on that record. So a shipper that resumes at the start of any record
  * cuts the file as if it had never stopped.
  */
-import { levelRank } from './line-levels.js';
+import { isRequest, levelRank } from './line-levels.js';
 
 /** Which part of a log message or stack trace a record's latest line is in. This decides which lines may follow. */
 type Phase =
@@ -55,7 +55,7 @@ const JAVA_EXCEPTION =
   /^(?:[a-z]\w*\.)+[\w$]*(?:Exception|Error|Throwable|Failure|Fault)[\w$]*(?::|$)|^(?:[a-z]\w*\.){2,}[A-Z][\w$]*(?::|$)/;
 /** Matches the first line of a java.util.logging entry, which has the time. The level and message are on the next. */
 const JAVA_HEADING =
-  /^(?:Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec) \d\d, \d{4} [\d:]+\s[AP]M (?:[\w$]+\.[\w.$]+ \S+|[a-z][\w.$]*)$/;
+  /^(?:Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec) \d\d, \d{4} [\d:]+\W(?:[AP]M|[ap]m|[ap]\.m\.) (?:[\w$]+\.[\w.$]+ \S+|[a-z][\w.$]*)$/;
 const JAVA_LEVEL = /^[A-Z]+: /;
 const EXCEPTION = /^(?:Uncaught |\[)?[\w\\.]*(?:Error|Exception)(?: \[\w+\]| \(\w+\))?(?::|$)/;
 const TRACEBACK = /^(?:Traceback|Stack) \(most recent call last\):/;
@@ -95,13 +95,16 @@ export function startRecord(line: string): TraceState {
   if (header !== undefined) return { first, phase: header.phase };
   if (JAVA_HEADING.test(first)) return { first, phase: 'heading' };
   if (line.endsWith('(most recent call last):')) return { first, phase: 'traceback' };
-  return { first, phase: openedBy(first)?.phase ?? nextPhase({ first, phase: 'text' }, first) ?? 'text' };
+  return {
+    first,
+    phase: openedBy(first)?.phase ?? nextPhase({ first, phase: 'text' }, first, first) ?? 'text',
+  };
 }
 
 /** Returns a record's state after adding this line, or undefined if the line starts the next record. */
 export function continueRecord(state: TraceState, line: string): TraceState | undefined {
   const start = startOf(line);
-  const phase = nextPhase(state, start);
+  const phase = nextPhase(state, start, line);
   if (phase === undefined || (mayHaveOwnLevel(state, start) && !mayJoinByLevel(state, line)))
     return undefined;
   return { first: state.first, phase };
@@ -136,7 +139,8 @@ function startOf(line: string): string {
   return line.slice(0, EXAMINED_LENGTH).replace(/\p{Cc}\[[\d;]*m/gu, '');
 }
 
-function nextPhase({ first, phase }: TraceState, line: string): Phase | undefined {
+/** `line` is the start of `whole`, without colours. */
+function nextPhase({ first, phase }: TraceState, line: string, whole: string): Phase | undefined {
   if (phase === 'traceback' && line.startsWith('  ')) return phase;
   if (phase === 'heading' && JAVA_LEVEL.test(line)) return 'text';
   if (phase === 'closed' || ENTRY.test(line) || KOA_ENTRY.test(line)) return undefined;
@@ -151,7 +155,8 @@ function nextPhase({ first, phase }: TraceState, line: string): Phase | undefine
   if (phase === 'goroutines' && GO_CALL.test(line)) return phase;
   if (phase === 'frames' && FRAMES_END.test(line)) return phase;
   if (FRAME.test(line) || FRAMES_TITLE.test(line)) return 'frames';
-  if (INDENTED.test(line)) return phase;
+  // Next.js indents its requests by one space.
+  if (INDENTED.test(line)) return /^ \S/.test(line) && isRequest(whole) ? undefined : phase;
   if (CAUSE.test(line)) return 'exception';
   if (CHAIN.test(line)) return 'chained';
   if (GOROUTINE.test(line)) return 'goroutines';
@@ -160,8 +165,12 @@ function nextPhase({ first, phase }: TraceState, line: string): Phase | undefine
   if (opened !== undefined)
     return phase === 'chained' || (phase === 'text' && opened.follows(first)) ? opened.phase : undefined;
   // The further lines of a message differ from log lines in having no time.
-  const mayBelong = phase === 'exception' || phase === 'raised' || !OTHER_ENTRY.test(line);
-  if (mayBelong && STAMPED.test(first) && !STAMPED.test(line) && !JSON_OBJECT.test(line)) return phase;
+  const isFurther = STAMPED.test(first) && !STAMPED.test(line) && !JSON_OBJECT.test(line);
+  if (
+    isFurther &&
+    (phase === 'exception' || phase === 'raised' || !(OTHER_ENTRY.test(line) || isRequest(whole)))
+  )
+    return phase;
   return phase === 'exception' && /^Require stack:|^[-+] /.test(line) ? phase : undefined;
 }
 

@@ -33,8 +33,7 @@ pub fn readable(text: &[u8]) -> Option<Vec<u8>> {
 }
 
 /// Decodes up to `levels` levels of escapes. The text is decoded once from its first JSON object on, and
-/// again from the first object that was itself escaped. Before the first object, only quoted values are
-/// decoded.
+/// again from the first object that was itself escaped. Before each of these, quoted values are decoded too.
 fn unescaped(text: &[u8], levels: usize) -> Vec<u8> {
     if levels == 0 || !has_backslash(text) {
         return text.to_vec();
@@ -46,11 +45,15 @@ fn unescaped(text: &[u8], levels: usize) -> Vec<u8> {
         decoded.decode(part);
         decoded
     });
-    [&unescaped_pairs(prefix, levels), outer.bytes(), &unescaped(inner.bytes(), levels - 1)].concat()
+    let outer = unescaped_pairs(outer.bytes(), levels - 1);
+    [unescaped_pairs(prefix, levels), outer, unescaped(inner.bytes(), levels - 1)].concat()
 }
 
 /// Decodes the value of each `key="value"` pair. The last value may be truncated.
 fn unescaped_pairs(mut text: &[u8], levels: usize) -> Vec<u8> {
+    if levels == 0 {
+        return text.to_vec();
+    }
     let (mut out, mut decoded) = (Vec::with_capacity(text.len()), Decoded::default());
     while let Some(at) = memchr_iter(b'=', text).find(|at| text.get(at + 1) == Some(&b'"')) {
         let value = Cursor::new(&text[at + 1..]).leaf().map_or(&text[at + 2..], |leaf| leaf.raw);

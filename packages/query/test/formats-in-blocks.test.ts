@@ -70,6 +70,14 @@ describe.for(MATCHERS)('formats in blocks ($kind)', ({ matcher }) => {
     );
   });
 
+  test.for(['', '2026-12-28T14:01:02Z stderr F ', '<11>1 2026-12-28T14:01:02Z web1 shop - - - '])(
+    'the words of a quoted value are found in a JSON line behind %j',
+    (prefix) => {
+      const line = prefix + JSON.stringify({ log: String.raw`level=error stack="nil map\ngoroutine 7"` });
+      for (const filter of ['goroutine', String.raw`/\bgoroutine/`]) expectFound(filter, line);
+    },
+  );
+
   test.for(ALL_FORMATS)('$name is found by its fields', ({ line, time, level, fields }) => {
     const terms = Object.entries({ ...fields, ...(level && { _level: level }) }).map(
       ([name, value]) => `${name}:* ${name}:=${JSON.stringify(value)}`,

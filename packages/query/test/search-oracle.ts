@@ -176,12 +176,14 @@ function textOf({ kind, raw = '' }: Value): string {
 function readable(text: string): string {
   const unescaped = (part: string, levels: number): string => {
     if (levels === 0) return part;
-    const again = (escaped: string) => unescaped(decoded(escaped), levels - 1);
     const [, prefix = '', outer = '', inner = ''] =
       /^(.*?)(?:(\{[ \t\n\f\r]*".*?)(\{[ \t\n\f\r]*\\".*)?)?$/s.exec(part) ?? [];
-    const pairs = prefix.replace(/="((?:[^"\\]|\\.?)*)/gs, (_, value) => `="${again(value)}`);
-    return pairs + decoded(outer) + again(inner);
+    return pairs(prefix, levels) + pairs(decoded(outer), levels - 1) + unescaped(decoded(inner), levels - 1);
   };
+  const pairs = (part: string, levels: number): string =>
+    levels === 0
+      ? part
+      : part.replace(/="((?:[^"\\]|\\.?)*)/gs, (_, value) => `="${unescaped(decoded(value), levels - 1)}`);
   return unescaped(text, 3)
     .replace(COLOUR, '')
     .replace(OCTAL, (code) => String.fromCharCode(Number.parseInt(code.slice(1), 8)));

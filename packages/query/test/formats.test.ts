@@ -145,6 +145,11 @@ describe.each(MATCHERS)('formats ($kind)', ({ matcher }) => {
     ['2:01:02?PM', 14],
     ['02:01:02.000 P.M. UTC', 14],
     ['2:01:02 午後', 14],
+    ['2:01:02  PM', 14],
+    ['2:01:02 UTC PM', 14],
+    ['02:01:02 +01:00 PM', 13],
+    ['02:01:02+00:00 PM', 2],
+    ['02:01:02 UTC PMU', 2],
     ['14:01:02 am', 14],
     ['02:01:02 pm-utils', 2],
     ['02:01:02 PM2', 2],
@@ -154,15 +159,44 @@ describe.each(MATCHERS)('formats ($kind)', ({ matcher }) => {
     expect(row?._time).toBe(new Date(Date.UTC(2026, 11, 28, hour, 1, 2)).toISOString());
   });
 
+  test.each(['en-US', 'en-GB', 'en-CA'])('the short dates of %s are read', (locale) => {
+    const clock = { hour: 'numeric', minute: 'numeric', second: 'numeric' } as const;
+    const date = { timeZone: 'UTC', year: 'numeric', month: 'short', day: 'numeric' } as const;
+    for (const time of [new Date('2026-01-05T14:08:44Z'), new Date('2026-09-28T00:08:44Z')])
+      for (const weekday of [undefined, 'short'] as const) {
+        const stamp = time.toLocaleString(locale, { ...date, ...clock, weekday });
+        const lines = [`${stamp} error: unpaid`, `${stamp} payment failed: no card`];
+        expect(run('* | sort by (_level) | fields _time, _level, _message', lines).rows, stamp).toEqual([
+          { _time: time.toISOString(), _message: 'payment failed: no card' },
+          { _time: time.toISOString(), _level: 'error', _message: 'unpaid' },
+        ]);
+      }
+  });
+
+  test.each(['werkzeug:', 'werkzeug:INFO:', 'INFO:werkzeug:'])('%s is no part of a client', (header) => {
+    for (const client of ['192.0.2.10', '::1', 'fe80::1']) {
+      const line = `${header}${client} - - [28/Dec/2026 14:01:02] "GET /cart HTTP/1.1" 200 -`;
+      expect(run('* | fields client, status', [line]).rows).toEqual([{ client, status: 200 }]);
+    }
+  });
+
   test.each([
     ['999ms', 999],
     ['1,501ms', 1501],
     ['1,501.5 ms', 1501.5],
     ['1,000,000 ms', 1_000_000],
     ['2.5min', 150_000],
-    ...['1,501 ms', '1,501s', '0,501ms', '12,3456ms', '1.501,5ms', "1'501ms", '1\u202f501 ms'].map(
-      (text) => [text, undefined] as const,
-    ),
+    ...[
+      '1,501 ms',
+      '1,501s',
+      '0,501ms',
+      '12,3456ms',
+      '1.501,5ms',
+      "1'501ms",
+      '1\u202f501 ms',
+      'NaNms',
+      'NaNs',
+    ].map((text) => [text, undefined] as const),
   ] as const)('the duration %s is read as %s, or else a sum warns', (text, ms) => {
     const { rows, warnings } = run('* | stats sum(duration_ms) ms', ['GET /a 200 1ms', `GET /a 200 ${text}`]);
     expect(rows).toEqual([{ ms: 1 + (ms ?? 0) }]);

@@ -20,13 +20,15 @@ pub fn length(text: &[u8]) -> usize {
     end - usize::from(text[..end].ends_with(b"."))
 }
 
-/// Whether `text` has digits and then a unit of time, even if its number cannot be read, as in `12,5 ms`.
+/// Whether `text` has a number and then a unit of time, even if the number cannot be read, as in `12,5 ms` and
+/// `NaNms`.
 pub fn is_duration(text: &[u8]) -> bool {
     let last_digit = text.iter().rposition(u8::is_ascii_digit).filter(|_| text[0].is_ascii_digit());
-    last_digit.is_some_and(|at| {
-        let is_number = !text[..at].iter().any(u8::is_ascii_alphabetic);
-        milliseconds(if is_number { &text[at..] } else { text }, Shape::Duration).is_some()
-    })
+    matches!(text, b"NaNms" | b"NaNs")
+        || last_digit.is_some_and(|at| {
+            let is_number = !text[..at].iter().any(u8::is_ascii_alphabetic);
+            milliseconds(if is_number { &text[at..] } else { text }, Shape::Duration).is_some()
+        })
 }
 
 /// Removes the commas between thousands. Returns `None` if there are none, or if the comma may be a decimal

@@ -49,7 +49,7 @@ fn find(text: &[u8]) -> Option<(bool, &[u8])> {
 /// the clock's `seconds` as counted from midnight, and the rest.
 #[inline(always)]
 pub fn after_clock(seconds: i64, text: &[u8]) -> Option<(i64, &[u8])> {
-    let (is_afternoon, rest) = leading(text)?;
+    let (is_afternoon, rest) = leading(&text[usize::from(text.starts_with(b"  "))..])?;
     let continues = match rest {
         [b'-' | b'.' | b'_', next, ..] => next.is_ascii_lowercase(),
         [next, ..] => {

@@ -179,12 +179,17 @@ impl<'a> Reader<'a> {
             self.last_timestamp.1?
         };
         self.progress.time = time;
+        if !matches!(part, Part::SyslogTime) {
+            return Some(rest);
+        }
+        let stamp = &text[..text.len() - rest.len()];
         let is_syslog = match time {
             Some(StatedTime::Zoned(_)) => {
-                text.get(10) == Some(&b'T') && text[text.len() - rest.len() - 1].is_ascii_digit()
+                text.get(10) == Some(&b'T') && stamp[stamp.len() - 1].is_ascii_digit()
             }
-            _ => text[0].is_ascii_alphabetic(),
+            // A locale's date, such as `Jan 5, 2027`, is followed by a message, and not by a host.
+            _ => text[0].is_ascii_alphabetic() && !stamp.windows(2).any(|pair| pair == b", "),
         };
-        (is_syslog || !matches!(part, Part::SyslogTime)).then_some(rest)
+        is_syslog.then_some(rest)
     }
 }

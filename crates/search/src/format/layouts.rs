@@ -56,6 +56,7 @@ const TABLE: &[(&str, &[&str], Body)] = &[
     ),
     // Common and combined access logs, also after Python's header or a virtual host
     ("access", &["{LEVEL}:({logger}:){client} {} {user} ", ACCESS], Body::Extras),
+    ("access", &["werkzeug:({LEVEL}:){client} {} {user} ", ACCESS], Body::Extras),
     ("access", &["{client} {} {user} ", ACCESS], Body::Extras),
     ("access", &["{client}, ({}, )({}, ){} {} {user} ", ACCESS], Body::Extras),
     ("access", &[ACCESS], Body::Extras),

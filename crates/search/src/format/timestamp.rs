@@ -15,9 +15,10 @@ pub const USUAL: &[&str] = &[
     "b d Cz",
     "a b d Cz Y",
     "b d Y Cz",
-    "b d, Y Cz",
-    "d b Y Cz",
-    "a, d b Y Cz",
+    "b d, Y_Cz",
+    "d b Y_Cz",
+    "a, d b Y_Cz",
+    "a, b d, Y_Cz",
     "Y-b-d_Cz",
     "a Y-m-d Cz",
     "Ymd_Cz",
@@ -99,15 +100,26 @@ impl Parts<'_> {
                 }
             }
             b'n' => _ = self.number(2, 2)?,
-            b'b' => self.fields.month = self.name(&MONTHS)? + 1,
+            b'b' => {
+                self.fields.month = self.name(&MONTHS)? + 1;
+                // British English has `Sept`.
+                if self.fields.month == 9 {
+                    self.take(b"t");
+                }
+            }
             b'a' => _ = self.name(&WEEKDAYS)?,
             b'C' | b'c' => self.clock(code == b'C')?,
             b'z' => {
+                let before = self.rest;
                 if matches!(self.ahead(), [b'Z' | b'z' | b'+' | b'-' | b'G' | b'U', ..]) {
                     self.attempt(Self::numeric_zone);
                 }
                 if matches!(self.ahead(), [b'A'..=b'[', ..]) {
                     self.attempt(Self::named_zone);
+                }
+                // After a zone that is attached, as in ISO 8601, the next word may be a host such as `pm`.
+                if matches!((before, self.rest), ([b' ', ..], [b' ', b'A' | b'P', b'M' | b'.', ..])) {
+                    self.half_day();
                 }
             }
             b'-' => _ = self.take(b"-/.")?,

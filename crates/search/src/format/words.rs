@@ -96,7 +96,7 @@ fn is_status(value: &[u8], rest: &[u8]) -> bool {
     let next = rest.trim_ascii_start();
     let (word, after) = next.split_at(next.iter().take_while(|byte| byte.is_ascii_alphabetic()).count());
     let is_unit = match word {
-        b"in" | b"took" | b"after" | b"from" | b"ok" | b"error" | b"Success" => false,
+        b"in" | b"took" | b"after" | b"from" | b"ok" | b"error" | b"Success" | b"NaNms" | b"NaNs" => false,
         _ => matches!(word, [b'a'..=b'z', ..] | [.., b's'] | [b'K' | b'M' | b'G', .., b'B']),
     };
     let is_count = is_unit && !matches!(after, [b'=' | b'/' | b':' | b'_' | b'0'..=b'9', ..]);

@@ -1,11 +1,18 @@
 // Every call that takes a position understands the same words, on every surface, also against earlier releases.
+import { setTimeout } from 'node:timers/promises';
 import { createClient as createBrowserClient } from '@mendlog/browser';
-import { type Client, type ConsumeOptions, createClient } from '@mendlog/client';
+import { type Client, type ConsumeOptions, type ConsumePatternOptions, createClient } from '@mendlog/client';
+import { MendlogError } from '@mendlog/core';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { runMendlog } from '@mendlog/test-support/command';
+import { deferred } from '@mendlog/test-support/deferred';
 import { loadRelease } from '@mendlog/test-support/releases';
-import { CLOSED, ownerOf } from '@mendlog/test-support/token-requests';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { CLOSED, gatewayOf, ownerOf } from '@mendlog/test-support/token-requests';
+import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest';
+import { PartitionAdmin } from '../../packages/client/dist/admin/partition-admin.js';
+import { ConsumerAdmin } from '../../packages/client/dist/consumers/consumer-admin.js';
+import { ConsumerRegistry } from '../../packages/node/dist/extensions/consumers/consumer-registry.js';
+import { ConsumerStore } from '../../packages/node/dist/extensions/consumers/consumer-store.js';
 
 const releases = {
   current: undefined,
@@ -60,6 +67,23 @@ async function backlog(client: Client, name: string, from?: ConsumeOptions['from
   if (name.endsWith('*')) await client.consume(name, 'c', handler, options);
   else await client.partition(name).consume('c', handler, options);
   return seen;
+}
+
+/** Like backlog(), for several partitions from the end. */
+async function backlogs(
+  client: Client,
+  patterns: string[],
+  more: ConsumePatternOptions = {},
+): Promise<unknown[]> {
+  const stop = new AbortController();
+  const seen: unknown[] = [];
+  await client.consume(patterns, 'c', (records) => seen.push(...records.map(({ value }) => value)), {
+    ...more,
+    from: 'end',
+    signal: stop.signal,
+    onCaughtUp: () => stop.abort(),
+  });
+  return seen.sort();
 }
 
 /** The second run passes the word too, which an existing consumer must ignore. */
@@ -187,21 +211,146 @@ describe.each(Object.entries(releases))('position words, with nodes of the relea
   });
 
   test('a pattern from the end skips nothing in a partition that was created while no process ran', async () => {
-    const run = async () => {
-      const stop = new AbortController();
-      const seen: unknown[] = [];
-      await client.consume('down.*', 'c', (records) => seen.push(...records.map(({ value }) => value)), {
-        from: 'end',
-        signal: stop.signal,
-        onCaughtUp: () => stop.abort(),
-      });
-      return seen.sort();
-    };
     await client.partition('down.a').append('old');
-    expect(await run()).toEqual([]);
+    expect(await backlogs(client, ['down.*'])).toEqual([]);
     await client.partition('down.a').append('a');
     await client.partition('down.b').append('b');
-    expect(await run()).toEqual(['a', 'b']);
+    expect(await backlogs(client, ['down.*'])).toEqual(['a', 'b']);
+  });
+
+  test('a pattern from the end remembers that it has run, even if its partitions were empty or missing', async () => {
+    await client.createPartition('idle.a');
+    for (const patterns of [['idle.*'], ['unborn'], ['none.*']])
+      expect(await backlogs(client, patterns)).toEqual([]);
+    for (const name of ['idle.a', 'idle.b', 'unborn', 'none.a']) await client.partition(name).append(name);
+    expect(await backlogs(client, ['idle.*'])).toEqual(['idle.a', 'idle.b']);
+    expect(await backlogs(client, ['unborn'])).toEqual(['unborn']);
+    expect(await backlogs(client, ['none.*'])).toEqual(['none.a']);
+  });
+
+  test('a pattern from the end ignores its namesake on a partition that it leaves out', async () => {
+    for (const name of ['most.a', 'most.b']) await client.partition(name).append('old');
+    await client.consumers.reset('most.b', 'c', { to: 'start' });
+    expect(await backlogs(client, ['most.*'], { except: ['most.b'] })).toEqual([]);
+  });
+});
+
+describe('position words: a consumer from the end, with a call that is delayed', () => {
+  let cluster: BareCluster;
+  let client: Client;
+  beforeAll(async () => {
+    cluster = await BareCluster.start(3);
+    client = cluster.client('n1');
+  });
+  afterEach(() => void vi.restoreAllMocks());
+  afterAll(() => cluster[Symbol.asyncDispose]());
+
+  /** Makes listings of partitions take longer than a poll of the leases. */
+  function slowListings(): void {
+    const { list } = PartitionAdmin.prototype;
+    vi.spyOn(PartitionAdmin.prototype, 'list').mockImplementation(async function* (
+      this: PartitionAdmin,
+      options,
+    ) {
+      await setTimeout(1000);
+      yield* list.call(this, options);
+    });
+  }
+
+  /** Runs `meanwhile` when the consumer has found the end of its partition, but has not been created yet. */
+  function beforeCreation(partition: string, meanwhile: () => Promise<unknown>): void {
+    const { list } = ConsumerAdmin.prototype;
+    let checks = 0;
+    vi.spyOn(ConsumerAdmin.prototype, 'list').mockImplementation(async function (
+      this: ConsumerAdmin,
+      options,
+    ) {
+      const found = await list.call(this, options);
+      if (options?.partition === partition && ++checks === 2) await meanwhile();
+      return found;
+    });
+  }
+
+  test('does not take its own start on a named partition for an earlier run', async () => {
+    for (const name of ['mixed', 'mixed.a']) await client.partition(name).append('old');
+    slowListings();
+    expect(await backlogs(client, ['mixed', 'mixed.*'])).toEqual([]);
+  });
+
+  test('skips nothing in a named partition that has no position after an earlier run', async () => {
+    await client.consumers.reset('named.a', 'c', { to: 'end' });
+    await client.partition('named.b').append('new');
+    slowListings();
+    expect(await backlogs(client, ['named.a', 'named.b'])).toEqual(['new']);
+  });
+
+  test('has a position in every partition with records at onCaughtUp, since a rival may skip to its end', async () => {
+    await client.partition('rival.a').append('old');
+    beforeCreation('rival.a', () => client.partition('rival.b').append('new'));
+    expect(await backlogs(client, ['rival.*'])).toEqual(['new']);
+  });
+
+  test('does not undo a reset', async () => {
+    await client.partition('raced').append('old');
+    beforeCreation('raced', () => client.consumers.reset('raced', 'c', { to: 'start' }));
+    expect(await backlog(client, 'raced', 'end')).toEqual(['old']);
+  });
+
+  test('keeps its position if the response to its creation is lost', async () => {
+    await client.partition('lost').append('old');
+    const { renew } = ConsumerRegistry.prototype;
+    vi.spyOn(ConsumerRegistry.prototype, 'renew').mockImplementationOnce(async function (
+      this: ConsumerRegistry,
+      ...call
+    ) {
+      await renew.apply(this, call);
+      await client.partition('lost').append('new');
+      throw new MendlogError('CONNECTION_LOST', 'the response is lost');
+    });
+    expect((await backlog(client, 'lost', 'end')).filter((one) => !(one instanceof Error))).toEqual(['new']);
+  });
+
+  test('is stored with its position, so that a crash cannot leave it at the start', async () => {
+    await client.partition('atomic').append('old');
+    const writes = vi.spyOn(ConsumerStore.prototype, 'write');
+    await backlog(client, 'atomic', 'end');
+    expect(writes.mock.calls[0]?.[2]).toMatchObject({ position: 1, cursor: { seenTo: 1 } });
+  });
+
+  test('skips nothing in a partition that is dropped, and written again after onCaughtUp', async () => {
+    await client.partition('gone.a').append('old');
+    const caughtUp = deferred();
+    const { list } = ConsumerAdmin.prototype;
+    let isFirst = true;
+    vi.spyOn(ConsumerAdmin.prototype, 'list').mockImplementation(async function (
+      this: ConsumerAdmin,
+      options,
+    ) {
+      if (options?.partition === 'gone.a' && isFirst) {
+        isFirst = false;
+        await client.partition('gone.a').drop();
+        await caughtUp.promise;
+        await client.partition('gone.a').append('new');
+      }
+      return await list.call(this, options);
+    });
+    const stop = new AbortController();
+    const seen: unknown[] = [];
+    const running = client.consume(
+      'gone.*',
+      'c',
+      (records) => seen.push(...records.map(({ value }) => value)),
+      {
+        from: 'end',
+        signal: stop.signal,
+        onCaughtUp: caughtUp.resolve,
+      },
+    );
+    await expect
+      .poll(() => seen, { timeout: 15_000 })
+      .toEqual(['new'])
+      .finally(() => stop.abort());
+    await running;
   });
 });
 
@@ -214,4 +363,26 @@ test('position words: a tenant that may only read can consume from the end', asy
   expect(await backlog(reader, 'p', 'end')).toEqual([]);
   await owner.partition('tenant.p').append('new');
   expect(await backlog(reader, 'p', 'end')).toEqual(['new']);
+});
+
+test('position words: a pattern from the end works for a tenant, and leaves out what it may not consume', async () => {
+  await using cluster = await BareCluster.start(3, CLOSED);
+  await using owner = ownerOf(cluster);
+  await using gateway = await gatewayOf(cluster);
+  const { token } = await owner.createToken('reader', {
+    prefix: 'tenant.',
+    read: ['p.a', 'p.b'],
+    append: ['p.c'],
+  });
+  await using reader = createClient({ nodes: [gateway.url], token });
+  await owner.consumers.restrict('tenant.p.b', 'c', { tokens: [] });
+  await owner.consumers.reset('p.a', 'c', { to: 'start' });
+  const names = ['tenant.p.a', 'tenant.p.b', 'tenant.p.c'];
+  for (const name of names) await owner.partition(name).append('old');
+  const refused: unknown[] = [];
+  const onError = (_: unknown, partition?: string): void => void refused.push(partition);
+  expect(await backlogs(reader, ['p.*'], { onError })).toEqual([]);
+  expect(refused.sort()).toEqual(['p.b', 'p.c']);
+  for (const name of names) await owner.partition(name).append(name);
+  expect(await backlogs(reader, ['p.*'], { onError })).toEqual(['tenant.p.a']);
 });

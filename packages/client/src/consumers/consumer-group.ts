@@ -9,13 +9,15 @@
  * records, but cannot skip one. The lag does not reveal a record that arrives late with a low counter, so a periodic
  * sweep gives idle partitions a turn too.
  */
+import { toMendlogError } from '@mendlog/core';
 import { allowsPartition } from '@mendlog/core/cluster';
 import { LinkedAbort, untilAborted } from '@mendlog/transport/abort-signals';
 import { PartitionAdmin } from '../admin/partition-admin.js';
 import type { NodePool } from '../connections/node-pool.js';
 import type { DeliveryParts } from './batch-delivery.js';
+import { consumeSettings } from './consume-options.js';
 import { ConsumerAdmin } from './consumer-admin.js';
-import { expectTransient } from './consumer-lease.js';
+import { ConsumerLease, expectTransient } from './consumer-lease.js';
 import type { GroupSettings } from './group-options.js';
 import { leasePollsOf } from './lease-polls.js';
 import { PartitionTurns, type TurnHost } from './partition-turns.js';
@@ -40,6 +42,11 @@ export class ConsumerGroup<Item extends { readonly version: string }> implements
   readonly #running = new Map<PartitionTurns<Item>, Promise<void>>();
   /** Each partition's highest counter at the first listing, kept until the consumer reaches it. Drives `onCaughtUp`. */
   #backlog: Map<PartitionTurns<Item>, number> | undefined;
+  /**
+   * Whether `onCaughtUp` waits for another listing. Until a consumer from the end has a position somewhere, another
+   * process may find a partition that this one has not, and skip to its end at any later time.
+   */
+  #mustListAgain = false;
   #onCaughtUp: GroupSettings['onCaughtUp'];
   #failedMs = Number.NEGATIVE_INFINITY;
   #failure: { readonly thrown: unknown } | undefined;
@@ -58,7 +65,8 @@ export class ConsumerGroup<Item extends { readonly version: string }> implements
 
   async run(): Promise<void> {
     using _ended = this.#ended;
-    this.#follow(this.#named());
+    // From the end, only the first listing tells where each partition begins.
+    if (!this.#isFromEnd) this.#follow(this.#named());
     // A slow listing must not interrupt the polls, or a dead owner's lease would never expire.
     await Promise.all([
       this.#repeat(
@@ -119,39 +127,76 @@ export class ConsumerGroup<Item extends { readonly version: string }> implements
 
   /** The partitions that are given by name. They are consumed even before they exist. */
   #named(): Map<string, number> {
-    return new Map(this.settings.patterns.filter((one) => !one.endsWith('*')).map((name) => [name, 0]));
+    const names = this.settings.patterns.filter((one) => !one.endsWith('*') && this.#covers(one));
+    return new Map(names.map((name) => [name, 0]));
+  }
+
+  #covers(name: string): boolean {
+    return matches(this.settings.patterns, name) && !matches(this.settings.except, name);
+  }
+
+  get #isFromEnd(): boolean {
+    return this.settings.from === 'end' || this.settings.from === 'now';
   }
 
   async #list(): Promise<void> {
     const { patterns } = this.settings;
+    const isFirst = this.#backlog === undefined;
+    const isFirstRun = isFirst && this.#isFromEnd && !(await this.#hasPosition());
+    const isAfterBacklog = this.#mustListAgain && this.#backlog?.size === 0;
     const heads = this.#named();
     for await (const { name, head } of new PartitionAdmin(this.#pool).list({
       prefix: commonPrefix(patterns),
     }))
-      if (matches(patterns, name)) heads.set(name, head);
-    const isFirst = this.#backlog === undefined;
-    const isNew = !isFirst || (await this.#resumesFromEnd());
+      if (this.#covers(name)) heads.set(name, head);
+    // Check again, because a partition that is newer than the consumer may have appeared during the listing.
+    const skipsListed = isFirstRun && !(await this.#hasPosition());
+    if (skipsListed && ![...heads.values()].some((head) => head > 0))
+      await this.#storePosition([...heads.keys()]);
     const added = this.#follow(heads);
-    for (const one of isFirst ? this.#partitions.values() : added) if (isNew || !one.head) one.markNew();
+    for (const one of added) if (!skipsListed || !one.head) one.markNew();
+    if (isFirstRun) this.#mustListAgain = true;
+    if (isAfterBacklog) {
+      this.#mustListAgain = false;
+      // Any progress shows that the partition's position is stored.
+      for (const one of this.#partitions.values()) if (one.head) this.#backlog?.set(one, 1);
+    }
     this.#backlog ??= new Map([...this.#partitions.values()].map((one) => [one, one.head ?? 0]));
     await this.#pollLeases(added);
   }
 
   /**
-   * Whether `from` is the end, and the consumer has run before. A partition without a position is then newer than the
-   * consumer, so its records must not be skipped.
+   * Whether the consumer has run before. A partition without a position is then newer than the consumer, so
+   * `from: 'end'` must not skip its records.
    */
-  async #resumesFromEnd(): Promise<boolean> {
-    const { from, consumer, patterns } = this.settings;
-    if (from !== 'end' && from !== 'now') return false;
+  async #hasPosition(): Promise<boolean> {
+    const { consumer } = this.settings;
     const all = await new ConsumerAdmin(this.#pool).list({ signal: this.signal });
-    return all.some(({ name, partition }) => name === consumer && matches(patterns, partition));
+    return all.some(({ name, partition }) => name === consumer && this.#covers(partition));
+  }
+
+  /**
+   * Creates the consumer in one of these empty partitions, or else under the prefix of a pattern, as a partition that
+   * need not exist. Without that, the next process would take itself for the first, and skip what was written since.
+   */
+  async #storePosition(empty: readonly string[]): Promise<void> {
+    const { patterns, consumer, onError } = this.settings;
+    const prefixes = patterns.filter((one) => one.endsWith('*')).map((one) => one.slice(0, -1) || '-');
+    for (const name of [...empty, ...prefixes].filter((one) => this.#covers(one))) {
+      const lease = new ConsumerLease(this.#pool, consumeSettings(name, consumer, { onError }));
+      try {
+        const term = await lease.tryAcquire();
+        return await (term && lease.release(term, undefined, false));
+      } catch (thrown) {
+        if (!['FORBIDDEN', 'TOO_LARGE', 'BAD_REQUEST'].includes(toMendlogError(thrown).code)) throw thrown;
+      }
+    }
   }
 
   /** Updates the tracked partitions and their highest counters from a listing. Returns the partitions that are new. */
   #follow(heads: ReadonlyMap<string, number>): PartitionTurns<Item>[] {
     const added = [...heads.keys()]
-      .filter((name) => !this.#partitions.has(name) && !matches(this.settings.except, name))
+      .filter((name) => !this.#partitions.has(name))
       .map((name) => new PartitionTurns(name, this, this.#partsOf(name)));
     for (const partition of added) this.#partitions.set(partition.name, partition);
     for (const [name, partition] of this.#partitions) {
@@ -206,8 +251,11 @@ export class ConsumerGroup<Item extends { readonly version: string }> implements
     if (this.#backlog === undefined) return;
     for (const [partition, head] of this.#backlog) {
       if (partition.seenTo < head && partition.head !== undefined && !partition.isRefused) return;
+      // A partition that was dropped or refused has no position yet, and must not skip what is written from now on.
+      if (partition.seenTo < head) partition.markNew();
       this.#backlog.delete(partition);
     }
+    if (this.#mustListAgain) return;
     const onCaughtUp = this.#onCaughtUp;
     this.#onCaughtUp = undefined;
     onCaughtUp?.();

@@ -53,7 +53,7 @@ const PERMANENT: ReadonlySet<ErrorCode> = new Set([
 ]);
 
 export class ConsumerLease {
-  /** Whether a consumer that this lease creates begins at the end of its partition. */
+  /** Whether a consumer that this lease creates begins at the end. Clearing it does not discard an end already found. */
   startsAtEnd: boolean;
   readonly #pool: NodePool;
   readonly #settings: ConsumeSettings;
@@ -104,7 +104,7 @@ export class ConsumerLease {
    * handled everything up to the counter `unlessSeenTo`.
    */
   tryAcquire(unlessSeenTo?: number): Promise<Term | undefined> {
-    if (this.startsAtEnd) return this.#tryAcquireAtEnd(unlessSeenTo);
+    if (this.startsAtEnd || this.#firstCommit) return this.#tryAcquireAtEnd(unlessSeenTo);
     return this.#send({ sinceMs: this.#settings.sinceMs, unlessSeenTo });
   }
 
@@ -121,13 +121,13 @@ export class ConsumerLease {
       throw thrown;
     }
     const commit = this.#firstCommit;
-    // If another process has meanwhile created the consumer and advanced it, the commit must not move it back.
+    // Nodes of earlier releases apply the commit even if the consumer exists by now. It must not move that back.
     const term = await this.#send(commit ? { commit, unlessSeenTo: commit.position + 1 } : { unlessSeenTo });
     this.#firstCommit = undefined;
     return term;
   }
 
-  /** Returns the progress at the end of the partition, or undefined if the consumer exists. */
+  /** Returns the progress at the end of the partition, or undefined if the consumer is not to begin there. */
   async #endUnlessCreated(): Promise<Progress | undefined> {
     const { partition, consumer, signal } = this.#settings;
     const exists = async (): Promise<boolean> =>
@@ -135,7 +135,8 @@ export class ConsumerLease {
     if (await exists()) return undefined;
     const cursor = await endCursor(partition, tailNodesOf(this.#pool, partition, undefined), signal);
     // Check again, so that the cursor is older than the consumer, and skips nothing that was written since its creation.
-    return (await exists()) ? undefined : { cursor, position: cursor.seenTo ?? 0, hasUsedLowWater: false };
+    if ((await exists()) || !this.startsAtEnd) return undefined;
+    return { cursor, position: cursor.seenTo ?? 0, hasUsedLowWater: false };
   }
 
   /**

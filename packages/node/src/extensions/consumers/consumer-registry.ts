@@ -113,9 +113,12 @@ export class ConsumerRegistry {
       if (!isOwner && !(await this.#mayGrant(id, found))) return undefined;
       const lease = { leaseMs, owner: release === true ? undefined : owner };
       // A new consumer is stored with its owner, or another coordinator could find its lease free.
-      const before = found ?? (await this.#create(renewal, { position: 0, sinceMs, ...lease }, caller));
-      const after = { ...before, ...commit, ...lease };
-      if (commit !== undefined || after.owner !== before.owner)
+      const before =
+        found ?? (await this.#create(renewal, { position: 0, sinceMs, ...commit, ...lease }, caller));
+      // Without a generation, a commit only says where a new consumer begins. It must not move one that exists.
+      const progress = generation === undefined ? undefined : commit;
+      const after = { ...before, ...progress, ...lease };
+      if (progress !== undefined || after.owner !== before.owner)
         await this.stored.write('progress', id, after, caller);
       this.#leases.renew(id, this.#options.runtime.now());
       return after;

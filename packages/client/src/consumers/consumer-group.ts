@@ -9,16 +9,13 @@
  * records, but cannot skip one. The lag does not reveal a record that arrives late with a low counter, so a periodic
  * sweep gives idle partitions a turn too.
  */
-import { toMendlogError } from '@mendlog/core';
-import { allowsPartition } from '@mendlog/core/cluster';
 import { LinkedAbort, untilAborted } from '@mendlog/transport/abort-signals';
 import { PartitionAdmin } from '../admin/partition-admin.js';
 import type { NodePool } from '../connections/node-pool.js';
 import type { DeliveryParts } from './batch-delivery.js';
-import { consumeSettings } from './consume-options.js';
-import { ConsumerAdmin } from './consumer-admin.js';
-import { ConsumerLease, expectTransient } from './consumer-lease.js';
-import type { GroupSettings } from './group-options.js';
+import { expectTransient } from './consumer-lease.js';
+import { covers, type GroupSettings } from './group-options.js';
+import { hasPosition, storePosition } from './group-position.js';
 import { leasePollsOf } from './lease-polls.js';
 import { PartitionTurns, type TurnHost } from './partition-turns.js';
 
@@ -127,12 +124,8 @@ export class ConsumerGroup<Item extends { readonly version: string }> implements
 
   /** The partitions that are given by name. They are consumed even before they exist. */
   #named(): Map<string, number> {
-    const names = this.settings.patterns.filter((one) => !one.endsWith('*') && this.#covers(one));
+    const names = this.settings.patterns.filter((one) => !one.endsWith('*') && covers(this.settings, one));
     return new Map(names.map((name) => [name, 0]));
-  }
-
-  #covers(name: string): boolean {
-    return matches(this.settings.patterns, name) && !matches(this.settings.except, name);
   }
 
   get #isFromEnd(): boolean {
@@ -142,17 +135,18 @@ export class ConsumerGroup<Item extends { readonly version: string }> implements
   async #list(): Promise<void> {
     const { patterns } = this.settings;
     const isFirst = this.#backlog === undefined;
-    const isFirstRun = isFirst && this.#isFromEnd && !(await this.#hasPosition());
+    const isFirstRun =
+      isFirst && this.#isFromEnd && !(await hasPosition(this.#pool, this.settings, this.signal));
     const isAfterBacklog = this.#mustListAgain && this.#backlog?.size === 0;
     const heads = this.#named();
     for await (const { name, head } of new PartitionAdmin(this.#pool).list({
       prefix: commonPrefix(patterns),
     }))
-      if (this.#covers(name)) heads.set(name, head);
+      if (covers(this.settings, name)) heads.set(name, head);
     // Check again, because a partition that is newer than the consumer may have appeared during the listing.
-    const skipsListed = isFirstRun && !(await this.#hasPosition());
+    const skipsListed = isFirstRun && !(await hasPosition(this.#pool, this.settings, this.signal));
     if (skipsListed && ![...heads.values()].some((head) => head > 0))
-      await this.#storePosition([...heads.keys()]);
+      await storePosition(this.#pool, this.settings, [...heads.keys()]);
     const added = this.#follow(heads);
     for (const one of added) if (!skipsListed || !one.head) one.markNew();
     if (isFirstRun) this.#mustListAgain = true;
@@ -163,34 +157,6 @@ export class ConsumerGroup<Item extends { readonly version: string }> implements
     }
     this.#backlog ??= new Map([...this.#partitions.values()].map((one) => [one, one.head ?? 0]));
     await this.#pollLeases(added);
-  }
-
-  /**
-   * Whether the consumer has run before. A partition without a position is then newer than the consumer, so
-   * `from: 'end'` must not skip its records.
-   */
-  async #hasPosition(): Promise<boolean> {
-    const { consumer } = this.settings;
-    const all = await new ConsumerAdmin(this.#pool).list({ signal: this.signal });
-    return all.some(({ name, partition }) => name === consumer && this.#covers(partition));
-  }
-
-  /**
-   * Creates the consumer in one of these empty partitions, or else under the prefix of a pattern, as a partition that
-   * need not exist. Without that, the next process would take itself for the first, and skip what was written since.
-   */
-  async #storePosition(empty: readonly string[]): Promise<void> {
-    const { patterns, consumer, onError } = this.settings;
-    const prefixes = patterns.filter((one) => one.endsWith('*')).map((one) => one.slice(0, -1) || '-');
-    for (const name of [...empty, ...prefixes].filter((one) => this.#covers(one))) {
-      const lease = new ConsumerLease(this.#pool, consumeSettings(name, consumer, { onError }));
-      try {
-        const term = await lease.tryAcquire();
-        return await (term && lease.release(term, undefined, false));
-      } catch (thrown) {
-        if (!['FORBIDDEN', 'TOO_LARGE', 'BAD_REQUEST'].includes(toMendlogError(thrown).code)) throw thrown;
-      }
-    }
   }
 
   /** Updates the tracked partitions and their highest counters from a listing. Returns the partitions that are new. */
@@ -265,10 +231,6 @@ export class ConsumerGroup<Item extends { readonly version: string }> implements
     this.#failure ??= { thrown };
     this.#ended.abort();
   };
-}
-
-function matches(patterns: readonly string[], name: string): boolean {
-  return allowsPartition({ read: patterns }, 'read', name);
 }
 
 function commonPrefix(patterns: readonly string[]): string {

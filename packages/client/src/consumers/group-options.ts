@@ -1,6 +1,6 @@
 /** The options of `client.consume()`. */
 import { MendlogError } from '@mendlog/core';
-import { isPartitionPattern } from '@mendlog/core/cluster';
+import { allowsPartition, isPartitionPattern } from '@mendlog/core/cluster';
 import { checkConsumerName } from '@mendlog/core/logs';
 import type { Codec, Schema } from '../codec.js';
 import { checkNames } from '../option-names.js';
@@ -77,4 +77,10 @@ export function checkedPatterns(partitions: string | readonly string[]): string[
   if (patterns.length > 0 && patterns.every((one) => typeof one === 'string' && isPartitionPattern(one)))
     return patterns;
   throw new MendlogError('BAD_REQUEST', 'expected partition names, or prefixes followed by *, such as api*');
+}
+
+/** Whether the consumer is to run on this partition. */
+export function covers({ patterns, except }: GroupSettings, partition: string): boolean {
+  const matches = (read: readonly string[]): boolean => allowsPartition({ read }, 'read', partition);
+  return matches(patterns) && !matches(except);
 }

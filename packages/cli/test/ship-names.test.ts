@@ -18,7 +18,12 @@ test.each([
   expect(new Set(files.map(partitionOf))).toEqual(new Set([name]));
 });
 
-const DATES = ['2026-12-28', '20261228', '2026_12_28', '2026.12.28', '28-12-2026', '12-28-2026'];
+const DATES = [
+  ...['2026-12-28', '20261228', '2026_12_28', '2026.12.28', '28-12-2026', '12-28-2026'],
+  ...['2027-1-5', '2027-1-15', '2027-11-5', '2027_1_5', '5.1.2027', '1-15-2027'],
+  ...['05-Jan-2027', '5.jan.2027', '05JAN2027', 'Jan-05-2027', '2027-Jan-05', '15_September_2027'],
+];
+const PERIODS = ['2027-01', '2027_12', '2027.10', '2027-Jan', '2027-W01'];
 const STAMPS = DATES.flatMap((date) =>
   ['', '-14', 'T14-01-02', '_140102', 'T14:01:02.250Z', ' 14.01'].map((time) => date + time),
 );
@@ -35,11 +40,12 @@ test.each([
   ['errorDATE.txt', 'error'],
   ['error (DATE).log', 'error'],
   ['error.log.DATE', 'error'],
+  ['error.json.DATE', 'error'],
   ['DATE_DATE-error.log', 'error'],
   ['DATE.log', 'shop'],
   ['DATE', 'shop'],
 ])('ship: {name} of shop/%s is %s for any form of date', (form, name) => {
-  const files = STAMPS.map((stamp) => form.replaceAll('DATE', stamp));
+  const files = [...STAMPS, ...PERIODS].map((stamp) => form.replaceAll('DATE', stamp));
   expect(files.filter((file) => logName(file, join('shop', file)) !== name)).toEqual([]);
 });
 
@@ -48,10 +54,29 @@ test.each([
   ['ip-10-0-11-12-2026-12-28-error.log', 'ip-10-0-11-12-error'],
   ['logs/2026-12-28-1.log.gz', 'logs'],
   ['2026-12-28-404.log', '404'],
+  ['error-January-2027.log', 'error'],
+  ['ip-10-0-11-12-2027-1-5.log', 'ip-10-0-11-12'],
+  ['worker-12-05-Jan-2027.log', 'worker-12'],
   ['2026-12-28/2026-12-28.log', 'log'],
   ['/2026-12-28.log', 'log'],
 ])('ship: {name} of %s is %s', (path, name) => {
   expect(logName(basename(path), path)).toBe(name);
+});
+
+test.each([
+  'worker-1',
+  'api-8080',
+  'app-2048-01',
+  'app-2048-1-5',
+  'app-2027-13',
+  'app-2027-01a',
+  'db-1-2-2000',
+  'grammar-2027',
+  '2027-marketing',
+  'may-1',
+  'v1.2.3',
+])('ship: {name} keeps %s, which has no date', (name) => {
+  expect(logName(`${name}.log`)).toBe(name);
 });
 
 test('ship: any file name gives a valid partition of its own', () => {

@@ -15,16 +15,40 @@ const [YEAR, MONTH, DAY] = [
   '(?:0[1-9]|1[0-2])',
   String.raw`(?:0[1-9]|[12]\d|3[01])`,
 ];
-const ISO_DATE = separated(YEAR, MONTH, DAY);
+/** The years of the forms that other numbers resemble more often, as in app-2048-01. */
+const NEAR_YEAR = String.raw`20[1-3]\d`;
+const [SHORT_MONTH, SHORT_DAY] = [`(?:${MONTH}|[1-9])`, `(?:${DAY}|[1-9])`];
+const LAST_DAY = String.raw`${SHORT_DAY}(?![\da-zA-SU-Z])`;
+const MONTH_NAMES =
+  'Jan(?:uary)?|Feb(?:ruary)?|Mar(?:ch)?|Apr(?:il)?|May|June?|July?|Aug(?:ust)?|Sep(?:t|tember)?|Oct(?:ober)?|Nov(?:ember)?|Dec(?:ember)?';
+const MONTH_NAME = `(?:${MONTH_NAMES}|(?<![a-zA-Z])(?:${MONTH_NAMES.toLowerCase()}|${MONTH_NAMES.toUpperCase()}))(?![a-zA-Z])`;
+const ISO_DATE = `${separated(YEAR, MONTH, DAY)}|${separated(NEAR_YEAR, SHORT_MONTH, LAST_DAY)}`;
 const LAST_YEAR = `(?!${ISO_DATE})${YEAR}`;
-const YEAR_LAST_DATE = `${separated(DAY, MONTH, LAST_YEAR)}|${separated(MONTH, DAY, LAST_YEAR)}`;
+const LAST_NEAR_YEAR = `(?!${ISO_DATE})${NEAR_YEAR}`;
+const YEAR_LAST_DATE = [
+  separated(DAY, MONTH, LAST_YEAR),
+  separated(MONTH, DAY, LAST_YEAR),
+  separated(SHORT_DAY, SHORT_MONTH, LAST_NEAR_YEAR),
+  separated(SHORT_MONTH, SHORT_DAY, LAST_NEAR_YEAR),
+].join('|');
+const NAMED_DATE = [
+  [SHORT_DAY, MONTH_NAME, LAST_YEAR],
+  [MONTH_NAME, SHORT_DAY, LAST_YEAR],
+  [YEAR, MONTH_NAME, LAST_DAY],
+]
+  .map((parts) => parts.join('[ ._-]?'))
+  .join('|');
+/** A month or a week, such as 2027-01, Jan-2027 or 2027-W01. */
+const PERIOD = String.raw`(?:${NEAR_YEAR}(?:[._-]${MONTH}|[._-]?(?:${MONTH_NAME}|W[0-5]\d))|${MONTH_NAME}[._-]?${LAST_NEAR_YEAR})(?![\da-zA-Z])`;
 /** Eight digits, unless they are a part of a longer word, such as a hexadecimal ID. */
 const COMPACT_DATE = `${YEAR}${MONTH}${DAY}(?![a-zA-SU-Z])`;
-const DATE = `(?:${ISO_DATE}|${YEAR_LAST_DATE}|${COMPACT_DATE})`;
+const DATE = `(?:${ISO_DATE}|${YEAR_LAST_DATE}|${NAMED_DATE}|${COMPACT_DATE})`;
 const ADDRESS = String.raw`\d+(?:\.\d+){3}`;
 /** A time of day, or a counter of one digit. */
 const TIME = String.raw`(?:[T ._-]?[0-2]\d(?:(?![._-]${DATE})[:._-]?[0-5]\d){0,2}(?:\.\d{3,9})?Z?|[._-]\d$)(?![\da-zA-Z])`;
-const STAMP = String.raw`[[(]?(?<!\d)${DATE}(?:(?![ ._-](?:${DATE}|${ADDRESS}))${TIME}|(?!\d))[\])]?`;
+const STAMP = String.raw`[[(]?(?<!\d)(?:${DATE}(?:(?![ ._-](?:${DATE}|${ADDRESS}))${TIME}|(?!\d))|${PERIOD})[\])]?`;
+/** Matches a date that follows the extension or could be taken for one, as in error.05.Jan.2027. */
+const FINAL_STAMP = new RegExp(`(?:^|[._-])${STAMP}$`);
 /** Matches a date or a range of two, with their times, and captures the separators before and after it. */
 const DATES = new RegExp(`([ ._-]*)${STAMP}(?:[ ._-]+${STAMP})?([ ._-]*)`, 'g');
 
@@ -33,7 +57,11 @@ const DATES = new RegExp(`([ ._-]*)${STAMP}(?:[ ._-]+${STAMP})?([ ._-]*)`, 'g');
  * the log is named after the directory of `path`.
  */
 export function logName(fileName: string, path = ''): string {
-  const stem = unpacked(fileName).replace(FINAL_DATE, '').replace(EXTENSION, '').replace(FINAL_DATE, '');
+  const stem = unpacked(fileName)
+    .replace(FINAL_DATE, '')
+    .replace(FINAL_STAMP, '')
+    .replace(EXTENSION, '')
+    .replace(FINAL_DATE, '');
   return withoutDates(stem) || withoutDates(basename(dirname(path))).replace(/^\.$/, '') || 'log';
 }
 

@@ -133,6 +133,63 @@ test.each([
   expect(levelsOf(joined(lines))).toEqual(levels);
 });
 
+const TRACEBACK = 'Traceback (most recent call last):\n  File "a.py", line 4, in pay\nKeyError: 17';
+const FRAME = '\n    at pay (/a.js:4:1)';
+const CRASHES = [
+  TRACEBACK,
+  `Exception in thread Thread-1 (pay):\n${TRACEBACK}`,
+  `Exception ignored in: <function Cart.__del__ at 0x7f>\n${TRACEBACK}`,
+  `Process Process-1:\n${TRACEBACK}`,
+  '  + Exception Group Traceback (most recent call last):\n  |   File "a.py", line 4, in pay\n  | ExceptionGroup: many',
+  '  File "a.py", line 4\n    pay(\n       ^\nSyntaxError: never closed',
+  `TypeError: no${FRAME}`,
+  `Failed to pay: RangeError: neg${FRAME}`,
+  `Failed to pay Error [ERR_X]: no${FRAME}`,
+  `/a.js:4\npay();\n^\n\nTypeError: no${FRAME}`,
+  'Exception in thread "main" java.lang.Error\n\tat c.Main.main(Main.java:1)',
+  'panic: nil map\n\ngoroutine 1 [running]:\nmain.main()\n\t/a.go:9',
+];
+
+test.each([
+  '2027-01-05 08:00:00,000 INFO started',
+  '2027-01-05T08:00:00.000Z DEBUG 0 jobs failed',
+  'INFO:root:started',
+  '127.0.0.1 - - [05/Jan/2027 08:00:00] "GET /cart HTTP/1.1" 200 -',
+  '  <-- GET /errors',
+])('multiline auto: a crash is a record of its own after %j', (line) => {
+  for (const crash of CRASHES) expect(joined([line, crash, STARTED])).toEqual([line, crash, STARTED]);
+});
+
+test.each(['TypeError: no', 'Error: no', 'AssertionError [ERR_ASSERTION]: no'])(
+  "multiline auto: Koa's report of %s is a record of its own",
+  (error) => {
+    const report = `  ${error}\n      at pay (/a.js:4:1)\n`;
+    for (const line of [
+      '  <-- GET /pay',
+      '  <-- GET /pay\n',
+      '  xxx GET /fail 500 2ms -\n',
+      `${STARTED}\n`,
+    ]) {
+      const records = [line, report, report, '  <-- GET /cart'];
+      expect(joined(records)).toEqual(records);
+    }
+  },
+);
+
+test.each([
+  `2027-01-05 08:00:00,000 WARNING no info, retrying\n${TRACEBACK}`,
+  `no level\n${TRACEBACK}`,
+  `${FAILED}\nFailed to pay: RangeError: neg${FRAME}`,
+  `${FAILED}\n\n  TypeError: no${FRAME}`,
+  `${STARTED}\nStack (most recent call last):\n  File "a.py", line 4, in pay`,
+  `${STARTED}\njava.io.IOException: no\n\tat c.Cart.pay(Cart.java:41)`,
+  `${STARTED} {\n  LastError: null,\n  Error: 0\n}`,
+  "{\n  message: 'paid',\n  cart: {\n    items: 2\n  },\n  level: 'info'\n}",
+  'settings {\n  port: 80\n}',
+])('multiline auto: %j stays one record', (event) => {
+  expect(joined([event, event])).toEqual([event, event]);
+});
+
 const STATEMENTS = [
   'SELECT 1;',
   "use shop;\nSELECT *\nFROM carts\n\nWHERE at > '2026-12-28 14:00:00';",

@@ -4,6 +4,7 @@ import { type CompiledQuery, planQuery, readingOf } from '@mendlog/query';
 import { loadMatcher } from '@mendlog/query/matcher';
 
 const LEVELS = ['trace', 'debug', 'info', 'warn', 'error', 'fatal'];
+export const WARN_RANK: number = LEVELS.indexOf('warn') + 1;
 const VERSION = { ...VERSION_LOWEST, counter: 1 };
 
 /**

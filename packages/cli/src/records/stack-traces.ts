@@ -5,7 +5,7 @@
  * Whether a line continues a record depends only on that record. So a shipper that resumes at the start of any record
  * cuts the file as if it had never stopped.
  */
-import { levelRank } from './line-levels.js';
+import { levelRank, WARN_RANK } from './line-levels.js';
 
 /** Which part of a log message or stack trace a record's latest line is in. This decides which lines may follow. */
 type Phase =
@@ -28,6 +28,8 @@ export interface TraceState {
   /** The start of the record's first line. */
   readonly first: string;
   readonly phase: Phase;
+  /** Whether the record's latest line is empty. */
+  readonly endsInGap?: boolean;
 }
 
 /** How many characters at the start of a line are examined. This bounds the work of the regular expressions. */
@@ -42,6 +44,8 @@ const KOA_ENTRY = /^ +(?:<--|-->|xxx|-x-) [A-Z]+ /;
 const OTHER_ENTRY =
   /^\[?(?:debug|info|warn|warning|error|fatal)[\]:]|(?:^| )(?:level|lvl|ts|time)=|^\[?1\d{9}|^<\d+>|\b(?:GET|POST|PUT|PATCH|DELETE|HEAD|OPTIONS) +\/\S* .{0,20}?\b[1-5]\d\d\b|\bCompleted \d{3} /;
 const ROUTINE = /^.{0,80}?\b(?:info|debug|trace|notice)\b| HTTP\/[\d.]+" [1-4]\d\d /i;
+/** Matches the usual start of a warning or an error, which saves a call of the reader for most stack traces. */
+const PLAIN_ALARM = /^[\d /.:,TZ+[\]-]*(?:WARN|WARNING|ERROR|FATAL|CRITICAL)\b/;
 const ALARMING = /error|fatal|panic|fail|exception|severe|crit/i;
 
 const FRAME =
@@ -58,7 +62,15 @@ const JAVA_HEADING =
   /^(?:Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec) \d\d, \d{4} [\d:]+\s[AP]M (?:[\w$]+\.[\w.$]+ \S+|[a-z][\w.$]*)$/;
 const JAVA_LEVEL = /^[A-Z]+: /;
 const EXCEPTION = /^(?:Uncaught |\[)?[\w\\.]*(?:Error|Exception)(?: \[\w+\]| \(\w+\))?(?::|$)/;
-const TRACEBACK = /^(?:Traceback|Stack) \(most recent call last\):/;
+/** Matches an exception behind other words, as `console.error('Failed:', error)` prints it. */
+const LABELLED_EXCEPTION = / (?:[A-Z]\w*)?(?:Error|Exception)(?: \[\w+\])?: /;
+/** Matches an exception as Koa prints it, after an empty line. */
+const KOA_EXCEPTION = /^ {2}(?:[A-Z]\w*)?(?:Error|Exception)(?: \[\w+\])?(?::|$)/;
+const TRACEBACK = /^Traceback \(most recent call last\):/;
+/** Matches the start of Python's report of an exception group or a syntax error. */
+const INDENTED_TRACEBACK = /^ {2}(?:\+ Exception Group Traceback |File ".+", line \d+$)/;
+/** Matches the line that Python prints before the traceback of a thread, a child process or a finalizer. */
+const TRACEBACK_TITLE = /^Exception in thread [^"].*:$|^Exception ignored |^Process \S+-[\d:]+:$/;
 const CHAIN = /^(?:During handling of the above exception|The above exception was the direct cause)/;
 const RAISED = /^[A-Za-z_][\w.<>]*(?::|$)/;
 /** Matches the `file:line` that Node.js prints first for an uncaught error, before the source line. */
@@ -94,7 +106,8 @@ export function startRecord(line: string): TraceState {
   const header = slowHeader(first);
   if (header !== undefined) return { first, phase: header.phase };
   if (JAVA_HEADING.test(first)) return { first, phase: 'heading' };
-  if (line.endsWith('(most recent call last):')) return { first, phase: 'traceback' };
+  if (line.endsWith('(most recent call last):') || INDENTED_TRACEBACK.test(first))
+    return { first, phase: 'traceback' };
   return { first, phase: openedBy(first)?.phase ?? nextPhase({ first, phase: 'text' }, first) ?? 'text' };
 }
 
@@ -104,7 +117,7 @@ export function continueRecord(state: TraceState, line: string): TraceState | un
   const phase = nextPhase(state, start);
   if (phase === undefined || (mayHaveOwnLevel(state, start) && !mayJoinByLevel(state, line)))
     return undefined;
-  return { first: state.first, phase };
+  return { first: state.first, phase, endsInGap: start === '' };
 }
 
 /** Whether a line could be an event with a level, rather than a part that the record's syntax calls for. */
@@ -136,7 +149,8 @@ function startOf(line: string): string {
   return line.slice(0, EXAMINED_LENGTH).replace(/\p{Cc}\[[\d;]*m/gu, '');
 }
 
-function nextPhase({ first, phase }: TraceState, line: string): Phase | undefined {
+function nextPhase(state: TraceState, line: string): Phase | undefined {
+  const { first, phase } = state;
   if (phase === 'traceback' && line.startsWith('  ')) return phase;
   if (phase === 'heading' && JAVA_LEVEL.test(line)) return 'text';
   if (phase === 'closed' || ENTRY.test(line) || KOA_ENTRY.test(line)) return undefined;
@@ -151,7 +165,8 @@ function nextPhase({ first, phase }: TraceState, line: string): Phase | undefine
   if (phase === 'goroutines' && GO_CALL.test(line)) return phase;
   if (phase === 'frames' && FRAMES_END.test(line)) return phase;
   if (FRAME.test(line) || FRAMES_TITLE.test(line)) return 'frames';
-  if (INDENTED.test(line)) return phase;
+  if (INDENTED.test(line)) return isIndentedCrash(state, line) ? undefined : phase;
+  if (line === '}' && first.endsWith('{')) return first === '{' ? 'closed' : phase;
   if (CAUSE.test(line)) return 'exception';
   if (CHAIN.test(line)) return 'chained';
   if (GOROUTINE.test(line)) return 'goroutines';
@@ -161,8 +176,28 @@ function nextPhase({ first, phase }: TraceState, line: string): Phase | undefine
     return phase === 'chained' || (phase === 'text' && opened.follows(first)) ? opened.phase : undefined;
   // The further lines of a message differ from log lines in having no time.
   const mayBelong = phase === 'exception' || phase === 'raised' || !OTHER_ENTRY.test(line);
-  if (mayBelong && STAMPED.test(first) && !STAMPED.test(line) && !JSON_OBJECT.test(line)) return phase;
+  if (mayBelong && STAMPED.test(first) && !STAMPED.test(line) && !JSON_OBJECT.test(line))
+    return phase === 'text' && LABELLED_EXCEPTION.test(line) && isRoutine(first) ? undefined : phase;
   return phase === 'exception' && /^Require stack:|^[-+] /.test(line) ? phase : undefined;
+}
+
+/** Whether an indented line begins the report of an error that the record did not announce. */
+function isIndentedCrash({ first, phase, endsInGap }: TraceState, line: string): boolean {
+  if (KOA_EXCEPTION.test(line))
+    return endsInGap ? phase === 'frames' || (phase === 'text' && !isAlarming(first)) : KOA_ENTRY.test(first);
+  return phase === 'text' && INDENTED_TRACEBACK.test(line) && isRoutine(first);
+}
+
+/** Whether a line reports normal work. Its level decides, and its words only if it has none. */
+function isRoutine(line: string): boolean {
+  if (PLAIN_ALARM.test(line)) return false;
+  const rank = levelRank(line);
+  if (rank > 0) return rank < WARN_RANK;
+  return KOA_ENTRY.test(line) || (ROUTINE.test(line) && !ALARMING.test(line));
+}
+
+function isAlarming(line: string): boolean {
+  return ALARMING.test(line) && !isRoutine(line);
 }
 
 /**
@@ -170,16 +205,15 @@ function nextPhase({ first, phase }: TraceState, line: string): Phase | undefine
  * continues that record: a crash does not belong to whatever was logged before it.
  */
 const OPENINGS: readonly { line: RegExp; phase: Phase; follows: (first: string) => boolean }[] = [
-  { line: TRACEBACK, phase: 'traceback', follows: () => true },
+  { line: TRACEBACK, phase: 'traceback', follows: (first) => !isRoutine(first) },
+  { line: TRACEBACK_TITLE, phase: 'text', follows: () => false },
+  // Loggers print these two at any level, and a crash starts differently.
+  { line: /^Stack \(most recent call last\):/, phase: 'traceback', follows: () => true },
   { line: JAVA_EXCEPTION, phase: 'exception', follows: () => true },
-  { line: EXCEPTION, phase: 'exception', follows: (first) => ALARMING.test(first) || !ROUTINE.test(first) },
-  {
-    line: /^Exception in thread "|^Unhandled exception\. /,
-    phase: 'exception',
-    follows: (first) => ALARMING.test(first),
-  },
-  { line: LOCATION, phase: 'location', follows: (first) => ALARMING.test(first) },
-  { line: PANIC, phase: 'goroutines', follows: (first) => ALARMING.test(first) },
+  { line: EXCEPTION, phase: 'exception', follows: (first) => !isRoutine(first) },
+  { line: /^Exception in thread "|^Unhandled exception\. /, phase: 'exception', follows: isAlarming },
+  { line: LOCATION, phase: 'location', follows: isAlarming },
+  { line: PANIC, phase: 'goroutines', follows: isAlarming },
 ];
 
 function openedBy(text: string): (typeof OPENINGS)[number] | undefined {

@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import { createClient, jsonCodec } from '@mendlog/client';
 import { ownerProof } from '@mendlog/node/config';
 import { startCommand } from '@mendlog/test-support/command';
-import { docBlocks } from '@mendlog/test-support/doc-blocks';
 import { eventually } from '@mendlog/test-support/eventually';
 import { startGateway } from '@mendlog/test-support/gateway';
 import { NODE_IDS, Nodes } from '@mendlog/test-support/nodes';
@@ -13,6 +12,7 @@ import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { pino } from 'pino';
 import { expect, test } from 'vitest';
 import { pinoElasticsearch } from './support/pino-elasticsearch.js';
+import { documentedRsyslog } from './support/rsyslog.js';
 
 const secret = 'a secret for the tests of senders';
 const env = { MENDLOG_CLUSTER_SECRET: secret, MENDLOG_ACCESS: 'tokens' };
@@ -63,7 +63,7 @@ test('omelasticsearch: no line is lost when its server is killed, nor while the 
     sent.push(...linesOf(name));
     appendFileSync(at('app.log'), `${linesOf(name).join('\n')}\n`);
   };
-  const [documented = ''] = docBlocks('logs.md', 'text rsyslog.conf');
+  const documented = documentedRsyslog('logs.md', 'rsyslog.conf');
   const servers = JSON.stringify([coordinator, survivor].map((id) => `${nodes.urls[id]}/elasticsearch`));
   writeFileSync(
     at('rsyslog.conf'),
@@ -71,7 +71,7 @@ test('omelasticsearch: no line is lost when its server is killed, nor while the 
     module(load="imfile")
     input(type="imfile" file="${at('app.log')}" tag="app")
     if $inputname != "imfile" then stop
-    ${documented.replace(/\[.*\]/, servers).replace('TOKEN', token)}`,
+    ${documented.replace(/(?<=server=)\[.*\]/, servers).replace('TOKEN', token)}`,
   );
   log('before');
   await using rsyslog = startCommand('rsyslogd', ['-n', '-f', at('rsyslog.conf'), '-i', at('pid')]);

@@ -9,12 +9,11 @@ import { join } from 'node:path';
 import { type Client, createClient } from '@mendlog/client';
 import { createNode } from '@mendlog/node';
 import { runMendlog, startBash } from '@mendlog/test-support/command';
-import { docBlocks } from '@mendlog/test-support/doc-blocks';
 import { eventually } from '@mendlog/test-support/eventually';
 import { stopCleanly } from '@mendlog/test-support/shipper';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, test } from 'vitest';
-import { startRsyslog } from './support/rsyslog.js';
+import { documentedRsyslog, startRsyslog } from './support/rsyslog.js';
 
 /** The client abandons /export, and /pay throws an error. */
 const SCRIPT = [
@@ -97,7 +96,7 @@ async function run(program: Program, root: string, timeZone: string): Promise<Ru
   const cwd = join(root, name);
   mkdirSync(cwd);
   const read = (file: string) => readFileSync(join(cwd, file), 'utf8');
-  const [settings = ''] = docBlocks('logs.md', 'text rsyslog-file.conf');
+  const settings = documentedRsyslog('logs.md', 'rsyslog-file.conf');
   await using rsyslog = startRsyslog(cwd, settings.replace('/var/log/all.log', join(cwd, 'rsyslog.log')), {
     TZ: timeZone,
   });

@@ -5,7 +5,7 @@
  * Whether a line continues a record depends only on that record. So a shipper that resumes at the start of any record
  * cuts the file as if it had never stopped.
  */
-import { levelRank, WARN_RANK } from './line-levels.js';
+import { isRequest, levelRank, WARN_RANK } from './line-levels.js';
 
 /** Which part of a log message or stack trace a record's latest line is in. This decides which lines may follow. */
 type Phase =
@@ -59,7 +59,7 @@ const JAVA_EXCEPTION =
   /^(?:[a-z]\w*\.)+[\w$]*(?:Exception|Error|Throwable|Failure|Fault)[\w$]*(?::|$)|^(?:[a-z]\w*\.){2,}[A-Z][\w$]*(?::|$)/;
 /** Matches the first line of a java.util.logging entry, which has the time. The level and message are on the next. */
 const JAVA_HEADING =
-  /^(?:Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec) \d\d, \d{4} [\d:]+\s[AP]M (?:[\w$]+\.[\w.$]+ \S+|[a-z][\w.$]*)$/;
+  /^(?:Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec) \d\d, \d{4} [\d:]+\W(?:[AP]M|[ap]m|[ap]\.m\.) (?:[\w$]+\.[\w.$]+ \S+|[a-z][\w.$]*)$/;
 const JAVA_LEVEL = /^[A-Z]+: /;
 const EXCEPTION = /^(?:Uncaught |\[)?[\w\\.]*(?:Error|Exception)(?: \[\w+\]| \(\w+\))?(?::|$)/;
 /** Matches an exception behind other words, as `console.error('Failed:', error)` prints it. */
@@ -108,13 +108,16 @@ export function startRecord(line: string): TraceState {
   if (JAVA_HEADING.test(first)) return { first, phase: 'heading' };
   if (line.endsWith('(most recent call last):') || INDENTED_TRACEBACK.test(first))
     return { first, phase: 'traceback' };
-  return { first, phase: openedBy(first)?.phase ?? nextPhase({ first, phase: 'text' }, first) ?? 'text' };
+  return {
+    first,
+    phase: openedBy(first)?.phase ?? nextPhase({ first, phase: 'text' }, first, first) ?? 'text',
+  };
 }
 
 /** Returns a record's state after adding this line, or undefined if the line starts the next record. */
 export function continueRecord(state: TraceState, line: string): TraceState | undefined {
   const start = startOf(line);
-  const phase = nextPhase(state, start);
+  const phase = nextPhase(state, start, line);
   if (phase === undefined || (mayHaveOwnLevel(state, start) && !mayJoinByLevel(state, line)))
     return undefined;
   return { first: state.first, phase, endsInGap: start === '' };
@@ -149,7 +152,8 @@ function startOf(line: string): string {
   return line.slice(0, EXAMINED_LENGTH).replace(/\p{Cc}\[[\d;]*m/gu, '');
 }
 
-function nextPhase(state: TraceState, line: string): Phase | undefined {
+/** `line` is the start of `whole`, without colours. */
+function nextPhase(state: TraceState, line: string, whole: string): Phase | undefined {
   const { first, phase } = state;
   if (phase === 'traceback' && line.startsWith('  ')) return phase;
   if (phase === 'heading' && JAVA_LEVEL.test(line)) return 'text';
@@ -165,7 +169,9 @@ function nextPhase(state: TraceState, line: string): Phase | undefined {
   if (phase === 'goroutines' && GO_CALL.test(line)) return phase;
   if (phase === 'frames' && FRAMES_END.test(line)) return phase;
   if (FRAME.test(line) || FRAMES_TITLE.test(line)) return 'frames';
-  if (INDENTED.test(line)) return isIndentedCrash(state, line) ? undefined : phase;
+  // Next.js indents its requests by one space.
+  if (INDENTED.test(line))
+    return (/^ \S/.test(line) && isRequest(whole)) || isIndentedCrash(state, line) ? undefined : phase;
   if (line === '}' && first.endsWith('{')) return first === '{' ? 'closed' : phase;
   if (CAUSE.test(line)) return 'exception';
   if (CHAIN.test(line)) return 'chained';
@@ -175,8 +181,11 @@ function nextPhase(state: TraceState, line: string): Phase | undefined {
   if (opened !== undefined)
     return phase === 'chained' || (phase === 'text' && opened.follows(first)) ? opened.phase : undefined;
   // The further lines of a message differ from log lines in having no time.
-  const mayBelong = phase === 'exception' || phase === 'raised' || !OTHER_ENTRY.test(line);
-  if (mayBelong && STAMPED.test(first) && !STAMPED.test(line) && !JSON_OBJECT.test(line))
+  const isFurther = STAMPED.test(first) && !STAMPED.test(line) && !JSON_OBJECT.test(line);
+  if (
+    isFurther &&
+    (phase === 'exception' || phase === 'raised' || !(OTHER_ENTRY.test(line) || isRequest(whole)))
+  )
     return phase === 'text' && LABELLED_EXCEPTION.test(line) && isRoutine(first) ? undefined : phase;
   return phase === 'exception' && /^Require stack:|^[-+] /.test(line) ? phase : undefined;
 }

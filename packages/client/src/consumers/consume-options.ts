@@ -14,7 +14,7 @@ export interface ConsumeOptions {
   /**
    * Where a new consumer begins: at the `start` (default), at the `end` (or `now`), or at a write time. An existing
    * consumer ignores this and resumes from its committed position. The end is fixed by the time of `onCaughtUp`. With a
-   * pattern, it applies only if the consumer has no position in any of the partitions. Later ones are read from their start.
+   * pattern, a time applies to every partition, but `end` only to the first run: later partitions are read from their start.
    */
   readonly from?: 'start' | 'end' | 'now' | Date | undefined;
   /** The maximum number of records per batch, up to 100,000. Defaults to 1,000. */

@@ -99,8 +99,8 @@ pub struct Trace {
     pub has_colours: bool,
     /// How many fields the line's own JSON object has, if it was read to its end.
     pub members: Option<usize>,
-    /// Set if one of the fields may hold the status of a request.
-    pub may_have_status: bool,
+    /// Set if one of the fields may hold the status, method or URL of a request.
+    pub may_be_request: bool,
     /// How many of the last fields were inferred from the others, or from the message.
     pub inferred: usize,
     /// The fields of an inner line that were displaced by envelope fields of the same name. A partition's

@@ -95,10 +95,10 @@ fn read_record(line: Source, fields: &mut Fields) -> Event {
 #[inline(always)]
 fn with_inferred(fields: &mut Fields, read: impl FnOnce(&mut Fields) -> Event) -> Event {
     let first = fields.list.len();
-    fields.trace.may_have_status = false;
+    fields.trace.may_be_request = false;
     let mut event = read(fields);
     let end = fields.list.len();
-    if fields.trace.may_have_status {
+    if fields.trace.may_be_request {
         aliases::add(fields, first);
     }
     let own = first..fields.list.len();
@@ -160,7 +160,7 @@ fn read_structured(line: Source, fields: &mut Fields, depth: usize, presumed: Ho
         return Some(event);
     };
     // The names that the record gets as aliases are its own too. They are added for good at the end.
-    if holder == Holder::Record && fields.trace.may_have_status {
+    if holder == Holder::Record && fields.trace.may_be_request {
         aliases::add(fields, first);
     }
     let (reserved, displaced) = (own.end..fields.list.len(), fields.trace.displaced.len());
@@ -319,6 +319,6 @@ fn read_words_and_object<'a>(message: Source<'a>, fields: &mut Fields) -> (Span,
     fields.list[first..].rotate_left(own.len());
     let start = fields.list.len() - own.len();
     let has_object = fields.list.len() > start;
-    fields.trace.may_have_status |= has_object;
+    fields.trace.may_be_request |= has_object;
     (message.span_of(words.strip_suffix(b"\t").unwrap_or(text)), has_object.then_some((words, start)))
 }

@@ -114,6 +114,11 @@ describe.each(MATCHERS)('formats ($kind)', ({ matcher }) => {
         { message: 'GET /a 500', labels: { status: 'live' } },
       ],
     ],
+    [
+      'path:* NOT status:*',
+      [{ req: { url: '/a' }, res: { statusCode: null } }, { 'http.method': 'GET', 'http.target': '/a' }],
+      [{ req: { url: '/a' }, res: { statusCode: 200 } }, { url: '/a' }, { method: 'card', url: '/a' }],
+    ],
     ['123', ['order#012123'], ['order #012123', { colour: '#012123' }]],
     ['two', ['msg="one\\ntwo"'], ['C:\\ntwo']],
     ['/a|b/ "c|d" || e', ['a c|d', 'e'], ['c|d']],

@@ -1,7 +1,7 @@
 //! The names under which structured loggers write the time, the level and the message.
 
 use super::Event;
-use super::aliases::is_status_name;
+use super::aliases::is_request_name;
 use super::dialects::Siblings;
 use super::doubt::{Doubt, is_likely};
 use super::envelopes::{has_prefixes, holder_of, journal_text, loki_time};
@@ -22,8 +22,8 @@ enum Role {
     Priority,
     /// Syslog's number for the facility and the severity.
     PriorityNumber,
-    /// The outcome of a request, or Datadog's level.
-    Status,
+    /// A part of a request. `status` may also be Datadog's level.
+    Request,
     /// The level of a Kubernetes event.
     Type,
     Message,
@@ -93,7 +93,7 @@ fn role_of(name: &[u8]) -> Option<(Role, u8)> {
         b"@mt" | b"MessageTemplate" => (Role::Message, 2),
         b"log" | b"body" | b"Body" | b"body.stringValue" => (Role::Line, 2),
         b"event" | b"M" => (Role::Message, 3),
-        _ if is_status_name(name) => (Role::Status, 0),
+        _ if is_request_name(name) => (Role::Request, 0),
         _ => return None,
     })
 }
@@ -129,7 +129,7 @@ pub fn interpret(fields: &mut Fields, first: usize, line: Span) -> (Event, Optio
         fields.list[first..].iter_mut().for_each(|field| field.prefix_length = 0);
     }
     let (mut time, mut level, mut message) = (Best::NONE, Best::NONE, Best::NONE);
-    let (mut priority, mut message_name, mut has_status) = (Best::NONE, None, false);
+    let (mut priority, mut message_name, mut may_be_request) = (Best::NONE, None, false);
     let (mut digit, mut status, mut kind, mut number) = (Best::NONE, None, None, None);
     let mut has_level_word = false;
     let siblings = Siblings(fields, first);
@@ -164,8 +164,8 @@ pub fn interpret(fields: &mut Fields, first: usize, line: Span) -> (Event, Optio
             Role::Level(Scale::Common) if matches!(value, [b'0'..=b'7']) => {
                 digit.offer(rank, Some((name, value[0] - b'0')))
             }
-            Role::Status => {
-                has_status = true;
+            Role::Request => {
+                may_be_request = true;
                 status = status.or((name == b"status").then_some(value));
             }
             Role::Type => kind = Some(value),
@@ -197,7 +197,7 @@ pub fn interpret(fields: &mut Fields, first: usize, line: Span) -> (Event, Optio
         priority.offer(2 * DEMOTION, kind.and_then(|value| siblings.level_of_type(value)));
     }
     let has_level = level.rank <= 1 && digit.value.is_none();
-    fields.trace.may_have_status |= has_status;
+    fields.trace.may_be_request |= may_be_request;
     let carrier = message.value.and_then(|(index, may_be_line)| may_be_line.then_some(index));
     // A record with a level of its own comes from a logger, whose message is no other logger's line.
     let holder = carrier.map(|index| open_carrier(fields, first, index, has_level)).filter(|&holder| {

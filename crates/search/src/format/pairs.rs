@@ -3,7 +3,7 @@
 use std::cell::LazyCell;
 
 use super::FIELDS_MAX;
-use super::aliases::is_status_name;
+use super::aliases::is_request_name;
 use super::precedence::Holder;
 use crate::address::parse_address;
 use crate::fields::{Fields, Kind, Source};
@@ -108,7 +108,7 @@ fn push_pair<'a>(
     is_prose: impl Fn() -> bool,
 ) -> &'a [u8] {
     let name = source.span_of(key);
-    fields.trace.may_have_status |= is_status_name(key);
+    fields.trace.may_be_request |= is_request_name(key);
     if text.starts_with(b"\"") {
         let (raw, rest) = quoted(text).unwrap_or((&text[1..], &text[text.len()..]));
         let value = fields.unescape(source, raw);

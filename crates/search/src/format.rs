@@ -6,6 +6,7 @@
 //! it.
 
 mod aliases;
+mod crashes;
 pub mod custom;
 mod dialects;
 mod documents;
@@ -204,7 +205,10 @@ fn read_text(line: Source, fields: &mut Fields, depth: usize) -> Event {
     let decoded = (event.format == "syslog").then(|| octal::decoded(rest.bytes, Certainty::Likely)).flatten();
     let rest = decoded.as_deref().map_or(rest, |bytes| Source { bytes, start: fields.store(bytes).start });
     let header = first..fields.list.len();
-    let event = read_body(event, body, [line, rest], fields, depth);
+    let mut event = read_body(event, body, [line, rest], fields, depth);
+    if event.level.is_none() && !matches!(body, Some(Body::Line)) && crashes::is_report(rest.bytes) {
+        event.level = Some(Level::Error);
+    }
     Holder::Record.protect(fields, header, None);
     event
 }

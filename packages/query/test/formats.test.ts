@@ -222,6 +222,18 @@ describe.each(MATCHERS)('formats ($kind)', ({ matcher }) => {
     ]);
   });
 
+  test.each([
+    'KeyError: 7',
+    'java.lang.IllegalStateException: y',
+    'Traceback (most recent call last):',
+    'Caused by: java.io.IOException: y\n\tat shop.Cart.pay(Cart.java:3)',
+    '    at new NodeError (node:internal/errors:405:5)\n    at pay (/app/x.js:3:9)',
+    '(node:7) DeprecationWarning: old\n    at pay (/app/x.js:3:9)',
+    'No Errors today\n  at 12:30',
+  ])('%j is no report of an exception', (text) => {
+    expect(run('NOT _level:*', [text]).rows).toHaveLength(1);
+  });
+
   test('every named zone is read, in winter and in summer', () => {
     for (const timeZone of Intl.supportedValuesOf('timeZone')) {
       const times = ['2022-01-15T12:00:00.000Z', '2022-07-15T12:00:00.000Z'];

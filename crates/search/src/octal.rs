@@ -4,6 +4,8 @@
 
 use memchr::memchr_iter;
 
+use crate::format::level::Level;
+
 const LENGTH: usize = 4;
 
 /// How sure it is that an escape was a control character.
@@ -23,13 +25,24 @@ pub fn leading(text: &[u8]) -> Option<u8> {
 
 /// Returns the offset and the character of each escape that is at least as certain as `least`.
 fn escapes(text: &[u8], least: Certainty) -> impl Iterator<Item = (usize, u8)> {
+    // Whether the current line has had a tab.
+    let mut has_columns = false;
     memchr_iter(b'#', text).filter_map(move |at| {
         let control = leading(&text[at..])?;
         let starts_word = text[..at].last().is_none_or(|byte| b" ([\"'=".contains(byte));
         let certainty = match (starts_word, control, &text[at + LENGTH..]) {
-            (true, b'\t' | b'\n' | b'\r', [b'A'..=b'Z' | b'a'..=b'z' | b'_' | 0x80.., ..])
+            // As winston's `format.align()` writes it.
+            (true, b'\t', [b'A'..=b'Z' | b'a'..=b'z' | b'_' | b'/' | b'[' | b'{' | 0x80.., ..]) => {
+                if ends_in_level(&text[..at]) {
+                    Certainty::Likely
+                } else {
+                    Certainty::Possible
+                }
+            }
+            (true, b'\n' | b'\r', [b'A'..=b'Z' | b'a'..=b'z' | b'_' | 0x80.., ..])
             | (true, 0x1b, [b'[' | b'(', ..]) => Certainty::Possible,
             (true, ..) => return None,
+            (_, b'\t', rest @ [_, ..]) if has_columns || is_numeric_column(rest) => Certainty::Likely,
             // As in `order#0123` and `order#012 is paid`.
             (_, _, [b'0'..=b'9' | b',' | b'.' | b':' | b')' | b']', ..] | [b' ', b'!'..=0xff, ..]) => {
                 Certainty::Possible
@@ -37,8 +50,28 @@ fn escapes(text: &[u8], least: Certainty) -> impl Iterator<Item = (usize, u8)> {
             (_, b'\r', _) | (_, b'\t' | b'\n', [_, ..]) => Certainty::Likely,
             _ => Certainty::Possible,
         };
+        if certainty == Certainty::Likely {
+            has_columns = control == b'\t';
+        }
         (certainty >= least).then_some((at, control))
     })
+}
+
+fn ends_in_level(text: &[u8]) -> bool {
+    let end = text.iter().rposition(|byte| !b" :]".contains(byte)).map_or(0, |at| at + 1);
+    let length = text[..end].iter().rev().take_while(|byte| byte.is_ascii_alphabetic()).count();
+    let word = &text[end - length..end];
+    word == b"http" || Level::named(word).is_some()
+}
+
+/// Whether `text` starts with a date, a time of day, or a number that another tab follows.
+fn is_numeric_column(text: &[u8]) -> bool {
+    let length = text.iter().take_while(|byte| matches!(byte, b'-'..=b':')).count();
+    let (number, rest) = text.split_at(length);
+    matches!(
+        number,
+        [b'1' | b'2', _, _, _, b'-' | b'/', _, _, b'-' | b'/', ..] | [_, _, b':', _, _, b':', ..]
+    ) || length > 0 && leading(rest) == Some(b'\t')
 }
 
 pub fn has_escape(text: &[u8]) -> bool {

@@ -114,7 +114,8 @@ pub fn later_duration(text: &[u8]) -> Option<&[u8]> {
         let ([b'(' | b'[', word @ ..] | word) = &text[at..];
         word.get(..4).is_some_and(|start| WAITS.iter().any(|wait| start.eq_ignore_ascii_case(wait)))
     };
-    let starts = (1..text.len()).filter(|&at| text[at - 1] == b' ' && text[at] != b' ');
+    let is_blank = |at: usize| matches!(text[at], b' ' | b'\t');
+    let starts = (1..text.len()).filter(|&at| is_blank(at - 1) && !is_blank(at));
     starts.take(SKIPPED_MAX + 1).take_while(|&at| !is_wait(at)).find_map(|at| {
         let ([b'(' | b'[' | b'+', rest @ ..] | rest) = &text[at..];
         let value = &rest[..durations::length(rest)];

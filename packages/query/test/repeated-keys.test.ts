@@ -33,7 +33,7 @@ const nested = (inner: fc.Arbitrary<string>) =>
 const object = objectOf(
   fc.oneof(
     { weight: 4, arbitrary: memberOf(KEYS, nested(nested(scalar))) },
-    memberOf(['level'], of(['30', '50', '"warn"', '"none"'])),
+    memberOf(['level'], of(['30', '50', '"warn"', '"debug"'])),
     memberOf(['time'], of(['1798466462000', '1798466522000', '"soon"'])),
     memberOf(['msg'], of(['"started"', '"failed"', 'null'])),
   ),
@@ -195,6 +195,14 @@ describe.for(MATCHERS)('repeated keys ($kind)', ({ matcher }) => {
       expect(ask(query, { kind: 'count', window: ALL_TIME, by: field })).toMatchObject({
         groups: [{ value: '"new"', count: 1 }],
       });
+  });
+
+  test('an earlier level counts if the last value is none', () => {
+    const line = '{"level":50,"a":{"b":1,"b":2},"level":"gold","msg":"x"}';
+    const lines = [line, ...Object.values(ENVELOPES).map((wrap) => wrap(line, STAMP))];
+    expect(blockOf(lines)('_level:error gold | stats by (_level) count() n')).toMatchObject({
+      rows: [{ _level: 'error', n: lines.length }],
+    });
   });
 
   test('a field of a wrapped line replaces the field that holds the line, which search still sees', () => {

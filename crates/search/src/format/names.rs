@@ -192,6 +192,7 @@ pub fn interpret(fields: &mut Fields, first: usize, line: Span) -> (Event, Optio
     }
     level.offer(digit.rank, digit.value.and_then(|(name, digit)| siblings.level_of_digit(name, digit)));
     if level.value.is_none() {
+        priority.offer(0, replaced_level(fields, line));
         priority.offer(DEMOTION, number.and_then(|number| siblings.level_of_priority(number)));
         priority.offer(2 * DEMOTION, status.and_then(|value| siblings.level_of_status(value)));
         priority.offer(2 * DEMOTION, kind.and_then(|value| siblings.level_of_type(value)));
@@ -219,6 +220,20 @@ pub fn interpret(fields: &mut Fields, first: usize, line: Span) -> (Event, Optio
         event = Holder::Collector.combine(entry, event);
     }
     (event, holder)
+}
+
+/// How many of the latest replaced fields are examined. This bounds the work on a batch of events.
+const REPLACED_MAX: usize = 64;
+
+/// The last level in `line` that a repeated key has replaced, as pino's `log.error({ level: 'gold' })` does.
+fn replaced_level(fields: &Fields, line: Span) -> Option<Level> {
+    let replaced = fields.trace.replaced.iter().rev().take(REPLACED_MAX);
+    replaced
+        .filter(|field| line.contains(field.name) && fields.get(field.name) == b"level")
+        .map(|field| fields.get(field.value))
+        // A digit means different things in different loggers.
+        .filter(|value| value.len() > 1)
+        .find_map(|value| Level::parse(value, Scale::Common))
 }
 
 fn audit_time(message: &[u8]) -> Option<(StatedTime, Doubt)> {

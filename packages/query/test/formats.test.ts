@@ -178,8 +178,8 @@ describe.each(MATCHERS)('formats ($kind)', ({ matcher }) => {
       }
   });
 
-  test.each(['werkzeug:', 'werkzeug:INFO:', 'INFO:werkzeug:'])('%s is no part of a client', (header) => {
-    for (const client of ['192.0.2.10', '::1', 'fe80::1']) {
+  test.each(['werkzeug:', 'werkzeug:INFO:', 'INFO:werkzeug:', 'INFO:'])('%s is no part of a client', (header) => {
+    for (const client of ['192.0.2.10', '::1', 'fe80::1', '2001:db8::1']) {
       const line = `${header}${client} - - [28/Dec/2026 14:01:02] "GET /cart HTTP/1.1" 200 -`;
       expect(run('* | fields client, status', [line]).rows).toEqual([{ client, status: 200 }]);
     }

@@ -63,6 +63,8 @@ pub enum Shape {
     Protocol,
     /// A word that is not a level.
     Thread,
+    /// A word that is not the first group of an IPv6 address.
+    Logger,
     Stream,
     /// The name of a class, module or source file.
     Source,
@@ -149,6 +151,7 @@ fn field(notation: &str) -> Step {
         "container" => Shape::Container,
         "protocol" => Shape::Protocol,
         "stream" => Shape::Stream,
+        "logger" => Shape::Logger,
         "source" => Shape::Source,
         "address" => Shape::Address,
         "endpoint" => Shape::Endpoint,

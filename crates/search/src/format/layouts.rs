@@ -55,7 +55,7 @@ const TABLE: &[(&str, &[&str], Body)] = &[
         Body::Fields,
     ),
     // Common and combined access logs, also after Python's header or a virtual host
-    ("access", &["{LEVEL}:({logger}:){client} {} {user} ", ACCESS], Body::Extras),
+    ("access", &["{LEVEL}:({logger:logger}:){client} {} {user} ", ACCESS], Body::Extras),
     ("access", &["werkzeug:({LEVEL}:){client} {} {user} ", ACCESS], Body::Extras),
     ("access", &["{client} {} {user} ", ACCESS], Body::Extras),
     ("access", &["{client}, ({}, )({}, ){} {} {user} ", ACCESS], Body::Extras),

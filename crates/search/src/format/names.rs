@@ -66,9 +66,8 @@ fn role_of(name: &[u8]) -> Option<(Role, u8)> {
             (Role::Level(Scale::Common), 0)
         }
         b"severityNumber" | b"SeverityNumber" | b"severity_number" => (Role::Level(Scale::OpenTelemetry), 0),
-        b"level" | b"Level" | b"LEVEL" | b"lvl" | b"record.level.name" | b"level.levelStr" => {
-            (Role::Level(Scale::Common), 1)
-        }
+        b"level" | b"Level" | b"LEVEL" | b"lvl" | b"record.level.name" | b"level.levelStr"
+        | b"@fields.level" => (Role::Level(Scale::Common), 1),
         b"loglevel" | b"logLevel" | b"LogLevel" | b"log_level" | b"error_severity" => {
             (Role::Level(Scale::Common), 1)
         }

@@ -45,6 +45,10 @@ pub fn has_shape(value: &[u8], shape: Shape, rest: &[u8]) -> bool {
         Shape::Int | Shape::Size | Shape::Code | Shape::Priority => value.iter().all(u8::is_ascii_digit),
         Shape::Capitals => value.iter().all(u8::is_ascii_uppercase),
         Shape::Thread => Level::named(value).is_none(),
+        Shape::Logger => {
+            let is_group = value.len() == 4 && value.iter().all(u8::is_ascii_hexdigit);
+            !is_group || rest.iter().skip(1).find(|byte| !byte.is_ascii_hexdigit()) != Some(&b':')
+        }
         Shape::Container => {
             let is_padded =
                 matches!(rest, [b' ', b' ', ..] | [b' ', b'|', b' ', b'{' | b'[' | b'0'..=b'9', ..]);

@@ -20,3 +20,5 @@ const samplesIn = (file: string): Sample[] =>
 /** The most common ones, for tests in which each is costly. */
 export const LOG_FORMATS = samplesIn('log-formats.jsonl');
 export const ALL_FORMATS = [...LOG_FORMATS, ...samplesIn('log-families.jsonl')];
+/** Reports of exceptions. Unlike the lines above, they may continue the record before them. */
+export const TRACES = samplesIn('log-traces.jsonl');

@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { candidatesFor, packItems } from '@mendlog/core';
 import { ALL_TIME, planQuery, prepareSearch, timeZoneNamed } from '@mendlog/query';
-import { ALL_FORMATS, WRITTEN_MS } from '@mendlog/test-support/log-formats';
+import { ALL_FORMATS, TRACES, WRITTEN_MS } from '@mendlog/test-support/log-formats';
 import { frameOf, MATCHERS } from '@mendlog/test-support/matchers';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
@@ -11,7 +11,8 @@ import { columnsOf, onColumns, onRows } from './column-search.js';
 import { runnerOf } from './run-plan.js';
 
 const GUIDE = readFileSync(new URL('../../../docs/incident.md', import.meta.url), 'utf8');
-const LINES = ALL_FORMATS.map(({ line }) => line);
+const SAMPLES = [...ALL_FORMATS, ...TRACES];
+const LINES = SAMPLES.map(({ line }) => line);
 const REQUESTS = '* | stats by (_time:1s, _level, status, method) count(), sum(duration_ms)';
 
 const framesOf = (lines: string[]) =>
@@ -78,7 +79,7 @@ describe.for(MATCHERS)('formats in blocks ($kind)', ({ matcher }) => {
     },
   );
 
-  test.for(ALL_FORMATS)('$name is found by its fields', ({ line, time, level, fields }) => {
+  test.for(SAMPLES)('$name is found by its fields', ({ line, time, level, fields }) => {
     const terms = Object.entries({ ...fields, ...(level && { _level: level }) }).map(
       ([name, value]) => `${name}:* ${name}:=${JSON.stringify(value)}`,
     );

@@ -1,6 +1,6 @@
 // Detection of a log line's format, time, level and fields.
 
-import { ALL_FORMATS, WRITTEN_MS } from '@mendlog/test-support/log-formats';
+import { ALL_FORMATS, TRACES, WRITTEN_MS } from '@mendlog/test-support/log-formats';
 import { MATCHERS } from '@mendlog/test-support/matchers';
 import { describe, expect, test } from 'vitest';
 import { runnerOf } from './run-plan.js';
@@ -28,7 +28,7 @@ describe.each(MATCHERS)('formats ($kind)', ({ matcher }) => {
     expect(run(`NOT ${field}:*`, [`2026-12-28T14:01:02Z ${message}`]).rows).toHaveLength(1);
   });
 
-  test.each(ALL_FORMATS)(
+  test.each([...ALL_FORMATS, ...TRACES])(
     'parses $name, also as a JSON string and with a BOM and CR',
     ({ line, time, level, fields }) => {
       const { rows } = run('*', [line, JSON.stringify(line), `\ufeff${line}\r`]);
@@ -116,7 +116,10 @@ describe.each(MATCHERS)('formats ($kind)', ({ matcher }) => {
     ],
     [
       'path:* NOT status:*',
-      [{ req: { url: '/a' }, res: { statusCode: null } }, { 'http.method': 'GET', 'http.target': '/a' }],
+      [
+        { req: { url: '/a' }, res: { statusCode: null } },
+        { 'http.method': 'GET', 'http.target': '/a' },
+      ],
       [{ req: { url: '/a' }, res: { statusCode: 200 } }, { url: '/a' }, { method: 'card', url: '/a' }],
     ],
     ['123', ['order#012123'], ['order #012123', { colour: '#012123' }]],
@@ -178,12 +181,15 @@ describe.each(MATCHERS)('formats ($kind)', ({ matcher }) => {
       }
   });
 
-  test.each(['werkzeug:', 'werkzeug:INFO:', 'INFO:werkzeug:', 'INFO:'])('%s is no part of a client', (header) => {
-    for (const client of ['192.0.2.10', '::1', 'fe80::1', '2001:db8::1']) {
-      const line = `${header}${client} - - [28/Dec/2026 14:01:02] "GET /cart HTTP/1.1" 200 -`;
-      expect(run('* | fields client, status', [line]).rows).toEqual([{ client, status: 200 }]);
-    }
-  });
+  test.each(['werkzeug:', 'werkzeug:INFO:', 'INFO:werkzeug:', 'INFO:'])(
+    '%s is no part of a client',
+    (header) => {
+      for (const client of ['192.0.2.10', '::1', 'fe80::1', '2001:db8::1']) {
+        const line = `${header}${client} - - [28/Dec/2026 14:01:02] "GET /cart HTTP/1.1" 200 -`;
+        expect(run('* | fields client, status', [line]).rows).toEqual([{ client, status: 200 }]);
+      }
+    },
+  );
 
   test.each([
     ['999ms', 999],

@@ -1,7 +1,7 @@
 //! The names under which structured loggers write the time, the level and the message.
 
 use super::Event;
-use super::aliases::is_status_name;
+use super::aliases::is_request_name;
 use super::dialects::Siblings;
 use super::doubt::{Doubt, is_likely};
 use super::envelopes::{has_prefixes, holder_of, journal_text, loki_time};
@@ -22,8 +22,8 @@ enum Role {
     Priority,
     /// Syslog's number for the facility and the severity.
     PriorityNumber,
-    /// The outcome of a request, or Datadog's level.
-    Status,
+    /// A part of a request. `status` may also be Datadog's level.
+    Request,
     /// The level of a Kubernetes event.
     Type,
     Message,
@@ -66,9 +66,8 @@ fn role_of(name: &[u8]) -> Option<(Role, u8)> {
             (Role::Level(Scale::Common), 0)
         }
         b"severityNumber" | b"SeverityNumber" | b"severity_number" => (Role::Level(Scale::OpenTelemetry), 0),
-        b"level" | b"Level" | b"LEVEL" | b"lvl" | b"record.level.name" | b"level.levelStr" => {
-            (Role::Level(Scale::Common), 1)
-        }
+        b"level" | b"Level" | b"LEVEL" | b"lvl" | b"record.level.name" | b"level.levelStr"
+        | b"@fields.level" => (Role::Level(Scale::Common), 1),
         b"loglevel" | b"logLevel" | b"LogLevel" | b"log_level" | b"error_severity" => {
             (Role::Level(Scale::Common), 1)
         }
@@ -93,7 +92,7 @@ fn role_of(name: &[u8]) -> Option<(Role, u8)> {
         b"@mt" | b"MessageTemplate" => (Role::Message, 2),
         b"log" | b"body" | b"Body" | b"body.stringValue" => (Role::Line, 2),
         b"event" | b"M" => (Role::Message, 3),
-        _ if is_status_name(name) => (Role::Status, 0),
+        _ if is_request_name(name) => (Role::Request, 0),
         _ => return None,
     })
 }
@@ -129,7 +128,7 @@ pub fn interpret(fields: &mut Fields, first: usize, line: Span) -> (Event, Optio
         fields.list[first..].iter_mut().for_each(|field| field.prefix_length = 0);
     }
     let (mut time, mut level, mut message) = (Best::NONE, Best::NONE, Best::NONE);
-    let (mut priority, mut message_name, mut has_status) = (Best::NONE, None, false);
+    let (mut priority, mut message_name, mut may_be_request) = (Best::NONE, None, false);
     let (mut digit, mut status, mut kind, mut number) = (Best::NONE, None, None, None);
     let mut has_level_word = false;
     let siblings = Siblings(fields, first);
@@ -164,8 +163,8 @@ pub fn interpret(fields: &mut Fields, first: usize, line: Span) -> (Event, Optio
             Role::Level(Scale::Common) if matches!(value, [b'0'..=b'7']) => {
                 digit.offer(rank, Some((name, value[0] - b'0')))
             }
-            Role::Status => {
-                has_status = true;
+            Role::Request => {
+                may_be_request = true;
                 status = status.or((name == b"status").then_some(value));
             }
             Role::Type => kind = Some(value),
@@ -192,12 +191,13 @@ pub fn interpret(fields: &mut Fields, first: usize, line: Span) -> (Event, Optio
     }
     level.offer(digit.rank, digit.value.and_then(|(name, digit)| siblings.level_of_digit(name, digit)));
     if level.value.is_none() {
+        priority.offer(0, replaced_level(fields, line));
         priority.offer(DEMOTION, number.and_then(|number| siblings.level_of_priority(number)));
         priority.offer(2 * DEMOTION, status.and_then(|value| siblings.level_of_status(value)));
         priority.offer(2 * DEMOTION, kind.and_then(|value| siblings.level_of_type(value)));
     }
     let has_level = level.rank <= 1 && digit.value.is_none();
-    fields.trace.may_have_status |= has_status;
+    fields.trace.may_be_request |= may_be_request;
     let carrier = message.value.and_then(|(index, may_be_line)| may_be_line.then_some(index));
     // A record with a level of its own comes from a logger, whose message is no other logger's line.
     let holder = carrier.map(|index| open_carrier(fields, first, index, has_level)).filter(|&holder| {
@@ -219,6 +219,20 @@ pub fn interpret(fields: &mut Fields, first: usize, line: Span) -> (Event, Optio
         event = Holder::Collector.combine(entry, event);
     }
     (event, holder)
+}
+
+/// How many of the latest replaced fields are examined. This bounds the work on a batch of events.
+const REPLACED_MAX: usize = 64;
+
+/// The last level in `line` that a repeated key has replaced, as pino's `log.error({ level: 'gold' })` does.
+fn replaced_level(fields: &Fields, line: Span) -> Option<Level> {
+    let replaced = fields.trace.replaced.iter().rev().take(REPLACED_MAX);
+    replaced
+        .filter(|field| line.contains(field.name) && fields.get(field.name) == b"level")
+        .map(|field| fields.get(field.value))
+        // A digit means different things in different loggers.
+        .filter(|value| value.len() > 1)
+        .find_map(|value| Level::parse(value, Scale::Common))
 }
 
 fn audit_time(message: &[u8]) -> Option<(StatedTime, Doubt)> {

@@ -45,6 +45,10 @@ pub fn has_shape(value: &[u8], shape: Shape, rest: &[u8]) -> bool {
         Shape::Int | Shape::Size | Shape::Code | Shape::Priority => value.iter().all(u8::is_ascii_digit),
         Shape::Capitals => value.iter().all(u8::is_ascii_uppercase),
         Shape::Thread => Level::named(value).is_none(),
+        Shape::Logger => {
+            let is_group = value.len() == 4 && value.iter().all(u8::is_ascii_hexdigit);
+            !is_group || rest.iter().skip(1).find(|byte| !byte.is_ascii_hexdigit()) != Some(&b':')
+        }
         Shape::Container => {
             let is_padded =
                 matches!(rest, [b' ', b' ', ..] | [b' ', b'|', b' ', b'{' | b'[' | b'0'..=b'9', ..]);
@@ -114,7 +118,8 @@ pub fn later_duration(text: &[u8]) -> Option<&[u8]> {
         let ([b'(' | b'[', word @ ..] | word) = &text[at..];
         word.get(..4).is_some_and(|start| WAITS.iter().any(|wait| start.eq_ignore_ascii_case(wait)))
     };
-    let starts = (1..text.len()).filter(|&at| text[at - 1] == b' ' && text[at] != b' ');
+    let is_blank = |at: usize| matches!(text[at], b' ' | b'\t');
+    let starts = (1..text.len()).filter(|&at| is_blank(at - 1) && !is_blank(at));
     starts.take(SKIPPED_MAX + 1).take_while(|&at| !is_wait(at)).find_map(|at| {
         let ([b'(' | b'[' | b'+', rest @ ..] | rest) = &text[at..];
         let value = &rest[..durations::length(rest)];

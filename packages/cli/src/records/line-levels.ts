@@ -9,9 +9,10 @@ const VERSION = { ...VERSION_LOWEST, counter: 1 };
 
 /**
  * Matches a line of words, and captures the first. With no time, bracket, object or column, such a line has no header
- * but that word, which therefore decides its level.
+ * but that word, which therefore decides its level. The first lines of crash reports are the exception.
  */
-const PLAIN_LINE = /^([A-Za-z][\w.$]{0,100}:? )(?!.*(?:[[{|\p{Cc}]|\d:\d))/su;
+const PLAIN_LINE =
+  /^(?!Exception in |Unhandled [Ee]xception)([A-Za-z][\w.$]{0,100}:? )(?!.*(?:[[{|\p{Cc}]|\d:\d))/su;
 const FIRST_WORDS_MAX = 1000;
 
 /** The ranks of plain lines, by their first word. A call of the reader costs more than all other work on a line. */

@@ -5,6 +5,7 @@ import { resolve } from 'node:path';
 import { type Ending, startCommand } from '@mendlog/test-support/command';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { describe, expect, test, vi } from 'vitest';
+import { summaryTable } from '../src/comparison/tables.js';
 import { PauseWatch } from '../src/failover/pause-watch.js';
 import { spreadOf } from '../src/harness/statistics.js';
 import { formatTable } from '../src/harness/table.js';
@@ -152,6 +153,26 @@ describe.concurrent('bench', () => {
     // The nodes share the command's output, so it ends only when they have exited.
     expect((await command.ended).status).toBe(130);
     expect(files()).toBe('');
+  });
+
+  test('bench: the published comparison has a row for each client, with all its loads and errors', () => {
+    const row = (client: string, kind: 'outstanding' | 'rate', calls: number, rates: number[]) => ({
+      system: 'S',
+      client,
+      accessPath: 'client' as const,
+      load: { kind, calls },
+      rounds: rates.map((perSecond) => ({ perSecond, p50Ms: 2, p99Ms: 9, errors: 1, cpu: 1, othersCpu: 0 })),
+    });
+    const table = summaryTable([
+      row('a', 'outstanding', 1024, [30, 10, 20]),
+      row('b', 'outstanding', 1024, [5]),
+      row('a', 'rate', 500, [500]),
+    ]);
+    expect(table.replace(/ +/g, ' ').split('\n').toSpliced(1, 1)).toEqual([
+      '| system | client | 1,024 in flight | p50 ms at 500/s | p99 ms at 500/s | errors |',
+      '| S | a | 20 (10–30) | 2 | 9 | 4 |',
+      '| S | b | 5 | - | - | 1 |',
+    ]);
   });
 
   test('bench: a table says what was not measured, instead of printing zeros', () => {

@@ -5,7 +5,7 @@ import { THIS_CHECKOUT } from '../cluster/checkout.js';
 import { formatTable } from '../harness/table.js';
 import { plot } from './plot.js';
 import type { Results } from './results.js';
-import { loadTables } from './tables.js';
+import { summaryTable } from './tables.js';
 
 export function writePage(results: Results): void {
   if (!Array.isArray(results.rows)) throw new Error('--publish takes a result file that --json has written');
@@ -28,8 +28,8 @@ function pageWith(page: string, { command, date, machine, isConditional, systems
   );
   const run = `\`${command}\` on ${date}: ${machine}.`;
   const parts = isConditional
-    ? { conditional: `${run}\n\n${loadTables(rows)}` }
-    : { run: `${run}\n\n${versions}`, tables: loadTables(rows) };
+    ? { conditional: `${run}\n\n${summaryTable(rows)}` }
+    : { run: `${run}\n\n${versions}`, tables: summaryTable(rows) };
   return Object.entries(parts).reduce((text, [name, part]) => {
     const [opens, closes] = [`<!-- ${name} -->`, `<!-- /${name} -->`];
     const [from, to] = [text.indexOf(opens), text.indexOf(closes)];

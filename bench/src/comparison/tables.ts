@@ -24,6 +24,31 @@ export function loadTables(rows: readonly Row[]): string {
     .join('\n\n');
 }
 
+/** One row per client: its rate at each concurrency, and its latency at each fixed rate. */
+export function summaryTable(rows: readonly Row[]): string {
+  const byClient = new Map<string, TableRow>();
+  for (const row of rows.toSorted((a, b) => a.accessPath.localeCompare(b.accessPath))) {
+    const { system, client, load } = row;
+    const key = `${system} ${client}`;
+    const before = byClient.get(key);
+    const calls = formatCell(load.calls);
+    const figures =
+      load.kind === 'rate'
+        ? {
+            [`p50 ms at ${calls}/s`]: spreadOfRounds(row, 'p50Ms'),
+            [`p99 ms at ${calls}/s`]: spreadOfRounds(row, 'p99Ms'),
+          }
+        : { [`${calls} in flight`]: spreadOfRounds(row, 'perSecond') };
+    byClient.set(key, {
+      labels: { system, client },
+      samples: row.rounds.length,
+      figures: { ...before?.figures, ...figures },
+      notes: { errors: Number(before?.notes?.errors ?? 0) + sum(row.rounds.map(({ errors }) => errors)) },
+    });
+  }
+  return formatTable([...byClient.values()]);
+}
+
 export function aheadTable(rows: readonly Row[]): string {
   const leads = leadsOfOthers(rows);
   if (leads.length === 0) return 'No other system was ahead in this run.';

@@ -135,6 +135,20 @@ test('coordinator: the replica that reaches both sides is chosen as soon as one 
   expect([undefined, 'a', 'b'].map(coordinatorIfLostBy)).toEqual(['a', 'c', 'c']);
 });
 
+test('coordinator: a node that returns from a partition does not displace a replica that it has yet to reach', () => {
+  const down = (to: string) => [{ to, state: 'down' as const, latencyMs: 0, isAvoided: false }];
+  const cluster = {
+    isAlive: () => true,
+    isSuspected: () => false,
+    conditionOf: (id: string) =>
+      id === 'a' ? { links: down('b'), lagMs: 0, isReconnecting: true as const } : { links: [], lagMs: 0 },
+    blameOf: () => undefined,
+    isCut: () => false,
+    hasLostQuorum: (id: string) => id === 'a',
+  };
+  expect(chooseCoordinator(REPLICAS, cluster)).toBe('b');
+});
+
 test('coordinator: a suspected replica is chosen only if there is no other', () => {
   const cluster = {
     isAlive: () => true,

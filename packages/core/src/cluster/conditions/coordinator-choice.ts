@@ -116,12 +116,14 @@ function handicapOf(nodeId: string, replicas: ReplicaSet, cluster: ClusterCondit
 
 /**
  * Whether a link is cut, or is broken and one of its ends has lost its quorum. The loss has already moved the
- * coordinator, which would otherwise move back until the link is cut.
+ * coordinator, which would otherwise move back until the link is cut. As in CutLinks, the report of a node that is
+ * reconnecting does not count, because its links reopen one by one.
  */
 function countsAsCut(from: string, to: string, cluster: ClusterConditions): boolean {
   if (cluster.isCut(from, to)) return true;
+  const report = cluster.conditionOf(from);
   const hasLostQuorum = cluster.hasLostQuorum?.(from) || cluster.hasLostQuorum?.(to);
-  return hasLostQuorum === true && isBroken(linkTo(cluster.conditionOf(from), to));
+  return hasLostQuorum === true && !report?.isReconnecting && isBroken(linkTo(report, to));
 }
 
 /**

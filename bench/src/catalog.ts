@@ -50,7 +50,7 @@ const ENTRIES: Readonly<Record<string, Entry>> = {
     load: () => import('./suites/takeover.js'),
   },
   logs: {
-    summary: 'log ingest, disk space and queries beside VictoriaLogs (needs Go)',
+    summary: 'log ingest, disk space and queries beside VictoriaLogs (needs Go) or another checkout',
     load: () => import('./suites/logs.js'),
   },
   'logs-cluster': {

@@ -109,6 +109,19 @@ describe.concurrent('bench', () => {
     },
   );
 
+  test.runIf(process.platform === 'linux')('bench: logs loads two checkouts in both orders', async () => {
+    const args = ['logs', '--smoke', '--rounds', '2', '--beside', resolve(import.meta.dirname, '../..')];
+    const { status, stdout, stderr } = await bench(args, { PATH: '' });
+    expect(status, stderr).toBe(0);
+    expect(Array.from(stderr.matchAll(/loading (.+) \.\.\./g), ([, name]) => name)).toEqual([
+      'this checkout',
+      'the other',
+      'the other',
+      'this checkout',
+    ]);
+    expect(stdout).toMatch(/Geometric mean of \d+ queries: \d/);
+  });
+
   test('bench: a pause counts even if it begins late or never ends', () => {
     const watch = new PauseWatch(1000, { limitMs: 500, acknowledgements: 4 });
     for (const ms of [1010, 1020, 1320]) watch.acknowledged(ms);
@@ -167,11 +180,14 @@ describe.concurrent('bench', () => {
       row('a', 'outstanding', 1024, [30, 10, 20]),
       row('b', 'outstanding', 1024, [5]),
       row('a', 'rate', 500, [500]),
+      row('c', 'outstanding', 1024, [0, 0]),
+      row('c', 'rate', 500, [500]),
     ]);
     expect(table.replace(/ +/g, ' ').split('\n').toSpliced(1, 1)).toEqual([
       '| system | client | 1,024 in flight | p50 ms at 500/s | p99 ms at 500/s | errors |',
       '| S | a | 20 (10–30) | 2 | 9 | 4 |',
       '| S | b | 5 | - | - | 1 |',
+      '| S | c | nothing measured | 2 | 9 | 3 |',
     ]);
   });
 

@@ -1,6 +1,7 @@
 /** The results of the comparison as Markdown, for the terminal and for docs/comparison.md. */
 import { sum } from '../harness/statistics.js';
 import {
+  type Cell,
   fixed,
   formatCell,
   formatTable,
@@ -32,16 +33,15 @@ export function summaryTable(rows: readonly Row[]): string {
     const key = `${system} ${client}`;
     const before = byClient.get(key);
     const calls = formatCell(load.calls);
+    const cell = (figure: keyof Round): Cell =>
+      samplesOf(row) > 0 ? spreadOfRounds(row, figure) : NOTHING_MEASURED;
     const figures =
       load.kind === 'rate'
-        ? {
-            [`p50 ms at ${calls}/s`]: spreadOfRounds(row, 'p50Ms'),
-            [`p99 ms at ${calls}/s`]: spreadOfRounds(row, 'p99Ms'),
-          }
-        : { [`${calls} in flight`]: spreadOfRounds(row, 'perSecond') };
+        ? { [`p50 ms at ${calls}/s`]: cell('p50Ms'), [`p99 ms at ${calls}/s`]: cell('p99Ms') }
+        : { [`${calls} in flight`]: cell('perSecond') };
     byClient.set(key, {
       labels: { system, client },
-      samples: row.rounds.length,
+      samples: (before?.samples ?? 0) + samplesOf(row),
       figures: { ...before?.figures, ...figures },
       notes: { errors: Number(before?.notes?.errors ?? 0) + sum(row.rounds.map(({ errors }) => errors)) },
     });
@@ -76,11 +76,16 @@ function nameOf({ kind, calls }: Load): string {
   return `${formatCell(calls)} ${kind === 'rate' ? 'offered a second' : 'outstanding'}`;
 }
 
+/** How many rounds had an acknowledged call. */
+function samplesOf({ rounds }: Row): number {
+  return rounds.filter(({ perSecond }) => perSecond > 0).length;
+}
+
 function tableRowOf(row: Row): TableRow {
   const { system, client, rounds } = row;
   return {
     labels: { system, client },
-    samples: rounds.filter(({ perSecond }) => perSecond > 0).length,
+    samples: samplesOf(row),
     figures: {
       [HEADINGS.perSecond]: spreadOfRounds(row, 'perSecond'),
       [HEADINGS.p50Ms]: spreadOfRounds(row, 'p50Ms'),

@@ -1,9 +1,11 @@
 /**
- * Compares ingest, disk space and queries with VictoriaLogs, on one node each, and fails if any two results differ.
- * In each round, the systems are loaded one after the other and left idle. Then they alternate with every query.
+ * Compares ingest, disk space and queries with VictoriaLogs or another checkout, on one node each, and fails if any two
+ * results differ. Each system is loaded and left idle before the next, so that the work it postpones slows no other.
+ * Then they alternate with every query. Every second round reverses their order.
  */
 import { appendFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { checkoutsWith } from '../cluster/checkout.js';
 import { diskMegabytes } from '../cluster/disk-usage.js';
 import { megabytesOf, processSeconds } from '../cluster/process-usage.js';
 import { install } from '../comparison/kits.js';
@@ -30,7 +32,7 @@ const FLAGS = {
   file: LOG_FILE,
   lines: flag(COUNT, 'lines of the generated log', { default: 3_000_000, smoke: 6000 }),
   events: toggle('generate JSON events with hundreds of nested fields instead of a pino log'),
-  settle: flag(SECONDS, 'idle seconds after loading', { default: 40 }),
+  settle: flag(SECONDS, 'idle seconds after loading each system', { default: 40 }),
   rounds: flag(COUNT, 'rounds, each on empty stores', { default: 3, smoke: 1 }),
   only: flag(listOf(oneOf(SYSTEMS)), 'systems to measure; mendlog alone needs no Go', {
     default: SYSTEMS.join(),
@@ -38,6 +40,7 @@ const FLAGS = {
   }),
   query: optional(TEXT, 'count this field:phrase instead of running the usual queries'),
   checkout: optional(CHECKOUT, 'run the node of another checkout instead'),
+  beside: optional(CHECKOUT, 'compare with another checkout instead of VictoriaLogs'),
 };
 
 /** The variants of the queries by name. They differ in their values, so that no cached result counts. */
@@ -45,9 +48,14 @@ type Variants = readonly Readonly<Record<string, LogQuery>>[];
 
 export default defineSuite(
   FLAGS,
-  async (run, { file, lines, events, settle, rounds, only, query, checkout }) => {
+  async (run, { file, lines, events, settle, rounds, only, query, checkout, beside }) => {
     requireLinux();
-    if (only.includes('victorialogs')) install('victorialogs');
+    if (checkout !== undefined && beside !== undefined)
+      throw new Error('--checkout cannot be combined with --beside');
+    const checkouts = checkoutsWith(beside);
+    const systems =
+      beside === undefined ? SYSTEMS.filter((name) => only.includes(name)) : [...checkouts.keys()];
+    if (systems.includes('victorialogs')) install('victorialogs');
     const path = await logFile(run, file, lines, events ? generatedEvents : undefined);
     const samples: string[] = [];
     for await (const body of bodiesOf(path)) samples.push(body.toString('utf8', 0, body.indexOf('\n')));
@@ -57,19 +65,23 @@ export default defineSuite(
         ? workload.queries(n, samples[Math.floor((n * samples.length) / VARIANTS)] ?? '')
         : { [query]: { search: { q: query }, logsQl: `${query} | stats count() n` } },
     );
-    const systems = SYSTEMS.filter((name) => only.includes(name));
     const series = new Series(systems);
     for (let round = 1; round <= rounds; round++) {
       const servers = new Map<string, LogServer>();
-      for (const name of systems) {
+      for (const name of round % 2 === 1 ? systems : systems.toReversed()) {
         run.progress(`Round ${round}, loading ${name} ...`);
-        const input = name === 'mendlog' ? path : await asJson(run, path, workload);
-        const server = await (name === 'mendlog' ? startMendlog(run, checkout) : startVictoriaLogs(run));
+        const isMendlog = name !== 'victorialogs';
+        const input = isMendlog ? path : await asJson(run, path, workload);
+        const server = await (isMendlog
+          ? startMendlog(run, checkouts.get(name) ?? checkout)
+          : startVictoriaLogs(run));
         servers.set(name, server);
         const [ms, sent] = await timed(() => sendFile(server.url + server.store.ingestPath(workload), input));
         series.add('ingest, lines/s', name, (1000 * sent) / ms);
+        await run.pause(1000 * settle);
+        series.add('ingest, CPU s', name, processSeconds(server.pid()));
+        series.add('disk, MB', name, diskMegabytes(server.dataDir));
       }
-      await run.pause(1000 * settle);
       await measureLoaded(servers, variants, series);
       await measureStarted(run, servers, variants[1] ?? {}, series);
       for (const server of servers.values()) await server[Symbol.asyncDispose]();
@@ -98,10 +110,6 @@ async function measureLoaded(
   variants: Variants,
   series: Series,
 ): Promise<void> {
-  for (const [name, server] of servers) {
-    series.add('ingest, CPU s', name, processSeconds(server.pid()));
-    series.add('disk, MB', name, diskMegabytes(server.dataDir));
-  }
   for (const label of Object.keys(variants[0] ?? {})) {
     const variantsOfQuery = variants.flatMap((queries) => queries[label] ?? []);
     for (const [name, ms] of await timeAlternately(servers, variantsOfQuery))

@@ -8,7 +8,20 @@ use crate::needle::{LANES, load};
 /// Returns a bit mask of the quotes and backslashes among the 16 bytes that start at `at`.
 #[inline(always)]
 pub fn specials(bytes: &[u8], at: usize) -> u32 {
-    let chunk = load(bytes, at);
+    // Branching here rather than in `load` keeps the chunk in a register.
+    match bytes.get(at..at.wrapping_add(LANES)).and_then(<[u8]>::first_chunk) {
+        Some(&chunk) => specials_of(u8x16::from_array(chunk)),
+        None => specials_at_end(bytes, at),
+    }
+}
+
+#[inline(never)]
+fn specials_at_end(bytes: &[u8], at: usize) -> u32 {
+    specials_of(load(bytes, at))
+}
+
+#[inline(always)]
+fn specials_of(chunk: u8x16) -> u32 {
     (chunk.simd_eq(u8x16::splat(b'"')) | chunk.simd_eq(u8x16::splat(b'\\'))).to_bitmask()
 }
 

@@ -60,13 +60,12 @@ impl<'a> Cursor<'a> {
     /// Skips white space, and returns the next byte without consuming it.
     #[inline(always)]
     pub fn peek(&mut self) -> Option<u8> {
-        loop {
-            let byte = *self.bytes.get(self.at)?;
-            if byte > b' ' || !matches!(byte, b' ' | b'\t' | b'\n' | b'\r') {
-                return Some(byte);
-            }
-            self.at += 1;
+        let byte = *self.bytes.get(self.at)?;
+        if byte > b' ' {
+            return Some(byte);
         }
+        self.at = after_space(self.bytes, self.at);
+        self.bytes.get(self.at).copied()
     }
 
     #[inline(always)]
@@ -85,19 +84,21 @@ impl<'a> Cursor<'a> {
     #[inline(always)]
     fn rest_of_string(&mut self) -> Option<Leaf<'a>> {
         let (mut at, mut has_escapes) = (self.at, false);
-        loop {
-            let plain = (specials(self.bytes, at) | 1 << LANES).trailing_zeros() as usize;
-            at += plain;
+        while at < self.bytes.len() {
+            let found = specials(self.bytes, at);
+            if found == 0 {
+                at += LANES;
+                continue;
+            }
+            at += found.trailing_zeros() as usize;
             if *self.bytes.get(at)? == b'"' {
                 let raw = self.bytes.get(self.at..at)?;
                 self.at = at + 1;
                 return Some(Leaf { raw, is_string: true, has_escapes });
             }
-            if plain < LANES {
-                has_escapes = true;
-                at += 2;
-            }
+            (at, has_escapes) = (at + 2, true);
         }
+        None
     }
 
     #[inline(always)]
@@ -191,6 +192,15 @@ impl<'a> Cursor<'a> {
             }
         }
     }
+}
+
+/// Returns the first offset from `at` on that has no white space.
+#[inline(never)]
+fn after_space(bytes: &[u8], mut at: usize) -> usize {
+    while matches!(bytes.get(at), Some(b' ' | b'\t' | b'\n' | b'\r')) {
+        at += 1;
+    }
+    at
 }
 
 /// Callback for a value found at a path, which must consume the value at the cursor. The flag is true for an

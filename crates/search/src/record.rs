@@ -32,7 +32,7 @@ pub struct Record<'a> {
     line: Decoded,
     text: Decoded,
     ascii_escapes: Occurrences,
-    /// Whether terminal colours, rsyslog's escapes or byte-array messages occur anywhere in the batch.
+    /// The disguises that occur anywhere in the batch.
     disguises: Disguises,
 }
 
@@ -80,7 +80,8 @@ impl<'a> Record<'a> {
             return true;
         }
         let mut hides = |_, end: usize| matches!(self.value.get(end), Some(b'1'..=b'7' | b'\\'));
-        self.ascii_escapes.any_within(self.batch, &self.range)
+        self.disguises.may_escape_ascii
+            && self.ascii_escapes.any_within(self.batch, &self.range)
             && *self.hides_ascii.get_or_insert_with(|| self.ascii_escapes.needle.any(self.value, &mut hides))
     }
 

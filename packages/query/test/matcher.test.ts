@@ -180,6 +180,14 @@ describe.for(MATCHERS)('matcher ($kind)', ({ matcher }) => {
     expect([...query.match(frames.toReversed()).positions]).toEqual([0, 1, 3]);
   });
 
+  test('an escaped letter is found at every offset of a batch', () => {
+    for (let before = 0; before < 130; before++)
+      for (const after of [0, 70]) {
+        const line = raw`{"a":"${' '.repeat(before)}\u0077ord${' '.repeat(after)}"}`;
+        expect(matches('word', line), line).toBe(true);
+      }
+  });
+
   test('a long phrase is found among many near matches', () => {
     const phrase = `${'a '.repeat(1000)}b ${'a '.repeat(1000)}`;
     const text = 'a '.repeat(MIB / 2 - 4000);

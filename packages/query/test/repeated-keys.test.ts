@@ -197,6 +197,24 @@ describe.for(MATCHERS)('repeated keys ($kind)', ({ matcher }) => {
       });
   });
 
+  test('a key is replaced at any distance from its repetition and from the end of the line', () => {
+    const lines = Array.from({ length: 40 * 20 }, (_, n) => {
+      const [between, after] = [' '.repeat(n % 40), ' '.repeat(n / 40)];
+      return `{"a":"old",${between}"a":1${after}}`;
+    });
+    const ask = blockOf(lines);
+    expect(ask('a:old', { kind: 'count', window: ALL_TIME })).toMatchObject({ total: 0 });
+    expect(ask('a:1', { kind: 'count', window: ALL_TIME })).toMatchObject({ total: lines.length });
+  });
+
+  // The larger objects overflow the hash table that all lines share.
+  test.for([2, 500, 3000, 4500])('each of %i keys is replaced, but not by a key of another line', (count) => {
+    const members = (value: number) => Array.from({ length: count }, (_, n) => `"k${n}":${value}`);
+    const lines = [`{${members(1)},${members(2)}}`, `{${members(3)}}`];
+    const expected = lines.map((line) => JSON.parse(line));
+    expect(rowsOf('* | fields k*', lines).toSorted((a, b) => Number(a.k0) - Number(b.k0))).toEqual(expected);
+  });
+
   test('an earlier level counts if the last value is none', () => {
     const line = '{"level":50,"a":{"b":1,"b":2},"level":"gold","msg":"x"}';
     const lines = [line, ...Object.values(ENVELOPES).map((wrap) => wrap(line, STAMP))];

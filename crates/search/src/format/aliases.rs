@@ -1,9 +1,7 @@
 //! Gives the structured log of a request the `status`, `method` and `path` of an access log, beside its own names.
 
 use super::words::is_method;
-use crate::fields::{Field, Fields, Source};
-
-const NAMES: [&[u8]; 3] = [b"status", b"method", b"path"];
+use crate::fields::{Fields, Kind, Source, Span};
 
 /// Whether a field of this name may show that its record is about a request.
 #[inline(always)]
@@ -72,25 +70,18 @@ fn is_status_name(name: &[u8]) -> bool {
 /// status or method, or pino's `req.url`. Names already in use are skipped. `first` is the index of the
 /// record's first field.
 pub fn add(fields: &mut Fields, first: usize) {
-    let own = &fields.list[first..];
-    let is_status = |field: &&Field| {
-        matches!(fields.get(field.value), [b'1'..=b'5', b'0'..=b'9', b'0'..=b'9'])
-            && is_status_name(fields.short_name(field))
-    };
-    let is_request = |field: &Field| match fields.short_name(field) {
-        b"req.url" => true,
-        name => is_method_name(name) && is_method(fields.get(field.value)),
-    };
-    let status = own.iter().find(is_status).copied();
-    if status.is_none() && !own.iter().any(is_request) {
-        return;
-    }
-    let (mut method, mut path, mut is_taken) = (None, None, [false; 3]);
-    for field in own {
-        let value = fields.get(field.value);
-        let part =
-            |text| Field { value: Source { bytes: value, start: field.value.start }.span_of(text), ..*field };
-        match fields.short_name(field) {
+    let (mut status, mut method, mut path, mut is_taken) = (None, None, None, [false; 3]);
+    let mut is_request = false;
+    for field in &fields.list[first..] {
+        let (name, value) = (fields.short_name(field), fields.get(field.value));
+        let part = |text| (Source { bytes: value, start: field.value.start }.span_of(text), field.kind);
+        if matches!(value, [b'1'..=b'5', b'0'..=b'9', b'0'..=b'9']) && is_status_name(name) {
+            (status, is_request) = (status.or(Some((field.value, field.kind))), true);
+        } else if is_method_name(name) && is_method(value) {
+            (method, is_request) = (method.or(Some((field.value, field.kind))), true);
+        }
+        is_request |= name == b"req.url";
+        match name {
             b"status" | [b's', b't', b'a', b't', b'u', b's', b'.', ..] => is_taken[0] = true,
             b"method" | [b'm', b'e', b't', b'h', b'o', b'd', b'.', ..] => is_taken[1] = true,
             b"path" | [b'p', b'a', b't', b'h', b'.', ..] => is_taken[2] = true,
@@ -120,27 +111,33 @@ pub fn add(fields: &mut Fields, first: usize) {
             | b"Path"
             | b"Properties.RequestPath"
             | b"State.Path"
-            | b"properties.requestUri" => path = path.or(path_in(value).map(part)),
+            | b"properties.requestUri" => path = path.or_else(|| path_in(value).map(part)),
             b"request" => {
                 let mut words = value.split(|&byte| byte == b' ');
                 if let Some(word) = words.next().filter(|word| is_method(word)) {
                     (method, path) = (Some(part(word)), words.next().and_then(path_in).map(part));
                 }
             }
-            name if is_method_name(name) => method = method.or(is_method(value).then_some(*field)),
             _ => {}
         }
     }
-    for ((name, field), is_taken) in NAMES.into_iter().zip([status, method, path]).zip(is_taken) {
-        if let Some(Field { value, kind, .. }) = field.filter(|_| !is_taken) {
-            let name = fields.store(name);
-            fields.push(name, value, kind);
-        }
+    if is_request {
+        add_alias(fields, b"status", status.filter(|_| !is_taken[0]));
+        add_alias(fields, b"method", method.filter(|_| !is_taken[1]));
+        add_alias(fields, b"path", path.filter(|_| !is_taken[2]));
+    }
+}
+
+#[inline(always)]
+fn add_alias(fields: &mut Fields, name: &[u8], value: Option<(Span, Kind)>) {
+    if let Some((value, kind)) = value {
+        let name = fields.store(name);
+        fields.push(name, value, kind);
     }
 }
 
 fn path_in(url: &[u8]) -> Option<&[u8]> {
-    let url = url.split(|&byte| byte == b'?').next()?;
+    let url = &url[..memchr::memchr(b'?', url).unwrap_or(url.len())];
     match url.strip_prefix(b"https://").or(url.strip_prefix(b"http://")) {
         Some(rest) => Some(&rest[memchr::memchr(b'/', rest)?..]),
         None => url.starts_with(b"/").then_some(url),

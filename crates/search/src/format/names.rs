@@ -112,6 +112,7 @@ struct Best<Value> {
 impl<Value> Best<Value> {
     const NONE: Self = Self { rank: u8::MAX, value: None };
 
+    #[inline(always)]
     fn offer(&mut self, rank: u8, value: Option<Value>) {
         if rank < self.rank && value.is_some() {
             *self = Self { rank, value };
@@ -178,7 +179,7 @@ pub fn interpret(fields: &mut Fields, first: usize, line: Span) -> (Event, Optio
             Role::Message | Role::Line if field.kind == Kind::Literal && value == b"null" => {}
             Role::Message | Role::Line => {
                 message_name = Some(name);
-                time.offer(u8::MAX - 1, audit_time(value));
+                offer_audit_time(&mut time, value);
                 message.offer(rank, Some((index, matches!(role, Role::Line))))
             }
         }
@@ -186,7 +187,7 @@ pub fn interpret(fields: &mut Fields, first: usize, line: Span) -> (Event, Optio
     // auditd has its time in the first of two `msg` fields.
     for field in fields.trace.replaced.iter().rev().take_while(|field| line.contains(field.name)) {
         if fields.get(field.name) == b"msg" {
-            time.offer(u8::MAX - 1, audit_time(fields.get(field.value)));
+            offer_audit_time(&mut time, fields.get(field.value));
         }
     }
     level.offer(digit.rank, digit.value.and_then(|(name, digit)| siblings.level_of_digit(name, digit)));
@@ -235,8 +236,12 @@ fn replaced_level(fields: &Fields, line: Span) -> Option<Level> {
         .find_map(|value| Level::parse(value, Scale::Common))
 }
 
-fn audit_time(message: &[u8]) -> Option<(StatedTime, Doubt)> {
-    Some((timestamp::parse_value(message.strip_prefix(b"audit(")?.get(..14)?)?, Doubt::None))
+/// Offers the time with which a message of auditd starts, as the last choice.
+#[inline(always)]
+fn offer_audit_time(time: &mut Best<(StatedTime, Doubt)>, message: &[u8]) {
+    if let Some(stamp) = message.strip_prefix(b"audit(").and_then(|rest| rest.get(..14)) {
+        time.offer(u8::MAX - 1, timestamp::parse_value(stamp).map(|stated| (stated, Doubt::None)));
+    }
 }
 
 /// Classifies the object whose field at `index` may carry a line. If that field is a journald array of bytes,

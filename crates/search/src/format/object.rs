@@ -46,8 +46,13 @@ fn remove_replaced(fields: &mut Fields, first: usize) {
     if indexes.is_empty() {
         return;
     }
-    let is_flat = members.len() == fields.list.len() - first;
-    if is_flat {
+    // The usual case, as in the lines of pino's child loggers: only values of the outermost object are replaced.
+    if indexes.iter().all(|&index| members[index].is_field && !name_of(index).contains(&b'.')) {
+        let (mut start, mut objects) = (0, 0);
+        for index in &mut indexes {
+            objects += members[start..*index].iter().filter(|member| !member.is_field).count();
+            (start, *index) = (*index, *index - objects);
+        }
         return fields.replace(first, &indexes);
     }
     // Indexed like a scope.

@@ -29,9 +29,8 @@ pub fn read_value(cursor: &mut Cursor) -> (bool, Option<Vec<u8>>) {
     let is_valid = walk.value(0).is_some();
     cursor.at += walk.cursor.at;
     let json = if is_valid { &json[..walk.cursor.at] } else { json };
-    let may_collide = walk.has_dots && json.trim_ascii_start().starts_with(b"{");
     let kept = without(json, walk.replaced);
-    if !may_collide {
+    if !walk.has_dots {
         return (is_valid, kept);
     }
     let json = kept.as_deref().unwrap_or(json);
@@ -66,7 +65,7 @@ pub fn may_be_replaced(line: &[u8], path: &[u8], at: usize) -> bool {
 
 /// Whether `line` may have a key that starts with `part`, at `from` or later.
 #[inline(always)]
-fn may_have_key(line: &[u8], mut from: usize, part: &[u8]) -> bool {
+fn may_have_key(line: &[u8], from: usize, part: &[u8]) -> bool {
     let (Some(&first), Some(&last), Some(end)) =
         (part.first(), part.last(), line.len().checked_sub(part.len() + LANES))
     else {
@@ -74,19 +73,17 @@ fn may_have_key(line: &[u8], mut from: usize, part: &[u8]) -> bool {
     };
     let (quote, first, last) = (u8x16::splat(b'"'), u8x16::splat(first), u8x16::splat(last));
     let chunk = |bytes: &[u8]| u8x16::from_array(bytes.first_chunk().copied().unwrap_or_default());
-    let starts = |at: usize| {
-        let window = &line[at..][..part.len() + LANES];
+    let starts = |window: &[u8]| {
         let ends = chunk(&window[part.len()..]).simd_eq(last);
-        (chunk(window).simd_eq(quote) & chunk(&window[1..]).simd_eq(first) & ends).to_bitmask()
+        chunk(window).simd_eq(quote) & chunk(&window[1..]).simd_eq(first) & ends
     };
-    while from < end {
-        if starts(from) != 0 {
-            return true;
-        }
-        from += LANES;
-    }
     // The last step overlaps the one before it instead of reading past the end.
-    starts(end) >> (from - end).min(LANES) != 0
+    let at_end = starts(&line[end..]).to_bitmask() >> from.saturating_sub(end).min(LANES);
+    let (mut rest, mut found) = (&line[from..], u8x16::splat(0));
+    while let Some(window) = rest.get(..part.len() + LANES) {
+        (rest, found) = (&rest[LANES..], found | starts(window));
+    }
+    at_end | found.to_bitmask() != 0
 }
 
 struct Walk<'a> {
@@ -94,23 +91,37 @@ struct Walk<'a> {
     /// The name and the place of each member of the open objects. A place includes the comma after it.
     members: Vec<(Cow<'a, [u8]>, Range<usize>)>,
     replaced: Vec<Range<usize>>,
+    is_object: bool,
+    /// Whether the value is an object in which a key has a dot. Only then can the second rule apply.
     has_dots: bool,
 }
 
 impl<'a> Walk<'a> {
     fn new(json: &'a [u8]) -> Self {
-        Self { cursor: Cursor::new(json), members: Vec::new(), replaced: Vec::new(), has_dots: false }
+        let is_object = Cursor::new(json).peek() == Some(b'{');
+        Self {
+            cursor: Cursor::new(json),
+            members: Vec::new(),
+            replaced: Vec::new(),
+            is_object,
+            has_dots: false,
+        }
     }
 
     /// Reads a value, and applies the first rule to its objects.
+    #[inline(always)]
     fn value(&mut self, depth: usize) -> Option<()> {
+        if self.cursor.is_at_container() { self.container(depth) } else { self.cursor.leaf().map(drop) }
+    }
+
+    fn container(&mut self, depth: usize) -> Option<()> {
         match self.cursor.peek()? {
             b'[' if depth < DEPTH_MAX => self.items(b']', |walk| walk.value(depth + 1)),
             b'{' if depth < DEPTH_MAX => {
                 let first = self.members.len();
                 let outcome = self.items(b'}', |walk| {
                     let (start, key) = (walk.cursor.at, walk.key()?);
-                    walk.has_dots |= key.contains(&b'.');
+                    walk.has_dots = walk.has_dots || walk.is_object && key.contains(&b'.');
                     walk.member(key, start, |walk| walk.value(depth + 1))
                 });
                 self.close(first);
@@ -147,12 +158,14 @@ impl<'a> Walk<'a> {
         }
     }
 
+    #[inline(always)]
     fn key(&mut self) -> Option<Cow<'a, [u8]>> {
         let key = self.cursor.key()?;
         Some(if key.has_escapes { key.text(&mut Decoded::default()).to_vec().into() } else { key.raw.into() })
     }
 
     /// Reads a member's value, and lists the member. A container counts even if it is cut short.
+    #[inline(always)]
     fn member(
         &mut self,
         name: Cow<'a, [u8]>,
@@ -168,10 +181,13 @@ impl<'a> Walk<'a> {
     }
 
     /// Ends the scope of the members from `first` on.
+    #[inline(always)]
     fn close(&mut self, first: usize) {
         let own = &self.members[first..];
         let indexes = replaced(own.len(), |index| (0, &own[index].0));
-        self.replaced.extend(indexes.into_iter().map(|index| own[index].1.clone()));
+        for index in indexes {
+            self.replaced.push(own[index].1.clone());
+        }
         self.members.truncate(first);
     }
 }

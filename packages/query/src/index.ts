@@ -8,6 +8,7 @@ export { QUERY_LIMITS, type Query, type TextTerm } from './filters/query.js';
 export { fieldEquals, quote, quotedName, unquote } from './filters/query-reader.js';
 export { queryWarnings, searchedFields, undetectedField } from './filters/query-warnings.js';
 export { compileFormat, reportingFormat } from './log-format/compile-format.js';
+export { LEVELS } from './log-format/level-scale.js';
 export type {
   ColumnMatches,
   CompiledPlan,

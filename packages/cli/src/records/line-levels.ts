@@ -1,9 +1,8 @@
 /** Finds a line's level and request with the reader that queries use, so that joining and querying agree about them. */
 import { encodeFrame, LIMITS, type PackedGroup, packItems, VERSION_LOWEST } from '@mendlog/core';
-import { type CompiledQuery, planQuery, readingOf } from '@mendlog/query';
+import { type CompiledQuery, LEVELS, planQuery, readingOf } from '@mendlog/query';
 import { loadMatcher } from '@mendlog/query/matcher';
 
-const LEVELS = ['trace', 'debug', 'info', 'warn', 'error', 'fatal'];
 export const WARN_RANK: number = LEVELS.indexOf('warn') + 1;
 const VERSION = { ...VERSION_LOWEST, counter: 1 };
 

@@ -63,7 +63,7 @@ export class ConsumerGroup<Item extends { readonly version: string }> implements
   async run(): Promise<void> {
     using _ended = this.#ended;
     // From the end, only the first listing tells where each partition begins.
-    if (!this.#isFromEnd) this.#follow(this.#named());
+    if (!this.settings.startsAtEnd) this.#follow(this.#named());
     // A slow listing must not interrupt the polls, or a dead owner's lease would never expire.
     await Promise.all([
       this.#repeat(
@@ -128,15 +128,11 @@ export class ConsumerGroup<Item extends { readonly version: string }> implements
     return new Map(names.map((name) => [name, 0]));
   }
 
-  get #isFromEnd(): boolean {
-    return this.settings.from === 'end' || this.settings.from === 'now';
-  }
-
   async #list(): Promise<void> {
     const { patterns } = this.settings;
     const isFirst = this.#backlog === undefined;
     const isFirstRun =
-      isFirst && this.#isFromEnd && !(await hasPosition(this.#pool, this.settings, this.signal));
+      isFirst && this.settings.startsAtEnd && !(await hasPosition(this.#pool, this.settings, this.signal));
     const isAfterBacklog = this.#mustListAgain && this.#backlog?.size === 0;
     const heads = this.#named();
     for await (const { name, head } of new PartitionAdmin(this.#pool).list({

@@ -33,6 +33,7 @@ export interface ConsumePatternOptions<T = unknown>
 export interface GroupSettings extends Omit<ConsumePatternOptions, 'codec' | 'schema'> {
   readonly patterns: readonly string[];
   readonly consumer: string;
+  readonly startsAtEnd: boolean;
   readonly concurrency: number;
   readonly except: readonly string[];
   readonly onError: (error: unknown, partition?: string) => void;
@@ -57,12 +58,13 @@ export function groupSettings<T>(
       process.emitWarning(`consumer ${consumer} of ${partition}: ${error}`, { code: 'MENDLOG_CONSUMER' }),
   } = options;
   checkRange('concurrency', concurrency, [1, 256]);
-  consumeSettings(patterns.join(), consumer, { ...options, onActive: undefined });
+  const { startsAtEnd } = consumeSettings(patterns.join(), consumer, { ...options, onActive: undefined });
   const left = [except, deadLetter].flat();
   return {
     ...options,
     patterns,
     consumer,
+    startsAtEnd,
     concurrency: Math.floor(concurrency),
     onError,
     except: left.length === 0 ? left : checkedPatterns(left),

@@ -1,7 +1,8 @@
 /** Parses the level scale of a log format. */
 import { badFormat } from './bad-format.js';
 
-const LEVELS = ['trace', 'debug', 'info', 'warn', 'error', 'fatal'];
+/** The levels of the common scale, the lowest first. */
+export const LEVELS: readonly string[] = ['trace', 'debug', 'info', 'warn', 'error', 'fatal'];
 const SCALES = {
   syslog: '0..2=fatal,3=error,4=warn,5..6=info,7=debug',
   pino: '10..19=trace,20..29=debug,30..39=info,40..49=warn,50..59=error,60..69=fatal',

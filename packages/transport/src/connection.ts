@@ -125,6 +125,7 @@ export class Connection<Calls extends object> {
   /** The estimate of the server's clock. Set if calls carry their send time in this protocol version. */
   #serverClock: ServerClock | undefined;
   #aside: string | undefined;
+  #silentPeers: readonly string[] = [];
   #arrivals = 0;
   #progressMs = Number.NEGATIVE_INFINITY;
   #protocol = '';
@@ -189,6 +190,11 @@ export class Connection<Calls extends object> {
   /** The reason why the node has stepped aside (left coordination to other replicas), or undefined if it has not. */
   get aside(): string | undefined {
     return this.#aside;
+  }
+
+  /** Whether the node reports a peer that has stopped responding, but is not down yet. */
+  get hasSilentPeer(): boolean {
+    return this.#silentPeers.length > 0;
   }
 
   /** A count of the frames and progress reports received. Replies to pings are not counted. */
@@ -405,6 +411,7 @@ export class Connection<Calls extends object> {
     this.#socket = undefined;
     this.#link = undefined;
     this.#aside = undefined;
+    this.#silentPeers = [];
     this.#node = undefined;
     this.#stopWatching();
     if (lastAcceptedId !== undefined) this.#pending.failAfter(lastAcceptedId);
@@ -470,7 +477,8 @@ export class Connection<Calls extends object> {
     else if (response.id === CONDITION_ID && response.type === 'item') {
       const { aside, silent } = Object(response.data);
       this.#aside = typeof aside === 'string' ? aside : undefined;
-      this.#options.onCondition?.(Array.isArray(silent) ? silent : []);
+      this.#silentPeers = Array.isArray(silent) ? silent : [];
+      this.#options.onCondition?.(this.#silentPeers);
     } else if (this.#pending.has(response.id)) {
       this.#deliveries++;
       this.#pending.settle(response, bytes.length + ITEM_OVERHEAD_BYTES);

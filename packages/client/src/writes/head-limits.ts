@@ -4,7 +4,8 @@
  * counter of a put whose outcome is unknown (core/src/quorum/writes/head-limit.ts).
  *
  * A refused limit must not reorder a partition's writes. So while a group with a limit is in flight to a node, the
- * groups that follow it have the same limit, and are refused if it is. Sending resumes when all of them have returned.
+ * groups that follow it have the same limit, and are refused if it is. Sending resumes when all of them have returned,
+ * or are stuck at a faulty coordinator (stuck-requests.ts).
  */
 import { LIMITS, type MendlogError } from '@mendlog/core';
 import { headInRefusal, isOutcomeUnknown } from '@mendlog/core/quorum';
@@ -21,6 +22,8 @@ export interface SentGroup {
   readonly floor: number;
   /** The head limit: the highest partition counter at which the group may be written. 0 if the group has no limit. */
   readonly headMax: number;
+  /** Set once later writes may overtake the group. Those of its keys still wait for it (put-order.ts). */
+  isStuck?: boolean;
 }
 
 export const LIMIT_REFUSALS_MAX = 8;
@@ -113,7 +116,7 @@ export class HeadLimits {
 
 /** Whether later writes to this node must keep their order with the group. An aborted write is never sent again. */
 function holdsUp(group: SentGroup, connection: NodeConnection): boolean {
-  return group.connection === connection && !group.runs.every(isAborted);
+  return group.connection === connection && !group.isStuck && !group.runs.every(isAborted);
 }
 
 function isAborted({ how }: WriteRun): boolean {

@@ -5,7 +5,7 @@
 import { isSerialPartition } from '@mendlog/core';
 import type { WriteRun } from './write-run.js';
 
-/** The maximum number of requests for a batch. The last one takes whatever is left, and does not fail over. */
+/** The maximum number of requests for a batch. The last one takes whatever is left, of both kinds. */
 export const REQUESTS_MAX = 8;
 
 /**

@@ -10,7 +10,8 @@
  *
  * A write that a node did not store, for a reason that others may not share, moves to another node's queue. It keeps
  * its deadline and its position in call order. So do the writes queued for a node that is bypassed. Of those in flight
- * there, only appends move (split-batch.ts), and later puts of a key wait for earlier ones (put-order.ts).
+ * there, only appends move (split-batch.ts, stuck-requests.ts), and later puts of a key wait for earlier ones
+ * (put-order.ts).
  */
 
 import {
@@ -40,6 +41,7 @@ import { RejectedWrites } from './rejected-writes.js';
 import { RunQueue } from './run-queue.js';
 import type { SeenCounters } from './seen-counters.js';
 import { splitBatch, splitSerial } from './split-batch.js';
+import { StuckRequests, type WatchedRequest } from './stuck-requests.js';
 import { callOf, failAs } from './write-errors.js';
 import { type WriteHow, type WriteResult, WriteRun } from './write-run.js';
 
@@ -53,7 +55,7 @@ type WriteResponse = Awaited<ReturnType<NodeConnection['call']['batches']['write
 
 /** Fraction of its timeout that a write may lose by sharing the deadline of its run. */
 const DEADLINE_SLACK_SHARE = 0.001;
-const HELD_REVIEW_MS = 100;
+const REVIEW_MS = 100;
 
 export class WriteBatcher {
   /** Shared with conditional writes, which follow the same abandoned puts. */
@@ -61,8 +63,9 @@ export class WriteBatcher {
   readonly #pool: NodePool;
   readonly #seen: SeenCounters;
   readonly #order: PutOrder;
-  /** Set while writes are held for earlier puts. */
-  #holdTimer: Timer | undefined;
+  readonly #stuck: StuckRequests;
+  /** Set while puts in flight delay other writes, or may come to. */
+  #reviewTimer: Timer | undefined;
   readonly #timeoutMs: number;
   readonly #lanes = new Map<NodeConnection, Lane>();
   /** The last run of each partition, until the end of the event-loop iteration. */
@@ -80,6 +83,7 @@ export class WriteBatcher {
     this.#seen = seen;
     this.limits = new HeadLimits(seen);
     this.#order = new PutOrder(pool.runtime);
+    this.#stuck = new StuckRequests(pool.runtime, (connection) => pool.isBypassed(connection));
     this.#timeoutMs = timeoutMs;
     this.#rejected = new RejectedWrites(pool.runtime, () => this.#schedule());
   }
@@ -215,7 +219,7 @@ export class WriteBatcher {
       this.#open = new Map();
       this.#reroute();
       for (const lane of this.#lanes.values()) this.#pump(lane);
-      this.#watchHeld();
+      this.#watchWaiting();
       if (this.#waiters.length === 0) return;
       const oldest = this.#oldestSequence();
       for (const { sequence, resolve } of this.#waiters) if (sequence < oldest) resolve();
@@ -223,28 +227,30 @@ export class WriteBatcher {
     });
   }
 
-  #failed(runs: readonly WriteRun[], connection: NodeConnection, error: MendlogError): void {
+  #failed(sent: readonly WriteRun[], connection: NodeConnection, error: MendlogError): void {
+    const runs = sent.filter(isUnsettled);
     if (!this.#rejected.add(runs, connection, error)) for (const run of runs) run.fail(error);
   }
 
   /**
-   * Reviews the held writes at intervals. They wait out a pause, but not the timeout of an earlier put whose node has
-   * stopped responding altogether.
+   * Reviews the writes that puts in flight delay, at intervals. Held writes wait out a pause, but not the timeout of an
+   * earlier put whose node has stopped responding altogether.
    */
-  #watchHeld(): void {
+  #watchWaiting(): void {
     const { runtime } = this.#pool;
-    if (this.#order.heldRecords === 0) {
-      runtime.clearTimeout(this.#holdTimer);
-      this.#holdTimer = undefined;
+    if (this.#order.heldRecords === 0 && !this.#stuck.isWatching) {
+      runtime.clearTimeout(this.#reviewTimer);
+      this.#reviewTimer = undefined;
       return;
     }
-    this.#holdTimer ??= runtime.setTimeout(() => {
-      this.#holdTimer = undefined;
+    this.#reviewTimer ??= runtime.setTimeout(() => {
+      this.#reviewTimer = undefined;
       for (const { connection, giveUp } of this.#order.awaited)
         if (!connection.isResponsive && this.#pool.isBypassed(connection)) giveUp();
+      for (const request of this.#stuck.take()) leaveBehind(request);
       this.#requeueHeld('all');
       this.#schedule();
-    }, HELD_REVIEW_MS);
+    }, REVIEW_MS);
   }
 
   #requeueHeld(which: 'all' | 'due'): void {
@@ -362,6 +368,7 @@ export class WriteBatcher {
     const signal = this.#notePuts(connection, batch);
     // @mutation put-abandoned-on-suspicion
     const mayAbandon = batch.every((run) => run.isRepeatable);
+    const watched = mayAbandon ? undefined : this.#watch(connection, groups);
     try {
       this.#pool.expectUsable(connection, batch[0]?.tried);
       const buffer = acquireBuffer(packedRunsBytes(groups));
@@ -391,7 +398,19 @@ export class WriteBatcher {
       for (const group of groups) this.limits.end(group, reported);
       this.#failed(batch, connection, reported);
     }
+    if (watched !== undefined) this.#stuck.forget(watched);
     if (signal !== undefined) for (const run of batch) this.#order.setFlight(run, undefined);
+  }
+
+  #watch(connection: NodeConnection, groups: readonly SentGroup[]): WatchedRequest {
+    const request = {
+      connection,
+      sentMs: this.#pool.runtime.now(),
+      forwarded: groups.filter(({ partition }) => !this.#pool.coordinates(connection, partition)),
+      repeatable: groups.flatMap(({ runs }) => runs.filter((run) => run.isRepeatable)),
+    };
+    this.#stuck.watch(request);
+    return request;
   }
 
   #settle(connection: NodeConnection, groups: readonly SentGroup[], response: WriteResponse): void {
@@ -406,7 +425,7 @@ export class WriteBatcher {
       let counter = counters[i];
       if (refusal !== undefined || counter === undefined) {
         const error = refusal === undefined ? missingOutcome() : MendlogError.fromShape(refusal);
-        if (this.limits.end(group, error)) resent.push(...runs);
+        if (this.limits.end(group, error)) resent.push(...runs.filter(isUnsettled));
         else this.#failed(runs, connection, error);
         continue;
       }
@@ -432,6 +451,19 @@ function grouped(batch: readonly WriteRun[]): WriteRun[][] {
     else group.push(run);
   }
   return [...byPartition.values()];
+}
+
+/** Lets later writes overtake a stuck request, and retries its appends. Its puts and deletes keep waiting. */
+function leaveBehind({ connection, forwarded, repeatable }: WatchedRequest): void {
+  // @mutation stuck-put-holds-up-writes
+  for (const group of forwarded) group.isStuck = true;
+  const why = `${connection.url} or its peer has stopped responding: the outcome is unknown`;
+  // @mutation append-waits-with-put
+  for (const run of repeatable) run.fail(new MendlogError('CONNECTION_LOST', why));
+}
+
+function isUnsettled({ isSettled }: WriteRun): boolean {
+  return !isSettled;
 }
 
 function bytesOf(runs: readonly WriteRun[]): number {

@@ -17,6 +17,21 @@ export const REGRESSION_MUTATIONS: readonly Mutation[] = [
     invariants: ['I24'],
   },
   {
+    name: 'stuck-put-holds-up-writes',
+    breaks:
+      'all writes to a node wait for a put that it forwarded, once the head limit of that put is outdated',
+    change: { statement: '' },
+    script: 'appends overtake a forwarded put whose head limit is outdated',
+    invariants: ['I24'],
+  },
+  {
+    name: 'append-waits-with-put',
+    breaks: 'an append that shares a request with puts waits for a silent node',
+    change: { statement: '' },
+    script: 'appends leave the puts of their request at a silent node',
+    invariants: ['I24'],
+  },
+  {
     name: 'cut-off-read-not-repeated',
     breaks: 'a read fails with the node that was cut off, although the others have a quorum',
     change: { value: 'false' },

@@ -1,4 +1,5 @@
 /** Scripts in which a fault meets a call, or a change that was left unfinished. */
+import { LIMITS, MendlogError } from '@mendlog/core';
 import type { ScriptedClient } from './scripted-client.js';
 import { PARTITION, recordOf, required, ScriptedCluster, type Scripts } from './scripted-cluster.js';
 
@@ -20,6 +21,55 @@ export const REGRESSION_SCRIPTS: Scripts = {
     await s.sleep(400);
     const { outcome } = await client.put('key');
     s.expect('I24', outcome === 'ok', `a put after the failover has the outcome "${outcome}"`);
+  },
+
+  async 'appends overtake a forwarded put whose head limit is outdated'(world) {
+    const s = await ScriptedCluster.start(world);
+    const [client, other] = [s.client('b'), s.client('c')];
+    for (const one of [client, other]) recordOf(await one.put('key'));
+    const end = s.cut('a', 'bc');
+    const stuck = client.put('key');
+    await s.until('b and c suspect a', () =>
+      [...'bc'].every((id) => peersOf(s, id).conditions.isSuspected('a')),
+    );
+    await s.sleep(200);
+    // The next put of a key skips a margin of IDs after each one whose outcome is unknown.
+    for (let i = 0; i < 2; i++) {
+      const stopLosing = s.intercept('c', ['batches.write'], async (serve) => {
+        await serve();
+        throw new MendlogError('WRITE_TIMEOUT', 'the script has lost the outcome');
+      });
+      await other.put('skipping');
+      stopLosing();
+      recordOf(await other.put('skipping'));
+    }
+    const startMs = world.scheduler.nowMs;
+    const { version } = recordOf(await client.append());
+    const tookMs = world.scheduler.nowMs - startMs;
+    required(version.counter > 2 * LIMITS.headMargin, 'the head limit is not outdated');
+    s.expect('I24', tookMs < 500, `an append after the failover takes ${Math.round(tookMs)} ms`);
+    end();
+    await stuck;
+    s.checkHistories();
+  },
+
+  async 'appends leave the puts of their request at a silent node'(world) {
+    const s = await ScriptedCluster.start(world);
+    const clients = [s.client('b'), s.client()];
+    for (const client of clients) recordOf(await client.put('key'));
+    s.machine('a').process?.suspend();
+    // Too many alternate for a request each, and the forwarded puts of one key must share theirs.
+    const writes = clients.flatMap((client) =>
+      Array.from({ length: 20 }, (_, i) => (i % 2 === 0 ? client.put('key') : client.append())),
+    );
+    let appended = 0;
+    for (const write of writes) void write.then(({ op }) => (appended += Number(op === 'append')));
+    await s.sleep(1000);
+    s.expect('I24', 2 * appended === writes.length, `only ${appended} appends end within a second`);
+    s.machine('a').process?.resume();
+    const failed = (await Promise.all(writes)).filter(({ outcome }) => outcome !== 'ok');
+    s.expect('I32', failed.length === 0, `${failed.length} writes fail`);
+    await s.checkAll(60_000);
   },
 
   async 'a read is repeated if its node is cut off meanwhile'(world) {

@@ -245,8 +245,7 @@ export class WriteBatcher {
     }
     this.#reviewTimer ??= runtime.setTimeout(() => {
       this.#reviewTimer = undefined;
-      for (const { connection, giveUp } of this.#order.awaited)
-        if (!connection.isResponsive && this.#pool.isBypassed(connection)) giveUp();
+      for (const request of this.#order.awaited) if (this.#stuck.isLost(request)) request.giveUp();
       for (const request of this.#stuck.take()) leaveBehind(request);
       this.#requeueHeld('all');
       this.#schedule();
@@ -346,16 +345,26 @@ export class WriteBatcher {
     return admitted.length === runs.length ? runs : admitted.sort((a, b) => a.sequence - b.sequence);
   }
 
-  /** Records that a request's puts are in flight. Returns the signal by which they are given up, if it has any. */
-  #notePuts(connection: NodeConnection, batch: readonly WriteRun[]): Abandonment | undefined {
-    const puts = batch.filter(({ hasPutKeys }) => hasPutKeys);
-    if (puts.length === 0) return undefined;
-    const abandonment = new Abandonment();
-    const giveUp = (): void => abandonment.abandon(new NodeSilence(connection.url));
-    const request = { connection, sentMs: this.#pool.runtime.now(), giveUp };
-    for (const run of puts)
-      this.#order.setFlight(run, { request, isDirect: this.#pool.coordinates(connection, run.partition) });
-    return abandonment;
+  /** Records that a request which cannot fail over is in flight. */
+  #watch(connection: NodeConnection, groups: readonly SentGroup[]): WatchedRequest {
+    const signal = new Abandonment();
+    const forwarded: SentGroup[] = [];
+    const repeatable: WriteRun[] = [];
+    const giveUp = (): void =>
+      signal.abandon(
+        new NodeSilence(forwarded.length > 0 ? `${connection.url} or its peer` : connection.url),
+      );
+    const request = { connection, sentMs: this.#pool.runtime.now(), giveUp, signal, forwarded, repeatable };
+    for (const group of groups) {
+      const isDirect = this.#pool.coordinates(connection, group.partition);
+      if (!isDirect) forwarded.push(group);
+      for (const run of group.runs) {
+        if (run.isRepeatable) repeatable.push(run);
+        else this.#order.setFlight(run, { request, isDirect });
+      }
+    }
+    this.#stuck.watch(request);
+    return request;
   }
 
   async #send(
@@ -365,10 +374,9 @@ export class WriteBatcher {
   ): Promise<void> {
     const { level, order } = (batch[0] as WriteRun).how;
     const groups = byPartition.map((runs) => this.limits.begin(connection, runs));
-    const signal = this.#notePuts(connection, batch);
+    const watched = batch.every((run) => run.isRepeatable) ? undefined : this.#watch(connection, groups);
     // @mutation put-abandoned-on-suspicion
-    const mayAbandon = batch.every((run) => run.isRepeatable);
-    const watched = mayAbandon ? undefined : this.#watch(connection, groups);
+    const mayAbandon = watched === undefined;
     try {
       this.#pool.expectUsable(connection, batch[0]?.tried);
       const buffer = acquireBuffer(packedRunsBytes(groups));
@@ -382,7 +390,7 @@ export class WriteBatcher {
       };
       const response = await connection.call.batches.write.mutate(input, {
         timeoutMs: timeLeftMs(this.#pool.runtime, batch),
-        signal,
+        signal: watched?.signal,
         mayAbandon,
         ...traceOf(batch),
       });
@@ -398,19 +406,9 @@ export class WriteBatcher {
       for (const group of groups) this.limits.end(group, reported);
       this.#failed(batch, connection, reported);
     }
-    if (watched !== undefined) this.#stuck.forget(watched);
-    if (signal !== undefined) for (const run of batch) this.#order.setFlight(run, undefined);
-  }
-
-  #watch(connection: NodeConnection, groups: readonly SentGroup[]): WatchedRequest {
-    const request = {
-      connection,
-      sentMs: this.#pool.runtime.now(),
-      forwarded: groups.filter(({ partition }) => !this.#pool.coordinates(connection, partition)),
-      repeatable: groups.flatMap(({ runs }) => runs.filter((run) => run.isRepeatable)),
-    };
-    this.#stuck.watch(request);
-    return request;
+    if (watched === undefined) return;
+    this.#stuck.forget(watched);
+    for (const run of batch) this.#order.setFlight(run, undefined);
   }
 
   #settle(connection: NodeConnection, groups: readonly SentGroup[], response: WriteResponse): void {

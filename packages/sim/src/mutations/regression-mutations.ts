@@ -32,6 +32,14 @@ export const REGRESSION_MUTATIONS: readonly Mutation[] = [
     invariants: ['I24'],
   },
   {
+    name: 'put-waits-for-silent-peer',
+    breaks:
+      'a put waits for an earlier one of its key until the forwarding node declares the coordinator down',
+    change: { condition: 'true' },
+    script: 'a put gives up an earlier one that was forwarded to a silent node',
+    invariants: ['I24'],
+  },
+  {
     name: 'cut-off-read-not-repeated',
     breaks: 'a read fails with the node that was cut off, although the others have a quorum',
     change: { value: 'false' },

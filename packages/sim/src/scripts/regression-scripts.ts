@@ -72,6 +72,25 @@ export const REGRESSION_SCRIPTS: Scripts = {
     await s.checkAll(60_000);
   },
 
+  async 'a put gives up an earlier one that was forwarded to a silent node'(world) {
+    const s = await ScriptedCluster.start(world);
+    const client = s.client('b');
+    recordOf(await client.put('key'));
+    // The others still hear from a, and so take longer to declare it down.
+    const end = s.cluster.network.cut(['b>a', 'c>a']);
+    const startMs = world.scheduler.nowMs;
+    const stuck = client.put('key');
+    await s.sleep(1000);
+    recordOf(await client.put('key'));
+    const tookMs = world.scheduler.nowMs - startMs;
+    s.expect('I24', tookMs < 2600, `the second put ends ${Math.round(tookMs)} ms into the fault`);
+    end();
+    await stuck;
+    await s.sleep(3000);
+    await client.get('key', 'ALL');
+    s.checkHistories();
+  },
+
   async 'a read is repeated if its node is cut off meanwhile'(world) {
     const s = await ScriptedCluster.start(world);
     const client = s.client();

@@ -7,7 +7,7 @@ import { PutOrder, STRICT_MS } from '../src/writes/put-order.js';
 import { REQUESTS_MAX, splitBatch } from '../src/writes/split-batch.js';
 import { WriteRun } from '../src/writes/write-run.js';
 
-const [A, B] = [{}, {}] as [NodeConnection, NodeConnection];
+const A = {} as NodeConnection;
 const VERSION = { counter: 1, origin: '0k3v9x2m7q1ab' };
 
 /** A run with a put of this key, or else an append. */
@@ -20,60 +20,59 @@ function runOf(sequence: number, key: string | undefined, partition = 'p'): Writ
 }
 
 test.each([false, true])(
-  'split batch: keeps call order, and parts appends from puts (forwarded: %s)',
-  (isForwarded) => {
+  'split batch: keeps call order, and parts appends from puts (may reorder: %s)',
+  (mayReorder) => {
     // Every sequence of five writes, and the same three times over, which exceeds the bound.
     for (let choice = 0; choice < 2 * 4 ** 5; choice++) {
       const batch = Array.from({ length: choice < 4 ** 5 ? 5 : 15 }, (_, i) => {
         const kind = (choice >> (2 * (i % 5))) & 3;
         return runOf(i, [undefined, 'x', 'y', undefined][kind], kind === 3 ? 'q' : 'p');
       });
-      const requests = splitBatch(batch, () => isForwarded);
+      const requests = splitBatch(batch, () => mayReorder);
       const orderOf = (runs: WriteRun[]) =>
         ['p', 'q'].map((name) => runs.flatMap((run) => (run.partition === name ? run.sequence : [])));
       expect(requests.length).toBeLessThanOrEqual(REQUESTS_MAX);
-      expect(orderOf(requests.flat())).toEqual(orderOf(batch));
+      const kinds = mayReorder ? [true, false] : [undefined];
+      for (const kind of kinds) {
+        const ofKind = (runs: WriteRun[]) => runs.filter((run) => run.isRepeatable !== kind);
+        expect(orderOf(ofKind(requests.flat()))).toEqual(orderOf(ofKind(batch)));
+      }
       const withKey = requests.filter((runs) => runs.some((run) => run.putKeys().includes('x')));
       const mixed = requests.filter((runs) => new Set(runs.map((run) => run.isRepeatable)).size > 1);
-      if (isForwarded) expect(withKey.length).toBeLessThan(2);
-      else expect(mixed.length).toBeLessThan(batch.length < REQUESTS_MAX ? 1 : 2);
+      expect(withKey.length).toBeLessThan(2);
+      const keys = batch.flatMap((run) => run.putKeys());
+      if (mayReorder || new Set(keys).size === keys.length) expect(mixed).toEqual([]);
     }
   },
 );
 
 /** A put of `k` is in flight to A, and the other runs follow it. */
-function behindPut(isDirect: boolean, keys: readonly (string | undefined)[]) {
+function behindPut(keys: readonly (string | undefined)[]) {
   const clock = { nowMs: 0, now: () => clock.nowMs };
   const order = new PutOrder(clock);
   const first = runOf(0, 'k');
   const later = keys.map((key, i) => runOf(i + 1, key));
   for (const run of [first, ...later]) order.track(run);
-  order.setFlight(first, { request: { connection: A, sentMs: 0, giveUp() {} }, isDirect });
+  order.setRequest(first, { connection: A, sentMs: 0, giveUp() {} });
   return { clock, order, first, later };
 }
 
-test.each([
-  { route: 'the same coordinator', isDirect: true, direct: A, held: 0 },
-  { route: 'another coordinator', isDirect: true, direct: B, held: 1 },
-  { route: 'a node that forwards', isDirect: false, direct: undefined, held: 1 },
-  { route: 'a node that has forwarded the first', isDirect: false, direct: A, held: 1 },
-])(
-  'put order: a second put of a key waits only if it could overtake ($route)',
-  ({ isDirect, direct, held }) => {
-    const { order, first, later } = behindPut(isDirect, ['k']);
-    expect(order.admit(later, direct)).toHaveLength(1 - held);
-    expect(order.release('due')).toEqual([]);
-    expect(order.heldRecords).toBe(held);
-    first.acknowledge(VERSION, 2);
-    expect(order.release('due')).toHaveLength(held);
-    expect(order.admit(later, direct)).toHaveLength(1);
-    expect(order.heldRecords).toBe(0);
-  },
-);
+test('put order: a second put of a key waits for the outcome of the first', () => {
+  const { order, first, later } = behindPut(['k']);
+  expect(order.admit(later)).toEqual([]);
+  expect(order.release('due')).toEqual([]);
+  expect(order.heldRecords).toBe(1);
+  first.acknowledge(VERSION, 2);
+  expect(order.release('due')).toHaveLength(1);
+  expect(order.admit(later)).toHaveLength(1);
+  expect(order.heldRecords).toBe(0);
+});
 
 test('put order: other writes overtake a held put only once the response is late', () => {
-  const { clock, order, later } = behindPut(false, ['before', 'k', undefined, 'other', 'k']);
-  expect(order.admit(later, undefined).map(({ sequence }) => sequence)).toEqual([1]);
+  const { clock, order, later } = behindPut(['before', 'k', undefined, 'other', 'k']);
+  expect(order.admit(later).map(({ sequence }) => sequence)).toEqual([1]);
+  expect(order.isOvertaken('p')).toBe(false);
   clock.nowMs = STRICT_MS;
-  expect(order.admit(order.release('all'), undefined).map(({ sequence }) => sequence)).toEqual([3, 4]);
+  expect(order.isOvertaken('p')).toBe(true);
+  expect(order.admit(order.release('all')).map(({ sequence }) => sequence)).toEqual([3, 4]);
 });

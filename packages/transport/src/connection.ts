@@ -125,7 +125,7 @@ export class Connection<Calls extends object> {
   /** The estimate of the server's clock. Set if calls carry their send time in this protocol version. */
   #serverClock: ServerClock | undefined;
   #aside: string | undefined;
-  #silentPeers: readonly string[] = [];
+  #silentPeerMs: number | undefined;
   #arrivals = 0;
   #progressMs = Number.NEGATIVE_INFINITY;
   #protocol = '';
@@ -192,9 +192,9 @@ export class Connection<Calls extends object> {
     return this.#aside;
   }
 
-  /** Whether the node reports a peer that has stopped responding, but is not down yet. */
-  get hasSilentPeer(): boolean {
-    return this.#silentPeers.length > 0;
+  /** When the node last reported a silent peer, or undefined if it has none. Earlier releases do not report its return. */
+  get silentPeerMs(): number | undefined {
+    return this.#silentPeerMs;
   }
 
   /** A count of the frames and progress reports received. Replies to pings are not counted. */
@@ -411,7 +411,7 @@ export class Connection<Calls extends object> {
     this.#socket = undefined;
     this.#link = undefined;
     this.#aside = undefined;
-    this.#silentPeers = [];
+    this.#silentPeerMs = undefined;
     this.#node = undefined;
     this.#stopWatching();
     if (lastAcceptedId !== undefined) this.#pending.failAfter(lastAcceptedId);
@@ -477,8 +477,9 @@ export class Connection<Calls extends object> {
     else if (response.id === CONDITION_ID && response.type === 'item') {
       const { aside, silent } = Object(response.data);
       this.#aside = typeof aside === 'string' ? aside : undefined;
-      this.#silentPeers = Array.isArray(silent) ? silent : [];
-      this.#options.onCondition?.(this.#silentPeers);
+      const silentPeers = Array.isArray(silent) ? silent : [];
+      this.#silentPeerMs = silentPeers.length > 0 ? this.#ports.runtime.now() : undefined;
+      this.#options.onCondition?.(silentPeers);
     } else if (this.#pending.has(response.id)) {
       this.#deliveries++;
       this.#pending.settle(response, bytes.length + ITEM_OVERHEAD_BYTES);

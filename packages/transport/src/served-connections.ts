@@ -134,13 +134,12 @@ export class ServedConnections<Request> {
 
   /**
    * Sends a notice of this node's health (CONDITION_ID). Peers always get it, and then fetch the details. Clients use
-   * only the notice itself, so they get it only if `aside` has changed or another peer has gone silent.
+   * only the notice itself, so they get it only if `aside` or the silent peers have changed.
    */
   announce(notice: ConditionNotice): void {
     const { aside, silent = [] } = this.#condition;
     // @mutation silent-node-not-announced
-    const concernsClients =
-      notice.aside !== aside || notice.silent?.some((nodeId) => !silent.includes(nodeId));
+    const concernsClients = notice.aside !== aside || (notice.silent ?? []).join() !== silent.join();
     const connections = concernsClients ? this.#all : this.#peers.keys();
     this.#condition = notice;
     for (const connection of connections) connection.announce(notice);

@@ -265,11 +265,6 @@ export class NodePool {
     return this.#failover.isBypassed(connection);
   }
 
-  /** Whether the node is expected to coordinate the partition's writes itself, rather than forward them. */
-  coordinates(connection: NodeConnection, partition: string): boolean {
-    return connection.aside === undefined && this.#replicaSetOf(partition)[0] === connection;
-  }
-
   /** The ID of a node that is behind a slow link, so that the others should not forward writes to it. */
   get slowNode(): string | undefined {
     const { latest } = this.#slowLinks;

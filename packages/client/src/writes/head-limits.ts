@@ -5,25 +5,23 @@
  *
  * A refused limit must not reorder a partition's writes. So while a group with a limit is in flight to a node, the
  * groups that follow it have the same limit, and are refused if it is. Sending resumes when all of them have returned,
- * or are stuck at a faulty coordinator (stuck-requests.ts).
+ * except for those that may be stuck at a silent coordinator.
  */
 import { LIMITS, type MendlogError } from '@mendlog/core';
 import { headInRefusal, isOutcomeUnknown } from '@mendlog/core/quorum';
 import type { NodeConnection } from '../connections/node-pool.js';
 import { AbandonedKeys, type KeyedWrites } from './abandoned-keys.js';
 import type { SeenCounters } from './seen-counters.js';
+import { mayBeStuck, type Sent } from './silent-peers.js';
 import type { WriteRun } from './write-run.js';
 
 /** The runs of one partition in one request. */
-export interface SentGroup {
-  readonly connection: NodeConnection;
+export interface SentGroup extends Sent {
   readonly partition: string;
   readonly runs: readonly WriteRun[];
   readonly floor: number;
   /** The head limit: the highest partition counter at which the group may be written. 0 if the group has no limit. */
   readonly headMax: number;
-  /** Set once later writes may overtake the group. Those of its keys still wait for it (put-order.ts). */
-  isStuck?: boolean;
 }
 
 export const LIMIT_REFUSALS_MAX = 8;
@@ -59,14 +57,14 @@ export class HeadLimits {
   }
 
   /** Makes a group of runs that are about to be sent. Pass it to `end()` before its runs are settled. */
-  begin(connection: NodeConnection, runs: readonly WriteRun[]): SentGroup {
+  begin({ connection, sentMs }: Sent, runs: readonly WriteRun[]): SentGroup {
     const { partition, how, limitRefusals } = runs[0] as WriteRun;
     const others = this.#inFlight.get(partition);
     const previous = how.isRetry ? undefined : others?.find((other) => holdsUp(other, connection));
     if (previous === undefined && !runs.some(({ hasPutKeys }) => hasPutKeys))
-      return { connection, partition, runs, floor: this.#seen.of(partition), headMax: 0 };
+      return { connection, sentMs, partition, runs, floor: this.#seen.of(partition), headMax: 0 };
     const { floor, headMax } = this.boundsOf(partition, runs, limitRefusals);
-    const group = { connection, partition, runs, floor, headMax: previous?.headMax ?? headMax };
+    const group = { connection, sentMs, partition, runs, floor, headMax: previous?.headMax ?? headMax };
     this.#inFlight.set(partition, [...(others ?? []), group]);
     return group;
   }
@@ -116,7 +114,9 @@ export class HeadLimits {
 
 /** Whether later writes to this node must keep their order with the group. An aborted write is never sent again. */
 function holdsUp(group: SentGroup, connection: NodeConnection): boolean {
-  return group.connection === connection && !group.isStuck && !group.runs.every(isAborted);
+  // @mutation stuck-put-holds-up-writes
+  if (mayBeStuck(group)) return false;
+  return group.connection === connection && !group.runs.every(isAborted);
 }
 
 function isAborted({ how }: WriteRun): boolean {

@@ -1,26 +1,18 @@
 /**
- * Keeps a client's puts and deletes of one key in call order when they may reach different coordinators.
+ * Keeps a client's puts and deletes of one key in call order, although they may reach different coordinators.
  *
  * A put keeps waiting for a node that has paused, while new writes go to another. It gets its version when that node
  * resumes, and would then replace a later put of its key. So the later put is held until the earlier one has its
- * outcome. Puts that go straight to the same coordinator need not wait, because it orders them as sent.
+ * outcome. That holds even for puts to the same node, which may coordinate one and forward or refuse the other.
  */
 import type { Clock } from '@mendlog/transport/runtime';
-import type { NodeConnection } from '../connections/node-pool.js';
+import type { Sent } from './silent-peers.js';
 import type { WriteRun } from './write-run.js';
 
 /** A request in flight. */
-export interface SentRequest {
-  readonly connection: NodeConnection;
-  readonly sentMs: number;
+export interface SentRequest extends Sent {
   /** Stops waiting for the response, which leaves the outcome unknown. */
   giveUp(): void;
-}
-
-interface Flight {
-  readonly request: SentRequest;
-  /** Whether the node coordinates the partition itself. */
-  readonly isDirect: boolean;
 }
 
 interface WaitingRuns {
@@ -39,8 +31,8 @@ export const STRICT_MS = 400;
 
 export class PutOrder {
   readonly #clock: Clock;
-  /** Each partition's runs of puts that have no outcome yet, in call order, with their flight if they are sent. */
-  readonly #unsettled = new Map<string, Map<WriteRun, Flight | undefined>>();
+  /** Each partition's runs of puts that have no outcome yet, in call order, with their request if they are sent. */
+  readonly #unsettled = new Map<string, Map<WriteRun, SentRequest | undefined>>();
   readonly #holds = new Map<string, WaitingRuns>();
   /** The partitions whose held runs may be free to go. */
   readonly #due = new Set<string>();
@@ -61,7 +53,7 @@ export class PutOrder {
   /** The requests in flight for which held runs are waiting. */
   get awaited(): SentRequest[] {
     return [...this.#holds].flatMap(([partition, { blockers }]) =>
-      [...blockers].flatMap((run) => this.#unsettled.get(partition)?.get(run)?.request ?? []),
+      [...blockers].flatMap((run) => this.#unsettled.get(partition)?.get(run) ?? []),
     );
   }
 
@@ -73,20 +65,23 @@ export class PutOrder {
     this.#unsettled.set(run.partition, runs.set(run, undefined));
   }
 
-  /** Records that a run was sent or, without a flight, that its request has ended. */
-  setFlight(run: WriteRun, flight: Flight | undefined): void {
+  /** Records that a run was sent or, without a request, that its request has ended. */
+  setRequest(run: WriteRun, request: SentRequest | undefined): void {
     const runs = run.hasPutKeys ? this.#unsettled.get(run.partition) : undefined;
-    if (runs?.has(run)) runs.set(run, flight);
+    if (runs?.has(run)) runs.set(run, request);
   }
 
-  /**
-   * Returns those of a partition's runs that may be sent now, and holds the rest. `direct` is their connection if its
-   * node coordinates the partition itself.
-   */
-  admit(runs: WriteRun[], direct: NodeConnection | undefined): WriteRun[] {
+  /** Whether the partition's other writes overtake a held put, so that they need not keep their order with other puts. */
+  isOvertaken(partition: string): boolean {
+    const hold = this.#holds.get(partition);
+    return hold !== undefined && hold.strictUntilMs > 0 && this.#clock.now() >= hold.strictUntilMs;
+  }
+
+  /** Returns those of a partition's runs that may be sent now, and holds the rest. */
+  admit(runs: WriteRun[]): WriteRun[] {
     const { partition } = runs[0] as WriteRun;
     if (!this.#holds.has(partition) && !runs.some(({ hasPutKeys }) => hasPutKeys)) return runs;
-    const earlier = this.#keysElsewhere(runs, direct);
+    const earlier = this.#keysElsewhere(runs);
     if (earlier.size === 0 && !this.#holds.has(partition)) return runs;
     const nowMs = this.#clock.now();
     return runs.filter((run) => {
@@ -98,7 +93,7 @@ export class PutOrder {
       if (blockers.length === 0 && !isBehind) return true;
       for (const blocker of blockers) {
         hold.blockers.add(blocker);
-        const sentMs = this.#unsettled.get(partition)?.get(blocker)?.request.sentMs;
+        const sentMs = this.#unsettled.get(partition)?.get(blocker)?.sentMs;
         if (sentMs !== undefined) hold.strictUntilMs = Math.max(hold.strictUntilMs, sentMs + STRICT_MS);
       }
       for (const key of keys) if (!isBefore(earlier.get(key) ?? run, run)) earlier.set(key, run);
@@ -122,17 +117,16 @@ export class PutOrder {
   }
 
   /** Maps each key to the oldest run that writes it, among those that these runs could overtake. */
-  #keysElsewhere(runs: readonly WriteRun[], direct: NodeConnection | undefined): Map<string, WriteRun> {
+  #keysElsewhere(runs: readonly WriteRun[]): Map<string, WriteRun> {
     const last = runs.at(-1) as WriteRun;
     const unsettled = this.#unsettled.get(last.partition) ?? new Map<WriteRun, undefined>();
     const earlier = new Map<string, WriteRun>();
     if (unsettled.size === 1 && unsettled.has(last)) return earlier;
     const own = new Set(runs);
-    for (const [run, flight] of unsettled) {
+    for (const run of unsettled.keys()) {
       if (!isBefore(run, last)) break;
       // The next write of an aborted put's key exceeds its head limit instead (head-limits.ts).
       if (own.has(run) || run.how.signal?.aborted) continue;
-      if (flight?.isDirect && flight.request.connection === direct) continue;
       for (const key of run.putKeys()) if (!earlier.has(key)) earlier.set(key, run);
     }
     return earlier;

@@ -5,24 +5,26 @@
 import { isSerialPartition } from '@mendlog/core';
 import type { WriteRun } from './write-run.js';
 
-/** The maximum number of requests for a batch. The last one takes whatever is left, of both kinds. */
+/** The maximum number of requests for a batch. The last one takes whatever is left, and does not fail over. */
 export const REQUESTS_MAX = 8;
 
 /**
- * Returns the requests in the order in which they must be sent. `isForwarded` says whether the node may forward a
- * partition's requests, and so perhaps to different coordinators. The puts of one key then share a request.
+ * Returns the requests in the order in which they must be sent. The puts of one key share a request, because two
+ * requests may reach different coordinators. `mayReorder` says whether a partition's appends may overtake its puts.
  */
-export function splitBatch(batch: WriteRun[], isForwarded: (partition: string) => boolean): WriteRun[][] {
+export function splitBatch(batch: WriteRun[], mayReorder: (partition: string) => boolean): WriteRun[][] {
   const kinds = batch.map(({ isRepeatable }) => isRepeatable);
   if (kinds.every((kind) => kind === kinds[0])) return [batch];
-  const keys = batch.map((run) =>
-    isForwarded(run.partition) ? run.putKeys().map((key) => `${run.partition}/${key}`) : [],
-  );
+  const keys = batch.map((run) => run.putKeys().map((key) => `${run.partition}/${key}`));
   const lastUses = new Map(keys.flatMap((names, i) => names.map((name) => [name, i] as const)));
   const requests = Array.from({ length: REQUESTS_MAX }, (): WriteRun[] => []);
   /** Each partition's current request, and the last run that must share it. */
   const places = new Map<string, { request: number; sharedTo: number }>();
   for (const [i, run] of batch.entries()) {
+    if (mayReorder(run.partition)) {
+      requests[kinds[i] ? 0 : 1]?.push(run);
+      continue;
+    }
     const place = places.get(run.partition) ?? { request: 0, sharedTo: -1 };
     places.set(run.partition, place);
     const fits = kinds[i] === (place.request % 2 === 0);

@@ -10,8 +10,7 @@
  *
  * A write that a node did not store, for a reason that others may not share, moves to another node's queue. It keeps
  * its deadline and its position in call order. So do the writes queued for a node that is bypassed. Of those in flight
- * there, only appends move (split-batch.ts, stuck-requests.ts), and later puts of a key wait for earlier ones
- * (put-order.ts).
+ * there, only appends move (split-batch.ts), and later puts of a key wait for earlier ones (put-order.ts).
  */
 
 import {
@@ -36,12 +35,12 @@ import { RequestPacer } from '../connections/request-pacer.js';
 import { traced, traceOf } from '../tracing.js';
 import { acquireBuffer, releaseBuffer } from './buffer-pool.js';
 import { HeadLimits, type SentGroup } from './head-limits.js';
-import { PutOrder } from './put-order.js';
+import { PutOrder, type SentRequest } from './put-order.js';
 import { RejectedWrites } from './rejected-writes.js';
 import { RunQueue } from './run-queue.js';
 import type { SeenCounters } from './seen-counters.js';
+import { mayBeLost, type Sent } from './silent-peers.js';
 import { splitBatch, splitSerial } from './split-batch.js';
-import { StuckRequests, type WatchedRequest } from './stuck-requests.js';
 import { callOf, failAs } from './write-errors.js';
 import { type WriteHow, type WriteResult, WriteRun } from './write-run.js';
 
@@ -55,7 +54,7 @@ type WriteResponse = Awaited<ReturnType<NodeConnection['call']['batches']['write
 
 /** Fraction of its timeout that a write may lose by sharing the deadline of its run. */
 const DEADLINE_SLACK_SHARE = 0.001;
-const REVIEW_MS = 100;
+const HELD_REVIEW_MS = 100;
 
 export class WriteBatcher {
   /** Shared with conditional writes, which follow the same abandoned puts. */
@@ -63,9 +62,8 @@ export class WriteBatcher {
   readonly #pool: NodePool;
   readonly #seen: SeenCounters;
   readonly #order: PutOrder;
-  readonly #stuck: StuckRequests;
-  /** Set while puts in flight delay other writes, or may come to. */
-  #reviewTimer: Timer | undefined;
+  /** Set while writes are held for earlier puts. */
+  #holdTimer: Timer | undefined;
   readonly #timeoutMs: number;
   readonly #lanes = new Map<NodeConnection, Lane>();
   /** The last run of each partition, until the end of the event-loop iteration. */
@@ -83,7 +81,6 @@ export class WriteBatcher {
     this.#seen = seen;
     this.limits = new HeadLimits(seen);
     this.#order = new PutOrder(pool.runtime);
-    this.#stuck = new StuckRequests(pool.runtime, (connection) => pool.isBypassed(connection));
     this.#timeoutMs = timeoutMs;
     this.#rejected = new RejectedWrites(pool.runtime, () => this.#schedule());
   }
@@ -219,7 +216,7 @@ export class WriteBatcher {
       this.#open = new Map();
       this.#reroute();
       for (const lane of this.#lanes.values()) this.#pump(lane);
-      this.#watchWaiting();
+      this.#watchHeld();
       if (this.#waiters.length === 0) return;
       const oldest = this.#oldestSequence();
       for (const { sequence, resolve } of this.#waiters) if (sequence < oldest) resolve();
@@ -227,29 +224,33 @@ export class WriteBatcher {
     });
   }
 
-  #failed(sent: readonly WriteRun[], connection: NodeConnection, error: MendlogError): void {
-    const runs = sent.filter(isUnsettled);
+  #failed(runs: readonly WriteRun[], connection: NodeConnection, error: MendlogError): void {
     if (!this.#rejected.add(runs, connection, error)) for (const run of runs) run.fail(error);
   }
 
   /**
-   * Reviews the writes that puts in flight delay, at intervals. Held writes wait out a pause, but not the timeout of an
-   * earlier put whose node has stopped responding altogether.
+   * Reviews the held writes at intervals. They wait out a pause, but not the timeout of an earlier put whose node or
+   * coordinator has stopped responding altogether.
    */
-  #watchWaiting(): void {
+  #watchHeld(): void {
     const { runtime } = this.#pool;
-    if (this.#order.heldRecords === 0 && !this.#stuck.isWatching) {
-      runtime.clearTimeout(this.#reviewTimer);
-      this.#reviewTimer = undefined;
+    if (this.#order.heldRecords === 0) {
+      runtime.clearTimeout(this.#holdTimer);
+      this.#holdTimer = undefined;
       return;
     }
-    this.#reviewTimer ??= runtime.setTimeout(() => {
-      this.#reviewTimer = undefined;
-      for (const request of this.#order.awaited) if (this.#stuck.isLost(request)) request.giveUp();
-      for (const request of this.#stuck.take()) leaveBehind(request);
+    this.#holdTimer ??= runtime.setTimeout(() => {
+      this.#holdTimer = undefined;
+      for (const request of this.#order.awaited) if (this.#isLost(request)) request.giveUp();
       this.#requeueHeld('all');
       this.#schedule();
-    }, REVIEW_MS);
+    }, HELD_REVIEW_MS);
+  }
+
+  #isLost(request: SentRequest): boolean {
+    // @mutation put-waits-for-silent-peer
+    if (mayBeLost(request, this.#pool.runtime.now())) return true;
+    return !request.connection.isResponsive && this.#pool.isBypassed(request.connection);
   }
 
   #requeueHeld(which: 'all' | 'due'): void {
@@ -316,11 +317,11 @@ export class WriteBatcher {
     ) {
       const queuedBytes = queue.bytes;
       const taken = queue.takeBatch(this.#pool.runtime.now());
-      const batch = this.#withoutHeld(connection, taken);
+      const batch = this.#withoutHeld(taken);
       const bytes = bytesOf(batch);
       this.#waitingBytes -= queuedBytes - queue.bytes - (bytesOf(taken) - bytes);
       if (batch.length === 0) continue;
-      const requests = splitBatch(batch, (partition) => !this.#pool.coordinates(connection, partition))
+      const requests = splitBatch(batch, (partition) => this.#order.isOvertaken(partition))
         .flatMap(splitSerial)
         .map((runs) => ({ runs, byPartition: grouped(runs) }));
       pacer.sent(Math.max(...requests.map(({ byPartition }) => byPartition.length)), bytes);
@@ -337,34 +338,26 @@ export class WriteBatcher {
   }
 
   /** Holds the runs that must wait for an earlier put, and returns the others. */
-  #withoutHeld(connection: NodeConnection, runs: WriteRun[]): WriteRun[] {
+  #withoutHeld(runs: WriteRun[]): WriteRun[] {
     if (this.#order.heldRecords === 0 && !runs.some(({ hasPutKeys }) => hasPutKeys)) return runs;
-    const admitted = [...groupValues(runs, (run) => [run.partition, run])].flatMap(([partition, group]) =>
-      this.#order.admit(group, this.#pool.coordinates(connection, partition) ? connection : undefined),
+    const admitted = [...groupValues(runs, (run) => [run.partition, run])].flatMap(([, group]) =>
+      this.#order.admit(group),
     );
     return admitted.length === runs.length ? runs : admitted.sort((a, b) => a.sequence - b.sequence);
   }
 
-  /** Records that a request which cannot fail over is in flight. */
-  #watch(connection: NodeConnection, groups: readonly SentGroup[]): WatchedRequest {
-    const signal = new Abandonment();
-    const forwarded: SentGroup[] = [];
-    const repeatable: WriteRun[] = [];
+  /** Records that a request's puts are in flight. Returns the signal by which they are given up, if it has any. */
+  #notePuts({ connection, sentMs }: Sent, batch: readonly WriteRun[]): Abandonment | undefined {
+    const puts = batch.filter(({ hasPutKeys }) => hasPutKeys);
+    if (puts.length === 0) return undefined;
+    const abandonment = new Abandonment();
     const giveUp = (): void =>
-      signal.abandon(
-        new NodeSilence(forwarded.length > 0 ? `${connection.url} or its peer` : connection.url),
+      abandonment.abandon(
+        new NodeSilence(connection.isResponsive ? `a peer of ${connection.url}` : connection.url),
       );
-    const request = { connection, sentMs: this.#pool.runtime.now(), giveUp, signal, forwarded, repeatable };
-    for (const group of groups) {
-      const isDirect = this.#pool.coordinates(connection, group.partition);
-      if (!isDirect) forwarded.push(group);
-      for (const run of group.runs) {
-        if (run.isRepeatable) repeatable.push(run);
-        else this.#order.setFlight(run, { request, isDirect });
-      }
-    }
-    this.#stuck.watch(request);
-    return request;
+    const request = { connection, sentMs, giveUp };
+    for (const run of puts) this.#order.setRequest(run, request);
+    return abandonment;
   }
 
   async #send(
@@ -373,10 +366,11 @@ export class WriteBatcher {
     byPartition: readonly WriteRun[][],
   ): Promise<void> {
     const { level, order } = (batch[0] as WriteRun).how;
-    const groups = byPartition.map((runs) => this.limits.begin(connection, runs));
-    const watched = batch.every((run) => run.isRepeatable) ? undefined : this.#watch(connection, groups);
+    const sent = { connection, sentMs: this.#pool.runtime.now() };
+    const groups = byPartition.map((runs) => this.limits.begin(sent, runs));
+    const signal = this.#notePuts(sent, batch);
     // @mutation put-abandoned-on-suspicion
-    const mayAbandon = watched === undefined;
+    const mayAbandon = batch.every((run) => run.isRepeatable);
     try {
       this.#pool.expectUsable(connection, batch[0]?.tried);
       const buffer = acquireBuffer(packedRunsBytes(groups));
@@ -390,7 +384,7 @@ export class WriteBatcher {
       };
       const response = await connection.call.batches.write.mutate(input, {
         timeoutMs: timeLeftMs(this.#pool.runtime, batch),
-        signal: watched?.signal,
+        signal,
         mayAbandon,
         ...traceOf(batch),
       });
@@ -406,9 +400,7 @@ export class WriteBatcher {
       for (const group of groups) this.limits.end(group, reported);
       this.#failed(batch, connection, reported);
     }
-    if (watched === undefined) return;
-    this.#stuck.forget(watched);
-    for (const run of batch) this.#order.setFlight(run, undefined);
+    if (signal !== undefined) for (const run of batch) this.#order.setRequest(run, undefined);
   }
 
   #settle(connection: NodeConnection, groups: readonly SentGroup[], response: WriteResponse): void {
@@ -423,7 +415,7 @@ export class WriteBatcher {
       let counter = counters[i];
       if (refusal !== undefined || counter === undefined) {
         const error = refusal === undefined ? missingOutcome() : MendlogError.fromShape(refusal);
-        if (this.limits.end(group, error)) resent.push(...runs.filter(isUnsettled));
+        if (this.limits.end(group, error)) resent.push(...runs);
         else this.#failed(runs, connection, error);
         continue;
       }
@@ -449,19 +441,6 @@ function grouped(batch: readonly WriteRun[]): WriteRun[][] {
     else group.push(run);
   }
   return [...byPartition.values()];
-}
-
-/** Lets later writes overtake a stuck request, and retries its appends. Its puts and deletes keep waiting. */
-function leaveBehind({ connection, forwarded, repeatable }: WatchedRequest): void {
-  // @mutation stuck-put-holds-up-writes
-  for (const group of forwarded) group.isStuck = true;
-  const why = `${connection.url} or its peer has stopped responding: the outcome is unknown`;
-  // @mutation append-waits-with-put
-  for (const run of repeatable) run.fail(new MendlogError('CONNECTION_LOST', why));
-}
-
-function isUnsettled({ isSettled }: WriteRun): boolean {
-  return !isSettled;
 }
 
 function bytesOf(runs: readonly WriteRun[]): number {

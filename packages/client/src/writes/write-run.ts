@@ -116,11 +116,6 @@ export class WriteRun implements DraftRun, ReroutedWrite {
     return isRepeatableWrite({ bytes: this.buffer, ends: this.ends });
   }
 
-  /** Whether the writes have their outcome, or their retries have taken over. */
-  get isSettled(): boolean {
-    return this.#resolvers.length === 0;
-  }
-
   /** Whether the partition's next write may join. */
   accepts(bytes: number, how: WriteHow): boolean {
     if (how.isRetry === true) return false;
@@ -160,7 +155,6 @@ export class WriteRun implements DraftRun, ReroutedWrite {
 
   /** Resolves the writes with consecutive versions, and releases the buffer. */
   acknowledge({ counter, origin }: Version, acks: number): void {
-    if (this.isSettled) return;
     this.how.retrier?.acknowledged(this.records);
     let id = counter;
     for (const resolve of this.#resolvers) {

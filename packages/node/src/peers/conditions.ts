@@ -126,6 +126,11 @@ export class Conditions implements ClusterConditions {
     return this.#own;
   }
 
+  /** The peers that have stopped responding, but are not down yet. */
+  get silentPeers(): string[] {
+    return this.#own.links.filter(({ state }) => state === 'silent').map(({ to }) => to);
+  }
+
   /** This node's condition for a heartbeat response, which must include a pause that has only just ended. */
   get report(): NodeCondition {
     const pauseMs = this.#pauses.longestMs;

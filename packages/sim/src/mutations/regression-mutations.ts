@@ -20,22 +20,15 @@ export const REGRESSION_MUTATIONS: readonly Mutation[] = [
     name: 'stuck-put-holds-up-writes',
     breaks:
       'all writes to a node wait for a put that it forwarded, once the head limit of that put is outdated',
-    change: { statement: '' },
+    change: { condition: 'false' },
     script: 'appends overtake a forwarded put whose head limit is outdated',
-    invariants: ['I24'],
-  },
-  {
-    name: 'append-waits-with-put',
-    breaks: 'an append that shares a request with puts waits for a silent node',
-    change: { statement: '' },
-    script: 'appends leave the puts of their request at a silent node',
     invariants: ['I24'],
   },
   {
     name: 'put-waits-for-silent-peer',
     breaks:
       'a put waits for an earlier one of its key until the forwarding node declares the coordinator down',
-    change: { condition: 'true' },
+    change: { condition: 'false' },
     script: 'a put gives up an earlier one that was forwarded to a silent node',
     invariants: ['I24'],
   },

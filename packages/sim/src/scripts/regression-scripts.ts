@@ -53,23 +53,20 @@ export const REGRESSION_SCRIPTS: Scripts = {
     s.checkHistories();
   },
 
-  async 'appends leave the puts of their request at a silent node'(world) {
+  async 'the puts of a key keep their order if a node serves them out of order'(world) {
     const s = await ScriptedCluster.start(world);
-    const clients = [s.client('b'), s.client()];
-    for (const client of clients) recordOf(await client.put('key'));
-    s.machine('a').process?.suspend();
-    // Too many alternate for a request each, and the forwarded puts of one key must share theirs.
-    const writes = clients.flatMap((client) =>
-      Array.from({ length: 20 }, (_, i) => (i % 2 === 0 ? client.put('key') : client.append())),
-    );
-    let appended = 0;
-    for (const write of writes) void write.then(({ op }) => (appended += Number(op === 'append')));
-    await s.sleep(1000);
-    s.expect('I24', 2 * appended === writes.length, `only ${appended} appends end within a second`);
-    s.machine('a').process?.resume();
-    const failed = (await Promise.all(writes)).filter(({ outcome }) => outcome !== 'ok');
-    s.expect('I32', failed.length === 0, `${failed.length} writes fail`);
-    await s.checkAll(60_000);
+    const client = s.client();
+    recordOf(await client.put('key'));
+    // As when a node resumes, coordinates one put, and then steps aside and forwards the next.
+    let requests = 0;
+    const first = s.holdIf('a', 'requests', ['batches.write'], () => ++requests === 1);
+    const earlier = client.put('key');
+    await s.sleep(100);
+    const later = client.put('key');
+    await s.sleep(200);
+    first.release();
+    const [before, after] = [recordOf(await earlier), recordOf(await later)];
+    s.expect('I32', before.version.counter < after.version.counter, 'a put replaces a later one');
   },
 
   async 'a put gives up an earlier one that was forwarded to a silent node'(world) {

@@ -205,7 +205,10 @@ export async function startGateway(options: GatewayOptions): Promise<Gateway> {
   view.onAddress(server.notify);
   // Tell clients when this gateway has no quorum, so that one behind a load balancer looks for another gateway.
   const announce = (): void =>
-    server.announce({ aside: isMajorityAlive(peers, peers.voters) ? null : 'no quorum' });
+    server.announce({
+      aside: isMajorityAlive(peers, peers.voters) ? null : 'no quorum',
+      silent: peers.conditions.silentPeers,
+    });
   peers.conditions.onChange(announce);
   announce();
   const stop = async () => {

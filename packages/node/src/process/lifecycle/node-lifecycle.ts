@@ -185,7 +185,7 @@ export async function startNode<Server extends NodeServer>(
   const announce = (): void =>
     server.announce({
       aside: conditions.aside && conditions.isStuck ? 'no quorum' : (conditions.aside ?? null),
-      silent: conditions.own.links.filter(({ state }) => state === 'silent').map(({ to }) => to),
+      silent: conditions.silentPeers,
     });
   conditions.onChange(announce);
   announce();

@@ -22,7 +22,7 @@ const REPORT_MS = 25;
 
 /**
  * Sends each group to its partition's coordinator, and returns the outcomes in order. A group is routed again if its
- * coordinator is draining, or cannot reach replicas that this process can reach.
+ * coordinator is draining, or lacks a quorum that this process or the next coordinator may have.
  */
 export function routeWrites<Group extends PackedGroup>(
   groups: readonly Group[],
@@ -30,10 +30,22 @@ export function routeWrites<Group extends PackedGroup>(
   forwards = 1,
 ): Promise<WriteOutcome[]> {
   const { runtime, peers } = routes;
-  const isCutOff = (outcome: WriteOutcome): boolean =>
-    !outcome.ok && missesLiveReplicas(outcome.error, peers);
-  const sendAgain = async (part: Group[], outcomes: WriteOutcome[]): Promise<WriteOutcome[]> => {
-    const isRefused = outcomes.map(isCutOff);
+  const isCutOff = (nodeId: string, group: Group | undefined, outcome: WriteOutcome): boolean => {
+    if (outcome.ok || outcome.error.code !== 'UNAVAILABLE' || group === undefined) return false;
+    if (missesLiveReplicas(outcome.error, peers)) return true;
+    try {
+      return routes.coordinatorOf(group.partition) !== nodeId;
+    } catch {
+      return false;
+    }
+  };
+  const sendAgain = async (
+    nodeId: string,
+    part: Group[],
+    outcomes: WriteOutcome[],
+  ): Promise<WriteOutcome[]> => {
+    const isRefused = outcomes.map((outcome, i) => isCutOff(nodeId, part[i], outcome));
+    if (!isRefused.includes(true)) return outcomes;
     await runtime.pause(REPORT_MS * forwards);
     const again = await routeWrites(
       part.filter((_, i) => isRefused[i]),
@@ -47,8 +59,8 @@ export function routeWrites<Group extends PackedGroup>(
     send: (nodeId, part) =>
       routes.send(nodeId, part).then(
         (outcomes) =>
-          nodeId !== peers.self && forwards < FORWARDS_MAX && outcomes.some(isCutOff)
-            ? sendAgain(part, outcomes)
+          nodeId !== peers.self && forwards < FORWARDS_MAX && outcomes.some(({ ok }) => !ok)
+            ? sendAgain(nodeId, part, outcomes)
             : outcomes,
         (thrown: unknown) => {
           if (forwards >= FORWARDS_MAX || !isDraining(thrown)) throw thrown;

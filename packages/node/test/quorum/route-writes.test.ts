@@ -38,6 +38,29 @@ describe('route writes', () => {
     },
   );
 
+  test.each<[ErrorCode, string | undefined, string[]]>([
+    ['UNAVAILABLE', 'n3', ['n2', 'n3']],
+    ['UNAVAILABLE', 'n2', ['n2']],
+    ['UNAVAILABLE', undefined, ['n2']],
+    ['WRITE_TIMEOUT', 'n3', ['n2']],
+  ])('route writes: only a refusal goes on to a new coordinator (%s, then %s)', async (code, next, asked) => {
+    const sent: string[] = [];
+    const outcomes = await routeWrites([groupOf('p')], {
+      ...PARTS,
+      coordinatorOf() {
+        if (sent.length === 0) return 'n2';
+        if (next === undefined) throw new MendlogError('UNREACHABLE', 'nobody');
+        return next;
+      },
+      send: async (node): Promise<WriteOutcome[]> =>
+        sent.push(node) === 1
+          ? [{ ok: false, error: { code, message: '' } }]
+          : [{ ok: true, firstCounter: 1, origin: node, acks: 2, level: 'QUORUM' }],
+    });
+    expect(sent).toEqual(asked);
+    expect(outcomes).toMatchObject([asked.length === 2 ? { origin: 'n3' } : { error: { code } }]);
+  });
+
   test('route writes: outcomes are in the order of the groups, whichever nodes coordinate them', async () => {
     const outcomes = await routeWrites(['p1', 'q1', 'p2', 'none'].map(groupOf), {
       ...PARTS,

@@ -82,6 +82,7 @@ export class PutOrder {
     const { partition } = runs[0] as WriteRun;
     if (!this.#holds.has(partition) && !runs.some(({ hasPutKeys }) => hasPutKeys)) return runs;
     const earlier = this.#keysElsewhere(runs);
+    // @mutation puts-of-a-key-overlap
     if (earlier.size === 0 && !this.#holds.has(partition)) return runs;
     const nowMs = this.#clock.now();
     return runs.filter((run) => {

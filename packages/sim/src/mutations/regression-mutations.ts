@@ -33,6 +33,13 @@ export const REGRESSION_MUTATIONS: readonly Mutation[] = [
     invariants: ['I24'],
   },
   {
+    name: 'puts-of-a-key-overlap',
+    breaks: 'a client sends a put while an earlier one of its key is in flight to the same node',
+    change: { condition: 'true' },
+    script: 'the puts of a key keep their order if a node serves them out of order',
+    invariants: ['I32'],
+  },
+  {
     name: 'cut-off-read-not-repeated',
     breaks: 'a read fails with the node that was cut off, although the others have a quorum',
     change: { value: 'false' },

@@ -37,11 +37,10 @@ test.each([false, true])(
         const ofKind = (runs: WriteRun[]) => runs.filter((run) => run.isRepeatable !== kind);
         expect(orderOf(ofKind(requests.flat()))).toEqual(orderOf(ofKind(batch)));
       }
-      const withKey = requests.filter((runs) => runs.some((run) => run.putKeys().includes('x')));
       const mixed = requests.filter((runs) => new Set(runs.map((run) => run.isRepeatable)).size > 1);
-      expect(withKey.length).toBeLessThan(2);
-      const keys = batch.flatMap((run) => run.putKeys());
-      if (mayReorder || new Set(keys).size === keys.length) expect(mixed).toEqual([]);
+      const own = batch.filter(({ partition }) => partition === 'p');
+      const changes = own.filter((run, i) => run.isRepeatable !== (own[i - 1]?.isRepeatable ?? true));
+      expect(mixed).toEqual(mayReorder || changes.length < REQUESTS_MAX ? [] : [own]);
     }
   },
 );
@@ -75,4 +74,9 @@ test('put order: other writes overtake a held put only once the response is late
   clock.nowMs = STRICT_MS;
   expect(order.isOvertaken('p')).toBe(true);
   expect(order.admit(order.release('all')).map(({ sequence }) => sequence)).toEqual([3, 4]);
+});
+
+test('put order: a put that is held later than its successors keeps the writes after it waiting', () => {
+  const { order, later } = behindPut(['k', undefined, 'k']);
+  for (const i of [2, 0, 1]) expect(order.admit(later.slice(i, i + 1))).toEqual([]);
 });

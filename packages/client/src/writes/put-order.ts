@@ -19,7 +19,9 @@ interface WaitingRuns {
   readonly runs: WriteRun[];
   /** The earlier runs that they wait for. */
   readonly blockers: Set<WriteRun>;
-  /** Until this time, the partition's other writes wait too. */
+  /** The sequence number of the oldest run. */
+  first: number;
+  /** Until this time, the partition's later writes wait too. */
   strictUntilMs: number;
 }
 
@@ -73,8 +75,8 @@ export class PutOrder {
 
   /** Whether the partition's other writes overtake a held put, so that they need not keep their order with other puts. */
   isOvertaken(partition: string): boolean {
-    const hold = this.#holds.get(partition);
-    return hold !== undefined && hold.strictUntilMs > 0 && this.#clock.now() >= hold.strictUntilMs;
+    const strictUntilMs = this.#holds.get(partition)?.strictUntilMs ?? 0;
+    return strictUntilMs > 0 && this.#clock.now() >= strictUntilMs;
   }
 
   /** Returns those of a partition's runs that may be sent now, and holds the rest. */
@@ -85,11 +87,11 @@ export class PutOrder {
     // @mutation puts-of-a-key-overlap
     if (earlier.size === 0 && !this.#holds.has(partition)) return runs;
     const nowMs = this.#clock.now();
+    const hold = this.#holds.get(partition) ?? emptyHold();
     return runs.filter((run) => {
       const keys = run.putKeys();
       const blockers = keys.flatMap((key) => earlier.get(key) ?? []).filter((one) => isBefore(one, run));
-      const hold = this.#holds.get(partition) ?? { runs: [], blockers: new Set(), strictUntilMs: 0 };
-      const isBehind = nowMs < hold.strictUntilMs && isBefore(hold.runs[0] as WriteRun, run);
+      const isBehind = nowMs < hold.strictUntilMs && hold.first < run.sequence;
       // @mutation later-put-overtakes
       if (blockers.length === 0 && !isBehind) return true;
       for (const blocker of blockers) {
@@ -99,6 +101,7 @@ export class PutOrder {
       }
       for (const key of keys) if (!isBefore(earlier.get(key) ?? run, run)) earlier.set(key, run);
       hold.runs.push(run);
+      hold.first = Math.min(hold.first, run.sequence);
       this.#holds.set(partition, hold);
       this.#heldRecords += run.records;
       return false;
@@ -139,6 +142,10 @@ export class PutOrder {
     if (runs?.size === 0) this.#unsettled.delete(run.partition);
     if (this.#holds.get(run.partition)?.blockers.has(run)) this.#due.add(run.partition);
   };
+}
+
+function emptyHold(): WaitingRuns {
+  return { runs: [], blockers: new Set(), first: Number.POSITIVE_INFINITY, strictUntilMs: 0 };
 }
 
 function isBefore(a: WriteRun, b: WriteRun): boolean {

@@ -309,7 +309,8 @@ export class WriteBatcher {
       queue.add(run, nowMs);
   }
 
-  #pump({ connection, queue, pacer }: Lane): void {
+  #pump(lane: Lane): void {
+    const { connection, queue, pacer } = lane;
     while (
       !queue.isEmpty &&
       !this.limits.isPaused(connection) &&
@@ -317,24 +318,37 @@ export class WriteBatcher {
     ) {
       const queuedBytes = queue.bytes;
       const taken = queue.takeBatch(this.#pool.runtime.now());
+      // Held runs still count as waiting.
+      this.#waitingBytes -= queuedBytes - queue.bytes - bytesOf(taken);
       const batch = this.#withoutHeld(taken);
-      const bytes = bytesOf(batch);
-      this.#waitingBytes -= queuedBytes - queue.bytes - (bytesOf(taken) - bytes);
-      if (batch.length === 0) continue;
-      const requests = splitBatch(batch, (partition) => this.#order.isOvertaken(partition))
-        .flatMap(splitSerial)
-        .map((runs) => ({ runs, byPartition: grouped(runs) }));
-      pacer.sent(Math.max(...requests.map(({ byPartition }) => byPartition.length)), bytes);
-      this.#inFlight.add(batch);
-      let open = requests.length;
-      for (const { runs, byPartition } of requests)
-        void this.#send(connection, runs, byPartition).finally(() => {
-          if (--open > 0) return this.#schedule();
-          this.#inFlight.delete(batch);
-          pacer.ended(bytes);
-        });
+      if (batch.length > 0) this.#sendBatch(lane, batch);
     }
     queue.turned(this.#pool.runtime.now());
+  }
+
+  #sendBatch({ connection, pacer }: Lane, batch: WriteRun[]): void {
+    const requests = splitBatch(batch, (partition) => this.#order.isOvertaken(partition)).flatMap(
+      splitSerial,
+    );
+    let [open, bytes, partitions] = [0, 0, 0];
+    this.#inFlight.add(batch);
+    for (const [i, request] of requests.entries()) {
+      // A put may have to wait for one in an earlier request.
+      // @mutation split-puts-of-a-key-overlap
+      const runs = i === 0 ? request : this.#withoutHeld(request);
+      if (runs.length === 0) continue;
+      const byPartition = grouped(runs);
+      open++;
+      bytes += bytesOf(runs);
+      partitions = Math.max(partitions, byPartition.length);
+      void this.#send(connection, runs, byPartition).finally(() => {
+        if (--open > 0) return this.#schedule();
+        this.#inFlight.delete(batch);
+        pacer.ended(bytes);
+      });
+    }
+    this.#waitingBytes -= bytes;
+    pacer.sent(partitions, bytes);
   }
 
   /** Holds the runs that must wait for an earlier put, and returns the others. */

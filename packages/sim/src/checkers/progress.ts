@@ -5,8 +5,7 @@
  *   - every call succeeds, except that a put sent before the failover may have an unknown outcome, or be refused
  *     after it has waited for the faulty node
  *   - no call takes over a second longer than the slowest one before the fault, or two while a link collapses. Those
- *     puts may wait for their timeout instead, and later puts of their keys for as long as it takes to give them up.
- *     An append between two of them that write one key shares their request, and waits with them
+ *     puts may wait for their timeout instead, and later puts of their keys for as long as it takes to give them up
  *   - coordination does not flap
  *   - with one distant replica, each median latency stays within 1.5 times its value before the fault, plus 5 ms
  *
@@ -80,7 +79,7 @@ export function checkCalls(calls: readonly TimedCall[], timeline: Timeline): Fin
     op === 'put' && endMs > fault.fromMs && startMs <= fault.fromMs + failoverMs;
   const waiting = judged.filter(mayBeUnknown);
   const limitOf = (call: TimedCall): number => {
-    if (mayBeUnknown(call) || sharesRequest(call, waiting)) return limitMs - failoverMs + TIMEOUT_MS;
+    if (mayBeUnknown(call)) return limitMs - failoverMs + TIMEOUT_MS;
     const isHeld = waiting.some((put) => isSameKey(put, call) && put.endMs > call.startMs);
     return isHeld ? limitMs + HELD_MS : limitMs;
   };
@@ -181,20 +180,6 @@ function describe(call: TimedCall, fault: Period): string {
 
 function isSameKey(a: TimedCall, b: TimedCall): boolean {
   return a.key !== undefined && a.key === b.key && a.partition === b.partition && a.client === b.client;
-}
-
-/** Whether an append was made between two puts of one key that were sent, and so have ended, together. */
-function sharesRequest({ op, client, partition, startMs }: TimedCall, puts: readonly TimedCall[]): boolean {
-  const own =
-    op === 'append' ? puts.filter((put) => put.client === client && put.partition === partition) : [];
-  return own.some(
-    (first) =>
-      first.startMs <= startMs &&
-      own.some(
-        (last) =>
-          last !== first && startMs <= last.startMs && last.endMs === first.endMs && isSameKey(first, last),
-      ),
-  );
 }
 
 function within(calls: readonly TimedCall[], { fromMs, toMs }: Period): TimedCall[] {

@@ -40,6 +40,13 @@ export const REGRESSION_MUTATIONS: readonly Mutation[] = [
     invariants: ['I32'],
   },
   {
+    name: 'split-puts-of-a-key-overlap',
+    breaks: 'a client sends the puts of one key in several requests at once, if appends come between them',
+    change: { value: 'request' },
+    script: 'an append between two puts of a key keeps its place, and leaves a frozen node',
+    invariants: ['I32'],
+  },
+  {
     name: 'cut-off-read-not-repeated',
     breaks: 'a read fails with the node that was cut off, although the others have a quorum',
     change: { value: 'false' },

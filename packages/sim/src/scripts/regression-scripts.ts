@@ -15,9 +15,7 @@ export const REGRESSION_SCRIPTS: Scripts = {
     // The client stops watching its idle connections, and probes them only after two seconds.
     await s.sleep(300);
     s.machine('a').process?.suspend();
-    await s.until('b and c suspect a', () =>
-      [...'bc'].every((id) => peersOf(s, id).conditions.isSuspected('a')),
-    );
+    await untilSuspected(s);
     await s.sleep(400);
     const { outcome } = await client.put('key');
     s.expect('I24', outcome === 'ok', `a put after the failover has the outcome "${outcome}"`);
@@ -29,9 +27,7 @@ export const REGRESSION_SCRIPTS: Scripts = {
     for (const one of [client, other]) recordOf(await one.put('key'));
     const end = s.cut('a', 'bc');
     const stuck = client.put('key');
-    await s.until('b and c suspect a', () =>
-      [...'bc'].every((id) => peersOf(s, id).conditions.isSuspected('a')),
-    );
+    await untilSuspected(s);
     await s.sleep(200);
     // The next put of a key skips a margin of IDs after each one whose outcome is unknown.
     for (let i = 0; i < 2; i++) {
@@ -67,6 +63,33 @@ export const REGRESSION_SCRIPTS: Scripts = {
     first.release();
     const [before, after] = [recordOf(await earlier), recordOf(await later)];
     s.expect('I32', before.version.counter < after.version.counter, 'a put replaces a later one');
+  },
+
+  async 'an append between two puts of a key keeps its place, and leaves a frozen node'(world) {
+    const s = await ScriptedCluster.start(world);
+    const client = s.client();
+    const write = () => [client.put('key'), client.append(), client.put('key'), client.append()] as const;
+    recordOf(await client.put('key'));
+    const counters = (await Promise.all(write())).map((done) => recordOf(done).version.counter);
+    const isInOrder = counters.every((counter, i) => counter > (counters[i - 1] ?? 0));
+    s.expect('I32', isInOrder, `the writes of one batch have the IDs ${counters.join(', ')}`);
+
+    let requests = 0;
+    const first = s.holdIf('a', 'requests', ['batches.write'], () => ++requests === 1);
+    const [earlier, , later] = write();
+    await s.sleep(200);
+    first.release();
+    const [before, after] = [recordOf(await earlier), recordOf(await later)];
+    s.expect('I32', before.version.counter < after.version.counter, 'a put replaces a later one');
+
+    await s.sleep(1000);
+    s.machine('a').process?.suspend();
+    const startMs = world.scheduler.nowMs;
+    const [put, append, ...rest] = write();
+    recordOf(await append);
+    const tookMs = world.scheduler.nowMs - startMs;
+    s.expect('I24', tookMs < 1000, `the append takes ${Math.round(tookMs)} ms`);
+    await Promise.all([put, ...rest]);
   },
 
   async 'a put gives up an earlier one that was forwarded to a silent node'(world) {
@@ -163,6 +186,12 @@ export const REGRESSION_SCRIPTS: Scripts = {
     await world.eventually('I16', () => s.cluster.membership.move && 'the removal has not ended', 10_000);
   },
 };
+
+function untilSuspected(s: ScriptedCluster): Promise<void> {
+  return s.until('b and c suspect a', () =>
+    [...'bc'].every((id) => peersOf(s, id).conditions.isSuspected('a')),
+  );
+}
 
 function peersOf(s: ScriptedCluster, id: string) {
   return s.node(id).replica.peers;

@@ -30,8 +30,8 @@ export function routeWrites<Group extends PackedGroup>(
   forwards = 1,
 ): Promise<WriteOutcome[]> {
   const { runtime, peers } = routes;
-  const isCutOff = (nodeId: string, group: Group | undefined, outcome: WriteOutcome): boolean => {
-    if (outcome.ok || outcome.error.code !== 'UNAVAILABLE' || group === undefined) return false;
+  const isCutOff = (nodeId: string, group: Group, outcome = NO_OUTCOME): boolean => {
+    if (outcome.ok || outcome.error.code !== 'UNAVAILABLE') return false;
     if (missesLiveReplicas(outcome.error, peers)) return true;
     try {
       return routes.coordinatorOf(group.partition) !== nodeId;
@@ -40,12 +40,10 @@ export function routeWrites<Group extends PackedGroup>(
     }
   };
   const sendAgain = async (
-    nodeId: string,
     part: Group[],
     outcomes: WriteOutcome[],
+    isRefused: boolean[],
   ): Promise<WriteOutcome[]> => {
-    const isRefused = outcomes.map((outcome, i) => isCutOff(nodeId, part[i], outcome));
-    if (!isRefused.includes(true)) return outcomes;
     await runtime.pause(REPORT_MS * forwards);
     const again = await routeWrites(
       part.filter((_, i) => isRefused[i]),
@@ -58,10 +56,11 @@ export function routeWrites<Group extends PackedGroup>(
     nodeOf: ({ partition }) => routes.coordinatorOf(partition),
     send: (nodeId, part) =>
       routes.send(nodeId, part).then(
-        (outcomes) =>
-          nodeId !== peers.self && forwards < FORWARDS_MAX && outcomes.some(({ ok }) => !ok)
-            ? sendAgain(nodeId, part, outcomes)
-            : outcomes,
+        (outcomes) => {
+          if (nodeId === peers.self || forwards >= FORWARDS_MAX) return outcomes;
+          const isRefused = part.map((group, i) => isCutOff(nodeId, group, outcomes[i]));
+          return isRefused.includes(true) ? sendAgain(part, outcomes, isRefused) : outcomes;
+        },
         (thrown: unknown) => {
           if (forwards >= FORWARDS_MAX || !isDraining(thrown)) throw thrown;
           return routeWrites(part, routes, forwards + 1);

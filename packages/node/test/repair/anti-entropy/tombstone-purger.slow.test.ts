@@ -13,13 +13,18 @@ import { soon } from '@mendlog/test-support/eventually';
 import { frameOf, groupOf } from '@mendlog/test-support/records';
 import { describe, expect, test } from 'vitest';
 
+// A purge waits for two write timeouts. A slow disk can exceed this one, so `put` repeats writes that time out.
 const OPTIONS = { tombstones: { purgeIntervalMs: 50 }, writeTimeoutMs: 300 };
 
 async function put(cluster: BareCluster, key: string, value: string | undefined): Promise<number> {
   const record = value === undefined ? { tombstone: true as const } : {};
   const draft = encodeDraft({ key, value: Buffer.from(value ?? ''), ...record });
   const [service] = cluster.services;
-  const [outcome] = (await service?.write([packItems('settings', [draft])], { level: 'QUORUM' })) ?? [];
+  const outcome = await soon(
+    `the write of ${key} to end in time`,
+    async () => (await service?.write([packItems('settings', [draft])], { level: 'QUORUM' }))?.[0],
+    (one) => one?.ok !== false || one.error.code !== 'WRITE_TIMEOUT',
+  );
   if (outcome?.ok !== true) throw new Error(`not acknowledged: ${JSON.stringify(outcome)}`);
   return outcome.firstCounter;
 }

@@ -52,6 +52,8 @@ export default defineSuite(
     requireLinux();
     if (checkout !== undefined && beside !== undefined)
       throw new Error('--checkout cannot be combined with --beside');
+    if (beside !== undefined && only.join() === 'victorialogs')
+      throw new Error('--beside compares two Mendlog builds, so --only cannot choose victorialogs');
     const checkouts = checkoutsWith(beside);
     const systems =
       beside === undefined ? SYSTEMS.filter((name) => only.includes(name)) : [...checkouts.keys()];

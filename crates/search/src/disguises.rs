@@ -9,7 +9,7 @@ use crate::readable::ESCAPE;
 
 const CHUNK_BYTES: usize = 64;
 
-#[derive(Default)]
+#[derive(Clone, Copy, Default)]
 pub struct Disguises {
     /// The text contains terminal control sequences, such as colour codes.
     pub has_colours: bool,

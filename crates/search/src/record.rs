@@ -1,5 +1,6 @@
 //! The forms of one record, each computed at most once and only on demand.
 
+use std::cell::OnceCell;
 use std::ops::Range;
 use std::sync::LazyLock;
 
@@ -33,7 +34,7 @@ pub struct Record<'a> {
     text: Decoded,
     ascii_escapes: Occurrences,
     /// The disguises that occur anywhere in the batch.
-    disguises: Disguises,
+    disguises: OnceCell<Disguises>,
 }
 
 impl<'a> Record<'a> {
@@ -48,7 +49,7 @@ impl<'a> Record<'a> {
             line: Decoded::default(),
             text: Decoded::default(),
             ascii_escapes: Occurrences::new(Needle::new(b"\\u00")),
-            disguises: Disguises::of(batch),
+            disguises: OnceCell::new(),
         }
     }
 
@@ -64,23 +65,29 @@ impl<'a> Record<'a> {
         occurrences.any_within(self.batch, &self.range)
     }
 
+    #[inline(always)]
+    fn disguises(&self) -> Disguises {
+        *self.disguises.get_or_init(|| Disguises::of(self.batch))
+    }
+
     /// Whether the record may be a systemd journal entry whose message is an array of bytes.
     #[inline(always)]
     pub fn has_byte_message(&self) -> bool {
-        self.disguises.has_byte_message && Disguises::of(self.value).has_byte_message
+        self.disguises().has_byte_message && Disguises::of(self.value).has_byte_message
     }
 
     /// Whether decoding, or removing colours, may produce ASCII text that the stored bytes do not show.
     #[inline]
     pub fn hides_ascii(&mut self) -> bool {
-        if self.disguises.has_colours && self.value.contains(&ESCAPE)
-            || self.disguises.has_octals && octal::has_escape(self.value)
+        let disguises = self.disguises();
+        if disguises.has_colours && self.value.contains(&ESCAPE)
+            || disguises.has_octals && octal::has_escape(self.value)
             || self.has_byte_message()
         {
             return true;
         }
         let mut hides = |_, end: usize| matches!(self.value.get(end), Some(b'1'..=b'7' | b'\\'));
-        self.disguises.may_escape_ascii
+        disguises.may_escape_ascii
             && self.ascii_escapes.any_within(self.batch, &self.range)
             && *self.hides_ascii.get_or_insert_with(|| self.ascii_escapes.needle.any(self.value, &mut hides))
     }

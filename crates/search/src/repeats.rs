@@ -63,14 +63,16 @@ impl Seen {
     }
 }
 
-/// A hash whose highest bits are the best.
+/// A hash whose highest bits are the best. Of a long name it takes only the middle and the end, where dotted names
+/// mostly differ.
 #[inline(always)]
 fn hash_of(scope: u32, name: &[u8]) -> u64 {
     let mix = |hash: u64, word: u64| (hash.rotate_left(23) ^ word).wrapping_mul(0x9e37_79b9_7f4a_7c15);
     let seed = u64::from(scope) << 8 ^ name.len() as u64;
     if let Some(&end) = name.last_chunk() {
-        let words = name.as_chunks().0.iter().map(|&chunk| u64::from_le_bytes(chunk));
-        return words.fold(mix(seed, u64::from_le_bytes(end)), mix);
+        let word = |at: usize| u64::from_le_bytes(name[at..].first_chunk().copied().unwrap_or_default());
+        let last = name.len() - 8;
+        return mix(mix(mix(seed, u64::from_le_bytes(end)), word(last / 2)), word(last.saturating_sub(8)));
     }
     let word = match (name.first_chunk(), name.last_chunk(), name) {
         (Some(&start), Some(&end), _) => {

@@ -1,7 +1,7 @@
 //! Gives the structured log of a request the `status`, `method` and `path` of an access log, beside its own names.
 
 use super::words::is_method;
-use crate::fields::{Fields, Kind, Source, Span};
+use crate::fields::{Fields, Kind, Source, Span, is_within};
 
 /// Whether a field of this name may show that its record is about a request.
 #[inline(always)]
@@ -77,17 +77,13 @@ pub fn add(fields: &mut Fields, first: usize) {
         let part = |text| (Source { bytes: value, start: field.value.start }.span_of(text), field.kind);
         if matches!(value, [b'1'..=b'5', b'0'..=b'9', b'0'..=b'9']) && is_status_name(name) {
             (status, is_request) = (status.or(Some((field.value, field.kind))), true);
-        } else if is_method_name(name) && is_method(value) {
+        } else if matches!(value, [b'A'..=b'Z', ..]) && is_method_name(name) && is_method(value) {
             (method, is_request) = (method.or(Some((field.value, field.kind))), true);
         }
-        is_request |= name == b"req.url";
         match name {
-            b"status" | [b's', b't', b'a', b't', b'u', b's', b'.', ..] => is_taken[0] = true,
-            b"method" | [b'm', b'e', b't', b'h', b'o', b'd', b'.', ..] => is_taken[1] = true,
-            b"path" | [b'p', b'a', b't', b'h', b'.', ..] => is_taken[2] = true,
+            b"req.url" => (path, is_request) = (path.or_else(|| path_in(value).map(part)), true),
             b"url"
             | b"uri"
-            | b"req.url"
             | b"req.path"
             | b"meta.req.url"
             | b"request.uri"
@@ -118,6 +114,9 @@ pub fn add(fields: &mut Fields, first: usize) {
                     (method, path) = (Some(part(word)), words.next().and_then(path_in).map(part));
                 }
             }
+            [b's', ..] => is_taken[0] |= is_within(name, b"status"),
+            [b'm', ..] => is_taken[1] |= is_within(name, b"method"),
+            [b'p', ..] => is_taken[2] |= is_within(name, b"path"),
             _ => {}
         }
     }

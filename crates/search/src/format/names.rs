@@ -123,9 +123,9 @@ impl<Value> Best<Value> {
 /// Derives the time, level and message from the fields at index `first` and later. Also returns the kind of
 /// holder, if the message may be another line that should be parsed in turn.
 pub fn interpret(fields: &mut Fields, first: usize, line: Span) -> (Event, Option<Holder>) {
-    let has_prefixes = has_prefixes(fields, &fields.list[first..]);
-    let stamp = has_prefixes.then(|| loki_time(fields, &fields.list[first..])).flatten();
-    if !has_prefixes {
+    let own = &fields.list[first..];
+    let stamp = loki_time(fields, own);
+    if own.iter().any(|field| field.prefix_length > 0) && !has_prefixes(fields, own) {
         fields.list[first..].iter_mut().for_each(|field| field.prefix_length = 0);
     }
     let (mut time, mut level, mut message) = (Best::NONE, Best::NONE, Best::NONE);
@@ -202,7 +202,9 @@ pub fn interpret(fields: &mut Fields, first: usize, line: Span) -> (Event, Optio
     let carrier = message.value.and_then(|(index, may_be_line)| may_be_line.then_some(index));
     // A record with a level of its own comes from a logger, whose message is no other logger's line.
     let holder = carrier.map(|index| open_carrier(fields, first, index, has_level)).filter(|&holder| {
-        holder != Holder::Record || has_prefixes || level.value.is_none() && !has_level_word
+        holder != Holder::Record
+            || level.value.is_none() && !has_level_word
+            || has_prefixes(fields, &fields.list[first..])
     });
     let mut event = Event {
         time: time.value.map(|(time, _)| time),

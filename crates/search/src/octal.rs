@@ -29,8 +29,7 @@ fn escapes(text: &[u8], least: Certainty) -> impl Iterator<Item = (usize, u8)> {
     let mut has_columns = false;
     memchr_iter(b'#', text).filter_map(move |at| {
         let control = leading(&text[at..])?;
-        let starts_word = text[..at].last().is_none_or(|byte| b" ([\"'=".contains(byte));
-        let certainty = match (starts_word, control, &text[at + LENGTH..]) {
+        let certainty = match (starts_word(&text[..at]), control, &text[at + LENGTH..]) {
             // As winston's `format.align()` writes it.
             (true, b'\t', [b'A'..=b'Z' | b'a'..=b'z' | b'_' | b'/' | b'[' | b'{' | 0x80.., ..]) => {
                 if ends_in_level(&text[..at]) {
@@ -55,6 +54,14 @@ fn escapes(text: &[u8], least: Certainty) -> impl Iterator<Item = (usize, u8)> {
         }
         (certainty >= least).then_some((at, control))
     })
+}
+
+/// Whether a word starts after `before`. After a closing quote, as in `KeyError: 'id'#012`, none does.
+fn starts_word(before: &[u8]) -> bool {
+    match before {
+        [.., previous, b'"' | b'\''] => b" ([{=:,".contains(previous),
+        _ => before.last().is_none_or(|byte| b" ([\"'=".contains(byte)),
+    }
 }
 
 fn ends_in_level(text: &[u8]) -> bool {

@@ -71,6 +71,49 @@ describe.for(MATCHERS)('formats in blocks ($kind)', ({ matcher }) => {
     );
   });
 
+  test.for(['"ann"', "'ann'", '""', 'f(ann)', '[ann]', 'ann'])(
+    'a line that ends in %s is ended by #012',
+    (end) => {
+      for (const next of ['KeyError: 1', '#012During it', '  at pay', '\u00e9chec']) {
+        const text = `failed for ${end}#012${next}`;
+        const { rows } = run('* | fields _message', [`<11>1 2026-12-28T14:01:02Z web1 shop - - - ${text}`]);
+        expect(rows).toEqual([{ _message: text.replaceAll('#012', '\n') }]);
+      }
+    },
+  );
+
+  test.for([
+    ['attributes', 'resource'],
+    ['metadata', 'labels'],
+  ])(
+    'fields, delete and rename take the names in %s and %s with or without that prefix',
+    ([first, second]) => {
+      const own = { k8s_pod: 'p', k8s_node: 'n', user: { id: 7, name: 'ann' } };
+      const envelope = {
+        time: '2026-12-28T14:01:02Z',
+        [first === 'attributes' ? 'body' : 'message']: 'paid',
+      };
+      const wrapped = JSON.stringify({
+        ...envelope,
+        [first]: own,
+        [second]: { k8s_pod: 'other', zone: 'z' },
+      });
+      const plain = JSON.stringify({ ...own, zone: 'z' });
+      const names = ['user', 'user*', 'user.*', 'user.id', 'k8s_*', 'k8s_pod', 'zone', 'absent*'];
+      const counts =
+        'stats by (k8s_pod, k8s_node, user.id, user.name, zone, x, x.id, xpod, xid, xr.id) count()';
+      for (const name of names) {
+        const kept = `* | fields ${name}`;
+        expect(run(kept, [wrapped]).rows, kept).toEqual(run(kept, [plain]).rows);
+        const to = name.endsWith('*') ? 'x*' : 'x';
+        for (const pipe of [`fields ${name}`, `delete ${name}`, `rename ${name} as ${to}`]) {
+          const query = `* | ${pipe} | delete ${second}.k8s_pod | ${counts}`;
+          expect(compare(query, [wrapped]).answer, query).toMatchObject({ rows: run(query, [plain]).rows });
+        }
+      }
+    },
+  );
+
   test.for(['', '2026-12-28T14:01:02Z stderr F ', '<11>1 2026-12-28T14:01:02Z web1 shop - - - '])(
     'the words of a quoted value are found in a JSON line behind %j',
     (prefix) => {

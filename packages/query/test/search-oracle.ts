@@ -25,7 +25,7 @@ const ISO =
 const ESCAPE = '\x1b';
 const COLOUR = new RegExp(`${ESCAPE}[[(][0-?]*[a-zA-Z]|#033\\[[0-?]*[mK]|#033[[(][0-?]*B(?=#)`, 'g');
 /** An escape of rsyslog. At the start of a word, only white space before a letter is one, or the start of a sequence. */
-const OCTAL = /(?<=[^ (["'=])#0[0-3][0-7]|#01[125](?=[a-zA-Z_]|\P{ASCII})|#033(?=[[(])/gu;
+const OCTAL = /(?<=[^ (["'=]|[^ ([{=:,]["'])#0[0-3][0-7]|#01[125](?=[a-zA-Z_]|\P{ASCII})|#033(?=[[(])/gu;
 const TOKEN = /[\p{Alphabetic}\p{N}_]/u;
 
 export class OracleRecord {

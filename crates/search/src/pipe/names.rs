@@ -2,13 +2,13 @@
 //! ends in `*` is a prefix.
 
 use crate::Error;
-use crate::fields::{Field, Fields, is_within};
+use crate::fields::{Field, Fields, Span};
+use crate::repeats::replaced;
 use crate::table::{Table, covers};
 use crate::work::FIELD_COST;
 
 pub fn keep_fields(table: &mut Table, names: &[Vec<u8>]) -> Result<(), Error> {
     count_passes(table, names)?;
-    let spans: Vec<_> = names.iter().map(|name| table.fields.store(name)).collect();
     let mut kept = Vec::new();
     for row in 0..table.rows.len() {
         let first = kept.len();
@@ -18,12 +18,10 @@ pub fn keep_fields(table: &mut Table, names: &[Vec<u8>]) -> Result<(), Error> {
                 covers(wanted, name) && !names[..index].iter().any(|earlier| covers(earlier, name))
             };
             kept.extend(table.fields_of(row).iter().filter(|field| is_new(table.fields.get(field.name))));
-            if kept.len() == before && is_new(wanted) {
-                kept.extend(table.find(row, wanted).map(|&field| Field {
-                    name: spans[index],
-                    prefix_length: 0,
-                    ..field
-                }));
+            if kept.len() == before {
+                let short = short_matches(table, row, wanted).into_iter();
+                let short = short.map(|index| without_prefix(table.fields.list[index]));
+                kept.extend(short.filter(|field| is_new(table.fields.get(field.name))));
             }
         }
         table.rows[row].fields = first..kept.len();
@@ -56,14 +54,14 @@ pub fn rename_fields(table: &mut Table, from: &[u8], to: &[u8]) -> Result<(), Er
     let [old_stem, new_stem] = [from, to].map(|name| name.strip_suffix(b"*").unwrap_or(name));
     let (mut kept, mut own) = (Vec::new(), Vec::new());
     for row in 0..table.rows.len() {
-        let has_whole_name = table.entries(row).any(|(name, _)| covers(from, name));
+        let short = short_matches(table, row, from);
         own.clear();
         for index in table.rows[row].fields.clone() {
             let field = table.fields.list[index];
-            let omitted = if has_whole_name {
+            let omitted = if short.is_empty() {
                 covers(from, table.fields.get(field.name)).then_some(0)
             } else {
-                is_short_for(table, &field, from).then_some(usize::from(field.prefix_length))
+                short.binary_search(&index).is_ok().then_some(usize::from(field.prefix_length))
             };
             own.push(omitted.map_or((field, false), |length| {
                 (renamed(&mut table.fields, field, new_stem, length + old_stem.len()), true)
@@ -97,8 +95,26 @@ pub fn renamed(fields: &mut Fields, field: Field, start: &[u8], replaced: usize)
     Field { name, prefix_length: 0, ..field }
 }
 
+/// Returns the ascending indexes of the row's fields that `pattern` covers without their envelope's prefix, unless it
+/// covers a whole name. Of two fields with one short name only the first counts, as in `Table::find`.
+fn short_matches(table: &Table, row: usize, pattern: &[u8]) -> Vec<usize> {
+    let list = &table.fields.list;
+    let indexes = table.rows[row].fields.clone().rev();
+    let found = Vec::from_iter(indexes.filter(|&index| is_short_for(table, &list[index], pattern)));
+    if found.is_empty() || table.entries(row).any(|(name, _)| covers(pattern, name)) {
+        return Vec::new();
+    }
+    let hidden = replaced(found.len(), |at| (0, table.fields.short_name(&list[found[at]])));
+    (0..found.len()).rev().filter(|at| hidden.binary_search(at).is_err()).map(|at| found[at]).collect()
+}
+
+fn without_prefix(field: Field) -> Field {
+    let name = Span { start: field.name.start + u32::from(field.prefix_length), ..field.name };
+    Field { name, prefix_length: 0, ..field }
+}
+
 fn is_short_for(table: &Table, field: &Field, name: &[u8]) -> bool {
-    table.short_name(field).is_some_and(|short| is_within(short, name))
+    table.short_name(field).is_some_and(|short| covers(name, short))
 }
 
 /// Counts the work of comparing all fields with each name.

@@ -11,8 +11,8 @@ const A = {} as NodeConnection;
 const VERSION = { counter: 1, origin: '0k3v9x2m7q1ab' };
 
 /** A run with a put of this key, or else an append. */
-function runOf(sequence: number, key: string | undefined, partition = 'p'): WriteRun {
-  const how = { level: undefined, order: undefined };
+function runOf(sequence: number, key: string | undefined, partition = 'p', isRetry = false): WriteRun {
+  const how = { level: undefined, order: undefined, isRetry };
   const run = new WriteRun({ sequence, partition, how, deadlineMs: 0, span: undefined }, 0);
   const value = new Uint8Array(1);
   void run.add(draftOf(key ? { key, value } : { value, append: { id: new Uint8Array(16), attempt: 0 } }));
@@ -40,10 +40,20 @@ test.each([false, true])(
       const mixed = requests.filter((runs) => new Set(runs.map((run) => run.isRepeatable)).size > 1);
       const own = batch.filter(({ partition }) => partition === 'p');
       const changes = own.filter((run, i) => run.isRepeatable !== (own[i - 1]?.isRepeatable ?? true));
-      expect(mixed).toEqual(mayReorder || changes.length < REQUESTS_MAX ? [] : [own]);
+      const fromFirstPut = own.slice(own.findIndex(({ hasPutKeys }) => hasPutKeys));
+      expect(mixed).toEqual(mayReorder || changes.length < REQUESTS_MAX ? [] : [fromFirstPut]);
     }
   },
 );
+
+test('split batch: of many puts of distinct keys, only the last request has appends among them', () => {
+  const batch = Array.from({ length: 20 }, (_, i) => runOf(i, i % 2 ? `k${i}` : undefined));
+  const requests = splitBatch(batch, () => false);
+  expect(requests).toEqual([
+    ...batch.slice(0, REQUESTS_MAX - 1).map((run) => [run]),
+    batch.slice(REQUESTS_MAX - 1),
+  ]);
+});
 
 /** A put of `k` is in flight to A, and the other runs follow it. */
 function behindPut(keys: readonly (string | undefined)[]) {
@@ -79,4 +89,10 @@ test('put order: other writes overtake a held put only once the response is late
 test('put order: a put that is held later than its successors keeps the writes after it waiting', () => {
   const { order, later } = behindPut(['k', undefined, 'k']);
   for (const i of [2, 0, 1]) expect(order.admit(later.slice(i, i + 1))).toEqual([]);
+});
+
+test('put order: a retried append does not wait behind a held put', () => {
+  const { order, later } = behindPut(['k', undefined]);
+  const retry = runOf(3, undefined, 'p', true);
+  expect(order.admit([...later, retry])).toEqual([retry]);
 });

@@ -27,9 +27,9 @@ interface WaitingRuns {
 
 /**
  * How long a partition's other writes stay behind a held put, counted from when the awaited one was sent. They keep
- * their call order while the nodes respond, and overtake it when one has paused.
+ * their call order until a paused node would be avoided, and then overtake it.
  */
-export const STRICT_MS = 400;
+export const STRICT_MS = 600;
 
 export class PutOrder {
   readonly #clock: Clock;
@@ -91,7 +91,8 @@ export class PutOrder {
     return runs.filter((run) => {
       const keys = run.putKeys();
       const blockers = keys.flatMap((key) => earlier.get(key) ?? []).filter((one) => isBefore(one, run));
-      const isBehind = nowMs < hold.strictUntilMs && hold.first < run.sequence;
+      // A retry has lost its place in the order already.
+      const isBehind = nowMs < hold.strictUntilMs && hold.first < run.sequence && !run.how.isRetry;
       // @mutation later-put-overtakes
       if (blockers.length === 0 && !isBehind) return true;
       for (const blocker of blockers) {

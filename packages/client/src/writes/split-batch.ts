@@ -5,10 +5,7 @@
 import { groupValues, isSerialPartition } from '@mendlog/core';
 import type { WriteRun } from './write-run.js';
 
-/**
- * The maximum number of requests for a batch. A partition that would need more has all its writes in the last one, which
- * does not fail over.
- */
+/** The maximum number of requests for a batch. The last one takes whatever is left, and does not fail over. */
 export const REQUESTS_MAX = 8;
 
 /**
@@ -28,7 +25,11 @@ export function splitBatch(batch: WriteRun[], mayReorder: (partition: string) =>
       if (appends.has(run) !== (index % 2 === 0)) index++;
       indexes.set(run, index);
     }
-    if (index >= REQUESTS_MAX) for (const run of runs) indexes.set(run, REQUESTS_MAX - 1);
+    if (index < REQUESTS_MAX) continue;
+    // The puts of one key in separate requests wait for each other, which would send only one in each round trip.
+    const keys = runs.flatMap((run) => run.putKeys());
+    const shared = new Set(keys).size < keys.length ? 1 : REQUESTS_MAX - 1;
+    for (const run of runs) if ((indexes.get(run) ?? 0) >= shared) indexes.set(run, REQUESTS_MAX - 1);
   }
   const requests = Array.from({ length: REQUESTS_MAX }, (): WriteRun[] => []);
   for (const run of batch) requests[indexes.get(run) ?? 0]?.push(run);

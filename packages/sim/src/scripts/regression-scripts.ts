@@ -76,11 +76,14 @@ export const REGRESSION_SCRIPTS: Scripts = {
 
     let requests = 0;
     const first = s.holdIf('a', 'requests', ['batches.write'], () => ++requests === 1);
-    const [earlier, , later] = write();
-    await s.sleep(200);
+    const [earlier, , later, last] = write();
+    // The node is slow, but responds to everything else.
+    await s.sleep(500);
     first.release();
     const [before, after] = [recordOf(await earlier), recordOf(await later)];
     s.expect('I32', before.version.counter < after.version.counter, 'a put replaces a later one');
+    const isLast = after.version.counter < recordOf(await last).version.counter;
+    s.expect('I32', isLast, 'an append overtakes a held put although the node responds');
 
     await s.sleep(1000);
     s.machine('a').process?.suspend();

@@ -85,7 +85,7 @@ describe.for(MATCHERS)('formats in blocks ($kind)', ({ matcher }) => {
   test.for([
     ['attributes', 'resource'],
     ['metadata', 'labels'],
-  ])(
+  ] as const)(
     'fields, delete and rename take the names in %s and %s with or without that prefix',
     ([first, second]) => {
       const own = { k8s_pod: 'p', k8s_node: 'n', user: { id: 7, name: 'ann' } };

@@ -267,6 +267,12 @@ describe('job control', { timeout: 90_000 }, () => {
     create = format11.createNode;
     await cluster.startAll();
     await cluster.converged();
+    // A job that is stopped after copying its records would still be paused after the upgrade.
+    await soon(
+      'the job to complete',
+      () => cluster.ask('n2', ({ antiEntropy }) => antiEntropy.jobs.query({})),
+      ({ jobs }) => jobs.some(({ id, status }) => id === jobId && status === 'COMPLETED'),
+    );
     await cluster.stopAll();
     create = createNode;
     await cluster.startAll();

@@ -1,6 +1,7 @@
 /** Generates the OpenAPI 3.1 document from the route table and its schemas. */
 
 import { RELEASE_VERSION } from '@mendlog/core';
+import { BALLOTS_PARTITION, RULES_ENTRY } from '@mendlog/core/logs';
 import { z } from 'zod';
 import { codesByStatus, PROBLEM_TYPE, ProblemOutput } from './problem-details.js';
 import type { Route } from './routes.js';
@@ -67,7 +68,7 @@ export function openApiDocument(routes: readonly Route[]): JsonSchema {
 }
 
 function operation(route: Route): JsonSchema {
-  const input: ObjectSchema = route.input === undefined ? {} : jsonSchema(route.input, 'input');
+  const input: ObjectSchema = inputOf(route);
   const names = Object.keys(input.properties ?? {});
   const inPath = names.filter((name) => route.path.includes(`:${name}`));
   const hasBody = carriesBody(route);
@@ -130,6 +131,22 @@ function operation(route: Route): JsonSchema {
       ...problemResponses(route, content),
     },
   };
+}
+
+function inputOf(route: Route): ObjectSchema {
+  const input: ObjectSchema = route.input === undefined ? {} : jsonSchema(route.input, 'input');
+  const [partitionId, refused] = [input.properties?.partitionId, refusedPartitions(route)];
+  if (partitionId === undefined || refused.length === 0) return input;
+  return {
+    ...input,
+    properties: { ...input.properties, partitionId: { ...partitionId, not: { enum: refused } } },
+  };
+}
+
+/** The internal partitions that a route refuses to change. */
+function refusedPartitions({ call, declared: { needs } }: Route): string[] {
+  if (call.startsWith('partitions.') && needs === 'administer') return [BALLOTS_PARTITION, RULES_ENTRY];
+  return ['append', 'put', 'delete'].includes(needs) || call === 'erasure.erase' ? [BALLOTS_PARTITION] : [];
 }
 
 function carriesBody({ method }: Route): boolean {

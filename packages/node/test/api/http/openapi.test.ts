@@ -124,3 +124,12 @@ test('openapi: no property of a request is read-only, which would tell clients t
   expect(bodies).toContain('"tokens"');
   expect(bodies).not.toContain('"readOnly"');
 });
+
+test.each([
+  ['post /api/partitions', ['__mendlog.ballots', '__mendlog.retention']],
+  ['post /api/write', ['__mendlog.ballots']],
+  ['post /api/erase/{partitionId}', ['__mendlog.ballots']],
+])('openapi: %s excludes the internal partitions that it refuses', (name, refused) => {
+  const { parameters, requestBody } = operationOf(name);
+  expect(JSON.stringify([parameters, requestBody])).toContain(JSON.stringify({ enum: refused }));
+});

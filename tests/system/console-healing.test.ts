@@ -16,10 +16,11 @@ beforeAll(async () => {
 });
 afterAll(() => browser.close());
 
-async function write({ urls }: TestCluster, length: number): Promise<void> {
+async function write({ urls }: TestCluster, length: number, consistency?: 'ALL'): Promise<void> {
   // The cluster's own client retries after two seconds, which would store hints twice.
   await using client = createClient({ nodes: urls, timeoutMs: 60_000 });
-  await client.partition('orders').appendMany(Array.from({ length }, (_, i) => `${i}`.padEnd(200, '.')));
+  const values = Array.from({ length }, (_, i) => `${i}`.padEnd(200, '.'));
+  await client.partition('orders').appendMany(values, { consistency });
 }
 
 const work = (page: Page, text: string | RegExp) =>
@@ -96,7 +97,8 @@ describe('healing page', { timeout: 120_000 }, () => {
 
   test('a job shows its progress, and can be paused, resumed and cancelled', async () => {
     await using cluster = await startCluster({ healing: { bytesPerSecondMax: 20_000 } });
-    await write(cluster, 10);
+    // Otherwise node3 may be killed before it has these, and they become hints too.
+    await write(cluster, 10, 'ALL');
     await loseWrites(cluster, 10_000);
     await cluster.restart('node3');
     await cluster.client.cluster.resumeRepair();

@@ -1,4 +1,4 @@
-// Bundles the node, its store and the client of a built checkout into one file, for tests that run a release beside this build:
+// Bundles the node, gateway, store and client of a built checkout, for tests that run a release beside this build:
 //
 //   node scripts/bundle-release.mjs CHECKOUT tests/fixtures/released-COMMIT.mjs.gz
 //
@@ -49,8 +49,8 @@ const entry = {
     filter: { id: /released\.mjs$/ },
     handler: () => `
       export { createClient } from './client/dist/index.js';
-      export { createNode } from './node/dist/index.js';
-      export { LmdbStore } from './node/dist/storage/index.js';`,
+      export { createGateway, createNode } from './node/dist/index.js';
+      export { LmdbStore } from './storage/dist/index.js';`,
   },
 };
 

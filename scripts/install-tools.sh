@@ -64,7 +64,7 @@ base_image() {
 }
 
 # The release from which the tests of Docker and Kubernetes upgrade.
-previous_release=c4149db
+previous_release=d24c9eb
 unpack_previous_release() {
   git cat-file -e $previous_release || die "the tests need the commit $previous_release: run git fetch --unshallow"
   mkdir "$cache/previous-release"

@@ -10,14 +10,14 @@ import { BareCluster, type Create } from '@mendlog/test-support/bare-cluster';
 import { allValues } from '@mendlog/test-support/collect';
 import { runMendlog } from '@mendlog/test-support/command';
 import { copyAsCrashed } from '@mendlog/test-support/crash-image';
-import { soon } from '@mendlog/test-support/eventually';
+import { eventually, soon } from '@mendlog/test-support/eventually';
 import { LOG_FORMATS, WRITTEN_MS } from '@mendlog/test-support/log-formats';
 import { frameOf } from '@mendlog/test-support/matchers';
 import { groupOf, version } from '@mendlog/test-support/records';
-import { loadRelease, type Release } from '@mendlog/test-support/releases';
+import { loadRelease, PREVIOUS_RELEASE, type Release } from '@mendlog/test-support/releases';
 import { spoilFrame } from '@mendlog/test-support/spoil-frame';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
-import { statusOf } from '@mendlog/test-support/token-requests';
+import { CLOSED, ownerOf, statusOf } from '@mendlog/test-support/token-requests';
 import { expect, test, vi } from 'vitest';
 
 const format8 = await loadRelease('1efed09');
@@ -25,7 +25,8 @@ const format9 = await loadRelease('84d24d0');
 const format10 = await loadRelease('4378b67');
 const format11 = await loadRelease('bd029b3');
 const format12 = await loadRelease('86f51dd');
-const previous = await loadRelease('c4149db');
+const format13 = await loadRelease('c4149db');
+const previous = await loadRelease(PREVIOUS_RELEASE);
 const KEYING = { kernel: loadKernel(), secret: clusterSecret(undefined, '127.0.0.1') };
 const PATIENT = { timeout: 20_000 };
 const today: Release = { createClient, createNode };
@@ -112,59 +113,96 @@ function downgrade(dataDir: string): void {
   ]);
 }
 
-test.each([
-  ['86f51dd', format12],
-  ['c4149db', previous],
-])('release %s: a rolling upgrade and downgrade under writes lose nothing', async (_, old) => {
-  let release: Release = old;
-  await using cluster = await BareCluster.start(3, { reconciliation: { intervalMs: 60_000 } }, (options) =>
-    release.createNode(options),
+/** Appends, puts, gets and queries in a loop, and checks each answer against what has been acknowledged. */
+function startLoad(name: string, client: Client) {
+  const load = { name, rounds: 0, failures: [] as string[], isOver: false };
+  const log = client.partition(`${name}-log`);
+  const kv = client.partition(`${name}-kv`);
+  const state = client.partition(`${name}-state@serial`);
+  const round = async (n: number): Promise<void> => {
+    await Promise.all([log.append(n), kv.put(`k${n}`, n), state.put('k', n)]);
+    const [plain, serial, { rows }] = await Promise.all([
+      kv.get(`k${n}`),
+      state.get('k'),
+      client.query(`${name}-log`, '* | stats count() as n'),
+    ]);
+    expect([plain?.value, serial?.value, rows]).toEqual([n, n, [{ n: n + 1 }]]);
+  };
+  const ended = (async () => {
+    for (; !load.isOver; load.rounds++) await round(load.rounds);
+  })().catch((error) => void load.failures.push(`${name}, round ${load.rounds}: ${error}`));
+  return Object.assign(load, { ended });
+}
+
+test('previous release: a rolling upgrade under load fails no call, and loses nothing', async () => {
+  let release: Release = previous;
+  await using cluster = await BareCluster.start(
+    3,
+    { ...CLOSED, reconciliation: { intervalMs: 60_000 } },
+    (options) => release.createNode(options),
   );
-  await using client = createClient({ nodes: Object.values(cluster.urls) });
-  const { id: tokenId, token } = await client.createToken('kept', { read: ['*'] });
-  const metas = () => cluster.ids.map((id) => readMeta(cluster.dataDirOf(id)));
-  const storeIds = metas().map(({ storeId }) => storeId);
-  const acknowledged: string[] = [];
-  let isOver = false;
-  const writing = (async () => {
-    for (let i = 0; !isOver; i++)
-      await client
-        .partition('log')
-        .append(i)
-        .then(
-          () => acknowledged.push(`${i}`),
-          () => undefined,
-        );
-  })();
+  const storeIds = () => cluster.ids.map((id) => readMeta(cluster.dataDirOf(id)).storeId);
+  const storeIdsBefore = storeIds();
+  const { secret } = CLOSED;
+  const nodes = Object.values(cluster.urls);
+  await using owner = previous.createClient({ nodes, secret });
+  const { token } = await owner.createToken('load', { read: ['*'], append: ['*'], put: ['*'] });
+  const options = { listen: ['127.0.0.1:0'], nodes: cluster.urls, secret, access: 'tokens' } as const;
+  await using oldGateway = await previous.createGateway(options);
+  await using newGateway = await createGateway(options);
+  const gateways = [...oldGateway.urls, ...newGateway.urls];
+  for (const url of gateways) await expect.poll(() => statusOf(url, token), PATIENT).toBe(200);
+
+  const routes = {
+    owner: { nodes, secret },
+    direct: { nodes, token },
+    'old-gateway': { nodes: oldGateway.urls, token },
+    'new-gateway': { nodes: newGateway.urls, token },
+  };
+  const clients = Object.entries({ old: previous, new: today }).flatMap(([age, { createClient }]) =>
+    Object.entries(routes).map(
+      ([route, given]) => [`${age}-${route}`, createClient({ ...given, timeoutMs: 20_000 })] as const,
+    ),
+  );
+  const loads = clients.map(([name, client]) => startLoad(name, client));
+  const progress = async (): Promise<void> => {
+    const before = loads.map(({ rounds }) => rounds);
+    await eventually('more rounds', () =>
+      loads.every(({ rounds, failures }, i) => failures.length > 0 || rounds > (before[i] ?? 0) + 3),
+    );
+    expect(loads.flatMap(({ failures }) => failures)).toEqual([]);
+  };
   try {
-    for (const next of [today, old, today]) {
-      release = next;
-      for (const id of cluster.ids) {
-        await cluster.stop(id);
-        await cluster.start(id);
-        await cluster.allSeen();
-        const before = acknowledged.length;
-        await soon(
-          'more writes',
-          () => acknowledged.length,
-          (count) => count > before + 20,
-        );
-        const { tokens } = await cluster.ask(id, ({ peer }) => peer.tokenPage.query({ ids: [tokenId] }));
-        expect(tokens).toMatchObject([{ id: tokenId }]);
-        expect(await statusOf(cluster.urlOf(id), token)).toBe(200);
+    await progress();
+    release = today;
+    for (const id of cluster.ids) {
+      await cluster.stop(id);
+      await progress();
+      await cluster.start(id);
+      await cluster.allSeen();
+      await progress();
+      for (const url of [cluster.urlOf(id), ...gateways]) {
+        expect(await statusOf(url, token)).toBe(200);
+        expect((await fetch(`${url}/api/partitions`)).status).toBe(401);
       }
     }
   } finally {
-    isOver = true;
-    await writing;
+    for (const load of loads) load.isOver = true;
+    await Promise.all(loads.map(({ ended }) => ended));
+    await Promise.all(clients.map(([, client]) => client.close()));
   }
-  await cluster.converged();
-  const found = new Set(await cluster.contents('log', 'ALL'));
-  expect(acknowledged.filter((value) => !found.has(value))).toEqual([]);
-  const identity = metas()[0]?.cluster;
-  expect(identity?.founders).toHaveLength(3);
-  expect(metas()).toMatchObject(storeIds.map((storeId) => ({ format: 12, storeId, cluster: identity })));
-});
+  expect(loads.flatMap(({ failures }) => failures)).toEqual([]);
+  await using reader = ownerOf(cluster);
+  for (const { name, rounds } of loads) {
+    const written = Array.from({ length: rounds }, (_, n) => n);
+    for (const kind of ['log', 'kv'])
+      expect(await allValues(reader.partition(`${name}-${kind}`).scan({ consistency: 'ALL' }))).toEqual(
+        written,
+      );
+    expect(await reader.partition(`${name}-state@serial`).get('k')).toMatchObject({ value: rounds - 1 });
+  }
+  expect(storeIds()).toEqual(storeIdsBefore);
+}, 180_000);
 
 const UPGRADE_ADVICE =
   /runs a release before 86f51dd.*upgrade all nodes and gateways to 86f51dd first, or stop them all/;
@@ -253,14 +291,14 @@ test('joining: 86f51dd can be added, and an older node neither joins nor is join
 
 test('release c4149db: a record erased through either release stays erased, and both open format 13', async () => {
   const old = new Set(['n1']);
-  const start: Create = (options) => (old.has(options.id) ? previous : today).createNode(options);
+  const start: Create = (options) => (old.has(options.id) ? format13 : today).createNode(options);
   await using cluster = await BareCluster.start(2, {}, start);
   for (const [id, release] of [
-    ['n1', previous],
+    ['n1', format13],
     ['n2', today],
   ] as const) {
     await everyCall(today, cluster.urlOf(id), `today-by-${id}`);
-    await everyCall(previous, cluster.urlOf(id), `earlier-by-${id}`);
+    await everyCall(format13, cluster.urlOf(id), `earlier-by-${id}`);
     await using client = release.createClient({ nodes: [cluster.urlOf(id)] });
     await client.partition('log').append(`kept by ${id}`);
     await client.partition('log').erase([(await client.partition('log').append('erased')).version]);
@@ -487,7 +525,7 @@ const UPGRADE = { code: 'UNAVAILABLE', message: expect.stringContaining('upgrade
 
 test('release c4149db: serial partitions are refused beside it, and work after a rolling upgrade', async () => {
   const old = new Set(['n1', 'n2', 'n3']);
-  const start: Create = (options) => (old.has(options.id) ? previous : today).createNode(options);
+  const start: Create = (options) => (old.has(options.id) ? format13 : today).createNode(options);
   await using cluster = await BareCluster.start(3, {}, start);
   const formats = () => cluster.ids.map((id) => readMeta(cluster.dataDirOf(id)).format);
   // The names differ, so that each node coordinates some of them.
@@ -533,12 +571,12 @@ test.each<[string, (client: Client) => Promise<unknown>]>([
     .poll(() => cluster.ids.map((id) => readMeta(cluster.dataDirOf(id)).format), PATIENT)
     .toEqual([14, 14, 14]);
   await cluster.stopAll();
-  release = previous;
+  release = format13;
   for (const id of cluster.ids) await expect(cluster.start(id)).rejects.toThrow('has store format 14');
 
   release = today;
   await cluster.startAll({}, ['n1', 'n2']);
-  release = previous;
+  release = format13;
   const advice = /runs a release without serial partitions, which this cluster has used: upgrade it/;
   const warn = vi.fn();
   cluster.wipe('n3');
@@ -552,7 +590,7 @@ test.each<[string, (client: Client) => Promise<unknown>]>([
 
 test('release c4149db: cannot be added to a cluster that has used serial partitions', async () => {
   await using cluster = await BareCluster.start(1, {}, (options) =>
-    (options.id === 'old' ? previous : today).createNode(options),
+    (options.id === 'old' ? format13 : today).createNode(options),
   );
   const client = cluster.client('n1');
   await client.createToken('t', { read: ['state@serial'] });

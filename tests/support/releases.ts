@@ -4,7 +4,7 @@ import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { gunzipSync } from 'node:zlib';
 import type { createClient } from '@mendlog/client';
-import type { createNode } from '@mendlog/node';
+import type { createGateway, createNode } from '@mendlog/node';
 import { afterAll } from 'vitest';
 import type { LmdbStore } from '../../packages/storage/src/index.js';
 import { temporaryFolder } from './temporary-folder.js';
@@ -14,8 +14,18 @@ export interface Release {
   readonly createNode: typeof createNode;
 }
 
-/** Call at the top of a test file. The bundles before 4378b67 do not export their store. */
-export async function loadRelease(commit: string): Promise<Release & { LmdbStore: typeof LmdbStore }> {
+interface Bundle extends Release {
+  /** Missing before 4378b67. */
+  readonly LmdbStore: typeof LmdbStore;
+  /** Missing before d24c9eb. */
+  readonly createGateway: typeof createGateway;
+}
+
+/** The release whose nodes, gateways and clients work with this build. */
+export const PREVIOUS_RELEASE = 'd24c9eb';
+
+/** Call at the top of a test file. */
+export async function loadRelease(commit: string): Promise<Bundle> {
   const folder = temporaryFolder();
   afterAll(() => folder[Symbol.dispose]());
   symlinkSync(

@@ -22,6 +22,10 @@ impl Span {
         self.start as usize..self.end as usize
     }
 
+    pub fn len(self) -> u32 {
+        self.end - self.start
+    }
+
     pub fn contains(self, other: Self) -> bool {
         self.start <= other.start && other.end <= self.end
     }
@@ -74,12 +78,21 @@ pub struct Fields {
     pub text: Vec<u8>,
     pub list: Vec<Field>,
     pub trace: Trace,
-    /// If set, no fields, time or level are detected in the text of a message.
-    pub ignores_text: bool,
+    pub text_fields: TextFields,
     pub work: Work,
     /// A reused buffer for the members of the JSON object that is being read.
     pub members: Vec<Member>,
     decoded: Decoded,
+}
+
+/// Which messages may give fields, a time or a level. The line in an envelope always does.
+#[derive(Clone, Copy, Default, PartialEq)]
+pub enum TextFields {
+    /// Those of text lines. An application that has fields of its own may have put a user's text in its message.
+    #[default]
+    Unstructured,
+    Off,
+    On,
 }
 
 /// A member of a JSON object, or of an object that is nested in it.

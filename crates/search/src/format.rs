@@ -32,7 +32,8 @@ mod zones;
 
 use std::ops::Range;
 
-use crate::fields::{Field, Fields, Source, Span};
+use crate::fields::{Field, Fields, Source, Span, TextFields};
+use crate::json::is_json;
 use crate::octal::{self, Certainty};
 use crate::readable::{may_have_colours, without_colours};
 use crate::texts::is_same;
@@ -62,6 +63,8 @@ pub struct Event {
     pub message: Span,
     /// The line has only fields, and stands in for its message.
     pub is_whole_line: bool,
+    /// How many bytes at the end of the message are within an application's structured record.
+    structured_bytes: u32,
     /// The time states no zone, and its envelope's time does not reveal one.
     is_zone_unknown: bool,
 }
@@ -103,9 +106,12 @@ fn with_inferred(fields: &mut Fields, read: impl FnOnce(&mut Fields) -> Event) -
         aliases::add(fields, first);
     }
     let own = first..fields.list.len();
+    let skipped = if fields.text_fields == TextFields::On { 0 } else { event.structured_bytes };
+    let text = Span { end: event.message.end - skipped, ..event.message };
     if !event.is_whole_line
-        && !fields.ignores_text
-        && let Some(format) = requests::read(event.message, fields, first)
+        && fields.text_fields != TextFields::Off
+        && text.start < text.end
+        && let Some(format) = requests::read(text, fields, first)
     {
         event.format = format;
         Holder::Record.protect(fields, own, None);
@@ -119,7 +125,13 @@ fn read_line(line: Source, fields: &mut Fields, depth: usize) -> Event {
     if depth > DEPTH_MAX {
         return Event { message: line.span(), ..Event::default() };
     }
-    read_structured(line, fields, depth, Holder::Record).unwrap_or_else(|| read_text(line, fields, depth))
+    read_structured(line, fields, depth, Holder::Record).unwrap_or_else(|| {
+        // An array, or an object that is cut off within its first member.
+        if fields.text_fields != TextFields::On && is_json(line.bytes) {
+            return Event { message: line.span(), structured_bytes: line.span().len(), ..Event::default() };
+        }
+        read_text(line, fields, depth)
+    })
 }
 
 /// Reads a line that is a JSON object, `key=value` pairs or a Windows XML event. Returns `None` if it is none
@@ -152,12 +164,13 @@ fn read_structured(line: Source, fields: &mut Fields, depth: usize, presumed: Ho
         && event.time.is_none()
         && let Some(batch) = documents::read_batch(fields, first, depth)
     {
-        let message = if batch.is_whole_line { event.message } else { batch.message };
+        let Event { message, structured_bytes, .. } = *if batch.is_whole_line { &event } else { &batch };
         Holder::Record.protect(fields, own, None);
-        return Some(Event { message, ..Holder::Record.combine(event, batch) });
+        return Some(Event { message, structured_bytes, ..Holder::Record.combine(event, batch) });
     }
     let holder = holder.map(|holder| if holder == Holder::Record { presumed } else { holder });
-    let Some(holder) = holder.filter(|&holder| holder != Holder::Record || !fields.ignores_text) else {
+    let reads_records = fields.text_fields == TextFields::On;
+    let Some(holder) = holder.filter(|&holder| holder != Holder::Record || reads_records) else {
         return Some(event);
     };
     // The names that the record gets as aliases are its own too. They are added for good at the end.
@@ -254,6 +267,8 @@ fn read_body(
             let (message, object) = read_words_and_object(rest, fields);
             let event = Event { message, ..event };
             let Some((words, start)) = object else { return event };
+            let event =
+                Event { structured_bytes: message.end.saturating_sub(rest.span_of(words).end), ..event };
             let is_prefix = words.is_empty()
                 || event.level.is_none() && words::is_prefix(words, depth == 0 && found.is_none());
             return with_object(event, is_prefix, fields, start);
@@ -307,7 +322,8 @@ fn read_words_and_object<'a>(message: Source<'a>, fields: &mut Fields) -> (Span,
             && text[..at].last().is_none_or(|&byte| byte.is_ascii_whitespace() || byte == b']')
     };
     let mut starts = memchr::memchr_iter(b'{', text).filter(is_object).peekable();
-    let earliest = starts.peek().copied().filter(|_| !fields.ignores_text);
+    let reads_text = fields.text_fields != TextFields::Off;
+    let earliest = starts.peek().copied().filter(|_| reads_text);
     // zap puts a tab before its object, which tells it from one in the message.
     let last_column = starts.rfind(|&at| text[..at].ends_with(b"\t"));
     let (words, object) = text.split_at(last_column.or(earliest).unwrap_or(text.len()));
@@ -316,7 +332,7 @@ fn read_words_and_object<'a>(message: Source<'a>, fields: &mut Fields) -> (Span,
         object::read(message.part(object), fields);
     }
     let own = first..fields.list.len();
-    if !fields.ignores_text {
+    if reads_text {
         pairs::read(message.part(words), fields, Syntax::Prose);
     }
     Holder::Record.protect(fields, own.clone(), None);

@@ -121,7 +121,7 @@ pub fn merge_partials(program: &[u8], partials: &[u8], finishes: bool) -> Vec<u8
 pub fn required_tokens(program: &[u8]) -> Vec<u8> {
     encode(with_program(program, |program| {
         let mut required = Required::default();
-        if program.format.as_ref().is_some_and(CustomFormat::has_pattern) {
+        if program.format.as_ref().is_some_and(CustomFormat::adds_fields) {
             require_words(&program.query, &mut required);
         } else {
             program.query.require(&mut required, program.pipeline.is_some());

@@ -121,7 +121,7 @@ impl Query {
 }
 
 /// Appends the tokens that every match must contain, using only the terms that name no field. Replaces
-/// `Query::require` for a custom format with a pattern, whose fields may be parts of tokens and are not named
+/// `Query::require` for a custom format that adds fields, which may be parts of tokens and need not be named
 /// in the line.
 pub fn require_words(query: &Query, required: &mut Required) {
     match query {

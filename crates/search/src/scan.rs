@@ -32,9 +32,9 @@ pub fn scan(
     let (mut matches, mut rows, mut partial) = (Matches::default(), Vec::new(), None);
     let mut record = Record::new(batch.frames);
     let mut frames = crate::frame::frames(batch.frames, batch.ends).peekable();
-    let has_pattern = format.is_some_and(CustomFormat::has_pattern);
+    let adds_fields = format.is_some_and(CustomFormat::adds_fields);
     query.start_batch();
-    let mut table = Table { frames: batch.frames, has_pattern, ..Table::default() };
+    let mut table = Table { frames: batch.frames, adds_fields, ..Table::default() };
     // Growing these step by step would take a tenth of the time of a simple query.
     let bytes = 2 * batch.frames.len().min(TABLE_BYTES);
     table.fields.text.reserve(bytes);

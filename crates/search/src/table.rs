@@ -49,8 +49,8 @@ pub struct Table<'a> {
     pub frames: &'a [u8],
     pub fields: Fields,
     pub rows: Vec<Row>,
-    /// The fields come from the pattern of a partition's own format.
-    pub has_pattern: bool,
+    /// The partition's own format gives fields that built-in detection does not find.
+    pub adds_fields: bool,
     pub units: Units,
 }
 

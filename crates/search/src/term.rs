@@ -144,7 +144,7 @@ impl Term {
                 result = self.test.holds_for_leaf(leaf, &mut decoded);
                 matches!(result, Ok(false)).then_some(())
             };
-            if let Some(record) = record.as_mut().filter(|_| table.has_pattern && stored.is_some()) {
+            if let Some(record) = record.as_mut().filter(|_| table.adds_fields && stored.is_some()) {
                 visit_detected(record.line(), &mut visit);
             } else if self.field.is_empty() {
                 let is_record = stored.is_some() || table.find(row, b"_raw").is_some();

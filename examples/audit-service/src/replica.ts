@@ -41,11 +41,7 @@ const node = await createNode({
 });
 const client = node.client();
 await node.ready({ timeoutMs: 120_000 });
-// What a user has typed must not give an event further fields, or another time.
-await client.ensurePartition('audit', {
-  retention: { maxAgeMs: 365 * DAY_MS },
-  logFormat: { textFields: 'off' },
-});
+await client.ensurePartition('audit', { retention: { maxAgeMs: 365 * DAY_MS } });
 await client.ensurePartition('service-logs', { retention: { maxAgeMs: 7 * DAY_MS } });
 
 const logger = pino({

@@ -29,5 +29,8 @@ export const ENVELOPES: Record<string, (line: string, time: string) => string> =
   filebeat: (message, time) => json({ '@timestamp': time, message, log: { offset: 7 } }),
   otlp: (body, time) => json({ time, body, attributes: { 'log.file.name': 'a.log' } }),
   loki: (message, time) => json({ time, message, labels: { job: 'shop', level: 'warn' } }),
+  'fluent bit in loki': (log, time) => json({ log, time, labels: { job: 'shop' } }),
+  'fluent bit in otlp': (log, time) =>
+    json({ time, body: { log }, attributes: { 'k8s.pod.name': 'shop-0' } }),
   'docker in otlp': (line, time) => json({ time, body: docker(line, time) }),
 };

@@ -15,6 +15,7 @@ const framesOf = (lines: string[]) =>
     'p',
     lines.map((line) => frameOf(line, { timeMs: WRITTEN_MS })),
   );
+const ON = { logFormat: { textFields: 'on' } } as const;
 const overlap = (a: string, b: string) => `${a}.`.startsWith(`${b}.`) || `${b}.`.startsWith(`${a}.`);
 
 describe.each(MATCHERS)('precedence ($kind)', ({ matcher }) => {
@@ -64,7 +65,7 @@ describe.each(MATCHERS)('precedence ($kind)', ({ matcher }) => {
 
   test.each(['http', 'audit', 'success'])('a message adds nothing to a record of the level %s', (level) => {
     for (const message of ['level=error role=admin', '2020-01-01T00:00:00Z ERROR role=admin']) {
-      const row = rowOf(JSON.stringify({ level, message }));
+      const row = rowOf(JSON.stringify({ level, message }), ON);
       expect([row.level, row._level, row.role]).toEqual([
         level,
         rowOf(JSON.stringify({ level }))._level,
@@ -89,7 +90,7 @@ describe.each(MATCHERS)('precedence ($kind)', ({ matcher }) => {
     JSON.stringify({ time: LATE, body: 'x path=/forged', resource: { path: '/pay' } }),
   ])('the message of %s does not give the path', (line) => {
     const plan = matcher.compilePlan(planQuery('path:pay NOT path:forged'));
-    expect(plan.on('p', readingOf()).match(framesOf([line])).positions).toHaveLength(1);
+    expect(plan.on('p', readingOf(ON)).match(framesOf([line])).positions).toHaveLength(1);
   });
 
   test('an envelope with an added field is recognized, unless textFields is off', () => {
@@ -144,7 +145,7 @@ describe.each(MATCHERS)('precedence ($kind)', ({ matcher }) => {
       }),
     );
     const carriers = fc.constantFrom('message', 'msg', 'log', 'body', 'MESSAGE', 'note');
-    const isForged = matcher.compilePlan(planQuery('actor:forged OR user:forged')).on('p', readingOf());
+    const isForged = matcher.compilePlan(planQuery('actor:forged OR user:forged')).on('p', readingOf(ON));
     fc.assert(
       fc.property(lines, wraps, wraps, own, carriers, (line, inner, outer, fields, carrier) => {
         const recordWith = (text: string) =>
@@ -161,8 +162,8 @@ describe.each(MATCHERS)('precedence ($kind)', ({ matcher }) => {
         const record = recordWith(inner(line, LATE));
         const isOwn = ([name, value]: [string, unknown]) =>
           name !== '_raw' && !String(value).includes('harmless') && (name !== '_level' || value === 'debug');
-        expect(rowOf(record)).toMatchObject(
-          Object.fromEntries(Object.entries(rowOf(recordWith('harmless'))).filter(isOwn)),
+        expect(rowOf(record, ON)).toMatchObject(
+          Object.fromEntries(Object.entries(rowOf(recordWith('harmless'), ON)).filter(isOwn)),
         );
         expect(isForged.match(framesOf([record])).positions).toHaveLength(0);
       }),
@@ -170,25 +171,76 @@ describe.each(MATCHERS)('precedence ($kind)', ({ matcher }) => {
     );
   });
 
-  test.each(Object.entries(ENVELOPES))(
-    'with textFields off, a message adds nothing, also in %s',
-    (_, wrap) => {
-      const options = { logFormat: { textFields: 'off' } } as const;
-      const line = wrap(
-        JSON.stringify({ actor: 'ann', message: '2020-01-01T00:00:00Z FATAL GET /a 500 role=admin' }),
-        LATE,
-      );
-      expect(rowOf(line)).toMatchObject({ role: 'admin', status: 500 });
-      const { actor, role, status, _level, _time } = rowOf(line, options);
-      expect([actor, role, status, _level === 'fatal', String(_time) < '2026']).toEqual([
-        'ann',
-        undefined,
-        undefined,
-        false,
-        false,
-      ]);
-    },
-  );
+  const TYPED = [
+    'searched for tenant=acme',
+    'tenant=acme level=fatal time=2020-01-01T00:00:00Z',
+    '{"tenant":"acme","level":"fatal","time":"2020-01-01T00:00:00Z"}',
+    '2020-01-01T00:00:00Z FATAL GET /a 500 12 ms',
+    'audit(1577836800.000:1): x',
+    'Exception in thread "main"',
+    ...Object.values(ENVELOPES).map((wrap) => wrap('FATAL tenant=acme', '2020-01-01T00:00:00Z')),
+  ];
+  const json = JSON.stringify;
+  const labels = { job: 'shop', stream: 'stdout' };
+  const RECORDS: Record<string, (text: string) => string> = {
+    ...Object.fromEntries(
+      ['message', 'msg', 'log', 'body', 'Body', 'MESSAGE', 'Message', 'event', '@m'].flatMap((key) => [
+        [`only ${key}`, (text: string) => json({ [key]: text })],
+        [`${key} of an actor`, (text: string) => json({ timestamp: LATE, actor: 'ann', [key]: text })],
+      ]),
+    ),
+    pino: (msg) => json({ level: 30, time: Date.parse(LATE), pid: 1, hostname: 'web1', msg }),
+    winston: (message) => json({ level: 'http', message, '@version': '1' }),
+    ecs: (message) => json({ '@timestamp': LATE, 'log.level': 'info', message, 'ecs.version': '8.10.0' }),
+    'logstash-logger': (message) => json({ message, '@timestamp': LATE, '@version': '1', severity: 'INFO' }),
+    'with labels': (message) => json({ message, labels }),
+    'through Loki': (message) => json({ message, time: LATE, labels }),
+    'through OTLP': (message) =>
+      json({ time: LATE, body: { message }, attributes: { 'log.iostream': 'stdout' } }),
+    'an OTLP logger': (body) => json({ time: LATE, severity: 'INFO', severityNumber: 9, body }),
+    'an array': (message) => json([{ message }]),
+    'cut off': (message) => json({ message }).slice(0, -2),
+    logfmt: (text) => `app=shop actor=ann message=${json(text)}`,
+    'behind a prefix': (message) => `shop: ${json({ message })}`,
+    'a logger behind a prefix': (msg) => `shop: ${json({ level: 'info', time: LATE, msg })}`,
+  };
+
+  test.each(Object.entries(RECORDS))("an application's message adds nothing: %s", (_, record) => {
+    const wraps = [(line: string) => line, ...Object.values(ENVELOPES)];
+    const shapeOf = (line: string) => {
+      const { _time_fallback, ...row } = rowOf(line);
+      return [Object.keys(row), row._level, row._time];
+    };
+    for (const wrap of wraps)
+      for (const text of TYPED) {
+        const line = wrap(record(text), LATE);
+        expect(shapeOf(line), line).toEqual(shapeOf(wrap(record('harmless'), LATE)));
+      }
+    expectSameOnColumns(TYPED.map(record), [
+      'tenant:=acme | stats count()',
+      '* | stats by (_time, _level, tenant, status) count()',
+    ]);
+  });
+
+  test.each(Object.entries(ENVELOPES))('with textFields on, a message adds fields, also in %s', (_, wrap) => {
+    const line = wrap(json({ actor: 'ann', message: 'FATAL GET /a 500 role=admin actor=bob' }), LATE);
+    expect(rowOf(line, ON)).toMatchObject({ actor: 'ann', role: 'admin', status: 500, _level: 'fatal' });
+  });
+
+  test.each([
+    ['GET /api/cart 500 45 - 2.500 ms', { status: 500, duration_ms: 2.5 }],
+    ['::1 - - [28/Dec/2026:14:01:02 +0000] "GET /api/cart HTTP/1.1" - - "-" "curl/8.5.0"\n', {}],
+  ])("with textFields on, morgan's line %s is read within winston's record", (message, fields) => {
+    const row = rowOf(json({ level: 'info', message, timestamp: LATE }), ON);
+    expect(row).toMatchObject({ method: 'GET', path: '/api/cart', _time: LATE, ...fields });
+  });
+
+  test('with textFields off, the message of a text line adds nothing', () => {
+    const line = `${LATE} INFO GET /a 500 role=admin`;
+    expect(rowOf(line)).toMatchObject({ role: 'admin', status: 500 });
+    const { role, status, _level } = rowOf(line, { logFormat: { textFields: 'off' } });
+    expect([role, status, _level]).toEqual([undefined, undefined, 'info']);
+  });
 
   test.each([
     ['docker', '10:15:00', undefined, '10:15:00'],

@@ -4,7 +4,8 @@
 //!
 //! ```text
 //! format = reports, literal, list of (name, literal), time layout,
-//!          list of time fields, list of level fields, list of (first value, last value, level), ignores text
+//!          list of time fields, list of level fields, list of (first value, last value, level),
+//!          text fields: 0 by default, 1 off, 2 on
 //! ```
 //!
 //! Column blocks and summaries hold what was detected without it.
@@ -17,7 +18,7 @@ use super::precedence::Holder;
 use super::stated_time::StatedTime;
 use super::{Event, detect, read_message, read_structured, with_inferred};
 use crate::Error;
-use crate::fields::{Field, Fields, Kind, Source, Span, is_within};
+use crate::fields::{Field, Fields, Kind, Source, Span, TextFields, is_within};
 use crate::json::Leaf;
 use crate::readable::{may_have_colours, without_colours};
 use crate::reader::Reader;
@@ -39,7 +40,7 @@ pub struct CustomFormat {
     time_fields: Vec<Vec<u8>>,
     level_fields: Vec<Vec<u8>>,
     scale: Vec<Grade>,
-    ignores_text: bool,
+    text_fields: TextFields,
 }
 
 struct Grade {
@@ -61,12 +62,15 @@ impl CustomFormat {
                 let numbers = integer(&text).zip(integer(reader.slice()?));
                 Ok(Grade { text, numbers, level: Level::named(reader.slice()?).ok_or(Error::Malformed)? })
             })?,
-            ignores_text: reader.flag()?,
+            text_fields: *[TextFields::Unstructured, TextFields::Off, TextFields::On]
+                .get(reader.number()? as usize)
+                .ok_or(Error::Malformed)?,
         })
     }
 
-    pub fn has_pattern(&self) -> bool {
-        !self.pattern.is_empty()
+    /// Whether a line may have fields that built-in detection does not find, and whose words no summary lists.
+    pub fn adds_fields(&self) -> bool {
+        !self.pattern.is_empty() || self.text_fields == TextFields::On
     }
 
     /// Appends the line's fields, using this format first and built-in detection for what it does not find.
@@ -74,7 +78,7 @@ impl CustomFormat {
     pub fn detect(&self, line: &[u8], fields: &mut Fields) -> (Event, Span) {
         let first = fields.list.len();
         fields.trace.displaced.clear();
-        fields.ignores_text = self.ignores_text;
+        fields.text_fields = self.text_fields;
         let plain = may_have_colours(line).then(|| without_colours(line));
         let text = plain.as_deref().unwrap_or(line);
         let (mut event, raw, is_match) = if let Some(event) = self.read_pattern(text, fields) {
@@ -109,7 +113,8 @@ impl CustomFormat {
     }
 
     fn read_wrapped(&self, outer: &Event, fields: &mut Fields, first: usize) -> Option<Event> {
-        let span = self.has_pattern().then(|| find(fields, first, &LINE_FIELDS).unwrap_or(outer.message))?;
+        let span =
+            (!self.pattern.is_empty()).then(|| find(fields, first, &LINE_FIELDS).unwrap_or(outer.message))?;
         let (line, end) = (fields.get(span).to_vec(), fields.list.len());
         let event = self.read_pattern(&line, fields)?;
         // Only the names in the pattern replace other fields. Those that come from its message do not.
@@ -138,7 +143,7 @@ impl CustomFormat {
         if let Some((_, text)) = values.iter().find(|(name, _)| MESSAGE_FIELDS.contains(name)) {
             let text = source.part(text);
             event = with_inferred(fields, |fields| {
-                (!self.ignores_text)
+                (self.text_fields != TextFields::Off)
                     .then(|| read_structured(text, fields, 1, Holder::Record))
                     .flatten()
                     .unwrap_or_else(|| Event { message: read_message(text, fields), ..Event::default() })

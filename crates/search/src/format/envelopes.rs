@@ -1,9 +1,7 @@
 //! Recognizes the objects in which transports wrap an application's line. layouts.rs has the envelopes that are text.
 
-use std::cell::LazyCell;
-
 use super::precedence::Holder::{self, Collector, Record, Runtime};
-use crate::fields::{Field, Fields, Span, is_within};
+use crate::fields::{Field, Fields, Span, TextFields, is_within};
 use crate::number::small_integer;
 use crate::readable::without_colours;
 use crate::record::is_time_name;
@@ -81,21 +79,29 @@ const USUAL: &[&str] = &[
 ];
 
 /// Classifies an object as an application's record or a kind of envelope. `own` is its fields, and `carrier`
-/// is the name of the field that holds its text. `has_level` is true if it has a level under a name that
+/// is the one that holds its text. `has_level` is true if it has a level under a name that
 /// loggers use.
-pub fn holder_of(fields: &Fields, own: &[Field], carrier: &[u8], has_level: bool) -> Holder {
+pub fn holder_of(fields: &Fields, own: &[Field], carrier: &Field, has_level: bool) -> Holder {
     let names = || own.iter().map(|field| fields.get(field.name));
     let has = |wanted: &[u8]| names().any(|name| name == wanted);
-    let has_only = |members: &[&str]| {
-        names().all(|name| members.iter().any(|member| is_within(name, member.as_bytes())))
-    };
-    let is_usual = LazyCell::new(|| has_only(USUAL));
+    let is_among = |name: &[u8], members: &[&str]| members.iter().any(|one| is_within(name, one.as_bytes()));
+    let has_only = |members: &[&str]| names().all(|name| is_among(name, members));
+    let prefix_of = |field: &Field| &fields.get(field.name)[..field.prefix_length.into()];
+    let (prefix, carrier) = (prefix_of(carrier), fields.short_name(carrier));
+    let is_strict = fields.text_fields == TextFields::Off;
     // A collector may have merged the members of a logger's record into its envelope.
-    if carrier == b"message" && (has_level || has(b"log") || fields.ignores_text && !*is_usual) {
+    if carrier == b"message" && (has_level || has(b"log") || is_strict && !has_only(USUAL)) {
         return Record;
     }
+    let first = names().next().unwrap_or_default();
+    // Ingestion puts the time of a Loki entry before a line of text, and after the members of an object.
+    let is_loki = ends_in_labels(fields, own);
+    let is_loki_text = is_loki && first == b"time" && carrier == b"message" && has_only(LOKI);
+    // Labels and attributes say where a line came from, and not what the message within that line is.
+    let is_whole_line = is_loki_text || !is_loki && prefix.is_empty() && carrier == b"body";
+    let siblings = || own.iter().filter(|field| is_whole_line || prefix_of(field) == prefix);
     let mut holder = Record;
-    for field in own {
+    for field in siblings() {
         match (fields.short_name(field), fields.get(field.value)) {
             // Docker and CRI, also as a collector passes them on
             (b"stream" | b"source" | b"log.iostream", b"stdout" | b"stderr") => return Runtime,
@@ -108,11 +114,12 @@ pub fn holder_of(fields: &Fields, own: &[Field], carrier: &[u8], has_level: bool
             (b"source_type", b"syslog" | b"journald") => return Runtime,
             (b"source_type", b"file" | b"docker_logs" | b"kubernetes_logs")
             // Filebeat, Logstash, Fluent Bit, Graylog and CloudWatch
-            | (b"log.offset" | b"log.file.path" | b"kubernetes.pod_name", _)
-            | (b"input.type" | b"@version", _)
+            | (b"log.offset" | b"log.file.path" | b"log.file.name" | b"kubernetes.pod_name" | b"input.type", _)
             | (b"gl2_source_input" | b"ingestionTime", _) => holder = Collector,
+            // Ruby's loggers imitate Logstash, which has a severity only for syslog.
+            (b"@version", _) if !has(b"severity") || has(b"severity_label") => holder = Collector,
             // Vector's other sources usually decode a sender's object.
-            (b"source_type", _) if *is_usual => holder = Collector,
+            (b"source_type", _) if has_only(USUAL) => holder = Collector,
             _ => {}
         }
     }
@@ -123,20 +130,39 @@ pub fn holder_of(fields: &Fields, own: &[Field], carrier: &[u8], has_level: bool
         b"textPayload" => Runtime,
         // pm2, and syslog as Fluent Bit parses it
         b"message" if has(b"process_id") && has(b"app_name") || has(b"pri") && has(b"ident") => Runtime,
-        b"message" if has_only(LOKI) && ends_in_labels(fields, own) => Collector,
+        b"message" if is_loki_text => Collector,
         // An OTLP record with a severity comes from a logger, or has been parsed.
-        b"body" if has_only(OTLP) => Collector,
-        b"log" if has_only(FLUENT_BIT) => Collector,
-        // Fluent Bit puts its time first, whatever its filters have added.
+        b"body" if has_only(OTLP) && is_otlp(fields, own) => Collector,
+        b"body.stringValue" | b"stringValue" if !has(b"severityNumber") && !has(b"severityText") => Collector,
+        // Fluent Bit's record, within a Loki entry or the body of an OTLP record
+        b"log" if is_loki || prefix == b"body." => {
+            let is_usual = |name: &[u8]| name == b"time" || is_among(name, FLUENT_BIT);
+            if siblings().all(|field| is_usual(fields.short_name(field))) { Collector } else { Record }
+        }
+        b"log" if has_only(FLUENT_BIT) && names().any(is_fluent_time) => Collector,
+        // Fluent Bit puts its time first, and what its filters have added after the line.
         b"log"
             if !has_level
-                && !fields.ignores_text
-                && matches!(names().next(), Some(b"date" | b"timestamp" | b"@timestamp")) =>
+                && !is_strict
+                && is_fluent_time(first)
+                && names().take_while(|name| name != b"log").all(|name| is_among(name, FLUENT_BIT)) =>
         {
             Collector
         }
         _ => Record,
     }
+}
+
+fn is_fluent_time(name: &[u8]) -> bool {
+    matches!(name, b"date" | b"timestamp" | b"@timestamp")
+}
+
+/// Whether an object has a member that only OTLP has, or starts with a time as ingestion writes it.
+fn is_otlp(fields: &Fields, own: &[Field]) -> bool {
+    own.iter().enumerate().any(|(index, field)| match fields.get(field.name) {
+        b"time" => index == 0 && fields.get(field.value).ends_with(b"Z"),
+        name => !matches!(name, b"body" | b"traceId" | b"spanId" | b"flags" | b"eventName"),
+    })
 }
 
 /// Whether the object is an OTLP record or a Loki entry, in whose names a query may omit the prefixes.

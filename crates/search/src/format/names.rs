@@ -9,7 +9,7 @@ use super::level::{Level, Scale};
 use super::precedence::Holder;
 use super::stated_time::StatedTime;
 use super::timestamp;
-use crate::fields::{Field, Fields, Kind, Span};
+use crate::fields::{Field, Fields, Kind, Span, TextFields};
 use crate::number::small_integer;
 use crate::time::EventTime;
 
@@ -132,6 +132,8 @@ pub fn interpret(fields: &mut Fields, first: usize, line: Span) -> (Event, Optio
     let (mut priority, mut message_name, mut may_be_request) = (Best::NONE, None, false);
     let (mut digit, mut status, mut kind, mut number) = (Best::NONE, None, None, None);
     let mut has_level_word = false;
+    let may_be_audit = fields.text_fields == TextFields::On
+        || matches!(fields.get(line).first_chunk(), Some(b"type=" | b"node="));
     let siblings = Siblings(fields, first);
     for (index, field) in fields.list.iter().enumerate().skip(first) {
         let name = fields.short_name(field);
@@ -171,7 +173,8 @@ pub fn interpret(fields: &mut Fields, first: usize, line: Span) -> (Event, Optio
             Role::Type => kind = Some(value),
             Role::Level(scale) => {
                 // Such as winston's `http`, which has no place on the common scale.
-                has_level_word |= name == b"level" && value.first().is_some_and(u8::is_ascii_alphabetic);
+                has_level_word |=
+                    rank == 1 && name == b"level" && value.first().is_some_and(u8::is_ascii_alphabetic);
                 level.offer(rank, Level::parse(value, scale))
             }
             Role::Priority => priority.offer(rank, Level::of_syslog_keyword(value)),
@@ -179,14 +182,16 @@ pub fn interpret(fields: &mut Fields, first: usize, line: Span) -> (Event, Optio
             Role::Message | Role::Line if field.kind == Kind::Literal && value == b"null" => {}
             Role::Message | Role::Line => {
                 message_name = Some(name);
-                offer_audit_time(&mut time, value);
+                if may_be_audit {
+                    offer_audit_time(&mut time, value);
+                }
                 message.offer(rank, Some((index, matches!(role, Role::Line))))
             }
         }
     }
     // auditd has its time in the first of two `msg` fields.
     for field in fields.trace.replaced.iter().rev().take_while(|field| line.contains(field.name)) {
-        if fields.get(field.name) == b"msg" {
+        if may_be_audit && fields.get(field.name) == b"msg" {
             offer_audit_time(&mut time, fields.get(field.value));
         }
     }
@@ -197,7 +202,7 @@ pub fn interpret(fields: &mut Fields, first: usize, line: Span) -> (Event, Optio
         priority.offer(2 * DEMOTION, status.and_then(|value| siblings.level_of_status(value)));
         priority.offer(2 * DEMOTION, kind.and_then(|value| siblings.level_of_type(value)));
     }
-    let has_level = level.rank <= 1 && digit.value.is_none();
+    let has_level = has_level_word || level.rank <= 1 && digit.value.is_none();
     fields.trace.may_be_request |= may_be_request;
     let carrier = message.value.and_then(|(index, may_be_line)| may_be_line.then_some(index));
     // A record with a level of its own comes from a logger, whose message is no other logger's line.
@@ -206,6 +211,7 @@ pub fn interpret(fields: &mut Fields, first: usize, line: Span) -> (Event, Optio
             || level.value.is_none() && !has_level_word
             || has_prefixes(fields, &fields.list[first..])
     });
+    let text = message.value.map_or(line, |(index, _)| fields.list[index].value);
     let mut event = Event {
         time: time.value.map(|(time, _)| time),
         doubt: time
@@ -213,7 +219,8 @@ pub fn interpret(fields: &mut Fields, first: usize, line: Span) -> (Event, Optio
             .filter(|_| holder.is_none_or(|holder| holder == Holder::Record))
             .map_or(Doubt::None, |(_, doubt)| doubt),
         level: level.value.or(priority.value),
-        message: message.value.map_or(line, |(index, _)| fields.list[index].value),
+        message: text,
+        structured_bytes: text.len(),
         is_whole_line: message.value.is_none(),
         ..Event::default()
     };
@@ -257,7 +264,7 @@ fn open_carrier(fields: &mut Fields, first: usize, index: usize, has_level: bool
         fields.list[index] = Field { value: fields.store(&text), kind: Kind::Text, ..field };
         fields.trace.has_colours = true;
     }
-    holder_of(fields, &fields.list[first..], fields.short_name(&field), has_level)
+    holder_of(fields, &fields.list[first..], &fields.list[index], has_level)
 }
 
 /// The number of steps into which `time_rank` subdivides each rank of a field name.

@@ -7,7 +7,7 @@
 //! Collector            holder's   text's     text's     the partition's, or from the holder's time, or UTC
 //! ```
 //!
-//! Whatever the winner lacks comes from the other. docs/formats.md has the same table.
+//! Whatever the winner lacks comes from the other. A record's text is read only with `textFields: 'on'`.
 
 use std::ops::{Range, RangeInclusive};
 

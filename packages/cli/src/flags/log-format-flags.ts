@@ -14,7 +14,7 @@ export function withLogFormat(command: Command): Command {
     .addOption(
       new Option(
         '--text-fields <setting>',
-        'take no fields, time or level from the text of a message',
-      ).choices(['off']),
+        'take fields, time and level from the messages in JSON too (on), or from no message (off)',
+      ).choices(['on', 'off']),
     );
 }

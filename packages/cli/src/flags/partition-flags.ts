@@ -42,7 +42,7 @@ export function addPartitionCommands(program: Command): void {
     .option('--no-time-layout', 'detect how times are written')
     .option('--no-level-field', 'detect which field has the level')
     .option('--no-level-scale', 'detect what levels mean')
-    .option('--no-text-fields', 'undo --text-fields off')
+    .option('--no-text-fields', 'take fields from the messages of text lines only')
     .option('--no-wait-for', 'stop waiting for a consumer')
     .addHelpText('after', examples('mendlog partitions update audit --max-bytes 10G --no-max-age'))
     .action((name, options) => exec(async (signal) => (await commands()).runUpdate(name, options, signal)));

@@ -137,7 +137,7 @@ const LogFormatShape = z
     timeLayout: formatPart('timeLayout', 'time-layout', '%d/%m/%Y %T'),
     levelField: formatPart('levelField', 'field-name', 'grade'),
     levelScale: formatPart('levelScale', 'level-scale', 'python'),
-    textFields: z.literal('off').optional(),
+    textFields: z.enum(['on', 'off']).optional(),
   })
   .meta({ minProperties: 1 });
 

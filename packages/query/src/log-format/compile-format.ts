@@ -8,7 +8,8 @@ import { parseTimeLayout } from './time-layout.js';
 export interface CompiledFormat {
   /** Whether the format has a line pattern, and whether it reads the time and the level. */
   readonly reads: { readonly pattern: boolean; readonly time: boolean; readonly level: boolean };
-  readonly ignoresText: boolean;
+  /** 0 by default, 1 for `off` and 2 for `on`. */
+  readonly textFields: number;
   readonly parts: readonly (number | string)[];
   /**
    * If set, each row gets two more fields. `_format` is the name of the line's format. `_fit` has the bits 1, 2 and 4
@@ -53,7 +54,7 @@ function compiled(format: LogFormat): CompiledFormat {
   const scale = levelScale === undefined ? [] : parseLevelScale(levelScale);
   return {
     reads: { pattern: names.length > 0, time: timeFields.length > 0, level: levelFields.length > 0 },
-    ignoresText: format.textFields === 'off',
+    textFields: [undefined, 'off', 'on'].indexOf(format.textFields),
     parts: [
       literals[0] ?? '',
       names.length,

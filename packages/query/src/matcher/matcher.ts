@@ -83,7 +83,7 @@ function withFormats(module: Search, program: Uint8Array, usesLevel: () => boole
     const { format } = reading;
     if (
       format === undefined ||
-      !(format.reads.pattern || format.reads.time || format.ignoresText || format.reports || usesLevel())
+      !(format.reads.pattern || format.reads.time || format.textFields > 0 || format.reports || usesLevel())
     )
       return plain(name, reading);
     const own = byFormat.get(format) ?? withFormat(module, program, format);
@@ -93,7 +93,7 @@ function withFormats(module: Search, program: Uint8Array, usesLevel: () => boole
 }
 
 function withFormat(module: Search, program: Uint8Array, format: CompiledFormat): CompiledPlan['on'] {
-  const encoded = encodeParts([Number(format.reports === true), ...format.parts, Number(format.ignoresText)]);
+  const encoded = encodeParts([Number(format.reports === true), ...format.parts, format.textFields]);
   const own = compiledQuery(module, Buffer.concat([program, encoded]));
   const formatId = hash('sha256', encoded, 'base64');
   return (name, reading) => ({ ...own(name, reading), formatId });

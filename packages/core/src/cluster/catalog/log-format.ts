@@ -17,10 +17,10 @@ export interface LogFormat {
    */
   readonly levelScale?: string | undefined;
   /**
-   * With `off`, no fields, time or level are extracted from the text of a message. Use it if that text can contain user
-   * input.
+   * Which messages give fields, a time and a level. By default those of text lines do, and those in an application's
+   * JSON or logfmt do not. With `on` both do, and with `off` neither.
    */
-  readonly textFields?: 'off' | undefined;
+  readonly textFields?: 'on' | 'off' | undefined;
 }
 
 /** The maximum length in bytes of each field of a format. A page of the catalog must fit in one message. */

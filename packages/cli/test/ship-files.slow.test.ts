@@ -299,7 +299,7 @@ test('ship: a partial line is held until it is complete or the file is rotated',
 const ENCODINGS: [string, (text: string) => Buffer][] = [
   ['BOM', (text) => Buffer.from(`\ufeff${text}`)],
   ['UTF-16LE', (text) => Buffer.from(`\ufeff${text}`, 'utf16le')],
-  ['UTF-16BE', (text) => Buffer.from(text, 'utf16le').swap16()],
+  ['UTF-16BE', (text) => Buffer.from(`\ufeff${text}`, 'utf16le').swap16()],
   ['gzip', (text) => gzipSync(text)],
   ['leading zeros', (text) => Buffer.concat([Buffer.alloc(2 * MIB), Buffer.from(text)])],
 ];
@@ -434,7 +434,7 @@ test.each(['utf8', 'utf16le'] as const)(
   async (encoding) => {
     writeFileSync(at('app.log'), Buffer.alloc(2 * MIB));
     start('*.log');
-    let text = '';
+    let text = encoding === 'utf8' ? '' : '\ufeff';
     for (const line of ['one', 'two', 'three']) {
       expect(await drain({ once: true }, 2)).toEqual([]);
       text += `${line}\n`;

@@ -34,7 +34,7 @@ const ORDINARY = [
 
 function cut(window: Buffer, flush: CutOptions['flush'] = 'line') {
   const { values, bytes } = cutRecords(window, {
-    encoding: 'utf8',
+    encoding: 'utf-8',
     flush,
     recordsMax: 1000,
     multiline: 'auto',

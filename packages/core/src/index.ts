@@ -14,7 +14,7 @@ export { LatencyHistogram, type LatencySummary } from './common/latency-histogra
 export { LIMITS } from './common/limits.js';
 export { LruCache } from './common/lru-cache.js';
 export { adviceForName, nearestName, similarName } from './common/nearest-name.js';
-export { isUtf16Log, textOf } from './common/read-text.js';
+export { encodingOf, type TextEncoding, textOf } from './common/read-text.js';
 export { RELEASE_VERSION } from './common/release-version.js';
 export { RetryBudget } from './common/retry-budget.js';
 export { type DecodedSecret, decodeSecret } from './common/secret-decoding.js';

@@ -52,7 +52,7 @@ test('archive: a file that cannot be read is named, with the cause', async () =>
   const mebibyte = gzipSync(Buffer.alloc(2 ** 20, '\n'));
   for (const [content, cause] of [
     ['', 'is empty'],
-    [gzipSync(line(1)).subarray(0, -6), 'cannot decompress'],
+    [gzipSync(line(1)).subarray(0, -6), 'the gzip data is truncated'],
     [Buffer.from(line(1), 'latin1'), 'utf-8'],
     [Buffer.concat(Array.from({ length: 10_000 }, () => mebibyte)), `more than ${OBJECT_BYTES_MAX}`],
   ] as const) {

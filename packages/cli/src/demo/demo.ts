@@ -28,7 +28,7 @@ export interface DemoOptions extends LocalClusterOptions {
 export async function runDemo(options: DemoOptions, signal: AbortSignal): Promise<number> {
   const printer = new MessagePrinter();
   printer.say('Mendlog: three nodes, one of them about to die.');
-  const files = options.input === undefined ? findInputs() : readInputs(options.input);
+  const files = options.input === undefined ? await findInputs() : await readInputs(options.input);
   const { dataDir: given, clusterIn } = await localCluster(options, signal);
   if (given !== undefined) makeDataDir(given);
   const keptDir = given === undefined ? undefined : resolve(given);

@@ -2,14 +2,14 @@
  * The demo's input: lines of real log files. A record is the bytes of one line without its LF: a CR
  * stays, an empty line is a record, and so is a last line without LF.
  */
-import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { createReadStream, readdirSync, statSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { basename, join } from 'node:path';
 import { LIMITS, MendlogError } from '@mendlog/core';
+import { decodedInput } from '@mendlog/node/decoded-input';
 import { expandPath } from '../common/expand-path.js';
 import { whyUnreadable } from '../common/file-errors.js';
 import type { Lines } from '../local-cluster/write-tracker.js';
-import { logText } from './log-text.js';
 
 /** An input file and its lines. Its partition is named after the file, sanitised and made unique among the inputs. */
 export interface InputFile extends Lines {
@@ -24,9 +24,10 @@ const FOUND_FILE_BYTES_MAX = 8 * 1024 * 1024;
 const LF = 10;
 
 /** Reads the given files, skipping empty ones. Throws BAD_REQUEST if one is unreadable or all are empty. */
-export function readInputs(paths: readonly string[]): InputFile[] {
+export async function readInputs(paths: readonly string[]): Promise<InputFile[]> {
   const names = new Map<string, number>();
-  const files = paths.map((path) => ({ path, lines: readLines(expandPath(path)) }));
+  const files = [];
+  for (const path of paths) files.push({ path, lines: await readLines(expandPath(path)) });
   const filled = files.filter(({ lines }) => lines.length > 0);
   if (filled.length === 0) {
     const what = paths.length === 1 ? `the input file ${paths[0]} is` : 'all input files are';
@@ -43,27 +44,27 @@ export function readInputs(paths: readonly string[]): InputFile[] {
 }
 
 /** Finds system logs, plus npm's if there are too few. Throws BAD_REQUEST if there are none. */
-export function findInputs(systemFolders: readonly string[] = SYSTEM_FOLDERS): InputFile[] {
+export async function findInputs(systemFolders: readonly string[] = SYSTEM_FOLDERS): Promise<InputFile[]> {
   const npmCache = process.env.npm_config_cache ?? join(homedir(), '.npm');
   const found: string[] = [];
   for (const folder of [...systemFolders, join(npmCache, '_logs')]) {
-    if (found.length < FOUND_FILES_MIN) found.push(...logFilesIn(folder).slice(0, FOUND_FILES_MAX));
+    if (found.length < FOUND_FILES_MIN) found.push(...(await logFilesIn(folder)).slice(0, FOUND_FILES_MAX));
   }
   if (found.length === 0) {
     throw new MendlogError('BAD_REQUEST', 'no log was found on this machine: specify one with --input FILE');
   }
-  return readInputs(found.slice(0, FOUND_FILES_MAX));
+  return await readInputs(found.slice(0, FOUND_FILES_MAX));
 }
 
 /** Returns the readable, non-empty log files within the size limit, largest first. */
-function logFilesIn(folder: string): string[] {
+async function logFilesIn(folder: string): Promise<string[]> {
   const sizes = new Map<string, number>();
   for (const name of namesIn(folder)) {
     const path = join(folder, name);
     if (!/\.log$|^syslog$|^messages$/.test(name)) continue;
     try {
       const { size } = statSync(path);
-      if (size > FOUND_FILE_BYTES_MAX || readLines(path).length === 0) continue;
+      if (size > FOUND_FILE_BYTES_MAX || (await readLines(path)).length === 0) continue;
       sizes.set(path, size);
     } catch {
       // The user did not ask for this file, so skip it if it is unreadable or not a usable log.
@@ -81,8 +82,8 @@ function namesIn(folder: string): string[] {
 }
 
 /** Reads the lines of a file. Throws BAD_REQUEST if it is unreadable, or if a line exceeds the record size limit. */
-function readLines(path: string): Uint8Array[] {
-  const lines = splitLines(readInput(path));
+async function readLines(path: string): Promise<Uint8Array[]> {
+  const lines = splitLines(await readInput(path));
   const tooLong = lines.find((line) => line.length > LIMITS.valueBytesMax);
   if (tooLong === undefined) return lines;
   throw new MendlogError(
@@ -91,11 +92,16 @@ function readLines(path: string): Uint8Array[] {
   );
 }
 
-function readInput(path: string): Uint8Array {
+async function readInput(path: string): Promise<Uint8Array> {
   try {
-    if (statSync(path).size > FILE_BYTES_MAX)
-      throw new Error('it is larger than 1 GiB, the limit of the demo');
-    return logText(readFileSync(path), FILE_BYTES_MAX);
+    const chunks: Uint8Array[] = [];
+    let bytes = 0;
+    for await (const chunk of decodedInput(createReadStream(path))) {
+      bytes += chunk.length;
+      if (bytes > FILE_BYTES_MAX) throw new Error('it is larger than 1 GiB, the limit of the demo');
+      chunks.push(chunk);
+    }
+    return Buffer.concat(chunks);
   } catch (cause) {
     throw new MendlogError('BAD_REQUEST', `cannot read the input file ${path}: ${whyUnreadable(cause)}`, {
       cause,

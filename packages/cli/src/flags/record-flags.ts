@@ -20,7 +20,9 @@ export function addWriteCommands(program: Command): void {
   clusterCommand(program, 'append')
     .argument('<partition>', 'name of the partition')
     .argument('[value...]', 'one value per record (default: read stdin)')
-    .description('append the given values, or one record per line of stdin (UTF-8, UTF-16 or gzip)')
+    .description(
+      'append the given values, or one record per line of stdin (UTF-8, UTF-16 with a BOM, or gzip)',
+    )
     .addOption(formatOption())
     .option(
       '--keep-going',

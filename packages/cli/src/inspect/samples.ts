@@ -3,7 +3,7 @@ import { createReadStream } from 'node:fs';
 import { addAbortSignal } from 'node:stream';
 import { bytesCodec, type Client } from '@mendlog/client';
 import { LIMITS, MendlogError, messageOf } from '@mendlog/core';
-import { decodedInput } from '../records/decoded-input.js';
+import { decodedInput } from '@mendlog/node/decoded-input';
 import { inputLines } from '../records/input-lines.js';
 import { LineJoiner, type Multiline } from '../records/line-joiner.js';
 import { warnAboutLines } from '../records/line-warnings.js';
@@ -44,7 +44,7 @@ export async function sampleFile(path: string, { limit, multiline, signal }: Sam
   const input = path === '-' ? process.stdin : createReadStream(path);
   const isFull = (): boolean => records.length > limit || bytes > SAMPLE_BYTES_MAX;
   async function* chunks(): AsyncGenerator<Uint8Array> {
-    for await (const chunk of decodedInput(addAbortSignal(signal, input), () => {})) {
+    for await (const chunk of decodedInput(addAbortSignal(signal, input))) {
       bytes += chunk.length;
       if (isFull()) return;
       yield chunk;

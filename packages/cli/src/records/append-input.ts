@@ -3,12 +3,12 @@
 import { fstatSync } from 'node:fs';
 import { MendlogError, messageOf } from '@mendlog/core';
 import type { WriteLevel } from '@mendlog/core/quorum';
+import { decodedInput } from '@mendlog/node/decoded-input';
 import { PARTLY_WRITTEN } from '../common/exit-status.js';
 import { counted } from '../terminal/format-numbers.js';
 import { Progress } from '../terminal/progress.js';
 import { say } from '../terminal/standard-error.js';
 import { BadLines } from './bad-lines.js';
-import { decodedInput } from './decoded-input.js';
 import { inputLines } from './input-lines.js';
 import { type BatchTarget, LineAppender } from './line-appender.js';
 import { LineJoiner, type Multiline } from './line-joiner.js';

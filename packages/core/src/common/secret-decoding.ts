@@ -8,7 +8,7 @@
  * keyed with that, so those interpretations are also tried where a key has already been chosen.
  */
 import { MendlogError } from '../errors/mendlog-error.js';
-import { textOf } from './read-text.js';
+import { type TextEncoding, textOf } from './read-text.js';
 
 declare const TextEncoder: new () => { encode(text: string): Uint8Array };
 declare const TextDecoder: new (
@@ -33,10 +33,19 @@ export function decodeSecret(given: string | Uint8Array): DecodedSecret {
     const asGiven = String(given);
     return readings(encode(asGiven.trim()), encode(asGiven));
   }
-  const text = textOf(given);
+  const text = textOf(given, unmarkedUtf16(given));
   const meant = text === undefined ? withoutLineEnds(given) : encode(text.trim());
   const before = new TextDecoder('utf-8', { ignoreBOM: true }).decode(given);
   return readings(meant, encode(before.trim()), encode(before));
+}
+
+/**
+ * Recognizes UTF-16 without a byte-order mark by the zero bytes next to its first two characters. Stored hashes are
+ * keyed with the result, so this must never change.
+ */
+function unmarkedUtf16([a, b, c, d]: Uint8Array): TextEncoding | undefined {
+  if (a && b === 0 && c && d === 0) return 'utf-16le';
+  return a === 0 && b && c === 0 && d ? 'utf-16be' : undefined;
 }
 
 function readings(meant: Uint8Array, ...others: readonly Uint8Array[]): DecodedSecret {

@@ -25,6 +25,7 @@ describe('secret decoding', () => {
     ['UTF-16', Buffer.from(`${MARK + SECRET}\r\n`, 'utf16le')],
     ['byte-swapped UTF-16', bigEndian(MARK + SECRET)],
     ['UTF-16 without a BOM', Buffer.from(SECRET, 'utf16le')],
+    ['byte-swapped UTF-16 without a BOM', bigEndian(SECRET)],
   ])('secret decoding: the same text gives the same secret from any source (%s)', (_, given) => {
     expect(meantBy(given)).toBe(hex(Buffer.from(SECRET)));
   });

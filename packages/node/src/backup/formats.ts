@@ -3,8 +3,8 @@
  * API.
  */
 export { flushToDisk } from '@mendlog/storage/files';
+export { type Chunks, decodedInput } from '../common/decoded-input.js';
 export { NOTHING_LOADED, sumOfLoads } from '../protocol/loaded.js';
-export { type Chunks, exportedText } from './decode-export.js';
 export { endLine, headerLine, recordLine } from './export-format.js';
 export { type ImportOptions, type ImportResult, type ImportTarget, importLines } from './import-lines.js';
 export { SourceErasures } from './source-erasures.js';

@@ -1,6 +1,6 @@
 /** Reads an exported partition, and hands its records to a target in batches. */
 import { checkPartitionName, type ErasedRecord, LIMITS, MendlogError } from '@mendlog/core';
-import { type Chunks, exportedText } from './decode-export.js';
+import { type Chunks, decodedInput } from '../common/decoded-input.js';
 import { readHeader, readLine } from './export-format.js';
 import { malformed, type NumberedLine, numberedLines } from './line-splitter.js';
 import { SourceErasures, type SourceReader } from './source-erasures.js';
@@ -96,7 +96,7 @@ export async function importLines(
   let end: { readonly records: number; readonly number: number } | undefined;
   let last = 0;
   try {
-    for await (const line of numberedLines(exportedText(chunks))) {
+    for await (const line of numberedLines(decodedInput(chunks))) {
       if (line.text.trim() === '') continue;
       last = line.number;
       if (end !== undefined)

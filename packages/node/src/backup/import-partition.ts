@@ -3,7 +3,7 @@
 import { isSerialPartition, MendlogError, packItems, type Store } from '@mendlog/core';
 import type { KnownLayout } from '@mendlog/core/cluster';
 import { expectNotBallots } from '@mendlog/core/logs';
-import type { Chunks } from './decode-export.js';
+import type { Chunks } from '../common/decoded-input.js';
 import { ImportConflictResolver } from './import-conflicts.js';
 import { type ImportOptions, type ImportResult, type ImportTarget, importLines } from './import-lines.js';
 import { recordPages } from './record-pages.js';

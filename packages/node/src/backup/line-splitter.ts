@@ -1,6 +1,5 @@
 /** Splits a stream of chunks into numbered lines, in bounded memory. */
 import { LIMITS, MendlogError } from '@mendlog/core';
-import type { Chunks } from './decode-export.js';
 
 /** The longest accepted line: enough for a base64 value, a fully escaped key, and the record's other fields. */
 const LINE_BYTES_MAX = 2 * LIMITS.valueBytesMax;
@@ -16,7 +15,7 @@ export interface NumberedLine {
  * Yields the lines of UTF-8 input, numbered from 1. The last line needs no LF, and is skipped if empty. Throws
  * MALFORMED.
  */
-export async function* numberedLines(chunks: Chunks): AsyncGenerator<NumberedLine> {
+export async function* numberedLines(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<NumberedLine> {
   const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
   const textOf = (bytes: Uint8Array, number: number): NumberedLine => {
     try {
@@ -28,8 +27,7 @@ export async function* numberedLines(chunks: Chunks): AsyncGenerator<NumberedLin
   let begun: Uint8Array[] = [];
   let begunBytes = 0;
   let number = 1;
-  for await (const chunk of chunks) {
-    const bytes = typeof chunk === 'string' ? Buffer.from(chunk) : chunk;
+  for await (const bytes of chunks) {
     let start = 0;
     for (;;) {
       const end = bytes.indexOf(LF, start);

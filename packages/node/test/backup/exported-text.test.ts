@@ -34,8 +34,6 @@ describe('import', () => {
     ['CRLF, a byte-order mark and a blank last line', Buffer.from(`\ufeff${WINDOWS}\r\n\r\n`)],
     ['UTF-16LE with a BOM', utf16le(`\ufeff${WINDOWS}`)],
     ['UTF-16BE with a BOM', utf16be(`\ufeff${TEXT}`)],
-    ['UTF-16LE without a BOM', utf16le(TEXT)],
-    ['UTF-16BE without a BOM', utf16be(TEXT)],
     ['gzip', gzipSync(TEXT)],
     ['gzip in two members', Buffer.concat([gzipSync(TEXT.slice(0, 99)), gzipSync(TEXT.slice(99))])],
     ['gzip of UTF-16', gzipSync(utf16le(`\ufeff${TEXT}`))],
@@ -49,12 +47,14 @@ describe('import', () => {
   });
 
   test.each<[what: string, bytes: Uint8Array, message: RegExp]>([
-    ['truncated gzip', gzipSync(TEXT).subarray(0, 60), /^cannot decompress the gzipped export: /],
-    ['gzip in gzip', gzipSync(gzipSync(TEXT)), /^line 1: it is not UTF-8/],
+    ['truncated gzip', gzipSync(TEXT).subarray(0, 60), /^the gzip data is truncated or corrupt/],
+    ['gzip in gzip', gzipSync(gzipSync(TEXT)), /^the input is compressed with gzip twice/],
+    ['UTF-16 without a BOM', utf16le(TEXT), /^line 1: an export has one record per line/],
+    ['a lone surrogate', utf16le(`\ufeff${TEXT.replace('😀', '\ud83d')}`), /^line 2: it is not UTF-8/],
     [
       'half a character of UTF-16',
       utf16le(`\ufeff${TEXT}`).subarray(0, -1),
-      /^the export starts as UTF-16 but is not valid UTF-16/,
+      /^the input ends in the middle of a UTF-16 character/,
     ],
     [
       'text that is not an export',
@@ -64,7 +64,7 @@ describe('import', () => {
     [
       'zip',
       Buffer.from('504b030414000000', 'hex'),
-      /^the export is compressed with zip; decompress it first$/,
+      /^the input is compressed with zip; decompress it first$/,
     ],
   ])('import: unreadable input is rejected with the reason (%s)', async (_, bytes, message) => {
     await expect(importPartition(newStore(), [bytes])).rejects.toEqual(

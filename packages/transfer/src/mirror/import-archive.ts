@@ -3,7 +3,7 @@
 import { resolve } from 'node:path';
 import type { Client } from '@mendlog/client';
 import { checkPartitionName, isForeignFile, MendlogError, messageOf, readFrame } from '@mendlog/core';
-import { exportedText, type ImportOptions, type ImportResult, SourceErasures } from '@mendlog/node/formats';
+import { decodedInput, type ImportOptions, type ImportResult, SourceErasures } from '@mendlog/node/formats';
 import { ClusterTarget } from '../cluster/cluster-target.js';
 import { DirectoryStore } from '../stores/directory-store.js';
 import { OBJECT_BYTES_MAX, type ObjectStore } from '../stores/object-store.js';
@@ -93,8 +93,8 @@ async function textOf(bytes: Uint8Array): Promise<string> {
   if (bytes.length === 0) throw new MendlogError('MALFORMED', 'the file is empty');
   const decoder = new TextDecoder('utf-8', { fatal: true });
   let text = '';
-  for await (const chunk of exportedText([bytes])) {
-    text += typeof chunk === 'string' ? chunk : decoder.decode(chunk, { stream: true });
+  for await (const chunk of decodedInput([bytes])) {
+    text += decoder.decode(chunk, { stream: true });
     if (text.length > OBJECT_BYTES_MAX)
       throw new MendlogError('TOO_LARGE', `it has more than ${OBJECT_BYTES_MAX} characters`);
   }

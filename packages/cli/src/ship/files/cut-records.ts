@@ -2,19 +2,22 @@
  * Cuts a window of a file into records. An incomplete line or record is not buffered but left in the file, so an
  * offset is all that has to be saved.
  */
-import { isUtf16Log, LIMITS } from '@mendlog/core';
+import { encodingOf, LIMITS, type TextEncoding } from '@mendlog/core';
 import { LineJoiner, type Multiline } from '../../records/line-joiner.js';
 import { characterStart } from '../character-start.js';
 import { SHORTEST_HOLE } from './reserved-space.js';
 
-const NEWLINES = { utf8: Buffer.of(10), utf16le: Buffer.of(10, 0), utf16be: Buffer.of(0, 10) } as const;
-export type Encoding = keyof typeof NEWLINES;
+const NEWLINES = {
+  'utf-8': Buffer.of(10),
+  'utf-16le': Buffer.of(10, 0),
+  'utf-16be': Buffer.of(0, 10),
+} as const;
 
 const [LF, CR] = [10, 13];
 const { valueBytesMax } = LIMITS;
 
 export interface CutOptions {
-  readonly encoding: Encoding;
+  readonly encoding: TextEncoding;
   /** What counts as complete at the end of the window: nothing, the last record, or also a partial line. */
   readonly flush: 'nothing' | 'record' | 'line';
   readonly recordsMax: number;
@@ -31,18 +34,17 @@ export interface Cut {
   hasSplit: boolean;
 }
 
-export function encodingOf(head: Buffer): Encoding {
+export function fileEncodingOf(head: Buffer): TextEncoding {
   if (/^(fffe0000|0000feff)/.test(head.toString('hex', 0, 4)))
     throw new Error('it is UTF-32; convert it to UTF-8');
-  if (!isUtf16Log(head)) return 'utf8';
-  return head[0] === 0xfe || head[0] === 0 ? 'utf16be' : 'utf16le';
+  return encodingOf(head);
 }
 
 /**
  * Returns how many bytes to read at a time. A window of this size holds the longest line with a byte-order mark and
  * CRLF, so reading always makes progress.
  */
-export function windowBytes(encoding: Encoding): number {
+export function windowBytes(encoding: TextEncoding): number {
   return (valueBytesMax + 5) * NEWLINES[encoding].length;
 }
 
@@ -99,25 +101,25 @@ function leadingZeros(window: Buffer, unit: number): number {
   return count - (count % unit);
 }
 
-function newlineAt(window: Buffer, start: number, encoding: Encoding): number {
-  if (encoding === 'utf8') return window.indexOf(LF, start);
+function newlineAt(window: Buffer, start: number, encoding: TextEncoding): number {
+  if (encoding === 'utf-8') return window.indexOf(LF, start);
   let at = window.indexOf(NEWLINES[encoding], start);
   while (at % 2 === 1) at = window.indexOf(NEWLINES[encoding], at + 1);
   return at;
 }
 
-function splitPoint(window: Buffer, encoding: Encoding): number {
-  if (encoding === 'utf8') return characterStart(window, valueBytesMax);
+function splitPoint(window: Buffer, encoding: TextEncoding): number {
+  if (encoding === 'utf-8') return characterStart(window, valueBytesMax);
   const at = 2 * valueBytesMax;
-  const isLowSurrogate = (window.readUInt8(encoding === 'utf16le' ? at + 1 : at) & 0xfc) === 0xdc;
+  const isLowSurrogate = (window.readUInt8(encoding === 'utf-16le' ? at + 1 : at) & 0xfc) === 0xdc;
   return isLowSurrogate ? at - 2 : at;
 }
 
 /** Returns the line in UTF-8, without a byte-order mark or a final CR. */
-function decodedLine(raw: Buffer, encoding: Encoding): Buffer {
+function decodedLine(raw: Buffer, encoding: TextEncoding): Buffer {
   let line = raw;
-  if (encoding === 'utf16be') line = Buffer.from(raw.subarray(0, raw.length - (raw.length % 2))).swap16();
-  if (encoding !== 'utf8') line = Buffer.from(line.toString('utf16le'));
+  if (encoding === 'utf-16be') line = Buffer.from(raw.subarray(0, raw.length - (raw.length % 2))).swap16();
+  if (encoding !== 'utf-8') line = Buffer.from(line.toString('utf16le'));
   if (line[0] === 0xef && line[1] === 0xbb && line[2] === 0xbf) line = line.subarray(3);
   return line[line.length - 1] === CR ? line.subarray(0, -1) : line;
 }

@@ -3,7 +3,8 @@
  * the content are never taken for its continuation.
  */
 import { closeSync, fstatSync } from 'node:fs';
-import { type Encoding, encodingOf, windowBytes } from './cut-records.js';
+import type { TextEncoding } from '@mendlog/core';
+import { fileEncodingOf, windowBytes } from './cut-records.js';
 import {
   type Fingerprint,
   holds,
@@ -49,7 +50,7 @@ export class LogFile {
   readonly #context: FileContext;
   #fd: number | undefined;
   #gzip: GzipReader | undefined;
-  #encoding: Encoding = 'utf8';
+  #encoding: TextEncoding = 'utf-8';
   #stamp = '';
   #grownMs: number;
   #endedMs = 0;
@@ -172,11 +173,13 @@ export class LogFile {
    * Reads a window of the content at an offset, which must not decrease between calls. Resolves to undefined if the
    * file is gone or unreadable.
    */
-  readWindow(offset: number): Promise<{ window: Buffer; encoding: Encoding } | undefined> {
+  readWindow(offset: number): Promise<{ window: Buffer; encoding: TextEncoding } | undefined> {
     return this.#read(async (fd) => {
       if (this.#gzip === undefined) {
         if (this.isGzip) this.#gzip = new GzipReader(fd);
-        this.#encoding = encodingOf((await this.#gzip?.read(0, SAMPLE_BYTES)) ?? readAt(fd, 0, SAMPLE_BYTES));
+        this.#encoding = fileEncodingOf(
+          (await this.#gzip?.read(0, SAMPLE_BYTES)) ?? readAt(fd, 0, SAMPLE_BYTES),
+        );
       }
       const length = Math.min(this.size - offset, windowBytes(this.#encoding));
       const window = (await this.#gzip?.read(offset, length)) ?? readAt(fd, offset, length);

@@ -2,7 +2,7 @@
  * Finds the end of a file's content. Some loggers reserve (preallocate) space, which reads as zeros, and fill it later.
  * The content ends before those zeros.
  */
-import { isUtf16Log } from '@mendlog/core';
+import { encodingOf } from '@mendlog/core';
 import { readAt, SAMPLE_BYTES } from './fingerprint.js';
 
 const ZEROS = Buffer.alloc(128 * 1024);
@@ -30,7 +30,7 @@ export function lengthWithoutZeros(bytes: Buffer): number {
  * Rounds the end of the content up to a whole code unit in UTF-16, where the last character may end with a zero byte.
  */
 export function characterEnd(head: Buffer, end: number, size: number): number {
-  return end % 2 === 1 && end < size && isUtf16Log(head) ? end + 1 : end;
+  return end % 2 === 1 && end < size && encodingOf(head) !== 'utf-8' ? end + 1 : end;
 }
 
 /** Returns the offset at which a file's content ends. Searches backward, and so reads all of its reserved space. */

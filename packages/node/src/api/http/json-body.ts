@@ -3,7 +3,7 @@
  * non-object values rather than guessing.
  *
  * A body with no media type, or with a client's default type (form data for curl, text for fetch), is treated
- * as JSON. A body that is unambiguously UTF-16 is decoded as such.
+ * as JSON. A body with the byte-order mark of UTF-16 is decoded as such.
  */
 import type { IncomingMessage } from 'node:http';
 import { MendlogError, textOf } from '@mendlog/core';

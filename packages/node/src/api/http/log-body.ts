@@ -1,7 +1,7 @@
 /** Reads a body of logs: decompresses it, and accounts for its memory and for the caller's rate limit. */
 import { isUtf8 } from 'node:buffer';
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { compressionOf, isUtf16Log, textOf } from '@mendlog/core';
+import { compressionOf, encodingOf } from '@mendlog/core';
 import type { CallContext } from '../calls/call-pipeline.js';
 import type { BodyAccount } from '../overload/body-budget.js';
 import { declaredEncoding, decompress, detectedEncoding, ENCODINGS_HINT } from './content-encodings.js';
@@ -57,17 +57,15 @@ export async function readLogBody(
   return body;
 }
 
-/** Converts UTF-16 to UTF-8 and drops a byte order mark and leading zeros. Throws UNSUPPORTED_MEDIA_TYPE. */
+/** Converts to UTF-8 as a byte-order mark says, and drops it and leading zeros. Throws UNSUPPORTED_MEDIA_TYPE. */
 export function asText(sent: Buffer): Buffer {
   const body = withoutHole(sent);
   const compression = compressionOf(body);
   if (compression !== undefined && !isUtf8(body))
     throw unsupported(`the body is compressed with ${compression}; ${ENCODINGS_HINT}`);
-  if (!isUtf16Log(body)) return body.subarray(body.toString('hex', 0, 3) === 'efbbbf' ? 3 : 0);
-  // After a byte order mark, an invalid character is damage rather than a sign of another encoding.
-  const marked = { fffe: 'utf-16le', feff: 'utf-16be' }[body.toString('hex', 0, 2)];
-  const text = marked === undefined ? textOf(body) : new TextDecoder(marked).decode(body);
-  return text === undefined ? body : Buffer.from(text);
+  const encoding = encodingOf(body);
+  if (encoding !== 'utf-8') return Buffer.from(new TextDecoder(encoding).decode(body));
+  return body.subarray(body.toString('hex', 0, 3) === 'efbbbf' ? 3 : 0);
 }
 
 /** Drops the leading zero bytes that log rotation by copytruncate leaves in place of the earlier lines. */

@@ -48,7 +48,6 @@ test('rest: a reverse scan returns the last record first, and `next` is the uppe
 test.each<[string, string, BufferEncoding]>([
   ['UTF-8 with a byte-order mark', '\ufeff', 'utf8'],
   ['UTF-16 with a byte-order mark', '\ufeff', 'utf16le'],
-  ['UTF-16', '', 'utf16le'],
 ])('rest: the text encoding of a body is detected (%s)', async (_, mark, encoding) => {
   using folder = temporaryFolder();
   await using node = await createNode({ id: 'n1', dataDir: folder.path, listen: '127.0.0.1:0' });

@@ -1,11 +1,12 @@
-// Decoding of command input: the result is the same for any chunk size, and errors say why input cannot be decoded.
+// Decoding of logs and exports: the result is the same for any chunk size, and errors say why input cannot be decoded.
 import { isUtf8 } from 'node:buffer';
+import { PassThrough } from 'node:stream';
 import { gzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
-import { decodedInput } from '../src/records/decoded-input.js';
+import { decodedInput } from '../../src/common/decoded-input.js';
 
 const TEXT = 'one\r\nzwö 🍵\r\n';
-const utf16 = (text: string) => Buffer.from(text, 'utf16le');
+const utf16 = (text: string) => Buffer.from(`\ufeff${text}`, 'utf16le');
 
 async function decode(bytes: Buffer, { size = bytes.length } = {}) {
   async function* input() {
@@ -21,8 +22,8 @@ test.each([
   ['UTF-8', Buffer.from(TEXT), TEXT],
   ['UTF-16LE', utf16(TEXT), TEXT],
   ['UTF-16BE', utf16(TEXT).swap16(), TEXT],
-  ['UTF-16LE with a BOM', utf16(`\ufeff${TEXT}`), `\ufeff${TEXT}`],
-  ['UTF-16BE with a BOM', utf16(`\ufeff${TEXT}`).swap16(), `\ufeff${TEXT}`],
+  ['UTF-8 with a byte-order mark', Buffer.from(`\ufeff${TEXT}`), TEXT],
+  ['UTF-16 that begins with an empty line', utf16('\nnext'), '\nnext'],
   ['gzip of UTF-16', gzipSync(utf16(TEXT)), TEXT],
   ['two gzip members', Buffer.concat([gzipSync(TEXT), gzipSync(TEXT)]), TEXT + TEXT],
   ['text that starts like bzip2', Buffer.from('BZh9 started\n'), 'BZh9 started\n'],
@@ -63,4 +64,16 @@ test('input: a short first line is passed on without waiting for more', async ()
   }
   const chunks = decodedInput(input(), () => {})[Symbol.asyncIterator]();
   expect(String((await chunks.next()).value)).toBe('a\n');
+});
+
+test.each([
+  ['read in part', Buffer.from(TEXT)],
+  ['refused', Buffer.from('28b52ffd0458', 'hex')],
+])('input: a stream is closed when it is %s', async (_, bytes) => {
+  const stream = new PassThrough();
+  stream.write(bytes);
+  const chunks = decodedInput(stream);
+  await chunks.next().catch(() => {});
+  await chunks.return();
+  await expect.poll(() => stream.destroyed).toBe(true);
 });

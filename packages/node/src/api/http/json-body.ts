@@ -8,8 +8,12 @@
 import type { IncomingMessage } from 'node:http';
 import { MendlogError, textOf } from '@mendlog/core';
 import { isObject } from '../../common/is-object.js';
-import { duplicateKeyOf, mayRepeatKey } from '../../common/json-duplicate-key.js';
-import { jsonSyntaxError, TYPED_CHARACTERS_MAX } from '../../common/json-syntax-error.js';
+import {
+  duplicateKeyOf,
+  jsonSyntaxError,
+  mayRepeatKey,
+  TYPED_CHARACTERS_MAX,
+} from '../../common/json-problems.js';
 import {
   arrivedBody,
   type BodyLimits,

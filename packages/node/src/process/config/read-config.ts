@@ -7,8 +7,7 @@
  */
 import { MendlogError, messageOf, similarName } from '@mendlog/core';
 import { isObject } from '../../common/is-object.js';
-import { duplicateKeyOf } from '../../common/json-duplicate-key.js';
-import { BACKSLASH, jsonSyntaxError } from '../../common/json-syntax-error.js';
+import { duplicateKeyOf, jsonSyntaxError } from '../../common/json-problems.js';
 import { checkPeers, peersFromText } from '../../common/peer-list.js';
 import { isPlatformVariable } from './platform-variables.js';
 import { type Config, isSettingKey, SETTING_KEYS, type SettingKey, settingOf } from './setting-keys.js';
@@ -16,6 +15,7 @@ import { type Config, isSettingKey, SETTING_KEYS, type SettingKey, settingOf } f
 /** Validated values by key. */
 export type Source = ReadonlyMap<SettingKey, unknown>;
 
+const BACKSLASH = 'a backslash in a string must be doubled: \\\\';
 const PREFIX = 'MENDLOG_';
 /**
  * Variables that are not settings. The secret never goes in a configuration file, MENDLOG_CLUSTER is for
@@ -52,12 +52,13 @@ export function variableOf(key: SettingKey): string {
 }
 
 /** Parses a configuration file. `name` is used in error messages. Throws BAD_CONFIG. */
-export function settingsOfFile(text: string, name: string): Source {
+export function settingsOfFile(saved: string, name: string): Source {
+  // Some editors add a byte-order mark.
+  const text = saved.replace(/^\ufeff/, '');
   if (text.trim() === '') throw new MendlogError('BAD_CONFIG', `${name} is empty: write {} for no settings`);
   let content: unknown;
   try {
-    // Some editors add a byte-order mark.
-    content = JSON.parse(text.replace(/^\ufeff/, ''));
+    content = JSON.parse(text);
   } catch (cause) {
     const reason = jsonSyntaxError(text) ?? messageOf(cause).replaceAll('\n', ' ');
     throw new MendlogError('BAD_CONFIG', `${name} is not JSON: ${reason}`, { cause });

@@ -91,7 +91,7 @@ test('rest: an invalid query parameter gets a specific message', async () => {
   expect(await responseTo('/api/keys/p/k', { method: 'DELETE', body: '{}' })).toBe('200 undefined');
   const quoted = { method: 'POST', body: "'{partitionId:p}'" };
   expect(await responseTo('/api/write', quoted)).toBe(
-    '400 the body is not JSON: line 1: strings must use straight double quotes: "like this"',
+    "400 the body is not JSON: line 1, column 1: invalid symbol at '",
   );
   expect(await responseTo('/')).toBe('404 unknown path /: see /openapi.json');
   expect(await responseTo('/api/partitions/p', { method: 'PUT' })).toBe(

@@ -3,8 +3,7 @@ import { readFileSync } from 'node:fs';
 import { nearestName } from '@mendlog/core';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { duplicateKeyOf } from '../../../src/common/json-duplicate-key.js';
-import { jsonSyntaxError } from '../../../src/common/json-syntax-error.js';
+import { duplicateKeyOf, jsonSyntaxError } from '../../../src/common/json-problems.js';
 import { withDefaults } from '../../../src/common/with-defaults.js';
 import {
   mergeSettings,
@@ -298,16 +297,20 @@ describe('config', () => {
   });
 
   test.each([
-    ['{\n  "id": "n1",\n}', 'line 3: trailing comma before }'],
-    ['{\n  // of node 1\n  "id": "n1"}', 'line 2: JSON has no comments'],
-    ['{“id”: “n1”}', 'line 1: strings must use straight double quotes: "like this"'],
-    ["{'id': 'n1'}", 'line 1: strings must use straight double quotes: "like this"'],
-    ['{id: "n1"}', 'line 1: keys must use double quotes: "like this"'],
-    ['{"id": "n1"\n"dataDir": "d"}', 'line 2: a comma or a colon is missing before "dataDir"'],
-    [String.raw`{"dataDir": "C:\data"}`, String.raw`line 1: a backslash in a string must be doubled: \\`],
-    [String.raw`{"dataDir": "C:\users"}`, String.raw`line 1: a backslash in a string must be doubled: \\`],
-    ['{"id": "n1\n"}', 'line 1: unterminated string'],
-    ['{"ports": {"base": 08080}}', 'line 1: unexpected token at "08080}}"'],
+    ['{\n  "id": "n1",\n}', 'line 3, column 1: property name expected at }'],
+    ['{\n  // of node 1\n  "id": "n1"}', 'line 2, column 3: invalid comment token at // of node 1'],
+    ['{“id”: “n1”}', 'line 1, column 2: invalid symbol at “id”'],
+    ["{'id': 'n1'}", "line 1, column 2: invalid symbol at 'id'"],
+    ['{id: "n1"}', 'line 1, column 2: invalid symbol at id'],
+    ['{"id": "n1"\n"dataDir": "d"}', 'line 2, column 1: comma expected at "dataDir"'],
+    [
+      String.raw`{"dataDir": "C:\data"}`,
+      String.raw`line 1, column 13: invalid escape character at "C:\data"`,
+    ],
+    [String.raw`{"dataDir": "C:\users"}`, String.raw`line 1, column 13: invalid unicode at "C:\users"`],
+    ['{"id": "n1\n"}', 'line 1, column 8: unexpected end of string at "n1'],
+    ['{"ports": {"base": 08080}}', 'line 1, column 21: comma expected at 8080'],
+    ['\ufeff{"id": ', 'line 1, column 8: value expected at the end'],
   ])('config: a JSON syntax error is reported with line and cause (%j)', (text, why) => {
     expect(thrownBy(() => settingsOfFile(text, 'f'))).toEqual(badConfig(`f is not JSON: ${why}`));
   });
@@ -326,9 +329,10 @@ describe('config', () => {
     );
   });
 
-  test('config: JSON that is truncated or too deeply nested gets no diagnosis, and no exception', () => {
-    expect(jsonSyntaxError('{"id": ')).toBeUndefined();
+  test('config: JSON that is too deeply nested gets no diagnosis, and no exception', () => {
     expect(jsonSyntaxError(`${'['.repeat(99_000)}x`)).toBeUndefined();
+    const deep = `{"id": ${'['.repeat(40_000)}${']'.repeat(40_000)}}`;
+    expect(duplicateKeyOf(deep)).toBeUndefined();
   });
 
   test('config: quotes and newlines around the value of a variable are ignored', () => {

@@ -55,6 +55,9 @@ importers:
       lmdb:
         specifier: 3.5.9
         version: 3.5.9
+      lru-cache:
+        specifier: ^11.6.10
+        version: 11.6.10
       msgpackr:
         specifier: ^2.1.3
         version: 2.1.3
@@ -341,6 +344,10 @@ importers:
         version: 8.3.8(@types/node@20.19.43)(jiti@2.7.0)(yaml@2.9.1)
 
   packages/core:
+    dependencies:
+      lru-cache:
+        specifier: ^11.6.10
+        version: 11.6.10
     devDependencies:
       blake3-wasm:
         specifier: 'catalog:'
@@ -2989,8 +2996,8 @@ packages:
   lru-cache@10.4.3:
     resolution: {integrity: sha512-JNAzZcXrCt42VGLuYz0zfAzDfAvJWW6AfYlDBQyDV5DClI2m5sAmK+OIO7s59XfsRsWHp02jAJrRadPRGTt6SQ==}
 
-  lru-cache@11.6.2:
-    resolution: {integrity: sha512-dc+TJW5SVJQK/tHLKO5WjtqdXQi0VJkBrBHAqC14pcPGlVO1XT5XXv7YhXJfJD+vz6ZLtALz4DHgoj7CfSkLBw==}
+  lru-cache@11.6.10:
+    resolution: {integrity: sha512-X5mi77Pfkcq9iAZ1WPp6kjbe/lJfIue/Fivth9lw06CXMLVcFfN9Y8lgTOcVaiV/V7GcfVg9qyqrXXIVxMy/5Q==}
     engines: {node: 20 || >=22}
 
   magic-string@0.30.21:
@@ -3931,7 +3938,7 @@ snapshots:
       '@loaderkit/resolve': 1.0.6
       cjs-module-lexer: 1.4.3
       fflate: 0.8.4
-      lru-cache: 11.6.2
+      lru-cache: 11.6.10
       semver: 7.7.4
       typescript: 5.6.1-rc
       validate-npm-package-name: 5.0.1
@@ -5914,7 +5921,7 @@ snapshots:
 
   lru-cache@10.4.3: {}
 
-  lru-cache@11.6.2: {}
+  lru-cache@11.6.10: {}
 
   magic-string@0.30.21:
     dependencies:
@@ -6162,7 +6169,7 @@ snapshots:
 
   path-scurry@2.0.2:
     dependencies:
-      lru-cache: 11.6.2
+      lru-cache: 11.6.10
       minipass: 7.1.3
 
   path-to-regexp@8.4.2: {}

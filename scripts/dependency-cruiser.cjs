@@ -102,13 +102,13 @@ const EXTENSION_LIBRARY = [
   '/quorum/(group-writer|hedged-calls|key-register|request-coalescer|reroute|route-writes|shared-calls)\\.ts$',
 ];
 
-const words = { npm, 'node:*': '^node:|^[a-z0-9_/]+$' };
+const words = { npm, 'pure libraries': 'node_modules/lru-cache/', 'node:*': '^node:|^[a-z0-9_/]+$' };
 
 module.exports = {
   forbidden: [
     { name: 'no-cycle', severity: 'error', from: {}, to: { circular: true } },
     { name: 'resolvable', severity: 'error', from: {}, to: { couldNotResolve: true } },
-    mayImport('core', []),
+    mayImport('core', ['pure libraries']),
     mayImport('merkle', ['core', 'node:*']),
     mayImport('query', ['core', 'merkle', 'node:*']),
     mayImport('transport', ['core', 'npm', 'node:*']),

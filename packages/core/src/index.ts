@@ -12,7 +12,7 @@ export { forEachConcurrently } from './common/for-each-concurrently.js';
 export { isForeignFile } from './common/foreign-files.js';
 export { LatencyHistogram, type LatencySummary } from './common/latency-histogram.js';
 export { LIMITS } from './common/limits.js';
-export { LruCache } from './common/lru-cache.js';
+export { type LruCache, lruCache } from './common/lru-cache.js';
 export { adviceForName, nearestName, similarName } from './common/nearest-name.js';
 export { encodingOf, type TextEncoding, textOf } from './common/read-text.js';
 export { RELEASE_VERSION } from './common/release-version.js';

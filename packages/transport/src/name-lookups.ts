@@ -6,7 +6,9 @@
  *   - Names whose last lookup timed out take turns, which leaves a thread for the others.
  *   - If a lookup fails or is slow, the last good addresses are used.
  */
+
 import type { LookupAddress } from 'node:dns';
+import { lruCache } from '@mendlog/core';
 import type { Runtime } from './runtime.js';
 
 export interface Resolution {
@@ -34,8 +36,7 @@ const TIMED_OUT_MS = 1000;
 export class NameLookups {
   readonly #runtime: Runtime;
   readonly #lookUp: (hostname: string) => Promise<readonly LookupAddress[]>;
-  /** The cached host names, least recently used first. */
-  readonly #names = new Map<string, Name>();
+  readonly #names = lruCache<string, Name>(NAMES_MAX);
   #lastTurn = Promise.resolve();
 
   constructor(runtime: Runtime, lookUp: (hostname: string) => Promise<readonly LookupAddress[]>) {
@@ -67,10 +68,7 @@ export class NameLookups {
 
   #nameOf(hostname: string): Name {
     const name = this.#names.get(hostname) ?? { addresses: [], hasTimedOut: false, waiters: undefined };
-    this.#names.delete(hostname);
     this.#names.set(hostname, name);
-    const [oldest = ''] = this.#names.keys();
-    if (this.#names.size > NAMES_MAX) this.#names.delete(oldest);
     return name;
   }
 

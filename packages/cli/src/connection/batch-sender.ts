@@ -1,6 +1,6 @@
 /** Appends a batch as a whole, so that its records stay in order however often it has to be sent. */
 import type { NodePool } from '@mendlog/client/internal';
-import { draftsOfAttempt, encodeDrafts, MendlogError, newAppendDrafts } from '@mendlog/core';
+import { draftsOfAttempt, encodeDrafts, lruCache, MendlogError, newAppendDrafts } from '@mendlog/core';
 import type { WriteLevel } from '@mendlog/core/quorum';
 
 /** Sends one attempt of a batch. All attempts carry the same idempotency keys, so only one copy of a record remains. */
@@ -15,7 +15,7 @@ export class BatchSender {
    * The last counter written to each partition. The next batch asks for higher counters, which keeps batches in order
    * at consistency levels below a majority.
    */
-  readonly #floors = new Map<string, number>();
+  readonly #floors = lruCache<string, number>(FLOORS_MAX);
 
   constructor(pool: NodePool, consistency: WriteLevel | undefined) {
     this.#pool = pool;
@@ -35,14 +35,8 @@ export class BatchSender {
         if (refusal !== undefined) throw MendlogError.fromShape(refusal[1]);
         if (first === undefined)
           throw new MendlogError('INTERNAL', 'the response has no result for this write');
-        this.#setFloor(partition, first + drafts.length - 1);
+        this.#floors.set(partition, first + drafts.length - 1);
       });
     };
-  }
-
-  #setFloor(partition: string, floor: number): void {
-    this.#floors.delete(partition);
-    const [oldest = partition] = this.#floors.set(partition, floor).keys();
-    if (this.#floors.size > FLOORS_MAX) this.#floors.delete(oldest);
   }
 }

@@ -3,14 +3,14 @@
  * an entry is never stale. The least recently used entry is evicted.
  */
 
-import { LruCache, type TimeWindow } from '@mendlog/core';
+import { type LruCache, lruCache, type TimeWindow } from '@mendlog/core';
 import { ALL_TIME } from './collector.js';
 
 export class EventTimeCache {
   readonly #entries: LruCache<string, TimeWindow>;
 
   constructor(entriesMax: number) {
-    this.#entries = new LruCache(entriesMax);
+    this.#entries = lruCache(entriesMax);
   }
 
   /**
@@ -24,7 +24,7 @@ export class EventTimeCache {
   set(digest: Uint8Array, times: TimeWindow, zone = ''): void {
     // Do not cache an unbounded window: it would keep a later search from finding the real bounds.
     if (times.fromMs <= ALL_TIME.fromMs && times.toMs >= ALL_TIME.toMs) return;
-    this.#entries.set(textOf(digest) + zone, times, 1);
+    this.#entries.set(textOf(digest) + zone, times);
   }
 }
 

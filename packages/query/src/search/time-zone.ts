@@ -1,6 +1,6 @@
 /** Time zones as tables of offsets, which the matcher can use without a zone database of its own. */
 
-import { LruCache, MendlogError, type TimeWindow } from '@mendlog/core';
+import { lruCache, MendlogError, type TimeWindow } from '@mendlog/core';
 
 export interface TimeZone {
   readonly name: string;
@@ -20,14 +20,14 @@ const FIXED = /^(?:[+-](?:0\d|1[01]):[0-5]\d|\+1[23]:[0-5]\d|\+14:00|-12:00)$/;
  */
 const NAMED = /^(?:UTC|GMT|[a-z]{2,12}(?:\/[\w+-]{1,20}){1,2})$/i;
 
-const zones = /* @__PURE__ */ new LruCache<string, TimeZone>(1024);
+const zones = /* @__PURE__ */ lruCache<string, TimeZone>(1024);
 
 /** Returns the zone for a name or a fixed offset, by default UTC. Throws BAD_REQUEST for an unknown zone. */
 export function timeZoneNamed(name?: string): TimeZone {
   if (name === undefined) return { name: 'UTC', changes: [] };
   if (name === 'UTC' || FIXED.test(name)) return { name, changes: [0, offsetIn(name)] };
   const zone = zones.get(name) ?? { name, changes: changesOf(name) };
-  zones.set(name, zone, 1);
+  zones.set(name, zone);
   return zone;
 }
 

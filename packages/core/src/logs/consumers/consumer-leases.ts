@@ -6,7 +6,7 @@
  * and make two processes overlap, which repeats records and skips none.
  */
 import { LIMITS } from '../../common/limits.js';
-import { LruCache } from '../../common/lru-cache.js';
+import { lruCache } from '../../common/lru-cache.js';
 
 /** The default duration of a consumer's lease, and also the minimum. */
 export const CONSUMER_LEASE_MS = 3000;
@@ -25,13 +25,13 @@ interface Lease {
 }
 
 export class ConsumerLeases {
-  readonly #watched = new LruCache<string, Lease>(LIMITS.consumersMax);
-  readonly #renewedMs = new LruCache<string, number>(LIMITS.consumersMax);
+  readonly #watched = lruCache<string, Lease>(LIMITS.consumersMax);
+  readonly #renewedMs = lruCache<string, number>(LIMITS.consumersMax);
 
   /** Renews a consumer's lease, because its owner has called this coordinator. */
   renew(consumer: string, nowMs: number): void {
     this.#watched.delete(consumer);
-    this.#renewedMs.set(consumer, nowMs, 1);
+    this.#renewedMs.set(consumer, nowMs);
   }
 
   /**
@@ -42,7 +42,7 @@ export class ConsumerLeases {
     const known = this.#watched.get(consumer);
     const isKnown = known?.version === version && nowMs - known.watchedMs < CONSUMER_LEASE_MS;
     const sinceMs = isKnown ? known.sinceMs : nowMs;
-    this.#watched.set(consumer, { version, sinceMs, watchedMs: nowMs }, 1);
+    this.#watched.set(consumer, { version, sinceMs, watchedMs: nowMs });
     return nowMs - sinceMs >= (this.#renewedMs.get(consumer) === undefined ? leaseMs - FAILOVER_MS : leaseMs);
   }
 

@@ -12,7 +12,7 @@
  * state 8. When that owner has released the lease as state 9, C votes for B.
  */
 import { LIMITS } from '../../common/limits.js';
-import { LruCache } from '../../common/lru-cache.js';
+import { lruCache } from '../../common/lru-cache.js';
 import { CONSUMER_LEASE_MS } from './consumer-leases.js';
 
 export interface LeaseVoteRequest {
@@ -30,7 +30,7 @@ export interface LeaseVoteRequest {
 export type LeaseVote = 'yes' | 'no' | 'veto';
 
 export class LeaseVotes {
-  readonly #cast = new LruCache<string, LeaseVoteRequest & { readonly untilMs: number }>(LIMITS.consumersMax);
+  readonly #cast = lruCache<string, LeaseVoteRequest & { readonly untilMs: number }>(LIMITS.consumersMax);
 
   /** Returns whether this replica votes for the coordinator. */
   vote(request: LeaseVoteRequest, nowMs: number): boolean {
@@ -38,7 +38,7 @@ export class LeaseVotes {
     // A repeated request does not prolong a vote, or a tie between two coordinators would last for ever.
     if (last !== undefined && nowMs < last.untilMs && request.counter <= last.counter)
       return last.coordinator === request.coordinator;
-    this.#cast.set(request.consumer, { ...request, untilMs: nowMs + CONSUMER_LEASE_MS }, 1);
+    this.#cast.set(request.consumer, { ...request, untilMs: nowMs + CONSUMER_LEASE_MS });
     return true;
   }
 }

@@ -5,24 +5,20 @@
  * centuries.
  */
 import { LIMITS } from '../../common/limits.js';
+import { lruCache } from '../../common/lru-cache.js';
 
 const PARTITIONS_MAX = 65_536;
 
 export class CounterAdvanceLimit {
-  /** When each partition's budget is full again, least recently used first. */
-  readonly #fullAtMs = new Map<string, number>();
+  /** When each partition's budget is full again. */
+  readonly #fullAtMs = lruCache<string, number>(PARTITIONS_MAX);
 
   /** Charges a counter jump to the partition's budget. Returns false, and charges nothing, if the budget is too low. */
   spend(partition: string, jump: number, nowMs: number): boolean {
     const perMs = LIMITS.tokenFloorJumpPerSecondMax / 1000;
     const fullAtMs = Math.max(nowMs, this.#fullAtMs.get(partition) ?? nowMs) + jump / perMs;
     if (fullAtMs > nowMs + LIMITS.tokenFloorJumpMax / perMs) return false;
-    this.#fullAtMs.delete(partition);
     this.#fullAtMs.set(partition, fullAtMs);
-    for (const [oldest, atMs] of this.#fullAtMs) {
-      if (atMs > nowMs && this.#fullAtMs.size <= PARTITIONS_MAX) break;
-      this.#fullAtMs.delete(oldest);
-    }
     return true;
   }
 }

@@ -3,7 +3,7 @@
  * until its budget refills. A large request is accepted, and later requests wait longer to compensate.
  */
 
-import { MendlogError } from '@mendlog/core';
+import { lruCache, MendlogError } from '@mendlog/core';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import type { LimitOptions } from '../../settings/server-settings.js';
 
@@ -29,8 +29,7 @@ export class RateLimiter {
   readonly #requestsPerSecond: number;
   readonly #bytesPerSecond: number;
   readonly #nowMs: () => number;
-  /** Each caller's usage, ordered from least to most recently used. */
-  readonly #usageByKey = new Map<string, Usage>();
+  readonly #usageByKey = lruCache<string, Usage>(KEYS_MAX);
 
   constructor({ requestsPerSecond, bytesPerSecond, nowMs = () => systemRuntime.now() }: RateLimiterOptions) {
     this.#requestsPerSecond = requestsPerSecond || Number.POSITIVE_INFINITY;
@@ -60,12 +59,7 @@ export class RateLimiter {
 
   #usageOf(key: string, nowMs: number): Usage {
     const usage = this.#usageByKey.get(key) ?? { requests: 0, bytes: 0, atMs: nowMs };
-    this.#usageByKey.delete(key);
     this.#usageByKey.set(key, usage);
-    if (this.#usageByKey.size > KEYS_MAX) {
-      const [oldest] = this.#usageByKey.keys();
-      if (oldest !== undefined) this.#usageByKey.delete(oldest);
-    }
     const refilled = (nowMs - usage.atMs) / 1000;
     usage.requests = Math.max(0, usage.requests - refilled);
     usage.bytes = Math.max(0, usage.bytes - refilled);

@@ -4,7 +4,7 @@
  * another node has acted as the consumers' coordinator since it was read.
  */
 
-import { LIMITS, LruCache } from '@mendlog/core';
+import { LIMITS, lruCache } from '@mendlog/core';
 import type { ConsumerLeases } from '@mendlog/core/logs';
 import type { RequestCaller } from '../../protocol/request-caller.js';
 import type { Uses } from '../../replica/extension-host.js';
@@ -34,16 +34,14 @@ const DROP_KEPT_MS = 10_000;
 
 export class LeasePolls {
   readonly #parts: LeasePollsParts;
-  readonly #cache = new LruCache<string, Cached>(LIMITS.consumersMax);
-  readonly #drops = new LruCache<string, { readonly to: number; readonly untilMs: number }>(
-    LIMITS.consumersMax,
-  );
+  readonly #cache = lruCache<string, Cached>(LIMITS.consumersMax);
+  readonly #drops = lruCache<string, { readonly to: number; readonly untilMs: number }>(LIMITS.consumersMax);
 
   constructor(parts: LeasePollsParts) {
     this.#parts = parts;
     parts.catalog.onCommitted((partition) => {
       const to = parts.catalog.entry(partition)?.floor ?? 0;
-      if (to > 0) this.#drops.set(partition, { to, untilMs: parts.runtime.now() + DROP_KEPT_MS }, 1);
+      if (to > 0) this.#drops.set(partition, { to, untilMs: parts.runtime.now() + DROP_KEPT_MS });
     });
   }
 
@@ -102,7 +100,7 @@ export class LeasePolls {
     let entry = this.#cache.get(id);
     if (entry === undefined) {
       entry = { id, readMs: Number.NEGATIVE_INFINITY };
-      this.#cache.set(id, entry, 1);
+      this.#cache.set(id, entry);
     }
     return entry;
   }

@@ -1,13 +1,13 @@
 /** The entry point of the thread that scans column blocks. */
 import { parentPort } from 'node:worker_threads';
-import { LIMITS, LruCache } from '@mendlog/core';
+import { LIMITS, lruCache } from '@mendlog/core';
 import { ALL_RECORDS, prepareSearch, scanColumns } from '@mendlog/query';
 import { loadMatcher } from '@mendlog/query/matcher';
 import { ThreadCalls } from '@mendlog/transport/threads';
 import type { ScanJob, ScanResult } from './scan-helper.js';
 
 const matcher = loadMatcher();
-const prepared = new LruCache<string, ReturnType<typeof prepareSearch>>(LIMITS.searchesMax);
+const prepared = lruCache<string, ReturnType<typeof prepareSearch>>(LIMITS.searchesMax);
 
 function start(): void {
   matcher.compile(ALL_RECORDS);
@@ -17,7 +17,7 @@ function scan({ definition, blocks }: ScanJob): ScanResult {
   const { partition, query, detection, goal } = definition;
   const key = JSON.stringify([partition, query, detection, goal.kind === 'count' && goal.by]);
   const searchFor = prepared.get(key) ?? prepareSearch(matcher, definition);
-  prepared.set(key, searchFor, 1);
+  prepared.set(key, searchFor);
   const search = searchFor(goal);
   for (const steps = scanColumns(search, blocks); ; ) {
     const step = steps.next();

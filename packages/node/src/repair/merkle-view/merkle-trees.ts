@@ -8,6 +8,7 @@ import {
   type DigestKernel,
   digestSegmentsPerLeaf,
   KEY_BYTES,
+  lruCache,
   type MerkleOptions,
   ROW_BYTES,
   type Store,
@@ -36,8 +37,7 @@ export class MerkleTrees {
   readonly #store: Store;
   readonly #kernel: DigestKernel;
   readonly #secret: Uint8Array;
-  /** An LRU cache: the first entry is evicted next. */
-  readonly #cache = new Map<string, CachedTree>();
+  readonly #cache = lruCache<string, CachedTree>(CACHED_TREES_MAX);
 
   constructor(parts: { store: Store; kernel: DigestKernel; secret: Uint8Array; options: MerkleOptions }) {
     this.options = parts.options;
@@ -59,16 +59,10 @@ export class MerkleTrees {
     const segmentsPerLeaf = digestSegmentsPerLeaf(this.options, Math.max(reach, summary.head));
     const shape = { leafCount: 2 ** this.options.depth, recordCount: summary.records };
     const known = this.#cache.get(partition);
-    if (known?.segmentsPerLeaf === segmentsPerLeaf && Buffer.compare(known.rootRow, summary.root) === 0) {
-      this.#cache.delete(partition);
-      this.#cache.set(partition, known);
+    if (known?.segmentsPerLeaf === segmentsPerLeaf && Buffer.compare(known.rootRow, summary.root) === 0)
       return { ...shape, rootHash: known.rootHash, cached: true };
-    }
     const rootHash = this.#hash(partition, summary.head, segmentsPerLeaf);
-    this.#cache.delete(partition);
     this.#cache.set(partition, { rootRow: summary.root, segmentsPerLeaf, rootHash });
-    const oldest = this.#cache.keys().next();
-    if (this.#cache.size > CACHED_TREES_MAX && !oldest.done) this.#cache.delete(oldest.value);
     return { ...shape, rootHash, cached: false };
   }
 

@@ -1,7 +1,7 @@
 /** Reads, verifies, decodes and caches stored blocks. */
 
 import { crc32 } from 'node:zlib';
-import { type ColumnParts, codeOf, LruCache, MendlogError } from '@mendlog/core';
+import { type ColumnParts, codeOf, type LruCache, lruCache, MendlogError } from '@mendlog/core';
 import {
   type BlockContents,
   type BlockEncoding,
@@ -67,11 +67,11 @@ export class BlockReader {
   constructor(files: Files, cacheBytes: number, unwritten: (id: number) => EncodedBlock | undefined) {
     this.#unwritten = unwritten;
     this.#files = files;
-    this.#decoded = new LruCache(cacheBytes);
-    this.#opened = new LruCache(cacheBytes);
-    this.#records = new LruCache(SINGLE_RECORDS_SHARE * cacheBytes);
-    this.#heads = new LruCache(cacheBytes);
-    this.#filters = new LruCache(2 * cacheBytes);
+    this.#decoded = lruCache(cacheBytes);
+    this.#opened = lruCache(cacheBytes);
+    this.#records = lruCache(SINGLE_RECORDS_SHARE * cacheBytes);
+    this.#heads = lruCache(cacheBytes);
+    this.#filters = lruCache(2 * cacheBytes);
   }
 
   contents(owner: BlockOwner, block: Readonly<Block>, access: Access): BlockContents {
@@ -94,7 +94,7 @@ export class BlockReader {
   uncached(owner: BlockOwner, { block, place }: Located, known: KnownRecord): Uint8Array | undefined {
     const { id, stored } = block;
     if (stored === undefined || this.#decoded.has(id) || this.#opened.has(id)) return undefined;
-    if (this.#opened.evictedBy(openedBytesOf(block)) === undefined) return undefined;
+    if (hasRoom(this.#opened, openedBytesOf(block))) return undefined;
     if (++this.#misses % POINT_READS_MAX === 0) return undefined;
     return encodingOf(block).readKnown?.(this.#sourceOf(owner, block), place, known);
   }
@@ -179,11 +179,12 @@ export class BlockReader {
         if (kept !== undefined) return kept;
         if (isHot()) return this.contents(owner, block, 'scan').frame(place);
         const frame = opened.frame(place);
-        if (summary && frame) this.#records.set(firstKey + place, frame, frame.length + ENTRY_BYTES / 2);
+        if (summary && frame)
+          this.#records.set(firstKey + place, frame, { size: frame.length + ENTRY_BYTES / 2 });
         return frame;
       },
     };
-    this.#opened.set(block.id, contents, openedBytesOf(block));
+    this.#opened.set(block.id, contents, { size: openedBytesOf(block) });
     return contents;
   }
 
@@ -196,7 +197,8 @@ export class BlockReader {
     let [reads, countedFrom] = [0, this.#lookups];
     return () => {
       if (++reads < POINT_READS_MAX || block.records <= POINT_READS_MAX) return false;
-      const evicted = this.#decoded.evictedBy(decodedBytesOf(block));
+      if (hasRoom(this.#decoded, decodedBytesOf(block))) return true;
+      const [evicted] = this.#decoded.rvalues();
       if (evicted === undefined || evicted.usedAt < countedFrom) return true;
       [reads, countedFrom] = [0, this.#lookups];
       return false;
@@ -206,7 +208,7 @@ export class BlockReader {
   #decode(owner: BlockOwner, block: Readonly<Block>): BlockContents {
     const contents = decodeBlock(block, this.#sourceOf(owner, block));
     this.#opened.delete(block.id);
-    this.#decoded.set(block.id, { contents, usedAt: this.#lookups }, decodedBytesOf(block));
+    this.#decoded.set(block.id, { contents, usedAt: this.#lookups }, { size: decodedBytesOf(block) });
     return contents;
   }
 
@@ -225,6 +227,10 @@ export class BlockReader {
       ? (contents.get(block.id)?.slice(start, start + length) ?? NO_BYTES)
       : plainView(this.#files.read(segmentName(file), offset + start, length));
   }
+}
+
+function hasRoom(cache: { calculatedSize: number; maxSize: number }, bytes: number): boolean {
+  return cache.calculatedSize + bytes <= cache.maxSize;
 }
 
 function openedBytesOf(block: Readonly<Block>): number {
@@ -274,7 +280,7 @@ function keepIfIntact(
   checksum: number | undefined,
 ): Uint8Array | undefined {
   if (checksumOf([bytes]) !== checksum) return undefined;
-  cache.set(id, new Uint8Array(bytes), bytes.length + ENTRY_BYTES / 2);
+  cache.set(id, new Uint8Array(bytes), { size: bytes.length + ENTRY_BYTES / 2 });
   return bytes;
 }
 

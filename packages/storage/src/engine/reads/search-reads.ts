@@ -8,7 +8,8 @@ import {
   type DetectedTimes,
   type IndexRange,
   isSameRow,
-  LruCache,
+  type LruCache,
+  lruCache,
   MendlogError,
   packItems,
   type RequiredTokens,
@@ -59,7 +60,7 @@ export class SearchReads {
   readonly #listings: LruCache<string, { readonly digest: Uint8Array; readonly listing: Listing }>;
 
   constructor(cacheBytes: number) {
-    this.#listings = new LruCache(cacheBytes);
+    this.#listings = lruCache(cacheBytes);
   }
 
   ranges(
@@ -78,11 +79,11 @@ export class SearchReads {
     const whole = isTrimming ? undefined : wholeStretch(partition, wanted, rowCount(held));
     const listing = listingOf(partition, whole === undefined ? stretchesOf(partition, wanted) : [whole]);
     if (level === 1 && listing.ranges.reduce((sum, { records }) => sum + records, 0) === rowCount(held)) {
-      this.#listings.set(
-        name,
-        { digest: held, listing },
-        listing.ranges.reduce((sum, { blocks }) => sum + LISTED_BYTES * blocks.length, LISTED_BYTES),
+      const size = listing.ranges.reduce(
+        (sum, { blocks }) => sum + LISTED_BYTES * blocks.length,
+        LISTED_BYTES,
       );
+      this.#listings.set(name, { digest: held, listing }, { size });
       partition.listedSpans.add(index);
     }
     return withTokens(listing, tokens);

@@ -1,6 +1,6 @@
 /** Remembers which partitions have a match of a filter, so that most queries need no search for their warnings. */
 
-import { LruCache, type TimeWindow } from '@mendlog/core';
+import { lruCache, type TimeWindow } from '@mendlog/core';
 
 /** Describes one search of one partition, whose result is cached. */
 export interface Searched {
@@ -22,7 +22,7 @@ const AGE_MS_MAX = 60_000;
 const GROWTH_MAX = 0.001;
 
 export class Findings {
-  readonly #known = new LruCache<string, Searched & { hasMatch: boolean; atMs: number }>(BYTES_MAX);
+  readonly #known = lruCache<string, Searched & { hasMatch: boolean; atMs: number }>(BYTES_MAX);
   readonly #clock: { now(): number };
 
   constructor(clock: { now(): number }) {
@@ -40,7 +40,11 @@ export class Findings {
 
   set(searched: Searched, hasMatch: boolean): void {
     const { key } = searched;
-    this.#known.set(key, { ...searched, hasMatch, atMs: this.#clock.now() }, ENTRY_BYTES + key.length);
+    this.#known.set(
+      key,
+      { ...searched, hasMatch, atMs: this.#clock.now() },
+      { size: ENTRY_BYTES + key.length },
+    );
   }
 }
 

@@ -102,7 +102,11 @@ const EXTENSION_LIBRARY = [
   '/quorum/(group-writer|hedged-calls|key-register|request-coalescer|reroute|route-writes|shared-calls)\\.ts$',
 ];
 
-const words = { npm, 'pure libraries': 'node_modules/lru-cache/', 'node:*': '^node:|^[a-z0-9_/]+$' };
+const words = {
+  npm,
+  'pure libraries': 'node_modules/(fastest-levenshtein|lru-cache)/',
+  'node:*': '^node:|^[a-z0-9_/]+$',
+};
 
 module.exports = {
   forbidden: [

@@ -1,17 +1,11 @@
 /** "Did you mean" suggestions: finds the known name with the smallest Levenshtein distance. */
+import { closest, distance } from 'fastest-levenshtein';
 
 /** Returns the known name nearest to `name`, ignoring case. The first name wins a tie. Throws if `known` is empty. */
 export function nearestName(name: string, known: readonly string[]): string {
-  const [first, ...others] = known;
-  if (first === undefined) throw new TypeError('known is empty: pass at least one name');
-  let nearest = first;
-  let least = distance(name, first);
-  for (const other of others) {
-    const edits = distance(name, other);
-    if (edits >= least) continue;
-    least = edits;
-    nearest = other;
-  }
+  const names = known.map(comparable);
+  const nearest = known[names.indexOf(closest(comparable(name), names))];
+  if (nearest === undefined) throw new TypeError('known is empty: pass at least one name');
   return nearest;
 }
 
@@ -32,7 +26,7 @@ export function adviceForName(name: string, known: readonly string[], prefix = '
 function areSimilar(a: string, b: string): boolean {
   const [short, long] = a.length < b.length ? [a, b] : [b, a];
   if (short.length >= 4 && long.includes(short)) return true;
-  const edits = distance(a, b);
+  const edits = distance(comparable(a), comparable(b));
   // Two swapped letters are two edits.
   if (edits === 2 && [...a].sort().join() === [...b].sort().join()) return true;
   return edits < long.length && edits <= Math.min(3, Math.ceil(long.length / 5));
@@ -41,17 +35,6 @@ function areSimilar(a: string, b: string): boolean {
 /** Input may be arbitrarily long, so only this many characters are compared. */
 const CHARACTERS_MAX = 100;
 
-function distance(one: string, other: string): number {
-  const a = one.slice(0, CHARACTERS_MAX).toLowerCase();
-  const b = other.slice(0, CHARACTERS_MAX).toLowerCase();
-  let before = Array.from({ length: b.length + 1 }, (_, j) => j);
-  for (let i = 1; i <= a.length; i++) {
-    const row = [i];
-    for (let j = 1; j <= b.length; j++) {
-      const replaced = (before[j - 1] ?? 0) + (a[i - 1] === b[j - 1] ? 0 : 1);
-      row.push(Math.min(replaced, (before[j] ?? 0) + 1, (row[j - 1] ?? 0) + 1));
-    }
-    before = row;
-  }
-  return before[b.length] ?? 0;
+function comparable(name: string): string {
+  return name.slice(0, CHARACTERS_MAX).toLowerCase();
 }

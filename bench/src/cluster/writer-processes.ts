@@ -5,7 +5,7 @@
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
-import { LatencyHistogram } from '@mendlog/core';
+import { LatencyHistogram } from '@mendlog/node/latency-histogram';
 import { Child } from '@mendlog/testing/child';
 import type { Run } from '../harness/run.js';
 import type { TimeSlot } from '../load/time-slots.js';

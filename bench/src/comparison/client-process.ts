@@ -1,7 +1,7 @@
 /** A Node.js client as a process: `client-process.js SYSTEM TARGET`. client.ts is the other side. */
 import { createInterface } from 'node:readline';
 import { setTimeout as delay } from 'node:timers/promises';
-import { LatencyHistogram } from '@mendlog/core';
+import { LatencyHistogram } from '@mendlog/node/latency-histogram';
 import { ClosedLoop } from '../load/closed-loop.js';
 import { OpenLoop } from '../load/open-loop.js';
 import type { Order } from './client.js';

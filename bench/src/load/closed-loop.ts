@@ -3,7 +3,8 @@
  * cluster therefore gets less load, and the latencies do not represent a fixed arrival rate.
  */
 import { setTimeout as delay } from 'node:timers/promises';
-import { LatencyHistogram, toMendlogError } from '@mendlog/core';
+import { toMendlogError } from '@mendlog/core';
+import { LatencyHistogram } from '@mendlog/node/latency-histogram';
 import type { Call } from './modes.js';
 import { type TimeSlot, untilSlotMs } from './time-slots.js';
 

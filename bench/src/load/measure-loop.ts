@@ -1,6 +1,6 @@
 /** Measures a closed or open loop: a warm-up, then windows of throughput and CPU use. */
 import { setTimeout as delay } from 'node:timers/promises';
-import type { LatencyHistogram } from '@mendlog/core';
+import type { LatencyHistogram } from '@mendlog/node/latency-histogram';
 import { machineSeconds, processSeconds } from '../cluster/process-usage.js';
 import type { Run } from '../harness/run.js';
 import { formatCell, NOTHING_MEASURED } from '../harness/table.js';

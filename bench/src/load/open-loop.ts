@@ -4,7 +4,8 @@
  * cluster (Schroeder et al., "Open Versus Closed", NSDI 2006). Latency counts from when a call was due, which
  * avoids coordinated omission.
  */
-import { LatencyHistogram, toMendlogError } from '@mendlog/core';
+import { toMendlogError } from '@mendlog/core';
+import { LatencyHistogram } from '@mendlog/node/latency-histogram';
 import type { Call } from './modes.js';
 
 const STEP_MS = 1;

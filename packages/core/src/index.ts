@@ -10,7 +10,6 @@ export { chunksOf, groupBy, groupValues } from './common/collections.js';
 export { compressionOf } from './common/compressed-file.js';
 export { forEachConcurrently } from './common/for-each-concurrently.js';
 export { isForeignFile } from './common/foreign-files.js';
-export { LatencyHistogram, type LatencySummary } from './common/latency-histogram.js';
 export { LIMITS } from './common/limits.js';
 export { type LruCache, lruCache } from './common/lru-cache.js';
 export { adviceForName, nearestName, similarName } from './common/nearest-name.js';

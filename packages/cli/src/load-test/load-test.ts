@@ -1,7 +1,7 @@
 /** `mendlog load-test`: puts load on a running cluster and reports throughput, latency and errors. */
 
-import type { LatencyHistogram, LatencySummary } from '@mendlog/core';
 import type { ConsistencyLevel } from '@mendlog/core/quorum';
+import type { LatencyHistogram, LatencySummary } from '@mendlog/node/latency-histogram';
 import { readConfig } from '../common/config.js';
 import { readSecret } from '../common/secret.js';
 import { findLocalCluster } from '../connection/find-local-cluster.js';

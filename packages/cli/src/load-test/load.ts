@@ -4,7 +4,8 @@
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { bytesCodec, type Client, type Partition } from '@mendlog/client';
-import { LatencyHistogram, toMendlogError } from '@mendlog/core';
+import { toMendlogError } from '@mendlog/core';
+import { LatencyHistogram } from '@mendlog/node/latency-histogram';
 
 export interface LoadOptions {
   readonly writers: number;

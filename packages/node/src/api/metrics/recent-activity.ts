@@ -3,8 +3,8 @@
  * Each request is recorded once, regardless of its size.
  */
 
-import { LatencyHistogram } from '@mendlog/core';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
+import { LatencyHistogram } from '../../common/latency-histogram.js';
 import type { Activity, ActivityPoint } from '../../protocol/node-status.js';
 
 const STEP_MS = 5000;

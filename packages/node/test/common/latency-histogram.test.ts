@@ -2,8 +2,8 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { LatencyHistogram } from '../../src/common/latency-histogram.js';
 
-/** What the buckets may add to a quantile: one of them, which is 2 ** (1 / 32) wide. */
-const PRECISION = 2 ** (1 / 32);
+/** What the buckets may add to a quantile. */
+const PRECISION = 1.01;
 const MICROSECOND_MS = 0.001;
 
 function filled(latencies: readonly number[]): LatencyHistogram {

@@ -2,6 +2,7 @@
  * Formats an alert's notifications for a terminal and for Slack. Text from logs, queries and errors is escaped, so that
  * it cannot become markup.
  */
+import { durationText } from '../flags/value-parsers.js';
 import { safeJson, safeText } from '../terminal/terminal-text.js';
 import { type AlertRule, type Finding, type LateNotice, periodOf } from './rule.js';
 
@@ -18,12 +19,6 @@ const HEADINGS = {
   unknown: 'Cannot check',
   late: 'Late',
 } as const;
-const UNITS = [
-  ['d', 86_400_000],
-  ['h', 3_600_000],
-  ['m', 60_000],
-  ['s', 1000],
-] as const;
 /**
  * Escapes for Slack's markup. A backtick could end the code block and has no escape in Slack, so it is written as in
  * JSON.
@@ -96,8 +91,7 @@ function kindOf(subject: Subject): keyof typeof HEADINGS {
 function summaryOf({ overMs, above, below }: AlertRule, subject: Subject): string {
   if ('error' in subject)
     return `${'state' in subject ? '' : 'cannot look for late lines: '}${subject.error.code}: ${subject.error.message}`;
-  const [unit, unitMs] = UNITS.find(([, ms]) => overMs % ms === 0) ?? ['ms', 1];
-  const period = `${overMs / unitMs}${unit}`;
+  const period = durationText(overMs);
   const count = 'late' in subject ? subject.late : subject.count;
   const matches = count === 1 ? '1 match' : `${count} matches`;
   if ('dated' in subject)

@@ -1,5 +1,5 @@
 /** Argument parsers for commander. Each reports an invalid value in one sentence. */
-import { messageOf } from '@mendlog/core';
+import { messageOf, UNITS_MS } from '@mendlog/core';
 import { InvalidArgumentError } from 'commander';
 
 export function numberFrom(least: number, most: number): (text: string) => number {
@@ -33,7 +33,6 @@ export function regularExpression(text: string): RegExp {
   }
 }
 
-const UNITS_MS = { ms: 1, s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000, y: 365 * 86_400_000 } as const;
 const DURATION = /^([0-9]{1,12})(ms|s|m|h|d|y)$/;
 
 /** Parses a duration such as `90s`, `15m`, `2h`, `7d` or `1y` into milliseconds. */
@@ -46,13 +45,15 @@ export function durationMs(text: string): number {
 
 /** The inverse of durationMs(), in the largest unit that fits. */
 export function durationText(ms: number): string {
-  const [unit, unitMs] = Object.entries(UNITS_MS).findLast(([, size]) => ms % size === 0) ?? ['ms', 1];
+  const [unit, unitMs] = Object.entries(UNITS_MS).findLast(
+    ([name, size]) => name !== 'w' && ms % size === 0,
+  ) ?? ['ms', 1];
   return `${ms / unitMs}${unit}`;
 }
 
 function durationOf(text: string): number | undefined {
-  const [, count, unit] = DURATION.exec(text) ?? [];
-  return count === undefined ? undefined : Number(count) * UNITS_MS[unit as keyof typeof UNITS_MS];
+  const [, count, unit = ''] = DURATION.exec(text) ?? [];
+  return count === undefined ? undefined : Number(count) * (UNITS_MS[unit] ?? 1);
 }
 
 const ISO_TIME =

@@ -1,4 +1,5 @@
 /** The search page's state, which is kept in its URL: `#/search?partition=api*&query=error&from=1h&follow=1`. */
+import { UNITS_MS } from '@mendlog/core';
 import { escapePipes, QUERY_LIMITS } from '@mendlog/query';
 import type { Failure } from '../failure.ts';
 
@@ -37,7 +38,6 @@ const DEFAULTS: Omit<Address, 'columns'> = {
   of: '',
   consistency: '',
 };
-const UNITS_MS: Readonly<Record<string, number>> = { s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 };
 
 /**
  * Parses the URL's query string into the page's state. Links from earlier releases have `q` instead of `query`: a plain

@@ -1,14 +1,7 @@
 /** Durations and sizes in the text of a query. */
+import { UNITS_MS } from '@mendlog/core';
 
-const DAY_MS = 86_400_000;
-const UNITS: Readonly<Record<string, number>> = {
-  ms: 1,
-  s: 1000,
-  m: 60_000,
-  h: 3_600_000,
-  d: DAY_MS,
-  w: 7 * DAY_MS,
-  y: 365 * DAY_MS,
+const UNITS_BYTES: Readonly<Record<string, number>> = {
   KB: 1e3,
   MB: 1e6,
   GB: 1e9,
@@ -23,6 +16,6 @@ export const DURATION = String.raw`(?:\d+(?:\.\d+)?(?:ms|[smhdwy]))+`;
 export function amountOf(text: string): number {
   let total = 0;
   for (const [, digits, unit = ''] of text.matchAll(/([\d.]+)([a-z]*)/gi))
-    total += Number(digits) * (UNITS[unit] ?? 1);
+    total += Number(digits) * (UNITS_MS[unit] ?? UNITS_BYTES[unit] ?? 1);
   return text.startsWith('-') ? -total : total;
 }

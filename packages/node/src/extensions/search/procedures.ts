@@ -1,6 +1,6 @@
 /** JSON search calls. They have no time limit: a caller cancels one by aborting it. */
 
-import { type ErrorCode, LIMITS } from '@mendlog/core';
+import { type ErrorCode, LIMITS, UNITS_MS } from '@mendlog/core';
 import { isPartitionPattern } from '@mendlog/core/cluster';
 import { SYNTAX_VERSION } from '@mendlog/query';
 import { z } from 'zod';
@@ -30,13 +30,6 @@ const Partitions = z
   })
   .meta({ examples: ['partition-*'] });
 
-export const UNITS_MS: Readonly<Record<string, number>> = {
-  ms: 1,
-  s: 1000,
-  m: 60_000,
-  h: 3_600_000,
-  d: 86_400_000,
-};
 const INTERVAL_WANTED = 'expected an interval such as 30s, 5m, 1h or 1d, or a number of milliseconds';
 
 const Interval = z.preprocess(

@@ -3,14 +3,14 @@
  * and `format=prometheus`.
  */
 
-import { MendlogError } from '@mendlog/core';
+import { MendlogError, UNITS_MS } from '@mendlog/core';
 import { z } from 'zod';
 import { Time } from '../../api/calls/time-input.js';
 import type { Exchange } from '../../api/http/log-body.js';
 import { TEXT_CONTENT } from '../../api/http/openapi.js';
 import { sendJson, sendText } from '../../api/http/rest-responses.js';
 import type { RestAdditions } from '../../api/http/routes.js';
-import { QueryInput, QueryOutput, UNITS_MS } from './procedures.js';
+import { QueryInput, QueryOutput } from './procedures.js';
 import { gaugeLayoutOf, gaugeText } from './query-gauges.js';
 
 const AGE = /^([0-9]{1,9})(ms|s|m|h|d)$/;

@@ -37,6 +37,9 @@ importers:
       '@platformatic/kafka':
         specifier: ^1.35.0
         version: 1.35.0
+      birpc:
+        specifier: ^4.2.0
+        version: 4.2.0
       commander:
         specifier: ^14.0.3
         version: 14.0.3
@@ -618,6 +621,9 @@ importers:
       '@mendlog/core':
         specifier: workspace:*
         version: link:../core
+      birpc:
+        specifier: ^4.2.0
+        version: 4.2.0
       msgpackr:
         specifier: ^2.1.3
         version: 2.1.3

@@ -1,68 +1,56 @@
 /** Calls between two threads, in both directions. A MendlogError keeps its code, which a structured clone drops. */
 import type { MessagePort, TransferListItem } from 'node:worker_threads';
-import { type ErrorShape, MendlogError, messageOf, toMendlogError } from '@mendlog/core';
+import { MendlogError, messageOf, toMendlogError } from '@mendlog/core';
+import { type BirpcReturn, createBirpc } from 'birpc';
 
 export type Methods = Readonly<Record<string, (input: never) => unknown>>;
 
-type Message =
-  | { readonly id: number; readonly method: string; readonly input: unknown }
-  | { readonly id: number; readonly output: unknown }
-  | { readonly id: number; readonly error: ErrorShape };
+type Port = Pick<MessagePort, 'postMessage'> & {
+  on(event: 'message', listener: (message: unknown) => void): void;
+};
 
 export class ThreadCalls<Remote extends Methods> {
-  readonly #port: Pick<MessagePort, 'postMessage'>;
-  readonly #pending = new Map<number, { resolve(output: unknown): void; reject(error: Error): void }>();
-  #lastId = 0;
+  readonly #rpc: BirpcReturn<
+    Record<string, (input: unknown, transfer: TransferListItem[]) => never>,
+    Methods,
+    false
+  >;
   #failure: MendlogError | undefined;
 
-  constructor(
-    port: Pick<MessagePort, 'postMessage'> & {
-      on(event: 'message', listener: (message: Message) => void): void;
-    },
-    local: Methods,
-  ) {
-    this.#port = port;
-    port.on('message', (message) => {
-      if ('method' in message) return void this.#serve(local, message);
-      const call = this.#pending.get(message.id);
-      this.#pending.delete(message.id);
-      if ('error' in message) call?.reject(MendlogError.fromShape(message.error));
-      else call?.resolve(message.output);
+  constructor(port: Port, local: Methods) {
+    // In birpc's messages, `a` has the arguments of a call, and `e` the error of a response.
+    this.#rpc = createBirpc(local, {
+      proxify: false,
+      bind: 'functions',
+      timeout: -1,
+      on: (listener) => void port.on('message', listener),
+      post({ a: [input, transfer] = [], e, ...message }) {
+        try {
+          port.postMessage({ ...message, a: [input], e: e && toMendlogError(e).toShape() }, transfer);
+        } catch (cause) {
+          throw new MendlogError('BAD_REQUEST', `only plain data can cross threads: ${messageOf(cause)}`, {
+            cause,
+          });
+        }
+      },
+      deserialize: (message) => ({ ...message, e: message.e && MendlogError.fromShape(message.e) }),
+      // A result that cannot be cloned fails its call, instead of ending the thread that serves the method.
+      onGeneralError: (_error, served) => served !== undefined,
     });
   }
 
-  /** Calls a method on the other thread. Rejects with BAD_REQUEST if the input cannot be cloned. */
+  /** Calls a method on the other thread. Rejects with BAD_REQUEST if the input or the result cannot be cloned. */
   call<Method extends keyof Remote & string>(
     method: Method,
     input: Parameters<Remote[Method]>[0],
     transfer: TransferListItem[] = [],
   ): Promise<Awaited<ReturnType<Remote[Method]>>> {
-    return new Promise((resolve, reject) => {
-      if (this.#failure !== undefined) throw this.#failure;
-      const id = ++this.#lastId;
-      try {
-        this.#port.postMessage({ id, method, input }, transfer);
-      } catch (cause) {
-        throw new MendlogError('BAD_REQUEST', `only plain data can cross threads: ${messageOf(cause)}`, {
-          cause,
-        });
-      }
-      this.#pending.set(id, { resolve, reject });
-    });
+    return this.#failure ? Promise.reject(this.#failure) : this.#rpc.$call<string>(method, input, transfer);
   }
 
   /** Rejects the calls in flight and all later ones. */
   fail(error: MendlogError): void {
     this.#failure ??= error;
-    for (const { reject } of this.#pending.values()) reject(this.#failure);
-    this.#pending.clear();
-  }
-
-  async #serve(local: Methods, { id, method, input }: Extract<Message, { method: string }>): Promise<void> {
-    try {
-      this.#port.postMessage({ id, output: await local[method]?.(input as never) });
-    } catch (thrown) {
-      this.#port.postMessage({ id, error: toMendlogError(thrown).toShape() });
-    }
+    this.#rpc.$rejectPendingCalls(({ reject }) => reject(this.#failure));
   }
 }

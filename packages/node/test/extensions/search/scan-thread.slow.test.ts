@@ -52,8 +52,9 @@ test('scan thread: starts on demand, and accepts only jobs that it can start soo
 });
 
 test('scan thread: if it dies, its job has no result and later jobs run on the calling thread', async () => {
-  const source = `import { parentPort as port } from 'node:worker_threads';
-    port.on('message', ({ id, input }) => (input?.definition.query ? process.exit(1) : port.postMessage({ id, output: 1 })));`;
+  const source = `import { parentPort } from 'node:worker_threads';
+    import { ThreadCalls } from '${new URL('../../../../transport/dist/threads/index.js', import.meta.url)}';
+    new ThreadCalls(parentPort, { start() {}, scan: (job) => (job.definition.query ? process.exit(1) : 1) });`;
   const thread = await started(new URL(`data:text/javascript,${encodeURIComponent(source)}`));
   await expect(thread.offer(jobOf('fatal'), false)).resolves.toBeUndefined();
   expect(thread.offer(jobOf(''), true)).toBeUndefined();

@@ -123,7 +123,7 @@ module.exports = {
     mayImport('transfer', ['core', 'node', 'client', 'npm', 'node:*']),
     mayImport('cli', ['core', 'query', 'merkle', 'storage', 'node', 'client', 'transfer', 'npm', 'node:*']),
     mayImport('embedded', ['merkle', 'node', 'client']),
-    mayImport('browser', ['core', 'query', 'node']),
+    mayImport('browser', ['core', 'query', 'node', 'npm']),
     mayImport('console', ['core', 'query', 'node', 'npm']),
     mayImport('testing', ['core', 'transport', 'storage', 'node', 'client', 'node:*']),
     mayImport('chaos', ['core', 'node', 'client', 'sim', 'testing', 'transfer', 'node:*']),

@@ -3,6 +3,7 @@
  * header.
  */
 import { MendlogError } from '@mendlog/core';
+import { createParser, type EventSourceMessage } from 'eventsource-parser';
 import { errorIn, errorOfResponse } from './server-error.js';
 
 export interface SubscriptionEvent {
@@ -33,18 +34,14 @@ export async function* eventsAt(
     if (!response.ok && response.headers.get('content-type')?.includes('json'))
       throw errorOfResponse(response.status, await inTime(response.json()));
     const reader = response.body?.pipeThrough(new TextDecoderStream()).getReader();
-    for (let rest = ''; reader !== undefined; ) {
+    const parsed: EventSourceMessage[] = [];
+    const parser = createParser({ onEvent: (message) => parsed.push(message) });
+    while (reader !== undefined) {
+      // The time limit is for a chunk, because a whole event may take longer on a slow link.
       const { done, value } = await inTime(reader.read());
       if (done) break;
-      const blocks = (rest + value).split('\n\n');
-      rest = blocks.pop() ?? '';
-      for (const block of blocks) {
-        const field = (name: string) =>
-          block
-            .split('\n')
-            .find((line) => line.startsWith(`${name}: `))
-            ?.slice(name.length + 2);
-        const [event, id, data = 'null'] = [field('event'), field('id'), field('data')];
+      parser.feed(value);
+      for (const { event, id, data } of parsed.splice(0)) {
         if (event === 'serialized-error') throw errorIn(JSON.parse(data));
         if (event === undefined && id !== undefined) yield { id, data: JSON.parse(data) };
       }

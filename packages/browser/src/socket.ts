@@ -3,7 +3,8 @@
  * A call that was in flight when the connection closed may have been applied.
  *
  * It does not use `@trpc/client`, which sends concurrent calls as one message. Together they can exceed the size
- * limit of a message, and the server then closes the connection.
+ * limit of a message, and the server then closes the connection. Its WebSocket link also waits for a timer before each
+ * send, and has no fallback. Its links add 13 KB gzipped to a page, where these calls take 3 KB.
  */
 import { MendlogError } from '@mendlog/core';
 import { eventsAt, type SubscriptionEvent } from './event-stream.js';

@@ -1,6 +1,7 @@
 /**
  * Runs the glob library so that only `*`, `**`, `?`, `[ ]` and `{ }` are special. The library gives a meaning to further
- * characters, such as parentheses and backslashes, so it is shown placeholders instead, in patterns and paths alike. On
+ * characters, such as parentheses and backslashes, so it is shown placeholders instead, in patterns and paths alike.
+ * Escapes do not suffice: with them it finds nothing in a directory whose name has a backslash, as systemd makes them. On
  * Windows, it understands only relative patterns and those that begin with a drive and its root, and no network path.
  */
 import { type Dirent, existsSync, readdirSync, realpathSync, statSync } from 'node:fs';

@@ -1,4 +1,9 @@
-/** Finds the REST route of a request, and the parameters in its path. */
+/**
+ * Finds the REST route of a request, and the parameters in its path.
+ *
+ * It does not use rou3, which ignores a final slash, so that a get of an empty key would list all keys. With patterns
+ * that prevent this, its lookups take six times as long.
+ */
 
 import { MendlogError } from '@mendlog/core';
 import type { Route, Subtree } from './routes.js';

@@ -1,4 +1,9 @@
-/** Finds the address of a caller behind reverse proxies, each of which appends to `X-Forwarded-For`. */
+/**
+ * Finds the address of a caller behind reverse proxies, each of which appends to `X-Forwarded-For`.
+ *
+ * It does not use proxy-addr, which does not know entries with a port: it would not trust such a proxy, and would take
+ * each connection of a caller for another caller.
+ */
 
 import { BlockList, isIP, SocketAddress } from 'node:net';
 import { MendlogError } from '@mendlog/core';

@@ -1,6 +1,7 @@
 /**
  * Counters and histograms that work without prom-client. They count from startup, while prom-client is loaded only by
- * the first scrape, if there ever is one.
+ * the first scrape, if there ever is one. Loading it at once would add a fifth to the time that importing
+ * Mendlog takes.
  */
 
 type Labels = Readonly<Record<string, string | number>>;

@@ -38,7 +38,9 @@ test.skipIf(process.platform === 'win32')(
     const hang = (disk: number) => threads.callerFor(`disk${disk}`)('open', fifo, 'r').then(closeSync);
     const hung = Array.from({ length: THREADS_MAX }, () => hang(0));
     try {
-      await threads.callerFor(folder.path)('writeFile', join(folder.path, 'other'), 'written');
+      await threads.callerFor(folder.path)('writeFile', join(folder.path, 'other'), 'written', {
+        mode: 0o600,
+      });
       expect(threads.size).toBe(2);
       for (let disk = 1; disk <= THREADS_MAX; disk++) hung.push(hang(disk));
       await expect.poll(() => threads.isBusyWith(`disk${THREADS_MAX - 1}`), PATIENT).toBe(true);

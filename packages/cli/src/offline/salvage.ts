@@ -57,8 +57,8 @@ async function writeExports(
     while (taken.has(name.toLowerCase())) name += '+';
     taken.add(name.toLowerCase());
     const path = join(to, unassigned.has(partition) ? 'unassigned' : '', `${name}.jsonl`);
-    await mkdir(dirname(path), { recursive: true });
-    await writeFile(path, exportPartition(store, partition), { signal, flush: true });
+    await mkdir(dirname(path), { recursive: true, mode: 0o700 });
+    await writeFile(path, exportPartition(store, partition), { signal, mode: 0o600, flush: true });
     process.stdout.write(`${path}: ${counted(records, 'record')}\n`);
   }
   return taken.size;

@@ -1,5 +1,5 @@
 /** Writes output to stdout, a new file, or a special file such as a named pipe. */
-import { statSync } from 'node:fs';
+import { fchmodSync, fstatSync, statSync } from 'node:fs';
 import { type FileHandle, open, rm } from 'node:fs/promises';
 import { codeOf, MendlogError } from '@mendlog/core';
 import { outputFailure, unlessAborted } from '../common/signals.js';
@@ -8,7 +8,7 @@ type Write = (chunk: string) => Promise<void>;
 
 /**
  * Runs `work` with a function that writes to `path`, or to stdout if the path is undefined or `-`. Never overwrites a
- * file, and flushes it at the end. If a write fails, the file is removed. If `work` fails, the partial output is kept,
+ * file, makes it private to its owner, and flushes it at the end. If a write fails, the file is removed. If `work` fails, the partial output is kept,
  * unless it is empty.
  */
 export async function writingTo(
@@ -17,6 +17,7 @@ export async function writingTo(
   work: (write: Write) => Promise<void>,
 ): Promise<void> {
   if (path === undefined || path === '-') {
+    closeRedirectedFile();
     await work((chunk) => unlessAborted(signal, toStandardOutput(chunk)));
     return;
   }
@@ -42,6 +43,16 @@ export async function writingTo(
   }
 }
 
+/** Makes a file private that the shell has just created for `>`. */
+function closeRedirectedFile(): void {
+  try {
+    const stat = fstatSync(process.stdout.fd);
+    if (stat.isFile() && stat.size === 0) fchmodSync(process.stdout.fd, 0o600);
+  } catch {
+    // The file belongs to another user, or its file system has no modes.
+  }
+}
+
 function toStandardOutput(chunk: string): Promise<void> {
   return new Promise((resolve, reject) => {
     process.stdout.write(chunk, (cause) => {
@@ -59,7 +70,7 @@ function isDevice(path: string): boolean {
 
 async function opened(path: string, flags: 'w' | 'wx'): Promise<FileHandle> {
   try {
-    return await open(path, flags);
+    return await open(path, flags, 0o600);
   } catch (cause) {
     if (codeOf(cause) !== 'EEXIST') throw outputFailure(`the file ${path}`, cause);
     throw new MendlogError(

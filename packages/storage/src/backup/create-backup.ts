@@ -10,16 +10,7 @@
  */
 
 import { randomUUID } from 'node:crypto';
-import {
-  constants,
-  existsSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
+import { constants, existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { copyFile } from 'node:fs/promises';
 import { dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
 import { MendlogError, type PartitionSummary } from '@mendlog/core';
@@ -29,6 +20,7 @@ import { tasksOf } from '@mendlog/transport/tasks';
 import { flushToDisk } from '../data-dir/durable-file.js';
 import { dataDirError } from '../data-dir/make-data-dir.js';
 import { peekMeta, STORE_FORMAT, writeMeta } from '../data-dir/meta-file.js';
+import { makePrivateFolder } from '../data-dir/private-files.js';
 import { peekTokens, saveTokens } from '../data-dir/tokens-file.js';
 import type { BlockStore } from '../engine/block-store.js';
 import { isSegmentName } from '../engine/blocks/segment-files.js';
@@ -159,7 +151,7 @@ async function copyLog(
     0,
   );
   checkDiskSpace(folder, bytesInAll);
-  mkdirSync(to);
+  makePrivateFolder(to);
   // Copy the journal synchronously, so that at most one commit is partly written, as after a crash.
   for (const name of JOURNAL_FILES) writeFileSync(join(to, name), readFileSync(join(from, name)));
   let bytes = 0;

@@ -10,13 +10,14 @@ import { rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { checkedJson, parseCheckedJson } from './checked-json.js';
+import { PRIVATE_FILE } from './private-files.js';
 
 const FILE = 'clock.json';
 const ClockFile = z.strictObject({ sureMs: z.number() });
 
 export async function saveTrustedTime(dataDir: string, sureMs: number): Promise<void> {
   const path = join(dataDir, FILE);
-  await writeFile(`${path}.new`, checkedJson(FILE, { sureMs }));
+  await writeFile(`${path}.new`, checkedJson(FILE, { sureMs }), { mode: PRIVATE_FILE });
   await rename(`${path}.new`, path);
 }
 

@@ -18,6 +18,7 @@ import { type FileHandle, open } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { codeOf } from '@mendlog/core';
 import { fileThreads } from '../system/file-threads.js';
+import { PRIVATE_FILE } from './private-files.js';
 
 type OpenFile = (path: string, flags: string) => Promise<Pick<FileHandle, 'sync' | 'close'>>;
 
@@ -29,7 +30,7 @@ const isWindows = () => process.platform === 'win32';
 /** Writes a file atomically: it is renamed into place once its content is flushed. */
 export function writeDurably(path: string, text: string): void {
   const temporary = `${path}.new`;
-  const file = openSync(temporary, 'w');
+  const file = openSync(temporary, 'w', PRIVATE_FILE);
   try {
     writeFileSync(file, text);
     fsyncSync(file);
@@ -60,7 +61,7 @@ export async function writeInBackground(
     };
   };
   try {
-    await call('writeFile', temporary, text);
+    await call('writeFile', temporary, text, { mode: PRIVATE_FILE });
     await flushToDisk(temporary, openFile);
     if (isOvertaken()) return;
     renamePatiently(temporary, path);

@@ -3,3 +3,4 @@
 export { flushNames, flushToDisk, writeDurably } from './durable-file.js';
 export { tryLockFile } from './file-lock.js';
 export { dataDirError, makeDataDir } from './make-data-dir.js';
+export { makePrivateFolder, PRIVATE_FILE } from './private-files.js';

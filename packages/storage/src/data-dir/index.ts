@@ -5,4 +5,4 @@ export { lockDataDir } from './data-dir-lock.js';
 export { checkSecret, peekMeta, readMeta, STORE_FORMAT, type StoreMeta, writeMeta } from './meta-file.js';
 export { SideFile, type SideFileOptions } from './side-file.js';
 export { type OpenedSecret, openSecret } from './stored-secret.js';
-export { loadTokens, peekTokens, saveTokens } from './tokens-file.js';
+export { loadTokens, peekTokens, type StoredTokens, saveTokens } from './tokens-file.js';

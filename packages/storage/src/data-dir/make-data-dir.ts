@@ -8,6 +8,7 @@ import { accessSync, constants, existsSync, mkdirSync, statSync } from 'node:fs'
 import { dirname, resolve } from 'node:path';
 import { codeOf, MendlogError, messageOf } from '@mendlog/core';
 import { whyNotAllowed } from './dir-owner.js';
+import { closeToOthers } from './private-files.js';
 
 const REASONS: Readonly<Record<string, string>> = {
   EEXIST: 'a file with that name exists',
@@ -25,6 +26,7 @@ export function makeDataDir(dataDir: string): void {
   try {
     makeFolder(resolve(dataDir));
     accessSync(dataDir, constants.R_OK | constants.W_OK | constants.X_OK);
+    closeToOthers(dataDir);
   } catch (cause) {
     throw dataDirError(dataDir, cause);
   }

@@ -6,11 +6,12 @@
  *   files-N   the journal and some segment files of a store that has opened without them
  */
 
-import { copyFileSync, existsSync, linkSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { copyFileSync, existsSync, linkSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { MendlogError } from '@mendlog/core';
 import { flushFile, flushNames, renamePatiently } from './durable-file.js';
 import { peekMeta } from './meta-file.js';
+import { makePrivateFolder } from './private-files.js';
 
 /**
  * The most stores that may be set aside. Repeated damage points to a deeper fault, so the node then refuses to start.
@@ -39,7 +40,7 @@ export function setAside(dataDir: string, cause: MendlogError, beforeMove?: (pla
   const place = nextPlace('store', before);
   beforeMove?.(place);
   const folder = join(dataDir, place);
-  mkdirSync(folder, { recursive: true });
+  makePrivateFolder(folder);
   if (cause.code !== 'LOG_DAMAGED') writeFileSync(join(folder, UNUSED_FILE), '');
   // Move the log first: without it, the directory counts as wiped even if this is interrupted.
   for (const name of ['log', 'index', 'meta.json']) {
@@ -78,7 +79,7 @@ export function setFilesAside(
     }
   };
   try {
-    mkdirSync(join(folder, 'log'), { recursive: true });
+    makePrivateFolder(join(folder, 'log'));
     copy('meta.json');
     for (const name of files.segments) link(join('log', name));
     for (const name of files.journals) copy(join('log', name));

@@ -10,6 +10,7 @@ import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { z } from 'zod';
 import { threadPool } from '../system/thread-pool.js';
 import { checkedJson, parseCheckedJson } from './checked-json.js';
+import { PRIVATE_FILE } from './private-files.js';
 
 const BYTES_MAX = 64 * 1024 * 1024;
 /** A save that takes longer is reported, and no longer delays a shutdown. */
@@ -104,7 +105,10 @@ export class SideFile<Content extends object> {
   async #write(content: Content): Promise<boolean> {
     const temporary = `${this.#path}.new`;
     try {
-      await writeFile(temporary, checkedJson(this.#options.name, content), { flush: true });
+      await writeFile(temporary, checkedJson(this.#options.name, content), {
+        mode: PRIVATE_FILE,
+        flush: true,
+      });
       // Another process may own the directory by now.
       if (this.#isClosed) return false;
       await rename(temporary, this.#path);

@@ -10,6 +10,7 @@ import { z } from 'zod';
 import { HeldPartitionsShape } from '../formats/loss-schemas.js';
 import { checkedJson, parseCheckedJson } from './checked-json.js';
 import { flushFolder } from './durable-file.js';
+import { PRIVATE_FILE } from './private-files.js';
 
 const FILE = 'stopped.json';
 
@@ -35,7 +36,9 @@ export function readCleanStop(dataDir: string): CleanStop | undefined {
 
 /** Writes stopped.json. Never rejects. The file needs no flush, since a torn file counts as missing. */
 export async function writeCleanStop(dataDir: string, stop: CleanStop): Promise<void> {
-  await writeFile(join(dataDir, FILE), checkedJson(FILE, { format: 1, ...stop })).catch(() => {});
+  await writeFile(join(dataDir, FILE), checkedJson(FILE, { format: 1, ...stop }), {
+    mode: PRIVATE_FILE,
+  }).catch(() => {});
 }
 
 /** Durably deletes stopped.json. Call it before the store accepts a write. */

@@ -1,11 +1,12 @@
 /** Persists the node's access tokens. */
-import { existsSync, mkdirSync, readFileSync, renameSync } from 'node:fs';
+import { existsSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TokenEntry } from '@mendlog/core/cluster';
 import { z } from 'zod';
 import { TokenEntryShape } from '../formats/token-schemas.js';
 import { checkedJson, parseCheckedJson } from './checked-json.js';
 import { writeDurably } from './durable-file.js';
+import { makePrivateFolder } from './private-files.js';
 
 const TOKENS_FILE = 'tokens.json';
 const TokenFile = z.object({ tokens: TokenEntryShape.array(), isPartial: z.boolean().default(false) });
@@ -28,7 +29,7 @@ export function loadTokens(dataDir: string, onDamage: (what: string) => void): S
   const text = readFileSync(path, 'utf8');
   const stored = parsed(text);
   if (stored === undefined) {
-    mkdirSync(join(dataDir, 'set-aside'), { recursive: true });
+    makePrivateFolder(join(dataDir, 'set-aside'));
     renameSync(path, setAside);
     onDamage(`${TOKENS_FILE} is corrupt and was set aside; the node fetches the tokens from its peers`);
     return { tokens: [], isPartial: true };

@@ -1,7 +1,7 @@
 /** Checks that meta.json, the log and the options all describe the same store. */
 
 import { randomUUID } from 'node:crypto';
-import { copyFileSync, mkdirSync } from 'node:fs';
+import { copyFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { MembershipNote } from '@mendlog/core';
 import type { KnownLayout } from '@mendlog/core/cluster';
@@ -14,6 +14,7 @@ import {
   ensureMeta,
 } from '../data-dir/meta-file.js';
 import { OpenMeta } from '../data-dir/open-meta.js';
+import { makePrivateFolder } from '../data-dir/private-files.js';
 import { copySealedSecret } from '../data-dir/stored-secret.js';
 import type { StoreIdentity } from '../engine/index/store-state.js';
 import type { LmdbStoreOptions } from './store-options.js';
@@ -80,7 +81,7 @@ export function hasPeersIn(membership: MembershipNote | undefined, layout: Known
 export function setJournalAside(dataDir: string, names: readonly string[]): void {
   for (const name of names) {
     try {
-      mkdirSync(join(dataDir, 'set-aside'), { recursive: true });
+      makePrivateFolder(join(dataDir, 'set-aside'));
       copyFileSync(join(dataDir, 'log', name), join(dataDir, 'set-aside', name));
     } catch {
       // The file may be missing. Nothing depends on the copy.

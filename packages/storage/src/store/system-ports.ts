@@ -1,9 +1,10 @@
 /** The engine's ports on a real directory. */
 
-import { mkdirSync, statfsSync } from 'node:fs';
+import { statfsSync } from 'node:fs';
 import { partitionKey } from '@mendlog/merkle';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { compressionThread } from '../compression/compression-thread.js';
+import { makePrivateFolder } from '../data-dir/private-files.js';
 import { ShrinkingDatabase } from '../engine/maintenance/shrinking-database.js';
 import { settingsForDisk } from '../engine/settings/checkpoint-and-block-sizes.js';
 import type { BlockStoreOptions } from '../engine/store-options.js';
@@ -34,7 +35,7 @@ export function withSystemPorts<Result>(
   create: (ports: SystemPorts) => Result,
 ): Result {
   const { runtime = systemRuntime, kernel, secret, compresses = true, watch, onDamage, onFailure } = options;
-  mkdirSync(folder, { recursive: true });
+  makePrivateFolder(folder);
   const disk = statfsSync(folder);
   const settings = { ...settingsForDisk(disk.blocks * disk.bsize), ...options.settings };
   const [files, database] = [

@@ -11,7 +11,7 @@ export type FileCall =
   | readonly ['open', path: string, flags: string]
   | readonly ['fsync' | 'fdatasync' | 'close', descriptor: number]
   | readonly ['ftruncate', descriptor: number, bytes: number]
-  | readonly ['writeFile', path: string, text: string]
+  | readonly ['writeFile', path: string, text: string, options: { readonly mode: number }]
   | readonly ['rm', path: string, options: { readonly force: true }];
 
 interface FileThreadEvents {

@@ -84,7 +84,7 @@ export class SystemFiles implements Files {
 
   async create(name: string, chunks: readonly Uint8Array[]): Promise<void> {
     try {
-      const file = await open(join(this.#folder, name), 'w', 0o664);
+      const file = await open(join(this.#folder, name), 'w', 0o600);
       try {
         let offset = 0;
         for (const slice of inParts(chunks, SLICE_BYTES, ({ length }) => length)) {
@@ -120,7 +120,7 @@ export class SystemFiles implements Files {
     // The file may have been deleted while it was open.
     this.#closeFile(name);
     try {
-      const descriptor = openSync(join(this.#folder, name), constants.O_WRONLY | constants.O_CREAT, 0o664);
+      const descriptor = openSync(join(this.#folder, name), constants.O_WRONLY | constants.O_CREAT, 0o600);
       try {
         for (let done = 0; done < bytes.length; )
           done += writeSync(descriptor, bytes, done, bytes.length - done, offset + done);

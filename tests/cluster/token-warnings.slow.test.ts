@@ -1,9 +1,11 @@
 // An operator learns of a token before it expires, and of senders whose token is refused.
 import { createClient } from '@mendlog/client';
 import { createGateway, createNode, silentLog } from '@mendlog/node';
+import { ownerProof } from '@mendlog/node/config';
 import { mendlog, runMendlog } from '@mendlog/test-support/command';
 import { eventually } from '@mendlog/test-support/eventually';
 import { freeBasePort } from '@mendlog/test-support/ports';
+import { loadRelease } from '@mendlog/test-support/releases';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, test } from 'vitest';
 
@@ -66,7 +68,27 @@ test('status and a metric warn of a token in its last month', async () => {
     () => runMendlog(['status'], { env }),
     ({ stderr }) => stderr.includes('1 token will expire soon: yearly'),
   );
-  expect(await (await fetch(`http://${listen}/metrics`)).text()).toContain(
+  const headers = { authorization: `Bearer ${ownerProof(Buffer.from(secret))}` };
+  expect(await (await fetch(`http://${listen}/metrics`, { headers })).text()).toContain(
     'mendlog_tokens_expiring{node="node1"} 1',
   );
+});
+
+test('after an upgrade, status names refused senders and the tokens whose prefix has no separator', async () => {
+  using folder = temporaryFolder();
+  const options = { id: 'node1', dataDir: folder.path, listen: `127.0.0.1:${await freeBasePort()}`, secret };
+  {
+    await using old = await (await loadRelease('d24c9eb')).createNode(options);
+    for (const prefix of ['tenant1', 'tenant2.'])
+      await fetch(`${old.url}/api/tokens`, {
+        method: 'POST',
+        body: JSON.stringify({ name: `of ${prefix}`, prefix, read: ['*'] }),
+      });
+  }
+  await using node = await createNode(options);
+  expect((await fetch(`${node.url}/api/ingest/app`, { method: 'POST', body: 'a line' })).status).toBe(401);
+  const env = { MENDLOG_CLUSTER: node.url, MENDLOG_CLUSTER_SECRET: secret };
+  const { stderr } = await runMendlog(['status'], { env });
+  expect(stderr).toMatch(/^1 token may reach other tenants.*of tenant1 \(\w+, prefix tenant1\);/m);
+  expect(stderr).toMatch(/^node1 has refused 1 call without a token.*set access to open/m);
 });

@@ -135,7 +135,7 @@ test.each([
 test('mounted handler: an invalid mount path throws BAD_CONFIG, and a path that only shares its prefix goes to the app', async () => {
   using folder = temporaryFolder();
   await using node = await createNode({ dataDir: folder.path });
-  expect(() => node.handler('logs')).toThrow(/expected a path like \/mendlog/);
+  expect(() => node.handler('logs', { open: true })).toThrow(/expected a path like \/mendlog/);
   const handler = node.handler('/logs/', { open: true });
   const passed: unknown[] = [];
   const server = createServer((request, response) =>

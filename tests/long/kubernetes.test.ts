@@ -194,7 +194,7 @@ describe('helm (IPv4)', () => {
     expect(await release.runJob('mendlog-restore')).toMatch(/^Failed.*empty/s);
 
     await release.uninstall();
-    await release.apply({});
+    await release.apply({ backup: { ...BACKUP, restoreArgs: ['--tokens'] } });
     // A backup that is due before the restore must not replace the last good one.
     expect(await release.runJob('mendlog-backup')).toMatch(/^Failed.*another cluster/s);
     expect(await release.runJob('mendlog-restore')).toMatch(/^Succeeded.*restored the backup 000001/s);

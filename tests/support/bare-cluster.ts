@@ -191,7 +191,7 @@ export class BareCluster implements AsyncDisposable {
 
   async restore(name: string, id: string): Promise<void> {
     this.wipe(id);
-    await restoreBackup({ from: this.dataDirOf(name), to: this.dataDirOf(id), nodeId: id });
+    await restoreBackup({ from: this.dataDirOf(name), to: this.dataDirOf(id), nodeId: id, tokens: true });
   }
 
   /** A client of the running nodes, for the length of `use`. */

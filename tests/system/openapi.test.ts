@@ -31,9 +31,9 @@ describe('openapi', () => {
 
   beforeAll(async () => {
     const basePort = await freeBasePort();
-    // The node requires a token; the gateway does not.
+    // The gateway requires a token; the nodes do not.
     const env = { MENDLOG_CLUSTER_SECRET: SECRET };
-    nodes = new Nodes(folder.path, basePort, () => ({ ...env, MENDLOG_ACCESS: 'tokens' }));
+    nodes = new Nodes(folder.path, basePort, () => ({ ...env, MENDLOG_ACCESS: 'open' }));
     await nodes.start();
     urls = { node: nodes.urls.node1, gateway: `http://127.0.0.1:${basePort}` };
     gateway = await startGateway(nodes, basePort, env);
@@ -44,7 +44,7 @@ describe('openapi', () => {
     );
     // Create what the document's examples refer to, so that they do not all return 404.
     const body = JSON.stringify({ partitionId: 'partition-1', message: 'an example' });
-    const written = await fetch(`${urls.gateway}/api/write`, { method: 'POST', body });
+    const written = await fetch(`${urls.node}/api/write`, { method: 'POST', body });
     expect(await written.json()).toMatchObject({ id: 1 });
   });
 
@@ -69,7 +69,7 @@ describe('openapi', () => {
   test.each(['node', 'gateway'] as const)(
     `openapi: every response conforms to the document (%s, seed=${SEED})`,
     async (kind) => {
-      const headers = kind === 'node' ? ['--header', `Authorization: Bearer ${OWNER}`] : [];
+      const headers = kind === 'gateway' ? ['--header', `Authorization: Bearer ${OWNER}`] : [];
       const args = ['--config-file', CONFIG, 'run', `${urls[kind]}/openapi.json`, '--no-color', ...headers];
       const { status, output } = await runTool('schemathesis', [...args, '--seed', String(SEED)], {
         cwd: folder.path,

@@ -36,7 +36,6 @@ const node = await createNode({
   listen: env.NODE_LISTEN,
   peers: env.PEERS,
   secret: env.CLUSTER_SECRET,
-  access: 'tokens',
   log: stderr,
 });
 const client = node.client();

@@ -98,7 +98,7 @@ backup:
   keep: 0
   # A backup that takes longer is stopped, since it would block all later ones. The next one reuses what it has sent.
   activeDeadlineSeconds: 21600
-  # More options for `mendlog backup` and `mendlog restore`. For example, restoreArgs: [--backup=12]
+  # More options for `mendlog backup` and `mendlog restore`. For example, restoreArgs: [--backup=12, --tokens]
   args: []
   restoreArgs: []
   # For the AWS_* variables, as in a container's spec.

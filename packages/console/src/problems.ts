@@ -142,7 +142,7 @@ export function problemsOf(
     if (isOpen)
       problems.push({
         what: `Anyone who can reach ${id} has full access.`,
-        todo: 'Give your services tokens, and set access to tokens.',
+        todo: 'Give your services tokens, and stop setting access to open.',
       });
   }
   return [...problems, ...suspectDisksOf(health, history)];

@@ -74,6 +74,9 @@ describe.each([
     ['rejects', () => Promise.reject(new Error('private')), 1],
     ['returns true', () => true, 1],
     ['misspells prefix', () => ({ read: ['*'], prefx: 'a.' }), 1],
+    ['returns an undefined prefix', () => ({ read: ['*'], prefix: undefined }), 1],
+    ['returns an empty prefix', () => ({ read: ['*'], prefix: '' }), 1],
+    ['returns a prefix without a separator', () => ({ read: ['*'], prefix: 'au' }), 1],
     ['lets a tenant observe', () => ({ observe: true, prefix: 'a.' }), 1],
   ])('authorize: every kind of request is refused if the hook %s', async (_, hook, warned) => {
     const seen = warnings();
@@ -117,29 +120,6 @@ describe.each([
     const tail = browser.partition('audit').tail({ from: 'start', everyMs: 1 });
     expect((await tail.next()).value).toMatchObject({ value: 'one' });
   });
-
-  test.each([
-    [{ prefix: undefined }, 1],
-    [{ prefix: '' }, 1],
-    [{}, 0],
-  ])(
-    'authorize: requirePrefix refuses a caller with %o, who otherwise reads all tenants',
-    async (given, warned) => {
-      const seen = warnings();
-      const authorize = () => ({ ...READER, ...given });
-      const lenient = await mount(node, { authorize });
-      for (const _ of [1, 2]) expect(await statusOf(`${lenient}/api/scan/audit`)).toBe(200);
-      expect(seen).toHaveLength(warned);
-      expect(await statusOf(`${await mount(node, { authorize, requirePrefix: true })}/api/scan/audit`)).toBe(
-        401,
-      );
-      const tenant = await mount(node, {
-        authorize: () => ({ prefix: 'au', read: ['*'] }),
-        requirePrefix: true,
-      });
-      expect(await statusOf(`${tenant}/api/scan/dit`)).toBe(200);
-    },
-  );
 
   test('authorize: a caller has exactly the granted permissions, and cannot turn them into a token', async () => {
     const url = await mount(node, { authorize: async () => READER });
@@ -209,15 +189,10 @@ describe.each([
     expect(await statusOf(`${url}/api/scan/audit`, { method: 'OPTIONS', headers })).toBe(204);
   });
 
-  test('handler: an open mount warns once unless it is confirmed, and a mistaken option is an error', () => {
-    const seen = warnings();
+  test('handler: an open mount has to be confirmed, and a mistaken option is an error', () => {
     node.handler('/a', { open: true });
-    expect(seen).toEqual([]);
-    node.handler('/b');
-    node.handler('/c');
-    expect(seen.map(([, options]) => options)).toEqual(
-      setup.access === 'open' ? [{ code: 'MENDLOG_OPEN_MOUNT' }] : [],
-    );
+    if (setup.access === 'open') expect(() => node.handler('/b')).toThrow('every visitor could read');
+    else node.handler('/b');
     const authorize = () => READER;
     for (const options of [
       authorize,

@@ -87,13 +87,22 @@ test('backup: with a node down, it restores records, options, tokens and consume
 
   await using target = await startCluster({ nodes: 1 });
   const stopping = new AbortController();
-  const interrupted = { from: folder.path, signal: stopping.signal, onProgress: () => stopping.abort() };
+  const interrupted = {
+    from: folder.path,
+    tokens: true,
+    signal: stopping.signal,
+    onProgress: () => stopping.abort(),
+  };
   await expect(restoreCluster(target.client, interrupted)).rejects.toThrow('aborted');
   await backupCluster(client, { to: folder.path });
   await expect(restoreCluster(target.client, { from: folder.path })).rejects.toThrow(
     `finish the restore of the backup ${backup.id}, with --backup ${backup.id}`,
   );
-  const { warnings } = await restoreCluster(target.client, { from: folder.path, id: backup.id });
+  const { warnings } = await restoreCluster(target.client, {
+    from: folder.path,
+    id: backup.id,
+    tokens: true,
+  });
   expect(warnings.join()).toContain('orders has 1 replicas instead of 3');
   await expect(restoreCluster(target.client, { from: folder.path })).rejects.toMatchObject({
     code: 'PARTITION_EXISTS',

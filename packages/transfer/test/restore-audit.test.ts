@@ -22,7 +22,7 @@ test('restore: its tokens and trims are audited, without hashes or records', asy
   };
   await using node = await createNode({ dataDir: `${folder.path}/data`, log });
   await using client = createClient({ nodes: [node.url] });
-  await restoreCluster(client, { from: `${folder.path}/backups` });
+  await restoreCluster(client, { from: `${folder.path}/backups`, tokens: true });
 
   const caller = { by: 'anyone', address: '127.0.0.1', outcome: 'OK' };
   const of = (name: string) =>

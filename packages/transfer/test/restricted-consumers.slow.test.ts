@@ -62,7 +62,7 @@ test('consumer restriction: enforced by every node and gateway, and persists unt
   await backupCluster(admin, { to: cluster.dataDirOf('backups') });
   await using restored = await BareCluster.start(1, CLOSED);
   const owner = restored.client('n1', { secret });
-  await restoreCluster(owner, { from: cluster.dataDirOf('backups') });
+  await restoreCluster(owner, { from: cluster.dataDirOf('backups'), tokens: true });
   const as = ({ token }: typeof mirror) => consume(restored.client('n1', { token }));
   expect([await as(reader), await as(mirror), await consume(owner)]).toEqual([
     'FORBIDDEN',
@@ -81,7 +81,7 @@ test('consumer restriction: limited in number, rejects a gateway that sends no t
   await expect(consumers.restrict('api', 'more', { tokens: [] })).rejects.toMatchObject({
     code: 'TOO_LARGE',
   });
-  await expect(cluster.ask('n1', (call) => call.leases.renew.mutate(RENEWAL))).rejects.toThrow('upgrade it');
+  await expect(cluster.ask('n1', (call) => call.leases.renew.mutate(RENEWAL))).rejects.toThrow('restricted');
   const downgrade = async () => {
     await cluster.stopAll();
     return await runMendlog(['downgrade', '--data', cluster.dataDirOf('n1')]);

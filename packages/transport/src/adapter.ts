@@ -112,5 +112,6 @@ export function createBinaryAdapter(options: BinaryAdapterOptions): BinaryAdapte
 
 function refuse(socket: Duplex, { status, why }: Refusal): void {
   socket.once('finish', () => socket.destroy());
-  socket.end(`HTTP/1.1 ${status}\r\nconnection: close\r\ncontent-type: text/plain\r\n\r\n${why}\n`);
+  const headers = 'connection: close\r\ncache-control: no-store\r\ncontent-type: text/plain';
+  socket.end(`HTTP/1.1 ${status}\r\n${headers}\r\n\r\n${why}\n`);
 }

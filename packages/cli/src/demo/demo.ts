@@ -29,14 +29,15 @@ export async function runDemo(options: DemoOptions, signal: AbortSignal): Promis
   const printer = new MessagePrinter();
   printer.say('Mendlog: three nodes, one of them about to die.');
   const files = options.input === undefined ? await findInputs() : await readInputs(options.input);
-  const { dataDir: given, clusterIn } = await localCluster(options, signal);
+  const { dataDir: given, access = 'open', clusterIn } = await localCluster(options, signal);
   if (given !== undefined) makeDataDir(given);
   const keptDir = given === undefined ? undefined : resolve(given);
   const dataDir = keptDir ?? mkdtempSync(join(tmpdir(), 'mendlog-'));
   // Offer the console's demo actions, which corrupt data, only in a temporary directory. One that the user named may
   // hold other data, now or later.
   const hasActions = keptDir === undefined && !options.exit;
-  const cluster = clusterIn(dataDir, hasActions ? { env: { ...process.env, ...EAGER_SCRUB } } : {});
+  const env = { ...process.env, MENDLOG_ACCESS: access, ...(hasActions && EAGER_SCRUB) };
+  const cluster = clusterIn(dataDir, { env });
   try {
     await unlessAborted(signal, cluster.start());
     printer.say(`Open ${cluster.gatewayUrl} to watch it.`);

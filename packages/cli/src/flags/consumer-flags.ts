@@ -43,7 +43,7 @@ export function addConsumerCommands(program: Command): void {
   clusterCommand(consumers, 'unrestrict')
     .argument('<partition>', 'name of the partition')
     .argument('<consumer>', 'name of the consumer')
-    .description('let any token that can read the partition run a consumer')
+    .description('let a consumer belong to the next token that runs it')
     .addHelpText('after', examples('mendlog consumers unrestrict logs billing'))
     .action((partition, name, options) =>
       exec(async (signal) =>

@@ -25,7 +25,10 @@ export function addTokenCommands(program: Command): void {
     .option('--operate', 'allow starting and stopping repairs, and wiping; implies --observe')
     .option('--prefix <text>', 'restrict the token to partitions with this prefix, which it omits from names')
     .option('--expires <duration>', 'lifetime, such as 30d (default: 1y)', durationMs)
-    .option('--keep <file>', 'save the token to a file instead of printing it; keeps an existing valid token')
+    .option(
+      '--keep <file>',
+      'save the token to a file instead of printing it; keeps a valid token that has these permissions',
+    )
     .addHelpText(
       'after',
       examples(

@@ -110,6 +110,12 @@ export function addTransferCommands(program: Command): void {
         'leave out the retention limits and rules, so that expired records stay',
       ).conflicts('to'),
     )
+    .addOption(
+      new Option('--tokens', "restore the backup's tokens, also any that were revoked since").conflicts(
+        'partition',
+      ),
+    )
+    .option('--no-tokens', "leave out the backup's tokens")
     .option(...SECRET_FILE)
     .option(...CONFIG)
     .action((dir, options, command: Command) => {

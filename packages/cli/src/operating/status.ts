@@ -35,7 +35,9 @@ export async function runStatus(
     printRows(nodes, { ...COLUMNS, problem }, options);
     warnOfLosses(health);
     warnIfPaused(health);
-    warnOfExpiry(nodes);
+    warnOfTokens(nodes);
+    for (const { id, refusedCallers } of nodes) warnOfRefusals(id, refusedCallers);
+    warnOfRefusals('the gateway', health.refusedAtGateway);
     for (const { summary, advice } of health.limits ?? [])
       process.stderr.write(`${safeText(`${summary}; ${advice}`)}\n`);
     for (const { task, error } of health.failingGatewayTasks ?? [])
@@ -54,13 +56,33 @@ export async function runStatus(
   return health.status === 'DOWN' ? TRY_AGAIN : 0;
 }
 
-function warnOfExpiry(nodes: readonly NodeHealth[]): void {
+function warnOfTokens(nodes: readonly NodeHealth[]): void {
+  const warn = (count: number, problem: string, named: readonly string[]): boolean =>
+    process.stderr.write(
+      `${counted(count, 'token')} ${problem}: ${safeText(named.join(', '))}; replace each, and revoke the old one\n`,
+    );
   const [expiring] = nodes.flatMap(({ expiringTokens }) => expiringTokens ?? []);
-  if (expiring === undefined) return;
-  const named = expiring.first.map(({ name, expiresAt }) => `${safeText(name)} at ${expiresAt}`).join(', ');
-  process.stderr.write(
-    `${counted(expiring.count, 'token')} will expire soon: ${named}; replace each, and revoke the old one\n`,
-  );
+  if (expiring !== undefined)
+    warn(
+      expiring.count,
+      'will expire soon',
+      expiring.first.map(({ name, expiresAt }) => `${name} at ${expiresAt}`),
+    );
+  const [wide] = nodes.flatMap(({ tokensWithoutSeparator }) => tokensWithoutSeparator ?? []);
+  if (wide !== undefined)
+    warn(
+      wide.count,
+      'may reach other tenants, because the prefix does not end in a separator',
+      wide.first.map(({ id, name, prefix }) => `${name} (${id}, prefix ${prefix})`),
+    );
+}
+
+function warnOfRefusals(where: string, refused: NodeHealth['refusedCallers']): void {
+  if (refused === undefined) return;
+  const { count, address, advice } = refused;
+  const from = address === undefined ? '' : `, the last from ${address}`;
+  const line = `${where} has refused ${counted(count, 'call')} without a token or HTTPS${from}; ${advice}`;
+  process.stderr.write(`${safeText(line)}\n`);
 }
 
 const COLUMNS = {

@@ -1,7 +1,7 @@
 /** `mendlog token`: creates, lists and revokes access tokens. */
 import type { RevokedToken, Token } from '@mendlog/client';
 import { MendlogError } from '@mendlog/core';
-import { CLUSTER_OPERATIONS, PARTITION_OPERATIONS } from '@mendlog/core/cluster';
+import { CLUSTER_OPERATIONS, PARTITION_OPERATIONS, UNNAMED_TOKEN } from '@mendlog/core/cluster';
 import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
 import { ensureSavedToken } from '../connection/saved-token.js';
 import { printRows } from '../terminal/table.js';
@@ -28,7 +28,7 @@ export interface CreateCommandOptions extends ClusterOptions {
  */
 export async function runCreate(options: CreateCommandOptions, signal: AbortSignal): Promise<number> {
   await using cluster = await connectCluster(options, signal);
-  const { name = 'unnamed', read, append, put, administer, observe, operate } = options;
+  const { name = UNNAMED_TOKEN, prefix, read, append, put, administer, observe, operate } = options;
   const request = {
     read,
     append,
@@ -37,7 +37,7 @@ export async function runCreate(options: CreateCommandOptions, signal: AbortSign
     administer,
     observe,
     operate,
-    prefix: options.prefix,
+    ...(prefix !== undefined && { prefix }),
     expiresAt: options.expires === undefined ? undefined : new Date(Date.now() + options.expires),
     signal,
   };

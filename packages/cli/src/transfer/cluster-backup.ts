@@ -35,15 +35,20 @@ export async function runClusterBackup(
 export async function runClusterRestore(
   from: string,
   options: ClusterOptions &
-    BackupChoice & { readonly retention?: boolean; readonly partition?: string; readonly into?: string },
+    BackupChoice & {
+      readonly retention?: boolean;
+      readonly tokens?: boolean;
+      readonly partition?: string;
+      readonly into?: string;
+    },
   signal: AbortSignal,
 ): Promise<number> {
   await using cluster = await connectCluster(options, signal, TRANSFER_CLIENT);
-  const { backup: id, retention, partition, into = partition } = options;
+  const { backup: id, retention, tokens, partition, into = partition } = options;
   const common = { from, id, retention, signal };
   const backup = await shown((onProgress) =>
     partition === undefined
-      ? restoreCluster(cluster.client, { ...common, onProgress })
+      ? restoreCluster(cluster.client, { ...common, tokens, onProgress })
       : restorePartition(cluster.client, { ...common, onProgress, partition, into }),
   ).catch(ifInterrupted(signal, 'the restore is incomplete: run it again to resume'));
   const what =

@@ -7,24 +7,25 @@ import { summaryOf } from './backup.js';
 export interface RestoreCommandOptions {
   readonly to: string;
   readonly id?: string;
+  readonly tokens?: boolean;
 }
 
 export async function runRestore(
   from: string,
-  { to, id }: RestoreCommandOptions,
+  { to, id, tokens }: RestoreCommandOptions,
   signal: AbortSignal,
 ): Promise<number> {
   const printer = new MessagePrinter(process.stderr);
-  const { nodeId, manifest, warnings } = await restoreBackup({
+  const { nodeId, manifest } = await restoreBackup({
     from,
     to,
     nodeId: id,
+    tokens,
     signal,
     onProgress: ({ bytes, bytesInAll }) =>
       printer.progress(`hashing ${bytesInWords(bytesInAll)}: ${percentOf(bytes, bytesInAll)}`),
   });
   printer.clear();
   process.stdout.write(`${to} is a data folder of ${nodeId}, from the backup of ${summaryOf(manifest)}\n`);
-  for (const warning of warnings) process.stderr.write(`warning: ${warning}\n`);
   return 0;
 }

@@ -1,4 +1,5 @@
 /** Creates, lists and revokes access tokens through any node. */
+import { MendlogError } from '@mendlog/core';
 import type { NewTokenInput, TokenFacts } from '@mendlog/node';
 import { untilAborted } from '@mendlog/transport/abort-signals';
 import type { NodeConnection, NodePool } from '../connections/node-pool.js';
@@ -57,6 +58,12 @@ export class TokenAdmin {
   }
 
   create(name: string, { signal, expiresAt, ...options }: CreateTokenOptions): Promise<CreatedToken> {
+    // An undefined prefix would not be sent, and most likely comes from a user who has no tenant.
+    if ('prefix' in options && options.prefix === undefined)
+      throw new MendlogError(
+        'BAD_REQUEST',
+        'the prefix is undefined: omit it to grant access to all tenants',
+      );
     const input = {
       name,
       ...options,

@@ -108,6 +108,7 @@ export {
   type ClusterOperation,
   covers,
   cursorAfter,
+  endsInSeparator,
   type Grants,
   grantBeyond,
   grantsUnder,
@@ -117,5 +118,7 @@ export {
   patternsWithin,
   seesPartition,
 } from './tokens/grants.js';
+export { principalOf, UNNAMED_TOKEN } from './tokens/principal.js';
+export { restoresTokens } from './tokens/restores-tokens.js';
 export { type TokenSource, tokensSyncedMs } from './tokens/token-quorum.js';
 export { type TokenEntry, TokenSet, type TokenState, type TokenStatus } from './tokens/token-set.js';

@@ -1,11 +1,17 @@
 /** Copies the files of a backup into a data directory, without modifying the backup. */
 
-import { chmodSync, constants, mkdirSync } from 'node:fs';
+import { chmodSync, constants } from 'node:fs';
 import { copyFile } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import type { BackupManifest } from '@mendlog/storage/backup';
-import { peekMeta, type StoreMeta, writeMeta } from '@mendlog/storage/data-dir';
-import { flushToDisk } from '@mendlog/storage/files';
+import {
+  peekMeta,
+  type StoredTokens,
+  type StoreMeta,
+  saveTokens,
+  writeMeta,
+} from '@mendlog/storage/data-dir';
+import { flushToDisk, makePrivateFolder, PRIVATE_FILE } from '@mendlog/storage/files';
 
 export interface CopyOptions {
   readonly from: string;
@@ -14,6 +20,8 @@ export interface CopyOptions {
   /** The node and store IDs of the copy. */
   readonly nodeId: string;
   readonly storeId: string;
+  /** Replaces the backup's access tokens. */
+  readonly tokens?: StoredTokens | undefined;
   readonly signal?: AbortSignal | undefined;
   readonly onProgress?: ((path: string) => void) | undefined;
 }
@@ -24,7 +32,7 @@ export interface CopyOptions {
  * one.
  */
 export async function copyBackup(options: CopyOptions): Promise<void> {
-  const { from, to, manifest, nodeId, storeId, signal, onProgress } = options;
+  const { from, to, manifest, nodeId, storeId, tokens, signal, onProgress } = options;
   const { secretCheck, sealedSecret, cluster } = peekMeta(from);
   const restoredFrom = { storeId: manifest.storeId, madeAtMs: Date.parse(manifest.madeAt) };
   const meta: StoreMeta = {
@@ -43,13 +51,14 @@ export async function copyBackup(options: CopyOptions): Promise<void> {
     signal?.throwIfAborted();
     onProgress?.(path);
     const copy = join(to, path);
-    mkdirSync(dirname(copy), { recursive: true });
+    makePrivateFolder(dirname(copy));
     // Uses a copy-on-write clone if the file system supports it.
     await copyFile(join(from, path), copy, constants.COPYFILE_FICLONE);
     // The backup's files may be read-only.
-    chmodSync(copy, 0o644);
+    chmodSync(copy, PRIVATE_FILE);
     await flushToDisk(copy);
   }
+  if (tokens !== undefined) saveTokens(to, tokens);
   const folders = new Set(manifest.files.flatMap(({ path }) => [dirname(path), dirname(dirname(path))]));
   for (const folder of [...folders, '..']) await flushToDisk(resolve(to, folder));
   writeMeta(to, meta);

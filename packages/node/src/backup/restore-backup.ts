@@ -1,8 +1,9 @@
 /** Restores a backup into a data directory on which a node can start. */
 import { randomUUID } from 'node:crypto';
 import { MendlogError } from '@mendlog/core';
+import { restoresTokens } from '@mendlog/core/cluster';
 import { type BackupManifest, checkFiles, type FileWork, TargetDirectory } from '@mendlog/storage/backup';
-import { lockDataDir, peekTokens } from '@mendlog/storage/data-dir';
+import { lockDataDir, peekTokens, type StoredTokens } from '@mendlog/storage/data-dir';
 import { dataDirError } from '@mendlog/storage/files';
 import { checkNodeId } from '../common/peer-list.js';
 import { copyBackup } from './copy-backup.js';
@@ -14,6 +15,11 @@ export interface RestoreOptions extends FileWork {
   readonly to: string;
   /** The node that will use the directory. Defaults to the node that was backed up. */
   readonly nodeId?: string | undefined;
+  /**
+   * Whether to restore the backup's access tokens, which may have been revoked since. Required if it has any. Without
+   * them, the node fetches the tokens of its peers.
+   */
+  readonly tokens?: boolean | undefined;
 }
 
 export interface Restored {
@@ -21,8 +27,6 @@ export interface Restored {
   /** A new ID, so that peers do not mistake the restored store for the original. */
   readonly storeId: string;
   readonly manifest: BackupManifest;
-  /** What the operator should check after the restore. */
-  readonly warnings: readonly string[];
 }
 
 /**
@@ -33,6 +37,7 @@ export interface Restored {
 export async function restoreBackup(options: RestoreOptions): Promise<Restored> {
   const { from, to, signal } = options;
   if (options.nodeId !== undefined) checkNodeId(options.nodeId, 'the node id');
+  const tokens = tokensInstead(options);
   const target = new TargetDirectory(to);
   // The lock keeps out a concurrent restore that also found the directory empty, and any node starting there.
   const lock = lockDataDir(to, { node: options.nodeId });
@@ -40,8 +45,8 @@ export async function restoreBackup(options: RestoreOptions): Promise<Restored> 
     const manifest = await checkFiles(from, options);
     const { nodeId = manifest.nodeId } = options;
     const storeId = randomUUID();
-    await copyBackup({ from, to, manifest, nodeId, storeId, signal });
-    return { nodeId, storeId, manifest, warnings: tokenWarnings(to, manifest) };
+    await copyBackup({ from, to, manifest, nodeId, storeId, tokens, signal });
+    return { nodeId, storeId, manifest };
   } catch (cause) {
     target.undo();
     if (signal?.aborted === true) throw signal.reason;
@@ -51,9 +56,10 @@ export async function restoreBackup(options: RestoreOptions): Promise<Restored> 
   }
 }
 
-function tokenWarnings(dataDir: string, { madeAt }: BackupManifest): string[] {
-  if (peekTokens(dataDir)?.tokens.some(({ revoked }) => !revoked) !== true) return [];
-  return [
-    `the backup contains access tokens. Revocations made after ${madeAt} are lost unless another node has them: check mendlog token, and revoke again`,
-  ];
+/** Returns only the backup's revocations if its tokens are left out. Throws BAD_CONFIG if the choice is missing. */
+function tokensInstead({ from, tokens: choice }: RestoreOptions): StoredTokens | undefined {
+  const stored = peekTokens(from);
+  const revoked = stored?.tokens.filter((token) => token.revoked) ?? [];
+  const count = (stored?.tokens.length ?? 0) - revoked.length;
+  return restoresTokens(count, choice) ? undefined : { tokens: revoked, isPartial: true };
 }

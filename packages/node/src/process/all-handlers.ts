@@ -1,7 +1,7 @@
 /** Joins the handlers of the replica and of the extensions, for a node, a gateway and a token. */
 
 import { ALL_GRANTS } from '@mendlog/core/cluster';
-import { replicaForToken } from '../api/calls/authorization/authorized-handlers.js';
+import { replicaForToken, withWatchedTail } from '../api/calls/authorization/authorized-handlers.js';
 import { authorizedRecords, type RecordParts } from '../api/calls/authorization/authorized-records.js';
 import { scopedHandler } from '../api/calls/authorization/scoped-handler.js';
 import type { Nodes } from '../api/calls/cluster-nodes.js';
@@ -49,8 +49,11 @@ export function authorizedHandlers(
   handlers: GatewayHandlers,
   parts: RecordParts,
 ): GatewayHandlers {
-  if (identity.grants === ALL_GRANTS) return handlers;
   const { runtime } = parts;
+  if (identity.grants === ALL_GRANTS)
+    return identity.expectServed === undefined
+      ? handlers
+      : { ...handlers, records: withWatchedTail(identity, handlers.records, runtime) };
   const allowed = authorizedRecords(identity, parts);
   const records = extensions.recordsWithIngest(runtime, allowed);
   const custom = {

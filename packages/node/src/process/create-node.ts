@@ -2,6 +2,7 @@
 
 import { MendlogError } from '@mendlog/core';
 import { lazyModule } from '@mendlog/transport/file-descriptors';
+import { ownAccessMode } from '../api/access/access-mode.js';
 import { handlerFactory } from '../api/http/mounted-handler.js';
 import { API } from './all-calls.js';
 import { checkNodeOptions } from './config/check-node-options.js';
@@ -31,7 +32,7 @@ export async function createNode(given: NodeOptions | LoneNodeOptions): Promise<
     connect,
     close,
     [Symbol.asyncDispose]: close,
-    handler: handlerFactory(API.rest, node.requests, options.access !== 'tokens'),
+    handler: handlerFactory(API.rest, node.requests, ownAccessMode(options)),
     ready: (readyOptions) => nodeReady(node, readyOptions),
     health: (healthOptions) => nodeHealth(node, healthOptions),
     async backup(folder, backupOptions) {

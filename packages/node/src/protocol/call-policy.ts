@@ -62,8 +62,8 @@ export interface PolicyOptions {
   readonly isProbe: boolean;
   /** Whether the caller's deadline and cancellation are forwarded with the call. Defaults to true. */
   readonly isCancellable: boolean;
-  /** Whether the call is forwarded with the ID of the caller's token, for callerTokenOf(). Defaults to false. */
-  readonly forwardsToken: boolean;
+  /** Whether the call is forwarded with a description of its caller, for originalCallerOf(). Defaults to false. */
+  readonly forwardsCaller: boolean;
   /** Whether the `Idempotency-Key` header supplies the input's `idempotencyKey`. Defaults to false. */
   readonly takesIdempotencyKey: boolean;
   /** Which nodes serve the call. `all nodes` includes those that wait to be added. Defaults to `members`. */
@@ -102,7 +102,7 @@ export function policyOf<Type extends CallType, R, S>(
     needsLease: declared.needs !== 'nothing' && declared.needs !== 'observe',
     isProbe: false,
     isCancellable: true,
-    forwardsToken: false,
+    forwardsCaller: false,
     takesIdempotencyKey: false,
     servedBy: 'members',
     priority: 'client',

@@ -67,6 +67,8 @@ export interface Heartbeat extends HandshakeResponse, LineageFields, FeatureFlag
   readonly tokens: string;
   /** Whether the responder holds every token change that it has acknowledged. */
   readonly hasAllTokens: boolean;
+  /** Set if the responder's own settings require tokens. */
+  readonly needsTokens?: true;
   /**
    * How much longer the append keys in writes with a token must be left unchanged, for retries that span an upgrade to
    * 86f51dd (cluster/tokens/append-key-binding.ts). This release sends 0.

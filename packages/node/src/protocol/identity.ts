@@ -9,6 +9,7 @@ import {
   type Grants,
   PARTITION_OPERATIONS,
   type PartitionOperation,
+  principalOf,
   type TokenEntry,
 } from '@mendlog/core/cluster';
 
@@ -21,6 +22,8 @@ export interface Identity {
   readonly prefix: string;
   /** Absent if the caller presented no token. */
   readonly token?: TokenEntry | undefined;
+  /** Names the caller in a way that outlasts a replacement of its token. Absent if it is anonymous or a peer. */
+  readonly principal?: string | undefined;
   /**
    * Set if the embedding application has granted the token for one request. The cluster does not store such a token.
    */
@@ -39,22 +42,28 @@ export type Needs = PartitionOperation | ClusterOperation | 'token' | 'nothing';
 
 const EVERYTHING = { grants: ALL_GRANTS, prefix: '', writes: new Map<string, number>() };
 export const PEER: Identity = { name: 'a node', isPeer: true, ...EVERYTHING };
-export const OWNER: Identity = { name: 'the cluster secret', isPeer: false, ...EVERYTHING };
+const SECRET = 'the cluster secret';
+export const OWNER: Identity = { name: SECRET, principal: SECRET, isPeer: false, ...EVERYTHING };
 /** An anonymous caller when tokens are not required. */
 export const ANYONE: Identity = { name: 'anyone', isPeer: false, ...EVERYTHING };
 /** An anonymous caller when tokens are required. */
 export const NOBODY: Identity = { name: 'nobody', isPeer: false, grants: {}, prefix: '', writes: new Map() };
 
-export function identityOf(token: TokenEntry): Identity {
+/** `issuers` are the tokens that `token.issuers` names. */
+export function identityOf(token: TokenEntry, issuers: readonly TokenEntry[] = []): Identity {
   const { name, grants, prefix } = token;
-  return { name, isPeer: false, grants, prefix, token, writes: new Map() };
+  const principal = principalOf(token, issuers);
+  return { name, principal, isPeer: false, grants, prefix, token, writes: new Map() };
+}
+
+export function needsToken(): MendlogError {
+  return new MendlogError('UNAUTHORIZED', 'this cluster needs a token: Authorization: Bearer mendlog_...');
 }
 
 /** Throws UNAUTHORIZED without a token, and FORBIDDEN if the token does not grant the operation at all. */
 export function expectAllowed(identity: Identity, needs: Needs): void {
   if (needs === 'nothing' || identity.grants === ALL_GRANTS) return;
-  if (identity.token === undefined)
-    throw new MendlogError('UNAUTHORIZED', 'this cluster needs a token: Authorization: Bearer mendlog_...');
+  if (identity.token === undefined) throw needsToken();
   if (needs === 'token') return;
   const { grants } = identity;
   const isAllowed = isOfPartitions(needs) ? (grants[needs]?.length ?? 0) > 0 : allowsCluster(grants, needs);
@@ -82,14 +91,24 @@ export function isOfPartitions(needs: string): needs is PartitionOperation {
   return PARTITION_OPERATIONS.some((operation) => operation === needs);
 }
 
-export interface ForwardedToken {
+/** Describes the original caller of a call on a partition, which a peer may have forwarded. */
+export interface OriginalCaller {
+  /** The ID of the caller's token, or null if it needs none. */
   readonly callerToken?: string | null | undefined;
+  readonly callerPrincipal?: string | undefined;
+  /** Whether the caller may administer the partition. */
+  readonly callerAdministers?: boolean | undefined;
 }
 
-/**
- * Returns the ID of the original caller's token, even if a peer has forwarded the call. Returns null if the caller
- * needs no token, and undefined if the forwarding peer runs an earlier release.
- */
-export function callerTokenOf({ isPeer, token }: Identity, input: ForwardedToken): string | null | undefined {
-  return isPeer ? input.callerToken : (token?.id ?? null);
+/** Only a peer is believed about who the caller is. The input has the partition's full name. */
+export function originalCallerOf(
+  { isPeer, token, principal, grants, prefix }: Identity,
+  input: OriginalCaller & { readonly partitionId: string },
+): OriginalCaller {
+  if (isPeer) return input;
+  return {
+    callerToken: token?.id ?? null,
+    callerPrincipal: principal,
+    callerAdministers: allowsPartition(grants, 'administer', input.partitionId.slice(prefix.length)),
+  };
 }

@@ -40,6 +40,14 @@ export interface PausedJobs {
   readonly first: { readonly jobId: string; readonly partitionId: string }[];
 }
 
+/** The callers that a process has refused lately because it requires tokens, although its `access` is not `tokens`. */
+export interface RefusedCallers {
+  readonly count: number;
+  /** The address of the last one. */
+  readonly address?: string | undefined;
+  readonly advice: string;
+}
+
 export interface NodeTotals {
   readonly partitions: number;
   readonly records: number;
@@ -74,6 +82,11 @@ export interface NodeTotals {
   readonly expiringTokens?:
     | { count: number; first: { id: string; name: string; expiresAt: string }[] }
     | undefined;
+  /** The number of valid tokens whose prefix does not end in a separator, and the first few of them. */
+  readonly tokensWithoutSeparator?:
+    | { count: number; first: { id: string; name: string; prefix: string }[] }
+    | undefined;
+  readonly refusedCallers?: RefusedCallers | undefined;
   /** The node's configured zone, if placement does not use it yet. It takes effect with the next membership change. */
   readonly unappliedZone?: string | undefined;
   /** The peers that are up, but not yet connected with the node in both directions since its start. */

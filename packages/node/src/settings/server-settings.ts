@@ -32,13 +32,20 @@ export const SERVER_SETTINGS = {
     key: 'transport.plaintext',
     meaning: 'where connections without TLS are accepted from',
   }),
-  /** `tokens` rejects requests without a token. `open`, the default, gives them full access. */
-  access: oneOf(['open', 'tokens'], 'open', { meaning: 'whether callers need a token' }),
+  /**
+   * `tokens` rejects requests without a token, and is the default with a cluster secret. `open` gives them full access,
+   * provided that no node of the cluster requires tokens.
+   */
+  access: setting(z.enum(['open', 'tokens']).optional(), {
+    form: 'text',
+    expected: 'one of open, tokens',
+    meaning: 'whether callers need a token; with a secret, they do by default',
+  }),
   /**
    * How long data calls with a token are still served without contact with a majority. After that they get UNAVAILABLE.
-   * 0, the default, sets no limit.
+   * Defaults to 10 s. 0 sets no limit.
    */
-  tokenLeaseMs: setting(LeaseMs.default(0), {
+  tokenLeaseMs: setting(LeaseMs.default(10_000), {
     form: 'number',
     expected: `0, or an integer of at least ${LEASE_MS_MIN}`,
     meaning: 'how long tokens are served without a majority; 0: no limit',

@@ -1,7 +1,7 @@
 /** Schemas of access tokens in requests, responses and storage. */
 
 import { LIMITS } from '@mendlog/core';
-import { isPartitionPattern, type TokenEntry } from '@mendlog/core/cluster';
+import { endsInSeparator, isPartitionPattern, type TokenEntry } from '@mendlog/core/cluster';
 import { z } from 'zod';
 
 const PATTERNS_MAX = 100;
@@ -44,7 +44,10 @@ export const TokenId = z.string().regex(/^[0-9a-f]{12}$/, 'the id of a token has
 export const TokenName = z.string().min(1).max(200);
 export const NamePrefix = z
   .string()
-  .regex(/^[A-Za-z0-9._-]{0,100}$/, 'a prefix has up to 100 of the characters A-Z a-z 0-9 . _ -');
+  .regex(/^[A-Za-z0-9._-]{0,100}$/, 'a prefix has up to 100 of the characters A-Z a-z 0-9 . _ -')
+  .min(1, { error: 'the prefix is empty: omit it to grant access to all tenants', abort: true })
+  .refine(endsInSeparator, 'a prefix must end in . or - or _, because tenant1 would also cover tenant10')
+  .meta({ pattern: '^[A-Za-z0-9._-]{0,99}[._-]$' });
 
 export const TokenEntryShape: z.ZodType<TokenEntry> = z.object({
   id: TokenId,

@@ -10,7 +10,7 @@
 
 import type { Client } from '@mendlog/client';
 import { forEachConcurrently, MendlogError } from '@mendlog/core';
-import type { PartitionOptions } from '@mendlog/core/cluster';
+import { type PartitionOptions, restoresTokens } from '@mendlog/core/cluster';
 import { ClusterCalls } from '../cluster/cluster-calls.js';
 import { PartitionSource } from '../cluster/partition-source.js';
 import type { ObjectStore } from '../stores/object-store.js';
@@ -38,6 +38,8 @@ import { RestoredRules } from './retention-rules.js';
 export interface ClusterRestoreOptions extends ClusterBackupLocation {
   /** False restores the partitions without their retention limits and rules, so that expired records stay. */
   readonly retention?: boolean | undefined;
+  /** Whether to restore the backup's access tokens, which may have been revoked since. Required if it has any. */
+  readonly tokens?: boolean | undefined;
 }
 
 const PARALLEL_PARTITIONS = 3;
@@ -45,8 +47,8 @@ const QUORUM = { consistency: 'QUORUM' } as const;
 
 /**
  * Restores a backup into an empty, running cluster. Records keep their versions and times. Needs the cluster
- * secret if tokens are required. Rejects with PARTITION_EXISTS if the cluster has data, and with
- * BACKUP_INVALID. After any other error, calling it again resumes.
+ * secret if tokens are required. Rejects with PARTITION_EXISTS if the cluster has data, with BAD_CONFIG if
+ * `tokens` is missing, and with BACKUP_INVALID. After any other error, calling it again resumes.
  */
 export async function restoreCluster(client: Client, options: ClusterRestoreOptions): Promise<BackupSummary> {
   using store = await openStore(options.from, options.s3);
@@ -97,6 +99,7 @@ class Restore {
     }
     this.#isLoaded = unfinished === manifest.id && (await markers.isLoaded(manifest.id));
     await this.#rules.expectTarget({ mayBeSet: this.#isLoaded });
+    const tokens = restoresTokens(manifest.tokens.length, this.#options.tokens) ? manifest.tokens : [];
     if (unfinished !== manifest.id) await markers.begin(manifest.id);
 
     const fitting = {
@@ -116,10 +119,8 @@ class Restore {
     const parts = { client: this.#client, calls, store: this.#store };
     await restoreIdempotencyKeys(manifest, parts);
     this.#warnings.push(...(await restoreConsumers(manifest, parts)));
-    for (const token of manifest.tokens)
+    for (const token of tokens)
       await calls.call('', (call) => call.transfer.loadTokens.mutate({ tokens: [token] }));
-    if (manifest.tokens.length > 0)
-      this.#warnings.push('tokens that were revoked after the backup are valid again: check mendlog token');
     if (manifest.partitions.length === 0 && summary.warnings.length === 0)
       this.#warnings.push('the backup has no partitions');
     await markers.setLoaded(manifest.id);

@@ -14,6 +14,7 @@ interface Progress {
   readonly position: number;
   readonly startsAfter?: number | undefined;
   readonly sinceMs?: number | undefined;
+  readonly principal?: string | undefined;
 }
 
 const PARALLEL_PUTS = 64;
@@ -72,12 +73,13 @@ export async function restoreConsumers(
  */
 function progressUpTo(
   head: number,
-  { generation, cursor, position, startsAfter, sinceMs }: Progress,
+  { generation, cursor, position, startsAfter, sinceMs, principal }: Progress,
 ): Progress {
   const capped = (counter = 0): number => Math.min(counter, head);
   return {
     generation,
     sinceMs,
+    principal,
     position: capped(position),
     startsAfter: startsAfter && capped(startsAfter),
     cursor: cursor && {

@@ -116,7 +116,7 @@ export class NetworkedCluster implements AsyncDisposable {
         ...['--id', nodeId, '--data', nodeId, '--listen', `${address}:${PORT}`],
         ...NODE_IDS.flatMap((id) => ['--peer', `${id}=${urlOf(id)}`]),
       ],
-      { cwd: this.#folder, env: { MENDLOG_CLUSTER_SECRET: SECRET } },
+      { cwd: this.#folder, env: { MENDLOG_CLUSTER_SECRET: SECRET, MENDLOG_ACCESS: 'open' } },
     );
     this.#commands.set(nodeId, command);
     return command;

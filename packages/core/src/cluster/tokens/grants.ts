@@ -29,6 +29,11 @@ export function isPartitionPattern(text: string): boolean {
   return PATTERN.test(text);
 }
 
+/** Whether a name prefix ends in a separator. One that does not also covers its neighbours, as `tenant1` does `tenant10`. */
+export function endsInSeparator(prefix: string): boolean {
+  return /[._-]$/.test(prefix);
+}
+
 export function allowsPartition(grants: Grants, operation: PartitionOperation, partition: string): boolean {
   return grants[operation]?.some((pattern) => covers(pattern, partition)) ?? false;
 }

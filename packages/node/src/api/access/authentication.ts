@@ -7,27 +7,35 @@
  */
 
 import { MendlogError } from '@mendlog/core';
+import type { TokenEntry } from '@mendlog/core/cluster';
 import { OWNER_PROOF, ownerProof } from '@mendlog/transport/psk';
 import { tokenIdOf } from '../../cluster/tokens/token-format.js';
 import type { TokenStore } from '../../cluster/tokens/token-store.js';
 import type { TokenSync } from '../../cluster/tokens/token-sync.js';
 import { carriesToken } from '../../common/cluster-secret.js';
-import { ANYONE, type Identity, identityOf, NOBODY, OWNER, PEER } from '../../protocol/identity.js';
+import {
+  ANYONE,
+  type Identity,
+  identityOf,
+  NOBODY,
+  needsToken,
+  OWNER,
+  PEER,
+} from '../../protocol/identity.js';
+import { SERVER_DEFAULTS } from '../../settings/server-settings.js';
+import type { AccessMode, ClusterAccess } from './access-mode.js';
 import { identityOfLogin, type Login } from './login.js';
 import { notSynced } from './token-lease.js';
 import type { TokenRefusals } from './token-refusals.js';
 
-/** `open`: requests without a token have full access. `tokens`: they are rejected. */
-export type AccessMode = 'open' | 'tokens';
-
 export interface AuthenticatorOptions {
-  readonly mode: AccessMode;
+  readonly cluster: ClusterAccess;
   readonly refusals: TokenRefusals;
   readonly tokens: Pick<TokenStore, 'find' | 'recognize' | 'stateOf'>;
   readonly tokenSync: Pick<TokenSync, 'hasSynced' | 'ageMs' | 'refresh'>;
   /**
    * The token lease: how long this process keeps accepting tokens after it last synced them with a majority of the
-   * nodes. 0, the default, sets no limit.
+   * nodes. 0 sets no limit.
    */
   readonly tokenLeaseMs?: number | undefined;
   readonly secret: Uint8Array;
@@ -42,35 +50,32 @@ export interface AuthenticatorOptions {
   readonly previous?: { readonly secret: Uint8Array; readonly token: string } | undefined;
 }
 
-/**
- * Validates and returns the access mode. Throws BAD_CONFIG for `tokens` without a cluster secret, because the public
- * development key would then be the secret, and would give anyone full access.
- */
-export function accessMode(mode: AccessMode = 'open', secret: unknown): AccessMode {
-  if (mode === 'open' || secret !== undefined) return mode;
-  throw new MendlogError(
-    'BAD_CONFIG',
-    'access "tokens" requires a cluster secret: the development key is public, so anyone could create tokens',
-  );
-}
-
 const MENDLOG_BEARER = /^Bearer mendlog_/;
 const SCHEME = 'Bearer ';
 
 export class Authenticator {
-  readonly mode: AccessMode;
   readonly #options: AuthenticatorOptions;
   readonly #ownerProofs: readonly string[];
   readonly #peerTokens: readonly string[];
   /** One identity per token, so that its handlers are built only once. */
   readonly #identities = new WeakMap<object, Identity>();
+  /** An anonymous caller of an open cluster. Its connections and tails end when the cluster is closed. */
+  readonly #anyone: Identity = { ...ANYONE, expectServed: () => this.expectValid(this.#anyone) };
 
   constructor(options: AuthenticatorOptions) {
-    this.mode = options.mode;
     this.#options = options;
     const { secret, peerToken, previous } = options;
     this.#ownerProofs = [secret, ...(previous ? [previous.secret] : [])].map(ownerProof);
     this.#peerTokens = [peerToken, ...(previous ? [previous.token] : [])];
+  }
+
+  get mode(): AccessMode {
+    return this.#options.cluster.mode;
+  }
+
+  /** Reports a caller that was refused because the cluster is not open. */
+  noteRefusal(address: string | undefined): void {
+    this.#options.cluster.noteRefusal(address);
   }
 
   /** Whether this process accepts valid tokens now: it has synced its tokens, and its token lease has not lapsed. */
@@ -103,7 +108,7 @@ export class Authenticator {
     if (!MENDLOG_BEARER.test(authorization)) return this.#withoutToken;
     if (this.#ownerProofs.some((proof) => carriesToken(authorization, proof))) return OWNER;
     // A proof of another cluster's secret is harmless in open mode.
-    if (authorization.startsWith(`${SCHEME}${OWNER_PROOF}`) && this.mode === 'open') return ANYONE;
+    if (authorization.startsWith(`${SCHEME}${OWNER_PROOF}`) && this.mode === 'open') return this.#anyone;
     const token = tokens.recognize(authorization.slice(SCHEME.length));
     if (token === undefined && hasLookupFailed) throw notSynced('cannot look up the token');
     if (token === undefined) {
@@ -113,10 +118,11 @@ export class Authenticator {
     let identity = this.#identities.get(token);
     if (identity === undefined) {
       const expectServed = (): void => {
-        this.expectValid({ token });
+        this.#expectCurrent(token);
         this.#expectLease();
       };
-      identity = { ...identityOf(token), expectServed };
+      const issuers = token.issuers.flatMap((id) => tokens.find(id) ?? []);
+      identity = { ...identityOf(token, issuers), expectServed };
       this.#identities.set(token, identity);
     }
     this.expectValid(identity, address);
@@ -132,13 +138,19 @@ export class Authenticator {
     return this.#peerTokens.some((token) => carriesToken(authorization, token));
   }
 
-  isValid({ token, isLogin }: Identity): boolean {
+  isValid(identity: Identity): boolean {
+    const { token, isLogin } = identity;
+    if (identity === this.#anyone) return this.mode === 'open';
     return token === undefined || isLogin || this.#options.tokens.stateOf(token) === 'valid';
   }
 
-  /** Throws UNAUTHORIZED if the token has expired or been revoked since the connection was opened. */
-  expectValid({ token, isLogin }: Pick<Identity, 'token' | 'isLogin'>, address?: string): void {
-    if (token === undefined || isLogin) return;
+  /** Throws UNAUTHORIZED if the token has ended, or the cluster was closed, since the connection was opened. */
+  expectValid(identity: Identity, address?: string): void {
+    if (identity === this.#anyone && this.mode !== 'open') throw needsToken();
+    if (identity.token !== undefined && !identity.isLogin) this.#expectCurrent(identity.token, address);
+  }
+
+  #expectCurrent(token: TokenEntry, address?: string): void {
     const state = this.#options.tokens.stateOf(token);
     if (state === 'valid') return;
     this.#options.refusals.note(state, address, token);
@@ -147,16 +159,19 @@ export class Authenticator {
 
   #expectLease(): void {
     if (this.servesTokens) return;
-    throw notSynced(`has not synced its tokens within tokenLeaseMs (${this.#options.tokenLeaseMs} ms)`);
+    throw notSynced(`has not synced its tokens within tokenLeaseMs (${this.#leaseMs} ms)`);
   }
 
   get #hasLease(): boolean {
-    const { tokenLeaseMs = 0, tokenSync } = this.#options;
     // @mutation token-lease-never-lapses
-    return tokenLeaseMs === 0 || tokenSync.ageMs <= tokenLeaseMs;
+    return this.#leaseMs === 0 || this.#options.tokenSync.ageMs <= this.#leaseMs;
+  }
+
+  get #leaseMs(): number {
+    return this.#options.tokenLeaseMs ?? SERVER_DEFAULTS.tokenLeaseMs;
   }
 
   get #withoutToken(): Identity {
-    return this.mode === 'open' ? ANYONE : NOBODY;
+    return this.mode === 'open' ? this.#anyone : NOBODY;
   }
 }

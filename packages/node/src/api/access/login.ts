@@ -16,8 +16,11 @@ const GrantedAccess = z.strictObject({
    */
   name: TokenName.default('application'),
   ...grantShape,
-  /** Confines the caller to partitions with this prefix, which is prepended to every name that it uses. */
-  prefix: NamePrefix.default(''),
+  /**
+   * Confines the caller to partitions with this prefix, which is prepended to every name that it uses. It must end in
+   * `.`, `-` or `_`. For a caller who is not confined, leave the property out: an undefined one is refused.
+   */
+  prefix: NamePrefix.optional(),
 });
 
 /** The permissions that `authorize` grants to a request. They are those of an access token. */
@@ -41,7 +44,12 @@ export function loginOf(granted: unknown): Login | undefined {
       'BAD_CONFIG',
       `expected permissions such as { read: ['orders'] }: ${z.prettifyError(error)}`,
     );
-  const { name, prefix, ...grants } = data;
+  const { name, prefix = '', ...grants } = data;
+  if (prefix === '' && 'prefix' in Object(granted))
+    throw new MendlogError(
+      'BAD_CONFIG',
+      `the prefix of ${name} is undefined: omit it to grant access to all tenants`,
+    );
   // Cluster-level calls reveal the names of all partitions.
   if (prefix !== '' && (grants.observe || grants.operate))
     throw new MendlogError('BAD_CONFIG', 'a caller with a prefix cannot be granted observe or operate');
@@ -61,5 +69,6 @@ export function identityOfLogin(login: Login, key: Uint8Array): Identity {
     .digest('hex')
     .slice(0, 12);
   const lifetime = { createdMs: 0, expiresMs: Number.MAX_SAFE_INTEGER, revoked: false };
-  return { ...identityOf({ ...login, ...lifetime, id, hash: '', issuers: [] }), isLogin: true };
+  const identity = identityOf({ ...login, ...lifetime, id, hash: '', issuers: [] });
+  return { ...identity, principal: `user ${login.prefix} ${login.name}`, isLogin: true };
 }

@@ -39,6 +39,8 @@ export interface CallContext {
   readonly refusal?: MendlogError | undefined;
   /** Charges the rate limiter. Throws RATE_LIMITED, or UNAUTHORIZED if the token is no longer valid. */
   readonly spend: (bytes: number) => void;
+  /** Reports that a call was refused. Set only for an anonymous caller. */
+  readonly noteRefusal?: (() => void) | undefined;
   /** Signals that the caller has stopped waiting, if the transport can detect that. */
   readonly abandonment: CallerAbandonment;
   /** The request size, if known. */
@@ -80,6 +82,7 @@ export function admit(ctx: CallContext, path: string, policy: CallPolicy): void 
   try {
     expectAllowed(identity, policy.needs);
   } catch (thrown) {
+    ctx.noteRefusal?.();
     // Charge first, so that the rate limit also bounds audit log lines.
     if (identity.token !== undefined && policy.audit !== false) {
       spend(bytes);

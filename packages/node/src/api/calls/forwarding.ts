@@ -3,7 +3,7 @@
 import type { Mutation, Query } from '@mendlog/transport/calls';
 import { coordinatorOf } from '../../peers/choose-coordinator.js';
 import { type NamesPartition, partitionIn, type Route } from '../../protocol/call-policy.js';
-import { callerTokenOf, type ForwardedToken } from '../../protocol/identity.js';
+import { originalCallerOf } from '../../protocol/identity.js';
 import { forwardedFor, type RequestCaller } from '../../protocol/request-caller.js';
 import { rerouted } from '../../quorum/reroute.js';
 import type { Replica } from '../../replica/replica-lifecycle.js';
@@ -57,9 +57,9 @@ function senderOf(
   given: unknown,
   caller: RequestCaller,
 ): (calls: ReplicaCalls) => Promise<unknown> {
-  const { type, isCancellable, forwardsToken } = call.declared;
-  const fields = given as ForwardedToken;
-  const input = forwardsToken ? { ...fields, callerToken: callerTokenOf(caller.identity, fields) } : given;
+  const { type, isCancellable, forwardsCaller } = call.declared;
+  const fields = given as { readonly partitionId: string };
+  const input = forwardsCaller ? { ...fields, ...originalCallerOf(caller.identity, fields) } : given;
   return (calls) => {
     const remote = entryOf<Query<unknown, unknown> & Mutation<unknown, unknown>>(calls, call);
     const options = isCancellable ? forwardedFor(caller) : {};

@@ -4,7 +4,7 @@ import { partitionUpdates } from '../../replica/partition-updates.js';
 import type { NodeReports } from '../../replica/peer-handlers/status-handlers.js';
 import type { Replica } from '../../replica/replica-lifecycle.js';
 import { currentHead } from '../../replica/tails/tails.js';
-import type { AccessMode } from '../access/authentication.js';
+import type { ClusterAccess } from '../access/access-mode.js';
 import { batchHandlers } from './batches/handlers.js';
 import type { ClusterSources } from './cluster/handlers.js';
 import { clusterOnNode } from './cluster/handlers.js';
@@ -27,7 +27,7 @@ import { transferOnNode } from './transfer/handlers.js';
 export interface NodeState extends NodeReports, Pick<ClusterSources, 'metrics' | 'partitionSizes'> {
   readonly relayedTails: RelayedTails;
   readonly hasSecret: boolean;
-  readonly access: AccessMode;
+  readonly access: ClusterAccess;
 }
 
 /** Returns all handlers but those of `records`, to which an extension adds. */

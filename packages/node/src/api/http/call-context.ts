@@ -24,6 +24,7 @@ export function callContext(
     handlers: caller.handlers,
     refusal: caller.refusal,
     spend: caller.spend,
+    noteRefusal: caller.noteRefusal,
     abandonment: request.abandonment,
     traceparent: request.traceparent,
     deadlineMs: request.deadlineMs,

@@ -1,4 +1,4 @@
-/** CORS and security headers for responses to browsers. */
+/** The headers that control who may read a response: CORS, caching and browser security. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 
 /** How long a browser may cache a preflight response, in seconds. */
@@ -14,6 +14,14 @@ export function letRead(response: ServerResponse, origin: string | undefined): v
   if (origin === undefined) return;
   response.setHeader('access-control-allow-origin', origin);
   response.setHeader('access-control-expose-headers', 'allow, etag, retry-after');
+}
+
+/**
+ * A shared cache may otherwise guess a lifetime for a response (RFC 9111, 4.2.2), and serve it to another caller or
+ * after its record was deleted.
+ */
+export function forbidCaching(response: ServerResponse): void {
+  response.setHeader('cache-control', 'no-store');
 }
 
 export function isPreflight({ headers, method }: IncomingMessage): boolean {
@@ -39,5 +47,4 @@ export function protectReader({ headers }: IncomingMessage, response: ServerResp
   response.setHeader('x-content-type-options', 'nosniff');
   response.setHeader('content-security-policy', "default-src 'none'; frame-ancestors 'none'");
   response.setHeader('referrer-policy', 'no-referrer');
-  response.setHeader('cache-control', 'no-store');
 }

@@ -96,7 +96,6 @@ export function serveProbe(
   const { status, text } = probe === 'livez' ? OK : readyResponse(readiness(), query);
   response.statusCode = status;
   response.setHeader('content-type', 'text/plain; charset=utf-8');
-  response.setHeader('cache-control', 'no-store');
   response.end(`${text}\n`);
   return true;
 }

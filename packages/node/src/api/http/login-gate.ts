@@ -20,12 +20,9 @@ const WARNING_INTERVAL_MS = 60_000;
 export class LoginGate {
   readonly #authorize: Authorize;
   readonly #recheckMs: number;
-  readonly #requirePrefix: boolean;
-  #hasWarnedOfPrefix = false;
   #warnedMs = Number.NEGATIVE_INFINITY;
 
-  constructor(authorize: Authorize, { recheckMs = RECHECK_MS, requirePrefix = false }: HandlerOptions) {
-    this.#requirePrefix = requirePrefix;
+  constructor(authorize: Authorize, { recheckMs = RECHECK_MS }: HandlerOptions) {
     this.#authorize = authorize;
     this.#recheckMs = recheckMs;
   }
@@ -81,22 +78,7 @@ export class LoginGate {
    * something invalid.
    */
   async #decide(request: IncomingMessage): Promise<Login | MendlogError> {
-    const granted = await this.#authorize(request);
-    const login = loginOf(granted);
-    if (!granted || login === undefined) return signedOut();
-    if (login.prefix !== '') return login;
-    if (this.#requirePrefix) {
-      this.#warn('it returned no prefix, and requirePrefix is set');
-      return signedOut();
-    }
-    if ('prefix' in granted && !this.#hasWarnedOfPrefix) {
-      this.#hasWarnedOfPrefix = true;
-      process.emitWarning(
-        `authorize returned an undefined or empty prefix, so the permissions of ${login.name} apply to all tenants. Pass { requirePrefix: true } to node.handler() to refuse such callers, or omit prefix for an administrator`,
-        { code: 'MENDLOG_NO_PREFIX' },
-      );
-    }
-    return login;
+    return loginOf(await this.#authorize(request)) ?? signedOut();
   }
 
   #warn(why: string): void {

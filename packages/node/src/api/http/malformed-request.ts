@@ -27,6 +27,7 @@ export function endWith(socket: Duplex, status: number, body: string, type = 'te
   const head = [
     `HTTP/1.1 ${status} ${REASONS[status] ?? 'Refused'}`,
     'connection: close',
+    'cache-control: no-store',
     `content-type: ${type}; charset=utf-8`,
     `content-length: ${Buffer.byteLength(body)}`,
   ];

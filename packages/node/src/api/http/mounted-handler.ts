@@ -3,7 +3,8 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { MendlogError } from '@mendlog/core';
-import { isPreflight } from './cors-headers.js';
+import type { AccessMode } from '../access/access-mode.js';
+import { forbidCaching, isPreflight } from './cors-headers.js';
 import type { RouteTable } from './find-route.js';
 import { checkHandlerOptions, type HandlerOptions } from './handler-options.js';
 import { type GatedExchange, LoginGate } from './login-gate.js';
@@ -25,21 +26,12 @@ export interface NodeHandler {
 
 type Requests = Pick<RequestRouter, 'answer' | 'upgrade'>;
 
-/** Returns `node.handler()`. `isOpen` says that the node serves callers who have no token. */
-export function handlerFactory(table: RouteTable, requests: Requests, isOpen: boolean) {
-  let shouldWarn = isOpen;
+/** Returns `node.handler()`. `access` is the node's own setting. */
+export function handlerFactory(table: RouteTable, requests: Requests, access: AccessMode) {
   return (path: string, options: HandlerOptions = {}): NodeHandler => {
-    checkHandlerOptions(options);
-    const { authorize, open } = options;
-    const handler = mountedHandler(path, { table, requests }, authorize && new LoginGate(authorize, options));
-    if (shouldWarn && authorize === undefined && !open) {
-      shouldWarn = false;
-      process.emitWarning(
-        `access is open: anyone who can reach ${path || '/'} on your server can read and delete all data. Pass { authorize } to node.handler(), create the node with access: 'tokens', or confirm with { open: true }`,
-        { code: 'MENDLOG_OPEN_MOUNT' },
-      );
-    }
-    return handler;
+    checkHandlerOptions(options, access);
+    const { authorize } = options;
+    return mountedHandler(path, { table, requests }, authorize && new LoginGate(authorize, options));
   };
 }
 
@@ -66,6 +58,7 @@ function mountedHandler(
   };
   const handler = (request: IncomingMessage, response: ServerResponse, next?: () => void): void => {
     const url = relativeUrl(request);
+    if (url !== undefined) forbidCaching(response);
     if (url === '/' && request.url === prefix && acceptsHtml(request)) {
       // The console's relative URLs need the trailing slash.
       response.writeHead(308, { location: `${prefix}/` }).end();

@@ -43,7 +43,10 @@ interface Closable {
   once(event: 'close', listener: () => void): unknown;
 }
 
-export type CallerContext = Pick<CallContext, 'handlers' | 'identity' | 'address' | 'refusal' | 'spend'>;
+export type CallerContext = Pick<
+  CallContext,
+  'handlers' | 'identity' | 'address' | 'refusal' | 'spend' | 'noteRefusal'
+>;
 
 const WRONG_SECRET: Refusal = {
   reason: 'wrong-secret',
@@ -121,11 +124,17 @@ export class RequestGuard {
         this.#logins.get(request) ?? this.#identify(request, withCanonicalScheme(authorization));
       if (channel !== 'request') this.#callers.set(request, identity);
       const spend = this.#spendFor(identity, request, channel);
-      return { identity, address, handlers: this.#handlersFor(identity), spend };
+      const noteRefusal = identity === NOBODY ? () => this.noteRefusal(request) : undefined;
+      return { identity, address, handlers: this.#handlersFor(identity), spend, noteRefusal };
     } catch (thrown) {
       const refusal = toMendlogError(thrown);
       return { identity: NOBODY, address, handlers: this.#handlersFor(NOBODY), refusal, spend: () => {} };
     }
+  }
+
+  /** Reports a request that was refused because the cluster is not open. */
+  noteRefusal(request: GuardedRequest): void {
+    this.#options.access?.noteRefusal(this.#addressOf(request));
   }
 
   /** Charges a caller for the bytes by which its request grew when it was decompressed and decoded. */
@@ -157,14 +166,15 @@ export class RequestGuard {
     const authorization = withCanonicalScheme(headers.authorization);
     if (this.isPeer(request)) return undefined;
     if (authorization !== undefined && !authorization.startsWith('Bearer mendlog_')) return WRONG_SECRET;
-    const { identity, refusal } = this.callerOf(request);
+    const { identity, refusal, noteRefusal } = this.callerOf(request);
     if (refusal === undefined && identity !== NOBODY) return undefined;
+    noteRefusal?.();
     const why = refusal?.message ?? 'this cluster needs a token';
     const status = refusal?.code === 'UNAVAILABLE' ? '503 Service Unavailable' : '401 Unauthorized';
     return { reason: 'no-token', status, why };
   }
 
-  /** Whether the token that opened the connection has expired or been revoked. */
+  /** Whether the token that opened the connection has ended, or it has none and the cluster is no longer open. */
   isRevoked(request: GuardedRequest): boolean {
     const identity = this.#callers.get(request);
     return identity !== undefined && this.#options.access?.isValid(identity) === false;

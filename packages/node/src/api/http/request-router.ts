@@ -38,7 +38,7 @@ import { type Subscriber, TailPacer } from '../overload/tail-pacer.js';
 import { binaryEndpoint } from './binary-dispatch.js';
 import { type CallOutput, callContext, withIdempotencyHeader } from './call-context.js';
 import { serveConsole } from './console-page.js';
-import { letRead, protectReader, servePreflight } from './cors-headers.js';
+import { forbidCaching, letRead, protectReader, servePreflight } from './cors-headers.js';
 import { decodeScheduler } from './decode-scheduler.js';
 import type { RouteTable } from './find-route.js';
 import type { Drainable } from './graceful-shutdown.js';
@@ -219,6 +219,7 @@ export function createRequestRouter(
     answer(request, response, login) {
       guard.assignLogin(request, login);
       responses.add(response);
+      forbidCaching(response);
       if (draining.size > 0) {
         lateRequests.add(request);
         response.setHeader('connection', 'close');
@@ -235,6 +236,7 @@ export function createRequestRouter(
       const plaintextError = guard.refusalOf(request);
       if (plaintextError !== undefined && !isAnonymousHealthCheck(request)) {
         faults.record('plaintext', request.socket.remoteAddress);
+        guard.noteRefusal(request);
         refuse(request, response, plaintextError);
         return;
       }
@@ -267,6 +269,7 @@ export function createRequestRouter(
       const plaintextError = path === '/trpc/binary' ? undefined : guard.refusalOf(request);
       if (plaintextError !== undefined) {
         faults.record('plaintext', addressOf(socket));
+        guard.noteRefusal(request);
         refuseSocket(plaintextError, socket);
         return;
       }

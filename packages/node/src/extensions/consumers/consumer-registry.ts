@@ -7,7 +7,7 @@ import { LIMITS, MendlogError, parseRecordId } from '@mendlog/core';
 import { CONSUMER_LEASE_MS, CONSUMERS_PARTITION, ConsumerLeases, limitError } from '@mendlog/core/logs';
 import { counterBefore, endCursor, type TailCursor } from '@mendlog/transport/tail';
 import { KeyedMutex } from '../../common/keyed-mutex.js';
-import { callerTokenOf, type ForwardedToken } from '../../protocol/identity.js';
+import { type OriginalCaller, originalCallerOf } from '../../protocol/identity.js';
 import { LOCAL_CALLER, type RequestCaller } from '../../protocol/request-caller.js';
 import type { Uses } from '../../replica/extension-host.js';
 import {
@@ -18,6 +18,7 @@ import {
   READ_CONSUMERS_MAX,
   type StoredConsumer,
 } from './consumer-store.js';
+import { expectMayRun } from './expect-may-run.js';
 import { LeaseElection } from './lease-election.js';
 import { LeasePolls } from './lease-polls.js';
 import type { ConsumerState } from './messages.js';
@@ -40,7 +41,7 @@ interface Commit {
   readonly hasUsedLowWater?: boolean | undefined;
 }
 
-export interface Renewal extends Named, ForwardedToken {
+export interface Renewal extends Named, OriginalCaller {
   readonly owner: string;
   readonly leaseMs?: number | undefined;
   /**
@@ -96,8 +97,10 @@ export class ConsumerRegistry {
       sinceMs,
       unlessSeenTo = Number.POSITIVE_INFINITY,
     } = renewal;
+    const original = originalCallerOf(caller.identity, renewal);
     return this.#with(renewal, caller, async (id, found) => {
-      await this.#expectAllowed(id, renewal, caller);
+      const [tokens] = original.callerToken === null ? [] : await this.stored.restrictions([id], caller);
+      expectMayRun(original, { name: renewal.name, principal: found?.principal, tokens });
       if ((found?.cursor?.seenTo ?? 0) >= unlessSeenTo) return undefined;
       const isOwner = found?.owner === owner;
       if (generation !== undefined) {
@@ -111,14 +114,15 @@ export class ConsumerRegistry {
         if (!isOwner) return undefined;
       }
       if (!isOwner && !(await this.#mayGrant(id, found))) return undefined;
-      const lease = { leaseMs, owner: release === true ? undefined : owner };
+      const principal = found?.principal ?? original.callerPrincipal;
+      const lease = { leaseMs, principal, owner: release === true ? undefined : owner };
       // A new consumer is stored with its owner, or another coordinator could find its lease free.
       const before =
         found ?? (await this.#create(renewal, { position: 0, sinceMs, ...commit, ...lease }, caller));
       // Without a generation, a commit only says where a new consumer begins. It must not move one that exists.
       const progress = generation === undefined ? undefined : commit;
       const after = { ...before, ...progress, ...lease };
-      if (progress !== undefined || after.owner !== before.owner)
+      if (progress !== undefined || after.owner !== before.owner || principal !== before.principal)
         await this.stored.write('progress', id, after, caller);
       this.#leases.renew(id, this.#options.runtime.now());
       return after;
@@ -167,43 +171,31 @@ export class ConsumerRegistry {
     const sinceMs = typeof to === 'number' ? to : undefined;
     const start = { sinceMs, cursor: end && { ...end, partition: undefined }, position: end?.seenTo ?? 0 };
     const progress = await this.#with(named, caller, (_, found) =>
-      found === undefined ? this.#create(named, start, caller) : this.#start(named, start, caller),
+      found === undefined
+        ? this.#create(named, start, caller)
+        : this.#start(named, { ...start, principal: found.principal }, caller),
     );
     const [state] = await this.#states([[consumerId(partitionId, named.name), progress]], caller);
     return state as ConsumerState;
   }
 
   /**
-   * Restricts a consumer to the tokens with these IDs; null lifts the restriction. Rejects with TOO_LARGE if
-   * the partition has too many restricted consumers.
+   * Restricts a consumer to the tokens with these IDs; null lifts the restriction. Either way, the consumer then belongs
+   * to the next caller that runs it. Rejects with TOO_LARGE if the partition has too many restricted consumers.
    */
   restrict(named: Named, tokens: readonly string[] | null, caller: RequestCaller): Promise<void> {
     const { partitionConsumersMax: most } = LIMITS;
     return this.#with(named, caller, async (id, found) => {
-      if (tokens === null) return await this.stored.restrict(id, null, caller);
-      const restricted = await this.stored.restricted(consumerId(named.partitionId, ''), most, caller);
+      const prefix = consumerId(named.partitionId, '');
+      const restricted = tokens === null ? [] : await this.stored.restricted(prefix, most, caller);
       if (restricted.length >= most && !restricted.includes(id))
         throw new MendlogError('TOO_LARGE', `a partition can have ${most} restricted consumers`);
       await this.stored.restrict(id, tokens, caller);
+      if (found === undefined) return;
       // Revoke the lease: the owner's token may be excluded now, and its lease can last for an hour.
-      if (found?.owner !== undefined)
-        await this.stored.write('progress', id, { ...found, owner: undefined }, caller);
+      const owner = tokens === null ? found.owner : undefined;
+      await this.stored.write('progress', id, { ...found, principal: undefined, owner }, caller);
     });
-  }
-
-  async #expectAllowed(id: string, renewal: Renewal, caller: RequestCaller): Promise<void> {
-    const token = callerTokenOf(caller.identity, renewal);
-    if (token === null) return;
-    const [allowed] = await this.stored.restrictions([id], caller);
-    if (allowed === undefined || allowed.some((one) => one === token)) return;
-    const why =
-      token === undefined
-        ? 'the gateway that has forwarded this call does not say which it was: upgrade it'
-        : `${token} is not one of them`;
-    throw new MendlogError(
-      'FORBIDDEN',
-      `the consumer ${renewal.name} is restricted to certain tokens, and ${why}`,
-    );
   }
 
   /** Deletes a consumer. Rejects with NOT_FOUND, or with BAD_REQUEST while a process is consuming. */

@@ -2,7 +2,7 @@
  * Stores consumers as keys of an internal partition, at QUORUM:
  *
  *   consumer/PARTITION/NAME   where it starts, and a random generation; written at creation and by a reset
- *   progress/PARTITION/NAME   its owner and cursor; written by commits
+ *   progress/PARTITION/NAME   its principal, owner and cursor; written by commits
  *   tokens/PARTITION/NAME     the tokens that may run it; independent of the two above
  *   imported/PARTITION        until when an import may have added old records; written by imports
  *
@@ -34,6 +34,8 @@ export interface Progress {
   readonly sinceMs?: number | undefined;
   /** The counter up to which records were trimmed, or older than `sinceMs`, when the consumer was created or reset. */
   readonly startsAfter?: number | undefined;
+  /** Who first ran the consumer. Unless it is restricted, no other token that may only read can run it. */
+  readonly principal?: string | undefined;
   /** The process that holds the lease. It may have died since. */
   readonly owner?: string | undefined;
   /** The duration of the owner's lease, if it is not the default. */
@@ -171,9 +173,9 @@ export class ConsumerStore {
 
   /** Stores a consumer's starting point (kind `consumer`) or its progress. Rejects like a put. */
   async write(kind: Kind, id: string, progress: Progress, caller?: RequestCaller): Promise<void> {
-    const { generation, cursor, position, startsAfter, sinceMs, owner, leaseMs } = progress;
+    const { generation, cursor, position, startsAfter, sinceMs, principal, owner, leaseMs } = progress;
     const value = Buffer.from(
-      JSON.stringify({ generation, cursor, position, startsAfter, sinceMs, owner, leaseMs }),
+      JSON.stringify({ generation, cursor, position, startsAfter, sinceMs, principal, owner, leaseMs }),
     );
     await this.#write([encodeDraft({ key: `${kind}/${id}`, value })], caller);
   }

@@ -38,6 +38,6 @@ export interface ConsumerState {
   readonly position: number;
   /** An upper bound on the number of records after `position`. Absent while no replica responds. */
   readonly lag?: number | undefined;
-  /** The IDs of the only tokens that may run the consumer. Absent if any reader may. */
+  /** The IDs of the only tokens that may run the consumer. Absent unless it is restricted. */
   readonly tokens?: readonly string[] | undefined;
 }

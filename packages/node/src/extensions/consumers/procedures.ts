@@ -29,7 +29,7 @@ const Consumer = z.object({
   position: Counter,
   /** An upper bound on the number of records after `position`. Absent while no replica responds. */
   lag: Counter.optional(),
-  /** The IDs of the only tokens that may run the consumer. Absent if any token that can read the partition may. */
+  /** The IDs of the only tokens that may run the consumer. Absent unless it is restricted. */
   tokens: TokenIds.optional(),
 });
 
@@ -75,7 +75,7 @@ export const consumers = {
 
   restrict: mutation({
     at: 'PUT /api/consumers/:partitionId/:name/tokens',
-    summary: 'Let only these tokens run a consumer, or with null any reader',
+    summary: 'Let only these tokens run a consumer, or with null the next that does',
     needs: 'administer',
     route: ROUTE,
     scope: 'partition',
@@ -139,8 +139,10 @@ export const leases = {
       sinceMs: Counter.optional(),
       unlessSeenTo: Counter.optional(),
       callerToken: TokenId.nullish(),
+      callerPrincipal: z.string().optional(),
+      callerAdministers: z.boolean().optional(),
     }),
-    { needs: 'read', route: ROUTE, scope: 'partition', audit: false, forwardsToken: true },
+    { needs: 'read', route: ROUTE, scope: 'partition', audit: false, forwardsCaller: true },
   ).returns<{ readonly lease?: Lease | undefined }>(),
 
   /**

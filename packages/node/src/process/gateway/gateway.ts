@@ -5,7 +5,8 @@ import { loadKernel } from '@mendlog/merkle';
 import { unsealSecret } from '@mendlog/storage/formats';
 import { isStrictByEnvironment, supervise, tasksOf } from '@mendlog/transport/tasks';
 import { systemNetwork } from '@mendlog/transport/websocket';
-import { Authenticator, accessMode } from '../../api/access/authentication.js';
+import { ClusterAccess, ownAccessMode } from '../../api/access/access-mode.js';
+import { Authenticator } from '../../api/access/authentication.js';
 import { credentialsOf } from '../../api/access/peer-credentials.js';
 import { TokenRefusals } from '../../api/access/token-refusals.js';
 import { batchHandlers } from '../../api/calls/batches/handlers.js';
@@ -95,7 +96,8 @@ export async function startGateway(options: GatewayOptions): Promise<Gateway> {
   const addresses = options.listen.map(parseListen);
   const [secrets] = addresses.map(({ host }) => clusterSecrets(options.secret, host));
   if (secrets === undefined) throw new TypeError('listen is empty: give at least one host:port');
-  const mode = accessMode(options.access, options.secret);
+  checkedOption('access', options.access, SERVER_SETTINGS.access);
+  ownAccessMode(options);
   const tokenLeaseMs = checkedOption('tokenLeaseMs', options.tokenLeaseMs, SERVER_SETTINGS.tokenLeaseMs);
   const suspectAfterMs = checkedOption(
     'suspectAfterMs',
@@ -148,6 +150,7 @@ export async function startGateway(options: GatewayOptions): Promise<Gateway> {
   const tokenSync = new TokenSync({ runtime, peers, tokens, log });
   const appendKeys = new AppendKeyBinding({ runtime, peers, kernel, secret: accepted.at(-1) ?? accepted[0] });
   followHashSecret(peers, accepted, appendKeys);
+  const clusterAccess = new ClusterAccess(options, { runtime, peers, log });
   const refusals = new TokenRefusals(runtime, log);
   const jobs = clusterJobs(runtime, peers);
   const relayedTails = new RelayedTails();
@@ -158,7 +161,7 @@ export async function startGateway(options: GatewayOptions): Promise<Gateway> {
     partitions: partitionsOnGateway(clusterNodes),
     cluster: clusterOnGateway(
       clusterNodes,
-      { runtime, placement, clocks },
+      { runtime, placement, clocks, access: clusterAccess },
       () => refusals.metricsText() + logMetricsText(log),
       () => [relayedTails.usage],
     ),
@@ -169,12 +172,12 @@ export async function startGateway(options: GatewayOptions): Promise<Gateway> {
     hints: hintsOnGateway(clusterNodes),
     jobs,
     antiEntropy: jobsOnGateway(clusterNodes, jobs),
-    tokens: tokenHandlers({ runtime, peers, tokens, tokenSync }, mode),
+    tokens: tokenHandlers({ runtime, peers, tokens, tokenSync }, clusterAccess),
     processes: processHandlers(options.supervisor),
   });
   let closing: Promise<void> | undefined;
   const access = new Authenticator({
-    mode,
+    cluster: clusterAccess,
     refusals,
     tokens,
     tokenSync,

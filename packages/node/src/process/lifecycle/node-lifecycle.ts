@@ -5,7 +5,8 @@ import { type LimitUsage, limitWarnings } from '@mendlog/core/logs';
 import type { Matcher } from '@mendlog/query';
 import { isLoopback } from '@mendlog/transport/psk';
 import { tasksOf } from '@mendlog/transport/tasks';
-import { Authenticator, accessMode } from '../../api/access/authentication.js';
+import { ClusterAccess, ownAccessMode } from '../../api/access/access-mode.js';
+import { Authenticator } from '../../api/access/authentication.js';
 import { TokenRefusals } from '../../api/access/token-refusals.js';
 import { withFailingTasks } from '../../api/calls/cluster/failing-tasks.js';
 import { expectServed } from '../../api/calls/member-calls.js';
@@ -20,7 +21,7 @@ import { limitGauges } from '../../api/metrics/limit-metrics.js';
 import { machineLoad } from '../../api/metrics/machine-load.js';
 import { metricSourcesOf } from '../../api/metrics/metric-sources.js';
 import { AdmissionControl } from '../../api/overload/admission-control.js';
-import { expiringTokens } from '../../cluster/tokens/expiring-tokens.js';
+import { expiringTokens, tokensWithoutSeparator } from '../../cluster/tokens/tokens-to-replace.js';
 import { parseListen } from '../../common/parse-listen.js';
 import type { ScanHelper } from '../../extensions/search/scan-helper.js';
 import { AwaitedPeers } from '../../peers/awaited-peers.js';
@@ -74,8 +75,7 @@ export async function startNode<Server extends NodeServer>(
   ports: NodePorts<Server>,
 ): Promise<RunningNode<Server>> {
   const listen = parseListen(options.listen);
-  const mode = accessMode(options.access, options.secret);
-  const isOpen = mode === 'open' && !isLoopback(listen.host);
+  const needsTokens = ownAccessMode(options) === 'tokens';
   const opened = await openReplica<NodeCalls>(options, ports, extensions.binaryCalls.peer);
   const { replica, log, storage, nodes, credentials, metrics, healing } = opened;
   const { runtime, settings, diskMonitor, secret: hashSecret } = replica;
@@ -94,6 +94,8 @@ export async function startNode<Server extends NodeServer>(
 
   const { records, tokens, tokenSync, appendKeys, view } = replica;
   const { conditions } = replica.peers;
+  const clusterAccess = new ClusterAccess(options, replica);
+  const isOpen = (): boolean => clusterAccess.mode === 'open' && !isLoopback(listen.host);
   const awaitedPeers = new AwaitedPeers(replica.peers, runtime, log);
   const relayedTails = new RelayedTails(replica.self);
   const tailLimits = (): LimitUsage[] => [records.tailUsage(), relayedTails.usage];
@@ -112,7 +114,9 @@ export async function startNode<Server extends NodeServer>(
     ...(options.zone !== undefined && { unappliedZone: unappliedZone(view.current, options) }),
     ...awaitedPeers.status,
     ...expiringTokens(tokens),
-    ...(isOpen ? { isOpen } : {}),
+    ...tokensWithoutSeparator(tokens),
+    ...(clusterAccess.refusedCallers && { refusedCallers: clusterAccess.refusedCallers }),
+    ...(isOpen() && { isOpen: true as const }),
   }));
   const startedAt = new Date(runtime.wallMs()).toISOString();
   const load = machineLoad();
@@ -131,7 +135,8 @@ export async function startNode<Server extends NodeServer>(
     activity,
     relayedTails,
     hasSecret: options.secret !== undefined,
-    access: mode,
+    needsTokens,
+    access: clusterAccess,
   });
   const gate = new AdmissionControl({
     expectServed: ({ servedBy }) => expectServed(view, servedBy),
@@ -140,7 +145,7 @@ export async function startNode<Server extends NodeServer>(
   const refusals = new TokenRefusals(runtime, log);
   const access = new Authenticator({
     refusals,
-    mode,
+    cluster: clusterAccess,
     tokens,
     tokenSync,
     tokenLeaseMs: options.tokenLeaseMs,
@@ -233,11 +238,12 @@ export async function startNode<Server extends NodeServer>(
     // Clients dial a wildcard address as loopback, where a container's port is usually published for IPv4 only.
     if (nodes.get(options.id) === '') nodes.set(options.id, url.replace('//[::]:', '//0.0.0.0:'));
     await joinCluster(replica);
-    if (mode === 'tokens' && !tokenSync.hasSynced && view.standing === 'member') await tokenSync.refresh();
+    if (access.mode === 'tokens' && !tokenSync.hasSynced && view.standing === 'member')
+      await tokenSync.refresh();
     phase = 'running';
     replica.losses.update();
     log.info('node listens', { node: options.id, url });
-    if (isOpen)
+    if (isOpen())
       log.warn(
         'access is open: anyone who can reach this node can read and change all data: see docs/access.md',
       );

@@ -14,11 +14,12 @@ import type { Replica } from '../replica-lifecycle.js';
 export interface NodeReports {
   readonly totals: () => NodeTotals;
   readonly activity: () => NodeActivity;
+  readonly needsTokens: boolean;
 }
 
 export function statusHandlers(
   replica: Replica,
-  { totals, activity }: NodeReports,
+  { totals, activity, needsTokens }: NodeReports,
 ): Handlers<typeof statusCalls> {
   const {
     self: nodeId,
@@ -82,6 +83,7 @@ export function statusHandlers(
         condition: peers.conditions.report,
         tokens: tokens.digest,
         hasAllTokens: tokenSync.isComplete,
+        ...(needsTokens && { needsTokens }),
         unboundKeysMs: 0,
         process,
         layout,

@@ -363,9 +363,10 @@ describe('access', () => {
       message,
     });
     // One that it makes is within it.
-    const inner = await makeToken(url, { read: ['*'], prefix: 'ord' }, token);
-    expect(inner).toMatchObject({ prefix: 'tenant7.ord' });
-    expect((await ask(url, '/api/scan/ers', { token: inner.token })).answer).toMatchObject({
+    await ask(url, '/api/write', { token, method: 'POST', body: { partitionId: 'eu.returns', message } });
+    const inner = await makeToken(url, { read: ['*'], prefix: 'eu.' }, token);
+    expect(inner).toMatchObject({ prefix: 'tenant7.eu.' });
+    expect((await ask(url, '/api/scan/returns', { token: inner.token })).answer).toMatchObject({
       records: [{ message }],
     });
   });

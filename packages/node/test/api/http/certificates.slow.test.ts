@@ -51,6 +51,7 @@ test('certificates: one port serves HTTPS and TLS-PSK, and a new certificate is 
   await using node = await createNode({
     dataDir: join(folder.path, 'data'),
     secret,
+    access: 'open',
     tls: files,
     log: { debug() {}, info: (message) => log.push(message), warn: (message) => log.push(message) },
   });
@@ -91,6 +92,7 @@ test('certificates: when client certificates are required, clients without a val
   await using node = await createNode({
     dataDir: join(folder.path, 'data'),
     secret,
+    access: 'open',
     tls: { ...server, clientCaFile: certificateOf('issuer').certFile },
   });
   expect(await ask(node.url, shown(client))).toBe('first 200');

@@ -35,6 +35,7 @@ const newNode = (id: string, options: Partial<NodeOptions>) =>
     dataDir: join(folder.path, id),
     listen: '127.0.0.1:0',
     secret: SECRET,
+    access: 'open',
     replicationFactor: 1,
     httpTimeouts: { headersMs: 300, requestMs: 60_000 },
     ...options,

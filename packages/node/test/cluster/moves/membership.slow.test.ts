@@ -2,7 +2,7 @@
 
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Client } from '@mendlog/client';
+import { type Client, createClient } from '@mendlog/client';
 import { preferenceList } from '@mendlog/core';
 import { createGateway } from '@mendlog/node';
 import { restoreBackup } from '@mendlog/node/backup';
@@ -243,11 +243,11 @@ describe('membership', { timeout: 180_000 }, () => {
   test('a change needs the secret, and so does a node that joins', async () => {
     await using cluster = BareCluster.empty();
     const secret = 'the secret of this cluster';
-    await cluster.start('a', { secret });
+    await cluster.start('a', { secret, access: 'open' });
     await expect(cluster.start('b', { secret: 'the secret of another cluster' })).rejects.toThrow(
       /it has a different cluster secret/,
     );
-    await cluster.start('b', { secret });
+    await cluster.start('b', { secret, access: 'open' });
     const dryRun = { add: ['b'], dryRun: true };
     await expect(cluster.client('a', { secret }).cluster.change(dryRun)).rejects.toThrow(/plan\(\)/);
     await expect(cluster.client('a').cluster.change({ add: ['b'] })).rejects.toThrow(/secret/);
@@ -333,7 +333,7 @@ describe('membership after a disk loss', { timeout: 180_000 }, () => {
     await fill(client);
     await cluster.stop('a');
     wipe(cluster, 'a');
-    const { url } = await cluster.start('a', { secret });
+    const { url } = await cluster.start('a', { secret, access: 'open' });
     await expectFilled(client, 'QUORUM');
     await soon(
       'a to learn of its cluster',
@@ -399,13 +399,14 @@ describe('membership after a disk loss', { timeout: 180_000 }, () => {
     await cluster.stopAll();
     cluster.wipe('n3');
     for (const id of ['n3', 'n1', 'n2']) await cluster.startAll({ secret }, [id]);
-    await cluster.withClient((client) => expectFilled(client, 'QUORUM'));
+    await using client = createClient({ nodes: Object.values(cluster.urls), secret });
+    await expectFilled(client, 'QUORUM');
   });
 
   test('a lost meta.json is rewritten after the first secret is gone', async () => {
     await using cluster = BareCluster.empty();
     await cluster.start('a', { secret: 'the first secret of this node' });
-    await fill(cluster.client('a'));
+    await fill(cluster.client('a', { secret: 'the first secret of this node' }));
     for (const options of [{ previousSecret: 'the first secret of this node' }, {}]) {
       await cluster.stop('a');
       await cluster.start('a', { secret, ...options });

@@ -48,7 +48,7 @@ test('tokens: prefixes that are too long together are refused, and the file stay
       tokens: tokenStore,
       tokenSync: { refresh: async () => true },
     },
-    'tokens',
+    { mode: 'tokens' },
   );
   let identity = OWNER;
   const made = async (length: number) => {

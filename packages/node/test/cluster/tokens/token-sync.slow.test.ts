@@ -179,7 +179,7 @@ test('tokens: a restore keeps the tokens and every known revocation, and gateway
   for (const id of cluster.ids) {
     cluster.wipe(id);
     const paths = { from: cluster.dataDirOf(`backup of ${id}`), to: cluster.dataDirOf(id) };
-    expect((await restoreBackup(paths)).warnings).toEqual([expect.stringMatching(/Revocations made after/)]);
+    await restoreBackup({ ...paths, tokens: true });
   }
   await cluster.startAll({}, ['n1', 'n2']);
   expect(await statusOf(cluster.urlOf('n1'), kept.token)).toBe(503);

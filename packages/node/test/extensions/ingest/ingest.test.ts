@@ -33,10 +33,16 @@ let url: string;
 let partitions = 0;
 
 const startGateway = (options: Partial<Parameters<typeof createGateway>[0]>) =>
-  createGateway({ listen: ['127.0.0.1:0'], nodes: { n1: node.url ?? '' }, secret, ...options });
+  createGateway({
+    listen: ['127.0.0.1:0'],
+    nodes: { n1: node.url ?? '' },
+    secret,
+    access: 'open',
+    ...options,
+  });
 
 beforeAll(async () => {
-  node = await createNode({ id: 'n1', dataDir: folder.path, secret });
+  node = await createNode({ id: 'n1', dataDir: folder.path, secret, access: 'open' });
   gateway = await startGateway({ log });
   url = gateway.urls[0] ?? '';
 });

@@ -60,7 +60,8 @@ describe('secrets', { timeout: 180_000 }, () => {
     for (const id of ['a', 'c']) {
       await cluster.stop(id);
       rmSync(cluster.dataDirOf(id), { recursive: true });
-      if (id === 'a') await restoreBackup({ from: cluster.dataDirOf('before'), to: cluster.dataDirOf('a') });
+      if (id === 'a')
+        await restoreBackup({ from: cluster.dataDirOf('before'), to: cluster.dataDirOf('a'), tokens: true });
       await cluster.start(id, { secret: NEW, access: 'tokens', ...(id === 'a' && { previousSecret: OLD }) });
       await allUp(cluster);
     }

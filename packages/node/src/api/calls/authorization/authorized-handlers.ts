@@ -26,12 +26,7 @@ export function replicaForToken(
   }: { runtime: Runtime; allowed: RecordService; records: ReplicaHandlers['records'] },
 ): SomeHandlers<ClientCalls, { scope: 'custom' }> {
   return {
-    records: {
-      ...records,
-      // This process follows the replicas with its own credentials, so it has to watch the token itself.
-      tail: (input, caller) =>
-        whileCallerServed({ runtime, identity, caller }, (watched) => records.tail(input, watched)),
-    },
+    records: withWatchedTail(identity, records, runtime),
     relay: authorizedRelay(identity, handlers.relay, runtime),
     batches: batchHandlers(allowed),
     healing: { history: authorizedHistory(identity, handlers.healing.history) },
@@ -41,9 +36,21 @@ export function replicaForToken(
       // Load balancers call this without a token, so node and partition details require `observe`.
       async health(input, caller) {
         const health = await handlers.cluster.health(input, caller);
-        const { failingGatewayTasks: _, losses: __, limits: ___, ...open } = health;
-        return allowsCluster(identity.grants, 'observe') ? health : { ...open, nodes: [] };
+        if (allowsCluster(identity.grants, 'observe')) return health;
+        const { status, isRepairPaused } = health;
+        return { status, ...(isRepairPaused && { isRepairPaused }), nodes: [] };
       },
     },
   };
+}
+
+/** This process follows the replicas with its own credentials, so it has to end the tail of a caller that loses access. */
+export function withWatchedTail<Records extends ReplicaHandlers['records']>(
+  identity: Identity,
+  records: Records,
+  runtime: Runtime,
+): Records {
+  const tail: ReplicaHandlers['records']['tail'] = (input, caller) =>
+    whileCallerServed({ runtime, identity, caller }, (watched) => records.tail(input, watched));
+  return { ...records, tail };
 }

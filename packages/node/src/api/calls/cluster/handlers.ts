@@ -11,6 +11,7 @@ import type { Peers } from '../../../peers/peers.js';
 import type { Placement } from '../../../peers/placement.js';
 import type { Handlers, LocalHandlers } from '../../../protocol/handler-types.js';
 import type { NodeActivity } from '../../../protocol/node-status.js';
+import type { ClusterAccess } from '../../access/access-mode.js';
 import { loadMetricsPage } from '../../metrics/lazy-modules.js';
 import { limitMetricsText } from '../../metrics/limit-metrics.js';
 import { mergeMetricsTexts } from '../../metrics/merge-text.js';
@@ -61,7 +62,12 @@ export function clusterOnNode(parts: ClusterSources): Handlers<typeof cluster> {
 
 export function clusterOnGateway(
   nodes: Nodes,
-  { runtime, placement, clocks }: Pick<ClusterSources, 'runtime' | 'placement' | 'clocks'>,
+  {
+    runtime,
+    placement,
+    clocks,
+    access,
+  }: Pick<ClusterSources, 'runtime' | 'placement' | 'clocks'> & { readonly access: ClusterAccess },
   ownMetrics: () => string,
   ownLimits: () => readonly LimitUsage[],
 ): LocalHandlers<typeof cluster> {
@@ -69,7 +75,11 @@ export function clusterOnGateway(
   return {
     layout: () => layoutOf({ peers, placement }),
     async health() {
-      const health = await healthOf({ peers, placement, clocks, gatewayLimits: limitWarnings(ownLimits()) });
+      const { refusedCallers } = access;
+      const health = {
+        ...(await healthOf({ peers, placement, clocks, gatewayLimits: limitWarnings(ownLimits()) })),
+        ...(refusedCallers && { refusedAtGateway: refusedCallers }),
+      };
       const { failing } = tasksOf(runtime);
       if (failing === undefined) return health;
       return {

@@ -21,6 +21,12 @@ const LimitWarningShape = z.object({
   advice: z.string(),
 });
 
+/**
+ * The callers without a token or HTTPS that were refused lately although `access` is not set to `tokens`, the address
+ * of the last one, and what to set.
+ */
+const RefusedCallers = z.object({ count: z.int(), address: z.string().optional(), advice: z.string() });
+
 const HealthReport = z.object({
   status: z.enum(['UP', 'DEGRADED', 'DOWN']),
   /** Present while repair is paused on any node or for any job. It does not affect `status`. */
@@ -104,6 +110,14 @@ const HealthReport = z.object({
           first: z.array(z.object({ id: z.string(), name: z.string(), expiresAt: z.string() })),
         })
         .optional(),
+      /** The tokens whose prefix does not end in a separator, and so also covers longer names, and the first few. */
+      tokensWithoutSeparator: z
+        .object({
+          count: z.int(),
+          first: z.array(z.object({ id: z.string(), name: z.string(), prefix: z.string() })),
+        })
+        .optional(),
+      refusedCallers: RefusedCallers.optional(),
       /**
        * The node's configured zone, if replica placement does not use it yet. The next membership change applies it.
        */
@@ -122,6 +136,8 @@ const HealthReport = z.object({
   ),
   /** The background tasks that keep failing on the gateway that responds. */
   failingGatewayTasks: FailingTasks.optional(),
+  /** The callers that the gateway that responds has refused. */
+  refusedAtGateway: RefusedCallers.optional(),
 });
 export type Health = z.infer<typeof HealthReport>;
 

@@ -9,15 +9,15 @@ import { expiryOf } from '../../../cluster/tokens/token-lifetime.js';
 import type { TokenSync } from '../../../cluster/tokens/token-sync.js';
 import type { Handlers } from '../../../protocol/handler-types.js';
 import type { Identity } from '../../../protocol/identity.js';
-import type { AccessMode } from '../../access/authentication.js';
+import type { ClusterAccess } from '../../access/access-mode.js';
 import type { TokenFacts, tokens } from './procedures.js';
 
 const OPEN_WARNING =
-  'Callers without a token still have full access. To require tokens, set access to tokens on every node and gateway.';
+  'Callers without a token still have full access. To require tokens, give the nodes a cluster secret, and do not set access to open.';
 
 export function tokenHandlers(
   parts: TokenChangesOptions & { readonly tokenSync: Pick<TokenSync, 'refresh'> },
-  access: AccessMode,
+  access: Pick<ClusterAccess, 'mode'>,
 ): Handlers<typeof tokens> {
   const { runtime, tokens: store, tokenSync } = parts;
   /** A token sees itself and its descendants. A caller without a token sees all tokens. */
@@ -68,7 +68,7 @@ export function tokenHandlers(
         ...describe(token),
         state: 'valid',
         token: text,
-        ...(access === 'open' && { warning: OPEN_WARNING }),
+        ...(access.mode === 'open' && { warning: OPEN_WARNING }),
       };
     },
 

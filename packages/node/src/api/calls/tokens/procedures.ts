@@ -29,7 +29,10 @@ const Revocation = TokenFacts.extend({
 const NewToken = z.strictObject({
   name: TokenName.meta({ examples: ['orders service'] }),
   ...grantShape,
-  /** Confines the token to partitions with this prefix, which is prepended to every name that it uses. */
+  /**
+   * Confines the token to partitions with this prefix, which is prepended to every name that it uses. It must end in
+   * `.`, `-` or `_`.
+   */
   prefix: NamePrefix.optional().meta({ examples: ['tenant7.'] }),
   /** Defaults to one year from now, or the expiry of the issuing token if that is earlier. */
   expiresAt: Time,

@@ -1,4 +1,5 @@
-/** Finds the tokens that an operator should replace before they expire. */
+/** Finds the tokens that an operator should replace. */
+import { endsInSeparator } from '@mendlog/core/cluster';
 import type { NodeTotals } from '../../protocol/node-status.js';
 import type { TokenStore } from './token-store.js';
 
@@ -24,4 +25,18 @@ export function expiringTokens(
     .slice(0, NAMED_MAX)
     .map(({ id, name, expiresMs }) => ({ id, name, expiresAt: new Date(expiresMs).toISOString() }));
   return first.length === 0 ? {} : { expiringTokens: { count: expiring.length, first } };
+}
+
+/**
+ * Returns the part of a node's status that lists the tokens with a prefix such as `tenant1`, which also covers
+ * `tenant10`. Earlier releases created them.
+ */
+export function tokensWithoutSeparator(
+  tokens: Pick<TokenStore, 'listed' | 'stateOf'>,
+): Pick<NodeTotals, 'tokensWithoutSeparator'> {
+  const found = tokens.listed.filter(
+    (token) => token.prefix !== '' && !endsInSeparator(token.prefix) && tokens.stateOf(token) === 'valid',
+  );
+  const first = found.slice(0, NAMED_MAX).map(({ id, name, prefix }) => ({ id, name, prefix }));
+  return first.length === 0 ? {} : { tokensWithoutSeparator: { count: found.length, first } };
 }

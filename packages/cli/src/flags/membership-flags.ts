@@ -14,7 +14,7 @@ export function addMembershipCommands(program: Command): void {
       .option('--dry-run', 'only check the change, and print what it would copy')
       .option(
         '--rate <bytes>',
-        'bytes per second that each node copies, such as 50M (default: yield to requests)',
+        'bytes per second that each node copies, such as 50M (default: no limit)',
         byteCount,
       )
       .option('--yes', 'skip the confirmation prompt');

@@ -42,7 +42,7 @@ export interface Move {
   readonly stores: readonly string[];
   /** The estimated number of bytes to copy. */
   readonly bytes: number;
-  /** The rate limit of each copying node. If unset, copying gives priority to client requests. */
+  /** The rate limit of each copying node. */
   readonly bytesPerSecond?: number | undefined;
 }
 

@@ -4,6 +4,8 @@
  * In the learning phase, the copy only has to be nearly complete. In the joint phase it has to be complete: once every
  * source has finished the writes of earlier epochs (its barrier), this node fetches each record that the source has, or
  * one that has replaced it. Replicas that stay do so too, since a write may be only on a bare majority that is leaving.
+ *
+ * A copy yields to client requests as healing does, and ends with the epoch in which it began.
  */
 
 import { type ArrivalCursor, type CompleteStore, chunksOf, decodePacked, MendlogError } from '@mendlog/core';
@@ -14,16 +16,18 @@ import type { Peers } from '../../peers/peers.js';
 import { Comparisons, type ComparisonsOptions, needsListing } from '../../repair/anti-entropy/comparisons.js';
 import { streamRanges } from '../../repair/anti-entropy/range-streaming.js';
 import { summariesOf } from '../../repair/anti-entropy/watermark-sync.js';
+import type { HealingPacer } from '../../repair/copying/healing-pacer.js';
+import type { Intake } from '../../repair/copying/intake.js';
 import { RecordCopier } from '../../repair/copying/record-copier.js';
 import type { CatalogSync } from '../catalog/catalog-sync.js';
 import type { TokenSync } from '../tokens/token-sync.js';
-import { CopyPacer } from './copy-pacer.js';
 
 export interface MoveCopierOptions
   extends Omit<ComparisonsOptions, 'sessionBegins' | 'leads' | 'brings' | 'copier'> {
   readonly store: CompleteStore;
   readonly view: MembershipView;
   readonly peers: Peers;
+  readonly pacer: HealingPacer;
   readonly catalogSync: CatalogSync;
   readonly tokenSync: TokenSync;
 }
@@ -39,23 +43,32 @@ const SESSIONS_MAX = 64;
 
 export class MoveCopier {
   readonly #options: MoveCopierOptions;
-  readonly #pacer: CopyPacer;
+  readonly #intake: Intake;
+  readonly #peers: ComparisonsOptions['peers'];
   readonly #comparisons: Comparisons;
+  #epoch = 0;
 
   constructor(options: MoveCopierOptions, isClosed: () => boolean) {
-    const { peers } = options;
+    const { view, peers } = options;
     this.#options = options;
-    this.#pacer = new CopyPacer(options, isClosed);
-    const paced: ComparisonsOptions['peers'] = {
+    // A move has a rate limit of its own, so its transfers do not count against that of healing.
+    const copier = new RecordCopier({
+      ...options,
+      bytesPerSecondMax: 0,
+      isClosed: () => isClosed() || view.epoch !== this.#epoch,
+    });
+    this.#intake = copier.intake;
+    this.#peers = {
       self: peers.self,
-      connectionTo: (nodeId) => this.#pacer.connectionTo(nodeId),
+      connectionTo: (nodeId) => {
+        copier.intake.checkOpen();
+        return peers.connectionTo(nodeId);
+      },
     };
-    // CopyPacer throttles a move, so its transfers do not count against the limits of ordinary repair.
-    const copier = new RecordCopier({ ...options, bytesPerSecondMax: 0, isClosed });
     this.#comparisons = new Comparisons({
       ...options,
       copier,
-      peers: paced,
+      peers: this.#peers,
       sessionBegins: () => () => {},
       leads: () => false,
       brings: () => false,
@@ -67,10 +80,10 @@ export class MoveCopier {
     const { catalogSync } = this.#options;
     const sources = this.#begin(move);
     for (let pass = 0; pass < PASSES_MAX; pass++) {
-      const bytesBefore = this.#pacer.receivedBytes;
+      const bytesBefore = this.#intake.receivedBytes;
       for (const source of sources) await catalogSync.fetch(source);
       for (const source of sources) await this.#copyFrom(source, false);
-      if (this.#pacer.receivedBytes - bytesBefore < SMALL_PASS_BYTES) return;
+      if (this.#intake.receivedBytes - bytesBefore < SMALL_PASS_BYTES) return;
     }
   }
 
@@ -91,9 +104,10 @@ export class MoveCopier {
   }
 
   /** Starts a copy, and returns the nodes to copy from, beginning with a random one to spread the load. */
-  #begin({ gone }: Move): string[] {
+  #begin({ gone, bytesPerSecond = 0 }: Move): string[] {
     const { runtime, view, peers } = this.#options;
-    this.#pacer.begin();
+    this.#epoch = view.epoch;
+    this.#intake.rate.set(bytesPerSecond, 0);
     const sources = idsOf(view.current.roster).filter((id) => id !== peers.self && !gone.includes(id));
     const first = Math.floor(runtime.random() * sources.length);
     return [...sources.slice(first), ...sources.slice(0, first)];
@@ -104,7 +118,7 @@ export class MoveCopier {
    */
   async #barriers(sources: readonly string[]): Promise<string> {
     const stores = sources.map(async (source) =>
-      this.#pacer.connectionTo(source).call.peer.barrier.mutate({}),
+      this.#peers.connectionTo(source).call.peer.barrier.mutate({}),
     );
     return (await Promise.all(stores)).join();
   }
@@ -114,7 +128,7 @@ export class MoveCopier {
     const { store, peers, placement } = this.#options;
     const wanted: string[] = [];
     const differing: string[] = [];
-    for await (const [partition, there] of summariesOf(this.#pacer, source)) {
+    for await (const [partition, there] of summariesOf(this.#peers, source)) {
       const [from, to] = [placement.oldReplicas(partition), placement.newReplicas(partition)];
       const hasChanged = from.length !== to.length || to.some((nodeId) => !from.includes(nodeId));
       if (!hasChanged || !from.includes(source) || !to.includes(peers.self)) continue;
@@ -153,7 +167,7 @@ export class MoveCopier {
    * arrivals.
    */
   async #copyArrivals(source: string, partition: string, start: ArrivalCursor): Promise<void> {
-    const { arrivals } = this.#pacer.connectionTo(source).call.peer;
+    const { arrivals } = this.#peers.connectionTo(source).call.peer;
     for (let after = start; ; ) {
       const { packed, purgedTo, cursor, atEnd } = await arrivals.query({ partition, after });
       await this.#options.store.apply(decodePacked(packed), [], { purgedTo });
@@ -172,7 +186,7 @@ export class MoveCopier {
       .map((partition) => ({ partition, counter: store.trimmedTo(partition) }))
       .filter(({ counter }) => counter > 0);
     for (const trims of chunksOf(trimmed, BATCH_PARTITIONS)) {
-      const { keys } = await this.#pacer.connectionTo(source).call.peer.trimmedKeys.mutate({ trims });
+      const { keys } = await this.#peers.connectionTo(source).call.peer.trimmedKeys.mutate({ trims });
       await Promise.all(keys.map(({ partition, key }) => store.handover.forgetKeys(partition, key)));
     }
   }

@@ -59,6 +59,7 @@ const LIMITED_RESERVATIONS_MAX = 4;
 export class Intake {
   readonly rate: HealingRate;
   readonly pacer: HealingPacer;
+  receivedBytes = 0;
   readonly #options: IntakeOptions;
   readonly #reservations = new RangeReservations();
   #localReservations = 0;
@@ -137,6 +138,7 @@ export class Intake {
     const { epoch } = view;
     const slices = this.pacer.begin(isUrgent);
     const bytes = bytesOfGroups(groups);
+    this.receivedBytes += bytes;
     this.rate.received(bytes, runtime.now());
     if (bytes < slices.bytesMax()) return await store.apply(groups, [], source);
     const results: ApplyResult[] = [];

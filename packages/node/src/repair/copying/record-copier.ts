@@ -14,6 +14,8 @@ interface RecordCopierOptions extends CommonParts<'runtime' | 'store'> {
   };
   /** The configured limit on incoming healing traffic. 0 is no limit. */
   readonly bytesPerSecondMax: number;
+  /** The pacer of another copier, to which the client requests of this node are reported. */
+  readonly pacer?: HealingPacer;
   readonly isClosed: () => boolean;
 }
 
@@ -29,7 +31,7 @@ export class RecordCopier {
       ...options,
       view: peers.view,
       rate: new HealingRate(bytesPerSecondMax),
-      pacer: new HealingPacer(runtime),
+      pacer: options.pacer ?? new HealingPacer(runtime),
     });
   }
 

@@ -57,6 +57,7 @@ export function startMoveParts(
       catalog,
       antiEntropy,
       hints,
+      pacer: parts.copier.intake.pacer,
       store,
       view,
       peers,

@@ -46,7 +46,6 @@ const LAYERS = {
     'quorum',
     'cluster',
     'replica',
-    'storage',
     'backup',
     'api',
     'extensions',
@@ -74,8 +73,7 @@ const LAYERS = {
     'backup',
     'store',
     'salvage',
-    'legacy',
-    'conversion',
+    'old-formats',
   ],
   'storage/src/engine': [
     'settings',
@@ -174,6 +172,21 @@ module.exports = {
       severity: 'error',
       from: { path: '^packages/node/src/extensions/' },
       to: { path: '^packages/node/src/(ports|peers|repair|quorum|cluster)/', pathNot: EXTENSION_LIBRARY },
+    },
+    {
+      name: 'only-open-store-imports-old-formats',
+      severity: 'error',
+      from: {
+        path: '^packages/[^/]+/src/',
+        pathNot: '^packages/storage/src/(old-formats/|open-store\\.ts$)',
+      },
+      to: { path: '^packages/storage/[^/]+/old-formats/' },
+    },
+    {
+      name: 'old-formats-load-on-demand',
+      severity: 'error',
+      from: { path: '^packages/storage/src/open-store\\.ts$' },
+      to: { path: '/old-formats/', dependencyTypesNot: ['dynamic-import', 'type-only'] },
     },
     {
       name: 'engine-uses-only-ports',

@@ -1,15 +1,11 @@
 // Earlier releases beside this build. Nodes mix from 86f51dd on, and the clients and stored data of all releases work.
 
-import { execFileSync } from 'node:child_process';
-import { resolve } from 'node:path';
 import { type Client, createClient } from '@mendlog/client';
-import { loadKernel } from '@mendlog/merkle';
-import { clusterSecret, createGateway, createNode } from '@mendlog/node';
-import { downgradeStore, readMeta } from '@mendlog/storage';
+import { createGateway, createNode } from '@mendlog/node';
+import { readMeta } from '@mendlog/storage';
 import { BareCluster, type Create } from '@mendlog/test-support/bare-cluster';
 import { allValues } from '@mendlog/test-support/collect';
 import { runMendlog } from '@mendlog/test-support/command';
-import { copyAsCrashed } from '@mendlog/test-support/crash-image';
 import { eventually, soon } from '@mendlog/test-support/eventually';
 import { LOG_FORMATS, WRITTEN_MS } from '@mendlog/test-support/log-formats';
 import { frameOf } from '@mendlog/test-support/matchers';
@@ -18,7 +14,7 @@ import { loadRelease, PREVIOUS_RELEASE, type Release } from '@mendlog/test-suppo
 import { spoilFrame } from '@mendlog/test-support/spoil-frame';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { CLOSED, ownerOf, statusOf } from '@mendlog/test-support/token-requests';
-import { expect, test, vi } from 'vitest';
+import { expect, test } from 'vitest';
 
 const format8 = await loadRelease('1efed09');
 const format9 = await loadRelease('84d24d0');
@@ -27,7 +23,6 @@ const format11 = await loadRelease('bd029b3');
 const format12 = await loadRelease('86f51dd');
 const format13 = await loadRelease('c4149db');
 const previous = await loadRelease(PREVIOUS_RELEASE);
-const KEYING = { kernel: loadKernel(), secret: clusterSecret(undefined, '127.0.0.1') };
 const PATIENT = { timeout: 20_000 };
 const today: Release = { createClient, createNode };
 
@@ -103,15 +98,6 @@ test.each([
   const compared = await cluster.ask(ofToday, (call) => call.cluster.replicas.query());
   expect(compared).toEqual({ total: 7, differing: 0, partitions: expect.any(Array) });
 });
-
-function downgrade(dataDir: string): void {
-  execFileSync(process.execPath, [
-    resolve(import.meta.dirname, '../../packages/cli/dist/main.js'),
-    'downgrade',
-    '--data',
-    dataDir,
-  ]);
-}
 
 /** Appends, puts, gets and queries in a loop, and checks each answer against what has been acknowledged. */
 function startLoad(name: string, client: Client) {
@@ -221,53 +207,43 @@ test.each([
   ['84d24d0', format9],
   ['4378b67', format10],
   ['bd029b3', format11],
-])(
-  'release %s: its nodes are refused, its clients work, and an upgrade and downgrade lose nothing',
-  async (_, old) => {
-    let release: Release = old;
-    await using cluster = await BareCluster.start(3, { reconciliation: {} }, (options) =>
-      release.createNode(options),
-    );
-    await everyCall(today, cluster.urlOf('n1'), 'of-today');
-    await cluster.withClient((client) => client.partition('log').append('before', { consistency: 'ALL' }));
-    const token =
-      old === format8 ? undefined : (await cluster.client('n1').createToken('kept', { read: ['*'] })).token;
+])('release %s: its nodes are refused, and an upgrade loses nothing', async (_, old) => {
+  let release: Release = old;
+  await using cluster = await BareCluster.start(3, { reconciliation: {} }, (options) =>
+    release.createNode(options),
+  );
+  await everyCall(today, cluster.urlOf('n1'), 'of-today');
+  await cluster.withClient((client) => client.partition('log').append('before', { consistency: 'ALL' }));
+  const token =
+    old === format8 ? undefined : (await cluster.client('n1').createToken('kept', { read: ['*'] })).token;
 
-    await cluster.stop('n1');
-    release = today;
-    const { log, advice } = recordedWarnings();
-    const { service, url } = await cluster.start('n1', { log });
-    const refused = { status: 'DOWN', upgradeAdvice: expect.stringMatching(UPGRADE_ADVICE) };
-    await expect
-      .poll(() => service.health(), PATIENT)
-      .toMatchObject({ status: 'DOWN', nodes: [{ status: 'UP' }, refused, refused] });
-    // One line for each node that this one has called, and one for each that has called it.
-    await expect.poll(advice, PATIENT).toHaveLength(4);
-    await expect
-      .poll(() => cluster.node('n2').service.health(), PATIENT)
-      .toMatchObject({ nodes: [{ status: 'DOWN' }, { status: 'UP' }, { status: 'UP' }] });
-    await expect(service.createPartition('none', {})).rejects.toMatchObject({ code: 'UNAVAILABLE' });
-    await using oldClient = old.createClient({ nodes: [cluster.urlOf('n2')] });
-    await oldClient.partition('log').append('meanwhile');
-    if (old === format11)
-      expect((await runMendlog(['status', '--cluster', url])).stdout).toMatch(UPGRADE_ADVICE);
-    expect(await cluster.recordsOn('n1')).toBeLessThan(await cluster.recordsOn('n2'));
-    expect(new Set(advice()).size).toBe(3);
+  await cluster.stop('n1');
+  release = today;
+  const { log, advice } = recordedWarnings();
+  const { service, url } = await cluster.start('n1', { log });
+  const refused = { status: 'DOWN', upgradeAdvice: expect.stringMatching(UPGRADE_ADVICE) };
+  await expect
+    .poll(() => service.health(), PATIENT)
+    .toMatchObject({ status: 'DOWN', nodes: [{ status: 'UP' }, refused, refused] });
+  // One line for each node that this one has called, and one for each that has called it.
+  await expect.poll(advice, PATIENT).toHaveLength(4);
+  await expect
+    .poll(() => cluster.node('n2').service.health(), PATIENT)
+    .toMatchObject({ nodes: [{ status: 'DOWN' }, { status: 'UP' }, { status: 'UP' }] });
+  await expect(service.createPartition('none', {})).rejects.toMatchObject({ code: 'UNAVAILABLE' });
+  await using oldClient = old.createClient({ nodes: [cluster.urlOf('n2')] });
+  await oldClient.partition('log').append('meanwhile');
+  if (old === format11)
+    expect((await runMendlog(['status', '--cluster', url])).stdout).toMatch(UPGRADE_ADVICE);
+  expect(await cluster.recordsOn('n1')).toBeLessThan(await cluster.recordsOn('n2'));
+  expect(new Set(advice()).size).toBe(3);
 
-    for (const next of [today, old]) {
-      await cluster.stopAll();
-      if (next === old)
-        for (const id of cluster.ids)
-          await downgradeStore({ dataDir: cluster.dataDirOf(id), nodeId: id, ...KEYING });
-      release = next;
-      await cluster.startAll();
-      await cluster.allSeen();
-      expect(await cluster.contents('log', 'ALL')).toEqual(['before', 'meanwhile']);
-      if (token !== undefined) expect(await statusOf(url, token)).toBe(200);
-      if (next === today) await everyCall(old, url, 'of-old');
-    }
-  },
-);
+  await cluster.stopAll();
+  await cluster.startAll();
+  await cluster.allSeen();
+  expect(await cluster.contents('log', 'ALL')).toEqual(['before', 'meanwhile']);
+  if (token !== undefined) expect(await statusOf(url, token)).toBe(200);
+});
 
 test('joining: 86f51dd can be added, and an older node neither joins nor is joined', async () => {
   const releases: Record<string, Release> = { old: format11, supported: format12 };
@@ -289,7 +265,7 @@ test('joining: 86f51dd can be added, and an older node neither joins nor is join
   expect(await older.ask('n1', ({ peer }) => peer.report.query({}))).toMatchObject({ waiting: [] });
 });
 
-test('release c4149db: a record erased through either release stays erased, and both open format 13', async () => {
+test('release c4149db: a record erased through either release stays erased', async () => {
   const old = new Set(['n1']);
   const start: Create = (options) => (old.has(options.id) ? format13 : today).createNode(options);
   await using cluster = await BareCluster.start(2, {}, start);
@@ -304,9 +280,7 @@ test('release c4149db: a record erased through either release stays erased, and 
     await client.partition('log').erase([(await client.partition('log').append('erased')).version]);
   }
   await cluster.stopAll();
-  expect(cluster.ids.map((id) => readMeta(cluster.dataDirOf(id)).format)).toEqual([13, 13]);
   old.delete('n1');
-  old.add('n2');
   await cluster.startAll();
   await cluster.allSeen();
   expect(await cluster.contents('log', 'ALL')).toEqual(['kept by n1', 'kept by n2']);
@@ -347,75 +321,6 @@ test.each(['complete', 'half-filled'])(
     );
   },
 );
-
-test('earlier release: opens a downgraded data directory, even one left by a crash', async () => {
-  using closed = temporaryFolder();
-  using crashed = temporaryFolder();
-  /** Appends two records. Resolves to the values of all. */
-  const visit = async (release: Release, dataDir: string, beforeClosing = () => {}) => {
-    await using node = await release.createNode({ id: 'n1', dataDir, listen: '127.0.0.1:0' });
-    await using client = createClient({ nodes: [node.url] });
-    const log = client.partition('log');
-    const values = await allValues(log.scan());
-    for (let i = 0; i < 2; i++) await log.append(values.push(values.length + 1));
-    beforeClosing();
-    return values;
-  };
-  await visit(format8, closed.path);
-  await visit(today, closed.path, () => copyAsCrashed(closed.path, crashed.path));
-  downgrade(closed.path);
-  expect(await visit(format8, closed.path)).toEqual([1, 2, 3, 4, 5, 6]);
-  expect(await visit(today, closed.path)).toEqual([1, 2, 3, 4, 5, 6, 7, 8]);
-  await expect(visit(format8, crashed.path)).rejects.toMatchObject({ code: 'FORMAT_UNKNOWN' });
-  downgrade(crashed.path);
-  expect(await visit(format8, crashed.path)).toEqual([1, 2, 3, 4, 5, 6]);
-});
-
-test('earlier release: a downgrade is refused until the retention rules are removed', async () => {
-  using folder = temporaryFolder();
-  const options = { id: 'n1', dataDir: folder.path, listen: '127.0.0.1:0' };
-  {
-    await using node = await today.createNode(options);
-    await node.service.setRetentionRule({ pattern: 'app*', maxAgeMs: 1000 });
-  }
-  expect(() => downgrade(folder.path)).toThrow('mendlog retention remove');
-  {
-    await using node = await today.createNode(options);
-    await node.service.removeRetentionRule('app*');
-  }
-  downgrade(folder.path);
-  await using node = await format10.createNode(options);
-  expect(await node.service.partitions({ limit: 10 })).toEqual({ partitions: [] });
-});
-
-test('release 4378b67: a downgrade works after a membership change, a secret rotation and the use of waitFor', async () => {
-  let release = today;
-  await using cluster = await BareCluster.start(1, {}, (options) => release.createNode(options));
-  const client = cluster.client('n1');
-  await client.createPartition('log', { retention: { maxRecords: 1 }, waitFor: 'archive' });
-  await client.partition('log').appendMany(['a', 'b']);
-  await cluster.start('added');
-  await client.cluster.change({ add: ['added'] });
-  await cluster.stop('n1');
-  const [dataDir, secret] = [cluster.dataDirOf('n1'), 'a secret that was added to the directory later'];
-  await cluster.start('n1', { secret });
-  await cluster.stop('n1');
-  const run = (...args: string[]) =>
-    runMendlog(['downgrade', '--data', ...args], { env: { MENDLOG_CLUSTER_SECRET: secret } });
-  expect((await run(dataDir, '--format', '8')).stderr).toContain('were changed online; use --format 10');
-  expect((await run(dataDir)).stdout).toContain('has store format 10');
-  await cluster.stop('added');
-  await cluster.start('added', { secret });
-  await cluster.stop('added');
-  await run(cluster.dataDirOf('added'));
-  release = format10;
-  await cluster.start('added', { secret });
-  const { url } = await cluster.start('n1', { secret });
-  await using reader = createClient({ nodes: [url], secret });
-  await expect.poll(() => reader.partition('log').read(1), { timeout: 30_000 }).toMatchObject({ value: 'a' });
-  expect(JSON.stringify(await reader.partition('log').details())).toContain('archive');
-  expect(readMeta(dataDir)).toMatchObject({ format: 10, hasEpochs: true, sealedSecret: expect.any(Array) });
-});
 
 test.each(['newest', 'overwritten'])(
   'release 84d24d0: a corrupt put does not resurrect an older value (corrupt=%s)',
@@ -482,11 +387,6 @@ test('release 4378b67: queries and searches return correct results on migrated b
     }
   }
   expect(await cluster.client('n1').count('logs', '"ERR failed"')).toMatchObject({ total: copies });
-  await cluster.client('n1').partition('logs').update({ timeZone: '+01:00' });
-  await cluster.stopAll();
-  expect((await runMendlog(['downgrade', '--data', cluster.dataDirOf('n1')])).stderr).toContain(
-    '--no-time-zone',
-  );
 });
 
 test('release bd029b3: its block summaries hide no level or time that it did not detect', async () => {
@@ -510,90 +410,4 @@ test('release bd029b3: its block summaries hide no level or time that it did not
     await using client = createClient({ nodes: [cluster.urlOf('n1')] });
     expect((await client.query('syslog', '_level:error | stats count() as n', range)).rows).toEqual([{ n }]);
   }
-});
-
-test('earlier release: a downgrade is refused while a partition has a log format', async () => {
-  await using cluster = await BareCluster.start(1);
-  await cluster.client('n1').createPartition('a', { logFormat: { pattern: '<till>·<_level>' } });
-  await cluster.stopAll();
-  expect((await runMendlog(['downgrade', '--data', cluster.dataDirOf('n1')])).stderr).toContain(
-    '--no-log-format',
-  );
-});
-
-const UPGRADE = { code: 'UNAVAILABLE', message: expect.stringContaining('upgrade') };
-
-test('release c4149db: serial partitions are refused beside it, and work after a rolling upgrade', async () => {
-  const old = new Set(['n1', 'n2', 'n3']);
-  const start: Create = (options) => (old.has(options.id) ? format13 : today).createNode(options);
-  await using cluster = await BareCluster.start(3, {}, start);
-  const formats = () => cluster.ids.map((id) => readMeta(cluster.dataDirOf(id)).format);
-  // The names differ, so that each node coordinates some of them.
-  const names = Array.from({ length: 8 }, (_, i) => `state${i}@serial`);
-  for (const upgraded of cluster.ids) {
-    for (const id of cluster.ids) {
-      await using client = createClient({ nodes: [cluster.urlOf(id)] });
-      const refused = names
-        .map((name) => client.partition(name))
-        .flatMap((state) => [state.put('k', 1), state.append(1), state.put('k', 1, { ifAbsent: true })]);
-      await Promise.all([
-        client.partition('plain').put('in the same batch', 1),
-        client.partition('plain').append('in the same batch'),
-        ...refused.map((write, i) => expect(write, `${upgraded} ${id} ${i}`).rejects.toMatchObject(UPGRADE)),
-      ]);
-      await expect(client.partition('plain').put('k', 1, { ifAbsent: true })).rejects.toThrow('@serial');
-    }
-    expect(formats()).toEqual([12, 12, 12]);
-    await cluster.stop(upgraded);
-    old.delete(upgraded);
-    await cluster.start(upgraded);
-    await cluster.allSeen();
-  }
-  for (const name of names)
-    expect(await cluster.client('n1').partition(name).put('k', 1, { ifAbsent: true })).toMatchObject({
-      id: 1,
-    });
-}, 120_000);
-
-test.each<[string, (client: Client) => Promise<unknown>]>([
-  ['a write', (client) => client.partition('state@serial').put('k', 1)],
-  ['a partition', (client) => client.createPartition('state@serial')],
-  ['a token', (client) => client.createToken('t', { read: ['state@serial'] })],
-])('release c4149db: after %s with a serial name, it opens no store, and is no peer', async (_, use) => {
-  let release = today;
-  await using cluster = await BareCluster.start(3, { replicationFactor: 1 }, (options) =>
-    release.createNode(options),
-  );
-  await using gateway = await createGateway({ listen: ['127.0.0.1:0'], nodes: cluster.urls });
-  await using client = createClient({ nodes: [gateway.urls[0] ?? ''] });
-  await use(client);
-  await expect
-    .poll(() => cluster.ids.map((id) => readMeta(cluster.dataDirOf(id)).format), PATIENT)
-    .toEqual([14, 14, 14]);
-  await cluster.stopAll();
-  release = format13;
-  for (const id of cluster.ids) await expect(cluster.start(id)).rejects.toThrow('has store format 14');
-
-  release = today;
-  await cluster.startAll({}, ['n1', 'n2']);
-  release = format13;
-  const advice = /runs a release without serial partitions, which this cluster has used: upgrade it/;
-  const warn = vi.fn();
-  cluster.wipe('n3');
-  await cluster.start('n3', { log: { debug() {}, info() {}, warn } });
-  await expect.poll(() => JSON.stringify(warn.mock.calls), PATIENT).toMatch(advice);
-  await expect
-    .poll(async () => (await cluster.node('n1').service.health()).nodes[2], PATIENT)
-    .toMatchObject({ status: 'DOWN', upgradeAdvice: expect.stringMatching(advice) });
-  expect(await cluster.node('n3').service.health()).toMatchObject({ status: 'DOWN' });
-});
-
-test('release c4149db: cannot be added to a cluster that has used serial partitions', async () => {
-  await using cluster = await BareCluster.start(1, {}, (options) =>
-    (options.id === 'old' ? format13 : today).createNode(options),
-  );
-  const client = cluster.client('n1');
-  await client.createToken('t', { read: ['state@serial'] });
-  await cluster.start('old');
-  await expect(client.cluster.change({ add: ['old'] })).rejects.toThrow('which this cluster has used');
 });

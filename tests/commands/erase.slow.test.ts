@@ -88,14 +88,13 @@ test('erase: an import into a node that missed the erasure warns, and applies th
   });
 }, 120_000);
 
-test('erase: neither a salvage nor a downgrade brings a record back', async () => {
+test('erase: a salvage brings no record back', async () => {
   await using cluster = await BareCluster.start(1);
   const lines = Array.from({ length: 2000 }, (_, i) => (i === 7 ? 'secret' : `line ${i}`));
   for (const idempotent of [true, false])
     await cluster.client('n1').partition('app').appendAll(lines, { idempotent });
   await cluster.client('n1').erase('app', 'secret');
   await cluster.stopAll();
-  expect((await run(cluster, 'mendlog downgrade --data n1')).stderr).toContain('records were erased');
   const { stdout } = await run(
     cluster,
     'rm n1/log/data.mdb; mendlog salvage --data n1 --to out || true; find out -type f | xargs cat',

@@ -1,13 +1,15 @@
 // Compression and migration on a disk that is really full.
 
 import { join } from 'node:path';
-import { downgradeStore, migrateStore } from '@mendlog/storage';
+import { migrateStore } from '@mendlog/storage';
 import { joined, rangesOf, writeLines } from '@mendlog/test-support/log-lines';
+import { loadRelease } from '@mendlog/test-support/releases';
 import { framesOf } from '@mendlog/test-support/store-digests';
 import { kernel, openStore, secret } from '@mendlog/test-support/test-store';
 import { expect, test } from 'vitest';
 import { smallDisk } from './support/small-disk.js';
 
+const format10 = await loadRelease('4378b67');
 const LINES = 30_500;
 
 test('full disk: compression loses nothing, and continues once there is space', async () => {
@@ -36,10 +38,9 @@ test('full disk: compression loses nothing, and continues once there is space', 
 test('full disk: a migration fails with advice, and the process survives', async () => {
   using disk = smallDisk(64 * 1024 * 1024);
   const options = { dataDir: join(disk.path, 'data'), nodeId: 'n1', kernel, secret };
-  const store = openStore(options.dataDir);
+  const store = format10.LmdbStore.open(options);
   await writeLines(store, 'p', 1000);
   await store.close();
-  await downgradeStore(options);
   disk.fill();
   await expect(migrateStore(options)).rejects.toThrow('mendlog migrate');
   disk.free();

@@ -102,17 +102,6 @@ program
     run(async (signal) => await (await import('./offline/migrate.js')).runMigrate(options, signal)),
   );
 
-program
-  .command('downgrade')
-  .description('convert the data of a stopped node for the previous release')
-  .addOption(
-    new Option('--format <number>', 'store format (default: the oldest possible)').choices(['8', '10']),
-  )
-  .option('--data <dir>', 'data directory of the node')
-  .option(...SECRET_FILE)
-  .option(...CONFIG)
-  .action((options) => run(async () => await (await import('./offline/downgrade.js')).runDowngrade(options)));
-
 program.commandsGroup('Back up and copy data:');
 addTransferCommands(program);
 

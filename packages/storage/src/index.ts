@@ -1,13 +1,19 @@
 /** Opens, migrates and checks the store in a data directory. */
 
 export type { IntegrityFinding } from '@mendlog/core';
-export { downgradeStore } from './conversion/downgrade-store.js';
-export { type MigrationOptions, migrateStore, needsMigration } from './conversion/migrate-store.js';
 export { type DataDirLock, lockDataDir } from './data-dir/data-dir-lock.js';
 export { readMeta, type StoreMeta } from './data-dir/meta-file.js';
 export { damagedPlaces, isWholeStore } from './data-dir/set-aside.js';
 export { secretOfFolder } from './data-dir/stored-secret.js';
-export { isUnused, openMigrated, openStore, setAsideUnused } from './open-store.js';
+export {
+  isUnused,
+  type MigrationOptions,
+  migrateStore,
+  needsMigration,
+  openMigrated,
+  openStore,
+  setAsideUnused,
+} from './open-store.js';
 export { type SalvageReport, salvageStore } from './salvage/salvage-store.js';
 export type { IntegrityReport } from './store/integrity-report.js';
 export { LmdbStore } from './store/lmdb-store.js';

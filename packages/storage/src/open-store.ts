@@ -4,11 +4,38 @@
  */
 
 import { MendlogError } from '@mendlog/core';
-import { type MigrationOptions, migrateStore } from './conversion/migrate-store.js';
+import { lazyModule } from '@mendlog/transport/file-descriptors';
 import { lockDataDir } from './data-dir/data-dir-lock.js';
+import { BLOCK_FORMAT } from './data-dir/meta-file.js';
 import { setAside } from './data-dir/set-aside.js';
+import { metaOf } from './data-dir/stored-secret.js';
+import type { MigrationOptions } from './old-formats/migrate-store.js';
 import { LmdbStore, type ReplaceStore } from './store/lmdb-store.js';
 import { setDamagedStoreAside } from './store/record-damage.js';
+
+export type { MigrationOptions };
+
+const loadOldFormats = /* @__PURE__ */ lazyModule(() => import('./old-formats/migrate-store.js'));
+
+/**
+ * Whether a data directory has an earlier store format or an unfinished conversion. Returns false if meta.json cannot
+ * be read, which opening the store reports.
+ */
+export function needsMigration(dataDir: string): boolean {
+  const meta = metaOf(dataDir);
+  if (meta === undefined || meta.refusal !== undefined) return false;
+  return meta.format < BLOCK_FORMAT || meta.switchingTo !== undefined;
+}
+
+/**
+ * Migrates a data directory if it has an earlier store format, and resolves to whether it did. Rejects with LOG_DAMAGED
+ * only if the old log is unusable and there is no `replace`.
+ */
+export async function migrateStore(options: MigrationOptions, replace?: ReplaceStore): Promise<boolean> {
+  // A recovery may have to tell the format from the log.
+  if (options.recover !== true && !needsMigration(options.dataDir)) return false;
+  return await (await loadOldFormats()).migrate(options, replace);
+}
 
 /** Opens a store, after migrating it if it has an earlier format. Rejects like migrateStore() and LmdbStore.open(). */
 export async function openMigrated(options: MigrationOptions, replace?: ReplaceStore): Promise<LmdbStore> {

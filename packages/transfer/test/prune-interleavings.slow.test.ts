@@ -9,7 +9,6 @@ import { backupsIn } from '../src/backup/list-backups.js';
 import {
   BACKUPS,
   backupIds,
-  EXCLUSIVE_FORMAT,
   type Manifest,
   manifestAt,
   nextId,
@@ -39,7 +38,7 @@ async function contents(writer: ChunkWriter, letters: string, last: Manifest | u
     const old = last?.consumers[last.founders?.indexOf(letter) ?? -1];
     consumers.push(...(old && writer.has(old) ? [old] : await writer.write(pages(), () => {})));
   }
-  return { format: 1, consumers, founders: [...letters], partitions: [], tokens: [], isIncomplete: false };
+  return { consumers, founders: [...letters], partitions: [], tokens: [], isIncomplete: false };
 }
 
 const backup =
@@ -51,7 +50,7 @@ const prune =
   (store) =>
     pruneStore(store, { keep });
 
-/** An earlier release uses any chunk that it listed at its start, and checks nothing at its end. */
+/** The backups of early releases have no claim, and their chunks no generation. */
 const earlierBackup =
   (letters: string): Run =>
   async (store) => {
@@ -63,12 +62,11 @@ const earlierBackup =
       signal: undefined,
     });
     const last = await manifestAt(store, BACKUPS + lastId, undefined);
-    if (last?.format === EXCLUSIVE_FORMAT) return;
     const madeAt = new Date().toISOString();
     const id = nextId(lastId, madeAt, 'ffff');
     await writeManifest(
       store,
-      { ...(await contents(writer, letters, last)), id, madeAt, warnings: [] },
+      { ...(await contents(writer, letters, last)), format: 1, id, madeAt, warnings: [] },
       undefined,
     );
   };
@@ -96,7 +94,7 @@ async function expectRecovery(files: Files, where: string): Promise<void> {
 test.for<[string, Run, Run, (letters: string) => Run]>([
   ['a backup', backup('acx'), async () => {}, backup],
   ['two backups', backup('acx'), backup('by'), backup],
-  ['a backup of an earlier release', earlierBackup('acx'), async () => {}, earlierBackup],
+  ['a backup that follows those of an early release', backup('acx'), async () => {}, earlierBackup],
   [
     'a prune and a backup',
     (store) => backup('ax')(store).then(() => prune(1)(store)),
@@ -159,9 +157,9 @@ test(`prune: the newest backups stay complete through pauses, kills and wrong cl
     const where = `MENDLOG_TEST_SEED=${seed}`;
     const random = new Seeded(seed);
     const keep = random.between(1, 2);
-    const kinds = random.percent(50) ? [backup] : [backup, earlierBackup];
-    const someBackup = () => random.of(kinds)([...'abcd'].filter(() => random.percent(50)).join(''));
-    const files = await filesAfter(someBackup(), someBackup());
+    const letters = () => [...'abcd'].filter(() => random.percent(50)).join('');
+    const initial = random.of([backup, earlierBackup]);
+    const files = await filesAfter(initial(letters()), initial(letters()));
     const running: ScheduledProcess[] = [];
     for (let round = 0; round < 80; round++) {
       vi.setSystemTime(random.below(2e9) * 1000);
@@ -175,7 +173,7 @@ test(`prune: the newest backups stay complete through pauses, kills and wrong cl
       if (running[slot]?.hasEnded !== false || random.percent(5))
         running[slot] = new ScheduledProcess(
           files,
-          random.percent(55) ? someBackup() : prune(keep + random.below(2)),
+          random.percent(55) ? backup(letters()) : prune(keep + random.below(2)),
         );
       await running[slot]
         ?.step(random.between(1, 16))
@@ -187,17 +185,8 @@ test(`prune: the newest backups stay complete through pauses, kills and wrong cl
   }
 });
 
-test('prune: chunks of an earlier release are kept until that release is locked out or `upgraded` is set', async () => {
+test('prune: deletes the unused chunks of an early release at once', async () => {
   const files = await filesAfter(earlierBackup('ab'), earlierBackup('bc'));
-  expect(await pruneStore(storeOn(new Map(files)), { keep: 1, upgraded: true })).toMatchObject({
-    deletedChunks: 1,
-    warnings: [],
-  });
-  const store = storeOn(files);
-  expect(await pruneStore(store, { keep: 1 })).toMatchObject({
-    deletedChunks: 0,
-    warnings: [expect.stringContaining('--upgraded')],
-  });
-  await backup('bc')(store);
-  expect(await pruneStore(store, { keep: 1 })).toMatchObject({ deletedChunks: 1, warnings: [] });
+  expect(await pruneStore(storeOn(files), { keep: 1 })).toMatchObject({ deletedChunks: 1, warnings: [] });
+  expect(await statesIn(files)).toEqual(['complete']);
 });

@@ -2,7 +2,6 @@
 import { type Client, createClient } from '@mendlog/client';
 import { createGateway } from '@mendlog/node';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
-import { runMendlog } from '@mendlog/test-support/command';
 import { expect, test } from 'vitest';
 import { ClusterCalls } from '../src/cluster/cluster-calls.js';
 import { backupCluster, restoreCluster } from '../src/index.js';
@@ -73,7 +72,7 @@ test('consumer restriction: enforced by every node and gateway, and persists unt
   expect(await as(reader)).toBe('allowed');
 });
 
-test('consumer restriction: limited in number, rejects a gateway that sends no token id, and blocks a downgrade', async () => {
+test('consumer restriction: limited in number, and rejects a gateway that sends no token id', async () => {
   await using cluster = await BareCluster.start(1);
   const names = ['archive', ...Array.from({ length: 99 }, (_, i) => `c${i}`)];
   const { consumers } = cluster.client('n1');
@@ -82,13 +81,4 @@ test('consumer restriction: limited in number, rejects a gateway that sends no t
     code: 'TOO_LARGE',
   });
   await expect(cluster.ask('n1', (call) => call.leases.renew.mutate(RENEWAL))).rejects.toThrow('restricted');
-  const downgrade = async () => {
-    await cluster.stopAll();
-    return await runMendlog(['downgrade', '--data', cluster.dataDirOf('n1')]);
-  };
-  expect((await downgrade()).stderr).toContain('the consumer archive of api is restricted');
-  await cluster.startAll();
-  const again = cluster.client('n1');
-  for (const name of names) await again.consumers.restrict('api', name, { tokens: null });
-  expect(await downgrade()).toMatchObject({ status: 0 });
 });

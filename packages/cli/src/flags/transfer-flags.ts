@@ -64,10 +64,6 @@ export function addTransferCommands(program: Command): void {
     .requiredOption('--keep <n>', 'number of complete backups to keep', integerFrom(1, 999_999))
     .option('--dry-run', 'show what would be deleted, and delete nothing')
     .option('--yes', 'do not ask for confirmation')
-    .option(
-      '--upgraded',
-      'no earlier release backs up to this location any more: delete its unused chunks now',
-    )
     .action((options) =>
       run(async (signal) => (await import('../transfer/backups.js')).runPruneBackups(options, signal)),
     );

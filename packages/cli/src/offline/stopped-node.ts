@@ -9,6 +9,7 @@ import {
   isWholeStore,
   type LmdbStore,
   type MigrationOptions,
+  needsMigration,
   openMigrated,
   readMeta,
   secretOfFolder,
@@ -37,14 +38,11 @@ export interface StoppedNode extends AsyncDisposable {
  */
 export async function openStoppedNode(options: FolderOptions, onDamage = warn): Promise<StoppedNode> {
   const storeOptions = storeOptionsOf(options, onDamage);
-  const { format } = readMeta(storeOptions.dataDir);
+  const isOld = needsMigration(storeOptions.dataDir);
   const store = await openMigrated(storeOptions).catch((thrown: unknown) => {
     throw withSalvageHint(thrown, storeOptions.dataDir);
   });
-  if (readMeta(storeOptions.dataDir).format !== format)
-    warn(
-      `${storeOptions.dataDir} was converted from store format ${format}; run mendlog downgrade before an earlier release opens it`,
-    );
+  if (isOld) warn(`${storeOptions.dataDir} was migrated; the release that wrote it can no longer open it`);
   const { nodeId, dataDir } = storeOptions;
   return { nodeId, dataDir, store, [Symbol.asyncDispose]: () => store.close() };
 }

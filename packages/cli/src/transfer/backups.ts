@@ -35,10 +35,7 @@ export async function runListBackups(
 }
 
 export async function runPruneBackups(
-  {
-    yes,
-    ...options
-  }: Pick<PruneOptions, 'from' | 'keep' | 'dryRun' | 'upgraded'> & { readonly yes?: boolean },
+  { yes, ...options }: Pick<PruneOptions, 'from' | 'keep' | 'dryRun'> & { readonly yes?: boolean },
   signal: AbortSignal,
 ): Promise<number> {
   const { stdin: input, stderr: output, stdout } = process;

@@ -11,20 +11,18 @@ import { appendIdOf, joined, keyedLineFrame, writeLines } from '@mendlog/test-su
 import { freeBasePort } from '@mendlog/test-support/ports';
 import { counters, frame, frameOf, groupOf } from '@mendlog/test-support/records';
 import { loadRelease } from '@mendlog/test-support/releases';
-import { spoilBlock, spoilFrame } from '@mendlog/test-support/spoil-frame';
+import { spoilFrame } from '@mendlog/test-support/spoil-frame';
 import { expectDigestsOf, framesOf, hex } from '@mendlog/test-support/store-digests';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { kernel, openStore, secret } from '@mendlog/test-support/test-store';
 import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest';
-import { downgradeStore } from '../../../storage/src/conversion/downgrade-store.js';
-import { migrateStore } from '../../../storage/src/conversion/migrate-store.js';
 import { readMeta, writeMeta } from '../../../storage/src/data-dir/meta-file.js';
 import { BlockStore } from '../../../storage/src/engine/block-store.js';
 import type { StoredRow } from '../../../storage/src/engine/ports/database.js';
 import { SystemFiles } from '../../../storage/src/engine/system/system-files.js';
 import { openLmdb } from '../../../storage/src/lmdb/open-lmdb.js';
 import { RowChecksum } from '../../../storage/src/lmdb/row-checksum.js';
-import { openMigrated } from '../../../storage/src/open-store.js';
+import { migrateStore, openMigrated } from '../../../storage/src/open-store.js';
 import type { LmdbStore } from '../../../storage/src/store/lmdb-store.js';
 import { createNode } from '../../src/index.js';
 
@@ -177,27 +175,23 @@ test.for([false, true])(
   },
 );
 
-test.for([migrateStore, downgradeStore])(
-  'conversion: a crash at any rename leaves a complete store ($name)',
-  async (convert) => {
-    using options = oldDirectory();
-    using images = temporaryFolder();
-    if (convert === downgradeStore) await migrateStore(options);
-    const { renameSync } = fs;
-    const renames = vi.spyOn(fs, 'renameSync').mockImplementation((from, to) => {
-      copyAsCrashed(options.dataDir, join(images.path, `${renames.mock.calls.length}`));
-      renameSync(from, to);
-    });
-    syncBuiltinESMExports();
-    await convert(options);
-    renames.mockRestore();
-    syncBuiltinESMExports();
-    expect(readdirSync(images.path).length).toBeGreaterThan(3);
-    for (const name of readdirSync(images.path))
-      await expectWhole(openMigrated({ ...options, dataDir: join(images.path, name) }));
-    expect(options.onDamage).not.toHaveBeenCalled();
-  },
-);
+test('migration: a crash at any rename leaves a complete store', async () => {
+  using options = oldDirectory();
+  using images = temporaryFolder();
+  const { renameSync } = fs;
+  const renames = vi.spyOn(fs, 'renameSync').mockImplementation((from, to) => {
+    copyAsCrashed(options.dataDir, join(images.path, `${renames.mock.calls.length}`));
+    renameSync(from, to);
+  });
+  syncBuiltinESMExports();
+  await migrateStore(options);
+  renames.mockRestore();
+  syncBuiltinESMExports();
+  expect(readdirSync(images.path).length).toBeGreaterThan(3);
+  for (const name of readdirSync(images.path))
+    await expectWhole(openMigrated({ ...options, dataDir: join(images.path, name) }));
+  expect(options.onDamage).not.toHaveBeenCalled();
+});
 
 test('migration: on a full disk the old release can still open the directory, and the copy can go to another directory', async () => {
   using options = oldDirectory();
@@ -261,18 +255,4 @@ test('migration: a migrating node responds to probes and logs its progress', asy
   await using _node = await createNode({ ...options, log: { debug() {}, info, warn() {} } });
   expect([...answers, await probe('/readyz')]).toEqual(['ok\n', 'migrating its store\n', 'closed', 'ok\n']);
   expect(JSON.stringify(info.mock.calls)).toContain('migrating the store');
-});
-
-test('downgrade: the records of a corrupt block stay corrupt in the earlier release, until they are repaired', async () => {
-  using options = oldDirectory();
-  await migrateStore(options);
-  spoilBlock(options.dataDir);
-  const warnings: string[] = [];
-  await downgradeStore({ ...options, format: 10, onDamage: (what) => warnings.push(what) });
-  await using store = await closing(release.LmdbStore.open(options));
-  const { records, counts } = await store.verify();
-  expect([records, counts.record > 500]).toEqual([9002, true]);
-  expect(warnings.at(-1)).toContain(`: ${counts.record}; they stay unreadable`);
-  await writeLines(store, 'p', LINES.length);
-  await expectWhole(store);
 });

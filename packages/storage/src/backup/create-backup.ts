@@ -75,8 +75,8 @@ export async function backUpStore(
   const { nodeId, storeId, logId, secretCheck, sealedSecret, cluster, complete } = source;
   const target = new TargetDirectory(folder);
   /** Keeps stores from opening the directory, even before it has a manifest. */
-  const refuse = (refusal: string, format = STORE_FORMAT) =>
-    writeMeta(folder, { format, nodeId, storeId, secretCheck, sealedSecret, cluster, refusal });
+  const refuse = (refusal: string) =>
+    writeMeta(folder, { format: STORE_FORMAT, nodeId, storeId, secretCheck, sealedSecret, cluster, refusal });
   const progressOf = (step: BackupProgress['step']): FileWork => ({
     signal,
     onProgress: onProgress && ((done) => onProgress({ step, ...done })),
@@ -93,7 +93,6 @@ export async function backUpStore(
     if (peekMeta(folder).isRenewed === true) throw new MendlogError('LOG_DAMAGED', damage.join('; '));
     refuse(
       'is a backup, which a node must not modify; restore it into another directory with mendlog restore',
-      peekMeta(folder).format,
     );
     copyTokens(source.dataDir, folder);
     for (const name of ['lock.mdb', ...RESERVE_FILES]) rmSync(join(folder, 'log', name), { force: true });

@@ -11,7 +11,7 @@ import { join } from 'node:path';
 import { MendlogError } from '@mendlog/core';
 import { z } from 'zod';
 import { writeDurably } from '../data-dir/durable-file.js';
-import { OLDEST_FORMAT, peekMeta, SERIAL_FORMAT } from '../data-dir/meta-file.js';
+import { OLDEST_FORMAT, peekMeta, STORE_FORMAT } from '../data-dir/meta-file.js';
 
 export const MANIFEST_FILE = 'manifest.json';
 const FORMAT = 1;
@@ -90,8 +90,8 @@ export function readManifest(folder: string): BackupManifest {
   const { sha256, ...manifest } = checked(Sealed, content, path);
   if (sha256 !== sha256Of(manifest)) throw damaged(path);
   const { storeFormat } = checked(Manifest, manifest, path);
-  if (storeFormat < OLDEST_FORMAT || storeFormat > SERIAL_FORMAT)
-    throw unknownFormat(folder, { what: 'store', format: storeFormat, known: SERIAL_FORMAT });
+  if (storeFormat < OLDEST_FORMAT || storeFormat > STORE_FORMAT)
+    throw unknownFormat(folder, { what: 'store', format: storeFormat, known: STORE_FORMAT });
   return checked(Manifest, manifest, path);
 }
 

@@ -4,9 +4,6 @@
  * The kernel releases the lock however its owner exits, so neither PIDs nor clocks are relied on. The file is
  * linked into place once written and locked, and unlinked before it is unlocked. An unlocked file was
  * therefore left by a dead owner, and the first process to lock it removes it.
- *
- * Early releases take no lock, and rely on the PID and start time at the beginning of the file. Those fields are
- * written to keep such releases out, and a file of such a release is honored while its process lives.
  */
 import cluster from 'node:cluster';
 import { randomUUID } from 'node:crypto';
@@ -16,12 +13,13 @@ import { join } from 'node:path';
 import { codeOf, MendlogError } from '@mendlog/core';
 import { z } from 'zod';
 import { tryLockFile } from './file-lock.js';
-import { isRunning, startTimeOf } from './process-table.js';
 import { WORKER_REMEDY } from './worker-conflict-advice.js';
 
 const LOCK_FILE = 'LOCK';
 /** The most attempts to remove a dead owner's lock file. If the file keeps coming back, something is wrong. */
 const ATTEMPTS_MAX = 10;
+/** The same in all threads of this process. */
+const START_TIME = String(performance.timeOrigin);
 
 /** The owner's host, node and address, if known. */
 const Owner = z.record(z.string(), z.string());
@@ -76,7 +74,7 @@ function createAndLink(path: string, owner: HostedOwner): number | undefined {
 
 /**
  * Creates and locks the file directly at `path`. Returns its descriptor, or undefined if another process got there
- * first. This is for Windows, where the removed name of an open file lingers, and where no release without locks runs.
+ * first. This is for Windows, where the removed name of an open file lingers.
  */
 function createInPlace(path: string, owner: HostedOwner): number | undefined {
   try {
@@ -108,7 +106,7 @@ function keptIf(file: number, claim: (file: number) => boolean): number | undefi
  */
 function writeOwner(file: number, owner: HostedOwner): void {
   try {
-    writeSync(file, `${process.pid} ${startTimeOf(process.pid)} ${JSON.stringify(owner)}\n`);
+    writeSync(file, `${process.pid} ${START_TIME} ${JSON.stringify(owner)}\n`);
   } catch (cause) {
     if (codeOf(cause) !== 'ENOSPC' && codeOf(cause) !== 'EDQUOT') throw cause;
   }
@@ -131,7 +129,7 @@ function removeAbandoned(dataDir: string, path: string): void {
   if (file === undefined) return;
   try {
     const text = readFileSync(file, 'utf8');
-    if (!tryLockFile(file) || isOfLivingOldRelease(text)) throw locked(dataDir, text);
+    if (!tryLockFile(file)) throw locked(dataDir, text);
     // Another process may have removed this file already, and the path may be the new owner's.
     if (isNamed(file, path)) rmSync(path, { force: true });
   } finally {
@@ -178,7 +176,7 @@ function locked(dataDir: string, text: string): MendlogError {
 
 function remedyFor(pid: number, startTime: string | undefined, host: string | undefined): string {
   // A process in another container may have the same PID.
-  if (pid === process.pid && startTime === startTimeOf(pid) && host === hostname())
+  if (pid === process.pid && startTime === START_TIME && host === hostname())
     return 'that is this process: close the first node, or keep it on globalThis if modules are reloaded';
   return cluster.isWorker ? `stop it first; ${WORKER_REMEDY}` : 'stop it first';
 }
@@ -189,14 +187,4 @@ function ownerIn(text: string): z.infer<typeof Owner> {
   } catch {
     return {};
   }
-}
-
-/**
- * Whether the lock file belongs to a running process of a release without locks, whose files have only two fields. This
- * process's own PID does not count: after a reboot, it may have been given the old owner's PID.
- */
-function isOfLivingOldRelease(text: string): boolean {
-  const [pidText, startTime, ...rest] = text.trim().split(' ');
-  const pid = Number(pidText);
-  return rest.length === 0 && pid !== process.pid && isRunning(pid, startTime);
 }

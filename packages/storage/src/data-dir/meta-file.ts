@@ -13,21 +13,11 @@ import { secretCheckText } from '../formats/secret-check.js';
 import { checkedJson, parseCheckedJson } from './checked-json.js';
 import { writeDurably, writeInBackground } from './durable-file.js';
 
-export const STORE_FORMAT = 12;
-/**
- * The format that a store switches to when it stores its first eraser (a record that erases another). Until then,
- * releases that support only format 12 can open it.
- */
-export const ERASER_FORMAT = 13;
-/**
- * The format that a store switches to once serial partitions are in use, whose names earlier releases reject. Nothing
- * else differs.
- */
-export const SERIAL_FORMAT = 14;
-/** The first format of the block store. It only lacks the latest block encoding, so it opens as it is. */
+export const STORE_FORMAT = 14;
+/** The first format of the block store. This and the later ones open as they are. */
 export const BLOCK_FORMAT = 11;
 /**
- * The oldest supported format. Formats below BLOCK_FORMAT are migrated before they are opened: see storage/conversion.
+ * The oldest supported format. Formats below BLOCK_FORMAT are migrated before they are opened: see old-formats/.
  */
 export const OLDEST_FORMAT = 8;
 /** The first format with checksums on all metadata. */
@@ -81,7 +71,7 @@ const Meta = z.object({
   /** The backup that this store was restored from. */
   restoredFrom: z.object({ storeId: z.string(), madeAtMs: z.number() }).optional(),
 });
-const UncheckedMeta = Meta.refine(({ format }) => format < CHECKED_FORMAT || format > SERIAL_FORMAT);
+const UncheckedMeta = Meta.refine(({ format }) => format < CHECKED_FORMAT || format > STORE_FORMAT);
 
 export type StoreMeta = z.infer<typeof Meta>;
 
@@ -131,10 +121,10 @@ export function readMeta(dataDir: string): StoreMeta {
   if (!existsSync(path))
     throw new MendlogError('BAD_CONFIG', `${dataDir} is not a data directory: it has no meta.json`);
   const meta = parse(path);
-  if (meta.format < OLDEST_FORMAT || meta.format > SERIAL_FORMAT) {
+  if (meta.format < OLDEST_FORMAT || meta.format > STORE_FORMAT) {
     throw new MendlogError(
       'FORMAT_UNKNOWN',
-      `${dataDir} has store format ${meta.format}, but this version of Mendlog supports formats ${OLDEST_FORMAT} to ${SERIAL_FORMAT}`,
+      `${dataDir} has store format ${meta.format}, but this version of Mendlog supports formats ${OLDEST_FORMAT} to ${STORE_FORMAT}`,
     );
   }
   if (meta.refusal !== undefined) throw new MendlogError('BAD_CONFIG', `${dataDir} ${meta.refusal}`);

@@ -56,8 +56,3 @@ export function saveTokens(dataDir: string, { tokens, isPartial }: StoredTokens)
   const content = { tokens, ...(isPartial ? { isPartial } : {}) };
   writeDurably(join(dataDir, TOKENS_FILE), checkedJson(TOKENS_FILE, content));
 }
-
-/** Writes the file in store format 8. */
-export function saveLegacyTokens(dataDir: string, tokens: readonly TokenEntry[]): void {
-  writeDurably(join(dataDir, TOKENS_FILE), `${JSON.stringify(tokens)}\n`);
-}

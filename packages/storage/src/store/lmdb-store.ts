@@ -6,21 +6,19 @@ import {
   type ApplyResult,
   type EraserPage,
   frameIsEraser,
-  isSerialPartition,
   itemStart,
   MendlogError,
   type PackedGroup,
   type WipeProgress,
 } from '@mendlog/core';
 import type { KnownLayout } from '@mendlog/core/cluster';
-import { BALLOTS_PARTITION } from '@mendlog/core/logs';
 import { type BackupOptions, type BackupSource, backUpStore } from '../backup/create-backup.js';
 import type { BackupManifest } from '../backup/manifest.js';
 import { type DataDirLock, lockDataDir } from '../data-dir/data-dir-lock.js';
 import { chownToDirOwner } from '../data-dir/dir-owner.js';
 import { LossFile } from '../data-dir/loss-file.js';
 import { dataDirError, makeDataDir } from '../data-dir/make-data-dir.js';
-import { BLOCK_FORMAT, ERASER_FORMAT, SERIAL_FORMAT, STORE_FORMAT } from '../data-dir/meta-file.js';
+import { BLOCK_FORMAT, STORE_FORMAT } from '../data-dir/meta-file.js';
 import { discardNextLog } from '../data-dir/next-log.js';
 import type { OpenMeta } from '../data-dir/open-meta.js';
 import { expectNothingAside } from '../data-dir/set-aside.js';
@@ -41,13 +39,8 @@ import { type SystemPorts, withSystemPorts } from './system-ports.js';
  */
 export type ReplaceStore = (damage: MendlogError) => void;
 
-/**
- * The name of the document which records that the store has erasers, so that its format can be restored if meta.json is
- * lost.
- */
+/** The name of the document which records that the store has erasers. Without it, erasers() reads no index. */
 const ERASERS_NOTE = 'erasers';
-/** Like ERASERS_NOTE, for serial partitions. */
-const SERIAL_NOTE = 'serial';
 
 interface StoreParts {
   readonly lock: DataDirLock;
@@ -65,7 +58,6 @@ export class LmdbStore extends BlockStore {
   readonly #backups: Set<Promise<unknown>>;
   readonly #closing = new AbortController();
   #hasErasers: boolean;
-  #hasSerial: boolean;
   #closed: Promise<void> | undefined;
 
   /** Opens a directory that is new or has the current format. Throws LOG_DAMAGED only for recognized corruption. */
@@ -75,22 +67,21 @@ export class LmdbStore extends BlockStore {
     let lock: DataDirLock | undefined;
     try {
       lock = lockDataDir(dataDir, { node: nodeId, address });
-      return LmdbStore.openLocked(options, lock, replace);
+      return LmdbStore.#openLocked(options, lock, replace);
     } catch (cause) {
       lock?.release();
       throw dataDirError(dataDir, cause);
     }
   }
 
-  /** Like open(), for a directory that the caller has locked. Closing the store releases the lock. */
-  static openLocked(given: LmdbStoreOptions, lock: DataDirLock, replace?: ReplaceStore): LmdbStore {
+  /** Closing the store releases the lock. */
+  static #openLocked(given: LmdbStoreOptions, lock: DataDirLock, replace?: ReplaceStore): LmdbStore {
     const { dataDir } = given;
     try {
       const meta = openMeta(given);
       if (meta.current.format < BLOCK_FORMAT || meta.current.switchingTo !== undefined)
         throw new MendlogError('FORMAT_UNKNOWN', `${dataDir} has to be migrated first`);
-      if (meta.current.format < STORE_FORMAT) meta.update({ format: STORE_FORMAT });
-      // Delete any new log that an interrupted downgrade has left.
+      // Delete any new log that an earlier release's interrupted downgrade has left.
       discardNextLog(dataDir);
       const options = { compresses: meta.current.isUncompressed !== true, ...given };
       const watch = new DiskWatch(options.onDiskTrouble, options.runtime);
@@ -110,7 +101,7 @@ export class LmdbStore extends BlockStore {
       if (replace === undefined || !(cause instanceof MendlogError) || cause.code !== 'LOG_DAMAGED')
         throw cause;
       replace(cause);
-      return LmdbStore.openLocked(given, lock);
+      return LmdbStore.#openLocked(given, lock);
     }
   }
 
@@ -149,15 +140,11 @@ export class LmdbStore extends BlockStore {
     this.#backups = backups;
     this.losses = losses;
     forgetCleanStop(dataDir);
-    this.lineage = new StoreLineage(this, meta, {
-      isSet: () => this.#hasSerial,
-      set: () => this.#noteSerial(),
-    });
+    this.lineage = new StoreLineage(this, meta);
+    // In the background, because a store on a full disk must open.
+    if (meta.current.format < STORE_FORMAT) meta.note({ format: STORE_FORMAT });
     this.#notePeers();
     this.#hasErasers = this.document('notes', ERASERS_NOTE) === true;
-    this.#hasSerial = this.document('notes', SERIAL_NOTE) === true;
-    if (this.#hasSerial) this.#raiseFormat(SERIAL_FORMAT);
-    if (this.#hasErasers) this.#raiseFormat(ERASER_FORMAT);
     chownToDirOwner(dataDir);
   }
 
@@ -172,38 +159,18 @@ export class LmdbStore extends BlockStore {
   override apply(...given: Parameters<BlockStore['apply']>): Promise<ApplyResult> {
     if (!this.#hasErasers && given[0].some(hasEraser))
       return this.#noteErasers().then(() => this.apply(...given));
-    if (!this.#hasSerial && given[0].some(isOfSerial))
-      return this.#noteSerial().then(() => this.apply(...given));
     if (this.#closed === undefined) this.lineage.markHasData();
     const [applied, { noting }] = [super.apply(...given), this.#parts.meta];
     return noting === undefined ? applied : applied.finally(() => noting);
   }
 
-  /**
-   * Raises the store format to ERASER_FORMAT, so that earlier releases, which cannot read an eraser, refuse to open the
-   * store.
-   */
   async #noteErasers(): Promise<void> {
     await this.putDocuments('notes', [[ERASERS_NOTE, true]]);
-    this.#raiseFormat(ERASER_FORMAT);
     this.#hasErasers = true;
   }
 
-  /** Like #noteErasers(), for the first sign that the cluster uses serial partitions. */
-  async #noteSerial(): Promise<void> {
-    if (this.#hasSerial) return;
-    await this.putDocuments('notes', [[SERIAL_NOTE, true]]);
-    this.#raiseFormat(SERIAL_FORMAT);
-    this.#hasSerial = true;
-  }
-
-  #raiseFormat(format: number): void {
-    if (this.#parts.meta.current.format < format) this.#parts.meta.update({ format });
-  }
-
   override erasers(partition: string, from: number): EraserPage {
-    const hasAny = this.#parts.meta.current.format >= ERASER_FORMAT;
-    return hasAny ? super.erasers(partition, from) : { groups: [], next: undefined };
+    return this.#hasErasers ? super.erasers(partition, from) : { groups: [], next: undefined };
   }
 
   override async wipe(onProgress?: (progress: WipeProgress) => void): Promise<void> {
@@ -315,10 +282,6 @@ export class LmdbStore extends BlockStore {
   #notePeers(): void {
     this.lineage.markHasPeers(hasPeersIn(this.membership(), this.layout()));
   }
-}
-
-function isOfSerial({ partition }: PackedGroup): boolean {
-  return partition === BALLOTS_PARTITION || isSerialPartition(partition);
 }
 
 function hasEraser(group: PackedGroup): boolean {

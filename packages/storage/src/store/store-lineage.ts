@@ -20,14 +20,12 @@ export class StoreLineage implements Lineage {
   readonly isReopened: boolean;
   /** Resolves when the new run is stored, or cannot be. */
   readonly begun: Promise<void>;
-  readonly serialMark: Lineage['serialMark'];
   readonly #store: BlockStore;
   readonly #meta: OpenMeta;
   #runs: readonly StoreRun[];
 
   /** Records a new run in the store's lineage. */
-  constructor(store: BlockStore, meta: OpenMeta, serialMark: Lineage['serialMark']) {
-    this.serialMark = serialMark;
+  constructor(store: BlockStore, meta: OpenMeta) {
     this.#store = store;
     this.#meta = meta;
     this.#runs = store.document('history', 'runs') ?? [];

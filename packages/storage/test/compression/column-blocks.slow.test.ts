@@ -74,7 +74,8 @@ test.for([{ fixture: 'row-blocks' }, { fixture: 'column-blocks' }])(
     await using _ = { [Symbol.asyncDispose]: () => store.close() };
     const frames = counters(1, 3000).map(keyedLineFrame);
     expect([formsOf(store), joined(framesOf(store, 'p'))]).toEqual([[], joined(frames)]);
-    expect(readMeta(folder.path).format).toBe(12);
+    await store.ready();
+    expect(readMeta(folder.path).format).toBe(14);
     await expect.poll(() => formsOf(store), WAIT).toEqual(['columns']);
     expectDigestsOf(store, 'p', frames);
     expect((await store.verify()).findings).toEqual([]);

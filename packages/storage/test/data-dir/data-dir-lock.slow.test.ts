@@ -2,19 +2,17 @@
 // the owner ends.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { Worker } from 'node:worker_threads';
-import { soon } from '@mendlog/test-support/eventually';
 import { frame } from '@mendlog/test-support/records';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { openStore } from '@mendlog/test-support/test-store';
 import { expect, test } from 'vitest';
 
-const processTimesKnown = existsSync('/proc/self/stat');
 const OWNER = fileURLToPath(new URL('../support/store-owner.mjs', import.meta.url));
 const SECRET = 'a secret for tests only';
 const LOCKED = expect.objectContaining({ code: 'DATA_DIR_LOCKED' });
@@ -34,12 +32,6 @@ async function openInOtherProcess(dataDir: string): Promise<OtherProcess> {
     await exited;
   };
   return { pid: child.pid, said, kill, [Symbol.asyncDispose]: kill };
-}
-
-/** What a process is known by in the files of releases up to 1efed09: its number and when it began. */
-function wordsOf(pid: number | undefined): string {
-  const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
-  return `${pid} ${stat.slice(stat.lastIndexOf(')') + 2).split(' ')[19]}`;
 }
 
 test('data directory: a second process is refused while the first holds it', async () => {
@@ -113,47 +105,11 @@ test('data directory: a held lock is respected regardless of the recorded PID, a
   }
 });
 
-test.runIf(processTimesKnown)(
-  'data directory: a stale lock is taken over even if its PID is in use, as after a reboot',
-  async () => {
-    using folder = temporaryFolder();
-    for (const text of [`${wordsOf(process.ppid)} {"host":"web-1","node":"n1"}\n`, wordsOf(process.pid)]) {
-      writeFileSync(join(folder.path, 'LOCK'), text);
-      await openStore(folder.path).close();
-    }
-  },
-);
-
-test.runIf(processTimesKnown)(
-  'data directory: locking is compatible in both directions with releases that lock by PID',
-  async () => {
-    using folder = temporaryFolder();
-    writeFileSync(join(folder.path, 'LOCK'), `${wordsOf(process.ppid)}\n`);
-    expect(() => openStore(folder.path)).toThrow(`in use by process ${process.ppid}; stop it first`);
-    writeFileSync(join(folder.path, 'LOCK'), `${process.ppid} 1\n`);
-    const store = openStore(folder.path);
-    const [pid, startTime] = readFileSync(join(folder.path, 'LOCK'), 'utf8').trim().split(' ');
-    expect(`${pid} ${startTime}`).toBe(wordsOf(process.pid));
-    await store.close();
-  },
-);
-
-test.runIf(processTimesKnown)('data directory: a zombie process does not hold the lock', async () => {
+test('data directory: a stale lock is taken over even if its PID is in use, as after a reboot', async () => {
   using folder = temporaryFolder();
-  // A shell that goes on after its child was killed, and does not wait for it.
-  const program = `process.kill(process.pid, 'SIGKILL')`;
-  const parent = spawn('bash', ['-c', `"${process.execPath}" -e "${program}" & echo $!; exec sleep 60`]);
-  try {
-    const [pid] = await once(createInterface(parent.stdout), 'line');
-    await soon(
-      'the child to be a zombie',
-      () => readFileSync(`/proc/${pid}/stat`, 'utf8'),
-      (stat) => stat.includes(') Z '),
-    );
-    writeFileSync(join(folder.path, 'LOCK'), `${wordsOf(pid)}\n`);
+  for (const pid of [process.ppid, process.pid]) {
+    writeFileSync(join(folder.path, 'LOCK'), `${pid} 1 {"host":"web-1","node":"n1"}\n`);
     await openStore(folder.path).close();
-  } finally {
-    parent.kill('SIGKILL');
   }
 });
 

@@ -10,7 +10,7 @@ import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { openStore } from '@mendlog/test-support/test-store';
 import { expect, test } from 'vitest';
 import { checkedJson } from '../../src/data-dir/checked-json.js';
-import { OLDEST_FORMAT, SERIAL_FORMAT } from '../../src/data-dir/meta-file.js';
+import { OLDEST_FORMAT, STORE_FORMAT } from '../../src/data-dir/meta-file.js';
 import { LmdbStore } from '../../src/store/lmdb-store.js';
 
 test('data directory: a wrong node ID, an unsupported format or missing metadata is refused without changes, and the lock is released', async () => {
@@ -30,7 +30,7 @@ test('data directory: a wrong node ID, an unsupported format or missing metadata
   };
   const expectedCode = (nodeId: string) => (nodeId === 'n1' ? 'FORMAT_UNKNOWN' : 'BAD_CONFIG');
   refusalOf(JSON.stringify(meta), 'n2');
-  refusalOf(checkedJson('meta.json', { ...meta, checksum: undefined, format: SERIAL_FORMAT + 1 }));
+  refusalOf(checkedJson('meta.json', { ...meta, checksum: undefined, format: STORE_FORMAT + 1 }));
   refusalOf(JSON.stringify({ ...meta, checksum: undefined, format: OLDEST_FORMAT - 1 }));
   refusalOf(JSON.stringify({ ...meta, checksum: undefined }));
   refusalOf(JSON.stringify({ format: meta.format }));

@@ -3,12 +3,7 @@
 import type { Client, PartitionTotals } from '@mendlog/client';
 import { forEachConcurrently, MendlogError } from '@mendlog/core';
 import type { TokenEntry } from '@mendlog/core/cluster';
-import {
-  CONSUMERS_PARTITION,
-  IDEMPOTENCY_PARTITION,
-  importedUntilKey,
-  RESTRICTION_PREFIX,
-} from '@mendlog/core/logs';
+import { CONSUMERS_PARTITION, IDEMPOTENCY_PARTITION, importedUntilKey } from '@mendlog/core/logs';
 import { FOUNDERS_MAX } from '@mendlog/core/repair';
 import type { NodeCalls } from '@mendlog/node';
 import { ClusterCalls } from '../cluster/cluster-calls.js';
@@ -21,8 +16,6 @@ import {
   type BackedUpPartition,
   type BackupSummary,
   type ClusterBackupLocation,
-  FORMAT,
-  RESTRICTED_FORMAT,
   summaryOf,
 } from './manifest.js';
 import { type BackupAttempt, type BackupContents, publishBackup } from './publish-backup.js';
@@ -133,14 +126,7 @@ async function saveCluster(
   for (const partition of partitions)
     if (backupBeingRestored(partition.options) !== undefined)
       warnings.push(`the restore of ${partition.name} had not ended, so the backup may have only part of it`);
-  const format = (await hasRestrictions(internal)) ? RESTRICTED_FORMAT : FORMAT;
-  return { format, partitions, consumers, tokens, founders, rules, isIncomplete: losses.length > 0 };
-}
-
-async function hasRestrictions(internal: PartitionSource): Promise<boolean> {
-  for await (const frames of internal.keys({ prefix: RESTRICTION_PREFIX }))
-    if (frames.length > 0) return true;
-  return false;
+  return { partitions, consumers, tokens, founders, rules, isIncomplete: losses.length > 0 };
 }
 
 async function validTokens(calls: ClusterCalls): Promise<TokenEntry[]> {

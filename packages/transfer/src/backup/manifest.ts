@@ -89,21 +89,13 @@ export interface Manifest {
   readonly founders?: readonly string[];
   /** The retention rules. Missing in the backups of earlier releases. */
   readonly rules?: readonly RetentionRule[];
-  /** Whether the manifest was written by the protocol of publish-backup.ts, which earlier releases do not follow. */
-  readonly isClaimed?: boolean;
 }
 
-export const FORMAT = 1;
 /**
- * The format number of a backup with restricted consumers. The layout is that of format 1; the number keeps out the
- * releases that would restore those consumers without their restriction.
+ * Formats 1 to 3 have the same layout. In the latest manifest, the number keeps out the releases whose backups reuse
+ * chunks of any generation, which a prune may delete.
  */
-export const RESTRICTED_FORMAT = 2;
-/**
- * The format number that a prune can request for later backups. The layout is that of format 2. In the latest manifest,
- * the number keeps out the releases whose backups reuse chunks of any generation, which a prune may delete.
- */
-export const EXCLUSIVE_FORMAT = 3;
+export const FORMAT = 3;
 export const INCOMPLETE = '-incomplete';
 export const BACKUPS = 'backups/';
 /**
@@ -210,10 +202,10 @@ export async function manifestAt(
   if (checksum !== sha256Of(text))
     throw new MendlogError('BACKUP_INVALID', `${name} in ${store.location} is corrupt`);
   const manifest: Manifest = JSON.parse(text);
-  if ([FORMAT, RESTRICTED_FORMAT, EXCLUSIVE_FORMAT].includes(manifest.format)) return manifest;
+  if ([1, 2, FORMAT].includes(manifest.format)) return manifest;
   throw new MendlogError(
     'FORMAT_UNKNOWN',
-    `the backup has format ${manifest.format}, but this version of Mendlog supports formats ${FORMAT} to ${EXCLUSIVE_FORMAT}`,
+    `the backup has format ${manifest.format}, but this version of Mendlog supports formats 1 to ${FORMAT}`,
   );
 }
 

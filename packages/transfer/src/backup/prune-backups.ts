@@ -5,7 +5,6 @@ import { openStore } from '../stores/open-store.js';
 import { CHUNKS } from './chunks.js';
 import { BACKUPS, backupIds, CLAIMS, type ClusterBackupLocation } from './manifest.js';
 import { type PrunePlan, planPrune } from './prune-plan.js';
-import { EXCLUSIVE_MARKER } from './publish-backup.js';
 import { verifyChunks } from './verify-cluster-backup.js';
 
 export interface PruneOptions extends Omit<ClusterBackupLocation, 'id'> {
@@ -13,8 +12,6 @@ export interface PruneOptions extends Omit<ClusterBackupLocation, 'id'> {
   readonly keep: number;
   /** Reports what would be deleted, and changes nothing. */
   readonly dryRun?: boolean | undefined;
-  /** States that no earlier release backs up to the location any more, so its unused chunks can be deleted at once. */
-  readonly upgraded?: boolean | undefined;
   /** Called after the verification, before anything is deleted. If it rejects, so does the prune. */
   readonly onPlan?: ((plan: PruneSummary) => Promise<void> | void) | undefined;
 }
@@ -67,8 +64,6 @@ export async function pruneStore(
   await forEachConcurrently(plan.chunks, PARALLEL_DELETES, ({ name }) => store.delete(name, signal));
   for (const folder of [CHUNKS, CLAIMS, BACKUPS])
     await store.deletePartial?.(folder, BACKUPS + plan.newest.id);
-  // The only write comes last, so that a full disk can be pruned.
-  if (plan.deferred.length > 0) await store.put(EXCLUSIVE_MARKER, new Uint8Array(0), signal);
   return summary;
 }
 
@@ -87,19 +82,14 @@ async function verifiedPlan(store: ObjectStore, options: Omit<PruneOptions, 'fro
   throw new MendlogError('OVERLOADED', `the backups in ${store.location} keep changing: try again`);
 }
 
-function summaryOf({ newest, kept, deleted, chunks, deferred, lastCopies }: PrunePlan): PruneSummary {
-  const bytesOf = (some: PrunePlan['chunks']): number => some.reduce((sum, { bytes }) => sum + bytes, 0);
-  const warning = `${bytesOf(deferred)} bytes of unused chunks stay until new backups have replaced the kept ones, because a running backup of an earlier release may need them; such releases cannot use the new backups. If none backs up here any more, pass --upgraded (upgraded) to delete the chunks now`;
+function summaryOf({ newest, kept, deleted, chunks, lastCopies }: PrunePlan): PruneSummary {
   return {
     verified: newest.id,
     kept,
     deleted,
     deletedChunks: chunks.length,
-    deletedBytes: bytesOf(chunks),
-    warnings: [
-      ...(lastCopies.length > 0 ? [lastCopiesWarning(lastCopies)] : []),
-      ...(deferred.length > 0 ? [warning] : []),
-    ],
+    deletedBytes: chunks.reduce((sum, { bytes }) => sum + bytes, 0),
+    warnings: lastCopies.length > 0 ? [lastCopiesWarning(lastCopies)] : [],
   };
 }
 

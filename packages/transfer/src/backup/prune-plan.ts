@@ -8,7 +8,6 @@ import {
   BACKUPS,
   backupIds,
   CLAIMS,
-  EXCLUSIVE_FORMAT,
   INCOMPLETE,
   idsIn,
   isBackupId,
@@ -19,7 +18,6 @@ import {
 
 interface PlanOptions {
   readonly keep: number;
-  readonly upgraded?: boolean | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -38,8 +36,6 @@ export interface PrunePlan {
   /** The partitions that only deleted backups have. */
   readonly lastCopies: readonly string[];
   readonly chunks: readonly StoredChunk[];
-  /** The unused chunks that a running backup of an earlier release may use. */
-  readonly deferred: readonly StoredChunk[];
 }
 
 const CHUNK_NAME = /^chunks\/[0-9a-f]{64}$/;
@@ -51,7 +47,7 @@ const PARALLEL_READS = 16;
  */
 export async function planPrune(
   store: ObjectStore,
-  { keep, upgraded = false, signal }: PlanOptions,
+  { keep, signal }: PlanOptions,
 ): Promise<PrunePlan | undefined> {
   await expectKnownNames(store, signal);
   const ids = await backupIds(store, signal);
@@ -66,9 +62,7 @@ export async function planPrune(
 
   const isSaved = new Map<string, boolean>();
   let newest: Manifest | undefined;
-  let [complete, oldestNumber, isExclusive] = [0, 0, true];
-  // If an earlier release made the oldest kept backup, another of its backups may yet end and sort after that one.
-  let isOldestUnclaimed = false;
+  let [complete, oldestNumber] = [0, 0];
   const isKept = (id: string): boolean => numberOf(id) >= oldestNumber;
   for (const id of ids.toReversed()) {
     const manifest = await readable(store, BACKUPS + id, signal);
@@ -76,8 +70,6 @@ export async function planPrune(
     if (!isKept(id)) continue;
     if (manifest === undefined) return undefined;
     keepChunks(manifest);
-    isOldestUnclaimed = manifest.isClaimed !== true;
-    isExclusive &&= manifest.format === EXCLUSIVE_FORMAT;
     if (!id.endsWith(INCOMPLETE)) newest ??= manifest;
     if (stateOf(manifest, stored) === 'complete' && ++complete === keep) oldestNumber = numberOf(id);
   }
@@ -92,12 +84,10 @@ export async function planPrune(
   }
 
   const kept = ids.filter(isKept);
-  const [chunks, deferred]: [StoredChunk[], StoredChunk[]] = [[], []];
+  const chunks: StoredChunk[] = [];
   await forEachConcurrently([...unused], PARALLEL_READS, async ([name, bytes]) => {
     const generation = await readGeneration(store, { name, bytes }, signal);
-    if (generation === undefined || generation > numberOf(ids.at(-1))) return;
-    const isFree = upgraded || isExclusive || (generation > 0 && !isOldestUnclaimed);
-    (isFree ? chunks : deferred).push({ name, bytes });
+    if (generation !== undefined && generation <= numberOf(ids.at(-1))) chunks.push({ name, bytes });
   });
   const isOld = (id: string): boolean => !isKept(id);
   const lastCopies = [...isSaved].flatMap(([name, isInKept]) => (isInKept ? [] : name));
@@ -108,7 +98,6 @@ export async function planPrune(
     deleted: ids.filter(isOld),
     abandoned: unfinished.filter(isOld),
     chunks,
-    deferred,
   };
 }
 

@@ -18,7 +18,7 @@ import {
   BACKUPS,
   backupIds,
   CLAIMS,
-  EXCLUSIVE_FORMAT,
+  FORMAT,
   INCOMPLETE,
   type Manifest,
   nextId,
@@ -39,12 +39,10 @@ export interface BackupAttempt {
   readonly warnings: string[];
 }
 
-export interface BackupContents extends Omit<Manifest, 'id' | 'madeAt' | 'warnings'> {
+export interface BackupContents extends Omit<Manifest, 'format' | 'id' | 'madeAt' | 'warnings'> {
   readonly isIncomplete: boolean;
 }
 
-/** An empty file by which a prune asks for EXCLUSIVE_FORMAT. */
-export const EXCLUSIVE_MARKER = 'exclusive';
 const ATTEMPTS_MAX = 5;
 
 /**
@@ -74,9 +72,7 @@ export async function publishBackup(
     });
     const { isIncomplete, ...contents } = await save({ store, writer, last, isInherited, warnings });
     const id = nextId(lastId, madeAt, randomBytes(2).toString('hex')) + (isIncomplete ? INCOMPLETE : '');
-    const format =
-      (await store.get(EXCLUSIVE_MARKER, signal)) === undefined ? contents.format : EXCLUSIVE_FORMAT;
-    const manifest = { ...contents, format, id, madeAt, warnings, isClaimed: true };
+    const manifest = { ...contents, format: FORMAT, id, madeAt, warnings };
     const claim = await packManifest(manifest);
     await store.put(CLAIMS + id, claim, signal);
     sentBytes += writer.sentBytes + claim.length;

@@ -1,6 +1,4 @@
 // Owners of serial partitions that fail, compete and restart, on real nodes.
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { bytesCodec, type Client } from '@mendlog/client';
 import { MendlogError } from '@mendlog/core';
 import { BALLOTS_PARTITION, decodeBatchState } from '@mendlog/core/logs';
@@ -172,10 +170,8 @@ test('owners: rivals lose no update, and leave one empty state when they are idl
   await expect.poll(() => registerOf(lists.name), { timeout: 10_000 }).toEqual([0]);
 }, 30_000);
 
-test('upgrade: the first use needs every node, marks the stores, and is remembered while a node is down', async () => {
+test('upgrade: the first use needs every node, and is remembered while a node is down', async () => {
   await using fresh = await BareCluster.start(3);
-  const formats = () =>
-    fresh.ids.map((id) => JSON.parse(readFileSync(join(fresh.dataDirOf(id), 'meta.json'), 'utf8')).format);
   const own = fresh.client('n1');
   const keys = own.partition('first@serial');
   const { has } = PeerFeatures.prototype;
@@ -199,10 +195,9 @@ test('upgrade: the first use needs every node, marks the stores, and is remember
       message: expect.stringContaining('upgrade'),
     });
   older.mockRestore();
-  expect([await keys.head(), formats()]).toEqual([0, [12, 12, 12]]);
+  expect(await keys.head()).toBe(0);
 
   const { version } = await keys.put('k', 1, { ifAbsent: true });
-  await expect.poll(formats).toEqual([14, 14, 14]);
   await fresh.converged();
   await fresh.stopAll();
   await fresh.startAll({}, ['n1', 'n2']);

@@ -6,7 +6,6 @@ import { poolOf } from '@mendlog/client/internal';
 import { draftOf, encodeDrafts, encodeFrame, MendlogError, ORIGIN_LOWEST, packItems } from '@mendlog/core';
 import { BALLOTS_PARTITION, encodeBatchState } from '@mendlog/core/logs';
 import { refusedWrite } from '@mendlog/core/quorum';
-import { readMeta } from '@mendlog/storage/data-dir';
 import { findBlocks } from '@mendlog/storage/engine';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { all, allValues } from '@mendlog/test-support/collect';
@@ -57,7 +56,6 @@ test.each([
       'did you mean dryRun?',
     );
     expect(await client.erase('a*', SECRET, { dryRun: true })).toMatchObject({ erased: 30 });
-    expect(readMeta(cluster.dataDirOf('n1')).format).toBe(12);
     expect(await client.erase('a*', SECRET)).toMatchObject({ erased: 30, isComplete: false });
     await expect(client.cluster.wipe({ waitMs: 0 })).rejects.toThrow('n3 is down');
     expect(filesWithSecret(cluster).length).toBeGreaterThan(2);
@@ -76,8 +74,6 @@ test.each([
     expect([(await client.count('app', '', ALL)).total, (await all(app.scan(ALL))).length]).toEqual([
       3970, 3970,
     ]);
-    expect(cluster.ids.map((id) => readMeta(cluster.dataDirOf(id)).format)).toEqual([13, 13, 13]);
-    expect(await cluster.backUp('n3', 'after')).toMatchObject({ storeFormat: 13 });
   },
   90_000,
 );

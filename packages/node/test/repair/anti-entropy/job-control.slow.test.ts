@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import type { ClusterAdmin } from '@mendlog/client';
 import { encodePacked, MemoryStore } from '@mendlog/core';
 import { createGateway, createNode, type Jobs } from '@mendlog/node';
-import { BareCluster, type Create } from '@mendlog/test-support/bare-cluster';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { runMendlog } from '@mendlog/test-support/command';
 import { deferred } from '@mendlog/test-support/deferred';
 import { soon } from '@mendlog/test-support/eventually';
@@ -15,7 +15,6 @@ import { memoryStoreOptions } from '../../support/memory-store-options.js';
 type Job = Jobs['jobs'][number];
 
 const released = await loadRelease('86f51dd');
-const format11 = await loadRelease('bd029b3');
 const SLOW = { healing: { bytesPerSecondMax: 2000 } };
 const PATIENT = { timeout: 20_000 };
 const ALL = counters(1, 5000);
@@ -250,35 +249,6 @@ describe('job control', { timeout: 90_000 }, () => {
     expect(await cluster.recordsOn('n2')).toBe(0);
     await service.setJobPaused(jobId, false);
     await cluster.converged();
-  });
-
-  test('a paused job runs after a downgrade, and holds nothing back after the next upgrade', async () => {
-    let create: Create = createNode;
-    await using cluster = await BareCluster.start(2, {}, (options) => create(options));
-    const client = cluster.client('n1');
-    await store(cluster, ['n1'], [1]);
-    await client.cluster.pauseRepair();
-    const jobId = await queueOn(cluster, 'n2');
-    await client.cluster.pauseJob(jobId);
-    await client.cluster.resumeRepair();
-    await cluster.stopAll();
-    for (const id of cluster.ids)
-      expect(await runMendlog(['downgrade', '--data', cluster.dataDirOf(id)])).toMatchObject({ status: 0 });
-    create = format11.createNode;
-    await cluster.startAll();
-    await cluster.converged();
-    // A job that is stopped after copying its records would still be paused after the upgrade.
-    await soon(
-      'the job to complete',
-      () => cluster.ask('n2', ({ antiEntropy }) => antiEntropy.jobs.query({})),
-      ({ jobs }) => jobs.some(({ id, status }) => id === jobId && status === 'COMPLETED'),
-    );
-    await cluster.stopAll();
-    create = createNode;
-    await cluster.startAll();
-    await cluster.allSeen();
-    expect(await completion(client.cluster, jobId)).not.toHaveProperty('isPaused');
-    expect(await client.health()).not.toHaveProperty('isRepairPaused');
   });
 
   test('the commands of docs/healing.md work in order', async () => {

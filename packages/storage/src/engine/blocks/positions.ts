@@ -5,7 +5,7 @@
  *   position = arrival * 512 + ordinal
  *
  * An arrival also ends at 32 KiB of frames. It therefore fits one log entry of the earlier store formats, and a cursor
- * means the same after a migration or a downgrade.
+ * means the same after a migration.
  */
 
 import type { ArrivalCursor } from '@mendlog/core';

@@ -49,7 +49,6 @@ import { findRecord } from '../index/records.js';
 import type { StoreState } from '../index/store-state.js';
 import type { DocumentKind, StoreCounters } from '../journal/commands.js';
 import { digestRows, oldestSegments, rangesOfTime } from './digest-reads.js';
-import { type DumpedBlock, dumpBlocks } from './dump.js';
 import { erasersFrom } from './eraser-reads.js';
 import { ABSENT_KEY, readKey } from './key-reads.js';
 import { listPutKeys, scanPutKeys } from './key-scans.js';
@@ -266,11 +265,6 @@ export abstract class StoreReads {
   /** The size of the records that are durable only in the journal, because no checkpoint has written them yet. */
   get indexLagBytes(): number {
     return this.lastState.storage.memtable.bytes;
-  }
-
-  /** Iterates over all live records, a block at a time. The caller must finish before it yields to the event loop. */
-  dump(): Iterable<DumpedBlock> {
-    return dumpBlocks(this.state);
   }
 
   #summaryOf({ row, retriedTag: retried }: Partition): PartitionSummary {

@@ -1,5 +1,4 @@
-// Model test: release 4378b67 and this build alternately write to one data directory. Converting it between their
-// formats changes no read result.
+// Model test: migrating a data directory that release 4378b67 has written changes no read result.
 
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -15,12 +14,11 @@ import { framesOf, hex } from '@mendlog/test-support/store-digests';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { kernel, secret } from '@mendlog/test-support/test-store';
 import { expect, test } from 'vitest';
-import { downgradeStore } from '../../src/conversion/downgrade-store.js';
 import { positionOfCursor } from '../../src/engine/blocks/positions.js';
 import { openMigrated } from '../../src/open-store.js';
 import type { LmdbStore } from '../../src/store/lmdb-store.js';
 
-const RUNS = scaled(3);
+const RUNS = scaled(6);
 const NAMES = ['appends', 'puts', 'mixed'];
 const release = await loadRelease('4378b67');
 
@@ -110,37 +108,34 @@ async function answersOf(store: LmdbStore, { hasTrimmedKeys = false }) {
 }
 
 test.for(counters(SEED, SEED + RUNS - 1))(
-  'conversion: changes no read result, even after a crash (MENDLOG_TEST_SEED=%i)',
+  'migration: changes no read result, even after a crash (MENDLOG_TEST_SEED=%i)',
   { timeout: 120_000 },
   async (seed) => {
     using folder = temporaryFolder();
     const random = new Seeded(seed);
-    const optionsOf = (turn: number) => ({
-      dataDir: join(folder.path, `${turn}`),
+    const optionsOf = (name: string) => ({
+      dataDir: join(folder.path, name),
       nodeId: 'n1',
       kernel,
       secret,
       onDamage: (what: string) => expect.fail(what),
     });
-    let store = release.LmdbStore.open(optionsOf(0));
+    let store = release.LmdbStore.open(optionsOf('old'));
     try {
-      for (const turn of [1, 2, 3]) {
-        const [options, isUpgrade] = [optionsOf(turn), turn !== 2];
-        for (let step = 0; step < 14; step++) await change(store, random);
-        const [{ position }, end] = [store.lineage, store.arrivalEnd()];
-        copyAsCrashed(optionsOf(turn - 1).dataDir, options.dataDir);
-        const hasIndex = isUpgrade && random.percent(75);
-        if (!hasIndex) rmSync(join(options.dataDir, 'index'), { recursive: true, force: true });
-        const expected = await answersOf(store, { hasTrimmedKeys: hasIndex });
-        await store.close();
-        if (!isUpgrade) await downgradeStore({ ...options, format: random.of([8, 10] as const) });
-        store = isUpgrade ? await openMigrated(options) : release.LmdbStore.open(options);
-        expect(await answersOf(store, { hasTrimmedKeys: hasIndex }), `turn ${turn}`).toEqual(expected);
-        expect(store.lineage.hasPassed(position as never)).toBe(true);
-        await store.apply([groupOf('new', [lineFrame(turn)])], []);
-        expect(arrivedAfter(store, { after: end }).map(({ partition }) => partition)).toEqual(['new']);
-        expect((await store.verify()).findings).toEqual([]);
-      }
+      const options = optionsOf('crashed');
+      for (let step = 0; step < 28; step++) await change(store, random);
+      const [{ position }, end] = [store.lineage, store.arrivalEnd()];
+      copyAsCrashed(optionsOf('old').dataDir, options.dataDir);
+      const hasIndex = random.percent(75);
+      if (!hasIndex) rmSync(join(options.dataDir, 'index'), { recursive: true, force: true });
+      const expected = await answersOf(store, { hasTrimmedKeys: hasIndex });
+      await store.close();
+      store = await openMigrated(options);
+      expect(await answersOf(store, { hasTrimmedKeys: hasIndex })).toEqual(expected);
+      expect(store.lineage.hasPassed(position as never)).toBe(true);
+      await store.apply([groupOf('new', [lineFrame(1)])], []);
+      expect(arrivedAfter(store, { after: end }).map(({ partition }) => partition)).toEqual(['new']);
+      expect((await store.verify()).findings).toEqual([]);
     } finally {
       await store.close();
     }

@@ -8,12 +8,12 @@ import type { BlockStore } from '../engine/block-store.js';
 import { arrivalAt } from '../engine/blocks/positions.js';
 import { totalBytes } from '../engine/encoding/frames.js';
 import { segmentOf } from '../engine/index/digest-tree.js';
-import type { IndexedPartition } from '../legacy/index-rows.js';
-import type { LegacyPartition, LegacyStore } from '../legacy/legacy-store.js';
-import { type CopiedRecord, LiveRecords } from '../legacy/live-records.js';
-import { consecutive } from '../legacy/log-entry.js';
-import { POSITIONS } from '../legacy/pack-block.js';
-import type { Survey } from '../legacy/survey.js';
+import type { IndexedPartition } from './index-rows.js';
+import type { LegacyPartition, LegacyStore } from './legacy-store.js';
+import { type CopiedRecord, LiveRecords } from './live-records.js';
+import { consecutive } from './log-entry.js';
+import { POSITIONS } from './pack-block.js';
+import type { Survey } from './survey.js';
 
 export interface CopyContext {
   readonly source: LegacyStore;

@@ -115,23 +115,6 @@ export class LegacyMetadata {
   }
 }
 
-/** Writes the metadata tables of an old-format log. Rows whose value is undefined are left out. */
-export function writeMetadata(
-  root: RootDatabase,
-  tables: Record<MetadataName, Iterable<readonly [string, unknown]>>,
-  hasChecksums: boolean,
-): void {
-  for (const [name, rows] of Object.entries(tables)) {
-    const copies = (hasChecksums ? copiesOf(name) : [name]).map((copy) => namedTable(root, copy));
-    const checksum = new RowChecksum(name);
-    root.transactionSync(() => {
-      for (const [key, value] of rows)
-        for (const copy of value === undefined ? [] : copies)
-          copy?.putSync(key, hasChecksums ? checksum.append(key, packr.pack(value)) : packr.pack(value));
-    });
-  }
-}
-
 function namedTable(root: RootDatabase, name: string): LmdbTable<Buffer, Key> | undefined {
   return root.openDB({ name, encoding: 'binary' });
 }

@@ -27,8 +27,6 @@ const StoredHint = z.object({
   payloadChecksum: Bytes.optional(),
 });
 
-type StoredHint = z.infer<typeof StoredHint>;
-
 export type HintKey = [target: string, sequence: number];
 
 /** The offset of the name of a hint's first field. */
@@ -36,16 +34,6 @@ const FIRST_NAME_AT = 5;
 const FIRST_NAME_BEFORE = 'createdAtMs';
 
 const unpackr = new Unpackr();
-
-export function storedHint(key: HintKey, hint: HintBatch, checksumOfLog: Checksum): StoredHint {
-  const { createdAtMs, attempts, nextAttemptAtMs, groups, payload } = hint;
-  const header = { createdAtMs, attempts, nextAttemptAtMs, groups: [...groups] };
-  const checksum = checksumOfLog(bytesOf(key, header));
-  // Omit undefined fields, which would otherwise be stored.
-  return payload === undefined
-    ? { checksum, ...header }
-    : { checksum, ...header, payload, payloadChecksum: checksumOfLog(payload) };
-}
 
 /** Decodes a hint from a copy of its stored bytes, and sets `isDamaged` if it is corrupt. */
 export function hintOf(key: HintKey, bytes: Buffer, checksumOfLog: Checksum): StoredHintBatch {

@@ -7,13 +7,13 @@ import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { discardNextLog, nextLogOf } from '../data-dir/next-log.js';
 import { BlockStore } from '../engine/block-store.js';
 import type { StoreIdentity } from '../engine/index/store-state.js';
-import type { LegacyStore } from '../legacy/legacy-store.js';
-import { Survey } from '../legacy/survey.js';
 import type { LmdbStoreOptions } from '../store/store-options.js';
 import { withSystemPorts } from '../store/system-ports.js';
 import { isCorruptionError } from '../system/store-error.js';
 import { copyMetadata } from './copy-metadata.js';
 import { type CopyContext, copyRecords } from './copy-records.js';
+import type { LegacyStore } from './legacy-store.js';
+import { Survey } from './survey.js';
 
 interface MigrationProgress {
   readonly step: 'checking' | 'copying' | 'verifying';

@@ -15,8 +15,8 @@ import type { Command } from '../engine/journal/commands.js';
 import { inParts } from '../engine/maintenance/place-blocks.js';
 import { recordKeyOf } from '../engine/reads/key-reads.js';
 import { VOTE_NOTE } from '../engine/reads/store-reads.js';
-import type { LegacyPartition } from '../legacy/legacy-store.js';
 import type { CopyContext } from './copy-records.js';
+import type { LegacyPartition } from './legacy-store.js';
 
 const BATCH_PARTITIONS = 256;
 const BATCH_KEYS = 8192;

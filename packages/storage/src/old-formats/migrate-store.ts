@@ -20,16 +20,17 @@ import {
   type StoreMeta,
   writeMeta,
 } from '../data-dir/meta-file.js';
-import { discardNextLog, finishSwitch, switchLog } from '../data-dir/next-log.js';
+import { discardNextLog } from '../data-dir/next-log.js';
 import { forgetCleanStop } from '../data-dir/stop-file.js';
 import { metaOf } from '../data-dir/stored-secret.js';
 import type { StoreIdentity } from '../engine/index/store-state.js';
-import { LegacyLog } from '../legacy/legacy-log.js';
-import { LegacyStore } from '../legacy/legacy-store.js';
-import { LEGACY_SCHEMA } from '../legacy/legacy-tables.js';
 import { corruptionIn } from '../lmdb/validate-file.js';
 import type { ReplaceStore } from '../store/lmdb-store.js';
 import { confirmIdentity, openMeta, setJournalAside } from '../store/store-identity.js';
+import { LegacyLog } from './legacy-log.js';
+import { LegacyStore } from './legacy-store.js';
+import { LEGACY_SCHEMA } from './legacy-tables.js';
+import { finishSwitch, switchLog } from './switch-log.js';
 import { type NextLogOptions, writeNextLog } from './write-next-log.js';
 
 export interface MigrationOptions extends NextLogOptions {
@@ -41,13 +42,9 @@ export interface MigrationOptions extends NextLogOptions {
 
 const INCOMPLETE = 'holds an incomplete migration; run mendlog migrate again';
 
-/**
- * Migrates a data directory if it has an earlier store format, and resolves to whether it did. Rejects with LOG_DAMAGED
- * only if the old log is unusable and there is no `replace`.
- */
-export async function migrateStore(options: MigrationOptions, replace?: ReplaceStore): Promise<boolean> {
+/** See migrateStore() in open-store.ts. */
+export async function migrate(options: MigrationOptions, replace?: ReplaceStore): Promise<boolean> {
   const { dataDir, nodeId, address } = options;
-  if (options.recover !== true && !needsMigration(dataDir)) return false;
   makeDataDir(dataDir);
   let lock: DataDirLock | undefined;
   try {
@@ -64,7 +61,7 @@ export async function migrateStore(options: MigrationOptions, replace?: ReplaceS
   }
 }
 
-export async function migrateLocked(options: MigrationOptions): Promise<boolean> {
+async function migrateLocked(options: MigrationOptions): Promise<boolean> {
   const { dataDir, nodeId, kernel } = options;
   const folder = join(dataDir, 'log');
   const hasLog = (statSync(join(folder, 'data.mdb'), { throwIfNoEntry: false })?.size ?? 0) > 0;
@@ -114,7 +111,7 @@ async function convert(
   await Promise.all([source.log.close(), source.index?.close()]);
   if (source.log.hasLoss) setJournalAside(dataDir, ['journal']);
   if (source.losses.length > 0) new LossFile(folder).add({ cause: 'damaged journal' });
-  // Delete any stopped.json that a downgrade has left, since it is outdated.
+  // Delete any stopped.json that a downgrade by an earlier release has left, since it is outdated.
   forgetCleanStop(folder);
   // A store ID promises that the store has all writes acknowledged under it, so a store with losses gets a new one.
   const renewal = source.losses.length > 0 && {
@@ -125,21 +122,10 @@ async function convert(
   switchLog(folder, {
     ...meta,
     ...renewal,
-    format: STORE_FORMAT,
     hasJournal: undefined,
     isUncompressed: options.compresses === false || undefined,
   });
   for (const what of source.losses) onDamage?.(what);
-}
-
-/**
- * Whether a data directory has an earlier store format or an unfinished conversion. Returns false if meta.json cannot
- * be read, which opening the store reports.
- */
-export function needsMigration(dataDir: string): boolean {
-  const meta = metaOf(dataDir);
-  if (meta === undefined || meta.refusal !== undefined) return false;
-  return meta.format < BLOCK_FORMAT || meta.switchingTo !== undefined;
 }
 
 /**
@@ -170,7 +156,7 @@ function prepareTarget(folder: string, meta: StoreMeta, dataDir: string): DataDi
 }
 
 function migrationFailure(cause: MendlogError, dataDir: string): MendlogError {
-  const start = `${dataDir} could not be migrated to store format ${STORE_FORMAT}, and the previous release can still open it`;
+  const start = `${dataDir} could not be migrated to store format ${STORE_FORMAT}, and the release that wrote it can still open it`;
   if (cause.code === 'DISK_FULL')
     return new MendlogError(
       'DISK_FULL',

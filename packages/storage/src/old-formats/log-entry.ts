@@ -10,16 +10,7 @@
  * The checksum covers everything before the frames. In entry format 4 it is XORed with the arrival number.
  */
 
-import {
-  type DigestKernel,
-  FRAME_VERSION_AT,
-  frameHasKey,
-  frameIsTombstone,
-  readVersion,
-  TAG_BYTES,
-  VERSION_BYTES,
-  type Version,
-} from '@mendlog/core';
+import { type DigestKernel, readVersion, TAG_BYTES, VERSION_BYTES, type Version } from '@mendlog/core';
 import { ORDINALS } from '../engine/blocks/positions.js';
 import { plainView } from '../engine/encoding/frames.js';
 
@@ -39,13 +30,12 @@ export interface EntryRecord extends LoggedRecord {
   readonly isTombstone: boolean;
 }
 
-/** The entry format whose checksum is not XORed with the arrival number. Every release can read it. */
+/** The entry format whose checksum is not XORed with the arrival number. */
 const UNNUMBERED_FORMAT = 3;
 const FORMAT_AT = TAG_BYTES;
 const HEADER_BYTES = FORMAT_AT + 8;
 const END_AT = VERSION_BYTES + TAG_BYTES;
 const ROW_BYTES = END_AT + 4;
-const KEY_BIT = 0x8000_0000;
 const TOMBSTONE_BIT = 0x4000_0000;
 
 export function logChecksum(kernel: DigestKernel, logId: string): Checksum {
@@ -97,30 +87,6 @@ export function decodeEntry(
       start = end;
     }
   return records;
-}
-
-/** Encodes records as one entry. They must ascend by position, and have valid frames. */
-export function encodeEntry(
-  records: readonly (LoggedRecord & Pick<EntryRecord, 'tag'>)[],
-  checksum: Checksum,
-): Buffer {
-  const groups = consecutive(records, ({ partitionId }) => partitionId);
-  const table = Buffer.alloc(HEADER_BYTES + 8 * groups.length + (ROW_BYTES + 2) * records.length);
-  table.set([UNNUMBERED_FORMAT, 1], FORMAT_AT);
-  let at = table.writeUInt32BE(records.length, table.writeUInt16BE(groups.length, FORMAT_AT + 2));
-  for (const [partitionId, { length }] of groups)
-    at = table.writeUInt32BE(length, table.writeUInt32BE(partitionId, at));
-  let end = 0;
-  for (const { frame, tag } of records) {
-    table.set(frame.subarray(FRAME_VERSION_AT, FRAME_VERSION_AT + VERSION_BYTES), at);
-    table.set(tag, at + VERSION_BYTES);
-    end += frame.length;
-    const flags = (frameHasKey(frame, 0) ? KEY_BIT : 0) + (frameIsTombstone(frame, 0) ? TOMBSTONE_BIT : 0);
-    at = table.writeUInt32BE(end + flags, at + END_AT);
-  }
-  for (const { position } of records) at = table.writeUInt16BE(position % ORDINALS, at);
-  table.set(checksum(table.subarray(FORMAT_AT)));
-  return Buffer.concat([table, ...records.map(({ frame }) => frame)]);
 }
 
 /** Groups adjacent items that have the same key. */

@@ -25,18 +25,16 @@ const partition = 'api';
 
 await api.search.rows.query({ partition });
 await api.search.rows.query({ partition, limit: 5, fromTime: 0, toTime: new Date() });
-await api.search.count.query({ partition, limit: '5', fromTime: '2026-11-24T12:00:00Z', every: '5m' });
+await api.search.records.query({ partition, limit: '5', fromTime: '2026-11-24T12:00:00Z' });
 await api.partitions.list.query({});
 // @ts-expect-error Not a limit.
 await api.search.rows.query({ partition, limit: { many: true } });
 // @ts-expect-error Not a time.
 await api.records.scan.query({ partitionId: partition, fromTime: false });
-// @ts-expect-error Not an interval.
-await api.search.count.query({ partition, every: true });
 
-const { total } = await api.search.count.query({ partition });
+const { records } = await api.search.records.query({ partition });
 // @ts-expect-error Results are typed too.
-total satisfies string;
+records satisfies string;
 
 api.records.tail.subscribe(
   { partitionId: partition },

@@ -11,7 +11,7 @@ await assert.rejects(createNode({ readRepairChance: 2 }), {
 const node = await createNode({ dataDir: 'files', worker: true });
 const client = node.client();
 await client.partition('app').append('request timed out');
-assert.equal((await client.count('app', '/time(d )?out/')).total, 1);
+assert.equal((await client.query('app', '/time(d )?out/')).rows.length, 1);
 assert.equal((await fetch(`${node.url}/console/app.js`)).status, 200);
 await node.close();
 

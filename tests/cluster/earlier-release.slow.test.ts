@@ -6,6 +6,7 @@ import { readMeta } from '@mendlog/storage';
 import { BareCluster, type Create } from '@mendlog/test-support/bare-cluster';
 import { allValues } from '@mendlog/test-support/collect';
 import { runMendlog } from '@mendlog/test-support/command';
+import { countOf } from '@mendlog/test-support/count';
 import { eventually, soon } from '@mendlog/test-support/eventually';
 import { LOG_FORMATS, WRITTEN_MS } from '@mendlog/test-support/log-formats';
 import { frameOf } from '@mendlog/test-support/matchers';
@@ -386,7 +387,7 @@ test('release 4378b67: queries and searches return correct results on migrated b
       expect(rows, name).toContainEqual({ _raw: line, hits: copies });
     }
   }
-  expect(await cluster.client('n1').count('logs', '"ERR failed"')).toMatchObject({ total: copies });
+  expect(await countOf(cluster.client('n1'), 'logs', '"ERR failed"')).toBe(copies);
 });
 
 test('release bd029b3: its block summaries hide no level or time that it did not detect', async () => {

@@ -1,4 +1,4 @@
-// Logs in and out, as a user runs them: `mendlog append`, the pino transport and `mendlog search`.
+// Logs in and out, as a user runs them: `mendlog append`, the pino transport and `mendlog query`.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { gzipSync } from 'node:zlib';
@@ -225,7 +225,7 @@ describe('pino', () => {
   });
 });
 
-describe('search', () => {
+describe('query', () => {
   const BEGIN_MS = Date.parse('2020-01-01T00:00:00Z');
   const event = (second: number, fields: string) => `{"time":${BEGIN_MS + second * 1000},${fields}}`;
   const EVENTS = [
@@ -234,7 +234,7 @@ describe('search', () => {
     event(20, '"level":50,"user":"ann"'),
     event(70, '"level":60'),
   ] as const;
-  const search = async (args: string) => (await runScript(`mendlog search ${args}`)).stdout;
+  const search = async (args: string) => (await runScript(`mendlog query ${args}`)).stdout;
 
   beforeAll(async () => {
     const append = (name: string, lines: readonly string[]) =>
@@ -243,48 +243,48 @@ describe('search', () => {
     await append('api-2', [EVENTS[1], EVENTS[2]]);
   });
 
-  test('search: matches come newest first by event time, across partitions', async () => {
+  test('query: matches come newest first by event time, across partitions', async () => {
     expect(await search("'api*' 'level:>=50' --raw")).toBe(`${EVENTS[3]}\n${EVENTS[2]}\n${EVENTS[0]}\n`);
     expect(
       await search('api-1,api-2 --from-time 2020-01-01T00:00:10Z --to-time 2020-01-01T00:01Z --format bytes'),
     ).toBe(`${EVENTS[2]}\n${EVENTS[1]}\n`);
   });
 
-  test('search: a hit has its partition and event time', async () => {
+  test('query: a hit has its partition and event time', async () => {
     const eventTime = '2020-01-01T00:00:20.000Z';
-    expect(JSON.parse(await search("'api*' ann --limit 1 --json"))).toMatchObject({
+    expect(JSON.parse(await search("'api*' ann --limit 1 --format records --json"))).toMatchObject({
       partition: 'api-2',
       eventTime,
       value: { level: 50 },
     });
-    expect((await search("'api*' ann --limit 1")).split('\t').slice(3)).toEqual([
+    expect((await search("'api*' ann --limit 1 --format records")).split('\t').slice(3)).toEqual([
       EVENTS[2],
       'api-2',
       `${eventTime}\n`,
     ]);
   });
 
-  test('search: counts are grouped by field and interval, and values keep their digits', async () => {
-    expect(await search("'api*' 'level:>=50' --count")).toBe('3\n');
-    expect(await search("'api*' 'NOT user:1*' --count --by user --every 1m")).toBe(
-      '2020-01-01T00:00:00.000Z\t"ann"\t2\n2020-01-01T00:01:00.000Z\t\t1\n',
+  test('query: counts are grouped by field and interval, and values keep their digits', async () => {
+    expect(await search("'api*' 'level:>=50 | stats count()'")).toBe('3\n');
+    expect(await search("'api*' 'NOT user:1* | stats by (_time:1m, user) count()'")).toBe(
+      '2020-01-01T00:00:00.000Z\tann\t2\n2020-01-01T00:01:00.000Z\t\t1\n',
     );
-    expect(await search('api-1 level:50 --by user --json')).toBe(
-      '{"value":12345678901234567890,"count":1}\n',
+    expect(await search("api-1 'level:50 | top by (user)' --json")).toBe(
+      '{"user":"12345678901234567890","hits":1}\n',
     );
   });
 
-  test('search: an invalid search gives an error instead of an empty result', async () => {
+  test('query: an invalid search gives an error instead of an empty result', async () => {
     expectOneSentence(
-      await runMendlog(['search', 'api-1', 'a AND (b'], { env }),
+      await runMendlog(['query', 'api-1', 'a AND (b'], { env }),
       /^invalid query at position \d+: /,
     );
-    expectOneSentence(await runMendlog(['search', '', 'a'], { env }), /^no partition is given/);
-    expect(await runMendlog(['search', 'ap', 'a'], { env })).toMatchObject({
+    expectOneSentence(await runMendlog(['query', '', 'a'], { env }), /^no partition is given/);
+    expect(await runMendlog(['query', 'ap', 'a'], { env })).toMatchObject({
       status: 2,
       stderr: 'mendlog: there is no partition ap\n',
     });
-    expect(await runMendlog(['search', 'ap,api-1', 'none'], { env })).toMatchObject({
+    expect(await runMendlog(['query', 'ap,api-1', 'none'], { env })).toMatchObject({
       status: 0,
       stdout: '',
       stderr: 'there is no partition ap\n',
@@ -292,24 +292,18 @@ describe('search', () => {
   });
 
   test.each([
-    [['search', 'api-1', 'n=7'], 0, 'no matches: n=7 was searched as text; for a JSON field, write n:7'],
-    [['search', 'api-1', 'n=7', '--count'], 0, 'no matches: n=7 was searched as text'],
-    [['search', 'api-1', 'db:5432'], 0, 'text with a colon'],
-    [['search', 'api-1', 'user:>=warn'], 0, 'alphabetical order'],
-    [['search', 'api-1', '--count', '--limit', '1'], 1, 'unless it groups'],
+    [['query', 'api-1', 'user=bob'], 0, 'user=bob was searched as text'],
+    [['query', 'api-1', 'user=bob', '--format', 'records'], 0, 'user=bob was searched as text'],
+    [['query', 'api-1', '* | limit 1', '--format', 'records'], 1, 'without pipes'],
     [['delete', 'named', '2-8xm5243e99292'], 0, 'was taken as a key'],
-    [['search', 'reqId:r42'], 1, 'the partitions come before the query'],
-    [['search', 'api-1', 'timed', 'out'], 1, 'put the whole query in quotes'],
+    [['query', 'reqId:r42'], 1, 'the partitions come before the query'],
+    [['query', 'api-1', 'timed', 'out'], 1, 'put the whole query in quotes'],
     [['append', 'named', import.meta.filename], 0, "to store the file's lines, use <"],
   ])('a common mistake prints a hint: %j', async (args, status, remedy) => {
     expect(await runMendlog(args, { env })).toMatchObject({
       status,
       stderr: expect.stringContaining(remedy),
     });
-  });
-
-  test('search: --limit keeps the largest groups', async () => {
-    expect(await search("'api*' --by level --limit 1")).toBe('50\t2\n');
   });
 
   test.for([
@@ -322,29 +316,29 @@ describe('search', () => {
     },
   );
 
-  test('search -f: starts with at most 10,000 matches, and follows at most 256 partitions', async () => {
+  test('query -f: starts with at most 10,000 matches, and follows at most 256 partitions', async () => {
     await client.partition('long').appendMany(
       Array.from({ length: 10_005 }, (_, i) => i),
       { pipeline: 'ordered' },
     );
-    await using follower = startScript('mendlog search long -f --raw');
+    await using follower = startScript('mendlog query long -f --format bytes');
     await expect.poll(() => follower.stdout.endsWith('\n10004\n'), { timeout: 30_000 }).toBe(true);
     expect(follower.stdout.trimEnd().split('\n')).toHaveLength(10_000);
     follower.killGroup('SIGINT');
     expect((await follower.ended).stderr).toContain('starting with the latest 10000 matches');
 
     await Promise.all(Array.from({ length: 257 }, (_, i) => client.partition(`many-${i}`).append(i)));
-    expect(await runMendlog(['search', 'many-*', '-f'], { env })).toMatchObject({
+    expect(await runMendlog(['query', 'many-*', '-f'], { env })).toMatchObject({
       status: 1,
       stderr: expect.stringContaining('257 partitions match, but at most 256 can be followed'),
     });
   });
 
-  test('search -f: a pattern skips a partition that the token may only append to', async () => {
+  test('query -f: a pattern skips a partition that the token may only append to', async () => {
     await client.partition('shop-audit').append('hidden');
     await client.partition('shop').append('before');
     const { token } = await client.createToken('shop', { read: ['shop'], append: ['shop*'] });
-    await using follower = startScript(`MENDLOG_TOKEN=${token} mendlog search 'shop*' -f --raw`);
+    await using follower = startScript(`MENDLOG_TOKEN=${token} mendlog query 'shop*' -f --raw`);
     await expect.poll(() => follower.stdout, { timeout: 30_000 }).toBe('before\n');
     await client.partition('shop').append('after');
     await expect.poll(() => follower.stdout, { timeout: 30_000 }).toBe('before\nafter\n');
@@ -416,7 +410,7 @@ test('node kill: a pino app stores each line once, and search -f prints each mat
   await using app = startApp(toMendlog({ partition: 'steady' }), program);
   await untilStored(client, 'steady', 500);
   // The app keeps logging while the command changes from the history to the tails.
-  await using follower = startScript("mendlog search 'stead*' '/00[}]/ OR last' -f --raw");
+  await using follower = startScript("mendlog query 'stead*' '/00[}]/ OR last' -f --raw");
   const printed = (text: string) => untilPrinted(follower, text, 'stdout');
   await printed('"n":3000}');
   await nodes.kill([coordinator]);

@@ -1,7 +1,9 @@
 // The suite of the whole client API, which runs once for each route to a cluster.
+
 import type { Client, ClientOptions, Partition } from '@mendlog/client';
 import { expect, test, vi } from 'vitest';
 import { all, allValues } from './collect.js';
+import { countOf } from './count.js';
 import { eventually } from './eventually.js';
 import { NODE_IDS } from './firewalled-cluster.js';
 
@@ -68,7 +70,7 @@ const CASES: Record<string, (scene: Scene) => Promise<void>> = {
     await log.appendAll([{ msg: 'apple' }, { msg: 'pear' }]);
     expect((await client.query(log.name, 'pear')).rows).toHaveLength(1);
     expect(await all(client.search(`${log.name}*`, 'pear'))).toMatchObject([{ partition: log.name, id: 2 }]);
-    expect(await client.count(log.name, '*')).toMatchObject({ total: 2 });
+    expect(await countOf(client, log.name, '*')).toBe(2);
   },
 
   async 'log.tail'({ log }) {

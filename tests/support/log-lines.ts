@@ -8,7 +8,7 @@ import {
   type TailRange,
   unpackIndexedRows,
 } from '@mendlog/core';
-import { parseQuery } from '@mendlog/query';
+import { planQuery, readingOf } from '@mendlog/query';
 import { loadMatcher } from '@mendlog/query/matcher';
 import { counters, groupOf, version } from './records.js';
 import { hex, UNBOUNDED } from './store-digests.js';
@@ -58,7 +58,7 @@ export function arrivedAfter(store: Store, range: Pick<TailRange, 'after' | 'par
 }
 
 export function rangesOf(store: Store, partition: string, query = '') {
-  const tokens = loadMatcher().compile(parseQuery(query)).requiredTokens();
+  const tokens = loadMatcher().compilePlan(planQuery(query)).on('', readingOf()).requiredTokens();
   return [...unpackIndexedRows(store.rows(partition, 1, [allRows(1)]))].flatMap(
     ([index, digest]) => store.compressedRanges?.(partition, { level: 1, index, digest }, tokens) ?? [],
   );

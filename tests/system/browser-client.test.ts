@@ -149,16 +149,16 @@ test('browser client: a page searches, counts and cancels', async () => {
     const client = createClient({ url: `${location.origin}/logs` });
     const hits: unknown[] = [];
     for await (const hit of client.search('found-*', 'level:>=50')) hits.push(hit);
-    const counts = await client.count(['found-*'], '50', { by: 'level' });
+    const counts = await client.query(['found-*'], '50 | stats by (level) count() n');
     const cancelled = await client
-      .count('found-*', '', { signal: AbortSignal.abort('enough') })
+      .query('found-*', '', { signal: AbortSignal.abort('enough') })
       .catch(String);
     const { rows } = await client.query('found-*', '_level:error | top by (_partition)');
     return { hits, counts, cancelled, rows };
   });
   expect(seen).toMatchObject({
     hits: [{ partition: 'found-some', eventTimeMs: 1_798_000_000_000, text: lines[0], value: { level: 50 } }],
-    counts: { partitions: ['found-none', 'found-some'], groups: [{ count: 1 }, { value: '50', count: 1 }] },
+    counts: { partitions: ['found-none', 'found-some'], rows: [{ n: 1 }, { level: 50, n: 1 }] },
     cancelled: 'enough',
     rows: [{ _partition: 'found-some', hits: 1 }],
   });

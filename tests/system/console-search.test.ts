@@ -128,7 +128,7 @@ test('search: the histogram zooms by pointer and by keyboard, and the range can 
 
 test('search: following a pattern shows only matches, in the order of their own times, also of a new partition', async () => {
   await write('web-1', [request(20)]);
-  await using page = await open('search?partition=web-*&q=level:50');
+  await using page = await open('search?partition=web-*&query=level:50');
   await button(page, 'Follow').click();
   await page.getByText(FOLLOWING).waitFor();
   await write('web-1', [30, 31, 10].map(request));
@@ -155,7 +155,7 @@ test.each<BrowserContextOptions>([
   { colorScheme: 'light' },
   { colorScheme: 'dark', viewport: { width: 400, height: 800 } },
 ])('search: is accessible and fits the window (%j)', async (options) => {
-  await using page = await open('search?q=failed+r10*&to=2026-01-06', options);
+  await using page = await open('search?query=failed+r10*&to=2026-01-06', options);
   await page.getByText('Click or drag').waitFor();
   await page.getByText('Query syntax').click();
   await page.locator('.line button').first().click();
@@ -168,7 +168,7 @@ test.each<BrowserContextOptions>([
 
 test('search: following covers many partitions', async () => {
   await Promise.all(range(1, 33).map((i) => write(`many-${i}`, ['old'])));
-  await using page = await open('search?partition=many-*&q=fresh&follow=1');
+  await using page = await open('search?partition=many-*&query=fresh&follow=1');
   await page.getByText(FOLLOWING).waitFor();
   await write('many-33', ['fresh']);
   await texts(page, '.line .partition').toEqual(['many-33']);
@@ -353,19 +353,6 @@ test('search: statistics are sorted, drawn, and saved as CSV without formulas', 
   await expectAccessible(page);
 });
 
-test('search: in the q parameter of earlier links, a pipe is text', async () => {
-  await write('piped', ['a | limit 1', 'a | limit 1 more', 'a']);
-  await using page = await search({ partition: 'piped', q: 'a | limit 1' });
-  await texts(page, MESSAGES).toEqual(['a | limit 1 more', 'a | limit 1']);
-});
-
-test('search: an earlier link still shows the text lines that arrived in its time range', async () => {
-  await using page = await search({ partition: 'shop-db', q: 'slow', from: '1h' });
-  await heading(page, "This link's original result: 2 records");
-  await expectIds(page, [2, 1]);
-  await page.getByText('No records match.').waitFor();
-});
-
 test('console: it starts in a browser whose language Intl refuses', async () => {
   await using page = await search({ partition: 'api' });
   await page.addInitScript("Object.defineProperty(navigator, 'language', { value: 'en-US@posix' })");
@@ -375,7 +362,7 @@ test('console: it starts in a browser whose language Intl refuses', async () => 
 
 test('search: following keeps up with a burst, and older rows load without a gap', async () => {
   await write('burst', entries(1, 300));
-  await using page = await open('search?partition=burst&q=entry&follow=1');
+  await using page = await open('search?partition=burst&query=entry&follow=1');
   await page.getByText(FOLLOWING).waitFor();
   for (const first of [301, 4301, 8301]) await write('burst', entries(first, first + 3999));
   await texts(page, `[data-index="0"] ${MESSAGES}`).toEqual(['entry 12300']);

@@ -53,7 +53,7 @@ test(
     await page.getByRole('button', { name: 'Kill node3' }).click();
     await page.getByText(/node3 is down\. It has been down since \d.+\d\. Writes still work/).waitFor();
     await events.appendMany(Array.from({ length: 500 }, (_, i) => `meanwhile ${i}`));
-    await page.goto(`${url}/#/search?partition=events&q=meanwhile`);
+    await page.goto(`${url}/#/search?partition=events&query=meanwhile`);
     await page.getByRole('heading', { name: '500 records, 1 partition searched' }).waitFor();
     await page.getByText('confirmed by 2 of 3 replicas').waitFor();
 

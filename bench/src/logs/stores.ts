@@ -23,11 +23,9 @@ export async function answerOf(url: string, init?: RequestInit): Promise<string>
 
 export const mendlog: LogStore = {
   ingestPath: () => '/api/ingest/logs',
-  async ask(url, { query = '', search }) {
-    const path = search === undefined ? 'query' : search.limit === undefined ? 'search/count' : 'search';
-    const parameters = new URLSearchParams({ partition: 'logs', ...(search ?? { q: query }) });
-    const { rows, records, groups, total } = JSON.parse(await answerOf(`${url}/api/${path}?${parameters}`));
-    return groups?.length === 0 ? [total] : (rows ?? records ?? groups).map(numberIn);
+  async ask(url, { query }) {
+    const parameters = new URLSearchParams({ partition: 'logs', q: query });
+    return JSON.parse(await answerOf(`${url}/api/query?${parameters}`)).rows.map(numberIn);
   },
 };
 

@@ -1,10 +1,7 @@
 /** The queries for each kind of log. `n` changes a query's values, so that no cached result counts. */
 
 export interface LogQuery {
-  /** For `query`. */
-  readonly query?: string;
-  /** For `search` instead: the parameters of a count, or with `limit` those of a page. */
-  readonly search?: Readonly<Record<string, string>>;
+  readonly query: string;
   readonly logsQl: string;
   readonly isEstimate?: boolean;
 }
@@ -26,24 +23,16 @@ function piped(query: string, logsQl = query): LogQuery {
   return { query, logsQl };
 }
 
-function both(name: string, search: Record<string, string>, logQuery: LogQuery): Record<string, LogQuery> {
-  return { [`${name}, search`]: { ...logQuery, search }, [`${name}, query`]: logQuery };
-}
-
 function counted(name: string, q: string, filter = q): Record<string, LogQuery> {
-  return both(name, { q }, piped(`${q} | ${COUNT}`, `${filter} | ${COUNT}`));
+  return { [name]: piped(`${q} | ${COUNT}`, `${filter} | ${COUNT}`) };
 }
 
 function listed(name: string, q: string, filter = q): Record<string, LogQuery> {
-  return both(
-    name,
-    { q, limit: '100' },
-    { query: `${q} | limit 100`, logsQl: `${filter} | sort by (_time desc) limit 100` },
-  );
+  return { [name]: piped(`${q} | limit 100`, `${filter} | sort by (_time desc) limit 100`) };
 }
 
 function grouped(by: string): Record<string, LogQuery> {
-  return both(`by ${by}`, { q: '', by }, piped(`* | stats by (${by}) count() n`));
+  return { [`by ${by}`]: piped(`* | stats by (${by}) count() n`) };
 }
 
 function top(field: string, n: number): LogQuery {
@@ -69,11 +58,7 @@ const app: Workload = {
     const word = oneOf(n, 'failed', 'miss', 'completed');
     return {
       ...listed('one request id', `reqId:"${JSON.parse(sample).reqId}"`),
-      ...both(
-        'histogram',
-        { q: '', every: `${10 + n}m` },
-        piped(`* | stats by (_time:${10 + n}m) count() n`),
-      ),
+      histogram: piped(`* | stats by (_time:${10 + n}m) count() n`),
       ...counted('level', `level:>=${50 - n}`),
       ...counted('status', `res.statusCode:${oneOf(n, 502, 404, 304)}`),
       ...counted('one user', `userId:${4711 + n}`),

@@ -13,7 +13,7 @@ import {
   type Store,
   unpackIndexedRows,
 } from '@mendlog/core';
-import { parseQuery } from '@mendlog/query';
+import { planQuery, readingOf } from '@mendlog/query';
 import { loadMatcher } from '@mendlog/query/matcher';
 import type { LmdbStore } from '@mendlog/storage';
 
@@ -127,7 +127,7 @@ async function readAndTrim({ store, settle, cost, disk }: Trial, records: number
 }
 
 function search(store: Store, text: string): void {
-  const query = loadMatcher().compile(parseQuery(text));
+  const query = loadMatcher().compilePlan(planQuery(text)).on('', readingOf());
   for (const [index, digest] of unpackIndexedRows(store.rows('p0', 1, [allRows(1)])))
     for (const { blocks } of store.compressedRanges?.(
       'p0',

@@ -38,7 +38,7 @@ export default defineSuite(FLAGS, async (run, { records, every, rate, profile })
     client.erase('log', 'user:=ann', { signal }).finally(() => clearInterval(sampler)),
   );
   const [clientPeak, ...nodePeaks] = peaks;
-  const { total } = await client.count('log', '');
+  const total = Number((await client.query('log', '* | stats count() n')).rows[0]?.n);
   if (erased !== Math.ceil(records / every) || total !== records - erased)
     throw new Error(`${erased} records were erased, and ${total} are left`);
   const appendsDuring = async (step: string, work: Promise<unknown>) => {

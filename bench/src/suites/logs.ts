@@ -65,7 +65,7 @@ export default defineSuite(
     const variants: Variants = Array.from({ length: VARIANTS }, (_, n) =>
       query === undefined
         ? workload.queries(n, samples[Math.floor((n * samples.length) / VARIANTS)] ?? '')
-        : { [query]: { search: { q: query }, logsQl: `${query} | stats count() n` } },
+        : { [query]: { query: `${query} | stats count() n`, logsQl: `${query} | stats count() n` } },
     );
     const series = new Series(systems);
     for (let round = 1; round <= rounds; round++) {
@@ -136,8 +136,7 @@ async function measureStarted(
   for (const server of [...servers.values()].reverse()) await server.restart();
   await run.pause(AFTER_START_MS);
   for (const kind of ['one ', 'histogram', 'range']) {
-    const [label, query] =
-      Object.entries(queries).find(([own, { search }]) => own.startsWith(kind) && !search) ?? [];
+    const [label, query] = Object.entries(queries).find(([own]) => own.startsWith(kind)) ?? [];
     if (query === undefined) continue;
     for (const [name, ms] of await timeAlternately(servers, [query]))
       series.add(`after a start: ${label}, ms`, name, ms);

@@ -64,7 +64,7 @@ fuzz_target!(|input: &[u8]| {
     let (mut head, body) = split(block);
     let scan = |program: &[u8], head: &[u8], limit: f64| {
         let blocks = [string(head), numbers(&[1, 0, lines.len(), 1, 0]), string(body)].concat();
-        scan_columns(program, &ColumnScan::new("p", &blocks, &[0.0, 1e15, limit, 1000.0, 0.0, 3.6e6]))
+        scan_columns(program, &ColumnScan::new("p", &blocks, &[0.0, 1e15, limit, 0.0, 3.6e6]))
     };
     let count = |program: &[u8], frames: &[u8], ends: &[u32]| {
         let batch = Batch {
@@ -85,17 +85,16 @@ fuzz_target!(|input: &[u8]| {
         numbers(&[usize::from(flags % 16)]),
     ]
     .concat();
-    let counting = [numbers(&[0, 1]), string(field), term.clone()].concat();
-    let listing = [numbers(&[1]), term.clone(), numbers(&[0, 63, 0])].concat();
-    let negated = [numbers(&[1, 2]), term, numbers(&[0, 63, 0])].concat();
+    let listing = [term.clone(), numbers(&[0, 63, 0])].concat();
+    let negated = [numbers(&[2]), term, numbers(&[0, 63, 0])].concat();
     let grouping =
-        [numbers(&[1, 0, 0, 0, 63, 1, 4, 0, 1]), string(b"k"), string(field), numbers(&[0, 0])].concat();
-    let programs = [(counting, 0.0), (listing, 1e4), (negated, 1e4), (grouping, 0.0)];
+        [numbers(&[0, 0, 0, 63, 1, 4, 0, 1]), string(b"k"), string(field), numbers(&[0, 0])].concat();
+    let programs = [(listing, 1e4), (negated, 1e4), (grouping, 0.0)];
     for (program, limit) in &programs {
         let Some(expected) = count(program, &frames, &ends) else { return };
         let found = scan(program, &head, *limit);
         let rebuilt = count(program, section(&found, 1), &numbers_in(section(&found, 2))).unwrap();
-        assert_eq!(numbers_in(section(&found, 4)).iter().sum::<u32>() + rebuilt, expected);
+        assert_eq!(rebuilt, expected);
     }
 
     for &[high, low, byte] in changes.as_chunks().0 {

@@ -25,7 +25,7 @@ fuzz_target!(|input: &[u8]| {
     let batch =
         Batch { partition: "p", zone: &[], frames, ends, window: f64::MIN..=f64::MAX, wants_span: false };
     let program = [
-        numbers(&[1, 0, 0, 1, 63, 0, 1]),
+        numbers(&[0, 0, 1, 63, 0, 1]),
         strings(&[&prefix]),
         numbers(&[3]),
         strings(&["_time", &first, "level", &second, "_message", "", &layout]),
@@ -35,7 +35,7 @@ fuzz_target!(|input: &[u8]| {
         strings(&["level"]),
         numbers(&[2]),
         strings(&["1", "5", "info", "E", "E", "error"]),
-        numbers(&[input.len() as u32 % 2]),
+        numbers(&[input.len() as u32 % 3]),
     ];
     let found = search(&program.concat(), &batch);
     let row: Map<String, Value> =

@@ -19,7 +19,7 @@ fn string(text: &str) -> Vec<u8> {
 /// Builds a program that groups by the pattern of `field` and applies every aggregate function to the field.
 fn stats(field: &str) -> Vec<u8> {
     let function = |kind| [string("f"), numbers(&[1]), string(field), numbers(&[0, 0, kind])].concat();
-    let head = [numbers(&[1, 0, 0, 0, 63, 1, 4, 0, 1]), string("k"), string(field), numbers(&[1, 8])];
+    let head = [numbers(&[0, 0, 0, 63, 1, 4, 0, 1]), string("k"), string(field), numbers(&[1, 8])];
     [head.concat(), (0..8).flat_map(function).collect(), string("0.5")].concat()
 }
 
@@ -63,7 +63,7 @@ fuzz_target!(|line: &[u8]| {
         };
         let exists = [numbers(&[3]), string(name)].concat();
         for term in [exists, [numbers(&[4]), string(name), string(text), numbers(&[0])].concat()] {
-            let program = [numbers(&[1]), term, numbers(&[0, 63, 0])].concat();
+            let program = [term, numbers(&[0, 63, 0])].concat();
             assert!(search(&program, &batch).starts_with(&[0, 0, 0, 0, 1]), "{name} does not match");
             for pair in required_tokens(&program)[12..].chunks(8) {
                 assert!(summary[56..].chunks(4).any(|hash| hash == &pair[4..]), "{name} lacks a token");

@@ -44,7 +44,7 @@ fuzz_target!(|input: &[u8]| {
         // Pass raw bytes to fuzz the program decoder.
         _ => vec![number(5 + flags % 5), a.to_vec()],
     };
-    let program = [[1, 0, 0, 1, 63, 1].map(number).concat(), pipe.concat()].concat();
+    let program = [[0, 0, 1, 63, 1].map(number).concat(), pipe.concat()].concat();
     let frames = &[&[0; 26][..], line].concat();
     let ends = &[frames.len() as u32];
     let batch =

@@ -13,17 +13,9 @@ fuzz_target!(|input: &[u8]| {
     let number = |value: usize| (value as u32).to_le_bytes().to_vec();
     let string = |bytes: &[u8]| [number(bytes.len()), bytes.to_vec()].concat();
     let kind = usize::from(kind % 4);
-    let parts = [
-        [number(0), number(1)].concat(),
-        string(field),
-        number(3 + kind),
-        string(field),
-        string(text),
-        number(flags.into()),
-        number(0),
-    ];
+    let parts = [number(3 + kind), string(field), string(text), number(flags.into()), number(0)];
     // An existence test, a phrase, a regular expression or a comparison.
-    let program = parts[..[4, 6, 7, 6][kind]].concat();
+    let program = [parts[..[2, 4, 5, 4][kind]].concat(), [0, 63, 0].map(number).concat()].concat();
     let run = |value: &[u8]| {
         let frame = [&[0; 26], value].concat();
         search(

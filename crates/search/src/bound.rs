@@ -9,7 +9,7 @@ use crate::format::level::{Level, Scale};
 use crate::format::names::scale_of;
 use crate::number::{Number, is_canonical, parse_float};
 use crate::quantity::Quantity;
-use crate::time::{EventTime, parse_event_time, parse_iso, parse_time};
+use crate::time::{EventTime, parse_event_time, parse_iso};
 use crate::version::counter_of;
 
 pub const LESS: u32 = 1;
@@ -28,7 +28,6 @@ pub enum Value {
     Number(Number<Vec<u8>>),
     /// A number in quotes. It equals numbers of any spelling, but only this string.
     Quoted(Number<Vec<u8>>, Vec<u8>),
-    Time(i64),
     Text(Vec<u8>),
     Instant(EventTime),
     Level(Level, Scale),
@@ -47,11 +46,10 @@ pub enum Value {
 impl Bound {
     pub fn new(text: &[u8], flags: u32) -> Self {
         let accepts = flags & !QUOTED;
-        let value = match (Number::parse(text), parse_iso(text)) {
-            (Some(number), _) if flags == EQUAL | QUOTED => Value::Quoted(number.to_owned(), text.to_vec()),
-            (Some(number), _) => Value::Number(number.to_owned()),
-            (_, Some(time_ms)) if accepts != EQUAL => Value::Time(time_ms),
-            _ => Value::Text(text.to_vec()),
+        let value = match Number::parse(text) {
+            Some(number) if flags == EQUAL | QUOTED => Value::Quoted(number.to_owned(), text.to_vec()),
+            Some(number) => Value::Number(number.to_owned()),
+            None => Value::Text(text.to_vec()),
         };
         Self { value, accepts }
     }
@@ -69,7 +67,8 @@ impl Bound {
             {
                 Value::Level(level, Scale::Common)
             }
-            _ if (field == b"_time" || matches!(value, Value::Time(_)))
+            _ if (field == b"_time"
+                || is_range && matches!(value, Value::Text(_)) && parse_iso(text).is_some())
                 && let Some(time) = parse_event_time(text) =>
             {
                 Value::Instant(time)
@@ -105,7 +104,6 @@ impl Bound {
     pub fn compare(&self, text: &[u8]) -> Option<Ordering> {
         match &self.value {
             Value::Number(bound) => Number::parse(text).map(|number| number.compare(bound)),
-            Value::Time(bound) => parse_time(text).map(|time_ms| time_ms.cmp(bound)),
             Value::Text(bound) | Value::Quoted(_, bound) => Some(text.cmp(bound)),
             Value::Instant(bound) => parse_event_time(text).map(|time| time.cmp(bound)),
             Value::Level(bound, scale) => Level::parse(text, *scale).map(|level| level.cmp(bound)),

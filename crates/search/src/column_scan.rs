@@ -6,14 +6,13 @@
 //!
 //! ```text
 //! input   = for each block: head, list of (first place, end) of its wanted rows, list of (offset, bytes of its body)
-//! result  = sections (see lib.rs): outcomes | frames | their ends | partial result or counted groups | their counts
+//! result  = sections (see lib.rs): outcomes | frames | their ends | partial result
 //! outcome = list of (offset, end) in its body, which is empty if the block is done
 //! ```
 //!
 //! There are outcomes for as many blocks as fit in a slice of time, and for at least one.
 
 mod aggregate;
-mod count;
 mod extents;
 mod probe;
 mod select;
@@ -26,15 +25,12 @@ use crate::columns::block::{Block, Grain};
 use crate::columns::rebuild::rebuild;
 use crate::columns::stream::{Body, parse, split_head};
 use crate::columns::{Fault, Result};
-use crate::pipe::Pipeline;
 use crate::program::Program;
 use crate::query::Query;
 use crate::reader::Reader;
 use crate::texts::Texts;
-use crate::zone::Zone;
 use crate::{Error, le_bytes, sections};
 use aggregate::Aggregator;
-use count::Counter;
 use extents::wanted_extents;
 use select::{Selection, Verdict};
 use view::View;
@@ -51,26 +47,15 @@ pub struct ColumnScan<'a> {
     pub zone: &'a [f64],
     pub blocks: &'a [u8],
     pub window: RangeInclusive<f64>,
-    /// The size of a page of the newest records, or 0 for a count or an aggregate.
+    /// The size of a page of the newest records, or 0 for an aggregate.
     pub limit: usize,
-    /// The width of the time buckets of a count, in milliseconds, or 0 for no buckets.
-    pub every_ms: i64,
 }
 
 impl<'a> ColumnScan<'a> {
-    /// Builds a request from `numbers`, which holds the start and end of the window, `limit`, `every_ms`, and
-    /// then the time zone.
+    /// Builds a request from `numbers`, which holds the start and end of the window, `limit`, and then the time zone.
     pub fn new(partition: &'a str, blocks: &'a [u8], numbers: &'a [f64]) -> Self {
-        let (&[from_ms, to_ms, limit, every_ms], zone) =
-            numbers.split_first_chunk().unwrap_or((&[0.0; 4], &[]));
-        Self {
-            partition,
-            zone,
-            blocks,
-            window: from_ms..=to_ms,
-            limit: limit as usize,
-            every_ms: every_ms as i64,
-        }
+        let (&[from_ms, to_ms, limit], zone) = numbers.split_first_chunk().unwrap_or((&[0.0; 3], &[]));
+        Self { partition, zone, blocks, window: from_ms..=to_ms, limit: limit as usize }
     }
 }
 
@@ -79,29 +64,20 @@ enum Goal<'a> {
     Hits {
         has_filters: bool,
     },
-    Count(Box<Counter<'a>>),
     Aggregate(Box<Aggregator<'a>>),
 }
 
-pub fn scan(
-    Program { fields, query, pipeline, format }: &mut Program,
-    request: &ColumnScan,
-) -> Result<Vec<u8>> {
+pub fn scan(Program { query, pipeline, format }: &mut Program, request: &ColumnScan) -> Result<Vec<u8>> {
     if format.is_some() {
         return Err(Error::Malformed.into());
     }
-    let zone = pipeline.is_some().then_some(Zone(request.zone));
-    let mut names = [query.fields(), fields.clone()].concat();
-    let mut goal = match pipeline {
-        _ if request.limit > 0 => {
-            Goal::Hits { has_filters: pipeline.as_ref().is_some_and(Pipeline::has_filters) }
-        }
-        None => Goal::Count(Box::new(Counter::new(fields.first().map(Vec::as_slice), request.every_ms))),
-        Some(pipeline) => {
-            let aggregator = Aggregator::new(pipeline, request.partition);
-            names.extend_from_slice(&aggregator.inputs.fields);
-            Goal::Aggregate(Box::new(aggregator))
-        }
+    let mut names = query.fields();
+    let mut goal = if request.limit > 0 {
+        Goal::Hits { has_filters: pipeline.has_filters() }
+    } else {
+        let aggregator = Aggregator::new(pipeline, request.partition);
+        names.extend_from_slice(&aggregator.inputs.fields);
+        Goal::Aggregate(Box::new(aggregator))
     };
     let (mut input, mut outcomes, mut frames, mut work) =
         (Reader::new(request.blocks), Vec::new(), Texts::default(), 0);
@@ -118,7 +94,7 @@ pub fn scan(
             parse(&head)?,
             Body::new(input.list(|input| Ok((input.number()?, input.slice()?)))?),
         )?;
-        let view = View::new(&block, request, places, zone)?;
+        let view = View::new(&block, request, places)?;
         let wanted = match goal.add(&view, query, &mut frames) {
             Err(Fault::Missing(offset)) => wanted_extents(&view, &names, offset),
             outcome => outcome.map(|()| Vec::new())?,
@@ -127,12 +103,11 @@ pub fn scan(
         outcomes.extend(wanted.into_iter().flat_map(|extent| [extent.start, extent.end]));
         work += head.len() + block.body.decoded_bytes.get();
     }
-    let (result, counts) = match goal {
-        Goal::Hits { .. } => Default::default(),
-        Goal::Count(counter) => counter.finish(),
-        Goal::Aggregate(aggregator) => (aggregator.finish()?, Vec::new()),
+    let result = match goal {
+        Goal::Hits { .. } => Vec::new(),
+        Goal::Aggregate(aggregator) => aggregator.finish()?,
     };
-    Ok(sections(&[&le_bytes(&outcomes), &frames.bytes, &le_bytes(&frames.ends), &result, &le_bytes(&counts)]))
+    Ok(sections(&[&le_bytes(&outcomes), &frames.bytes, &le_bytes(&frames.ends), &result]))
 }
 
 impl Goal<'_> {
@@ -142,7 +117,6 @@ impl Goal<'_> {
         let mut selection = view.select(query)?;
         match self {
             _ if selection.is_empty() => Ok(()),
-            Self::Count(counter) => counter.add(view, selection, frames),
             Self::Aggregate(aggregator) => aggregator.add(view, selection, frames),
             Self::Hits { has_filters } => {
                 if !*has_filters {

@@ -83,8 +83,8 @@ pub struct Head<'a> {
     class_sizes: Ints<'a>,
     /// The class of each row, encoded as `Ints`.
     pub classes: Stream<'a>,
-    /// The event times of `query`, and those of `search` if they differ.
     detected: StoredTimes<'a>,
+    /// Only in blocks of earlier releases, and never read.
     searched: Option<StoredTimes<'a>>,
     pub directory: Directory<'a>,
     /// The layouts of the templates, encoded as `layouts::StoredLayouts`.
@@ -100,7 +100,7 @@ pub struct Traits {
     /// The record may contain words that its stored pieces do not show, because of escapes or terminal
     /// colours.
     pub hides_words: bool,
-    /// The fields that `search` sees may differ from the record's stored JSON members, as in malformed JSON.
+    /// Only in blocks of earlier releases, and never read.
     pub hides_members: bool,
     pub clock: Clock,
     /// Where the record's event time comes from. Reliable only in blocks written under the current
@@ -170,10 +170,9 @@ pub enum Role {
     Gap,
     /// A field of a line that is a JSON object.
     Member,
-    /// A member of the line's JSON object that only `search` sees, and whose value is not stored. It is an empty
-    /// object, or with `Kind::Json`, an envelope's line that has a field of the same name.
+    /// Only in blocks of earlier releases. Such a column has no values.
     SearchOnly,
-    /// A detected field that is not a member of the line's JSON object. Only `query` sees such fields.
+    /// A detected field that is not a member of the line's JSON object.
     Field,
     /// `_message` or `_level`.
     BuiltIn,

@@ -121,10 +121,6 @@ pub struct Trace {
     pub displaced: Vec<Field>,
     /// The fields that a later one of the same name has replaced.
     pub replaced: Vec<Field>,
-    /// The name of the line's own member that is no field, because the line in its value reuses that name.
-    pub carrier: Option<Span>,
-    /// The names whose value is `{}`.
-    pub empty_objects: Vec<Span>,
 }
 
 impl Trace {

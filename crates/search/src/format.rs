@@ -198,9 +198,9 @@ fn remove_carrier(fields: &mut Fields, own: Range<usize>, carried: Span, depth: 
             && inner.iter().any(|later| is_same(fields.get(later.name), fields.get(field.name)))
     };
     let Some(index) = fields.list[own.clone()].iter().position(is_replaced) else { return };
-    let name = fields.list.remove(own.start + index).name;
+    fields.list.remove(own.start + index);
     if depth == 0 && fields.trace.members == Some(own.end) {
-        (fields.trace.members, fields.trace.carrier) = (Some(own.end - 1), Some(name));
+        fields.trace.members = Some(own.end - 1);
     }
 }
 

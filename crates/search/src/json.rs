@@ -6,8 +6,6 @@
 
 pub mod repeated_keys;
 
-use std::ops::Range;
-
 use crate::escapes::{Decoded, specials};
 use crate::needle::LANES;
 
@@ -181,8 +179,7 @@ impl<'a> Cursor<'a> {
                 let key = self.key()?.text(&mut decoded);
                 let shared = key.iter().zip(path).take_while(|(left, right)| left == right).count();
                 match (key.get(shared), path.get(shared)) {
-                    (None, None) => visit(self, true),
-                    (Some(b'.'), None) => visit(self, false),
+                    (None | Some(b'.'), None) => visit(self),
                     (None, Some(b'.')) => self.descend(&path[shared + 1..], depth + 1, visit),
                     _ => self.skip(),
                 }?;
@@ -203,34 +200,14 @@ fn after_space(bytes: &[u8], mut at: usize) -> usize {
     at
 }
 
-/// Callback for a value found at a path, which must consume the value at the cursor. The flag is true for an
-/// exact match, and false for a key that extends the path, as `a.b` extends `a`.
-type Visit<'a, 'b> = dyn FnMut(&mut Cursor<'a>, bool) -> Option<()> + 'b;
+/// Callback for a value found at a path, which must consume the value at the cursor.
+type Visit<'a, 'b> = dyn FnMut(&mut Cursor<'a>) -> Option<()> + 'b;
 
 /// Visits each value at a dotted path. A dot may stand for a level or be part of a key, and a path passes
-/// through arrays. This includes the values that a repeated key replaces: see `Record::corrected`.
-pub fn visit_field<'a>(line: &'a [u8], path: &[u8], visit: &mut Visit<'a, '_>) {
-    let mut cursor = Cursor::new(line);
-    if cursor.peek() == Some(b'{') {
-        cursor.descend(path, 0, visit);
-    }
-}
-
-/// Visits each value at a dotted path within any JSON value, whereas `visit_field` requires an object.
+/// through arrays.
 /// Returns `None` at a syntax error or if the visitor stopped the reading.
 pub fn visit_below<'a>(value: &'a [u8], path: &[u8], visit: &mut Visit<'a, '_>) -> Option<()> {
     Cursor::new(value).descend(path, 0, visit)
-}
-
-/// The place of the first value at exactly this path.
-pub fn field_place(line: &[u8], path: &[u8]) -> Option<Range<usize>> {
-    let mut place = None;
-    visit_field(line, path, &mut |cursor, is_exact| {
-        let length = cursor.value_text()?.len();
-        place = is_exact.then_some(cursor.at - length..cursor.at);
-        place.is_none().then_some(())
-    });
-    place
 }
 
 /// The number or bare word with which `bytes` starts.

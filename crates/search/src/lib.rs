@@ -2,8 +2,7 @@
 //!
 //! ```text
 //! value --unwrap a JSON string--> line --decode JSON escapes--> text: words, phrases, regular expressions
-//!                                   |---- read as JSON -------> the fields and time of `search`
-//!                                   '---- detect the format --> the row of `query`, for its pipes
+//!                                   '---- detect the format --> the row: fields, time and level
 //! ```
 //!
 //! Most records are rejected on their stored bytes, before any of these steps. The contract is the `Matcher`
@@ -12,7 +11,6 @@
 #![forbid(unsafe_code)]
 
 mod address;
-mod batch;
 mod bound;
 mod column_scan;
 mod columns;
@@ -23,6 +21,7 @@ mod fields;
 mod format;
 mod frame;
 mod json;
+mod matches;
 mod needle;
 mod number;
 mod occurrences;
@@ -100,21 +99,18 @@ pub struct Batch<'a> {
 
 /// Runs `program` (see program.rs) over a batch.
 ///
-/// The result starts with a little-endian `u32`: 0 before the matches (see batch.rs), 1 before the `u32`
+/// The result starts with a little-endian `u32`: 0 before the matches (see matches.rs), 1 before the `u32`
 /// offset and the text of an error in the query, 2 for malformed input, 3 before the text of an exceeded
 /// limit, or 4 for a corrupt block.
 pub fn search(program: &[u8], batch: &Batch) -> Vec<u8> {
-    encode(with_program(program, |program| match &mut program.pipeline {
-        Some(pipeline) => scan::scan(&mut program.query, pipeline, program.format.as_ref(), batch),
-        None => batch::filter(program, batch),
+    encode(with_program(program, |Program { query, pipeline, format }| {
+        scan::scan(query, pipeline, format.as_ref(), batch)
     }))
 }
 
 /// Merges the partial results of `program` (see pipe.rs), after a status as in [`search`].
 pub fn merge_partials(program: &[u8], partials: &[u8], finishes: bool) -> Vec<u8> {
-    encode(with_program(program, |program| {
-        program.pipeline.as_mut().ok_or(Error::Malformed)?.merge(partials, finishes)
-    }))
+    encode(with_program(program, |program| program.pipeline.merge(partials, finishes)))
 }
 
 /// The tokens that every match of `program` contains (see tokens.rs), after a status as in [`search`].
@@ -124,7 +120,7 @@ pub fn required_tokens(program: &[u8]) -> Vec<u8> {
         if program.format.as_ref().is_some_and(CustomFormat::adds_fields) {
             require_words(&program.query, &mut required);
         } else {
-            program.query.require(&mut required, program.pipeline.is_some());
+            program.query.require(&mut required);
         }
         Ok([vec![0; 4], le_bytes(&required.0)].concat())
     }))

@@ -2,7 +2,7 @@
 //! string is its length and its UTF-8.
 //!
 //! ```text
-//! program = 0, count, fields, query | 1, query, pipeline (see pipe/decode.rs), optional format (see format/custom.rs)
+//! program = query, pipeline (see pipe/decode.rs), optional format (see format/custom.rs)
 //! query   = AND or OR, count, queries | NOT, query | EXISTS, field
 //!         | TEXT, field, text, flags: 1 open start, 2 open end
 //!         | REGEX, field, source, flags: 1 ignores case, offset
@@ -19,27 +19,20 @@ use crate::query::Query;
 use crate::reader::Reader;
 
 pub struct Program {
-    /// The fields whose values each match reports.
-    pub fields: Vec<Vec<u8>>,
     pub query: Query,
-    /// The pipes of the query. Present, even without any pipes, if the program detects fields and times.
-    pub pipeline: Option<Pipeline>,
+    pub pipeline: Pipeline,
     pub format: Option<CustomFormat>,
 }
 
 impl Program {
     pub fn decode(bytes: &[u8]) -> Result<Self, Error> {
         let mut reader = Reader::new(bytes);
-        reader.detects = reader.flag()?;
-        let fields = if reader.detects { Vec::new() } else { reader.list(Reader::bytes)? };
-        let query = reader.query(0)?;
-        let pipeline = reader.detects.then(|| reader.pipeline()).transpose()?;
-        let format =
-            (reader.detects && !reader.is_empty()).then(|| CustomFormat::decode(&mut reader)).transpose()?;
-        if reader.is_empty() { Ok(Self { fields, query, pipeline, format }) } else { Err(Error::Malformed) }
+        let (query, pipeline) = (reader.query(0)?, reader.pipeline()?);
+        let format = (!reader.is_empty()).then(|| CustomFormat::decode(&mut reader)).transpose()?;
+        if reader.is_empty() { Ok(Self { query, pipeline, format }) } else { Err(Error::Malformed) }
     }
 
     pub fn pattern_bytes_max(&self) -> usize {
-        self.query.pattern_bytes_max() + self.pipeline.as_ref().map_or(0, Pipeline::pattern_bytes_max)
+        self.query.pattern_bytes_max() + self.pipeline.pattern_bytes_max()
     }
 }

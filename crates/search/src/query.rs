@@ -61,9 +61,9 @@ impl Query {
         }
     }
 
-    pub fn require(&self, required: &mut Required, detects: bool) {
+    pub fn require(&self, required: &mut Required) {
         let operands = match self {
-            Self::Term(term) => return term.require(required, detects),
+            Self::Term(term) => return term.require(required),
             Self::Not(_) => return required.all(0),
             Self::And(operands) => {
                 required.all(operands.len());
@@ -74,7 +74,7 @@ impl Query {
                 operands
             }
         };
-        operands.iter().for_each(|operand| operand.require(required, detects));
+        operands.iter().for_each(|operand| operand.require(required));
     }
 
     /// Prefilter for `select`: returns false if the stored bytes show that the record's row would not be
@@ -103,21 +103,6 @@ impl Query {
             Self::Or(operands) => Ok(without(rows.clone(), &operands.iter_mut().try_fold(rows, reject)?)),
         }
     }
-
-    pub fn matches(&mut self, record: &mut Record) -> Result<bool, Error> {
-        let (operands, decisive) = match self {
-            Self::Term(term) => return term.matches(record),
-            Self::Not(operand) => return Ok(!operand.matches(record)?),
-            Self::And(operands) => (operands, false),
-            Self::Or(operands) => (operands, true),
-        };
-        for operand in operands {
-            if operand.matches(record)? == decisive {
-                return Ok(decisive);
-            }
-        }
-        Ok(!decisive)
-    }
 }
 
 /// Appends the tokens that every match must contain, using only the terms that name no field. Replaces
@@ -125,7 +110,7 @@ impl Query {
 /// in the line.
 pub fn require_words(query: &Query, required: &mut Required) {
     match query {
-        Query::Term(term) if term.field.is_empty() => term.require(required, true),
+        Query::Term(term) if term.field.is_empty() => term.require(required),
         Query::And(operands) => {
             required.all(operands.len());
             operands.iter().for_each(|operand| require_words(operand, required));
@@ -164,17 +149,14 @@ impl Reader<'_> {
         }
         let (text, flags) = (self.string()?, self.number()?);
         match kind {
-            4 if self.detects && field == b"_level" && flags == 0 => {
+            4 if field == b"_level" && flags == 0 => {
                 Ok(Test::Compare(Bound::by_meaning(field, text.as_bytes(), EQUAL)))
             }
-            4 if !text.is_empty() => Ok(Test::Phrase(Phrase::new(
-                text,
-                flags & 1 != 0,
-                flags & 2 != 0 || self.detects && field == b"_time",
-            ))),
+            4 if !text.is_empty() => {
+                Ok(Test::Phrase(Phrase::new(text, flags & 1 != 0, flags & 2 != 0 || field == b"_time")))
+            }
             5 => Ok(Test::Pattern(Box::new(Pattern::new(text, flags & 1 != 0, self.number()?)?))),
-            6 if self.detects => Ok(Test::Compare(Bound::by_meaning(field, text.as_bytes(), flags))),
-            6 => Ok(Test::Compare(Bound::new(text.as_bytes(), flags))),
+            6 => Ok(Test::Compare(Bound::by_meaning(field, text.as_bytes(), flags))),
             _ => Err(Error::Malformed),
         }
     }

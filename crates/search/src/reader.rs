@@ -4,13 +4,11 @@ use crate::Error;
 
 pub struct Reader<'a> {
     rest: &'a [u8],
-    /// Whether the program detects fields and times, which changes the meaning of some terms.
-    pub detects: bool,
 }
 
 impl<'a> Reader<'a> {
     pub fn new(bytes: &'a [u8]) -> Self {
-        Self { rest: bytes, detects: false }
+        Self { rest: bytes }
     }
 
     pub fn is_empty(&self) -> bool {

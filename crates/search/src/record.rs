@@ -2,24 +2,17 @@
 
 use std::cell::OnceCell;
 use std::ops::Range;
-use std::sync::LazyLock;
-
-use memchr::memmem::Finder;
 
 use crate::disguises::Disguises;
 use crate::escapes::{Decoded, has_backslash};
 use crate::fields::{Source, Span};
-use crate::json::repeated_keys::{may_be_replaced, without_replaced};
 use crate::json::{Cursor, Leaf, is_json};
 use crate::needle::Needle;
 use crate::occurrences::Occurrences;
 use crate::octal;
 use crate::readable::{ESCAPE, may_differ, readable};
-use crate::time::{EventTime, parse_event_time};
 
 pub const BOM: &[u8] = b"\xef\xbb\xbf";
-
-static TIME: LazyLock<Finder> = LazyLock::new(|| Finder::new("time"));
 
 pub struct Record<'a> {
     /// The stored bytes.
@@ -153,59 +146,10 @@ impl<'a> Record<'a> {
         }
         texts
     }
-
-    /// The first top-level `time`, `timestamp` or `@timestamp` that holds a time, and that no repeated key
-    /// replaces.
-    pub fn time(&mut self) -> Option<EventTime> {
-        // Most logs that use another name are ruled out without parsing.
-        let may_have_name = |line: &[u8]| TIME.find(line).is_some() || has_backslash(line);
-        if !may_have_name(self.line()) {
-            return None;
-        }
-        let (time, name, at) = first_time(self.line())?;
-        self.corrected(name, at).map_or(Some(time), |line| Some(first_time(&line)?.0))
-    }
-
-    /// Returns the line without the members that repeated keys replace, or `None` if that cannot change the
-    /// value that was found for `path` at the offset `at`.
-    #[inline(always)]
-    pub fn corrected(&mut self, path: &[u8], at: usize) -> Option<Vec<u8>> {
-        (self.hides_ascii() || may_be_replaced(self.line(), path, at))
-            .then(|| without_replaced(self.line()))?
-    }
-}
-
-/// Returns the first time of a line, with its name and its offset.
-#[inline(always)]
-fn first_time(line: &[u8]) -> Option<(EventTime, &'static [u8], usize)> {
-    let (mut cursor, mut decoded) = (Cursor::new(line), Decoded::default());
-    cursor.take(b'{')?;
-    loop {
-        let name = time_name(cursor.key()?.text(&mut decoded));
-        if let Some(name) = name.filter(|_| !cursor.is_at_container()) {
-            let at = line.len() - cursor.rest().len();
-            if let Some(time) = parse_event_time(cursor.leaf()?.text(&mut decoded)) {
-                return Some((time, name, at));
-            }
-        } else {
-            cursor.skip()?;
-        }
-        cursor.take(b',')?;
-    }
 }
 
 pub fn is_time_name(name: &[u8]) -> bool {
-    time_name(name).is_some()
-}
-
-#[inline(always)]
-fn time_name(name: &[u8]) -> Option<&'static [u8]> {
-    match name {
-        b"time" => Some(b"time"),
-        b"timestamp" => Some(b"timestamp"),
-        b"@timestamp" => Some(b"@timestamp"),
-        _ => None,
-    }
+    matches!(name, b"time" | b"timestamp" | b"@timestamp")
 }
 
 fn line_of<'a>(value: &'a [u8], unwrapped: &'a Decoded, is_wrapped: Option<bool>) -> &'a [u8] {

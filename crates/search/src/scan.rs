@@ -1,8 +1,8 @@
-//! Runs a query with detected fields over a batch of frames. The result is that of batch.rs, followed by the
-//! rows or by a partial result. An aggregate reports no matches.
+//! Runs a query over a batch of frames. The result is that of matches.rs, with the rows or followed by a partial
+//! result. An aggregate reports no matches.
 
-use crate::batch::Matches;
 use crate::format::custom::CustomFormat;
+use crate::matches::Matches;
 use crate::pipe::{Partial, Pipeline};
 use crate::query::Query;
 use crate::record::Record;
@@ -71,7 +71,7 @@ pub fn scan(
             write_rows(&table, ROW_BYTES_MAX, &mut rows)?;
         }
     }
-    let out = matches.encode(&[&rows]);
+    let out = matches.encode(&rows);
     match partial {
         Some(partial) => pipeline.write(partial, out),
         None => Ok(out),

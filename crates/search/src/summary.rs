@@ -5,8 +5,7 @@
 //! u32 0 | u32 tokens | 3 × (f64 earliest, f64 latest) | u32 hash of each token | the column block, if there is one
 //! ```
 //!
-//! The times are those of `search`, then the detected ones that are absolute, and those that depend on a
-//! zone.
+//! The times are all of them as if in UTC, then those that are absolute, and those that depend on a zone.
 
 use hashbrown::HashSet;
 
@@ -16,10 +15,10 @@ use crate::escapes::Decoded;
 use crate::fields::{Fields, Kind, Span};
 use crate::format::detect;
 use crate::readable::{may_differ, readable};
-use crate::record::{Record, is_time_name};
+use crate::record::Record;
 use crate::table::cell::Value;
 use crate::texts::hasher;
-use crate::time::{EventTime, TimeSpan, parse_event_time};
+use crate::time::{EventTime, TimeSpan};
 use crate::time_source::FALLBACK_TOKEN;
 use crate::tokens::for_each_token;
 use crate::zone::Zone;
@@ -35,21 +34,21 @@ pub fn summarize(frames: &[u8], ends: &[u32], wants_columns: bool) -> Result<Vec
     };
     let (mut record, mut fields) = (Record::new(frames), Fields::default());
     let mut encoder = wants_columns.then(Encoder::default);
-    let [mut searched, mut absolute, mut local] = <[TimeSpan; 3]>::default();
+    let [mut all, mut absolute, mut local] = <[TimeSpan; 3]>::default();
     for frame in crate::frame::frames(frames, ends) {
         let frame = frame?;
         record.reset(frame.value.clone());
         fields.clear();
         let (event, _) = detect(record.line(), &mut fields);
         let written = EventTime::from_ms(frame.written_ms);
-        let time = searched_time(&mut record, &fields).unwrap_or(written);
-        searched.include(time);
+        let time = event.time.map_or(written, |time| time.resolve(Zone(&[]), written.ms));
+        all.include(time);
         if event.time.is_none() {
             add_tokens(FALLBACK_TOKEN);
         }
         match event.time.and_then(|time| time.local_bounds(written.ms)) {
             Some(bounds) => bounds.into_iter().for_each(|time| local.include(time)),
-            None => absolute.include(event.time.map_or(written, |time| time.resolve(Zone(&[]), written.ms))),
+            None => absolute.include(time),
         }
         let has_escapes = may_differ(record.value);
         if has_escapes && may_differ(record.line()) || record.has_byte_message() {
@@ -61,7 +60,7 @@ pub fn summarize(frames: &[u8], ends: &[u32], wants_columns: bool) -> Result<Vec
             add_tokens(record.text());
         }
         if let Some(encoder) = &mut encoder {
-            encoder.add(&frame, &mut record, (&mut fields, &event), time);
+            encoder.add(&frame, &mut record, &mut fields, &event);
         }
     }
     encoder.iter().flat_map(Encoder::distinct_pieces).for_each(add_tokens);
@@ -70,23 +69,13 @@ pub fn summarize(frames: &[u8], ends: &[u32], wants_columns: bool) -> Result<Vec
     Ok([
         &[0; 4][..],
         &count,
-        &searched.encode(),
+        &all.encode(),
         &absolute.encode(),
         &local.encode(),
         hashes.as_flattened(),
         &columns,
     ]
     .concat())
-}
-
-/// Returns the time that `search` finds in the record. If its JSON object was read to the end, the fields have
-/// that time, which saves a second pass.
-fn searched_time(record: &mut Record, fields: &Fields) -> Option<EventTime> {
-    let Some(count) = fields.trace.members.filter(|_| !fields.trace.has_colours) else {
-        return record.time();
-    };
-    let mut times = fields.list[..count].iter().filter(|field| is_time_name(fields.get(field.name)));
-    times.find_map(|field| parse_event_time(fields.get(field.value)))
 }
 
 /// Returns the field names, values and message as filters see them, separated by spaces. With escapes decoded

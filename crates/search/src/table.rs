@@ -167,7 +167,7 @@ impl Table<'_> {
             self.value_of(field).visit_leaves(visit)?;
         } else if field.kind == Kind::Json && is_within(path, name) {
             self.fields.work.add(10 * field.value.range().len());
-            let mut below = |cursor: &mut Cursor, _| cursor.leaves(&mut |leaf| visit(leaf));
+            let mut below = |cursor: &mut Cursor| cursor.leaves(&mut |leaf| visit(leaf));
             visit_below(self.fields.get(field.value), &path[name.len() + 1..], &mut below)?;
         } else {
             return Some(false);

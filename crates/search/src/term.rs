@@ -5,8 +5,8 @@ use crate::bound::{Bound, EQUAL, Value};
 use crate::escapes::Decoded;
 use crate::format::custom::visit_detected;
 use crate::format::{DURATION, is_layout_field};
-use crate::json::{Leaf, bare_leaf, visit_field};
-use crate::needle::{Needle, is_literal};
+use crate::json::Leaf;
+use crate::needle::Needle;
 use crate::number::Number;
 use crate::occurrences::Occurrences;
 use crate::pattern::Pattern;
@@ -39,9 +39,6 @@ pub struct Term {
     /// Substrings for the prefilter. Unless the list is empty, the stored bytes of every match contain at
     /// least one, except in records that hide ASCII text (see `Record::hides_ascii`).
     value_needles: Vec<Occurrences>,
-    /// The last part of the field's name, for the prefilter. The stored bytes of every match contain it,
-    /// except in records that hide ASCII text (see `Record::hides_ascii`).
-    key_needle: Option<Occurrences>,
 }
 
 impl Term {
@@ -57,27 +54,25 @@ impl Term {
             Test::Pattern(pattern) => pattern.literals.iter().map(|literal| Needle::new(literal)).collect(),
             _ => Vec::new(),
         };
-        let name = field.rsplit(|&byte| byte == b'.' || !is_literal(byte)).next().unwrap_or_default();
         let value_needles = value_needles.into_iter().map(Occurrences::new).collect();
-        let key_needle = Needle::unescaped_in(name).map(Occurrences::new);
-        Self { field: field.to_vec(), test, value_needles, key_needle }
+        Self { field: field.to_vec(), test, value_needles }
     }
 
     pub fn start_batch(&mut self) {
-        self.value_needles.iter_mut().chain(&mut self.key_needle).for_each(Occurrences::start_batch);
+        self.value_needles.iter_mut().for_each(Occurrences::start_batch);
     }
 
     pub fn pattern_bytes_max(&self) -> usize {
         if let Test::Pattern(pattern) = &self.test { pattern.bytes_max() } else { 0 }
     }
 
-    pub fn require(&self, required: &mut Required, detects: bool) {
+    pub fn require(&self, required: &mut Required) {
         match &self.test {
-            _ if detects && self.field == FALLBACK_FIELD => required.text(FALLBACK_TOKEN, true, true),
-            _ if detects && (is_derived(&self.field) || self.field == b"_raw" || self.field == DURATION) => {
+            _ if self.field == FALLBACK_FIELD => required.text(FALLBACK_TOKEN, true, true),
+            _ if is_derived(&self.field) || self.field == b"_raw" || self.field == DURATION => {
                 required.all(0)
             }
-            Test::Exists if detects && !is_built_in(&self.field) && !is_layout_field(&self.field) => {
+            Test::Exists if !is_built_in(&self.field) && !is_layout_field(&self.field) => {
                 required.text(&self.field, true, true);
             }
             Test::Phrase(phrase) if self.field.is_empty() || phrase.number.is_none() => {
@@ -88,30 +83,6 @@ impl Term {
             }
             _ => required.all(0),
         }
-    }
-
-    pub fn matches(&mut self, record: &mut Record) -> Result<bool, Error> {
-        if !self.may_match(record) && !record.hides_ascii() {
-            return Ok(false);
-        }
-        if self.field.is_empty() {
-            return self.test.holds_for_record(record);
-        }
-        let Some(at) = self.first_match(record.line())? else { return Ok(false) };
-        record.corrected(&self.field, at).map_or(Ok(true), |line| Ok(self.first_match(&line)?.is_some()))
-    }
-
-    /// Returns the offset of the field's first value that passes the test.
-    fn first_match(&mut self, line: &[u8]) -> Result<Option<usize>, Error> {
-        let (mut result, mut at, mut decoded) = (Ok(false), 0, Decoded::default());
-        visit_field(line, &self.field, &mut |cursor, _| {
-            at = line.len() - cursor.rest().len();
-            cursor.leaves(&mut |leaf| {
-                result = self.test.holds_for_leaf(leaf, &mut decoded);
-                matches!(result, Ok(false)).then_some(())
-            })
-        });
-        Ok(result?.then_some(at))
     }
 
     /// The rows of the selection that match.
@@ -192,26 +163,6 @@ impl Term {
     #[inline(always)]
     fn may_have_value(&mut self, record: &Record) -> bool {
         self.value_needles.is_empty() || self.value_needles.iter_mut().any(|needle| record.contains(needle))
-    }
-
-    /// The prefilter of `matches`: returns false if the stored bytes rule out a match. The result is valid
-    /// only for records that hide no ASCII text.
-    fn may_match(&mut self, record: &Record) -> bool {
-        if !self.may_have_value(record) {
-            return false;
-        }
-        let Some(key) = &mut self.key_needle else { return true };
-        if !record.contains(key) {
-            return false;
-        }
-        let value = record.value;
-        // A number right after the name is tested on the spot, wherever in the record it is.
-        key.needle.any(value, &mut |_, end| match &value[end..] {
-            [b'"', b':', rest @ ..] | [b'\\', b'"', b':', rest @ ..] => bare_leaf(rest).is_none_or(|leaf| {
-                !matches!(self.test.holds_for_leaf(leaf, &mut Decoded::default()), Ok(false))
-            }),
-            rest => matches!(rest, [b'"' | b'\\' | b'.', ..]),
-        })
     }
 }
 

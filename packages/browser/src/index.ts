@@ -23,7 +23,7 @@ export { type ErrorCode, MendlogError } from '@mendlog/core';
 export type { AtomicWrite, HeadCondition, KeyConditions } from '@mendlog/core/logs';
 export { logsql, type QueryResult, type QueryValue } from '@mendlog/query';
 export type { BrowserRecord } from './record.js';
-export type { CountOptions, CountResult, QueryOptions, SearchHit, SearchOptions } from './search.js';
+export type { QueryOptions, SearchHit, SearchOptions } from './search.js';
 
 /** The options of `createClient()`. */
 export interface ClientOptions {

@@ -1,7 +1,7 @@
-/** Searches and counts across partitions. */
+/** Queries and searches across partitions. */
 
-import type { SearchCounts, SearchPage } from '@mendlog/node';
-import { type QueryPageOptions, type QueryResult, syntaxOf } from '@mendlog/query';
+import type { SearchPage } from '@mendlog/node';
+import type { QueryPageOptions, QueryResult } from '@mendlog/query';
 import { type BrowserRecord, recordOf } from './record.js';
 import type { SocketCaller } from './socket.js';
 
@@ -23,15 +23,6 @@ export interface SearchOptions extends RangeOptions {
   readonly limit?: number | undefined;
 }
 
-export interface CountOptions extends RangeOptions {
-  /** Groups by the value of a field, such as `req.method`. */
-  readonly by?: string | undefined;
-  /** Groups by event time, in intervals of this many milliseconds. */
-  readonly everyMs?: number | undefined;
-  /** Returns only this many of the largest groups. With a limit, the total number of groups is not restricted. */
-  readonly limit?: number | undefined;
-}
-
 export interface SearchHit extends BrowserRecord {
   readonly partition: string;
   /** The event time in milliseconds since 1970: the timestamp found in the value, or `timeMs` if it has none. */
@@ -39,8 +30,6 @@ export interface SearchHit extends BrowserRecord {
   /** The value as text, exactly as stored. Absent if it is not UTF-8. */
   readonly text?: string | undefined;
 }
-
-export type CountResult = SearchCounts;
 
 export interface BrowserSearch {
   /**
@@ -61,8 +50,6 @@ export interface BrowserSearch {
     query: string,
     options?: SearchOptions,
   ): AsyncGenerator<SearchHit, void, undefined>;
-  /** Counts the records that `search()` would yield. Otherwise, prefer `query()` with `stats count()` or `top`. */
-  count(partitions: string | readonly string[], query: string, options?: CountOptions): Promise<CountResult>;
 }
 
 const PAGE = 500;
@@ -74,7 +61,7 @@ export function searchOver(caller: SocketCaller): BrowserSearch {
       q: string,
       { fromTimeMs, toTimeMs, signal, ...page }: QueryOptions = {},
     ) {
-      const input = { ...page, ...syntaxOf(q), partition, q, fromTime: fromTimeMs, toTime: toTimeMs };
+      const input = { ...page, partition, q, fromTime: fromTimeMs, toTime: toTimeMs };
       return (await caller.longQuery('search.rows', input, signal)) as QueryResult<Row>;
     },
     async *search(partition, q, options = {}) {
@@ -106,10 +93,6 @@ export function searchOver(caller: SocketCaller): BrowserSearch {
         left -= records.length;
         cursor = next;
       }
-    },
-    async count(partition, q, { fromTimeMs, toTimeMs, by, everyMs: every, limit, signal } = {}) {
-      const input = { partition, q, fromTime: fromTimeMs, toTime: toTimeMs, by, every, limit };
-      return (await caller.longQuery('search.count', input, signal)) as SearchCounts;
     },
   };
 }

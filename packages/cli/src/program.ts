@@ -21,7 +21,7 @@ program.allowExcessArguments().hook('preAction', (_, command) => {
   // Commander's own error only counts the extra arguments, and may name a command the user never typed.
   const isAny = command.registeredArguments.at(-1)?.variadic === true;
   const extra = isAny ? undefined : command.args[command.registeredArguments.length];
-  const remedy = command.name() === 'search' ? ': put the whole query in quotes' : '';
+  const remedy = command.name() === 'query' ? ': put the whole query in quotes' : '';
   if (extra !== undefined) command.error(`unexpected argument '${extra}'${remedy}`);
 });
 

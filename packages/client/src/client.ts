@@ -48,14 +48,7 @@ import { checkNames, namesOf } from './option-names.js';
 import { type ConsumedRecord, Partition } from './partition.js';
 import { IdReadBatcher } from './reads/id-read-batcher.js';
 import { KeyReadBatcher } from './reads/key-read-batcher.js';
-import {
-  type CountOptions,
-  type CountResult,
-  type QueryOptions,
-  Searches,
-  type SearchHit,
-  type SearchOptions,
-} from './reads/search.js';
+import { type QueryOptions, Searches, type SearchHit, type SearchOptions } from './reads/search.js';
 import { KeyedAppends } from './writes/keyed-appends.js';
 import { OrderedAppends } from './writes/ordered-appends.js';
 import { PendingWrites } from './writes/pending-writes.js';
@@ -129,24 +122,16 @@ export interface Client extends AsyncDisposable {
     options?: QueryOptions,
   ): Promise<QueryResult<Row>>;
   /**
-   * Yields the records that match a query, latest event time first. Partitions are names or `prefix*`
+   * Yields the records that match a filter, latest event time first. Partitions are names or `prefix*`
    * patterns. `timeoutMs` does not apply; a signal or leaving the loop cancels the search.
    *
-   * Prefer `query()`, which came later and detects log formats. Use this to get the records as they were stored,
-   * decoded by a codec, instead of rows of fields.
+   * The filter is that of `query()`, without pipes. The records are as they were stored, decoded by a codec.
    */
   search<T = unknown>(
     partitions: string | readonly string[],
     query: string,
     options?: SearchOptions<T>,
   ): AsyncGenerator<SearchHit<T>, void, undefined>;
-  /**
-   * Counts the records that match a query. Rejects with TOO_LARGE above 10,000 groups.
-   *
-   * Prefer `query()` with `stats count()` or `top`, which came later and detects log formats. Use this to count exactly
-   * the records that `search()` yields.
-   */
-  count(partitions: string | readonly string[], query: string, options?: CountOptions): Promise<CountResult>;
   /**
    * Erases the appended records that match a filter of the query language, as `partition.erase()` does. Check the
    * result's `isComplete` to see whether matches may remain. Safe to repeat. Rejects with BAD_REQUEST if the filter is
@@ -342,7 +327,6 @@ export function createClientOn(
     consume,
     query: (names, query, options) => searches.query(names, query, options),
     search: (names, query, options) => searches.search(names, query, options),
-    count: (names, query, options) => searches.count(names, query, options),
     erase: (names, filter, options) => eraseMatches({ pool, searches }, names, filter, options),
     createPartition,
     ensurePartition: (name, options) => ensurePartition(pool, name, options),

@@ -19,7 +19,7 @@ export type {
   Verification,
   WipeStatus,
 } from '@mendlog/node';
-export { type CountGroup, logsql, type QueryResult, type QueryValue } from '@mendlog/query';
+export { logsql, type QueryResult, type QueryValue } from '@mendlog/query';
 export type { LostRecord, TailCursor, TailGap, TailPlace, VersionRun } from '@mendlog/transport/tail';
 export type { ReadyOptions } from '@mendlog/transport/waiting';
 export type { ClusterAdmin, HistoryOptions, JobsOptions, MembershipOptions } from './admin/cluster-admin.js';
@@ -57,7 +57,7 @@ export type { Consumer, ConsumerAdmin } from './consumers/consumer-admin.js';
 export type { ConsumePatternOptions } from './consumers/group-options.js';
 export type { ConsumedRecord, Entry, Partition, TailedRecord } from './partition.js';
 export type { ReadRecord } from './reads/record-decoder.js';
-export type { CountOptions, CountResult, QueryOptions, SearchHit, SearchOptions } from './reads/search.js';
+export type { QueryOptions, SearchHit, SearchOptions } from './reads/search.js';
 export type { TailOptions } from './reads/tail-options.js';
 export { AppendAllError, type WriteSettled } from './writes/settled-writes.js';
 export type { WriteResult } from './writes/write-run.js';

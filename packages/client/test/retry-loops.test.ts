@@ -32,7 +32,6 @@ const CALLS: Record<string, Call> = {
   drop: (client, options) => client.partition('p').drop(options),
   partitions: (client, options) => client.partitions(options).next(),
   query: (client, options) => client.query('p', '*', options),
-  count: (client, options) => client.count('p', '*', options),
   health: (client, options) => client.health(options),
   tokens: (client, options) => client.tokens(options),
   losses: (client, options) => client.cluster.losses(options),
@@ -56,7 +55,7 @@ function letsEventLoopRun(call: () => Promise<unknown>): Promise<boolean> {
 test('retry loops: no call blocks the event loop while all nodes are unreachable', async () => {
   await using cluster = await BareCluster.start(1);
   await using client = createClient({ nodes: Object.values(cluster.urls) });
-  await client.count('p', '*');
+  await client.query('p', '*');
   await cluster.stopAll();
   await soon(
     'the connection to close',

@@ -1,5 +1,5 @@
 // How the console lists and formats records, without a browser. tests/system/console-*.test.ts drive the pages.
-import { highlightTerms, parseQuery } from '@mendlog/query';
+import { highlightTerms, parseFilter } from '@mendlog/query';
 import { expect, test } from 'vitest';
 import { highlighterOf, lineOf, visible } from '../src/records/highlight.ts';
 import { type Entry, NO_RECORDS, type RecordList, withArrivals, withOlder } from '../src/records/list.ts';
@@ -90,7 +90,7 @@ test('fields: the widest, deepest and most escaped values are bounded', () => {
 });
 
 function line(message: string, query: string): string {
-  const pieces = lineOf(message, fieldsIn(message), highlighterOf(highlightTerms(parseQuery(query))));
+  const pieces = lineOf(message, fieldsIn(message), highlighterOf(highlightTerms(parseFilter(query))));
   return pieces.map(({ text, kind }) => (kind === 'match' ? `<${text}>` : text)).join('');
 }
 

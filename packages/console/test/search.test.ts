@@ -1,7 +1,7 @@
 // The logic of the search page: its URL, query editing, completion, buckets, pages and patterns.
-import { parsePipeline, parseQuery } from '@mendlog/query';
+import { parseFilter, parsePipeline } from '@mendlog/query';
 import { afterEach, expect, test, vi } from 'vitest';
-import { addressIn, earlierFilterIn, hashOf, rangeFailure, scopeOf } from '../src/search/address.ts';
+import { addressIn, hashOf, rangeFailure, scopeOf } from '../src/search/address.ts';
 import { sorted } from '../src/search/cells.ts';
 import { countBuckets } from '../src/search/charts/buckets.ts';
 import { linesOf } from '../src/search/charts/series.ts';
@@ -60,7 +60,7 @@ test.each([
   'k:[a|b TO c]',
 ])('address: the filter %s of an earlier link keeps its meaning', (q) => {
   const { query } = addressIn(String(new URLSearchParams({ q })));
-  expect(parsePipeline(query)).toEqual({ filter: parseQuery(q), pipes: [] });
+  expect(parsePipeline(query)).toEqual({ filter: parseFilter(q), pipes: [] });
 });
 
 test.each([
@@ -136,16 +136,6 @@ test.each([
   const rows = (length: number) => resultOf(Array(length).fill({ _raw: 'x'.repeat(chars) }));
   const list = await withNextPage(rows(20_000), searchFor(''), async () => rows(1000));
   expect([list.rows.length, list.hasNewer]).toEqual([kept, true]);
-});
-
-test("address: only links without a query parameter count as an earlier release's", () => {
-  const own = hashOf({ from: '1h' }).replace('#/search?', '');
-  expect(['q=a', 'from=1h', 'partition=a', own].map(earlierFilterIn)).toEqual([
-    'a',
-    '',
-    undefined,
-    undefined,
-  ]);
 });
 
 test('rows: a sort of more than 1,000 rows is reported as truncated', async () => {

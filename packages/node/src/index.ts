@@ -37,7 +37,7 @@ export { parseListen } from './common/parse-listen.js';
 export type { ConsumerState } from './extensions/consumers/messages.js';
 export type { Erasure, WipeStatus } from './extensions/erasure/messages.js';
 export type { RetentionPreview } from './extensions/retention/procedures.js';
-export type { SearchCounts, SearchPage } from './extensions/search/procedures.js';
+export type { SearchPage } from './extensions/search/procedures.js';
 export type { AppRouter, NodeCalls } from './process/all-calls.js';
 export { createApiServer } from './process/all-calls.js';
 export type { LoneNodeOptions, NodeOptions } from './process/config/node-options.js';

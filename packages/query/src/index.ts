@@ -3,10 +3,8 @@
 export { describeFilter } from './filters/describe-filter.js';
 export { highlightPattern, highlightTerms } from './filters/highlight.js';
 export { noMatchHint } from './filters/no-match-hint.js';
-export { ALL_RECORDS, parseQuery } from './filters/parse-query.js';
 export { QUERY_LIMITS, type Query, type TextTerm } from './filters/query.js';
 export { fieldEquals, quote, quotedName, unquote } from './filters/query-reader.js';
-export { queryWarnings, searchedFields, undetectedField } from './filters/query-warnings.js';
 export { compileFormat, reportingFormat } from './log-format/compile-format.js';
 export { LEVELS } from './log-format/level-scale.js';
 export type {
@@ -21,7 +19,7 @@ export type { Matches } from './matcher/matches.js';
 export { type FieldNeed, fieldNeeds, partitionFilter } from './pipes/field-needs.js';
 export type { FilterHint } from './pipes/filter-hints.js';
 export { logsql, type QueryValue } from './pipes/logsql.js';
-export { type PipeName, parsePipeline, splitPipeline } from './pipes/parse-pipeline.js';
+export { type PipeName, parseFilter, parsePipeline, splitPipeline } from './pipes/parse-pipeline.js';
 export { FUNCTIONS as STATS_FUNCTIONS } from './pipes/parse-stats.js';
 export {
   BUILT_IN_FIELDS,
@@ -33,7 +31,6 @@ export {
   type QueryRow,
   type StatsFunction,
 } from './pipes/pipe.js';
-export { escapePipes } from './pipes/pipe-reader.js';
 export {
   addedFields,
   coversField,
@@ -47,20 +44,18 @@ export { pipelineHints } from './pipes/pipeline-hints.js';
 export { type Plan, type PlanOptions, planOnCoordinator, planQuery } from './pipes/plan.js';
 export type { Confirmations, QueryPageOptions, QueryResult } from './pipes/query-call.js';
 export { hasAges } from './pipes/query-time.js';
-export { SYNTAX_VERSION, syntaxOf } from './pipes/syntax-version.js';
 export { Aggregation } from './search/aggregation.js';
+export { cachedReadings } from './search/cached-readings.js';
 export {
   ALL_TIME,
   type Collected,
   type Collector,
-  type CountGroup,
   type Extent,
   type Hit,
   joinTimes,
   NO_TIME,
 } from './search/collector.js';
 export {
-  compileSearch,
   type Detection,
   prepareSearch,
   type SearchDefinition,
@@ -74,7 +69,6 @@ export {
   filterSegments,
   SEARCH_RULES,
 } from './search/filter-segments.js';
-export { GroupCounts } from './search/group-counts.js';
 export { compareHits, formatSearchCursor, parseSearchCursor } from './search/hit-order.js';
 export {
   compareOutlines,

@@ -177,7 +177,5 @@ export const combined = (operand: fc.Arbitrary<Query>): fc.Arbitrary<Query> =>
 const instant = of([-Infinity, 1_700_000_000_000, ARRIVAL_MS, 1_700_000_002_000, Infinity]);
 export const search = fc.record({
   query: combined(combined(term)),
-  fields: fc.array(field, { maxLength: 2 }),
   window: fc.option(fc.record({ fromMs: instant, toMs: instant }), { nil: undefined, freq: 2 }),
-  wantsSpan: fc.boolean(),
 });

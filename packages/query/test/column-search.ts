@@ -5,10 +5,13 @@ import {
   Aggregation,
   ALL_TIME,
   type Collector,
+  type CompiledQuery,
   filterCompressed,
-  GroupCounts,
   type Matcher,
   type PartitionSearch,
+  planQuery,
+  type Query,
+  readingOf,
   type TopHits,
 } from '@mendlog/query';
 
@@ -20,8 +23,6 @@ export function columnsOf(matcher: Matcher, frames: PackedGroup) {
 
 function answerOf(collector: Collector) {
   if (collector instanceof Aggregation) return collector.finish();
-  if (collector instanceof GroupCounts)
-    return { groups: collector.groups(), total: collector.total, times: collector.times };
   return (collector as TopHits).hits.map((hit) => ({
     ...hit,
     frame: Buffer.from(hit.frame).toString('latin1'),
@@ -63,4 +64,8 @@ export function onColumns(
     const { done, value } = steps.next();
     if (done) return { answer: value ? answerOf(search.collector) : 'corrupt', ...cost };
   }
+}
+
+export function compiledFilter(matcher: Matcher, filter: Query): CompiledQuery {
+  return matcher.compilePlan({ ...planQuery('*'), filter }).on('p', readingOf());
 }

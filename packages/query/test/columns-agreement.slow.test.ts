@@ -4,7 +4,6 @@ import { packItems, type TimeWindow } from '@mendlog/core';
 import {
   Aggregation,
   ALL_TIME,
-  GroupCounts,
   type Matcher,
   planQuery,
   type Query,
@@ -29,9 +28,8 @@ import {
   term,
   WORDS,
 } from './arbitraries.js';
-import { columnsOf, onColumns, onRows } from './column-search.js';
+import { columnsOf, compiledFilter, onColumns, onRows } from './column-search.js';
 import { runnerOf } from './run-plan.js';
-import { OracleRecord } from './search-oracle.js';
 
 const OPTIONS = { ...RUNS, numRuns: Math.ceil(RUNS.numRuns / 8), endOnFailure: true };
 const many = <T>(item: fc.Arbitrary<T>, maxLength: number) =>
@@ -110,10 +108,9 @@ function expectAgreement(matcher: Matcher, values: readonly Buffer[], requests: 
     Buffer.from(frame).equals(matcher.decodeColumns(columns.bytes, row, row + 1)?.bytes ?? Buffer.of());
   expect(frames.flatMap((frame, row) => (isDecodedAlone(frame, row) ? [] : row))).toEqual([]);
   expect([...matcher.summarize(all).tokens].filter((token) => !tokens.has(token))).toEqual([]);
-  const records = values.map((value) => new OracleRecord(value));
   let decided = 0;
   for (const one of requests) {
-    const { query, by, pipe, zone, window, everyMs, limit, skipped } = one;
+    const { query, by, pipe, zone, window, limit, skipped } = one;
     const plan = {
       ...planQuery(`* | ${pipe.replaceAll('$', () => JSON.stringify(by))}`, { timeZone: zone }),
       filter: query,
@@ -121,8 +118,7 @@ function expectAgreement(matcher: Matcher, values: readonly Buffer[], requests: 
     const compiledPlan = matcher.compilePlan(plan);
     const page = () => new TopHits({ kind: 'hits', window, limit });
     for (const [compiled, collector] of [
-      [matcher.compile(query), page],
-      [matcher.compile(query, [by]), () => new GroupCounts({ kind: 'count', window, by, everyMs })],
+      [compiledFilter(matcher, query), page],
       [
         compiledPlan.on('p', timeZoneNamed(zone)),
         plan.paging ? page : () => new Aggregation({ kind: 'aggregate', window }, compiledPlan),
@@ -138,15 +134,13 @@ function expectAgreement(matcher: Matcher, values: readonly Buffer[], requests: 
         onRows(search(), packItems('p', frames.slice(skipped))),
       );
     }
-    const counts = new GroupCounts({ kind: 'count', window: ALL_TIME });
-    const { rebuilt } = onColumns(
-      { partition: 'p', compiled: matcher.compile(query), collector: counts },
-      columns,
-    );
-    expect(counts.total, JSON.stringify(query)).toBe(
-      records.filter((record) => record.matches(query)).length,
-    );
-    decided += Math.max(0, counts.total - rebuilt);
+    const counting = matcher.compilePlan({ ...planQuery('* | stats count() n'), filter: query });
+    const counts = new Aggregation({ kind: 'aggregate', window: ALL_TIME }, counting);
+    const compiled = counting.on('p', timeZoneNamed());
+    const { rebuilt } = onColumns({ partition: 'p', compiled, collector: counts }, columns);
+    const total = compiledFilter(matcher, query).match(all).positions.length;
+    expect(counts.finish().rows, JSON.stringify(query)).toEqual([{ n: total }]);
+    decided += Math.max(0, total - rebuilt);
   }
   return decided;
 }

@@ -1,9 +1,11 @@
 // On random records and queries, the compiled matchers agree with the oracle.
 import { candidatesFor, packItems } from '@mendlog/core';
-import { ARRIVAL_MS, frameOf, MATCHERS } from '@mendlog/test-support/matchers';
+import { termsIn } from '@mendlog/query';
+import { frameOf, MATCHERS } from '@mendlog/test-support/matchers';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { combined, damaged, intact, joined, of, RUNS, search, term } from './arbitraries.js';
+import { compiledFilter } from './column-search.js';
 import { OracleRecord } from './search-oracle.js';
 
 test.for(MATCHERS)('matcher: agrees with the oracle ($kind, random records and queries)', ({ matcher }) => {
@@ -15,32 +17,18 @@ test.for(MATCHERS)('matcher: agrees with the oracle ($kind, random records and q
       fc.array(search, { minLength: 1, maxLength: 12, size: 'max' }),
       (values, searches) => {
         const frames = values.map((value) => frameOf(value));
-        const records = values.map((value, position) => {
-          const record = new OracleRecord(value);
-          return { record, position, timeMs: ARRIVAL_MS, nanos: 0, ...record.time() };
-        });
-        const times = records.flatMap(({ timeMs, nanos }) => [timeMs, timeMs + Math.sign(nanos)]);
-        for (const { query, fields, window, wantsSpan } of searches) {
-          const expected = records
-            .filter(
-              ({ timeMs }) => window === undefined || (timeMs >= window.fromMs && timeMs <= window.toMs),
-            )
-            .filter(({ record }) => record.matches(query));
-          const found = matcher.compile(query, fields).match(packItems('p', frames), { window, wantsSpan });
-          expect({
-            ...found,
-            positions: [...found.positions],
-            timesMs: [...found.timesMs],
-            nanos: [...found.nanos],
-          }).toEqual({
-            positions: expected.map(({ position }) => position),
-            timesMs: expected.map(({ timeMs }) => timeMs),
-            nanos: expected.map(({ nanos }) => nanos),
-            values: fields.map((name) => expected.map(({ record }) => record.field(name))),
-            span: wantsSpan ? { fromMs: Math.min(...times), toMs: Math.max(...times) } : undefined,
-          });
+        const records = values.map((value) => new OracleRecord(value));
+        for (const { query } of searches) {
+          // In a line that is not JSON, a phrase with a colour code may be found only in a detected field.
+          const hasFields = termsIn({ filter: query, pipes: [] }).some(
+            (term) => 'field' in term || (term.kind === 'text' && term.text.includes('\x1b')),
+          );
+          const known = [...records.entries()].filter(([, { isJson }]) => isJson || !hasFields);
+          const expected = known.filter(([, record]) => record.matches(query));
+          const { positions } = compiledFilter(matcher, query).match(packItems('p', frames));
+          expect(known.filter(([position]) => positions.includes(position))).toEqual(expected);
           matched += expected.length;
-          tried += records.length;
+          tried += known.length;
         }
       },
     ),
@@ -59,7 +47,7 @@ test.for(MATCHERS)('matcher: a match has the tokens that its query requires ($ki
       const frames = values.map((value) => frameOf(value));
       const tokens = frames.map((frame) => matcher.summarize(packItems('p', [frame])).tokens);
       for (const query of queries) {
-        const compiled = matcher.compile(query);
+        const compiled = compiledFilter(matcher, query);
         const passes = (has: Uint32Array) =>
           candidatesFor(compiled.requiredTokens(), [has], (hash, left) => (has.includes(hash) ? left : []))
             .length > 0;
@@ -128,9 +116,9 @@ test.for(MATCHERS)('matcher: regular expressions agree with those of JavaScript 
   const frames = lines.map((line) => frameOf(line));
   fc.assert(
     fc.property(expression, fc.boolean(), (source, ignoresCase) => {
-      const { positions } = matcher
-        .compile({ kind: 'regex', source, ignoresCase, offset: 0 })
-        .match(packItems('p', frames));
+      const { positions } = compiledFilter(matcher, { kind: 'regex', source, ignoresCase, offset: 0 }).match(
+        packItems('p', frames),
+      );
       const regex = new RegExp(source, ignoresCase ? 'iu' : 'u');
       expect([...positions].map((position) => lines[position])).toEqual(
         lines.filter((line) => regex.test(line)),

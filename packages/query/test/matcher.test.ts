@@ -1,6 +1,13 @@
 // The query oracle and the compiled matchers on hand-written cases, and the matchers' limits.
 import { packItems } from '@mendlog/core';
-import { fieldEquals, type MatchOptions, parseQuery, QUERY_LIMITS } from '@mendlog/query';
+import {
+  fieldEquals,
+  type MatchOptions,
+  parseFilter,
+  planQuery,
+  QUERY_LIMITS,
+  readingOf,
+} from '@mendlog/query';
 import { ARRIVAL_MS, frameOf, MATCHERS } from '@mendlog/test-support/matchers';
 import { describe, expect, test } from 'vitest';
 import { OracleRecord } from './search-oracle.js';
@@ -63,7 +70,7 @@ const CASES: readonly (readonly [string, readonly string[], readonly string[]])[
     ],
     [raw`K\u00f6ln\nLookupError`],
   ],
-  ['v:="1.10"', ['{"v":"1.10"}', '{"v":1.1}'], ['{"v":"1.1"}', '{"v":"1.100"}']],
+  ['v:="1.10"', ['{"v":"1.10"}'], ['{"v":1.1}', '{"v":"1.1"}', '{"v":"1.100"}']],
   [fieldEquals('v', '007'), ['{"v":"007"}'], ['{"v":"7"}']],
   ['a OR b -c', ['a c', 'b'], ['b c', 'd']],
 ];
@@ -88,13 +95,13 @@ const TIMES: readonly (readonly [string, number])[] = [
 const formsOf = (line: string) => [line, JSON.stringify(line)];
 
 test.for(CASES)('oracle: matches the expected records for %s', ([query, matching, others]) => {
-  const matches = (value: string) => new OracleRecord(Buffer.from(value)).matches(parseQuery(query));
+  const matches = (value: string) => new OracleRecord(Buffer.from(value)).matches(parseFilter(query));
   expect([...matching, ...others].flatMap(formsOf).filter(matches)).toEqual(matching.flatMap(formsOf));
 });
 
 describe.for(MATCHERS)('matcher ($kind)', ({ matcher }) => {
-  const compile = (query: string, fields?: string[]) => {
-    const compiled = matcher.compile(parseQuery(query), fields);
+  const compile = (query: string) => {
+    const compiled = matcher.compilePlan(planQuery(query)).on('p', readingOf());
     return {
       match: (frames: Uint8Array[], options?: MatchOptions) =>
         compiled.match(packItems('p', frames), options),
@@ -133,18 +140,6 @@ describe.for(MATCHERS)('matcher ($kind)', ({ matcher }) => {
     const { positions, span } = compile('NOT key').match(frames, { wantsSpan: true });
     expect([[...positions], span]).toEqual([[0, 2], { fromMs: 5, toMs: 9 }]);
     expect(compile('').match([], { wantsSpan: true }).span).toBeUndefined();
-  });
-
-  test('field values are returned as stored, regardless of cardinality', () => {
-    const texts = [
-      '"\\u00e9"',
-      '[1, 2]',
-      'null',
-      '1.0',
-      ...Array.from({ length: 2000 }, (_, i) => `${i % 700}`),
-    ];
-    const { values } = compile('', ['a.b', 'c']).match(texts.map((text) => frameOf(`{"a":{"b": ${text}}}`)));
-    expect(values).toEqual([texts, texts.map(() => undefined)]);
   });
 
   test('handles a maximum-size, maximally nested record in a batch of any size', () => {
@@ -258,8 +253,7 @@ describe.for(MATCHERS)('matcher ($kind)', ({ matcher }) => {
     expect(matcher.summarize(packItems('p', [frame])).tokens).toHaveLength(4003);
   });
 
-  test('too many fields, and a frame that is cut short, are refused', () => {
-    expect(() => compile('', Array(QUERY_LIMITS.fieldsMax + 1).fill('a'))).toThrow(/at most 8 fields/);
+  test('a frame that is cut short is refused', () => {
     expect(() => compile('').match([frameOf('', { key: 'key' }).subarray(0, -1)])).toThrow(TypeError);
   });
 });

@@ -3,10 +3,9 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { highlightPattern, highlightTerms } from '../src/filters/highlight.js';
 import { noMatchHint } from '../src/filters/no-match-hint.js';
-import { parseQuery } from '../src/filters/parse-query.js';
 import { QUERY_LIMITS, type Query } from '../src/filters/query.js';
 import { fieldEquals } from '../src/filters/query-reader.js';
-import { queryWarnings } from '../src/filters/query-warnings.js';
+import { parseFilter } from '../src/pipes/parse-pipeline.js';
 
 const raw = String.raw;
 
@@ -42,7 +41,7 @@ test.for([
   [raw`C\:\new "a\n\"b\d"`, `and('C:\\new' 'a\n"b\\d')`],
   [raw`/a (b|[/])\// m:/x/i url:/api/a*`, raw`and(/a (b|[/])\// m/x/i url'/api/a'*)`],
 ] as const)('query: %s is parsed', ([text, expected]) => {
-  expect(shown(parseQuery(text))).toBe(expected);
+  expect(shown(parseFilter(text))).toBe(expected);
 });
 
 const { lengthMax, depthMax, termsMax, regexesMax } = QUERY_LIMITS;
@@ -71,7 +70,7 @@ test.for([
   ['/a/ '.repeat(regexesMax + 1), 4 * regexesMax + 1, 'limited to 8 regular expressions'],
 ] as const)('query: an error shows its position (%#)', ([text, position, problem]) => {
   const message = expect.stringMatching(`^invalid query at position ${position}: .*${problem}`);
-  expect(() => parseQuery(text)).toThrow(
+  expect(() => parseFilter(text)).toThrow(
     expect.objectContaining({ code: 'BAD_REQUEST', message, details: { position } }),
   );
 });
@@ -83,7 +82,7 @@ test('query: any text is parsed into terms that are not empty, or refused at a p
   const property = fc.property(pieces, (text) => {
     let query: Query;
     try {
-      query = parseQuery(text);
+      query = parseFilter(text);
     } catch (thrown) {
       return thrown instanceof MendlogError && Number(thrown.details.position) <= text.length + 1;
     }
@@ -95,7 +94,7 @@ test('query: any text is parsed into terms that are not empty, or refused at a p
 test('query: fieldEquals quotes any name and value', () => {
   const property = fc.property(pieces, fc.string({ unit: piece }), (field, value) => {
     const term = fieldEquals(field, value);
-    expect(parseQuery(term)).toEqual({
+    expect(parseFilter(term)).toEqual({
       kind: 'compare',
       field,
       operator: '=',
@@ -107,7 +106,7 @@ test('query: fieldEquals quotes any name and value', () => {
 });
 
 test('highlight: finds whole words, phrases and prefixes, but nothing negated', () => {
-  const terms = highlightTerms(parseQuery('a "a (b" pre* m:=É NOT (c OR NOT d) /e/ n:>5'));
+  const terms = highlightTerms(parseFilter('a "a (b" pre* m:=É NOT (c OR NOT d) /e/ n:>5'));
   const found = 'A (b aa a prefix é c d e 5'.match(highlightPattern(terms) as RegExp);
   expect(found).toEqual(['A (b', 'a', 'pre', 'é', 'd']);
   expect(highlightPattern([])).toBeUndefined();
@@ -130,16 +129,5 @@ test.for([
   [raw`"C:\temp"`, 'for a backslash'],
   ['error level:>=50 /a=b/ err:* state:=nowhere', undefined],
 ] as const)('query: without matches, %s gets the hint %s', ([text, hint]) => {
-  expect(noMatchHint(parseQuery(text))).toEqual(hint && expect.stringContaining(hint));
-});
-
-test.for([
-  ['level:>=warn', 1],
-  ['a OR NOT severity:<ERROR', 1],
-  ['took:[500ms TO 1m30s]', 2],
-  ['size:>1.5MiB', 1],
-  [`took:>${'1m'.repeat(60)}x`, 0],
-  ['level:>=40 level:=warn took:500ms name:>m time:>2026-01-01', 0],
-] as const)('query: %s has %i comparisons that are unexpectedly lexicographic', ([text, count]) => {
-  expect(queryWarnings(parseQuery(text))).toHaveLength(count);
+  expect(noMatchHint(parseFilter(text))).toEqual(hint && expect.stringContaining(hint));
 });

@@ -77,8 +77,8 @@ describe.for(MATCHERS)('repeated keys ($kind)', ({ matcher }) => {
       columnsOf(matcher, frames),
       matcher.summarize(frames, { wantsColumns: true }),
     ];
-    return (query: string, goal: SearchGoal = AGGREGATE) => {
-      const detection = goal.kind === 'aggregate' ? { name: 'p' } : undefined;
+    return (query: string) => {
+      const [goal, detection] = [AGGREGATE, { name: 'p' }];
       const start = prepareSearch(matcher, { partition: 'p', query, goal, detection });
       const answer = onRows(start(goal), frames);
       expect(onColumns(start(goal), columns).answer, query).toEqual(answer);
@@ -104,19 +104,15 @@ describe.for(MATCHERS)('repeated keys ($kind)', ({ matcher }) => {
       const n = lines.filter((line) => line.includes(word)).length;
       expect(actual(`${word} | stats count() n`), word).toMatchObject({ rows: [{ n }] });
     }
-    return [actual, expected] as const;
   }
 
   const parsed = (line: string) => JSON.stringify(JSON.parse(line));
   const objects = fc.array(object, { minLength: 40, maxLength: 40 });
 
-  test('JSON has the fields that JSON.parse gives it, in query, search and count', () => {
+  test('JSON has the fields that JSON.parse gives it', () => {
     fc.assert(
       fc.property(objects, (lines) => {
-        const [actual, expected] = expectSameFields(lines, lines.map(parsed));
-        const count = { kind: 'count', window: ALL_TIME, everyMs: 60_000 } as const;
-        for (const filter of FILTERS) expect(actual(filter, count), filter).toEqual(expected(filter, count));
-        for (const by of PATHS) actual('*', { ...count, by });
+        expectSameFields(lines, lines.map(parsed));
         const unpacked = (all: string[]) =>
           rowsOf(
             '* | unpack_json from p | filter NOT a:=1 | delete _*, p',
@@ -180,21 +176,17 @@ describe.for(MATCHERS)('repeated keys ($kind)', ({ matcher }) => {
     ['a', '{"a":"old","a":"new","a":"cut'],
     ['a', `{"a":"old",${many},"a":"new"}`],
     ['a', `{${'"a":"old",'.repeat(50_000)}"a":"new"}`],
-    ['a', '{"a":"old","b":,"a":"new"}', 'only query'],
-    ['a', 'saved Order(a=old,a=new)', 'only query'],
-    ['a', `<28>1 ${STAMP} web1 shop 3 - [x@1 a="old"][y@1 a="new"] saved`, 'only query'],
-    ['a', '<Event><Data Name="a">old</Data><Data Name="a">new</Data></Event>', 'only query'],
-    ['host', '2026/12/28 14:01:02 [error] 7#7: *1 failed, host: "old", host: "new"', 'only query'],
-  ] as const)('the last value counts (%#)', ([field, line, isDetected]) => {
+    ['a', '{"a":"old","b":,"a":"new"}'],
+    ['a', 'saved Order(a=old,a=new)'],
+    ['a', `<28>1 ${STAMP} web1 shop 3 - [x@1 a="old"][y@1 a="new"] saved`],
+    ['a', '<Event><Data Name="a">old</Data><Data Name="a">new</Data></Event>'],
+    ['host', '2026/12/28 14:01:02 [error] 7#7: *1 failed, host: "old", host: "new"'],
+  ] as const)('the last value counts (%#)', ([field, line]) => {
     const ask = blockOf([line]);
     const query = `old ${field}:=new NOT ${field}:old`;
     expect(ask(`${query} | stats by (${field}) count() n`)).toMatchObject({
       rows: [{ [field]: 'new', n: 1 }],
     });
-    if (isDetected === undefined)
-      expect(ask(query, { kind: 'count', window: ALL_TIME, by: field })).toMatchObject({
-        groups: [{ value: '"new"', count: 1 }],
-      });
   });
 
   test('a key is replaced at any distance from its repetition and from the end of the line', () => {
@@ -203,8 +195,8 @@ describe.for(MATCHERS)('repeated keys ($kind)', ({ matcher }) => {
       return `{"a":"old",${between}"a":1${after}}`;
     });
     const ask = blockOf(lines);
-    expect(ask('a:old', { kind: 'count', window: ALL_TIME })).toMatchObject({ total: 0 });
-    expect(ask('a:1', { kind: 'count', window: ALL_TIME })).toMatchObject({ total: lines.length });
+    expect(ask('a:old | stats count() n')).toMatchObject({ rows: [{ n: 0 }] });
+    expect(ask('a:1 | stats count() n')).toMatchObject({ rows: [{ n: lines.length }] });
   });
 
   // The larger objects overflow the hash table that all lines share.
@@ -223,15 +215,12 @@ describe.for(MATCHERS)('repeated keys ($kind)', ({ matcher }) => {
     });
   });
 
-  test('a field of a wrapped line replaces the field that holds the line, which search still sees', () => {
+  test('a field of a wrapped line replaces the field that holds the line', () => {
     const ask = blockOf([
       ENVELOPES.vector?.('{"level":"error","message":"failed","user":"ann"}', STAMP) ?? '',
     ]);
     expect(ask('ann message:=failed NOT message:ann | stats by (message) count() n')).toMatchObject({
       rows: [{ message: 'failed', n: 1 }],
-    });
-    expect(ask('message:ann host:=web1', { kind: 'count', window: ALL_TIME, by: 'message' })).toMatchObject({
-      total: 1,
     });
   });
 });

@@ -6,7 +6,6 @@ import {
   fieldUse,
   parsePipeline,
   planOnCoordinator,
-  syntaxOf,
   timeZoneNamed,
 } from '@mendlog/query';
 import { frameOf, MATCHERS } from '@mendlog/test-support/matchers';
@@ -121,7 +120,6 @@ describe.each(MATCHERS)('row pipes ($kind)', ({ matcher }) => {
   ])('evaluates %s', (query, row) => {
     expect(rowsOf(query)).toEqual([row]);
     expect(fieldUse(parsePipeline(query)).warnings.filter((text) => !text.includes('removed'))).toEqual([]);
-    expect(syntaxOf(query)).toHaveProperty('syntaxVersion');
   });
 
   test('a rate covers the time range of the call, which ends now by default', () => {

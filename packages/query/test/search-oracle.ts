@@ -5,7 +5,6 @@ import type { Query, TextTerm } from '@mendlog/query';
 interface Value {
   readonly path: string;
   readonly kind: 'string' | 'bare' | 'container';
-  readonly isTopLevel: boolean;
   /** The container that has the value. */
   readonly parent: Value | undefined;
   /** The member's key, or undefined for an element of an array. */
@@ -32,6 +31,8 @@ export class OracleRecord {
   /** The record's text, and the readable forms of its parts. */
   readonly #texts: readonly string[];
   readonly #values: readonly Value[];
+  /** Whether the line is whole JSON. The oracle does not know the fields of other formats. */
+  readonly isJson: boolean;
 
   constructor(value: Uint8Array) {
     const stored = Buffer.from(value).toString();
@@ -45,26 +46,9 @@ export class OracleRecord {
       text.includes('\\') || text.includes(ESCAPE) || text.search(OCTAL) >= 0
         ? [...strings, ...(isJson && isWhole ? [] : [line])]
         : [];
+    this.isJson = isJson && isWhole && !line.includes(ESCAPE);
     this.#texts = [text, ...parts.filter((part) => readable(part) !== part).map(readable)];
     this.#values = /^[ \t\n\r]*\{/.test(line) ? read(withoutReplaced(line)).values : [];
-  }
-
-  time(): { timeMs: number; nanos: number } | undefined {
-    return this.#values
-      .filter(({ isTopLevel, kind }) => isTopLevel && kind !== 'container')
-      .filter(({ path }) => ['time', 'timestamp', '@timestamp'].includes(path))
-      .map(textOf)
-      .flatMap((text) => {
-        const timeMs = timeOf(text);
-        const digits = NUMBER.test(text)
-          ? String(scaled(text)).slice(String(timeMs).length)
-          : (ISO.exec(text)?.[5] ?? '').slice(3);
-        return timeMs === undefined ? [] : { timeMs, nanos: Number(digits.padEnd(6, '0').slice(0, 6)) };
-      })[0];
-  }
-
-  field(name: string): string | undefined {
-    return this.#values.find(({ path }) => path === name)?.raw;
   }
 
   matches(query: Query): boolean {
@@ -88,7 +72,7 @@ function holds(term: Exclude<Query, { kind: 'and' | 'or' | 'not' }>, text: strin
   const isNull = isBare && text === 'null';
   switch (term.kind) {
     case 'range':
-      throw new TypeError('only query has ranges');
+      throw new TypeError('the oracle has no ranges');
     case 'exists':
       return !isNull;
     case 'regex':
@@ -100,7 +84,10 @@ function holds(term: Exclude<Query, { kind: 'and' | 'or' | 'not' }>, text: strin
       return order === undefined ? hasPhrase(text, term) : order === 0;
     }
     case 'compare': {
-      if (term.isQuoted && term.operator === '=' && !isBare) return text === term.value;
+      const isSpelled =
+        !isBare ||
+        (String(Number(term.value)) !== term.value && /^(-0$|-?0\d|[-\d]*\.\d*0$)/.test(term.value));
+      if (term.isQuoted && term.operator === '=' && isSpelled) return text === term.value;
       const isList = /^[\d.,: -]*$/.test(text) && /[,:] /.test(text);
       if (isList && term.operator !== '=' && NUMBER.test(term.value))
         return text.split(' ').some((word) => holds(term, word.replace(/,$/, ''), false));
@@ -133,7 +120,16 @@ function compare(text: string, bound: string, isEquality: boolean): number | und
   const boundMs = isEquality ? undefined : timeOf(bound);
   if (boundMs === undefined) return Buffer.compare(Buffer.from(text), Buffer.from(bound));
   const timeMs = timeOf(text);
-  return timeMs === undefined ? undefined : timeMs - boundMs;
+  return timeMs === undefined
+    ? undefined
+    : timeMs - boundMs || nanosOf(text, timeMs) - nanosOf(bound, boundMs);
+}
+
+function nanosOf(text: string, timeMs: number): number {
+  const digits = NUMBER.test(text)
+    ? String(scaled(text)).slice(String(timeMs).length)
+    : (ISO.exec(text)?.[5] ?? '').slice(3);
+  return Number(digits.padEnd(6, '0').slice(0, 6));
 }
 
 /** The number times 10^SCALE. Tests use no exponent that is large enough to matter. */
@@ -228,12 +224,10 @@ function read(line: string): { values: Value[]; isWhole: boolean } {
     const token = take(STRING) ?? take(/[a-zA-Z0-9+.-]+|[[{]/y);
     if (token === undefined) return false;
     const kind = token.startsWith('"') ? 'string' : /[[{]/.test(token) ? 'container' : 'bare';
-    const isTopLevel = place.parent !== undefined && place.parent.parent === undefined;
     const entry: Value = {
       ...place,
       path: keys.join('.'),
       kind,
-      isTopLevel,
       isObject: token === '{',
       raw: undefined,
     };

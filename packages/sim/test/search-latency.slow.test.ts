@@ -114,7 +114,6 @@ test.each([3, 5].flatMap((nodes) => [64, 640, 2000].map((partitions) => [nodes, 
       const rows = (q: string) => () => search.rows.query({ partition, q });
       expect({
         stats,
-        count: await trips(() => search.count.query({ partition, q: 'hello' }), { total: partitions }),
         search: await trips(() => search.records.query({ partition, q: 'hello', limit: 9 }), {
           records: { length: 9 },
         }),
@@ -125,8 +124,8 @@ test.each([3, 5].flatMap((nodes) => [64, 640, 2000].map((partitions) => [nodes, 
         }),
       }).toEqual(
         nodes === 3
-          ? { stats: 3, count: 3, search: 3, page: 3, empty: 3, unknownFields: 7 }
-          : { stats: 5, count: 4, search: 4, page: 5, empty: 5, unknownFields: 11 },
+          ? { stats: 3, search: 3, page: 3, empty: 3, unknownFields: 7 }
+          : { stats: 5, search: 5, page: 5, empty: 5, unknownFields: 11 },
       );
     });
   },

@@ -97,8 +97,7 @@ describe('simulator', { timeout: 1_200_000 }, () => {
   test('simulator: a search misses no acknowledged match', async () => {
     await sweep('search', 20, (perRun) => {
       expect(perRun('search ok')).toBeGreaterThan(10);
-      expect(perRun('query ok')).toBeGreaterThan(5);
-      expect(perRun('count ok')).toBeGreaterThan(5);
+      expect(perRun('query ok')).toBeGreaterThan(10);
       expect(perRun('search ok') / perRun('search ok', 'search fail')).toBeGreaterThan(0.6);
       expect(perRun('search hit')).toBeGreaterThan(100);
     });

@@ -1,6 +1,8 @@
 // During an outage, appends with idempotency keys that wait in the client fail together with those in flight, instead
 // of each waiting for its own timeout.
+
 import { createClient } from '@mendlog/client';
+import { countOf } from '@mendlog/test-support/count';
 import { startCluster } from '@mendlog/testing';
 import { expect, test } from 'vitest';
 
@@ -17,5 +19,5 @@ test('idempotency keys: waiting appends fail with those in flight, and can be re
   await cluster.resume('node1');
   const orders = cluster.client.partition('orders');
   await orders.appendAll(values, once);
-  expect(await cluster.client.count('orders', '')).toMatchObject({ total: 1100 });
+  expect(await countOf(cluster.client, 'orders', '')).toBe(1100);
 });

@@ -1,6 +1,8 @@
 // Retention rules in backups, and in the clusters that backups are restored into.
+
 import type { Client } from '@mendlog/client';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
+import { countOf } from '@mendlog/test-support/count';
 import { eventually } from '@mendlog/test-support/eventually';
 import { loadRelease } from '@mendlog/test-support/releases';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
@@ -82,7 +84,7 @@ test('restore: it refuses a cluster with a matching rule, and sets none without 
   await target.client.retention.remove('a*');
   expect((await restore()).warnings).toEqual(Array(3).fill(expect.stringContaining('was not restored')));
   expect(await target.client.retention.list()).toEqual([]);
-  expect((await target.client.count('app*', '')).total).toBe(9);
+  expect(await countOf(target.client, 'app*', '')).toBe(9);
 });
 
 test('backup: a cluster of an earlier release neither provides nor accepts retention rules', async () => {

@@ -4,8 +4,8 @@ use super::probe::{FieldProbe, Probe, test_entries};
 use super::view::View;
 use crate::columns::block::{Block, Column, Grain};
 use crate::columns::values::gather;
-use crate::columns::{Form, Result, Role};
-use crate::fields::{Kind, is_within};
+use crate::columns::{Form, Result};
+use crate::fields::is_within;
 use crate::query::Query;
 use crate::table::load::is_built_in;
 use crate::term::Term;
@@ -192,10 +192,8 @@ impl View<'_> {
 
     fn test_field(&self, Term { field, test, .. }: &mut Term, grain: Grain) -> Result<Vec<Verdict>> {
         let (block, mut probe) = (self.block, FieldProbe::new(test));
-        let mut found = self.columns_at(field)?;
-        // An empty object matches no term.
-        found.retain(|(column, _)| column.form.role != Role::SearchOnly || column.form.kind == Kind::Json);
-        if self.detects && is_built_in(field) && !matches!(&field[..], b"_level" | b"_message") {
+        let found = self.columns_at(field)?;
+        if is_built_in(field) && !matches!(&field[..], b"_level" | b"_message") {
             return match &field[..] {
                 b"_time" if found.is_empty() => self.test_time_field(&mut probe, grain),
                 FALLBACK_FIELD if found.is_empty() => self.test_time_fallback(&mut probe, grain),
@@ -206,8 +204,7 @@ impl View<'_> {
                 _ => Ok(self.uniform(Maybe, grain)),
             };
         }
-        let misses_members = self.misses_members(field);
-        let mut by_class = block.by_class(|template| Verdict::unless_no(misses_members(template)));
+        let mut by_class = self.uniform(No, Grain::Class);
         let direct = found.iter().filter(|(_, omitted)| *omitted == 0);
         let direct = Vec::from_iter(direct.map(|(column, _)| column.templates.clone()));
         let mut tested = Vec::new();
@@ -223,12 +220,6 @@ impl View<'_> {
             }
         }
         self.test_columns(by_class, &tested, &mut probe, grain)
-    }
-
-    /// Returns a test for templates whose member columns may miss a value that `search` would find at `path`.
-    pub fn misses_members(&self, path: &[u8]) -> impl Fn(usize) -> bool {
-        let is_deep = path.split(|&byte| byte == b'.').count() >= crate::json::DEPTH_MAX;
-        move |template| !self.detects && (is_deep || self.block.traits[template].hides_members)
     }
 
     fn test_time_fallback(&self, probe: &mut FieldProbe, grain: Grain) -> Result<Vec<Verdict>> {

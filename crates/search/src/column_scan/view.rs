@@ -1,5 +1,4 @@
-//! A block as one query sees it: `search` sees the members of JSON objects, and `query` sees all detected
-//! fields.
+//! A block as one query sees it.
 
 use std::ops::Range;
 
@@ -21,7 +20,6 @@ pub struct View<'a> {
     /// The rows to search.
     pub places: Vec<Range<usize>>,
     pub times: Times<'a>,
-    pub detects: bool,
     pieces: Lazy<Vec<Column<'a>>>,
 }
 
@@ -33,14 +31,7 @@ pub struct Cells<'a> {
 }
 
 impl<'a> View<'a> {
-    /// Creates a view of a block. `zone` is set for `query` and `None` for `search`, and so determines which
-    /// fields are visible.
-    pub fn new(
-        block: &'a Block<'a>,
-        request: &'a ColumnScan,
-        places: Vec<Range<usize>>,
-        zone: Option<Zone<'a>>,
-    ) -> Result<Self> {
+    pub fn new(block: &'a Block<'a>, request: &'a ColumnScan, places: Vec<Range<usize>>) -> Result<Self> {
         ensure(
             places.iter().flat_map(|range| [range.start, range.end]).chain([block.head.rows]).is_sorted(),
         )?;
@@ -48,8 +39,7 @@ impl<'a> View<'a> {
             block,
             request,
             places,
-            times: Times::new(block, zone),
-            detects: zone.is_some(),
+            times: Times::new(block, Zone(request.zone)),
             pieces: Lazy::default(),
         })
     }
@@ -82,8 +72,7 @@ impl<'a> View<'a> {
     fn omitted(&self, column: &Column, path: &[u8]) -> Option<usize> {
         let is_on_path =
             |name: &[u8]| is_within(name, path) || column.form.kind == Kind::Json && is_within(path, name);
-        let prefix = if self.detects { usize::from(column.form.prefix_length) } else { 0 };
-        [0, prefix]
+        [0, column.form.prefix_length.into()]
             .into_iter()
             .find(|&length| is_on_path(&column.name[length..]))
             .filter(|_| self.sees(column))
@@ -91,10 +80,9 @@ impl<'a> View<'a> {
 
     fn sees(&self, Column { name, form, .. }: &Column) -> bool {
         match form.role {
-            Role::Member | Role::Field if self.detects => !is_built_in(name),
-            Role::Member | Role::SearchOnly => !self.detects,
-            Role::BuiltIn => self.detects,
-            Role::Field | Role::Gap => false,
+            Role::Member | Role::Field => !is_built_in(name),
+            Role::BuiltIn => true,
+            Role::SearchOnly | Role::Gap => false,
         }
     }
 

@@ -8,7 +8,7 @@ use super::rebuild::decode;
 use super::split::{FIELDS_MAX, Keeping, Split};
 use super::stream::Writer;
 use super::templates::{Collected, Templates};
-use super::times::{Clock, StoredTimes, is_storable};
+use super::times::{Clock, StoredTimes};
 use super::values::{StoredValues, gather};
 use super::{Entry, Head, Role, Storage, letters_of};
 use crate::fields::Fields;
@@ -33,43 +33,32 @@ pub struct Encoder {
     headers: [Vec<u64>; HEADER_WORDS],
     detected: Vec<EventTime>,
     offsets: Vec<i8>,
-    searched: Vec<EventTime>,
 }
 
 impl Encoder {
-    /// Adds a record as the next row of the block. `searched` is the time that `search` uses for the record.
-    pub fn add(
-        &mut self,
-        frame: &Frame,
-        record: &mut Record,
-        (fields, event): (&mut Fields, &Event),
-        searched: EventTime,
-    ) {
+    /// Adds a record as the next row of the block.
+    pub fn add(&mut self, frame: &Frame, record: &mut Record, fields: &mut Fields, event: &Event) {
         let (words, payload) = frame.split_header(record.batch);
         self.headers.iter_mut().zip(words).for_each(|(list, word)| list.push(word));
-        let is_usual = frame.is_append()
-            && fields.list.len() + fields.trace.hidden().count() + fields.trace.empty_objects.len()
-                <= FIELDS_MAX
-            && is_storable(searched);
-        let times = match Clock::of(event.time, frame.written_ms).filter(|_| is_usual) {
+        let is_usual = frame.is_append() && fields.list.len() + fields.trace.hidden().count() <= FIELDS_MAX;
+        let time = match Clock::of(event.time, frame.written_ms).filter(|_| is_usual) {
             Some((clock, detected)) => {
                 self.split.cut(record, fields, event);
                 self.split.traits.clock = clock;
                 self.split.traits.time_source = TimeSource::of(event.time.is_some(), record.line());
-                (detected, searched)
+                detected
             }
             None => {
                 self.split.keep_whole(payload.len());
                 Default::default()
             }
         };
-        self.detected.push(times.0);
+        self.detected.push(time);
         self.offsets.push(if let Some(StatedTime::Presumed { quarters, .. }) = event.time {
             quarters
         } else {
             0
         });
-        self.searched.push(EventTime::from_ms(times.1.ms));
         self.templates.add(&mut self.split, fields, &record.batch[payload.start..], payload.len());
     }
 
@@ -90,7 +79,6 @@ impl Encoder {
     fn write(self, frame_bytes: usize) -> Vec<u8> {
         let (mut writer, templates) = (Writer::default(), self.templates);
         let (classes, is_by_class) = classify(&templates);
-        let has_one_time = self.detected.iter().zip(&self.searched).all(|(a, b)| a.ms == b.ms);
         let is_inline =
             templates.columns.len() <= INLINE_COLUMNS_MAX || frame_bytes <= INLINE_FRAME_BYTES_MAX;
         let columns = Sorted::of(&templates.columns);
@@ -104,7 +92,7 @@ impl Encoder {
             class_sizes: Ints::of(classes.weights(|_| 1).into_iter().map(u64::from)),
             classes: writer.write(&Ints::of_indexes(&classes.of_item)),
             detected: StoredTimes::of(&self.detected, &self.offsets, &classes, &mut writer),
-            searched: (!has_one_time).then(|| StoredTimes::of(&self.searched, &[], &classes, &mut writer)),
+            searched: None,
             directory: columns.write(DirectoryWriter::new(is_inline, &writer), classes_of, &mut writer),
             layouts: writer.write_near(&templates.steps.layouts.stored(|column| columns.places[column])),
             headers: writer.write(&self.headers.map(Ints::of)),

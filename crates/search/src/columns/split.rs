@@ -68,7 +68,6 @@ impl Split {
         self.traits = Traits {
             hides_words: crate::readable::may_differ(record.value) && record.hides_ascii()
                 || record.has_byte_message(),
-            hides_members: is_object && members.is_none(),
             ..Traits::default()
         };
         let message = self.list(fields, event, members);
@@ -94,14 +93,14 @@ impl Split {
                 (entry.form.escapes, entry.form.is_wrapped) = (0, false);
                 let is_short = entry.value.range().len() <= COPY_BYTES_MAX;
                 let is_duration = entry.form.kind == Kind::Literal && fields.get(entry.name) == DURATION;
-                if entry.form.role != Role::SearchOnly && (is_short || is_duration) {
+                if is_short || is_duration {
                     entry.keeping = Keeping::Copy;
                 }
             }
         }
     }
 
-    /// Fills `entries` with the record's fields, message, level and what only `search` sees. Returns the index of the
+    /// Fills `entries` with the record's fields, message and level. Returns the index of the
     /// message, which follows the fields.
     fn list(&mut self, fields: &mut Fields, event: &Event, members: Option<usize>) -> usize {
         let entry = |name, value, form| Entry { name, value, form, ..Entry::default() };
@@ -130,15 +129,6 @@ impl Split {
                 form(Role::BuiltIn),
             ));
         }
-        self.entries.extend(
-            fields
-                .trace
-                .empty_objects
-                .iter()
-                .map(|&name| entry(name, Span::default(), form(Role::SearchOnly))),
-        );
-        let carried = Form { kind: Kind::Json, ..form(Role::SearchOnly) };
-        self.entries.extend(fields.trace.carrier.map(|name| entry(name, Span::default(), carried)));
         message
     }
 

@@ -65,7 +65,7 @@ impl Clock {
     }
 }
 
-pub fn is_storable(time: EventTime) -> bool {
+fn is_storable(time: EventTime) -> bool {
     (0..=MS_MAX).contains(&time.ms)
 }
 
@@ -114,15 +114,12 @@ pub struct Times<'a> {
 }
 
 impl<'a> Times<'a> {
-    /// Selects the times that `query` uses if `zone` is given, and otherwise those that `search` uses.
-    pub fn new(block: &'a Block<'a>, zone: Option<Zone<'a>>) -> Self {
-        let head = &block.head;
-        let stored = head.searched.as_ref().filter(|_| zone.is_none()).unwrap_or(&head.detected);
+    pub fn new(block: &'a Block<'a>, zone: Zone<'a>) -> Self {
         let is_local = block.traits.iter().any(|traits| traits.clock != Clock::Absolute);
         Self {
-            stored,
+            stored: &block.head.detected,
             block,
-            zone: zone.filter(|zone| is_local && !zone.0.is_empty()),
+            zone: (is_local && !zone.0.is_empty()).then_some(zone),
             bounds: Default::default(),
             ms: Default::default(),
         }

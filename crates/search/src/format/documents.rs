@@ -30,7 +30,7 @@ pub fn read_batch(fields: &mut Fields, first: usize, depth: usize) -> Option<Eve
     let holder = if format == "cloudwatch" { Holder::Collector } else { Holder::Record };
     let (bytes, mut batch) = (&fields.get(span).to_vec(), None::<Event>);
     let source = Source { bytes, start: span.start };
-    let mut read_array = |cursor: &mut Cursor, _: bool| {
+    let mut read_array = |cursor: &mut Cursor| {
         cursor.take(b'[')?;
         while cursor.take(b']').is_none() {
             let (text, start) = (cursor.value_text()?, fields.list.len());
@@ -45,7 +45,7 @@ pub fn read_batch(fields: &mut Fields, first: usize, depth: usize) -> Option<Eve
         Some(())
     };
     if path.is_empty() {
-        read_array(&mut Cursor::new(bytes), true);
+        read_array(&mut Cursor::new(bytes));
     } else {
         visit_below(bytes, path.as_bytes(), &mut read_array);
     }

@@ -13,12 +13,11 @@ use crate::repeats::replaced;
 /// `FIELDS_MAX`; the fields that could be read are kept.
 pub fn read(source: Source, fields: &mut Fields) -> Option<()> {
     let first = fields.list.len();
-    let (unescaped, empty_objects) = (fields.trace.unescaped.len(), fields.trace.empty_objects.len());
+    let unescaped = fields.trace.unescaped.len();
     let flatten = |source: Source, fields: &mut Fields, is_lenient| {
         fields.members.clear();
         fields.list.truncate(first);
         fields.trace.unescaped.truncate(unescaped);
-        fields.trace.empty_objects.truncate(empty_objects);
         let cursor = Cursor::new(source.bytes);
         Flattener { source, cursor, fields, fields_end: first + FIELDS_MAX, is_lenient }.object(None, 0)
     };
@@ -83,7 +82,6 @@ impl Flattener<'_> {
     fn object(&mut self, parent: Option<Span>, prefix_length: u8) -> Option<()> {
         self.cursor.take(b'{')?;
         if self.cursor.take(b'}').is_some() {
-            self.fields.trace.empty_objects.extend(parent);
             return Some(());
         }
         let scope = self.fields.members.len() as u32;

@@ -7,15 +7,9 @@
 use std::borrow::Cow;
 use std::ops::Range;
 
-use wide::u8x16;
-
 use super::{Cursor, DEPTH_MAX, NAME_LENGTH_MAX};
 use crate::escapes::Decoded;
-use crate::needle::{LANES, is_literal};
 use crate::repeats::replaced;
-
-/// Maximum number of a path's parts that `may_be_replaced` searches for. It says yes for a longer path.
-const PARTS_MAX: usize = 8;
 
 /// Returns the JSON value without its replaced members, or `None` if it has none.
 pub fn without_replaced(json: &[u8]) -> Option<Vec<u8>> {
@@ -38,52 +32,6 @@ pub fn read_value(cursor: &mut Cursor) -> (bool, Option<Vec<u8>>) {
     walk.flatten(b"");
     walk.close(0);
     (is_valid, without(json, walk.replaced).or(kept))
-}
-
-/// Whether the value at `at` of `line`, found at `path`, may be replaced or have a member that is. The line must
-/// not spell ASCII characters as `\u` escapes.
-#[inline(always)]
-pub fn may_be_replaced(line: &[u8], path: &[u8], at: usize) -> bool {
-    let mut cursor = Cursor { bytes: line, at };
-    if cursor.is_at_container() && read_value(&mut cursor).1.is_some() {
-        return true;
-    }
-    let (mut start, mut parts) = (0, 1);
-    for (end, &byte) in path.iter().enumerate() {
-        if byte == b'.' {
-            parts += 1;
-            if parts > PARTS_MAX || may_have_key(line, cursor.at, &path[start..end]) {
-                return true;
-            }
-            start = end + 1;
-        } else if !is_literal(byte) {
-            return true;
-        }
-    }
-    may_have_key(line, cursor.at, &path[start..])
-}
-
-/// Whether `line` may have a key that starts with `part`, at `from` or later.
-#[inline(always)]
-fn may_have_key(line: &[u8], from: usize, part: &[u8]) -> bool {
-    let (Some(&first), Some(&last), Some(end)) =
-        (part.first(), part.last(), line.len().checked_sub(part.len() + LANES))
-    else {
-        return true;
-    };
-    let (quote, first, last) = (u8x16::splat(b'"'), u8x16::splat(first), u8x16::splat(last));
-    let chunk = |bytes: &[u8]| u8x16::from_array(bytes.first_chunk().copied().unwrap_or_default());
-    let starts = |window: &[u8]| {
-        let ends = chunk(&window[part.len()..]).simd_eq(last);
-        chunk(window).simd_eq(quote) & chunk(&window[1..]).simd_eq(first) & ends
-    };
-    // The last step overlaps the one before it instead of reading past the end.
-    let at_end = starts(&line[end..]).to_bitmask() >> from.saturating_sub(end).min(LANES);
-    let (mut rest, mut found) = (&line[from..], u8x16::splat(0));
-    while let Some(window) = rest.get(..part.len() + LANES) {
-        (rest, found) = (&rest[LANES..], found | starts(window));
-    }
-    at_end | found.to_bitmask() != 0
 }
 
 struct Walk<'a> {

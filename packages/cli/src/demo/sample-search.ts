@@ -29,9 +29,9 @@ export async function searchAnswer(
   query: string,
   signal: AbortSignal,
 ): Promise<SearchAnswer> {
-  const { total } = await client.count('*', query, { signal });
+  const { rows } = await client.query('*', `${query} | stats count() as total`, { signal });
   const newest: string[] = [];
   for await (const { partition, version } of client.search('*', query, { limit: COMPARED_MAX, signal }))
     newest.push(`${partition} ${version}`);
-  return { total, newest };
+  return { total: Number(rows[0]?.total ?? 0), newest };
 }

@@ -1,17 +1,21 @@
-/** Defines `mendlog query`, `mendlog search` and `mendlog alert`. */
+/** Defines `mendlog query` and `mendlog alert`. */
 
 import { type Command, Option } from 'commander';
-import { clusterCommand, examples, exec, outputFormat, readLevel } from './shared-flags.js';
+import { clusterCommand, examples, exec, readLevel } from './shared-flags.js';
 import { durationMs, integerFrom, pastTimeMs } from './value-parsers.js';
 
 export function addSearchCommands(program: Command): void {
   addQuery(program);
-  addSearch(program);
   addAlert(program);
 }
 
-function searching(program: Command, name: string): Command {
-  return clusterCommand(program, name)
+function addQuery(program: Command): void {
+  const lines = (flags: string, where: string) =>
+    new Option(flags, `also print this many lines ${where} each match`)
+      .argParser(integerFrom(0, 2 ** 32 - 1))
+      .conflicts('follow');
+
+  clusterCommand(program, 'query')
     .argument('<partitions>', "comma-separated names or prefixes, such as 'api*'")
     .option(
       '--from-time <time>',
@@ -25,16 +29,7 @@ function searching(program: Command, name: string): Command {
         'print the latest matches, oldest first, then new ones until Ctrl-C',
       ).conflicts('toTime'),
     )
-    .addOption(readLevel());
-}
-
-function addQuery(program: Command): void {
-  const lines = (flags: string, where: string) =>
-    new Option(flags, `also print this many lines ${where} each match`)
-      .argParser(integerFrom(0, 2 ** 32 - 1))
-      .conflicts('follow');
-
-  searching(program, 'query')
+    .addOption(readLevel())
     .description('filter and aggregate logs of any common format')
     .argument(
       '[query]',
@@ -48,6 +43,14 @@ function addQuery(program: Command): void {
     .option('--time-zone <zone>', 'zone in which time buckets start, such as Europe/Berlin (default: UTC)')
     .addOption(new Option('--csv', 'print CSV with a header').conflicts(['json', 'raw']))
     .addOption(new Option('--raw', 'print only the original lines').conflicts('json'))
+    .addOption(
+      new Option(
+        '--format <format>',
+        'print the stored records as scan does, or only their bytes; takes no pipes',
+      )
+        .choices(['records', 'bytes'])
+        .conflicts(['csv', 'raw', 'afterContext', 'beforeContext', 'context']),
+    )
     .addHelpText(
       'after',
       examples(
@@ -59,36 +62,6 @@ function addQuery(program: Command): void {
     )
     .action((names, query, options) =>
       exec(async (signal) => (await import('../search/query.js')).runQuery(names, query, options, signal)),
-    );
-}
-
-function addSearch(program: Command): void {
-  const counting = (flags: string, description: string) =>
-    new Option(flags, description).implies({ count: true }).conflicts(['follow', 'format']);
-
-  searching(program, 'search')
-    .description('print the records that match a query, newest first by event time')
-    .argument('[query]', 'words, "phrases", prefix*, field:value, field:>=5, /regex/, AND, OR, NOT', '*')
-    .option(
-      '--limit <n>',
-      'maximum number of records (with -f: of earlier ones; with --by: of groups)',
-      integerFrom(0, Number.MAX_SAFE_INTEGER),
-    )
-    .addOption(counting('--count', 'print the number of matches'))
-    .addOption(counting('--by <field>', 'count per value of this field'))
-    .addOption(counting('--every <duration>', 'count per interval, such as 1m').argParser(durationMs))
-    .option('--raw', 'print only the values, unquoted')
-    .addOption(outputFormat())
-    .addHelpText(
-      'after',
-      examples(
-        `mendlog search 'log*' 'level:>=50 "upstream ETIMEDOUT" NOT req.method:GET' --from-time 1h`,
-        "mendlog search logs 'res.statusCode:>=500' --count --by hostname --every 1m",
-        'mendlog search -f logs error',
-      ),
-    )
-    .action((names, query, options) =>
-      exec(async (signal) => (await import('../search/search.js')).runSearch(names, query, options, signal)),
     );
 }
 

@@ -3,16 +3,11 @@
  * are tailed before the search for earlier matches starts, so that no record falls between the two. A record that both
  * deliver is printed once.
  */
-import type { Client, TailedRecord } from '@mendlog/client';
-import {
-  encodeFrame,
-  type PackedGroup,
-  packItems,
-  parseRecordId,
-  RecentVersions,
-  type TimeWindow,
-  VERSION_LOWEST,
-} from '@mendlog/core';
+import type { Client } from '@mendlog/client';
+import { encodeFrame, packItems, parseRecordId, RecentVersions, VERSION_LOWEST } from '@mendlog/core';
+import { cachedReadings, planQuery, type QueryRow } from '@mendlog/query';
+import { loadMatcher } from '@mendlog/query/matcher';
+import type { PrintedRecord } from '../records/print-records.js';
 import { warn } from '../terminal/standard-error.js';
 import { PartitionTails } from './partition-tails.js';
 
@@ -34,12 +29,11 @@ interface Earlier<Item> {
 
 interface Source<Item> {
   newest(limit: number): AsyncIterable<Earlier<Item>>;
-  /** Returns the item to print for a new record, or undefined unless it matches. `frames` is that record, encoded. */
-  select(
-    frames: PackedGroup,
-    window: TimeWindow,
-    record: TailedRecord<Uint8Array>,
-  ): Item | undefined | Promise<Item | undefined>;
+  /** Returns the item to print for a new match. */
+  itemOf(match: {
+    readonly record: PrintedRecord;
+    readonly row: () => QueryRow | undefined;
+  }): Item | undefined;
 }
 
 /** Limits on the earlier matches. A search returns the newest first, so they are held in memory to reverse them. */
@@ -58,6 +52,11 @@ export async function* follow<Item>(
 ): AsyncGenerator<Item[]> {
   const { patterns, fromTimeMs, limit = Number.POSITIVE_INFINITY, signal } = options;
   const window = { fromMs: fromTimeMs ?? Number.NEGATIVE_INFINITY, toMs: Number.POSITIVE_INFINITY };
+  const plan = loadMatcher().compilePlan(planQuery(options.query));
+  const readingOf = cachedReadings(
+    () => performance.now(),
+    (partition) => client.partition(partition).details({ signal }),
+  );
   using tails = new PartitionTails(client, patterns, signal);
   await tails.begin();
   const history = await historyOf(source.newest(Math.min(limit, HISTORY_RECORDS_MAX + 1)));
@@ -69,7 +68,11 @@ export async function* follow<Item>(
     const { value, timeMs, version } = record;
     if (value === undefined) continue;
     const frame = encodeFrame({ version: { ...VERSION_LOWEST, ...parseRecordId(version) }, timeMs, value });
-    const item = await source.select(packItems(partition, [frame]), window, record);
+    const [frames, reading] = [packItems(partition, [frame]), await readingOf(partition)];
+    const [eventTimeMs] = plan.on(partition, reading).match(frames, { window }).timesMs;
+    if (eventTimeMs === undefined) continue;
+    const row = () => plan.rows(frames, reading).rows[0];
+    const item = source.itemOf({ record: { ...record, partition, eventTimeMs }, row });
     const id = `${partition} ${version}`;
     if (item !== undefined && !inHistory.has(id) && printed.add(id)) yield [item];
   }

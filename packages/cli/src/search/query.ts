@@ -9,22 +9,26 @@ import {
   hasAges,
   hasField,
   keepsRecords,
+  parseFilter,
   parsePipeline,
   planQuery,
   type QueryRow,
 } from '@mendlog/query';
 import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
+import { RecordPrinter } from '../records/print-records.js';
 import { type ContextFlags, withContext } from './context-flags.js';
 import { followRows } from './follow-rows.js';
 import { expectPartitions, patternsOf } from './partition-argument.js';
 import { PageWarnings } from './query-warnings.js';
 import { type RowFormat, RowLines } from './row-lines.js';
+import { storedRecords } from './stored-records.js';
 
 export interface QueryCommandOptions extends ClusterOptions, RowFormat, ContextFlags {
   readonly fromTime?: number;
   readonly toTime?: number;
   readonly timeZone?: string;
   readonly follow?: boolean;
+  readonly format?: 'records' | 'bytes';
   readonly consistency?: ConsistencyLevel;
 }
 
@@ -52,6 +56,10 @@ export async function runQuery(
       'BAD_REQUEST',
       '--follow takes a filter, and only pipes that filter or add fields',
     );
+  const { format, json = false, follow: isFollowing = false } = options;
+  if (format !== undefined) parseFilter(query);
+  if (format === 'bytes' && json)
+    throw new MendlogError('BAD_REQUEST', '--format bytes cannot be used with --json');
   const patterns = patternsOf(names, typed);
   await using cluster = await connectCluster(options, signal);
 
@@ -80,13 +88,22 @@ export async function runQuery(
   }
 
   const { client } = cluster;
+  const search = { patterns, query, fromTimeMs, limit, signal };
+  if (format !== undefined) {
+    const printer = new RecordPrinter(format === 'bytes' ? { format } : { json }, signal);
+    const range = { fromTimeMs, toTimeMs, consistency, signal };
+    for await (const hit of storedRecords(client, { ...search, isFollowing }, range))
+      await printer.print(hit);
+    await printer.end();
+    return 0;
+  }
   const extracted = pipeline.pipes.flatMap(addedFields).filter((name) => name !== '*');
   const lines = new RowLines(
     { ...options, columns, extracted, removed, hasContext: paging?.context !== undefined },
     signal,
   );
   const batches = options.follow
-    ? followRows(client, { patterns, query, fromTimeMs, limit, signal }, (total) => pages(client, total))
+    ? followRows(client, search, (total) => pages(client, total))
     : pages(client, limit);
   for await (const rows of batches) await lines.print(rows);
   await lines.end();

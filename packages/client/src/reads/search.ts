@@ -1,15 +1,13 @@
-/** Searches and counts across partitions. A node coordinates each call, and another takes over if it fails. */
+/** Queries and searches across partitions. A node coordinates each call, and another takes over if it fails. */
 
 import { LIMITS, MendlogError, messageOf, parseRecordId } from '@mendlog/core';
 import type { NodeCalls, SearchPage } from '@mendlog/node';
 import {
-  type CountGroup,
   formatSearchCursor,
   onAnyNode,
   type QueryPageOptions,
   type QueryResult,
   SEARCH_TIMEOUT_MS,
-  syntaxOf,
 } from '@mendlog/query';
 import { LinkedAbort, NodeSilence, untilAborted } from '@mendlog/transport/abort-signals';
 import type { CallOptions as RpcOptions } from '@mendlog/transport/calls';
@@ -58,34 +56,6 @@ export interface SearchHit<T = unknown> extends ReadRecord<T> {
   readonly cursor: string;
 }
 
-/** The options of `client.count()`. */
-export interface CountOptions extends RangeOptions {
-  /** Groups by the value of a field, such as `req.method`. */
-  readonly by?: string | undefined;
-  /** Groups by event time, in intervals of this many milliseconds. */
-  readonly everyMs?: number | undefined;
-  /** Returns only this many of the largest groups. With a limit, the total number of groups is not restricted. */
-  readonly limit?: number | undefined;
-}
-
-/** The result of `client.count()`. */
-export interface CountResult {
-  /** The existing partitions that match the given names or patterns. */
-  readonly partitions: readonly string[];
-  /** The number of matching records. */
-  readonly total: number;
-  /** Set if there were too many groups to keep: each count may be too low by this much. */
-  readonly undercountMax?: number | undefined;
-  /** Parts of the query that probably do not mean what was intended. */
-  readonly warnings?: readonly string[] | undefined;
-  /** The event time of the earliest match, if there is one. */
-  readonly firstTimeMs?: number | undefined;
-  /** The event time of the latest match, if there is one. */
-  readonly lastTimeMs?: number | undefined;
-  /** The groups, ordered by time and then by descending count. Empty without `by` and `everyMs`. */
-  readonly groups: readonly CountGroup[];
-}
-
 type Partitions = string | readonly string[];
 
 const RANGE_OPTIONS = { consistency: true, signal: true, fromTimeMs: true, toTimeMs: true } as const;
@@ -103,7 +73,6 @@ const QUERY_OPTION_NAMES = namesOf<QueryOptions>({
   cursor: true,
   timeZone: true,
 });
-const COUNT_OPTION_NAMES = namesOf<CountOptions>({ ...RANGE_OPTIONS, by: true, everyMs: true, limit: true });
 /** How often a call checks that its node still responds to pings. */
 const CHECK_MS = 500;
 /** How long the first call waits for the nodes that were just discovered, so that it can choose among all. */
@@ -128,13 +97,7 @@ export class Searches {
     checkNames('query', options, QUERY_OPTION_NAMES);
     checkScan(options);
     const { limit, cursor, timeZone, signal } = options;
-    const input = {
-      ...this.#inputOf(partitions, query, options),
-      limit,
-      cursor,
-      timeZone,
-      ...syntaxOf(query),
-    };
+    const input = { ...this.#inputOf(partitions, query, options), limit, cursor, timeZone };
     return (await this.#call(input.partition, signal, (calls, how) =>
       calls.rows.query(input, how),
     )) as QueryResult<Row>;
@@ -168,20 +131,6 @@ export class Searches {
         cursor = page.next;
       }
     });
-  }
-
-  async count(partitions: Partitions, query: string, options: CountOptions = {}): Promise<CountResult> {
-    checkNames('count', options, COUNT_OPTION_NAMES);
-    checkScan(options);
-    const { by, everyMs: every, limit } = options;
-    // Nodes of earlier releases refuse a field that they do not know, even if it is undefined.
-    const input = {
-      ...this.#inputOf(partitions, query, options),
-      by,
-      every,
-      ...(limit !== undefined && { limit }),
-    };
-    return await this.#call(input.partition, options.signal, (calls, how) => calls.count.query(input, how));
   }
 
   #inputOf(partitions: Partitions, q: string, { fromTimeMs, toTimeMs, consistency }: RangeOptions) {

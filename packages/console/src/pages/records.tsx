@@ -1,6 +1,5 @@
 /** The records of a partition: followed as they come, searched, found by key or by time. */
 
-import { escapePipes } from '@mendlog/query';
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import { api } from '../api.ts';
 import { useLive } from '../live.ts';
@@ -46,7 +45,7 @@ export function Records({ partition, shownErrorCode }: RecordsProps) {
       title="Records"
       aside={
         <span class="buttons">
-          <a href={hashOf({ partition, query: escapePipes(q) })}>Explore</a>
+          <a href={hashOf({ partition, query: q })}>Explore</a>
           {until === undefined && (
             <button type="button" class="plain" onClick={() => setIsPaused(!isPaused)}>
               {isPaused ? 'Resume' : 'Pause'}

@@ -5,15 +5,7 @@ import type { Failure } from '../failure.ts';
 import { counted } from '../format-numbers-and-times.ts';
 import { Card } from '../parts/basics.tsx';
 import { FirstLog } from '../parts/first-log.tsx';
-import {
-  type Address,
-  addressIn,
-  earlierFilterIn,
-  hashOf,
-  rangeFailure,
-  scopeOf,
-  toggled,
-} from '../search/address.ts';
+import { type Address, addressIn, hashOf, rangeFailure, scopeOf, toggled } from '../search/address.ts';
 import { countBuckets } from '../search/charts/buckets.ts';
 import { Histogram } from '../search/charts/histogram.tsx';
 import { fieldNames } from '../search/fields.ts';
@@ -23,7 +15,6 @@ import { SearchForm } from '../search/form/search-form.tsx';
 import { narrowed, parse, type Search } from '../search/query.ts';
 import { QueryFailure } from '../search/query-failure.tsx';
 import { Download } from '../search/results/download.tsx';
-import { EarlierLink } from '../search/results/earlier-link.tsx';
 import { PatternsView } from '../search/results/patterns-view.tsx';
 import { RowsView } from '../search/results/rows-view.tsx';
 import { useRows } from '../search/results/use-rows.ts';
@@ -84,7 +75,6 @@ export function SearchPage({ parameters }: { parameters: string }) {
   const onFilter = (term: string) => search && go({ query: narrowed(search, term) });
   const onColumn = (name: string) => go({ columns: toggled(columns, name) });
 
-  const earlierFilter = earlierFilterIn(parameters);
   const views = viewsOf(search);
   const view = views.has(address.view) ? address.view : '';
   const title =
@@ -100,9 +90,6 @@ export function SearchPage({ parameters }: { parameters: string }) {
         <Help address={address} />
       </section>
       {rows.value?.partitions.length === 0 && <FirstLog onArrival={reload} />}
-      {search && isCounted && earlierFilter !== undefined && (
-        <EarlierLink search={search} filter={earlierFilter} />
-      )}
       {search && (failure === undefined || rows.value) && (
         <div class="results">
           <button

@@ -1,7 +1,7 @@
 /** Checks and extends a filter: a query without pipes. */
 
 import { toMendlogError } from '@mendlog/core';
-import { highlightTerms, noMatchHint, parseQuery, type TextTerm } from '@mendlog/query';
+import { highlightTerms, noMatchHint, parseFilter, type TextTerm } from '@mendlog/query';
 import type { Failure } from '../failure.ts';
 
 export function checkFilter(text: string): {
@@ -11,7 +11,7 @@ export function checkFilter(text: string): {
   readonly failure?: Failure;
 } {
   try {
-    const query = parseQuery(text);
+    const query = parseFilter(text);
     return { terms: highlightTerms(query), hint: noMatchHint(query) };
   } catch (thrown) {
     return { failure: toMendlogError(thrown) };
@@ -22,5 +22,5 @@ export function checkFilter(text: string): {
 export function withTerm(text: string, term: string): string {
   const filter = text.replace(/(?<!\\) $/, '').trimStart();
   if (filter === '' || filter === '*') return term;
-  return parseQuery(filter).kind === 'or' ? `(${filter}) ${term}` : `${filter} ${term}`;
+  return parseFilter(filter).kind === 'or' ? `(${filter}) ${term}` : `${filter} ${term}`;
 }

@@ -1,6 +1,6 @@
 /** The search page's state, which is kept in its URL: `#/search?partition=api*&query=error&from=1h&follow=1`. */
 import { UNITS_MS } from '@mendlog/core';
-import { escapePipes, QUERY_LIMITS } from '@mendlog/query';
+import { QUERY_LIMITS } from '@mendlog/query';
 import type { Failure } from '../failure.ts';
 
 export interface Address {
@@ -39,30 +39,15 @@ const DEFAULTS: Omit<Address, 'columns'> = {
   consistency: '',
 };
 
-/**
- * Parses the URL's query string into the page's state. Links from earlier releases have `q` instead of `query`: a plain
- * filter, whose pipe characters are escaped here.
- */
+/** Parses the URL's query string into the page's state. */
 export function addressIn(text: string): Address {
   const parameters = new URLSearchParams(text);
   const given = [...parameters].filter(([name, value]) => value !== '' && Object.hasOwn(DEFAULTS, name));
-  const filter = parameters.get('q') ?? '';
   return {
     ...DEFAULTS,
-    query: filter.length > QUERY_LIMITS.lengthMax ? filter : escapePipes(filter),
     ...Object.fromEntries(given),
     columns: [...new Set(parameters.getAll('column'))].slice(-QUERY_LIMITS.listMax),
   };
-}
-
-/**
- * Returns the `q` filter (possibly empty) of a link from an earlier release, or undefined for any other link. Such a
- * link has `q`, `from` or `to`, but no `query` parameter.
- */
-export function earlierFilterIn(text: string): string | undefined {
-  const parameters = new URLSearchParams(text);
-  const isEarlier = !parameters.has('query') && ['q', 'from', 'to'].some((name) => parameters.get(name));
-  return isEarlier ? (parameters.get('q') ?? '') : undefined;
 }
 
 export function hashOf({ columns = [], ...address }: Partial<Address>): string {
@@ -70,8 +55,6 @@ export function hashOf({ columns = [], ...address }: Partial<Address>): string {
     ([name, value]) => value && value !== Reflect.get(DEFAULTS, name),
   );
   const parameters = new URLSearchParams([...given, ...columns.map((name) => ['column', name])]);
-  // Add an empty `query`, or earlierFilterIn() would take a link with only times for one from an earlier release.
-  if (!address.query && (address.from || address.to)) parameters.set('query', '');
   // Colons are legal here, and frequent in queries and times.
   return `#/search?${parameters}`.replaceAll('%3A', ':').replace(/\?$/, '');
 }

@@ -1,6 +1,6 @@
 /** Runs queries for components, and cancels those whose result is no longer wanted. */
 
-import { type QueryResult, syntaxOf } from '@mendlog/query';
+import type { QueryResult } from '@mendlog/query';
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import { searchApi } from '../api.ts';
 import { type Failure, failureOf } from '../failure.ts';
@@ -21,7 +21,7 @@ const PAUSE_FACTOR = 5;
 export function queriesUntil(signal: AbortSignal): RunQuery {
   return async (input) => {
     const startMs = performance.now();
-    const result = await searchApi.rows.query({ ...input, ...syntaxOf(input.q ?? '') }, { signal });
+    const result = await searchApi.rows.query(input, { signal });
     return { ...result, tookMs: performance.now() - startMs };
   };
 }

@@ -146,10 +146,7 @@ export const LIMITS = {
   searchPageRecordsMax: 1000,
   /** Size at which a page of hits ends. Its last record may exceed it. */
   searchPageBytesMax: 2 * MIB,
-  /** Groups of a count, and the total length of their field values. */
-  searchGroupsMax: 10_000,
-  searchGroupCharactersMax: MIB,
-  /** Searches and counts that a node coordinates at once, and those that may wait in its queue. */
+  /** Searches that a node coordinates at once, and those that may wait in its queue. */
   searchesMax: 16,
   searchesWaitingMax: 64,
   /** Segments that a replica filters per part of a request, and per request. */

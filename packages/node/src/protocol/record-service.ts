@@ -10,6 +10,7 @@ import type {
   WriteOptions,
   WriteOutcome,
 } from '@mendlog/core/quorum';
+import type { ReadingOptions } from '@mendlog/query';
 import type { TailEnd, TailEndQuery, TailItem, TailNodes, TailQuery } from '@mendlog/transport/tail';
 import type { RequestCaller } from './request-caller.js';
 
@@ -141,4 +142,6 @@ export interface RecordService {
   tailEnd(query: TailEndQuery): Promise<TailEnd>;
   /** The nodes through which this process follows a partition for a subscriber. */
   tailNodes(partition: string): TailNodes;
+  /** The settings by which a subscriber's filter reads the partition's lines. */
+  readingOptions(partition: string): Promise<ReadingOptions>;
 }

@@ -59,6 +59,7 @@ export function nodeRecords(options: NodeRecordsOptions): RecordService & Tails 
     get isStandalone() {
       return peers.nodeIds.length === 1;
     },
+    readingOptions: async (partition) => catalog.entry(partition)?.options ?? {},
     write: (groups, how, caller = LOCAL_CALLER) =>
       routeWrites(groups, {
         runtime: options.runtime,

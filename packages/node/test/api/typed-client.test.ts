@@ -67,14 +67,28 @@ test('typed client: a logsql query finds only the records with its value', async
   }
 });
 
-test('typed client: search and count warn of what only query detects', async () => {
-  await client.partition('logs', { codec: textCodec }).appendAll(['{"level":50}', 'status=500 path=/']);
-  for (const filter of ['_level:error', 'NOT _message:x', 'status:500', '* | limit 1']) {
-    const warnings: string[] = [];
-    for await (const _ of client.search('logs', filter, { onWarning: (text) => warnings.push(text) }));
-    expect(warnings, filter).toEqual([expect.stringContaining('use query')]);
-    expect(await client.count('logs', filter)).toMatchObject({ warnings });
+test('typed client: a filter means the same in search as in query', async () => {
+  const lines = ['{"level":"error"}', '{"level":"info"}', 'WARN took=2s status=500', 'took=90ms status=200'];
+  await client.partition('logs', { codec: textCodec }).appendAll(lines);
+  const warnings: string[] = [];
+  const found = async (filter: string) => {
+    const options = { codec: textCodec, onWarning: (text: string) => warnings.push(text) };
+    const hits: string[] = [];
+    for await (const { value } of client.search('logs', filter, options)) hits.push(value);
+    return hits;
+  };
+  for (const filter of [
+    'level:>=warn',
+    '_level:warn',
+    'took:>500ms',
+    'status:5xx',
+    '_time:1h _partition:logs',
+  ]) {
+    const { rows } = await client.query('logs', filter);
+    expect(await found(filter), filter).toEqual(rows.map(({ _raw }) => _raw));
+    expect(rows.length, filter).toBeGreaterThan(0);
   }
-  expect((await client.count('logs', '', { by: '_level' })).warnings).toHaveLength(1);
-  expect((await client.count('logs', 'level:50 OR other:1')).warnings).toBeUndefined();
+  await found('level=error');
+  expect(warnings).toContainEqual(expect.stringContaining('write _level:error'));
+  await expect(found('* | limit 1')).rejects.toThrow('without pipes');
 });

@@ -1,4 +1,5 @@
 // Runs the built package in a process with a low limit of open files, which first uses each part during a shortage.
+
 import { execFile } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -49,7 +50,7 @@ const application = (worker: boolean, spare: number) => `
       response.resume().on('end', () => resolve(response.statusCode)),
     ).on('error', reject).end(body && Buffer.from(body)));
   const requests = ${JSON.stringify(REQUESTS.map(([path, headers = {}, body]) => [path, headers, body && Buffer.from(body)]))};
-  const uses = [() => client.count('orders', 'tea').then(({ total }) => total), ...requests.map((one) => () => send(one))];
+  const uses = [() => client.query('orders', 'tea').then(({ rows }) => rows.length), ...requests.map((one) => () => send(one))];
   const results = [];
   for (const use of uses) {
     await send(['/livez']); // Opens the connection.

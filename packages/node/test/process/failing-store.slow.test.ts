@@ -5,6 +5,7 @@ import { NO_NOTES, type NodeNotes } from '@mendlog/core';
 import { createNode } from '@mendlog/node';
 import { MemoryStore } from '@mendlog/node/engine';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
+import { countOf } from '@mendlog/test-support/count';
 import { eventually } from '@mendlog/test-support/eventually';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { memoryStoreOptions } from '../support/memory-store-options.js';
@@ -97,7 +98,7 @@ function callsOf(client: Client, acknowledged: string[]): Promise<unknown>[] {
     keys.entries().next(),
     orders.scan().next(),
     tail.next().finally(() => tail.return()),
-    client.count('orders', 'tea'),
+    countOf(client, 'orders', 'tea'),
     short.append(value).then(({ id }) => short.trim(id)),
     client
       .createPartition(value, { retention: { maxBytes: 1000 } })

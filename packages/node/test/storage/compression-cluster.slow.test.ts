@@ -6,6 +6,7 @@ import { clusterSecret } from '@mendlog/node';
 import { LmdbStore } from '@mendlog/storage';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { allValues } from '@mendlog/test-support/collect';
+import { countOf } from '@mendlog/test-support/count';
 import { eventually } from '@mendlog/test-support/eventually';
 import { keyedLineFrame, lineFrame, lineOf, requestOf, START_MS } from '@mendlog/test-support/log-lines';
 import { counters, groupOf, version } from '@mendlog/test-support/records';
@@ -64,7 +65,7 @@ test('compressed search: finds all matches, including late records, and reads fe
     expect(await found(client, '', { limit: 2500 })).toEqual(numbers.slice(-2500).reverse());
     const window = { fromTimeMs: START_MS + 10 * 61_990, toTimeMs: START_MS + 10 * 62_010 };
     expect(await found(client, '', window)).toEqual(counters(61_990, 62_010).reverse());
-    expect((await client.count('app', '-timeout')).total).toBe(LINES - errors.length);
+    expect(await countOf(client, 'app', '-timeout')).toBe(LINES - errors.length);
 
     const late = lineFrame(61_000, { version: version(61_000, 2), value: Buffer.from('a late timeout') });
     await cluster.storeOnlyOn('n2', [groupOf('app', [late])]);
@@ -77,7 +78,7 @@ test('corrupt block: searches and reads stay complete, and the replica is repair
   spoil(cluster, 'n1');
   await cluster.startAll();
   await cluster.withClient(async (client) => {
-    expect((await client.count('app', '', { consistency: 'ALL' })).total).toBe(LINES);
+    expect(await countOf(client, 'app', '', { consistency: 'ALL' })).toBe(LINES);
   });
   await expectAllLines(cluster);
   await cluster.converged();
@@ -123,7 +124,7 @@ test.for([
       'app cannot be searched: it has lost records',
     );
     // A regular expression without a field needs every column.
-    await expect(client.count('app', '/t.m.o/')).rejects.toThrow(
+    await expect(countOf(client, 'app', '/t.m.o/')).rejects.toThrow(
       'app cannot be searched: it has lost records',
     );
   });

@@ -22,6 +22,7 @@ import { type Client, createClient, type Loss } from '@mendlog/client';
 import { Seeded } from '@mendlog/core/conformance';
 import { createNode } from '@mendlog/node';
 import { BareCluster, contentsOf } from '@mendlog/test-support/bare-cluster';
+import { countOf } from '@mendlog/test-support/count';
 import { filesOf } from '@mendlog/test-support/files-of';
 import { chooseDamage, cutPower, inflict, journalOf } from '@mendlog/test-support/random-damage';
 import { replay, SEED, scaled } from '@mendlog/test-support/seed';
@@ -237,7 +238,7 @@ async function expectReads({ replicas }: Sweep, { victims }: Round, client: Clie
   for (const [name, nodes] of replicas) {
     if (2 * nodes.filter((id) => victims.includes(id)).length >= nodes.length) continue;
     if (name === 'columns')
-      expect((await client.count(name, 'request:*7')).total).toBe(
+      expect(await countOf(client, name, 'request:*7')).toBe(
         LOGS.filter((line) => JSON.parse(line).request.endsWith('7')).length,
       );
     expect(await contentsOf(client, name, 'QUORUM')).toEqual(EXPECTED[name]);

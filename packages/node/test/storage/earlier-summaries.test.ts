@@ -1,9 +1,11 @@
 // A node opens a fixture whose block summaries were built under earlier rules for parsing lines. Queries must ignore
 // those summaries.
+
 import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { createClient } from '@mendlog/client';
 import { createNode } from '@mendlog/node';
+import { countOf } from '@mendlog/test-support/count';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, test } from 'vitest';
 
@@ -25,5 +27,5 @@ test('summaries: the times, levels, fields and words stored under earlier rules 
     const { rows } = await client.query(partition, `${filter} | stats count() n`, range);
     expect(rows, partition).toEqual([{ n: 3000 }]);
   }
-  expect(await client.count('word', 'goroutine')).toMatchObject({ total: 3000 });
+  expect(await countOf(client, 'word', 'goroutine')).toBe(3000);
 });

@@ -4,6 +4,7 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Client, textCodec } from '@mendlog/client';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
+import { countOf } from '@mendlog/test-support/count';
 import { lineFrame } from '@mendlog/test-support/log-lines';
 import { counters, groupOf } from '@mendlog/test-support/records';
 import { describe, expect, test } from 'vitest';
@@ -37,7 +38,7 @@ async function withLostBlock(nodes: number, options = {}): Promise<BareCluster> 
   return cluster;
 }
 
-async function countOf(records: AsyncIterable<unknown>): Promise<number> {
+async function lengthOf(records: AsyncIterable<unknown>): Promise<number> {
   let count = 0;
   for await (const _ of records) count++;
   return count;
@@ -55,12 +56,12 @@ describe.each([1, 3])('on %i nodes', (nodes) => {
       const today = { fromTimeMs: Date.now() - DAY_MS };
       const expectToday = async () => {
         expect((await client.query('app', '* | stats count() as n', today)).rows).toEqual([{ n: KEPT }]);
-        expect((await client.count('app', '', today)).total).toBe(KEPT);
-        expect(await countOf(client.search('app', 'request', today))).toBe(KEPT);
-        expect(await countOf(appOf(client).scan(today))).toBe(KEPT);
+        expect(await countOf(client, 'app', '', today)).toBe(KEPT);
+        expect(await lengthOf(client.search('app', 'request', today))).toBe(KEPT);
+        expect(await lengthOf(appOf(client).scan(today))).toBe(KEPT);
       };
       await expectToday();
-      await expect(client.count('app', 'request')).rejects.toMatchObject({ code: 'READ_TIMEOUT' });
+      await expect(countOf(client, 'app', 'request')).rejects.toMatchObject({ code: 'READ_TIMEOUT' });
       await expect.poll(() => healthOf(cluster), PATIENCE).toMatchObject({ status: 'DEGRADED' });
       await expectToday();
     },
@@ -83,7 +84,7 @@ describe.each([1, 3])('on %i nodes', (nodes) => {
     async (limit, setLimit) => {
       await using cluster = await withLostBlock(nodes);
       const client = cluster.client('n1');
-      await expect(countOf(appOf(client).scan())).rejects.toMatchObject({ code: 'READ_TIMEOUT' });
+      await expect(lengthOf(appOf(client).scan())).rejects.toMatchObject({ code: 'READ_TIMEOUT' });
       await expect.poll(() => healthOf(cluster), PATIENCE).toMatchObject({ status: 'DEGRADED' });
       await setLimit(client);
       // Lost records count as empty, so it takes an intact one to exceed a size.
@@ -91,7 +92,7 @@ describe.each([1, 3])('on %i nodes', (nodes) => {
       if (limit === 'maxBytes') for (const id of cluster.ids) await cluster.storeOnlyOn(id, more);
       await expect.poll(() => appOf(client).details(), PATIENCE).toMatchObject({ records: KEPT });
       await expect.poll(() => healthOf(cluster), PATIENCE).toMatchObject({ status: 'UP' });
-      expect(await countOf(appOf(client).scan())).toBe(KEPT);
+      expect(await lengthOf(appOf(client).scan())).toBe(KEPT);
     },
     60_000,
   );
@@ -117,16 +118,16 @@ describe.each([1, 3])('on %i nodes', (nodes) => {
 
 test('lost block: a replica that was filled after the loss answers for other times too', async () => {
   await using cluster = await withLostBlock(3);
-  await expect(countOf(appOf(cluster.client('n1')).scan({ consistency: 'ALL' }))).rejects.toThrow();
+  await expect(lengthOf(appOf(cluster.client('n1')).scan({ consistency: 'ALL' }))).rejects.toThrow();
   await cluster.restartEmpty('n3');
   await expect.poll(() => cluster.recordsOn('n3'), PATIENCE).toBe(LOST + KEPT);
   const client = cluster.client('n3');
   const countSince = (days: number, consistency: 'ONE' | 'ALL') =>
-    client.count('app', '', { fromTimeMs: Date.now() - days * DAY_MS, consistency });
-  await expect.poll(() => countSince(1, 'ALL'), PATIENCE).toMatchObject({ total: KEPT });
+    countOf(client, 'app', '', { fromTimeMs: Date.now() - days * DAY_MS, consistency });
+  await expect.poll(() => countSince(1, 'ALL'), PATIENCE).toBe(KEPT);
   await cluster.stop('n1');
   await cluster.stop('n2');
-  await expect.poll(() => countSince(1, 'ONE'), PATIENCE).toMatchObject({ total: KEPT });
+  await expect.poll(() => countSince(1, 'ONE'), PATIENCE).toBe(KEPT);
   await expect(countSince(8, 'ONE')).rejects.toMatchObject({ code: 'READ_TIMEOUT' });
 }, 60_000);
 

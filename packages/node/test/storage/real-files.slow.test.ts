@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { allRows, MendlogError, putKey, type Store, unpackIndexedRows } from '@mendlog/core';
 import { loadKernel, partitionKey } from '@mendlog/merkle';
 import { clusterSecret, createNode } from '@mendlog/node';
-import { parseQuery } from '@mendlog/query';
+import { planQuery, readingOf } from '@mendlog/query';
 import { loadMatcher } from '@mendlog/query/matcher';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { BlockDisk } from '@mendlog/test-support/block-store';
@@ -58,7 +58,7 @@ async function changeRows(
 /** The number of blocks that a search has to read; undefined if it cannot go by blocks. */
 function blocksFor(store: Store, word: string) {
   const digest = unpackIndexedRows(store.rows('p', 1, [allRows(1)])).get(0) ?? new Uint8Array();
-  const tokens = loadMatcher().compile(parseQuery(word)).requiredTokens();
+  const tokens = loadMatcher().compilePlan(planQuery(word)).on('', readingOf()).requiredTokens();
   return store.compressedRanges?.('p', { level: 1, index: 0, digest }, tokens)[0]?.blocks.length;
 }
 

@@ -4,7 +4,7 @@
  *   or      = and { OR and }
  *   and     = unary { [AND] unary }
  *   unary   = (NOT | - | !) unary | [field:] primary
- *   primary = ( or ) | * | word | "phrase" | /regex/ | operator value | [low TO high] | range (in `query` only)
+ *   primary = ( or ) | * | word | "phrase" | /regex/ | operator value | [low TO high] | range
  */
 
 import { parseRange } from './parse-range.js';
@@ -24,24 +24,20 @@ export const ALL_RECORDS: Query = { kind: 'and', operands: [] };
 /**
  * Parses a filter. An empty query matches every record. Throws BAD_REQUEST, with the position in `details.position`.
  */
-export function parseQuery(text: string, { hasRanges = false } = {}): Query {
-  const { lengthMax } = QUERY_LIMITS;
-  if (text.length > lengthMax) throw queryError(lengthMax, `a query is limited to ${lengthMax} characters`);
+export function parseQuery(text: string): Query {
   if (text.trim() === '') return ALL_RECORDS;
   const reader = new QueryReader(text);
-  const query = new Parser(reader, hasRanges).or(undefined, 0);
+  const query = new Parser(reader).or(undefined, 0);
   if (reader.next() < text.length) throw queryError(reader.next(), 'this parenthesis was not opened');
   return query;
 }
 
 class Parser {
   readonly #reader: QueryReader;
-  readonly #hasRanges: boolean;
   #terms = 0;
   #regexes = 0;
 
-  constructor(reader: QueryReader, hasRanges: boolean) {
-    this.#hasRanges = hasRanges;
+  constructor(reader: QueryReader) {
     this.#reader = reader;
   }
 
@@ -93,10 +89,10 @@ class Parser {
     const { termsMax } = QUERY_LIMITS;
     if (++this.#terms > termsMax) throw queryError(start, `a query is limited to ${termsMax} terms`);
     if (reader.take(/\*+(?=[\s)]|$)/y)) return field === undefined ? ALL_RECORDS : { kind: 'exists', field };
-    const range = this.#hasRanges ? parseRange(reader, field) : undefined;
+    const range = parseRange(reader, field);
     if (range !== undefined) return range;
     const term = this.#term(field, start);
-    return this.#hasRanges && field === '_time' ? withPeriods(term) : term;
+    return field === '_time' ? withPeriods(term) : term;
   }
 
   #term(field: string | undefined, start: number): Query {

@@ -17,10 +17,6 @@ export const QUERY_LIMITS = {
   contextLinesMax: 500,
   /** Fields, keys or functions in one list of a pipe. */
   listMax: 32,
-  /** Fields whose values one search returns. */
-  fieldsMax: 8,
-  /** Characters in the name of a field whose values a search returns. */
-  fieldLengthMax: 1024,
 } as const;
 
 /** A node of the syntax tree. An `and` without operands matches every record. */

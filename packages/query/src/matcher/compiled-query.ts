@@ -2,7 +2,6 @@
  * The interface that filters stored frames by a query. It is implemented in Rust, and loaded by load-matcher.ts.
  */
 import type { DetectedTimes, PackedGroup, RequiredTokens, TimeWindow } from '@mendlog/core';
-import type { Query } from '../filters/query.js';
 import type { QueryRow } from '../pipes/pipe.js';
 import type { Plan } from '../pipes/plan.js';
 import type { Collected, SearchGoal } from '../search/collector.js';
@@ -12,11 +11,9 @@ import type { Matches } from './matches.js';
 
 export interface Matcher {
   /**
-   * Compiles a filter. `fields` are the dotted paths whose values each match reports. Throws BAD_REQUEST for an invalid
-   * or oversized regular expression, or for too many fields. The result holds nothing that needs closing.
+   * Compiles a query. Throws BAD_REQUEST for an invalid or oversized regular expression. The result holds nothing that
+   * needs closing.
    */
-  compile(query: Query, fields?: readonly string[]): CompiledQuery;
-  /** Like compile(), but for the plan of a `query` call, which has pipes and detects fields and times. */
   compilePlan(plan: Plan): CompiledPlan;
   /**
    * Computes the tokens and time bounds of valid frames, by which a search can skip their block. With `wantsColumns`,
@@ -70,8 +67,8 @@ export interface TimeTally {
 }
 
 export interface CompiledQuery {
-  /** The zone of timestamps that state none. Set only if the query detects times in log lines. */
-  readonly zone?: TimeZone | undefined;
+  /** The zone of timestamps that state none. */
+  readonly zone: TimeZone;
   /** Identifies the partition's log format, if the result depends on it. If this is set, scan() cannot be used. */
   readonly formatId?: string;
   /**

@@ -62,36 +62,18 @@ function spanAt(result: Buffer, at: number): TimeWindow | undefined {
   return fromMs <= toMs ? { fromMs, toMs } : undefined;
 }
 
-export function unpack(result: Buffer, fieldCount: number): Matches {
+export function unpack(result: Buffer): Matches {
   const { buffer, byteOffset } = result;
   const count = result.readUInt32LE(4);
   const positionsAt = HEAD_BYTES + 12 * count;
-  const spans = new Uint32Array(buffer, byteOffset + positionsAt + 4 * count, 2 * count * fieldCount);
-  const texts = result.subarray(positionsAt + 4 * count + spans.byteLength);
+  const partial = result.subarray(positionsAt + 4 * count);
   return {
     timesMs: new Float64Array(buffer, byteOffset + HEAD_BYTES, count),
     nanos: new Uint32Array(buffer, byteOffset + HEAD_BYTES + 8 * count, count),
     positions: new Uint32Array(buffer, byteOffset + positionsAt, count),
-    values: valuesOf(spans, texts, fieldCount),
-    ...(fieldCount === 0 && texts.length > 0 && { partial: texts }),
+    ...(partial.length > 0 && { partial }),
     span: spanAt(result, 8),
   };
-}
-
-function valuesOf(spans: Uint32Array, texts: Buffer, fieldCount: number): Matches['values'] {
-  const values = Array.from({ length: fieldCount }, (): (string | undefined)[] => []);
-  const decoded = new Map<number, string>();
-  for (let i = 0; 2 * i < spans.length; i++) {
-    const start = spans[2 * i] as number;
-    const end = spans[2 * i + 1] as number;
-    let text = start === end ? undefined : decoded.get(start);
-    if (text === undefined && start < end) {
-      text = texts.toString('utf8', start, end);
-      decoded.set(start, text);
-    }
-    values[i % fieldCount]?.push(text);
-  }
-  return values;
 }
 
 export function unpackFrames(result: Uint8Array): ColumnMatches['rebuilt'] | undefined {
@@ -109,25 +91,11 @@ export function unpackScan(result: Uint8Array, goal: SearchGoal): ColumnMatches 
     for (let left = 2 * (outcomes[at++] as number); left > 0; left--) extents.push(outcomes[at++] as number);
     wanted.push(extents);
   }
-  return { wanted, rebuilt: framesOf(next), collected: collectedOf(goal, next(), numbersOf(next())) };
+  return { wanted, rebuilt: framesOf(next), collected: collectedOf(goal, next()) };
 }
 
-function collectedOf(goal: SearchGoal, section: Uint8Array, counts: Uint32Array): Collected {
-  if (goal.kind === 'hits') return { kind: 'hits', hits: [] };
-  if (goal.kind === 'aggregate')
-    return { kind: 'aggregate', partial: section.length > 0 ? section : undefined };
-  const {
-    timesMs,
-    values: [values],
-    span: times = NO_TIME,
-  } = unpack(checked(section), goal.by === undefined ? 0 : 1);
-  const groups = Array.from(counts, (count, i) => ({
-    timeMs: goal.everyMs && timesMs[i],
-    value: values?.[i],
-    count,
-    weight: count,
-  }));
-  return { kind: 'count', groups, times, total: counts.reduce((a, b) => a + b, 0), undercountMax: 0 };
+function collectedOf({ kind }: SearchGoal, section: Uint8Array): Collected {
+  return kind === 'hits' ? { kind, hits: [] } : { kind, partial: section.length > 0 ? section : undefined };
 }
 
 /** Returns a function that takes the next section, or undefined for a corrupt block. */

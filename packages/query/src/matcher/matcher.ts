@@ -7,8 +7,7 @@ import type { CompiledFormat } from '../log-format/compile-format.js';
 import type { QueryRow } from '../pipes/pipe.js';
 import type { Plan } from '../pipes/plan.js';
 import type { Reading } from '../search/reading.js';
-import type { TimeZone } from '../search/time-zone.js';
-import type { CompiledPlan, CompiledQuery, Matcher, MatchOptions } from './compiled-query.js';
+import type { CompiledPlan, Matcher, MatchOptions } from './compiled-query.js';
 import {
   checked,
   parseLines,
@@ -19,7 +18,7 @@ import {
   unpackSummary,
 } from './matcher-results.js';
 import { builtInFieldsOf, encodePlan } from './plan-program.js';
-import { encodeParts, encodeProgram } from './query-program.js';
+import { encodeParts } from './query-program.js';
 
 export type Search = Pick<
   typeof glue,
@@ -36,7 +35,6 @@ export function matcherOf(load: () => Search): Matcher {
     return loaded;
   };
   return {
-    compile: (query, fields = []) => compiledQuery(module(), encodeProgram(query, fields), fields.length)(),
     compilePlan: (plan) => compiledPlan(module(), plan),
     summarize: ({ bytes, ends }, { wantsColumns = false } = {}) =>
       unpackSummary(checked(module().summarize(bytes, ends, wantsColumns)), ends.length),
@@ -45,28 +43,21 @@ export function matcherOf(load: () => Search): Matcher {
   };
 }
 
-function compiledQuery(
-  module: Search,
-  program: Uint8Array,
-  fieldCount = 0,
-): (name?: string, zone?: TimeZone) => CompiledQuery {
+function compiledQuery(module: Search, program: Uint8Array): CompiledPlan['on'] {
   // This compiles the regular expressions, which may fail.
   const required = unpackRequired(checked(module.requiredTokens(program)));
-  return (name = '', zone = undefined) => ({
+  return (name, zone) => ({
     zone,
     requiredTokens: () => required,
     match({ bytes, ends }: PackedGroup, { window, wantsSpan = false }: MatchOptions = {}) {
       const { fromMs = -Infinity, toMs = Infinity } = window ?? {};
-      const times = new Float64Array([fromMs, toMs].concat(zone?.changes ?? []));
-      return unpack(checked(module.search(program, name, bytes, ends, times, wantsSpan)), fieldCount);
+      const times = new Float64Array([fromMs, toMs].concat(zone.changes));
+      return unpack(checked(module.search(program, name, bytes, ends, times, wantsSpan)));
     },
     scan(blocks, goal) {
       const { fromMs, toMs } = goal.window;
-      const [limit, everyMs = 0] = [
-        goal.kind === 'hits' ? goal.limit : 0,
-        goal.kind === 'count' ? goal.everyMs : 0,
-      ];
-      const numbers = new Float64Array([fromMs, toMs, limit, everyMs].concat(zone?.changes ?? []));
+      const limit = goal.kind === 'hits' ? goal.limit : 0;
+      const numbers = new Float64Array([fromMs, toMs, limit].concat(zone.changes));
       return unpackScan(module.scanColumns(program, name, blocks, numbers), goal);
     },
   });

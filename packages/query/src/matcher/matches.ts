@@ -8,8 +8,6 @@ export interface Matches {
   readonly timesMs: Float64Array;
   /** The nanoseconds within that millisecond. */
   readonly nanos: Uint32Array;
-  /** `values[field][match]`: the field's JSON text as stored, or undefined if the record lacks the field. */
-  readonly values: readonly (readonly (string | undefined)[])[];
   /** The encoded partial result, which an aggregate reports instead of its matches. Absent if nothing matched. */
   readonly partial?: Uint8Array | undefined;
   /**

@@ -40,7 +40,7 @@ export function encodePlan(plan: Plan, { wantsRows }: { readonly wantsRows: bool
     0,
   );
   const pipes = list(plan.pipes, (pipe) => pipeParts(pipe, plan.bucketZone));
-  return encodeParts([1, ...partsOf(plan.filter), Number(wantsRows), builtIn, ...pipes]);
+  return encodeParts([...partsOf(plan.filter), Number(wantsRows), builtIn, ...pipes]);
 }
 
 function list<Item>(items: readonly Item[], encode: (item: Item) => Part | Part[] = String): Part[] {

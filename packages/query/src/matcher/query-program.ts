@@ -1,23 +1,11 @@
 /**
  * Encodes a query for the Rust matcher. crates/search/src/program.rs describes the format.
  */
-import { MendlogError } from '@mendlog/core';
-import { QUERY_LIMITS, type Query } from '../filters/query.js';
+import type { Query } from '../filters/query.js';
 
 const KINDS = { and: 0, or: 1, not: 2, exists: 3, text: 4, regex: 5, compare: 6, range: 7 } as const;
 const ORDERINGS = { '<': 1, '<=': 3, '=': 2, '>=': 6, '>': 4 } as const;
 const QUOTED = 8;
-
-/** Encodes a filter, and the fields whose values its matches report. Throws BAD_REQUEST if `fields` exceeds a limit. */
-export function encodeProgram(query: Query, fields: readonly string[]): Uint8Array {
-  const { fieldsMax, fieldLengthMax } = QUERY_LIMITS;
-  if (fields.length > fieldsMax || fields.some(({ length }) => length === 0 || length > fieldLengthMax))
-    throw new MendlogError(
-      'BAD_REQUEST',
-      `a search can group by at most ${fieldsMax} fields, with names of 1 to ${fieldLengthMax} characters`,
-    );
-  return encodeParts([0, fields.length, ...fields, ...partsOf(query)]);
-}
 
 export type Part = number | string;
 

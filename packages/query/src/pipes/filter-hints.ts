@@ -6,8 +6,15 @@
 import { rangeOfWord } from '../filters/parse-range.js';
 import type { Query, TextTerm } from '../filters/query.js';
 import { quote, quotedName } from '../filters/query-reader.js';
-import { LEVEL, QUANTITY } from '../filters/query-warnings.js';
 import { BUILT_IN_FIELDS } from './pipe.js';
+
+const LEVEL =
+  /^(trace|debug|info(rmation)?|notice|warn(ing)?|err(or)?|severe|crit(ical)?|alert|emerg(ency)?|fatal|panic)$/i;
+/**
+ * Matches a number with a unit, such as `500ms`. No unit may match two alternatives, or a long value would take
+ * exponential time.
+ */
+const QUANTITY = /^-?(\d+(\.\d+)? ?([nuµμm]?s|sec|min|[hdw%]|[kmgt]i?b?|b))+$/i;
 
 /** A warning about a likely mistake in a query. Without `where` or `unless`, it is always given. */
 export interface FilterHint {

@@ -1,6 +1,6 @@
 /** Parses a filter and the pipes after it. The pipes have the syntax of VictoriaLogs' LogsQL. */
 
-import { QUERY_LIMITS, queryError } from '../filters/query.js';
+import { QUERY_LIMITS, type Query, queryError } from '../filters/query.js';
 import { parseExtract, parseRegexp, parseUnpack } from './parse-extract.js';
 import { parseMath } from './parse-math.js';
 import { FUNCTIONS, parseFieldNames, parsePatterns, parseStats, parseTop, parseUniq } from './parse-stats.js';
@@ -54,6 +54,13 @@ const ALIASES = [
 /** Parses a query into its filter and its pipes. Throws like parseQuery(). */
 export function parsePipeline(text: string): Pipeline {
   return parse(text).pipeline;
+}
+
+/** Parses a query that may have no pipes, because it selects whole records. Throws like parseQuery(). */
+export function parseFilter(text: string): Query {
+  const { pipeline, ends } = parse(text);
+  if (pipeline.pipes.length > 0) throw queryError(ends[0] ?? 0, 'expected a filter without pipes');
+  return pipeline.filter;
 }
 
 /** Splits a query into the text of its filter, followed by that of each pipe. Throws like parseQuery(). */

@@ -17,11 +17,6 @@ const FILTER_PART = new RegExp(
   'sy',
 );
 
-/** Turns the filter of a `search`, in which `|` is text, into that of a `query`. */
-export function escapePipes(filter: string): string {
-  return filter.replace(new RegExp(FILTER_PART, 'gs'), (part) => (part === '|' ? '\\|' : part));
-}
-
 export class PipeReader extends QueryReader {
   isAtPipeEnd(): boolean {
     return this.peek(/\||$/y) !== null;
@@ -101,7 +96,7 @@ export class PipeReader extends QueryReader {
         throw queryError(this.next(), 'a pipe cannot be inside parentheses; for alternatives, write OR');
     }
     // Pad with spaces, so that the positions in errors refer to the whole query.
-    return parseQuery(' '.repeat(start) + this.text.slice(start, this.next()), { hasRanges: true });
+    return parseQuery(' '.repeat(start) + this.text.slice(start, this.next()));
   }
 
   /** Reads an optional `if (filter)`. Without one, returns a filter that matches every record. */

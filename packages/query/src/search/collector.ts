@@ -35,51 +35,20 @@ export interface HitsGoal {
   readonly before?: HitPosition | undefined;
 }
 
-export interface CountGoal {
-  readonly kind: 'count';
-  readonly window: TimeWindow;
-  /** The path of the field to group by. */
-  readonly by?: string | undefined;
-  readonly everyMs?: number | undefined;
-  /** If set, the smallest groups are dropped when there are too many, instead of failing the count. */
-  readonly dropsRare?: boolean | undefined;
-}
-
 export interface AggregateGoal {
   readonly kind: 'aggregate';
   readonly window: TimeWindow;
 }
 
-export type SearchGoal = HitsGoal | CountGoal | AggregateGoal;
+export type SearchGoal = HitsGoal | AggregateGoal;
 
 export interface Hit extends HitPosition {
   readonly frame: Uint8Array;
 }
 
-/** The number of matches in one time bucket, with one value of a field, or both. */
-export interface CountGroup {
-  /** The start of the time bucket. */
-  readonly timeMs?: number | undefined;
-  /** The field's JSON text; absent for records without the field. */
-  readonly value?: string | undefined;
-  readonly count: number;
-}
-
-/**
- * A group with its Misra-Gries weight: its count, less what was subtracted from all groups when rare ones were dropped.
- */
-export type WeightedGroup = CountGroup & { readonly weight: number };
-
 export type Collected =
   | { readonly kind: 'aggregate'; readonly partial: Uint8Array | undefined }
-  | { readonly kind: 'hits'; readonly hits: readonly Hit[] }
-  | {
-      readonly kind: 'count';
-      readonly groups: readonly WeightedGroup[];
-      readonly times: TimeWindow;
-      readonly total: number;
-      readonly undercountMax: number;
-    };
+  | { readonly kind: 'hits'; readonly hits: readonly Hit[] };
 
 export interface Collector {
   /** What the search still needs. It narrows as a page fills. */

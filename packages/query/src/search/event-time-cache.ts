@@ -15,13 +15,13 @@ export class EventTimeCache {
 
   /**
    * Returns the cached event times of the range with this digest. Times that are parsed from log text depend on the
-   * time zone and log format, so `zone` identifies both. It is empty if the times depend on neither.
+   * time zone and log format, so `zone` identifies both.
    */
-  get(digest: Uint8Array, zone = ''): TimeWindow | undefined {
+  get(digest: Uint8Array, zone: string): TimeWindow | undefined {
     return this.#entries.get(textOf(digest) + zone);
   }
 
-  set(digest: Uint8Array, times: TimeWindow, zone = ''): void {
+  set(digest: Uint8Array, times: TimeWindow, zone: string): void {
     // Do not cache an unbounded window: it would keep a later search from finding the real bounds.
     if (times.fromMs <= ALL_TIME.fromMs && times.toMs >= ALL_TIME.toMs) return;
     this.#entries.set(textOf(digest) + zone, times);

@@ -31,14 +31,12 @@ const ATTEMPTS_MAX = 4;
 const WHOLE_BODY = [0, 2 ** 32 - 1];
 
 /**
- * Sets the time bounds of compressed ranges and their blocks to those that this query uses: for a `query` call, the
- * detected times in the partition's zone.
+ * Sets the time bounds of compressed ranges and their blocks to the detected times in the partition's zone.
  */
 export function withTimesOf(
   { zone, formatId }: CompiledQuery,
   ranges: CompressedRange[] = [],
 ): CompressedRange[] {
-  if (zone === undefined) return ranges;
   // The stored columns and times were detected without the partition's log format, and cannot be used. If any block may
   // contain the query's tokens, return no ranges, so that the records are read as frames.
   if (formatId !== undefined)

@@ -84,7 +84,7 @@ export function* filterSegments(
   ports: FilterPorts,
   { query, goal, parts }: FilterRequest,
 ): SearchSteps<FilterResponse> {
-  const { plan, on } = compileDefinition(ports.matcher, { query, goal, detection: parts[0]?.detection });
+  const { plan, on } = compileDefinition(ports.matcher, query, parts[0]?.detection);
   const collector = collectorFor(goal, plan);
   const outcomes: SegmentOutcome[] = [];
   for (const { partition, detection, segments } of parts) {

@@ -1,5 +1,5 @@
 /**
- * Searches, counts and queries, and appends records with event times of their own. I19: a search returns every match
+ * Searches and queries, and appends records with event times of their own. I19: a search returns every match
  * that was acknowledged before it began, once and in order, and nothing that had been replaced by then.
  */
 
@@ -51,14 +51,13 @@ export class SearchWorkload implements Workload {
     const operations = {
       append: () => this.#append(),
       search: () => this.#search(),
-      count: () => this.#count(),
       query: () => this.#query(),
     };
-    await operations[random.weighted({ append: 2, search: 2, count: 1, query: 1 })]();
+    await operations[random.weighted({ append: 2, search: 2, query: 2 })]();
   }
 
   async read(): Promise<boolean> {
-    return (await this.#search()) && (await this.#count()) && (await this.#query());
+    return (await this.#search()) && (await this.#query());
   }
 
   close(): Promise<void> {
@@ -116,23 +115,6 @@ export class SearchWorkload implements Workload {
     const missed = this.#owed(search).find((record) => !found.has(record));
     if (missed !== undefined)
       this.#violated(search, `misses ${formatVersion(missed.version)}`, missed.partition);
-    return true;
-  }
-
-  async #count(): Promise<boolean> {
-    const { cluster, recorder, monitors } = this.#context;
-    const search = this.#begin();
-    const { outcome, result } = await recorder.attempt('scan', () =>
-      this.#client.count(search.patterns, search.query, { ...search.window, everyMs: 1000 }),
-    );
-    cluster.world.count(`count ${outcome}`);
-    if (result === undefined) return false;
-    const least = this.#owed(search).length;
-    const most = this.#partitions
-      .flatMap((partition) => monitors.ledger.all(partition))
-      .filter((record) => search.matches(record) && !wasReplaced(record, search)).length;
-    if (result.total < least || result.total > most)
-      this.#violated(search, `counts ${result.total} records, not ${least} to ${most}`, '');
     return true;
   }
 

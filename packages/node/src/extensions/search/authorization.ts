@@ -2,11 +2,10 @@
 
 import { MendlogError, toMendlogError } from '@mendlog/core';
 import { patternsWithin } from '@mendlog/core/cluster';
-import { formatSearchCursor, parseSearchCursor } from '@mendlog/query';
 import { fullName } from '../../api/calls/authorization/tenant-names.js';
 import type { TokenHandlers } from '../../protocol/handler-types.js';
 import { expectPartition, type Identity } from '../../protocol/identity.js';
-import { patternsIn, type search } from './procedures.js';
+import { patternsIn, type Searched, type search } from './procedures.js';
 
 type SearchHandlers = TokenHandlers<typeof search>;
 
@@ -37,45 +36,21 @@ export function authorizedSearch(identity: Identity, handlers: SearchHandlers): 
     });
   };
   const renamingErrors = <Result>(result: Result) => Promise.resolve(result).catch(rethrow);
-
-  return {
-    async rows(input, caller) {
-      // Pipes can filter and group by `_partition`, so the node has to omit the prefix itself.
-      const result = await renamingErrors(
-        handlers.rows(
-          { ...input, partition: readable(input.partition), prefix: withPrefix(input.prefix ?? '') },
-          caller,
-        ),
-      );
-      expectServed?.();
-      return result;
-    },
-    async records(input, caller) {
-      const cursor = renamed(input.cursor, withPrefix);
-      const page = await renamingErrors(
-        handlers.records({ ...input, partition: readable(input.partition), cursor }, caller),
-      );
-      // The token may have expired or been revoked during a long search.
-      expectServed?.();
-      return {
-        ...page,
-        partitions: page.partitions.map(withoutPrefix),
-        records: page.records.map((hit) => ({ ...hit, partitionId: withoutPrefix(hit.partitionId) })),
-        next: renamed(page.next, withoutPrefix),
-      };
-    },
-    async count(input, caller) {
-      const counts = await renamingErrors(
-        handlers.count({ ...input, partition: readable(input.partition) }, caller),
-      );
-      expectServed?.();
-      return { ...counts, partitions: counts.partitions.map(withoutPrefix) };
-    },
+  const asToken = async <Input extends Searched, Result>(
+    input: Input,
+    run: (input: Input) => Result | Promise<Result>,
+  ): Promise<Result> => {
+    // A query can filter and group by `_partition`, so the node has to omit the prefix itself.
+    const omitted = withPrefix(input.prefix ?? '');
+    const result = await renamingErrors(
+      run({ ...input, partition: readable(input.partition), ...(omitted && { prefix: omitted }) }),
+    );
+    // The token may have expired or been revoked during a long search.
+    expectServed?.();
+    return result;
   };
-}
-
-function renamed(cursor: string | undefined, rename: (partition: string) => string): string | undefined {
-  if (cursor === undefined) return undefined;
-  const position = parseSearchCursor(cursor);
-  return formatSearchCursor({ ...position, partition: rename(position.partition) });
+  return {
+    rows: (input, caller) => asToken(input, (own) => handlers.rows(own, caller)),
+    records: (input, caller) => asToken(input, (own) => handlers.records(own, caller)),
+  };
 }

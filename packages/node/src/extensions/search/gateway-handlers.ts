@@ -1,6 +1,6 @@
 /** Handlers for search calls on a gateway, which forwards each to a node. */
 
-import { onAnyNode, SEARCH_TIMEOUT_MS, syntaxOf } from '@mendlog/query';
+import { onAnyNode, SEARCH_TIMEOUT_MS } from '@mendlog/query';
 import type { CallOptions } from '@mendlog/transport/calls';
 import type { Nodes } from '../../api/calls/cluster-nodes.js';
 import type { CallsOf, LocalHandlers } from '../../protocol/handler-types.js';
@@ -25,12 +25,8 @@ export function searchOnGateway(nodes: Nodes<SearchCalls>): LocalHandlers<typeof
     );
   };
   return {
-    rows: (input, caller) =>
-      forward(input, caller, (calls, options) =>
-        calls.rows.query({ ...input, ...syntaxOf(input.q) }, options),
-      ),
+    rows: (input, caller) => forward(input, caller, (calls, options) => calls.rows.query(input, options)),
     records: (input, caller) =>
       forward(input, caller, (calls, options) => calls.records.query(input, options)),
-    count: (input, caller) => forward(input, caller, (calls, options) => calls.count.query(input, options)),
   };
 }

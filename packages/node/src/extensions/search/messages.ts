@@ -1,5 +1,6 @@
 /** The inputs of the search RPCs between nodes. */
 import { allRows, LIMITS, ROW_BYTES } from '@mendlog/core';
+import { SEARCH_RULES } from '@mendlog/query';
 import { z } from 'zod';
 import {
   Bytes,
@@ -22,16 +23,14 @@ const Position = z.object({
 
 const FilterPart = z.object({
   partition: PartitionId,
-  detection: z
-    .object({
-      name: z.string(),
-      partitionZone: TimeZoneName.optional(),
-      logFormat: partitionSettings.logFormat,
-      timeZone: TimeZoneName.optional(),
-      limit: z.uint32().optional(),
-      nowMs: z.int().min(0).max(1e14).optional(),
-    })
-    .optional(),
+  detection: z.object({
+    name: z.string(),
+    partitionZone: TimeZoneName.optional(),
+    logFormat: partitionSettings.logFormat,
+    timeZone: TimeZoneName.optional(),
+    limit: z.uint32().optional(),
+    nowMs: z.int().min(0).max(1e14).optional(),
+  }),
   segments: z
     .array(
       z.object({
@@ -46,9 +45,9 @@ const FilterPart = z.object({
     .readonly(),
 });
 
-export const FilterPartsInput = z.object({
+const OwnRulesInput = z.object({
   query: z.string(),
-  rules: z.int().optional(),
+  rules: z.literal(SEARCH_RULES),
   goal: z.discriminatedUnion('kind', [
     z.object({ kind: z.literal('aggregate'), window }),
     z.object({
@@ -58,13 +57,12 @@ export const FilterPartsInput = z.object({
       after: Position.optional(),
       before: Position.optional(),
     }),
-    z.object({
-      kind: z.literal('count'),
-      window,
-      by: z.string().optional(),
-      dropsRare: z.boolean().optional(),
-      everyMs: z.int().min(1).optional(),
-    }),
   ]),
   parts: z.array(FilterPart).min(1).max(LIMITS.searchBatchSegmentsMax).readonly(),
 });
+
+/** A request by other rules may have another form. It is not malformed, and its sender filters the records itself. */
+export const FilterPartsInput = z.union([
+  OwnRulesInput,
+  z.object({ rules: z.int().refine((rules) => rules !== SEARCH_RULES) }),
+]);

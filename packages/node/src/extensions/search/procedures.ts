@@ -1,8 +1,7 @@
 /** JSON search calls. They have no time limit: a caller cancels one by aborting it. */
 
-import { type ErrorCode, LIMITS, UNITS_MS } from '@mendlog/core';
+import { type ErrorCode, LIMITS } from '@mendlog/core';
 import { isPartitionPattern } from '@mendlog/core/cluster';
-import { SYNTAX_VERSION } from '@mendlog/query';
 import { z } from 'zod';
 import { query } from '../../api/calls/json-call.js';
 import { Time } from '../../api/calls/time-input.js';
@@ -30,16 +29,6 @@ const Partitions = z
   })
   .meta({ examples: ['partition-*'] });
 
-const INTERVAL_WANTED = 'expected an interval such as 30s, 5m, 1h or 1d, or a number of milliseconds';
-
-const Interval = z.preprocess(
-  (given: number | string) => {
-    const [, number, unit = 'ms'] = /^([0-9]{1,15})(ms|s|m|h|d)?$/.exec(String(given)) ?? [];
-    return number === undefined ? given : Number(number) * (UNITS_MS[unit] ?? 1);
-  },
-  z.int(INTERVAL_WANTED).min(1, INTERVAL_WANTED),
-);
-
 const searched = {
   /** Names and `prefix*` patterns. A string may list several, separated by commas. */
   partition: Partitions,
@@ -52,7 +41,13 @@ const searched = {
   fromTime: Time,
   toTime: Time,
   consistency: AnyLevel.optional(),
+  /**
+   * A prefix of the partition names that is omitted from `_partition` in the query and from the names in its result.
+   * The prefix of the caller's token is prepended to it.
+   */
+  prefix: z.string().max(200).optional(),
 };
+export type Searched = z.output<z.ZodObject<typeof searched>>;
 
 /** The partitions that were searched: those that match and exist. */
 const partitions = z.array(PartitionId);
@@ -86,28 +81,6 @@ const PageOutput = z.object({
 });
 export type SearchPage = z.output<typeof PageOutput>;
 
-const CountsOutput = z.object({
-  partitions,
-  warnings,
-  total: z.int(),
-  /** Set if there were too many groups to keep: each count may be too low by this much. */
-  undercountMax: z.int().optional(),
-  /** The event times of the earliest and the latest match, if there is any. */
-  firstTimeMs: z.int().optional(),
-  lastTimeMs: z.int().optional(),
-  /** The counts per group, sorted by time and then by descending count. Empty without `by` and `every`. */
-  groups: z.array(
-    z.object({
-      /** The start of the interval. */
-      timeMs: z.int().optional(),
-      /** The field's JSON text, as stored. Absent for the records that lack the field. */
-      value: z.string().optional(),
-      count: z.int(),
-    }),
-  ),
-});
-export type SearchCounts = z.output<typeof CountsOutput>;
-
 export const QueryInput = z.strictObject({
   ...searched,
   /** The maximum number of rows in a page or an aggregate. A page has 100 rows by default, and at most 1,000. */
@@ -121,13 +94,8 @@ export const QueryInput = z.strictObject({
   cursor: z.string().max(500).optional(),
   /** The zone in which time buckets start. Defaults to UTC. */
   timeZone: TimeZoneName.optional(),
-  /**
-   * A prefix of the partition names that is omitted from `_partition` in the query and from the names in its result.
-   * The prefix of the caller's token is prepended to it.
-   */
-  prefix: z.string().max(200).optional(),
-  /** Makes a node refuse the query unless it knows this version of the language. Clients and gateways set it. */
-  syntaxVersion: z.literal(SYNTAX_VERSION).optional(),
+  /** Sent by the previous release, and ignored. */
+  syntaxVersion: z.literal('2').optional(),
 });
 
 export const QueryOutput = z.object({
@@ -164,7 +132,7 @@ export const search = {
 
   records: query({
     at: 'GET /api/search',
-    summary: 'Find the records that match a query, latest first',
+    summary: 'Find the stored records that match a filter, latest first',
     ...policy,
     input: z.strictObject({
       ...searched,
@@ -172,22 +140,6 @@ export const search = {
       cursor: z.string().max(500).optional(),
     }),
     output: PageOutput,
-    errors,
-  }),
-
-  count: query({
-    at: 'GET /api/search/count',
-    summary: 'Count the records that match a query, by field and by time',
-    ...policy,
-    input: z.strictObject({
-      ...searched,
-      /** The path of a field, such as `req.method`. */
-      by: z.string().min(1).max(1000).optional(),
-      every: Interval.optional(),
-      /** Returns only the largest groups, out of any number. */
-      limit: PageLimit.optional(),
-    }),
-    output: CountsOutput,
     errors,
   }),
 };

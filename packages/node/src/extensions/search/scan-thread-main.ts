@@ -1,7 +1,7 @@
 /** The entry point of the thread that scans column blocks. */
 import { parentPort } from 'node:worker_threads';
 import { LIMITS, lruCache } from '@mendlog/core';
-import { ALL_RECORDS, prepareSearch, scanColumns } from '@mendlog/query';
+import { planQuery, prepareSearch, scanColumns } from '@mendlog/query';
 import { loadMatcher } from '@mendlog/query/matcher';
 import { ThreadCalls } from '@mendlog/transport/threads';
 import type { ScanJob, ScanResult } from './scan-helper.js';
@@ -10,12 +10,12 @@ const matcher = loadMatcher();
 const prepared = lruCache<string, ReturnType<typeof prepareSearch>>(LIMITS.searchesMax);
 
 function start(): void {
-  matcher.compile(ALL_RECORDS);
+  matcher.compilePlan(planQuery('*'));
 }
 
 function scan({ definition, blocks }: ScanJob): ScanResult {
   const { partition, query, detection, goal } = definition;
-  const key = JSON.stringify([partition, query, detection, goal.kind === 'count' && goal.by]);
+  const key = JSON.stringify([partition, query, detection]);
   const searchFor = prepared.get(key) ?? prepareSearch(matcher, definition);
   prepared.set(key, searchFor);
   const search = searchFor(goal);

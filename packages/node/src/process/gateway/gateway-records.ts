@@ -80,6 +80,8 @@ export function gatewayRecords(runtime: Runtime, nodes: Nodes, placement: Placem
     tail({ partition }) {
       throw notReplica('a gateway', partition, placement.replicaSet(partition));
     },
+    readingOptions: (partitionId) =>
+      nodes.forward(partitionId, (calls) => calls.partitions.get.query({ partitionId })),
     tailNodes: (partition) => tailNodesOf({ runtime, peers: nodes.peers, placement }, undefined, partition),
     tailEnd: async ({ partition }) => {
       throw notReplica('a gateway', partition, placement.replicaSet(partition));

@@ -101,6 +101,23 @@ test('a subscriber with a query receives only the matches, with their event time
   expect(invalid.errors).toEqual(['BAD_REQUEST']);
 });
 
+test("a subscriber's filter means what it does in a query, in the partition's format", async () => {
+  await using cluster = await BareCluster.start(1);
+  const url = cluster.urlOf('n1');
+  const lines = cluster.client('n1').partition('lines');
+  await cluster.client('n1').ensurePartition('lines', { logFormat: { textFields: 'on' } });
+  await using tail = subscribe(url, { query: 'level:>=warn OR tenant:=acme' });
+  await tail.begun();
+  await lines.appendAll([{ level: 'error' }, { level: 'info' }, { message: 'tenant=acme' }, { level: 60 }]);
+  await tail.until('{"level":60}');
+  expect(tail.events.flatMap(({ data }) => data.records).map(({ id }) => id)).toEqual([1, 3, 4]);
+  for (const query of ['_time:5m', '* | limit 1']) {
+    await using refused = subscribe(url, { query });
+    await refused.begun();
+    expect(refused.errors).toEqual(['BAD_REQUEST']);
+  }
+});
+
 test('a process serves a bounded number of subscriptions, and frees those that end', async () => {
   await using cluster = await BareCluster.start(1);
   const errorsOf = async (count: number) => {

@@ -1,8 +1,10 @@
 // Conditional writes on real nodes, through the typed client. takeovers.test.ts covers failures.
+
 import { bytesCodec, type Client, createClient, type MendlogError } from '@mendlog/client';
 import { BALLOTS_PARTITION } from '@mendlog/core/logs';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { all } from '@mendlog/test-support/collect';
+import { countOf } from '@mendlog/test-support/count';
 import { CLOSED, gatewayOf, ownerOf } from '@mendlog/test-support/token-requests';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 
@@ -244,7 +246,7 @@ test('serial partitions: their names work in lists and queries, and the register
   await client.partition('named@serial').appendAll([{ n: 1 }, { n: 2 }]);
   const listed = async (prefix: string) => (await all(client.partitions({ prefix }))).map(({ name }) => name);
   expect([await listed('named@'), await listed('__')]).toEqual([['named@serial'], []]);
-  expect(await client.count(['named@serial', 'nam*'], '*')).toMatchObject({ total: 2 });
+  expect(await countOf(client, ['named@serial', 'nam*'], '*')).toBe(2);
   for (const name of ['@serial', 'a@b', 'a@serial@serial', `${'a'.repeat(194)}@serial`])
     expect(() => client.partition(name)).toThrow('partition name');
 });

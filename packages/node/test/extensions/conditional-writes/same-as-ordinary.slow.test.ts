@@ -1,9 +1,11 @@
 // Each scenario runs on an ordinary and on a serial partition of one cluster, and must have the same results on both.
+
 import type { Client, Partition } from '@mendlog/client';
 import { MemoryStore } from '@mendlog/core';
 import { createNode } from '@mendlog/node';
 import { BareCluster, type Create } from '@mendlog/test-support/bare-cluster';
 import { all, allValues } from '@mendlog/test-support/collect';
+import { countOf } from '@mendlog/test-support/count';
 import { describe, expect, test, vi } from 'vitest';
 import { memoryStoreOptions } from '../../support/memory-store-options.js';
 
@@ -85,7 +87,7 @@ async function reads({ client, partition, pattern, relative }: Subject): Promise
     await all(partition.entries()),
     [await partition.get('kept'), await partition.get('gone'), await partition.read(3)],
     (await client.query(partition.name, '* | stats by (level) count() as n | sort by (level)')).rows,
-    (await client.count(pattern, 'error')).total,
+    await countOf(client, pattern, 'error'),
     (await all(client.partitions({ prefix: pattern.slice(0, -1) })))
       .map(({ name }) => name)
       .sort((a, b) => a.length - b.length),
@@ -192,7 +194,7 @@ test('serial partitions: a replica that missed writes, or lost its disk, heals a
     await cluster.allSeen();
     await expect.poll(() => client.cluster.verify({ deep: true }), SOON).toMatchObject({ isEqual: true });
     await partition.append('last', ALL);
-    return [await recordsOf(partition), (await client.count(pattern, '', ALL)).total];
+    return [await recordsOf(partition), await countOf(client, pattern, '', ALL)];
   });
 });
 

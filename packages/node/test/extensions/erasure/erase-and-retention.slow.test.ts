@@ -1,8 +1,10 @@
 // Erasing records under retention limits on size and count: no other record is removed, and the records that mark an
 // erasure ("erasers") stay bounded.
+
 import type { Client } from '@mendlog/client';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { all } from '@mendlog/test-support/collect';
+import { countOf } from '@mendlog/test-support/count';
 import { expect, test } from 'vitest';
 
 const EAGER = { retention: { intervalMs: 50 } };
@@ -17,7 +19,7 @@ async function write(client: Client, name: string, count: number): Promise<void>
   }
 }
 
-const visible = async (client: Client, name: string) => (await client.count(name, '')).total;
+const visible = async (client: Client, name: string) => await countOf(client, name, '');
 const stored = async (client: Client, name: string) => (await client.partition(name).details())?.records ?? 0;
 
 /** Resolves when retention has made a whole pass since the call, on a single node. */

@@ -1,4 +1,5 @@
 // Erasing and wiping on real nodes. The simulations `erasure` and `wipes` cover faults and crashes.
+
 import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createClient, type Partition } from '@mendlog/client';
@@ -9,6 +10,7 @@ import { refusedWrite } from '@mendlog/core/quorum';
 import { findBlocks } from '@mendlog/storage/engine';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { all, allValues } from '@mendlog/test-support/collect';
+import { countOf } from '@mendlog/test-support/count';
 import { CLOSED, gatewayOf, ownerOf } from '@mendlog/test-support/token-requests';
 import { expect, test, vi } from 'vitest';
 import { OwnedBallot } from '../../../src/extensions/conditional-writes/owned-ballot.js';
@@ -71,9 +73,7 @@ test.each([
     const ALL = { consistency: 'ALL' } as const;
     expect((await client.query('app', '* | stats count() as n', ALL)).rows).toEqual([{ n: 3970 }]);
     expect((await client.query('app', '-request -after', ALL)).rows).toEqual([]);
-    expect([(await client.count('app', '', ALL)).total, (await all(app.scan(ALL))).length]).toEqual([
-      3970, 3970,
-    ]);
+    expect([await countOf(client, 'app', '', ALL), (await all(app.scan(ALL))).length]).toEqual([3970, 3970]);
   },
   90_000,
 );

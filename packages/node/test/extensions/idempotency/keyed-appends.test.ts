@@ -171,7 +171,7 @@ test('idempotency keys: each token has its own, also through a gateway, and cann
       code: 'FORBIDDEN',
     });
   }
-  expect(await owner.count('*', '')).toMatchObject({ total: 3, partitions: ['audit'] });
+  expect(await owner.query('*', '')).toMatchObject({ rows: { length: 3 }, partitions: ['audit'] });
 });
 
 test('idempotency keys: a drop frees them, also once the catalog has forgotten it', async () => {

@@ -110,8 +110,6 @@ test('query: blocks are skipped by their detected times, in whichever zone the p
     const before = await bytesFiltered();
     expect((await client.query('app', '* | sum(n) n', at)).rows).toEqual([{ n: (100 + hours) * 60 }]);
     expect((await bytesFiltered()) - before).toBeLessThan(300_000);
-    // Search keeps its own rule.
-    expect(await client.count('app', '*', { toTimeMs: 1000 })).toMatchObject({ total: 12_000 });
   }
 });
 

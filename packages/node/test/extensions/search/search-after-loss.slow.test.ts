@@ -52,7 +52,7 @@ test.each([
       const [{ id = '' } = {}] = (await client.cluster.losses()).losses;
       // Each node coordinates, whether or not it is a replica.
       for (const node of cluster.ids)
-        for (const path of ['query?q=request', 'search?q=request', 'search/count?q=request'])
+        for (const path of ['query?q=request', 'search?q=request'])
           for (const level of ['ONE', 'QUORUM', 'ALL']) {
             const response = await fetch(
               `${cluster.urlOf(node)}/api/${path}&partition=*&consistency=${level}`,

@@ -1,7 +1,9 @@
 // Searches return the same results from records in memory and from compressed blocks.
+
 import type { Client, SearchOptions } from '@mendlog/client';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { all } from '@mendlog/test-support/collect';
+import { countOf } from '@mendlog/test-support/count';
 import { lineFrame } from '@mendlog/test-support/log-lines';
 import { counters, frame, groupOf } from '@mendlog/test-support/records';
 import { expect, test } from 'vitest';
@@ -17,18 +19,17 @@ async function hitsOf(client: Client, options: SearchOptions<{ step: number }>) 
 
 async function expectAnswers(client: Client) {
   const totals = ['failure', '"failure: unpaid"', 'LookupError', 'log:LookupError'].map(
-    async (query) => (await client.count('*', query)).total,
+    async (query) => await countOf(client, '*', query),
   );
   expect(await Promise.all(totals)).toEqual([1, 1, 2, 1]);
   const hits = await hitsOf(client, {});
   expect(hits.map(({ value }) => value.step)).toEqual([4, 3, 2, 1, 0]);
   for (const [i, hit] of hits.entries())
     expect(await hitsOf(client, { limit: 1, after: hits[i - 1]?.cursor })).toEqual([hit]);
-  expect(await client.count('*', 'level:<warn OR *', { by: 'msg', limit: 1 })).toMatchObject({
-    total: 1990,
-    groups: [{ value: '"request completed"', count: 1970 }],
-    warnings: [expect.stringContaining('alphabetical')],
-  });
+  expect(await countOf(client, '*', '*')).toBe(1990);
+  expect((await client.query('*', '* | top 1 by (msg)')).rows).toEqual([
+    { msg: 'request completed', hits: 1970 },
+  ]);
 }
 
 test('search: finds coloured and wrapped words, and orders timestamps within a millisecond', async () => {

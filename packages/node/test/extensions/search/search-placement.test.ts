@@ -1,7 +1,9 @@
 // Search where the coordinator holds no replica, and where a node stops in the middle of a call.
+
 import { createClient } from '@mendlog/client';
 import { LIMITS, preferenceList } from '@mendlog/core';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
+import { countOf } from '@mendlog/test-support/count';
 import { soon } from '@mendlog/test-support/eventually';
 import { frame, groupOf } from '@mendlog/test-support/records';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -23,8 +25,9 @@ test('search: every node can search partitions stored on other nodes, which do t
     const input = { partition: 'spread-*', q: 'name:spread' };
     const { records } = await cluster.ask(id, ({ search }) => search.records.query(input));
     expect(records.map(({ partitionId }) => partitionId).sort()).toEqual(names.toSorted());
-    const { groups } = await cluster.ask(id, ({ search }) => search.count.query({ ...input, by: 'name' }));
-    expect(groups).toEqual(names.toSorted().map((name) => ({ value: `"${name}"`, count: 1 })));
+    const q = `${input.q} | stats by (name) count() n`;
+    const { rows } = await cluster.ask(id, ({ search }) => search.rows.query({ ...input, q }));
+    expect(rows).toEqual(names.toSorted().map((name) => ({ name, n: 1 })));
   }
   expect(await metrics()).not.toMatch(/^mendlog_search_bytes_total\{source="merged".* [1-9]/m);
 });
@@ -32,13 +35,13 @@ test('search: every node can search partitions stored on other nodes, which do t
 test('search: a pattern that matches too many partitions is refused', async () => {
   const { searchPartitionsMax } = LIMITS;
   Object.assign(LIMITS, { searchPartitionsMax: 19 });
-  const counting = cluster.withClient((client) => client.count('spread-*', ''));
+  const counting = cluster.withClient((client) => countOf(client, 'spread-*', ''));
   await expect(counting.finally(() => Object.assign(LIMITS, { searchPartitionsMax }))).rejects.toMatchObject({
     code: 'TOO_LARGE',
   });
 });
 
-test("count: completes despite exceeding the client's timeout and losing its coordinator", async () => {
+test("stats: completes despite exceeding the client's timeout and losing its coordinator", async () => {
   const { primaries: replicas } = preferenceList('long', cluster.ids, 3);
   // One record per segment, each of which takes a turn of the event loop.
   const group = groupOf(
@@ -47,7 +50,7 @@ test("count: completes despite exceeding the client's timeout and losing its coo
   );
   await Promise.all(replicas.map((id) => cluster.storeOnlyOn(id, [group])));
   await using client = createClient({ nodes: Object.values(cluster.urls), timeoutMs: 300 });
-  const counts = Promise.all(Array.from({ length: 4 }, () => client.count('long', 'slow')));
+  const counts = Promise.all(Array.from({ length: 4 }, () => countOf(client, 'long', 'slow')));
   const [coordinator = ''] = replicas;
   await soon(
     'the counts to start',
@@ -55,5 +58,5 @@ test("count: completes despite exceeding the client's timeout and losing its coo
     (text) => /^mendlog_calls\{.* 4$/m.test(text),
   );
   await cluster.stop(coordinator);
-  expect((await counts).map(({ total }) => total)).toEqual([4000, 4000, 4000, 4000]);
+  expect(await counts).toEqual([4000, 4000, 4000, 4000]);
 });

@@ -1,9 +1,11 @@
 // Search and count on three real nodes and a gateway.
+
 import { bytesCodec, type Client, createClient } from '@mendlog/client';
 import { LIMITS } from '@mendlog/core';
 import { createGateway, type Gateway } from '@mendlog/node';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { all, allValues } from '@mendlog/test-support/collect';
+import { countOf } from '@mendlog/test-support/count';
 import { soon } from '@mendlog/test-support/eventually';
 import { frame, groupOf } from '@mendlog/test-support/records';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -110,27 +112,17 @@ test('search: records with equal timestamps are paged by partition and version, 
   expect(bytes).toBeLessThan(1000 * (same[0]?.length ?? 0));
 });
 
-test('count: groups by field and interval, over REST and the client', async () => {
-  expect(await client.count('app', 'level:>=50')).toEqual({
-    partitions: ['app'],
-    total: 1200,
-    firstTimeMs: START_MS - 1000,
-    lastTimeMs: START_MS + 119_900,
-    groups: [],
-  });
-  const counts = await get(`/count?partition=app,none&q=n:<4&by=host&every=20ms`);
-  expect(counts).toMatchObject({ partitions: ['app'], total: 4 });
-  expect(counts.groups).toEqual([
-    { timeMs: START_MS, value: '"h0"', count: 1 },
-    { timeMs: START_MS, value: '"h1"', count: 1 },
-    { timeMs: START_MS + 20, value: '"h0"', count: 1 },
-    { timeMs: START_MS + 20, value: '"h2"', count: 1 },
+test('stats: groups by field and interval', async () => {
+  const rowsOf = async (query: string) => (await client.query('app,none', query)).rows;
+  expect(await countOf(client, 'app', 'level:>=50')).toBe(1200);
+  const at = (ms: number) => new Date(START_MS + ms).toISOString();
+  expect(await rowsOf('n:<4 | stats by (_time:20ms, host) count() n')).toEqual([
+    { _time: at(0), host: 'h0', n: 1 },
+    { _time: at(0), host: 'h1', n: 1 },
+    { _time: at(20), host: 'h0', n: 1 },
+    { _time: at(20), host: 'h2', n: 1 },
   ]);
-  expect((await client.count('app', '', { by: 'absent' })).groups).toStrictEqual([{ count: RECORDS }]);
-  await expect(client.count('app', '', { by: 'n' })).rejects.toMatchObject({
-    code: 'TOO_LARGE',
-    message: expect.stringContaining('more than 10000 groups'),
-  });
+  expect(await rowsOf('* | stats by (absent) count() n')).toStrictEqual([{ n: RECORDS }]);
 });
 
 test('search: values are returned as stored, and deleted, replaced and trimmed ones are not', async () => {
@@ -165,7 +157,7 @@ test.each([
   ['?q=a', /partition/],
   ['?partition=a*b', /may end in \*/],
   ['?partition=app&cursor=7', /cursor/],
-  ['/count?partition=app&every=0s', /interval/],
+  ['?partition=app&q=a|limit', /without pipes/],
 ])('search: bad input is refused with its cause (%s)', async (path, detail) => {
   expect(await get(path)).toMatchObject({ status: 400, detail: expect.stringMatching(detail) });
 });
@@ -179,8 +171,8 @@ test('search: a token searches only the partitions it may read, with names relat
     const second = await get(`?partition=w*&cursor=${first.next}`, { url, token });
     const hits = [...first.records, ...second.records];
     expect(hits.map(({ partitionId }) => partitionId).sort()).toEqual(['web', 'work']);
-    const counts = await get('/count?partition=*', { url, token });
-    expect(counts).toMatchObject({ partitions: ['web', 'work'], total: 2 });
+    const counts = await get('?partition=*&q=_partition:=web OR _partition:=work', { url, token });
+    expect(counts).toMatchObject({ partitions: ['web', 'work'], records: { length: 2 } });
     expect(JSON.stringify([first, second, counts])).not.toMatch(/t[12]\.|secret/);
     expect(await get('?partition=web-*', { url, token })).toEqual({
       status: 200,
@@ -196,7 +188,7 @@ test('search: searches beyond the limit are refused, and cancelled ones stop', a
   const admitted = LIMITS.searchesMax + LIMITS.searchesWaitingMax;
   const bytes = await bytesFiltered(async () => {
     const counts = Array.from({ length: admitted + 1 }, () =>
-      client.count('app', '', { signal: stop.signal }).catch((thrown: unknown) => thrown),
+      countOf(client, 'app', '', { signal: stop.signal }).catch((thrown: unknown) => thrown),
     );
     expect(await Promise.race(counts)).toMatchObject({ code: 'OVERLOADED' });
     stop.abort(new Error('enough'));
@@ -220,16 +212,16 @@ test('search: no match is missed when the coordinator is behind and a node is do
   await Promise.all(['n2', 'n3'].map((id) => cluster.storeOnlyOn(id, missed)));
   await cluster.stop('n3');
   const url = cluster.urlOf('n1');
-  expect(await get('/count?partition=behind&q=new&consistency=ONE', { url })).toMatchObject({ total: 0 });
-  expect(await get('/count?partition=behind*&q=new', { url })).toMatchObject({ total: 3 });
+  expect(await get('?partition=behind&q=new&consistency=ONE', { url })).toMatchObject({ records: [] });
+  expect(await get('?partition=behind*&q=new', { url })).toMatchObject({ records: { length: 3 } });
   const merged = await bytesFiltered(async () => {
-    expect(await client.count('app', 'level:>=50')).toMatchObject({ total: 1200 });
-    expect(await get('/count?partition=a*&q=level:>=50')).toMatchObject({ total: 1200 });
+    expect(await countOf(client, 'app', 'level:>=50')).toBe(1200);
+    expect(await countOf(client, 'a*', 'level:>=50')).toBe(1200);
   }, 'source="merged"');
   expect(merged).toBe(0);
 
   await cluster.stop('n2');
   for (const partition of ['app', 'none*'])
-    await expect(client.count(partition, '')).rejects.toMatchObject({ code: 'UNAVAILABLE' });
-  expect(await client.count('a*', '', { consistency: 'ONE' })).toMatchObject({ total: RECORDS });
+    await expect(countOf(client, partition, '')).rejects.toMatchObject({ code: 'UNAVAILABLE' });
+  expect(await countOf(client, 'a*', '', { consistency: 'ONE' })).toBe(RECORDS);
 });

@@ -104,6 +104,7 @@ export function authorizedRecords(
       const { expectServed = () => {} } = identity;
       yield* whileServed({ runtime, expectServed, signal }, (ended) => service.tail(allowed, ended));
     },
+    readingOptions: async (partition) => await service.readingOptions(readable(partition)),
     tailNodes: (partition) => service.tailNodes(readable(partition)),
     tailEnd: async (query) => await service.tailEnd({ ...query, partition: readable(query.partition) }),
   };

@@ -185,7 +185,8 @@ export function recordHandlers(
         signal?.throwIfAborted();
         return service.scan(input.partitionId, range, 'QUORUM');
       };
-      return tailEvents({ nodes: { ...nodes, all }, scan }, input, signal);
+      const readingOptions = () => service.readingOptions(input.partitionId);
+      return tailEvents({ nodes: { ...nodes, all }, scan, readingOptions }, input, signal);
     },
   };
 }

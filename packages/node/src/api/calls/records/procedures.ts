@@ -343,7 +343,7 @@ export const records = {
        * or later.
        */
       from: Position.transform((from) => (from === 'end' ? 'now' : from)).default('now'),
-      /** Delivers only the records that match this search query, each with its `eventTimeMs`. */
+      /** Delivers only the records that match this filter, each with its `eventTimeMs`. */
       query: z.string().optional(),
       /** Resumes after this event. It overrides `from`. */
       lastEventId: z.string().max(65_536).nullish(),

@@ -1,7 +1,7 @@
 /** The JSON tail subscription. The process follows the partition as a client would, on the subscriber's behalf. */
 
 import { MendlogError, packItems } from '@mendlog/core';
-import { parseQuery } from '@mendlog/query';
+import { cachedReadings, hasAges, parseFilter, planQuery, type ReadingOptions } from '@mendlog/query';
 import { loadMatcher } from '@mendlog/query/matcher';
 import type { LostRecord } from '@mendlog/transport/tail';
 import {
@@ -37,16 +37,23 @@ export interface TailRequest {
   readonly lastEventId?: string | null | undefined;
 }
 
+interface TailSources {
+  readonly nodes: TailNodes;
+  readonly scan: Scan;
+  readonly readingOptions: () => Promise<ReadingOptions>;
+}
+
 /**
  * Follows a partition and yields its events. Each event's `id` is an encoded cursor from which to resume. A tail from
  * the start has no cursor until a replica has responded, and uses the ID `start` until then.
  */
 export async function* tailEvents(
-  { nodes, scan }: { readonly nodes: TailNodes; readonly scan: Scan },
+  sources: TailSources,
   request: TailRequest,
   signal: AbortSignal | undefined,
 ): AsyncGenerator<{ readonly id: string; readonly data: TailEvent }, void, undefined> {
-  const recordsOf = selectorOf(request.query);
+  const { nodes, scan } = sources;
+  const recordsOf = selectorOf(request, sources);
   const gaps: TailGap[] = [];
   const lost: LostRecord[] = [];
   const onGap = (gap: TailGap): void => void gaps.push(gap);
@@ -58,7 +65,7 @@ export async function* tailEvents(
   });
   let sentId: string | undefined;
   for await (const page of tail.pages()) {
-    const records = recordsOf(Array.from(page, ({ frame }) => frame));
+    const records = await recordsOf(Array.from(page, ({ frame }) => frame));
     const needsCursor = sentId === 'start' && tail.cursor !== undefined;
     if (sentId === undefined || needsCursor || records.length + gaps.length + lost.length > 0) {
       sentId = idOf(tail.cursor);
@@ -83,11 +90,18 @@ async function startOf({ from, lastEventId }: TailRequest, scan: Scan): Promise<
  * Returns a function that converts frames to JSON records, keeping only those that match the query, if there is one.
  * Throws BAD_REQUEST for an invalid query.
  */
-function selectorOf(query: string | undefined): (frames: readonly Uint8Array[]) => TailRecord[] {
+function selectorOf(
+  { partitionId, query }: TailRequest,
+  { nodes, readingOptions }: TailSources,
+): (frames: readonly Uint8Array[]) => TailRecord[] | Promise<TailRecord[]> {
   if (query === undefined) return (frames) => frames.map(recordJson);
-  const compiled = loadMatcher().compile(parseQuery(query));
-  return (frames) => {
-    const { positions, timesMs, nanos } = compiled.match(packItems('', frames));
+  if (hasAges({ filter: parseFilter(query), pipes: [] }))
+    throw new MendlogError('BAD_REQUEST', 'a tail takes no age such as _time:5m; start it at a time instead');
+  const plan = loadMatcher().compilePlan(planQuery(query));
+  const readingOf = cachedReadings(() => nodes.runtime.now(), readingOptions);
+  return async (frames) => {
+    const compiled = plan.on(partitionId, await readingOf(partitionId));
+    const { positions, timesMs, nanos } = compiled.match(packItems(partitionId, frames));
     return Array.from(positions, (position, i) => ({
       ...recordJson(frames[position] as Uint8Array),
       eventTimeMs: timesMs[i] as number,

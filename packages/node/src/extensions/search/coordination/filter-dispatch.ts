@@ -110,7 +110,7 @@ export class FilterDispatch {
       segments: rows.map(({ index, digest, times, exactTimes }) => {
         return { index, digest, times, wantsTimes: exactTimes === undefined };
       }),
-      ...(detection && { detection: detectionOn(partition, detection) }),
+      detection: detectionOn(partition, detection),
     }));
     return { query, goal: collector.goal, parts };
   }

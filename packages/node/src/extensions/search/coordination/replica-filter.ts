@@ -10,7 +10,6 @@ import {
   filterSegments,
   type Matcher,
   type PartitionSearch,
-  SEARCH_RULES,
   type SearchDefinition,
   type SearchSteps,
   scanColumns,
@@ -111,11 +110,11 @@ export class ReplicaFilter {
   }
 
   filterForPeer(
-    request: FilterRequest & { readonly rules?: number | undefined },
+    request: FilterRequest | { readonly rules: number },
     caller: Caller,
   ): Promise<FilterResponse> {
     const durationMs = Math.min(PEER_REQUEST_MS, this.#options.readTimeoutMs / 4);
-    if (request.rules === SEARCH_RULES) return this.filter(request, caller, durationMs);
+    if ('parts' in request) return this.filter(request, caller, durationMs);
     throw new MendlogError('UNAVAILABLE', 'this node searches by the rules of another release');
   }
 

@@ -3,7 +3,6 @@
 import {
   type Collector,
   type CompiledQuery,
-  compileSearch,
   type Detection,
   type Matcher,
   type PlanOptions,
@@ -18,8 +17,8 @@ export interface SearchRequest {
   readonly collector: Collector;
   readonly level: RequestedLevel;
   readonly caller: RequestCaller;
-  /** The settings for detecting the fields and event times of log lines. Set only for the `query` call. */
-  readonly detection?: QueryContext;
+  /** The settings for detecting the fields and event times of log lines. */
+  readonly detection: QueryContext;
 }
 
 interface QueryContext {
@@ -36,12 +35,8 @@ export function detectionOn(partition: string, { options, readings, shownName }:
 /** Compiles the request's query, and returns a function that specializes it for a partition. Throws BAD_REQUEST. */
 export function compilerOf(
   matcher: Matcher,
-  { query, collector, detection }: SearchRequest,
+  { query, detection }: SearchRequest,
 ): (partition: string) => CompiledQuery {
-  if (detection === undefined) {
-    const compiled = compileSearch(matcher, query, collector.goal);
-    return () => compiled;
-  }
   const plan = matcher.compilePlan(planQuery(query, detection.options));
   return (partition) => plan.on(detection.shownName(partition), detection.readings.compiled(partition));
 }

@@ -86,11 +86,11 @@ export class SearchRun {
 
   /** Passes the matches in the partitions to the collector, and resolves to those partitions that exist. */
   async search(partitions: readonly string[]): Promise<string[]> {
-    const { collector, detection } = this.#request;
+    const { collector } = this.#request;
     await this.#completeCursor(partitions);
     const spans = await this.#outline(
       partitions,
-      (partition) => ({ partition, level: 1, range: allRows(1), ...(detection && { wantsEntry: true }) }),
+      (partition) => ({ partition, level: 1, range: allRows(1), wantsEntry: true }),
       (partition, outlines) => this.#spansOf(partition, outlines),
     );
     await this.#merged.search(
@@ -134,9 +134,9 @@ export class SearchRun {
    * Returns the cache key for a partition's time zone and log format. Cached event times are valid only for the zone
    * and format in which they were detected.
    */
-  #zoneOf(partition: string): string | undefined {
+  #zoneOf(partition: string): string {
     const { zone, formatId = '' } = this.#compiledFor(partition);
-    return zone && `${zone.changes.length === 0 ? 'unset' : zone.name}${formatId}`;
+    return `${zone.changes.length === 0 ? 'unset' : zone.name}${formatId}`;
   }
 
   /**
@@ -172,7 +172,7 @@ export class SearchRun {
   #spansOf(partition: string, byNode: Outlines): Span[] {
     const { peers, spanTimes } = this.#parts;
     const outlines = [...byNode.values()];
-    this.#request.detection?.readings.fix(
+    this.#request.detection.readings.fix(
       partition,
       outlines.map(({ entry }) => entry),
     );
@@ -229,7 +229,7 @@ export class SearchRun {
       collector,
       compiled: this.#compiledFor(partition),
       query,
-      detection: detection && detectionOn(partition, detection),
+      detection: detectionOn(partition, detection),
     };
     const ranges = replicaFilter.rangesOf(search, { index, digest });
     if (ranges.length === 0) return;

@@ -45,12 +45,39 @@ export async function diagnose(
     tallies,
     isPartial: (cursor ?? next) !== undefined,
   };
-  if (cursor === undefined) return await allWarnings(evidence, answer);
+  if (cursor === undefined) return await allWarnings(evidence, answer, timeChecks);
   if (tallies.every(({ missing }) => missing > 0)) await evidence.takeSamples();
   return await untimedWarnings(evidence, answer);
 }
 
-async function allWarnings(evidence: Evidence, answer: Answer): Promise<string[]> {
+/** Returns only the warnings about the terms and fields of a filter, whose first page has these hits. */
+export function diagnoseFilter(
+  scope: QueryScope,
+  text: string,
+  { partitions, next, hits }: Pick<Answered, 'partitions' | 'next'> & { readonly hits: readonly Hit[] },
+): Promise<string[]> {
+  const evidence = new Evidence(scope, partitions);
+  const [pipeline, tallies] = [parsePipeline(text), talliesOf(evidence, hits)];
+  return allWarnings(
+    evidence,
+    { text, pipeline, rows: [], tallies, isPartial: next !== undefined },
+    () => [],
+  );
+}
+
+function timeChecks(evidence: Evidence, answer: Answer, partitions: readonly string[]): Promise<string[]>[] {
+  return [
+    untimedWarnings(evidence, answer),
+    missedWarnings(evidence, answer, partitions),
+    zoneWarnings(evidence),
+  ];
+}
+
+async function allWarnings(
+  evidence: Evidence,
+  answer: Answer,
+  furtherChecks: typeof timeChecks,
+): Promise<string[]> {
   await evidence.takeSamples();
   const partitions = selectedPartitions(evidence, answer);
   const hints = new Map(
@@ -63,9 +90,7 @@ async function allWarnings(evidence: Evidence, answer: Answer): Promise<string[]
   const checks = await Promise.allSettled([
     ...[...hints.values()].slice(0, HINTS_MAX).map((hint) => hintWarnings(evidence, hint, partitions)),
     fieldWarnings(evidence, answer, partitions),
-    untimedWarnings(evidence, answer),
-    missedWarnings(evidence, answer, partitions),
-    zoneWarnings(evidence),
+    ...furtherChecks(evidence, answer, partitions),
   ]);
   const failed = checks.find((check) => check.status === 'rejected');
   return [

@@ -95,7 +95,7 @@ const SCAN_THREAD = '^packages/node/src/extensions/search/scan-thread';
 
 /** The modules of the replica that extensions may import: helpers, as opposed to its running parts. */
 const EXTENSION_LIBRARY = [
-  '/peers/(choose-coordinator|peer-features)\\.ts$',
+  '/peers/choose-coordinator\\.ts$',
   '/repair/(loss/merge-losses|verification/replica-readers)\\.ts$',
   '/quorum/(group-writer|hedged-calls|key-register|request-coalescer|reroute|route-writes|shared-calls)\\.ts$',
 ];

@@ -7,12 +7,9 @@ import { all } from '@mendlog/test-support/collect';
 import { runMendlog } from '@mendlog/test-support/command';
 import { eventually } from '@mendlog/test-support/eventually';
 import { listenLocally } from '@mendlog/test-support/listen';
-import { loadRelease } from '@mendlog/test-support/releases';
-import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { CLOSED, gatewayOf, ownerOf } from '@mendlog/test-support/token-requests';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 
-const previous = await loadRelease('c4149db');
 const PREFIX = 'tenant.';
 const FOREIGN = '999999-0000000000000';
 const VALUE = '"new"';
@@ -380,33 +377,6 @@ test('browser client: a misplaced, misspelled or undefined condition is refused'
   ];
   for (const { code } of await Promise.all(calls.map(outcomeOf))) expect(code).toBe('BAD_REQUEST');
   expect(await records.head()).toBe(0);
-});
-
-test('conditions: an earlier release refuses them from the browser client and the command, and takes plain writes', async () => {
-  using folder = temporaryFolder();
-  await using node = await previous.createNode({ id: 'n1', dataDir: folder.path, listen: '127.0.0.1:0' });
-  const url = node.url ?? '';
-  const [plain, serial] = ['old', 'old@serial'].map((partition) =>
-    createBrowserClient({ url }).partition(partition),
-  );
-  for (const records of [plain, serial].filter((one) => one !== undefined)) {
-    const calls = [
-      records.put('k', 1, { ifAbsent: true }),
-      records.delete('k', { ifVersion: FOREIGN }),
-      records.append(1, { ifHead: 0 }),
-      records.writeAll([{ append: 1 }]),
-      records.modify('k', () => 1),
-      records.head(),
-    ];
-    for (const { code } of await Promise.all(calls.map(outcomeOf)))
-      expect(code).toMatch(/BAD_REQUEST|UNAVAILABLE/);
-    const ending = await runMendlog(['put', records.name, 'k', 'v', '--if-absent'], {
-      env: { MENDLOG_CLUSTER: url },
-    });
-    expect(ending.stderr).toMatch(/@serial/);
-    expect([1, 4]).toContain(ending.status);
-  }
-  expect(await plain?.put('k', 1, { ifAbsent: false })).toMatchObject({ id: 1 });
 });
 
 test("conditions: a key expires through its partition's retention, unless it is put again", async () => {

@@ -5,10 +5,10 @@ import { createGateway, createNode } from '@mendlog/node';
 import { BareCluster, type Create } from '@mendlog/test-support/bare-cluster';
 import { runMendlog } from '@mendlog/test-support/command';
 import { connectTo, usedAt, warningsAt } from '@mendlog/test-support/limit-warnings';
-import { loadRelease } from '@mendlog/test-support/releases';
+import { loadRelease, PREVIOUS_RELEASE } from '@mendlog/test-support/releases';
 import { afterEach, expect, test } from 'vitest';
 
-const previous = await loadRelease('c4149db');
+const previous = await loadRelease(PREVIOUS_RELEASE);
 const DEFAULT_LIMITS = { ...LIMITS };
 const PATIENT = { timeout: 45_000 };
 

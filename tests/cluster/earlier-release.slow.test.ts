@@ -76,9 +76,7 @@ test.each([
   await using gateway = await createGateway({ listen: ['127.0.0.1:0'], nodes: cluster.urls });
   await using searcher = createClient({ nodes: [cluster.urlOf('n1')] });
   for (const id of cluster.ids)
-    expect(await searcher.count(`earlier-by-${id}`, 'two', { consistency: 'ALL' })).toMatchObject({
-      total: 1,
-    });
+    expect(await countOf(searcher, `earlier-by-${id}`, 'two', { consistency: 'ALL' })).toBe(1);
   const found = await fetch(`${gateway.urls[0]}/api/search?partition=earlier-*,of-today-*&q=appended`);
   expect(await found.json()).toMatchObject({ records: { length: 6 } });
 

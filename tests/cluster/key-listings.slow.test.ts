@@ -5,7 +5,7 @@ import { frameCounter, MemoryStore, VERSION_HIGHEST, VERSION_LOWEST } from '@men
 import { createGateway, createNode } from '@mendlog/node';
 import { BareCluster, type Create } from '@mendlog/test-support/bare-cluster';
 import { counters, frameOf, groupOf } from '@mendlog/test-support/records';
-import { loadRelease } from '@mendlog/test-support/releases';
+import { loadRelease, PREVIOUS_RELEASE } from '@mendlog/test-support/releases';
 import { replay, SEED, scaled } from '@mendlog/test-support/seed';
 import { expect, test } from 'vitest';
 import { Seeded } from '../../packages/core/src/conformance/seeded.js';
@@ -18,10 +18,10 @@ interface Written {
   readonly holders: readonly string[];
 }
 
-const previous = await loadRelease('c4149db');
+const previous = await loadRelease(PREVIOUS_RELEASE);
 const THIRD_NODES: Record<string, Create> = {
   'of this release': createNode,
-  'of release c4149db': previous.createNode,
+  'of the previous release': previous.createNode,
   'with an engine without scanKeys()': ({ dataDir: _, ...options }) =>
     createNode({
       ...options,

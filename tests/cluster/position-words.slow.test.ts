@@ -1,4 +1,4 @@
-// Every call that takes a position understands the same words, on every surface, also against earlier releases.
+// Every call that takes a position understands the same words, on every surface, also against the previous release.
 import { setTimeout } from 'node:timers/promises';
 import { createClient as createBrowserClient } from '@mendlog/browser';
 import { type Client, type ConsumeOptions, type ConsumePatternOptions, createClient } from '@mendlog/client';
@@ -6,7 +6,7 @@ import { MendlogError } from '@mendlog/core';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { runMendlog } from '@mendlog/test-support/command';
 import { deferred } from '@mendlog/test-support/deferred';
-import { loadRelease } from '@mendlog/test-support/releases';
+import { loadRelease, PREVIOUS_RELEASE } from '@mendlog/test-support/releases';
 import { CLOSED, gatewayOf, ownerOf } from '@mendlog/test-support/token-requests';
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest';
 import { PartitionAdmin } from '../../packages/client/dist/admin/partition-admin.js';
@@ -16,8 +16,7 @@ import { ConsumerStore } from '../../packages/node/dist/extensions/consumers/con
 
 const releases = {
   current: undefined,
-  c4149db: await loadRelease('c4149db'),
-  '86f51dd': await loadRelease('86f51dd'),
+  previous: await loadRelease(PREVIOUS_RELEASE),
 };
 
 /** The first value that each word delivers, if `old` is written before the call and `new` after it. */
@@ -110,7 +109,6 @@ async function send(method: string, url: string, body: object): Promise<void> {
   if (!response.ok) throw new Error(text);
 }
 
-/** The calls that a client translates, and that therefore work with every release. */
 const CLIENT_CALLS: Record<string, Call> = {
   tail: (target, word) => firstTailed(target, target.client.partition(target.partition), word),
   'browser tail': (target, word) =>

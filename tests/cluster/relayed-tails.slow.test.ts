@@ -2,15 +2,10 @@
 import { createClient, type Partition } from '@mendlog/client';
 import { poolOf } from '@mendlog/client/internal';
 import { LIMITS } from '@mendlog/core';
-import { all } from '@mendlog/test-support/collect';
 import { eventually } from '@mendlog/test-support/eventually';
 import { FirewalledCluster, NODE_IDS, startForward } from '@mendlog/test-support/firewalled-cluster';
-import { freeBasePort } from '@mendlog/test-support/ports';
-import { loadRelease } from '@mendlog/test-support/releases';
-import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
-import { afterAll, beforeAll, beforeEach, expect, test, vi } from 'vitest';
+import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 
-const earlier = await loadRelease('86f51dd');
 const cluster = new FirewalledCluster();
 beforeAll(() => cluster.open());
 afterAll(() => cluster.close());
@@ -92,7 +87,7 @@ test('relayed tails: a tail returns to the address of its replica once that resp
   await log.append('relayed');
   await using tail = log.tail({ from: 'start' });
   await tail.next();
-  const gateway = poolOf(client).openGateway;
+  const gateway = poolOf(client).relays[0]?.connection;
   expect(gateway?.pendingBytes).toBeGreaterThan(0);
   cluster.setFirewall('open');
   await eventually(
@@ -141,40 +136,4 @@ test('relayed tails: a process checks the token of each, and serves a limited nu
   expect(await subscribe()).toMatchObject({ code: 'OVERLOADED' });
   subscriptions[1]?.unsubscribe();
   await eventually('a free slot', subscribe, (outcome) => outcome === 'served');
-});
-
-test('relayed tails: an earlier release serves its own replica to an observer, and others learn why not', async () => {
-  using folder = temporaryFolder();
-  const listen = `127.0.0.1:${await freeBasePort()}`;
-  const nodes = [`http://${listen}`];
-  using advertised = await startForward(`http://${listen}`);
-  advertised.set('refuse');
-  await using _node = await earlier.createNode({
-    id: 'n1',
-    dataDir: folder.path,
-    listen,
-    peers: { n1: advertised.url },
-  });
-  await using owner = createClient({ nodes });
-  await owner.partition('app').append('a');
-  await using tail = owner.partition('app').tail({ from: 'start' });
-  expect((await tail.next()).value).toMatchObject({ value: 'a' });
-
-  await using reader = createClient({
-    nodes,
-    token: (await owner.createToken('reader', { read: ['*'] })).token,
-  });
-  expect(await all(reader.partitions())).toMatchObject([{ name: 'app' }]);
-  const log = reader.partition('app');
-  const message = expect.stringContaining(`${nodes[0]} runs an earlier release`);
-  await expect(log.tail({ patienceMs: 1 }).next()).rejects.toMatchObject({ code: 'UNAVAILABLE', message });
-  using warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
-  await using waiting = log.tail({ from: 'start' });
-  const [next, stop] = [waiting.next(), new AbortController()];
-  await log.consume('worker', () => {}, { signal: stop.signal, onError: (error) => stop.abort(error) });
-  expect(stop.signal.reason).toMatchObject({ message });
-  await eventually('the warning', () => warn.mock.calls.length, Boolean);
-  advertised.set('open');
-  expect((await next).value).toMatchObject({ value: 'a' });
-  expect(warn.mock.calls).toEqual([[message, { code: 'MENDLOG_TAIL_NOT_RELAYED' }]]);
 });

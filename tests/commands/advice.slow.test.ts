@@ -292,7 +292,8 @@ test(
   'advice: the directory that a migration has copied can be removed',
   async () => {
     await using cluster = await BareCluster.start(1, QUIET, earlier.createNode);
-    await cluster.withClient((client) => client.partition('app').append('kept'));
+    await using client = earlier.createClient({ nodes: [cluster.urlOf('n1')] });
+    await client.partition('app').append('kept');
     await cluster.stopAll();
     await succeed(
       cluster,

@@ -78,7 +78,7 @@ async function tryEachWay(url: string): Promise<Record<string, string>> {
     put: await ask('/api/keys/p/k', { method: 'PUT', body: '{"message":"from a page"}' }),
     drop: await ask('/api/partitions/kept', { method: 'DELETE' }),
     'JSON WebSocket': await open('/trpc'),
-    'binary WebSocket': await open('/trpc/binary', 'mendlog.5'),
+    'binary WebSocket': await open('/trpc/binary', 'mendlog.11'),
   };
 }
 

@@ -12,7 +12,6 @@ import {
   KeyModifier,
   modifiedValue,
   refuseIfCondition,
-  unlessConditionsUnknown,
 } from '@mendlog/core/logs';
 import type { AppRouter, TailEvent } from '@mendlog/node';
 import { type BrowserRecord, recordOf } from './record.js';
@@ -152,9 +151,7 @@ export class BrowserPartition {
       conditionsOf(this.name, writes);
       if (writes.length === 0) return [];
       const input = { writes: writes.map(jsonOf), idempotencyKey: options.idempotencyKey };
-      const { id, versions, acks } = await this.#call('mutation', 'writeAll', input).catch(
-        unlessConditionsUnknown,
-      );
+      const { id, versions, acks } = await this.#call('mutation', 'writeAll', input);
       return versions.map((version, i) => ({ version, id: id + i, acks }));
     });
   }
@@ -190,7 +187,7 @@ export class BrowserPartition {
   head(): Promise<number> {
     return this.#named('head', async () => {
       expectSerialPartition(this.name, 'head');
-      return (await this.#call('query', 'head', {}).catch(unlessConditionsUnknown)).head;
+      return (await this.#call('query', 'head', {})).head;
     });
   }
 
@@ -235,8 +232,7 @@ export class BrowserPartition {
     while (!isOver()) {
       const events = this.#caller.subscribe(
         'records.tail',
-        // Servers of earlier releases know only `now`.
-        { partitionId: this.name, from: from === 'end' ? 'now' : from, lastEventId },
+        { partitionId: this.name, from, lastEventId },
         signal,
       );
       try {

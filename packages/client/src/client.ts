@@ -352,10 +352,7 @@ export function poolOf(client: Client): NodePool {
   throw new MendlogError('BAD_REQUEST', 'the first argument must be a client from createClient()');
 }
 
-/**
- * The credentials that a connection tries, in order. Nodes may still use the secret as an earlier release parsed it,
- * and older nodes do not accept the token derived from the secret (`ownerProof`).
- */
+/** The credentials that a connection tries, in order. Nodes may still use the secret as an earlier release parsed it. */
 function keysOf({ secret, token: given }: ClientOptions): ConnectionKey[] {
   // A token that was read from a file ends with a newline.
   const token = given === undefined ? undefined : String(given).trim();
@@ -366,9 +363,7 @@ function keysOf({ secret, token: given }: ClientOptions): ConnectionKey[] {
     );
   if (secret === undefined) return [{ token }];
   const { meant, earlier } = decodeSecret(secret);
-  const psks = [meant, ...earlier].map((reading) => ({ psk: pskOf(reading), proof: ownerProof(reading) }));
-  if (token !== undefined) return psks.map(({ psk }) => ({ psk, token }));
-  return [...psks.map(({ psk, proof }) => ({ psk, token: proof })), ...psks.map(({ psk }) => ({ psk }))];
+  return [meant, ...earlier].map((reading) => ({ psk: pskOf(reading), token: token ?? ownerProof(reading) }));
 }
 
 /** The first step of a client's `close()`. Returns undefined if it has no consumers to wait for. */

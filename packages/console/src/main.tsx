@@ -8,7 +8,7 @@ import './search/search.css';
 import './healing/healing.css';
 import { api, token } from './api.ts';
 import { pause, useLive } from './live.ts';
-import { lossesOf, lossIn } from './losses.ts';
+import { lossIn } from './losses.ts';
 import { AccessPage } from './pages/access.tsx';
 import { ClusterPage } from './pages/cluster.tsx';
 import { HealingPage } from './pages/healing.tsx';
@@ -117,7 +117,7 @@ function Signed({ signOut, isObserver }: { signOut: (() => void) | undefined; is
   const pages = [...(isObserver ? ['cluster'] : []), 'healing', 'partitions', 'search', 'access'];
   const current = pages.includes(page) ? page : isObserver ? 'cluster' : 'partitions';
   const badge = value && badgeOf(failure ? undefined : value);
-  const losses = value ? lossesOf(value) : [];
+  const losses = value?.losses ?? [];
   const titleOf = (id: string) => id.charAt(0).toUpperCase() + id.slice(1);
   useEffect(() => {
     document.title = `${name ?? titleOf(current)} - Mendlog`;

@@ -2,7 +2,6 @@
 import type { Responses } from './api.ts';
 import { counted, few, listed, time } from './format-numbers-and-times.ts';
 import type { Incident } from './healing/history/incidents.ts';
-import { lossesOf } from './losses.ts';
 
 type Health = Responses['cluster']['health'];
 type Replicas = Responses['cluster']['replicas'];
@@ -41,7 +40,7 @@ export function badgeOf(health: Health | undefined): { kind: string; text: strin
   if (health === undefined) return { kind: 'down', text: 'Unknown' };
   const { status, isRepairPaused } = health;
   const paused = isRepairPaused ? ', repair paused' : '';
-  if (lossesOf(health).length > 0)
+  if ((health.losses ?? []).length > 0)
     return { kind: 'down', text: (status === 'DOWN' ? 'Down, data loss' : 'Data loss') + paused };
   if (status === 'UP' && isRepairPaused) return { kind: 'degraded', text: 'Repair paused' };
   return { kind: status.toLowerCase(), text: STATUS_WORDS[status] + paused };
@@ -54,7 +53,7 @@ export function problemsOf(
 ): Problem[] {
   const { status, nodes, isRepairPaused } = health;
   const problems: Problem[] = [
-    ...lossesOf(health).map(({ summary, advice }) => ({
+    ...(health.losses ?? []).map(({ summary, advice }) => ({
       what: summary,
       todo: advice,
       isSevere: true,

@@ -13,7 +13,7 @@ import {
   verdictOf,
 } from '../src/healing/proof/verdict.ts';
 import { describeCost, toneOf, worstOf } from '../src/healing/trees/comparison.ts';
-import { type Loss, lossesOf, lossIn } from '../src/losses.ts';
+import { type Loss, lossIn } from '../src/losses.ts';
 import { badgeOf, type Observation, problemsOf } from '../src/problems.ts';
 
 const AT = '2026-01-05T12:00:00.000Z';
@@ -276,20 +276,13 @@ const loss: Loss = {
   setAside: [],
 };
 
-test('losses: the records are counted once, whichever nodes run an earlier release', () => {
+test('losses: the records are counted once, however many nodes report them', () => {
   const lostRecords = { count: 900, first: [{ partitionId: 'orders', version: '1-a' }] };
   const nodes = [...'abc'].map((id) => node(id, { lostRecords }));
-  for (const upgraded of ['', 'a', 'ab', 'abc']) {
-    const losses = upgraded === '' ? [] : [{ ...loss, nodes: [...upgraded] }];
-    const health = { status: 'DEGRADED' as const, nodes, losses };
-    expect(JSON.stringify(problemsOf(health, undefined)).match(/900/g), upgraded).toHaveLength(1);
-    expect(badgeOf(health)).toEqual({ kind: 'down', text: 'Data loss' });
-    expect(lossIn(lossesOf(health), 'orders')).toContain('lost data');
-  }
-  const withStores = [...'ab'].map((id) => node(id, { lostStores: ['damaged-1'] }));
-  expect(problemsOf({ status: 'DEGRADED', nodes: withStores }, undefined)).toMatchObject([
-    { what: expect.stringContaining('damaged-1 on a and damaged-1 on b'), isSevere: true },
-  ]);
+  const health = { status: 'DEGRADED' as const, nodes, losses: [{ ...loss, nodes: [...'abc'] }] };
+  expect(JSON.stringify(problemsOf(health, undefined)).match(/900/g)).toHaveLength(1);
+  expect(badgeOf(health)).toEqual({ kind: 'down', text: 'Data loss' });
+  expect(lossIn(health.losses, 'orders')).toContain('lost data');
 });
 
 test('losses: no proof overrides one, and only the incidents of other partitions look healed', () => {

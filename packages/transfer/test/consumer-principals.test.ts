@@ -86,7 +86,7 @@ test('consumer principal: holds through every node and gateway, and after a rest
     callerToken: null,
     callerAdministers: true,
   };
-  for (const connection of [pool.openGateway, ...pool.nodesFor('').map((node) => node.connection)])
+  for (const connection of [pool.relays[0]?.connection, ...pool.nodesFor('').map((node) => node.connection)])
     await expect(connection?.call.leases.renew.mutate(claim)).rejects.toMatchObject({ code: 'FORBIDDEN' });
 
   const from = cluster.dataDirOf('backups');

@@ -44,7 +44,10 @@ test('consumer restriction: enforced by every node and gateway, and persists unt
     const { pool } = new ClusterCalls(client, undefined);
     await pool.ready();
     await Promise.all(pool.nodesFor('').map(({ attempted }) => attempted));
-    for (const connection of [pool.openGateway, ...pool.nodesFor('').map((node) => node.connection)]) {
+    for (const connection of [
+      pool.relays[0]?.connection,
+      ...pool.nodesFor('').map((node) => node.connection),
+    ]) {
       const renewal = connection?.call.leases.renew.mutate({ ...RENEWAL, callerToken: mirror.id });
       expect(await outcomeOf(Promise.resolve(renewal))).toBe(expected);
     }

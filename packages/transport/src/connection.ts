@@ -24,15 +24,7 @@ import {
 } from './messages.js';
 import type { Outcome, OutgoingCall, SendCall, SentCall } from './outgoing-call.js';
 import { type PendingCall, PendingCalls } from './pending-calls.js';
-import {
-  CLOCK_ID,
-  CONDITION_ID,
-  DRAINED_CLOSE_CODE,
-  hasLanes,
-  hasSendTimes,
-  NOTICE_ID,
-  traceContextIn,
-} from './protocol.js';
+import { CLOCK_ID, CONDITION_ID, DRAINED_CLOSE_CODE, hasLanes, NOTICE_ID } from './protocol.js';
 import { DEFECT, defectOf } from './redial-rule.js';
 import type { Timer } from './runtime.js';
 import { ServerClock } from './server-clock.js';
@@ -128,7 +120,6 @@ export class Connection<Calls extends object> {
   #silentPeerMs: number | undefined;
   #arrivals = 0;
   #progressMs = Number.NEGATIVE_INFINITY;
-  #protocol = '';
   #closed = false;
   #hasShutDown = false;
   #failures = 0;
@@ -182,17 +173,12 @@ export class Connection<Calls extends object> {
     return this.#node;
   }
 
-  /** Sets the ID of the node at the other end of the open socket, for a server whose handshake does not include it. */
-  identify(node: string): void {
-    if (this.isOpen) this.#node = node;
-  }
-
   /** The reason why the node has stepped aside (left coordination to other replicas), or undefined if it has not. */
   get aside(): string | undefined {
     return this.#aside;
   }
 
-  /** When the node last reported a silent peer, or undefined if it has none. Earlier releases do not report its return. */
+  /** When the node last reported a silent peer, or undefined if it has none. */
   get silentPeerMs(): number | undefined {
     return this.#silentPeerMs;
   }
@@ -343,9 +329,8 @@ export class Connection<Calls extends object> {
       this.#link = new Link(socket, this.#ports.runtime, (bytes) => this.#receive(bytes));
     this.#socket = this.#link ?? socket;
     this.#pending.grant = grant;
-    this.#protocol = protocol;
     this.#node = node;
-    this.#serverClock = hasSendTimes(protocol) ? clock : undefined;
+    this.#serverClock = clock;
     this.#failures = 0;
     this.#refusal = undefined;
     this.#unreachable = undefined;
@@ -500,15 +485,7 @@ export class Connection<Calls extends object> {
   #messageOf(id: number, call: OutgoingCall, sentMs: number | undefined): RequestMessage {
     if (call.type === 'subscription') return { id, ...call };
     const { type, path, input, timeoutMs, traceparent } = call;
-    return {
-      id,
-      type,
-      path,
-      input,
-      timeoutMs,
-      sentMs,
-      traceparent: traceContextIn(this.#protocol, traceparent),
-    };
+    return { id, type, path, input, timeoutMs, sentMs, traceparent };
   }
 
   /** Sends a call and registers it as pending. If this throws, nothing was sent. */

@@ -1,41 +1,23 @@
 /**
- * Protocol versions, as WebSocket subprotocols. The client offers all that it supports and the server picks
- * the latest common one, so consecutive releases are compatible. Add new versions at the front, and remove
- * one only when no release that may still be running needs it.
- *
- *   mendlog.10  version 9 in the lanes of version 8
- *   mendlog.9   a call says when it was sent (server-clock.ts)
- *   mendlog.8   only between nodes and gateways: messages travel in lanes (link/link.ts)
- *   mendlog.7   a traceparent may be followed by a tracestate
- *   mendlog.6   calls may carry a traceparent
+ * Protocol versions, as WebSocket subprotocols. The caller offers all that it supports and the server picks the latest
+ * common one, so consecutive releases are compatible. A release has two: between nodes and gateways, the same messages
+ * travel in lanes (link/link.ts).
  */
-import { withoutTracestate } from './tracing.js';
+import { PREVIOUS_LINK_PROTOCOL, PREVIOUS_PROTOCOL } from './previous-release.js';
 
-export const PROTOCOLS: readonly string[] = ['mendlog.9', 'mendlog.7', 'mendlog.6', 'mendlog.5'];
+export const PROTOCOLS: readonly string[] = ['mendlog.11', PREVIOUS_PROTOCOL];
 
-const LINK_PROTOCOLS: readonly string[] = ['mendlog.10', 'mendlog.8'];
+const LINK_PROTOCOLS: readonly string[] = ['mendlog.12', PREVIOUS_LINK_PROTOCOL];
 export const PEER_PROTOCOLS: readonly string[] = [...LINK_PROTOCOLS, ...PROTOCOLS];
+
+/** A server that rejects the offered versions responds with this text, followed by its own. */
+export const SUPPORTS = 'this endpoint supports ';
 
 /** The header of the handshake's response in which a node gives its ID. */
 export const NODE_HEADER = 'mendlog-node';
 
 export function hasLanes(protocol: string): boolean {
   return LINK_PROTOCOLS.includes(protocol);
-}
-
-/** Whether a caller offers only versions before mendlog.8, as all nodes and gateways before release 86f51dd do. */
-export function predatesLanes(offered: string): boolean {
-  return offered.split(/\s*,\s*/).every((protocol) => /^mendlog\.[1-7]$/.test(protocol));
-}
-
-export function hasSendTimes(protocol: string): boolean {
-  return protocol === 'mendlog.9' || protocol === 'mendlog.10';
-}
-
-/** Returns as much of a call's trace context as a protocol version can carry. */
-export function traceContextIn(protocol: string, traceparent: string | undefined): string | undefined {
-  if (traceparent === undefined || protocol === 'mendlog.5') return undefined;
-  return protocol === 'mendlog.6' ? withoutTracestate(traceparent) : traceparent;
 }
 
 /** Returns the latest supported protocol version that was offered, or undefined if there is none. */
@@ -55,14 +37,11 @@ export const DRAINED_CLOSE_CODE = 4503;
 
 /**
  * A server sends an item with this id, which no call has, when the members of the cluster or their addresses have
- * changed. Earlier releases ignore it.
+ * changed.
  */
 export const NOTICE_ID = 0;
 
-/**
- * The message id under which a node sends a ConditionNotice when the health of its disk or its peer links changes.
- * Earlier releases ignore it.
- */
+/** The message id under which a node sends a ConditionNotice when the health of its disk or its peer links changes. */
 export const CONDITION_ID = -1;
 
 /** A server sends an item with this id to report the age of the connection, in milliseconds (server-clock.ts). */

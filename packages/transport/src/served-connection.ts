@@ -13,13 +13,13 @@ import {
   type ResponseMessage,
   type SubscribeMessage,
 } from './messages.js';
+import { errorIn } from './previous-release.js';
 import {
   CLOCK_ID,
   CONDITION_ID,
   type ConditionNotice,
   DRAINED_CLOSE_CODE,
   hasLanes,
-  hasSendTimes,
   NOTICE_ID,
 } from './protocol.js';
 import type { Runtime, Timer } from './runtime.js';
@@ -181,7 +181,7 @@ export class ServedConnection implements SocketEvents {
 
   #endDrain(): void {
     if (this.#ended) return;
-    // Reject the held calls explicitly, because earlier releases do not understand the close code.
+    // The close reason may not cover the held calls, because a later one in another lane may have been accepted.
     const error = drainingError('UNREACHABLE').toShape();
     for (const id of this.#drain?.heldIds ?? []) this.#send(refusal(id, error));
     this.#end();
@@ -202,9 +202,9 @@ export class ServedConnection implements SocketEvents {
   }
 
   #reportClock(): void {
-    const { runtime, protocol } = this.#options;
+    const { runtime } = this.#options;
     const nowMs = runtime.now();
-    if (!hasSendTimes(protocol) || nowMs - this.#clockReportedMs < CLOCK_REPORT_PAUSE_MS) return;
+    if (nowMs - this.#clockReportedMs < CLOCK_REPORT_PAUSE_MS) return;
     this.#clockReportedMs = nowMs;
     this.#send({ id: CLOCK_ID, type: 'item', data: Math.floor(nowMs - this.#openedMs) }, 'control');
   }
@@ -320,7 +320,8 @@ export class ServedConnection implements SocketEvents {
 
   #refuse(call: ServedCall, thrown: unknown): void {
     try {
-      this.#respond(call, refusal(call.id, this.#options.toErrorShape(thrown)));
+      const { protocol, toErrorShape } = this.#options;
+      this.#respond(call, refusal(call.id, errorIn(protocol, toErrorShape(thrown))));
     } catch {
       this.#respond(call, refusal(call.id, { code: 'INTERNAL', message: 'the error could not be sent' }));
     }

@@ -33,7 +33,7 @@ export interface SocketEvents {
 export interface Handshake {
   readonly grant: Grant;
   readonly protocol: string;
-  /** The ID of the node that accepted the connection. Gateways and earlier releases send none. */
+  /** The ID of the node that accepted the connection. Gateways send none. */
   readonly node?: string | undefined;
 }
 

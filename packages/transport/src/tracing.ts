@@ -96,10 +96,6 @@ export function traceContextOf({
   );
 }
 
-export function withoutTracestate(traceparent: string): string {
-  return traceparent.replace(/ .*/, '');
-}
-
 /** Appends a tracestate to a traceparent. A tracestate over the length limit loses its last (oldest) entries. */
 function withTracestate(traceparent: string, tracestate = ''): string {
   const end =

@@ -178,7 +178,7 @@ describe('faults: reasons for closing a connection', () => {
     await using server = await TestServer.start();
     await besideAnother(server, async () => {
       const { socket, ended } = await rawSocket(server.url, 'mendlog.1');
-      expect(String(socket.read())).toContain(`this endpoint supports ${PROTOCOLS.join(', ')}`);
+      expect(String(socket.read())).toContain('the caller runs a release before');
       await ended;
     });
     expectFaults(server, 'wrong-protocol');

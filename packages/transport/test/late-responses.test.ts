@@ -18,7 +18,7 @@ test('connection: a late response does not hide that a node receives nothing', a
     { runtime: systemRuntime, dial },
   );
   const [, events] = dial.mock.lastCall ?? expect.unreachable();
-  events.onOpen(socket, { grant: { calls: 10, bytes: 1000 }, protocol: 'mendlog.5' });
+  events.onOpen(socket, { grant: { calls: 10, bytes: 1000 }, protocol: 'mendlog.11' });
   const response = connection.call.read.query();
   vi.advanceTimersByTime(450);
   events.onMessage(encodeResponse({ id: 1, type: 'answer', data: 'late' }));

@@ -5,17 +5,17 @@ import { expect, test } from 'vitest';
 import { WebSocket } from 'ws';
 import { TestServer } from './test-server.js';
 
-const OLD = ['mendlog.5'];
-const NEXT = ['mendlog.6', 'mendlog.5'];
-const LATER = ['mendlog.7', 'mendlog.6'];
+const OLD = ['mendlog.25'];
+const NEXT = ['mendlog.26', 'mendlog.25'];
+const LATER = ['mendlog.27', 'mendlog.26'];
 
 test.each([
-  { client: OLD, server: OLD, chosen: 'mendlog.5' },
-  { client: OLD, server: NEXT, chosen: 'mendlog.5' },
-  { client: NEXT, server: OLD, chosen: 'mendlog.5' },
-  { client: NEXT, server: NEXT, chosen: 'mendlog.6' },
-  { client: LATER, server: NEXT, chosen: 'mendlog.6' },
-  { client: [...NEXT].reverse(), server: NEXT, chosen: 'mendlog.6' },
+  { client: OLD, server: OLD, chosen: 'mendlog.25' },
+  { client: OLD, server: NEXT, chosen: 'mendlog.25' },
+  { client: NEXT, server: OLD, chosen: 'mendlog.25' },
+  { client: NEXT, server: NEXT, chosen: 'mendlog.26' },
+  { client: LATER, server: NEXT, chosen: 'mendlog.26' },
+  { client: [...NEXT].reverse(), server: NEXT, chosen: 'mendlog.26' },
 ])(
   'protocol: the highest common version is chosen (client $client, server $server)',
   async ({ client, server: protocols, chosen }) => {
@@ -35,7 +35,7 @@ test('protocol: without a common version, the error lists those that the server 
   await soon('the refusal', () => connection.refusal !== undefined);
   expect(connection.refusal).toMatchObject({
     code: 'UNREACHABLE',
-    message: expect.stringContaining('this endpoint supports mendlog.7, mendlog.6'),
+    message: expect.stringContaining('this endpoint supports mendlog.27, mendlog.26'),
   });
   expect(server.logged).toMatchObject([{ reason: 'wrong-protocol' }]);
 });

@@ -68,7 +68,7 @@ function connected(protocol: string) {
   };
 }
 
-test.each(['mendlog.9', 'mendlog.10'])(
+test.each(['mendlog.11', 'mendlog.12'])(
   'send times: the time in the network counts (%s)',
   async (protocol) => {
     using ends = connected(protocol);
@@ -79,18 +79,10 @@ test.each(['mendlog.9', 'mendlog.10'])(
   },
 );
 
-test.each(['mendlog.7', 'mendlog.8'])(
-  'send times: an earlier version counts from the arrival (%s)',
-  async (protocol) => {
-    using ends = connected(protocol);
-    expect(await ends.callDelayedBy(3000)).toBe(TIMEOUT_MS);
-  },
-);
-
 test.each([-5, 5])(
   'send times: the drift of a clock does not add up (%d ms between pings)',
   async (driftMs) => {
-    using ends = connected('mendlog.9');
+    using ends = connected('mendlog.11');
     await ends.callDelayedBy(0);
     for (let ping = 0; ping < 8640; ping++) {
       ends.clocks.caller += 10_000 + driftMs;
@@ -102,7 +94,7 @@ test.each([-5, 5])(
 );
 
 test('send times: a caller whose clock stood still is refused once', async () => {
-  using ends = connected('mendlog.9');
+  using ends = connected('mendlog.11');
   await ends.callDelayedBy(0);
   ends.clocks.server += 15_000;
   expect(await ends.callDelayedBy(0)).toMatch('was not executed');

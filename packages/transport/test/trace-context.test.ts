@@ -1,5 +1,4 @@
 import { expect, test } from 'vitest';
-import { traceContextIn } from '../src/protocol.js';
 import { traceContextOf } from '../src/tracing.js';
 
 const traceparent = '00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01';
@@ -11,10 +10,4 @@ test.each([
   ['empty', '', traceparent],
 ])('trace context: tracestate is propagated only if it is valid (%s)', (_, tracestate, expected) => {
   expect(traceContextOf({ traceparent, tracestate })).toBe(expected);
-});
-
-test('trace context: earlier releases are sent only what they can parse', () => {
-  const context = `${traceparent} a=1`;
-  const sent = ['mendlog.5', 'mendlog.6', 'mendlog.7'].map((protocol) => traceContextIn(protocol, context));
-  expect(sent).toEqual([undefined, traceparent, context]);
 });

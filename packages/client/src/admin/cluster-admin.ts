@@ -22,7 +22,7 @@ import type { NodePool } from '../connections/node-pool.js';
 import { checkNames, namesOf } from '../option-names.js';
 import { CHANGE_OPTION_NAMES, type ChangeOptions } from './partition-options.js';
 import { callProof, type ProofOptions, type VerifyOptions, verifyReplicas } from './proof-calls.js';
-import { onUpgraded, readUpgraded } from './read-upgraded.js';
+import { readAny } from './read-any.js';
 import { type WipeOptions, wipeCluster } from './wipe.js';
 
 export interface WaitOptions extends ChangeOptions {
@@ -138,10 +138,7 @@ export class ClusterAdmin {
 
   /** Lists the recorded data losses, newest first. A loss has the status `lost` until you call `acknowledgeLoss()`. */
   losses({ signal }: ChangeOptions = {}): Promise<Losses> {
-    return readUpgraded(this.#pool, ({ healing }) => healing.losses.query(undefined, { signal }), {
-      what: 'listing losses',
-      signal,
-    });
+    return readAny(this.#pool, ({ healing }) => healing.losses.query(undefined, { signal }), signal);
   }
 
   /**
@@ -149,10 +146,7 @@ export class ClusterAdmin {
    * NOT_FOUND if no loss has this ID.
    */
   acknowledgeLoss(id: string, { signal }: ChangeOptions = {}): Promise<AcknowledgedLoss> {
-    const send = onUpgraded(this.#pool, 'acknowledging a loss', ({ healing }) =>
-      healing.acknowledgeLoss.mutate({ id }, { signal }),
-    );
-    return untilAborted(signal, () => this.#pool.request('', send));
+    return this.#control(({ healing }) => healing.acknowledgeLoss.mutate({ id }, { signal }), signal);
   }
 
   /** Returns when the replicas of each partition were last verified equal, and when they were last scrubbed. */
@@ -168,10 +162,7 @@ export class ClusterAdmin {
 
   /** Lists the repair jobs of all nodes with their progress, newest first. */
   jobs({ signal, ...query }: JobsOptions = {}): Promise<Jobs> {
-    return readUpgraded(this.#pool, ({ jobs }) => jobs.list.query(query, { signal }), {
-      what: 'listing jobs',
-      signal,
-    });
+    return readAny(this.#pool, ({ jobs }) => jobs.list.query(query, { signal }), signal);
   }
 
   /**
@@ -211,10 +202,10 @@ export class ClusterAdmin {
   async history(options: HistoryOptions = {}): Promise<HealingHistory> {
     checkNames('history', options, HISTORY_NAMES);
     const { since, partition: partitionId, limit, signal } = options;
-    return await readUpgraded(
+    return await readAny(
       this.#pool,
       ({ healing }) => healing.history.query({ since, partitionId, limit }, { signal }),
-      { what: 'the healing history', signal },
+      signal,
     );
   }
 
@@ -268,7 +259,7 @@ export class ClusterAdmin {
     send: (call: NodeCalls) => Promise<Result>,
     signal: AbortSignal | undefined,
   ): Promise<Result> {
-    return untilAborted(signal, () => this.#pool.request('', onUpgraded(this.#pool, 'repair control', send)));
+    return untilAborted(signal, () => this.#pool.request('', ({ call }) => send(call)));
   }
 
   async #wait(id: number, { signal, onProgress }: WaitOptions): Promise<MembershipStatus> {

@@ -14,7 +14,6 @@ import type { NodePool } from '../connections/node-pool.js';
 import { checkNames, namesOf } from '../option-names.js';
 import type { Searches } from '../reads/search.js';
 import type { ChangeOptions } from './partition-options.js';
-import { onUpgraded } from './read-upgraded.js';
 
 /**
  * A list of erased records of one partition, with which a restore from a backup can leave them out. It contains no part
@@ -88,11 +87,8 @@ export async function eraseVersions(
   const [{ signal, onReceipt }, versions] = [options, [...given]];
   const send = (dryRun: boolean | undefined): Promise<Erasure> =>
     untilAborted(signal, () =>
-      pool.request(
-        partitionId,
-        onUpgraded(pool, 'erasing', ({ erasure }) =>
-          erasure.erase.mutate({ partitionId, versions, dryRun }, { signal, timeoutMs: TIMEOUT_MS }),
-        ),
+      pool.request(partitionId, ({ call }) =>
+        call.erasure.erase.mutate({ partitionId, versions, dryRun }, { signal, timeoutMs: TIMEOUT_MS }),
       ),
     );
   if (onReceipt === undefined || options.dryRun) return await send(options.dryRun);

@@ -122,13 +122,6 @@ export class PartitionAdmin {
     const pages = responses.flatMap((page) => page ?? []);
     if (missing.length < this.#pool.replicationFactor)
       return mergePartitions(pages, ({ partitionId }) => partitionId);
-    // A gateway of an earlier release relays nothing, but queries all nodes itself.
-    const { openGateway, relays } = this.#pool;
-    const gateway = relays.find(({ connection }) => connection === openGateway);
-    const page = gateway?.isEarlierRelease
-      ? await request(() => gateway.connection.call.partitions.list)
-      : undefined;
-    if (page !== undefined && (page.unreachable ?? []).length < this.#pool.replicationFactor) return page;
     const why = `${missing.join(', ')} cannot be reached, so the list of partitions may be incomplete`;
     throw new MendlogError('UNAVAILABLE', why, { details: { missing } });
   }

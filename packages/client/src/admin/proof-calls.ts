@@ -1,12 +1,11 @@
 /**
- * Sends the calls of `client.cluster.verify()` and `proof()`, which any node of this release can serve for the whole
+ * Sends the calls of `client.cluster.verify()` and `proof()`, which any node can serve for the whole
  * cluster.
  */
-import { MendlogError, messageOf } from '@mendlog/core';
 import type { DeepProgress, NodeCalls, Verification } from '@mendlog/node';
 import type { NodePool } from '../connections/node-pool.js';
 import type { ChangeOptions } from './partition-options.js';
-import { readUpgraded } from './read-upgraded.js';
+import { readAny } from './read-any.js';
 
 interface ProofSelection extends ChangeOptions {
   /** Restricts the call to this partition. Defaults to all partitions. */
@@ -50,23 +49,8 @@ const TIMEOUT_MS = 120_000;
 export async function verifyReplicas(pool: NodePool, options: VerifyOptions): Promise<Verification> {
   const { partition: partitionId, limit, deep, bytesPerSecondMax, onProgress, signal } = options;
   for (let cursor: string | undefined; ; ) {
-    // Earlier releases refuse fields that they do not know, even undefined ones.
-    const input = {
-      partitionId,
-      limit,
-      ...(deep && { deep, cursor, waitMs: 0 }),
-      ...(bytesPerSecondMax !== undefined && { bytesPerSecondMax }),
-    };
-    const result = await callProof(pool, ({ verify }, how) => verify.query(input, how), signal).catch(
-      (thrown: unknown) => {
-        if (!deep || !/unrecognized key/i.test(messageOf(thrown))) throw thrown;
-        throw new MendlogError(
-          'UNAVAILABLE',
-          'a deep verification needs this release on all nodes: upgrade them',
-          { cause: thrown },
-        );
-      },
-    );
+    const input = { partitionId, limit, bytesPerSecondMax, ...(deep && { deep, cursor, waitMs: 0 }) };
+    const result = await callProof(pool, ({ verify }, how) => verify.query(input, how), signal);
     if (result.deep !== undefined) onProgress?.(result.deep);
     if (result.next === undefined) return result;
     cursor = result.next;
@@ -78,8 +62,5 @@ export function callProof<Result>(
   send: (proof: NodeCalls['proof'], options: ChangeOptions & { timeoutMs: number }) => Promise<Result>,
   signal: AbortSignal | undefined,
 ): Promise<Result> {
-  return readUpgraded(pool, ({ proof }) => send(proof, { signal, timeoutMs: TIMEOUT_MS }), {
-    what: 'verification',
-    signal,
-  });
+  return readAny(pool, ({ proof }) => send(proof, { signal, timeoutMs: TIMEOUT_MS }), signal);
 }

@@ -4,7 +4,7 @@ import type { WipeStatus } from '@mendlog/node';
 import type { NodePool } from '../connections/node-pool.js';
 import { checkNames, namesOf } from '../option-names.js';
 import type { ChangeOptions } from './partition-options.js';
-import { readUpgraded } from './read-upgraded.js';
+import { readAny } from './read-any.js';
 
 /** The options of `client.cluster.wipe()`. */
 export interface WipeOptions extends ChangeOptions {
@@ -27,10 +27,10 @@ export async function wipeCluster(pool: NodePool, options: WipeOptions): Promise
   let cursor: string | undefined;
   for (let waitedMs = 0; ; ) {
     const startMs = runtime.now();
-    const status = await readUpgraded(
+    const status = await readAny(
       pool,
       ({ erasure }) => erasure.wipe.mutate({ cursor }, { signal, timeoutMs: TIMEOUT_MS }),
-      { what: 'wiping', signal },
+      signal,
     );
     onProgress?.(status);
     const { isComplete, obstacles, next } = status;

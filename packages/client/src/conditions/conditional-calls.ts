@@ -12,7 +12,7 @@ import {
   reasonOf,
   toMendlogError,
 } from '@mendlog/core';
-import { type ConditionalWrite, type SerialOutcome, unlessConditionsUnknown } from '@mendlog/core/logs';
+import type { ConditionalWrite, SerialOutcome } from '@mendlog/core/logs';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { NodeConnection } from '../connections/node-pool.js';
 import { RequestPacer } from '../connections/request-pacer.js';
@@ -136,6 +136,6 @@ async function sendAll(
     // The connection was closed here, possibly while the node was writing.
     if (error.code === 'CLOSED' && !isDraining(error))
       throw new MendlogError('CONNECTION_LOST', `${reasonOf(error)}: the outcome is unknown`);
-    return unlessConditionsUnknown(thrown);
+    throw thrown;
   }
 }

@@ -10,7 +10,7 @@ import {
   MendlogError,
   toMendlogError,
 } from '@mendlog/core';
-import { type AtomicDrafts, unlessConditionsUnknown } from '@mendlog/core/logs';
+import type { AtomicDrafts } from '@mendlog/core/logs';
 import { decideRetry, FIRST_SEND, isOutcomeUnknown, requestedDelayMs } from '@mendlog/core/quorum';
 import { mayWorkElsewhere, type NodeConnection, type NodePool } from '../connections/node-pool.js';
 import type { HeadLimits } from '../writes/head-limits.js';
@@ -76,8 +76,7 @@ export class ConditionalWrites {
   }
 
   head(partition: string, signal: AbortSignal | undefined): Promise<number> {
-    const send = ({ call }: NodeConnection) =>
-      call.batches.head.query({ partition }, { signal }).catch(unlessConditionsUnknown);
+    const send = ({ call }: NodeConnection) => call.batches.head.query({ partition }, { signal });
     return this.#pool.read(partition, send, signal);
   }
 

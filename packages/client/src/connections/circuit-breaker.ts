@@ -30,6 +30,7 @@ const TRIAL_MS = 5000;
 const INCONCLUSIVE: ReadonlySet<ErrorCode> = new Set([
   'CLOSED',
   'OVERLOADED',
+  'RATE_LIMITED',
   'READ_TIMEOUT',
   'REQUEST_TIMEOUT',
   'TOO_LARGE',

@@ -179,11 +179,6 @@ export class NodePool {
     return nodes.length > 1 && stopped.length > nodes.length / 2;
   }
 
-  /** An open connection whose URL is not that of any node, and so must be a gateway's or a proxy's. */
-  get openGateway(): NodeConnection | undefined {
-    return [...this.#connections].find(([url, { isOpen }]) => isOpen && !this.#memberIds.has(url))?.[1];
-  }
-
   /** Resolves once the cluster layout is known. Rejects with UNREACHABLE if no node responds in time. */
   async ready(): Promise<void> {
     // Without a connection, the call that follows fails unsent: see rejectLater().

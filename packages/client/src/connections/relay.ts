@@ -32,7 +32,6 @@ export class Relay {
   readonly #runtime: Runtime;
   #self: string | undefined;
   #nodes: readonly string[] = [];
-  #isEarlierRelease = false;
   #failure: MendlogError | undefined;
   #refreshing: Promise<void> | undefined;
   #askedMs = Number.NEGATIVE_INFINITY;
@@ -48,19 +47,13 @@ export class Relay {
     return this.#self;
   }
 
-  /** Whether the relaying process runs an earlier release, which passes no calls on. */
-  get isEarlierRelease(): boolean {
-    return this.#isEarlierRelease;
-  }
-
   get isCurrent(): boolean {
-    return this.#isEarlierRelease || this.#runtime.now() - this.#answeredMs < CURRENT_MS;
+    return this.#runtime.now() - this.#answeredMs < CURRENT_MS;
   }
 
   /** The reason why this relay does not lead to a replica, for error messages. */
   get obstacle(): string {
     const { url, isResponsive } = this.connection;
-    if (this.#isEarlierRelease) return `${url} runs an earlier release, which cannot relay tails: upgrade it`;
     if (!isResponsive) return `${url} does not respond`;
     return this.#failure === undefined ? `${url} reaches none either` : `${url}: ${this.#failure.message}`;
   }
@@ -74,7 +67,7 @@ export class Relay {
   /** Asks the relaying process which nodes it can reach. Never rejects. */
   async refresh(): Promise<void> {
     const { connection } = this;
-    if (this.#isEarlierRelease || !connection.isResponsive) return;
+    if (!connection.isResponsive) return;
     this.#askedMs = this.#runtime.now();
     this.#refreshing ??= untilSilent(
       this.#runtime,
@@ -91,7 +84,6 @@ export class Relay {
 
   callsTo(node: string): AddressedCalls {
     const { call } = this.connection;
-    if (this.#isEarlierRelease) return directCalls(call);
     return {
       tail: { subscribe: (query, how) => call.relay.tail.subscribe({ ...query, node }, how) },
       tailEnd: { query: (query, how) => call.relay.tailEnd.query({ ...query, node }, how) },
@@ -101,28 +93,7 @@ export class Relay {
   }
 
   async #ask(signal: AbortSignal): Promise<void> {
-    try {
-      const { self, nodes } = await this.connection.call.relay.nodes.query({}, { signal });
-      [this.#self, this.#nodes, this.#answeredMs] = [self, nodes, this.#runtime.now()];
-    } catch (thrown) {
-      if (toMendlogError(thrown).code !== 'NOT_FOUND') throw thrown;
-      await this.#identifyEarlierRelease(signal);
-    }
-  }
-
-  /**
-   * Finds the ID of a node whose release cannot relay, so that the connection can still serve as a route to that node
-   * itself. Such a node reveals its ID only to callers with the permission `observe`.
-   */
-  async #identifyEarlierRelease(signal: AbortSignal): Promise<void> {
-    const health = await this.connection.call.merkle.health
-      .query(undefined, { signal })
-      .catch((thrown: unknown) => {
-        if (toMendlogError(thrown).code !== 'FORBIDDEN') throw thrown;
-      });
-    if (health?.nodes.length === 1 && !health.unreachable?.length)
-      this.#nodes = health.nodes.map(({ node }) => node);
-    this.#self = this.#nodes[0];
-    this.#isEarlierRelease = true;
+    const { self, nodes } = await this.connection.call.relay.nodes.query({}, { signal });
+    [this.#self, this.#nodes, this.#answeredMs] = [self, nodes, this.#runtime.now()];
   }
 }

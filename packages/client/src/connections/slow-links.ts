@@ -74,10 +74,7 @@ export class SlowLinks {
   }
 }
 
-/**
- * Sends `bytes` of padding, and returns whether the response came in time. A node of an earlier release refuses the
- * probe.
- */
+/** Sends `bytes` of padding, and returns whether the response came in time. */
 async function probe(
   connection: NodeConnection,
   bytes: number,

@@ -1,6 +1,6 @@
 /** Lists, resets, restricts and removes consumers. */
 
-import { isDraining, MendlogError, toMendlogError } from '@mendlog/core';
+import { isDraining, type MendlogError } from '@mendlog/core';
 import { CONSUMERS_PARTITION } from '@mendlog/core/logs';
 import type { ConsumerState } from '@mendlog/node';
 import { untilAborted } from '@mendlog/transport/abort-signals';
@@ -67,8 +67,7 @@ export class ConsumerAdmin {
     { to, signal }: { readonly to: 'start' | 'end' | 'now' | Date } & ChangeOptions,
   ): Promise<Consumer> {
     const place = typeof to === 'string' ? to : new Date(timeOf('to', to, POSITION_WORDS)).toISOString();
-    // Nodes of earlier releases know only `end`.
-    const input = { partitionId: partition, name, to: place === 'now' ? 'end' : place };
+    const input = { partitionId: partition, name, to: place };
     return await untilAborted(signal, async () =>
       consumerOf(
         await this.#pool.request(
@@ -82,8 +81,7 @@ export class ConsumerAdmin {
 
   /**
    * Restricts a consumer so that only the tokens with these IDs, or the cluster secret, can run it. The consumer need
-   * not exist yet. The restriction stays until you pass `tokens: null`. Rejects with UNAVAILABLE until all nodes run a
-   * release that supports it.
+   * not exist yet. The restriction stays until you pass `tokens: null`.
    */
   async restrict(
     partition: string,
@@ -94,7 +92,7 @@ export class ConsumerAdmin {
     await untilAborted(signal, () =>
       this.#pool.request(
         CONSUMERS_PARTITION,
-        ({ call }) => call.consumers.restrict.mutate(input, { signal }).catch(unlessUnknown),
+        ({ call }) => call.consumers.restrict.mutate(input, { signal }),
         isUnavailable,
       ),
     );
@@ -114,15 +112,6 @@ export class ConsumerAdmin {
       ),
     );
   }
-}
-
-function unlessUnknown(cause: unknown): never {
-  if (toMendlogError(cause).code !== 'NOT_FOUND') throw cause;
-  throw new MendlogError(
-    'UNAVAILABLE',
-    'restricting a consumer needs every node to run this release: upgrade them',
-    { cause },
-  );
 }
 
 /** Whether an error means that the node is shutting down or cut off, and has changed nothing. */

@@ -90,7 +90,7 @@ export class ConsumerLease {
         {
           lease: [partition, consumer],
           // An attempt that failed may have made this process the owner.
-          onState: ([isFree] = [true, 0]) => isFree || this.#isFailing,
+          onState: ([isFree]) => isFree || this.#isFailing,
           onError: (thrown) => this.#failed(thrown),
         },
         signal,
@@ -110,7 +110,7 @@ export class ConsumerLease {
 
   /**
    * Nodes create a consumer at the start or at a time. To begin at the end, the call that creates it also commits the
-   * end's cursor, which needs no clock, no permission to reset, and no support from the node.
+   * end's cursor, which needs neither a clock nor the permission to reset.
    */
   async #tryAcquireAtEnd(unlessSeenTo: number | undefined): Promise<Term | undefined> {
     const { signal } = this.#settings;
@@ -121,8 +121,7 @@ export class ConsumerLease {
       throw thrown;
     }
     const commit = this.#firstCommit;
-    // Nodes of earlier releases apply the commit even if the consumer exists by now. It must not move that back.
-    const term = await this.#send(commit ? { commit, unlessSeenTo: commit.position + 1 } : { unlessSeenTo });
+    const term = await this.#send(commit ? { commit } : { unlessSeenTo });
     this.#firstCommit = undefined;
     return term;
   }

@@ -2,7 +2,7 @@
  * Polls for all leases of a client together: one request renews those that it holds, and another watches those that it
  * wants.
  */
-import { LIMITS, toMendlogError } from '@mendlog/core';
+import { LIMITS } from '@mendlog/core';
 import { CONSUMERS_PARTITION } from '@mendlog/core/logs';
 import type { NodeCalls } from '@mendlog/node';
 import { untilAborted, untilSilent } from '@mendlog/transport/abort-signals';
@@ -20,11 +20,8 @@ type LeaseState = readonly [isFree: boolean, seenTo: number];
 /** A lease that takes part in the polls, with callbacks for their results. If a callback throws, the wait rejects. */
 interface Waiter<Lease, State> {
   readonly lease: Lease;
-  /**
-   * Receives the lease's polled state, and returns whether the wait is over. The state is undefined if the coordinator
-   * runs an earlier release, which needs a separate call for each lease.
-   */
-  onState(state: State | undefined): boolean;
+  /** Receives the lease's polled state, and returns whether the wait is over. */
+  onState(state: State): boolean;
   onError(thrown: unknown): undefined;
 }
 
@@ -57,17 +54,12 @@ class LeasePoll<Lease, State> {
     this.#sender = sender;
   }
 
-  /** Polls once. Resolves to no states if the coordinator runs an earlier release. */
+  /** Polls once, and resolves to the state of each lease. */
   async ask(leases: readonly Lease[]): Promise<State[]> {
     const pages: Promise<State[]>[] = [];
     for (let at = 0; at < leases.length; at += LIMITS.rangesMax)
       pages.push(callLeases(this.#pool, this.#sender(leases.slice(at, at + LIMITS.rangesMax))));
-    try {
-      return ([] as State[]).concat(...(await Promise.all(pages)));
-    } catch (thrown) {
-      if (toMendlogError(thrown).code === 'NOT_FOUND') return [];
-      throw thrown;
-    }
+    return ([] as State[]).concat(...(await Promise.all(pages)));
   }
 
   /** Includes a lease in the polls, until a callback ends the wait or the signal aborts. */
@@ -99,7 +91,8 @@ class LeasePoll<Lease, State> {
       const waiters = signal.aborted ? [] : [...this.#waiters.keys()];
       try {
         const states = await this.ask(waiters.map(({ lease }) => lease));
-        for (const [i, waiter] of waiters.entries()) this.#tell(waiter, () => waiter.onState(states[i]));
+        for (const [i, waiter] of waiters.entries())
+          this.#tell(waiter, () => waiter.onState(states[i] as State));
         pauseMs = this.#intervalMs;
       } catch (thrown) {
         for (const waiter of waiters) this.#tell(waiter, () => waiter.onError(thrown));

@@ -75,9 +75,8 @@ class IdleTails implements TailWatch {
         for (const [i, partition] of partitions.entries()) heads.set(partition, found[i] ?? null);
       }
     } catch (thrown) {
-      // An earlier release lacks the call, and a node that has been cut off for longer than `tokenLeaseMs` refuses it.
-      const { code } = toMendlogError(thrown);
-      if (code === 'NOT_FOUND' || code === 'UNAVAILABLE')
+      // A node that has been cut off for longer than `tokenLeaseMs` refuses the call.
+      if (toMendlogError(thrown).code === 'UNAVAILABLE')
         for (const partition of all) heads.set(partition, null);
     }
     return heads;

@@ -44,9 +44,7 @@ export function tailNodesOf(pool: NodePool, partition: string, windowBytes: numb
         ...pool.nodesFor(partition).flatMap(({ connection }) => connection.failure?.message ?? []),
         ...relays.map(({ obstacle }) => obstacle),
       ];
-      return new MendlogError('UNREACHABLE', ['no replica can be reached', ...reasons].join('; '), {
-        details: { needsUpgrade: relays.some(({ isEarlierRelease }) => isEarlierRelease) },
-      });
+      return new MendlogError('UNREACHABLE', ['no replica can be reached', ...reasons].join('; '));
     },
   };
 }

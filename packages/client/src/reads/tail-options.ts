@@ -92,7 +92,6 @@ export function openTail(
     from,
     onGap = gapWarning(),
     onLost = lossWarning(),
-    onOutage = upgradeWarning,
     windowBytes,
     ...options
   }: Omit<TailOptions, 'from'> &
@@ -106,21 +105,10 @@ export function openTail(
 ): Tail {
   return new Tail(partition, tailNodesOf(pool, partition, windowBytes), {
     ...options,
-    onOutage,
     from,
     onGap,
     onLost,
   });
-}
-
-/**
- * The default for `onOutage`. It warns only if a node or gateway is too old to relay tails, which waiting cannot fix.
- */
-function upgradeWarning({ message, details }: MendlogError): void {
-  // A gateway of an earlier release in front of a single node is mistaken for that node, and then rejects the tail with
-  // the list of replicas (`primaries`).
-  if (details.needsUpgrade === true || details.primaries !== undefined)
-    process.emitWarning(message, { code: 'MENDLOG_TAIL_NOT_RELAYED' });
 }
 
 /** The default for `onGap`. It warns once, because a slow consumer may have a gap in every page. */

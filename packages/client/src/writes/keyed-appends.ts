@@ -121,7 +121,7 @@ export class KeyedAppends {
 
   /** Whether an append can share a request. One with a signal gets its own request, so that it can be cancelled. */
   #isBatched({ value, signal }: KeyedAppend): boolean {
-    return signal === undefined && value.length <= LIMITS.keyedValueBytesMax && this.#requests.canBatch;
+    return signal === undefined && value.length <= LIMITS.keyedValueBytesMax;
   }
 
   /**

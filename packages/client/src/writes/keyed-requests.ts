@@ -1,6 +1,5 @@
 /** Batches the small appends with idempotency keys that go to the same node in one event-loop iteration. */
-import { LIMITS, MendlogError, toMendlogError } from '@mendlog/core';
-import { unlessKeysUnknown } from '@mendlog/core/logs';
+import { LIMITS, MendlogError } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { NodeConnection } from '../connections/node-pool.js';
 
@@ -11,29 +10,20 @@ type Outcomes = Awaited<ReturnType<Calls['appendEachOnce']['mutate']>>;
 
 interface Batch {
   readonly appends: Input[];
-  /** The outcome of each append. Resolves to an empty list if the appends have to be sent one by one. */
+  /** The outcome of each append. Resolves to an empty list for a single append, which is sent alone. */
   readonly outcomes: Promise<Outcomes>;
 }
-
-/** How long appends are sent one by one after a node of an earlier release has refused a batch. */
-const UNBATCHED_MS = 60_000;
 
 export class KeyedRequests {
   readonly #runtime: Runtime;
   readonly #open = new Map<NodeConnection, Batch>();
-  #unbatchedUntilMs = Number.NEGATIVE_INFINITY;
 
   constructor(runtime: Runtime) {
     this.#runtime = runtime;
   }
 
-  /** Whether the nodes take batches, as far as the client knows. */
-  get canBatch(): boolean {
-    return this.#runtime.now() >= this.#unbatchedUntilMs;
-  }
-
   sendAlone({ call }: NodeConnection, input: Input, signal?: AbortSignal): Promise<Written> {
-    return call.batches.appendOnce.mutate(input, { signal }).catch(unlessKeysUnknown);
+    return call.batches.appendOnce.mutate(input, { signal });
   }
 
   async sendInBatch(connection: NodeConnection, input: Input): Promise<Written> {
@@ -52,13 +42,6 @@ export class KeyedRequests {
   async #sendSoon(connection: NodeConnection, appends: Input[]): Promise<Outcomes> {
     await this.#runtime.nextIteration();
     this.#open.delete(connection);
-    if (appends.length === 1 || !this.canBatch) return [];
-    try {
-      return await connection.call.batches.appendEachOnce.mutate({ appends });
-    } catch (thrown) {
-      if (toMendlogError(thrown).code !== 'NOT_FOUND') throw thrown;
-      this.#unbatchedUntilMs = this.#runtime.now() + UNBATCHED_MS;
-      return [];
-    }
+    return appends.length === 1 ? [] : await connection.call.batches.appendEachOnce.mutate({ appends });
   }
 }

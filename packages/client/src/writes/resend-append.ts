@@ -100,7 +100,9 @@ async function retryAppend(
   // This loop handles the outcomes of further attempts.
   const how = { ...first.how, retrier: undefined };
   const waitsOut = (refusal: MendlogError) =>
-    refusal.code === 'OVERLOADED' && requestedDelayMs(refusal) > 0 && budget.spend();
+    (refusal.code === 'OVERLOADED' || refusal.code === 'RATE_LIMITED') &&
+    requestedDelayMs(refusal) > 0 &&
+    budget.spend();
   let { error } = first;
   for (let send = FIRST_SEND; ; ) {
     const isExpired = how.signal?.aborted === true;

@@ -13,7 +13,7 @@ import {
 import { queueTimeout } from '../connections/backpressure.js';
 import { isAlike, type WriteResult, type WriteRun } from './write-run.js';
 
-/** Size at which a request is closed. A single large value may exceed it. Nodes of every release accept 8 MiB. */
+/** Size at which a request is closed. A single large value may exceed it. Nodes accept 8 MiB. */
 export const BATCH_BYTES_TARGET = 1024 * 1024;
 
 /** How many queued runs a batch examines, past one with different settings, for further runs that it can take. */

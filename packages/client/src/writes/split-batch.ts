@@ -2,7 +2,7 @@
  * Splits a batch into requests, so that its appends can move to another node while its puts and deletes keep waiting.
  * The requests alternate between the two kinds, and each partition's writes stay in call order.
  */
-import { groupValues, isSerialPartition } from '@mendlog/core';
+import { groupValues } from '@mendlog/core';
 import type { WriteRun } from './write-run.js';
 
 /** The maximum number of requests for a batch. The last one takes whatever is left, and does not fail over. */
@@ -34,11 +34,4 @@ export function splitBatch(batch: WriteRun[], mayReorder: (partition: string) =>
   const requests = Array.from({ length: REQUESTS_MAX }, (): WriteRun[] => []);
   for (const run of batch) requests[indexes.get(run) ?? 0]?.push(run);
   return requests.filter(({ length }) => length > 0);
-}
-
-/** Gives serial partitions a request of their own, because an earlier release rejects the whole request for their names. */
-export function splitSerial(runs: WriteRun[]): WriteRun[][] {
-  const isSerial = ({ partition }: WriteRun): boolean => isSerialPartition(partition);
-  if (!runs.some(isSerial) || runs.every(isSerial)) return [runs];
-  return [runs.filter((run) => !isSerial(run)), runs.filter(isSerial)];
 }

@@ -24,7 +24,6 @@ import {
   toMendlogError,
   writeDraft,
 } from '@mendlog/core';
-import { explainSerialName } from '@mendlog/core/logs';
 import { Abandonment } from '@mendlog/transport/abandonment';
 import { NodeSilence } from '@mendlog/transport/abort-signals';
 import type { Timer } from '@mendlog/transport/runtime';
@@ -40,7 +39,7 @@ import { RejectedWrites } from './rejected-writes.js';
 import { RunQueue } from './run-queue.js';
 import type { SeenCounters } from './seen-counters.js';
 import { mayBeLost, type Sent } from './silent-peers.js';
-import { splitBatch, splitSerial } from './split-batch.js';
+import { splitBatch } from './split-batch.js';
 import { callOf, failAs } from './write-errors.js';
 import { type WriteHow, type WriteResult, WriteRun } from './write-run.js';
 
@@ -327,9 +326,7 @@ export class WriteBatcher {
   }
 
   #sendBatch({ connection, pacer }: Lane, batch: WriteRun[]): void {
-    const requests = splitBatch(batch, (partition) => this.#order.isOvertaken(partition)).flatMap(
-      splitSerial,
-    );
+    const requests = splitBatch(batch, (partition) => this.#order.isOvertaken(partition));
     let [open, bytes, partitions] = [0, 0, 0];
     this.#inFlight.add(batch);
     for (const [i, request] of requests.entries()) {
@@ -405,7 +402,7 @@ export class WriteBatcher {
       releaseBuffer(buffer);
       this.#settle(connection, groups, response);
     } catch (thrown) {
-      const error = explainSerialName(toMendlogError(thrown), (batch[0] as WriteRun).partition);
+      const error = toMendlogError(thrown);
       this.#pool.recordOutcome({ connection, error });
       // The client was closed while the request was in flight.
       const isUnknown = error.code === 'CLOSED';

@@ -12,7 +12,6 @@ import { useProof } from '../healing/proof/use-proof.ts';
 import { lossVerdictOf, type Verdict, verdictOf } from '../healing/proof/verdict.ts';
 import type { Subject } from '../healing/trees/comparison.ts';
 import { Trees } from '../healing/trees/trees.tsx';
-import { lossesOf } from '../losses.ts';
 import { useObservations } from '../observations.ts';
 import { ProblemNotes } from '../parts/problem-notes.tsx';
 import { usePermissions } from '../permissions.ts';
@@ -29,7 +28,7 @@ export function HealingPage({ health, refreshHealth, parameters }: HealingProps)
   const down = health.nodes.filter((node) => node.status === 'DOWN').map(({ id }) => id);
   const isPaused = health.nodes.some((node) => node.isRepairPaused);
   const { status, verification, findings, foundLosses, verify, failure } = useProof(health);
-  const reported = lossesOf(health);
+  const reported = health.losses ?? [];
   const losses = reported.length > 0 ? reported : foundLosses;
   // Use both sources to match partitions by name: only a verification reports names without the token's prefix.
   const allLosses = [...reported, ...foundLosses];

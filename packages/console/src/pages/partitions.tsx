@@ -3,7 +3,7 @@ import { useEffect, useState } from 'preact/hooks';
 import { api, type Responses } from '../api.ts';
 import { type Failure, failureOf } from '../failure.ts';
 import { bytes, counted, number } from '../format-numbers-and-times.ts';
-import { type LossReport, lossIn } from '../losses.ts';
+import { type Loss, lossIn } from '../losses.ts';
 import { Card, FailureNote, LastTime } from '../parts/basics.tsx';
 import { PartitionForm } from '../parts/partition-form.tsx';
 import { usePermissions } from '../permissions.ts';
@@ -71,7 +71,7 @@ function useColumns<Row extends { partitionId: string }>(fetchPage: FetchPage<Ro
   return rows;
 }
 
-export function PartitionsPage({ losses }: { losses: readonly LossReport[] }) {
+export function PartitionsPage({ losses }: { losses: readonly Loss[] }) {
   const may = usePermissions();
   const [epoch, setEpoch] = useState(0);
   const [wanted, setWanted] = useState('');

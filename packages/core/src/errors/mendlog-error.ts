@@ -82,7 +82,7 @@ export function errorOfCall(thrown: unknown, call: string, partition: string): u
 
 /**
  * The rejection of a call by a process that is shutting down. The call was not executed. Replicas and callers
- * of every release read UNREACHABLE as "never received"; clients are sent UNAVAILABLE.
+ * read UNREACHABLE as "never received"; clients are sent UNAVAILABLE.
  */
 export function drainingError(code: 'UNAVAILABLE' | 'UNREACHABLE' = 'UNAVAILABLE'): MendlogError {
   return new MendlogError(code, 'the server is shutting down: nothing was written; retry on another', {

@@ -1,5 +1,5 @@
 /** The keys that applications give to appends, and where and how long the cluster remembers them. */
-import { MendlogError, toMendlogError } from '../errors/mendlog-error.js';
+import { MendlogError } from '../errors/mendlog-error.js';
 import type { WriteOutcome } from '../quorum/writes/write-request.js';
 import { formatVersion } from '../record/version.js';
 import type { Retention } from './retention/max-age-and-size-limits.js';
@@ -56,11 +56,4 @@ export function idempotencyConflict(state: IdempotencyState): MendlogError {
       details: { version },
     },
   );
-}
-
-/** Catch handler that explains the refusal of a node whose release has no idempotency keys. */
-export function unlessKeysUnknown(cause: unknown): never {
-  if (toMendlogError(cause).code !== 'NOT_FOUND') throw cause;
-  const why = 'a node runs a release without idempotency keys, and nothing was written: upgrade it';
-  throw new MendlogError('UNAVAILABLE', why, { cause });
 }

@@ -30,11 +30,9 @@ export {
   checkExpectedVersion,
   expectNotBallots,
   expectSerialPartition,
-  explainSerialName,
   isAsExpected,
   isExpectedVersion,
   type KeyCondition,
-  unlessConditionsUnknown,
 } from './conditional-writes/conditional-write.js';
 export { importBatches } from './conditional-writes/import-batches.js';
 export { KeyModifier, modifiedValue } from './conditional-writes/key-modifier.js';
@@ -78,7 +76,6 @@ export {
   isIdempotencyKey,
   type SendingKey,
   type StoredKey,
-  unlessKeysUnknown,
 } from './idempotency-keys.js';
 export { INTERNAL_PARTITIONS } from './internal-partitions.js';
 export { countTombstones, lastTombstone } from './retention/count-tombstones.js';

@@ -34,8 +34,6 @@ export interface Lineage {
    */
   readonly importedInto?: readonly string[];
   forgetImport?(partition: string): void;
-  /** The mark that keeps releases without serial partitions from opening the store. */
-  readonly serialMark?: { isSet(): boolean; set(): Promise<void> } | undefined;
   seenPositions(): SeenPositions | undefined;
   /**
    * Saves the peers' last known positions. This does not advance the store's own position, or two idle nodes would

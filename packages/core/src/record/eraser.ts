@@ -68,7 +68,7 @@ export function makeOrdinary(bytes: Uint8Array, start: number): void {
   if (at === 0 || bytes[at - 1] !== ERASER_ATTEMPT) return;
   if (frameIsEraser(bytes, start))
     throw new MendlogError('BAD_REQUEST', 'a write cannot contain an eraser: use erase');
-  // Clients of earlier releases may use ERASER_ATTEMPT for an ordinary retry.
+  // A caller may give an ordinary retry any attempt.
   // @mutation last-attempt-outranks-eraser
   bytes[at - 1] = ERASER_ATTEMPT - 1;
 }

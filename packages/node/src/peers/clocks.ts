@@ -110,15 +110,10 @@ export class Clocks {
 
   /**
    * How far the timestamps in a peer's healing history and verification reports are ahead of the common time. It is 0
-   * unless the peer leaves a wrong clock uncorrected, as earlier releases do.
+   * unless the peer has not corrected a wrong clock.
    */
   reportsAheadMs(nodeId: string): number {
     return this.#common.aheadMs(nodeId);
-  }
-
-  /** The trusted time that this node saved before it started. */
-  get savedTrustedMs(): number | undefined {
-    return this.#options.trustedMs;
   }
 
   /** The time for record timestamps. */

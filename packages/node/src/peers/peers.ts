@@ -19,6 +19,7 @@ import { MendlogError, toMendlogError } from '@mendlog/core';
 import { idsOf, type Membership, membersOf } from '@mendlog/core/cluster';
 import { majorityOf, type ReplicaSet } from '@mendlog/core/quorum';
 import { Connection, type ConnectionKey } from '@mendlog/transport/connection';
+import { expectSupportedRelease } from '@mendlog/transport/previous-release';
 import { PEER_PROTOCOLS } from '@mendlog/transport/protocol';
 import type { Timer } from '@mendlog/transport/runtime';
 import type { NetworkPorts } from '@mendlog/transport/socket';
@@ -26,7 +27,6 @@ import type { TailCalls } from '@mendlog/transport/tail';
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
 import type { Log } from '../common/log.js';
 import { PEER_LANES } from '../protocol/call-routing.js';
-import { expectSupportedRelease } from '../protocol/features.js';
 import type { CallsOf } from '../protocol/handler-types.js';
 import type { Heartbeat, HeartbeatRequest } from '../protocol/heartbeat-messages.js';
 import type { PeerCallTable, peer as peerProcedures } from '../protocol/peer-procedures.js';
@@ -34,9 +34,9 @@ import { Conditions } from './conditions.js';
 import type { DiskMonitor } from './disk-monitor.js';
 import { callsInEpoch } from './epoch-calls.js';
 import { epochRequestFor, isUsableUrl } from './epoch-gossip.js';
+import { EraserSupport } from './eraser-support.js';
 import { FailureDetector, type FailureTimeouts, failureTimeouts } from './failure-detector.js';
 import { MembershipView } from './membership-view.js';
-import { PeerFeatures } from './peer-features.js';
 
 export interface PeersOptions extends NetworkPorts, Partial<FailureTimeouts> {
   readonly self: string;
@@ -65,8 +65,6 @@ export interface PeersOptions extends NetworkPorts, Partial<FailureTimeouts> {
   readonly onResponse?: (heartbeat: Heartbeat) => void;
 }
 
-/** Stands for the ID of a gateway, which has none. */
-const GATEWAY = '';
 const SECRETS_DIFFER = 'a peer rejected this node: their cluster secrets differ';
 
 export type PeerCalls = CallsOf<{ peer: typeof peerProcedures }> & { readonly batches: TailCalls };
@@ -120,7 +118,7 @@ interface Peer<Calls extends PeerCalls = PeerCalls> {
 export class Peers<Calls extends PeerCalls = PeerCalls> {
   readonly self: string;
   readonly view: MembershipView;
-  readonly features = new PeerFeatures(() => this.#nodeIds.filter((nodeId) => nodeId !== this.self));
+  readonly erasers = new EraserSupport(() => this.#nodeIds.filter((nodeId) => nodeId !== this.self));
   readonly conditions: Conditions;
   readonly #options: PeersOptions;
   #nodeIds: readonly string[] = [];
@@ -299,9 +297,10 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
     return [...this.#peers.values()].flatMap(({ refusal }) => refusal ?? []);
   }
 
-  /** Says how to upgrade a connected node whose release is too old to be a peer. Undefined for any other node. */
+  /** Says how to upgrade a node whose release is too old to be a peer. Undefined for any other node. */
   upgradeAdviceFor(nodeId: string): string | undefined {
-    const refusal = this.#peers.get(nodeId)?.refusal;
+    const peer = this.#peers.get(nodeId);
+    const refusal = peer?.refusal ?? peer?.connection.refusal;
     return refusal?.details.refused === 'release' ? refusal.message : undefined;
   }
 
@@ -440,7 +439,7 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
     peer.beating = true;
     peer.isDue = false;
     try {
-      const to = peer.connection.node ?? (await this.#identify(peer));
+      const to = peer.connection.node;
       // @mutation addressee-unchecked
       if (to !== peer.id) {
         this.#warnOnce(peer, `the address of a peer leads to ${this.#describe(to)}`);
@@ -461,10 +460,11 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
       });
       peer.refusal = undefined;
       if (heartbeat.node !== peer.id) return;
+      expectSupportedRelease(heartbeat);
       this.#options.onResponse?.(heartbeat);
       if (!this.#sharesEpoch(peer, heartbeat, epoch)) return;
       this.#options.admit?.(heartbeat);
-      this.features.record(heartbeat);
+      this.erasers.record(heartbeat);
       this.conditions.reported(peer, heartbeat, sentMs);
       peer.detector.responded();
       this.#setAlive(peer, peer.connection.isOpen && !this.#hasDuplicateId);
@@ -484,29 +484,8 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
     }
   }
 
-  /**
-   * Asks for the node ID of a server that did not give it when the connection opened. The request is an empty
-   * heartbeat, because an earlier release would act on a full one even if it was meant for another node. Rejects with
-   * BAD_CONFIG if the release is too old to be a peer, so such a node is never alive and gets no other call.
-   */
-  async #identify({ connection }: Peer): Promise<string> {
-    let node = GATEWAY;
-    try {
-      const heartbeat = await connection.call.peer.heartbeat.query(
-        {},
-        { timeoutMs: this.#timeouts.deadAfterMs },
-      );
-      expectSupportedRelease(heartbeat);
-      node = heartbeat.node;
-    } catch (error) {
-      if (toMendlogError(error).code !== 'NOT_FOUND') throw error;
-    }
-    connection.identify(node);
-    return node;
-  }
-
-  #describe(nodeId: string): string {
-    if (nodeId === GATEWAY) return 'a gateway';
+  #describe(nodeId: string | undefined): string {
+    if (nodeId === undefined) return 'a gateway';
     return nodeId === this.self ? 'a node with the same ID as this one' : `node ${nodeId}`;
   }
 

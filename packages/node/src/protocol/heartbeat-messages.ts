@@ -10,7 +10,7 @@ import type {
   RateOverride,
   StorePosition,
 } from '@mendlog/core/repair';
-import type { FeatureFlags } from './features.js';
+import type { ReleaseFields } from '@mendlog/transport/previous-release';
 import type { EpochResponse } from './membership-messages.js';
 
 /**
@@ -33,17 +33,13 @@ export interface Acknowledgement extends ApplyResult {
 }
 
 /** The sender's description of itself in a heartbeat request. */
-export interface HeartbeatRequest extends HandshakeRequest, LineageFields {
+export interface HeartbeatRequest extends HandshakeRequest, LineageFields, ReleaseFields {
   readonly node: string;
   /** A random process ID, different after each start. */
   readonly process?: string | undefined;
   /** The sender's listen address, for error messages. */
   readonly at?: string | undefined;
   readonly layout?: ClusterLayout | undefined;
-  /** The sender can follow membership changes. Only releases up to c4149db read this. */
-  readonly hasEpochs?: true | undefined;
-  /** The sender's release has serial partitions. */
-  readonly hasConditions?: true | undefined;
   /** Identifies the secret with which the sender's record hashes are keyed. */
   readonly secretCheck?: string | undefined;
 }
@@ -55,13 +51,13 @@ export interface ClusterPause {
 }
 
 /** The response to a heartbeat. */
-export interface Heartbeat extends HandshakeResponse, LineageFields, FeatureFlags {
+export interface Heartbeat extends HandshakeResponse, LineageFields, ReleaseFields {
   readonly node: string;
   /** The digest of the responder's catalog, one row of 24 bytes. */
   readonly catalog: Uint8Array;
   /** The responder's wall clock and trusted time. */
   readonly clock: ClockNote;
-  /** The responder's disk and links. Missing from earlier releases. */
+  /** The responder's disk and links. */
   readonly condition?: NodeCondition;
   /** The digest of the responder's access tokens. */
   readonly tokens: string;
@@ -69,11 +65,8 @@ export interface Heartbeat extends HandshakeResponse, LineageFields, FeatureFlag
   readonly hasAllTokens: boolean;
   /** Set if the responder's own settings require tokens. */
   readonly needsTokens?: true;
-  /**
-   * How much longer the append keys in writes with a token must be left unchanged, for retries that span an upgrade to
-   * 86f51dd (cluster/tokens/append-key-binding.ts). This release sends 0.
-   */
-  readonly unboundKeysMs: number;
+  /** Set if the responder's storage engine stores erasers. */
+  readonly hasErasers?: true | undefined;
   /** The responder's random process ID, different after each start. */
   readonly process?: string;
   readonly layout?: ClusterLayout;
@@ -83,8 +76,6 @@ export interface Heartbeat extends HandshakeResponse, LineageFields, FeatureFlag
   readonly hintsFor?: readonly string[];
   /** Set if some of the responder's pending hints hold writes at ANY, which no replica may have yet. */
   readonly hasPayloads?: true;
-  /** Set once the responder knows that the cluster has used serial partitions. */
-  readonly usesSerial?: true;
   /** The rate limit of healing, if it was changed at run time. */
   readonly healingRate?: RateOverride;
   /** A digest of the reports of data loss that peers should copy from the responder. Absent if it knows of none. */

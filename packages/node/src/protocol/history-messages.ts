@@ -38,8 +38,8 @@ export interface HeldHistory {
   readonly entries: readonly HistoryEntry[];
   /** What is wrong with the node's history file. */
   readonly problems: readonly string[];
-  /** The node's record of losses. Earlier releases keep none. */
-  readonly losses?: readonly NodeLoss[];
+  /** The node's record of losses. */
+  readonly losses: readonly NodeLoss[];
 }
 
 /** The records and bytes that healing has moved between a node and one peer, in the transfers that the node started. */

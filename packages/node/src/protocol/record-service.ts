@@ -61,7 +61,7 @@ export interface TailedPage extends Omit<TailPage, 'unreadable'>, Pick<TailItem,
 
 export type WrittenGroup = Extract<WriteOutcome, { ok: true }>;
 
-/** The result of an append with an idempotency key. Earlier releases send neither `isRepeat` nor `isSameBatch`. */
+/** The result of an append with an idempotency key. */
 export interface KeyedResult extends WrittenGroup {
   /** Whether an earlier request with the same key had already stored the values. */
   readonly isRepeat?: boolean | undefined;

@@ -80,11 +80,11 @@ export const BatchWriteInput = z.object({
   order: z.enum(WRITE_ORDERS).optional(),
   /** Set by a gateway or node that forwards a token's write. */
   byToken: z.boolean().optional(),
-  /** A node that the writer has found to be behind a slow link (see WriteOptions). Earlier releases ignore it. */
+  /** A node that the writer has found to be behind a slow link (see WriteOptions). */
   slowNode: NodeId.optional(),
   /**
    * For each group, the highest partition counter at which it may still be written, or 0 for no limit
-   * (core/src/quorum/writes/head-limit.ts). Earlier releases ignore it.
+   * (core/src/quorum/writes/head-limit.ts).
    */
   headsMax: z.array(z.int().min(0)).max(LIMITS.batchRecordsMax).optional(),
 });

@@ -26,7 +26,7 @@ export interface LostRun {
   readonly keys: readonly string[];
   /**
    * Whether every replica has responded and holds these records, outside a membership change. Otherwise another node
-   * may have an intact copy, a newer value of a key, or a later attempt of an append. Earlier releases omit it.
+   * may have an intact copy, a newer value of a key, or a later attempt of an append.
    */
   readonly isCertain?: boolean | undefined;
 }

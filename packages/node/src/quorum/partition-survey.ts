@@ -35,7 +35,7 @@ import { mergeTimeRanges, type ReplicaTimeRanges, timeRangesOf } from './time-ra
 export interface PartitionSurveyOptions {
   readonly runtime: Runtime;
   readonly store: CompleteStore;
-  readonly peers: Pick<Peers, 'self' | 'isAlive' | 'connectionTo' | 'view' | 'features' | 'nearestFirst'>;
+  readonly peers: Pick<Peers, 'self' | 'isAlive' | 'connectionTo' | 'view' | 'nearestFirst'>;
   readonly placement: Pick<Placement, 'replicaSet' | 'replicasCounted'>;
   readonly recovery: Pick<ReplicaRecovery, 'isInSyncOn'>;
   readonly levelOf: (partition: string, level: RequestedLevel) => Level;
@@ -154,15 +154,11 @@ export class PartitionSurvey {
    * key. Rejects with UNAVAILABLE or READ_TIMEOUT.
    */
   async mayHavePrefixes(partition: string, prefixes: string[]): Promise<boolean[]> {
-    const { store, peers } = this.#options;
-    const unknown = prefixes.map(() => true);
-    if (!store.supports.listKeys) return unknown;
+    const { store } = this.#options;
+    if (!store.supports.listKeys) return prefixes.map(() => true);
     const responses = await this.#collect<readonly boolean[]>(partition, {
       here: () => hasPrefixes(store, partition, prefixes),
-      there: async ({ node, peer }, replicas, opts) =>
-        peers.features.has(node, 'hasPrefixLookups')
-          ? await peer.hasPrefixes.query({ partition, replicas, prefixes }, opts)
-          : unknown,
+      there: ({ peer }, replicas, opts) => peer.hasPrefixes.query({ partition, replicas, prefixes }, opts),
       needed: (replicas) => responsesNeeded('QUORUM', replicas),
     });
     const lists = [...responses.values()];

@@ -72,16 +72,6 @@ export function routeWrites<Group extends PackedGroup>(
   });
 }
 
-/**
- * Returns the node to which a serial partition's call is routed. Throws UNAVAILABLE if it runs an earlier release, which
- * would reject the name, and with it the other writes of a shared call.
- */
-export function expectSerialSupport(peers: Pick<Peers, 'self' | 'features'>, nodeId: string): string {
-  if (nodeId === peers.self || peers.features.has(nodeId, 'hasConditions')) return nodeId;
-  const why = `${nodeId} runs a release without serial partitions, and nothing was written: upgrade it`;
-  throw new MendlogError('UNAVAILABLE', why, { details: { missing: [] } });
-}
-
 const NO_OUTCOME: WriteOutcome = {
   ok: false,
   error: { code: 'INTERNAL', message: 'the response of the coordinator has no outcome for this group' },

@@ -25,7 +25,7 @@ type FetchDigests = (
 /** The most records that a shared call covers, so that a read by ID never waits for a long scan. */
 const SHARED_RECORDS_MAX = 256;
 
-export function sharingDigestCalls(peers: Pick<Peers, 'connectionTo' | 'features'>): FetchDigests {
+export function sharingDigestCalls(peers: Pick<Peers, 'connectionTo'>): FetchDigests {
   const calls = new SharedCalls<SharedRequest, DigestsOutcome>(
     ({ request }) => request.ranges.reduce((sum, { limit }) => sum + limit, 0) / SHARED_RECORDS_MAX,
   );
@@ -33,7 +33,6 @@ export function sharingDigestCalls(peers: Pick<Peers, 'connectionTo' | 'features
     // A connection is bound to a membership epoch, so a call never mixes epochs.
     const connection = peers.connectionTo(node);
     const { digests, digestsOfEach } = connection.call.peer;
-    if (!peers.features.has(node, 'hasReadBatches')) return (await digests.query(request, options)).digests;
     const outcome = await calls.submit(connection, { request, options }, async (all) => {
       if (all.length === 1) return [await digests.query(request, options)];
       // A shared call is not cancelled with one of its reads, and lasts as long as the longest of them.

@@ -3,7 +3,8 @@
  * no extension, and works without any. process/extensions.ts lists them.
  */
 
-import type { CompleteStore, DigestKernel, Lineage } from '@mendlog/core';
+import type { CompleteStore, DigestKernel, Lineage, PackedGroup } from '@mendlog/core';
+import type { WriteOptions, WriteOutcome } from '@mendlog/core/quorum';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { Task } from '@mendlog/transport/tasks';
 import type { Catalog } from '../cluster/catalog/catalog.js';
@@ -116,8 +117,8 @@ export interface LastRecords {
 
 /** Serves the serial partitions, whose writes go through their owner, and whose trims and drops must wait for it. */
 export interface SerialPartitions extends PartitionGuard, Pick<RecordService, 'writeAll' | 'head'> {
-  /** Coordinates a write request on this node, and passes the groups of other partitions on to the coordinator. */
-  readonly writeHere: RecordService['write'];
+  /** Has the owner write the group of an ordinary request. Never rejects. */
+  writeGroup(group: PackedGroup, how: WriteOptions, caller: RequestCaller): Promise<WriteOutcome>;
   /**
    * Has the owner store records under their own versions, and raise the head to at least `head`. Rejects with
    * PARTITION_EXISTS once the partition has had a write.

@@ -26,11 +26,12 @@ import { listEntries } from '../quorum/list-entries.js';
 import type { NodeCoordinator } from '../quorum/node-coordinator.js';
 import type { PartitionSurvey } from '../quorum/partition-survey.js';
 import type { RangeCoordinator } from '../quorum/range-coordinator.js';
-import { expectSerialSupport, routeWrites } from '../quorum/route-writes.js';
+import { routeWrites } from '../quorum/route-writes.js';
 import { scanTime } from '../quorum/scan-time.js';
 import { scanVisible } from '../quorum/scan-visible.js';
 import { forwardedWrite, sharingCalls } from '../quorum/shared-writes.js';
 import type { SerialPartitions } from './extension-host.js';
+import { writeHere } from './serial-partitions.js';
 import { createTails, type Tails, type TailsOptions } from './tails/tails.js';
 
 export interface NodeRecordsOptions extends TailsOptions {
@@ -51,7 +52,7 @@ const SAME_COUNTER_MAX = 64;
 export function nodeRecords(options: NodeRecordsOptions): RecordService & Tails {
   const { peers, catalog, coordinator, ranges, survey } = options;
   const send = sharingCalls(async (nodeId, part, how, caller) => {
-    if (nodeId === peers.self) return await options.serial().writeHere(part, how, caller);
+    if (nodeId === peers.self) return await writeHere(options, part, how, caller);
     const { write } = peers.connectionTo(nodeId).call.peer;
     return unpackOutcomes(await write.mutate(packWrite(part, how), forwardedWrite(part, how, caller)));
   });
@@ -123,7 +124,7 @@ function coordinatorOfWrite(
   const { peers, placement } = options;
   peers.view.expectMember();
   // A second coordinator would end the ballot of a serial partition's owner.
-  if (isSerialPartition(partition)) return expectSerialSupport(peers, coordinatorOf(options, partition));
+  if (isSerialPartition(partition)) return coordinatorOf(options, partition);
   // At ANY, this node stores the write as a hint if no replica is alive.
   const chosen =
     level === 'ANY'

@@ -47,7 +47,11 @@ async function startBareReplica(options: NodeOptions) {
     },
     {},
   );
-  const reports = { needsTokens: false, totals: () => expect.unreachable(), activity: () => expect.unreachable() };
+  const reports = {
+    needsTokens: false,
+    totals: () => expect.unreachable(),
+    activity: () => expect.unreachable(),
+  };
   const server = createHttpServer(API, {
     runtime: replica.runtime,
     answers: { peer: peerHandlers(replica, reports, {}) } as never,

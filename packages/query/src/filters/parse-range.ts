@@ -39,7 +39,7 @@ export function rangeOfWord(field: string, word: string): RangeTerm | undefined 
 }
 
 /** The IP version of an address or CIDR block; undefined for any other text. */
-export function addressFamily(text: string): 4 | 6 | undefined {
+function addressFamily(text: string): 4 | 6 | undefined {
   const [, address = '', bits = 0] = /^([\da-f.:]+)(?:\/(\d{1,3}))?$/i.exec(text) ?? [];
   if (IPV4.test(address)) return Number(bits) <= 32 ? 4 : undefined;
   return address.includes(':') && Number(bits) <= 128 && URL.canParse(`http://[${address}]`) ? 6 : undefined;

@@ -20,10 +20,7 @@ export interface Outline {
   readonly head: number;
   readonly trimmedTo: number;
   readonly purgedTo?: number | undefined;
-  /**
-   * The counter up to which trimmed records have been removed from the digest rows. Set only on request, and never by
-   * earlier releases.
-   */
+  /** The counter up to which trimmed records have been removed from the digest rows. Set only on request. */
   readonly cleanedTo?: number | undefined;
   /** The partition's committed catalog entry, if a peer has requested it. */
   readonly entry?: CatalogEntry | undefined;

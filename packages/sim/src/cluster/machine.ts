@@ -37,7 +37,7 @@ export interface NodeObserver extends StoreObserver {
 
 export interface MachineOptions {
   /**
-   * Omits the node's condition (the state of its links and disk) from heartbeat responses, as earlier releases do.
+   * Omits the node's condition (the state of its links and disk) from heartbeat responses.
    * Nodes that reach different peers then keep coordinating the same partition at once.
    */
   readonly hidesCondition: boolean;

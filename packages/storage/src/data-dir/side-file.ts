@@ -1,6 +1,6 @@
 /**
  * A checksummed JSON file beside the store, for observations that a node can do without. Failures are reported to
- * `onProblem` and never thrown. Backups leave it out, and earlier releases ignore it.
+ * `onProblem` and never thrown. Backups leave it out.
  */
 import { readFileSync, statSync } from 'node:fs';
 import { rename, rm, writeFile } from 'node:fs/promises';

@@ -1,19 +1,13 @@
 /** Reads a cluster's retention rules, and restores those of a backup. */
-import { MendlogError, toMendlogError } from '@mendlog/core';
+import { MendlogError } from '@mendlog/core';
 import { type RetentionRule, ruleFor } from '@mendlog/core/logs';
 import type { ClusterCalls } from '../cluster/cluster-calls.js';
 import { ExpiredRecords } from './expired-records.js';
 import { type BackedUpPartition, chunksOf, type Manifest } from './manifest.js';
 import type { RestoreParts } from './partition-loader.js';
 
-/** Fetches the cluster's retention rules, or resolves to undefined if its release does not support them. */
-export async function rulesOf(calls: ClusterCalls): Promise<readonly RetentionRule[] | undefined> {
-  try {
-    return (await calls.call('', (call) => call.retention.list.query(undefined))).rules;
-  } catch (thrown) {
-    if (toMendlogError(thrown).code === 'NOT_FOUND') return undefined;
-    throw thrown;
-  }
+export async function rulesOf(calls: ClusterCalls): Promise<readonly RetentionRule[]> {
+  return (await calls.call('', (call) => call.retention.list.query(undefined))).rules;
 }
 
 const REMEDY = 'to keep them, restore into another empty cluster with --no-retention (retention: false)';
@@ -46,17 +40,12 @@ export class RestoredRules {
     );
   }
 
-  /** Rejects with BAD_CONFIG if the cluster cannot take the rules, or has one that would trim records as they arrive. */
+  /** Rejects with BAD_CONFIG if the cluster has a rule that would trim records as they arrive. */
   async expectTarget({ mayBeSet }: { readonly mayBeSet: boolean }): Promise<void> {
     const existing = await rulesOf(this.#parts.calls);
-    if (existing === undefined && this.#rules.length > 0)
-      throw new MendlogError(
-        'BAD_CONFIG',
-        'the backup has retention rules, which this cluster does not support: upgrade it, or restore with --no-retention (retention: false)',
-      );
     if (mayBeSet && this.#hasRetention) return;
     for (const { name } of this.#manifest.partitions) {
-      const rule = ruleFor(existing ?? [], name);
+      const rule = ruleFor(existing, name);
       if (rule !== undefined)
         throw new MendlogError(
           'BAD_CONFIG',

@@ -1,6 +1,6 @@
 /** Decides whether a cluster may continue the backups of a location. */
 
-import { type LogRecord, readFrame, toMendlogError } from '@mendlog/core';
+import { type LogRecord, readFrame } from '@mendlog/core';
 import type { ClusterCalls } from '../cluster/cluster-calls.js';
 import { PartitionSource } from '../cluster/partition-source.js';
 import type { ObjectStore } from '../stores/object-store.js';
@@ -19,16 +19,9 @@ interface Compared {
 const PARTITIONS_MAX = 16;
 const SAMPLE_RECORDS = 3;
 
-/**
- * Fetches the founder IDs that identify the cluster. Empty for a cluster on custom engines, or of an earlier release.
- */
+/** Fetches the founder IDs that identify the cluster. Empty for a cluster on custom engines. */
 export function foundersOf(calls: ClusterCalls): Promise<readonly string[]> {
-  return calls
-    .call('', (call) => call.transfer.founders.query({}))
-    .catch((thrown: unknown) => {
-      if (toMendlogError(thrown).code === 'NOT_FOUND') return [];
-      throw thrown;
-    });
+  return calls.call('', (call) => call.transfer.founders.query({}));
 }
 
 /** Whether the backup was made of this cluster, or this cluster was restored from the location. */

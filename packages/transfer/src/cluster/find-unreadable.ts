@@ -41,7 +41,7 @@ export async function findUnreadable(
   if (source.isDegraded || !isCertain)
     throw new MendlogError(
       'UNAVAILABLE',
-      `a replica of ${partition} did not respond or differs from the others, and may have intact copies: try again when all nodes are up, upgraded and in sync, repair is not paused, and no node is being added or removed`,
+      `a replica of ${partition} did not respond or differs from the others, and may have intact copies: try again when all nodes are up and in sync, repair is not paused, and no node is being added or removed`,
     );
   if (among === undefined) return found;
   const [versions, keys] = [new Set(among.versions), new Set(among.keys)];

@@ -77,12 +77,12 @@ export class ReplicaComparison {
       if (isMatch || lead === undefined) this.#leads.delete(node);
       else this.#leads.set(node, lead);
       const lagMs = nowMs - (this.#leads.get(node)?.atMs ?? nowMs);
-      const [isCurrent, isOwnCurrent] = [observed.end, own].map(({ status }) => status?.isCurrent ?? true);
+      const [isCurrent, isOwnCurrent] = [observed.end, own].map(({ status }) => status.isCurrent);
       // @mutation tail-stays-on-cut-off-replica
       if (isCurrent === isOwnCurrent ? lagMs >= LAG_MS_MAX : isCurrent) ahead.push(node);
     }
     // A repair moves a record to the end of the arrival order, which invalidates the checkpoints that included it.
-    const { rewrites, isIntact = true } = own.status ?? {};
+    const { rewrites, isIntact } = own.status;
     const maySkip = rewrites === undefined && !isIntact;
     if (maySkip || rewrites !== this.#rewrites) this.#checkpoints = [];
     this.#rewrites = rewrites;
@@ -109,14 +109,14 @@ export class ReplicaComparison {
 
 /** Whether `own` holds, or has held, every record of `other`. */
 export function contains(own: TailEnd, other: TailEnd): boolean {
-  const fingerprint = other.status?.fingerprint;
-  if (fingerprint !== undefined && own.status?.passed.includes(fingerprint)) return true;
+  const fingerprint = other.status.fingerprint;
+  if (fingerprint !== undefined && own.status.passed.includes(fingerprint)) return true;
   return Buffer.compare(own.root, other.root) === 0;
 }
 
 /** Whether a majority of all `replicas` reports in `ends` that it is in sync and in contact with a quorum. */
 export function hasCurrentMajority(ends: Iterable<TailEnd>, replicas: number): boolean {
-  return [...ends].filter(({ status }) => status?.isCurrent).length >= majorityOf(replicas);
+  return [...ends].filter(({ status }) => status.isCurrent).length >= majorityOf(replicas);
 }
 
 export function hasReached(

@@ -192,7 +192,7 @@ export class TailCursorTracker {
       if (node !== this.#serving) this.reached(node, end.end);
     }
     const all = replicaIds.map((node) => this.#covered.get(node));
-    const timeMs = earliest(all.map((end) => (end?.status?.isCurrent ? end.status.settledMs : undefined)));
+    const timeMs = earliest(all.map((end) => (end?.status.isCurrent ? end.status.settledMs : undefined)));
     // If the partition returns to a former replica, all of its records arrive there again, after the old position, so
     // positions in former replicas are dropped.
     if (timeMs !== undefined)

@@ -21,14 +21,14 @@ export interface TailItem {
   readonly arrivals: number[];
   readonly ordinals: number[];
   readonly cursor: ArrivalCursor;
-  /** The partition's trim and purge watermarks when the page was read. Missing from earlier releases. */
+  /** The partition's trim and purge watermarks when the page was read. */
   readonly trimmedTo?: number;
   readonly purgedTo?: number;
   /** The versions of records after the cursor of which no replica has an intact copy. */
   readonly lost?: readonly string[];
   /** Changes whenever a repair moves a record to the end of the arrival order, as in ReplicaStatus. Missing while 0. */
   readonly rewrites?: number;
-  /** Whether the replica had no later record. Missing from earlier releases. */
+  /** Whether the replica had no later record. */
   readonly atEnd?: boolean;
 }
 
@@ -54,8 +54,8 @@ export interface TailEnd {
   readonly root: Uint8Array;
   /** Whether no record of the partition has arrived after the cursor in the request. */
   readonly isAllSeen: boolean;
-  /** The replica's health and sync state. Missing from earlier releases. */
-  readonly status?: ReplicaStatus | undefined;
+  /** The replica's health and sync state. */
+  readonly status: ReplicaStatus;
   /** The first records after the cursor in the request: their concatenated versions and their positions. */
   readonly next?: (Pick<TailItem, 'arrivals' | 'ordinals'> & { readonly versions: Uint8Array }) | undefined;
   /** How many of the requested versions, counted from the first, arrived up to the cursor in the request. */

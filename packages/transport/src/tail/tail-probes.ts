@@ -54,7 +54,6 @@ export class TailProbes implements WatchedTail, Disposable {
   #ticks = 0;
   #fastUntilMs = 0;
   #slowUntilMs = 0;
-  #isEarlierRelease = false;
   #isStopped = false;
 
   constructor(options: TailProbesOptions) {
@@ -153,11 +152,10 @@ export class TailProbes implements WatchedTail, Disposable {
     const { runtime, replicas, places, serving, onResponse, onBehind } = this.#options;
     const question = this.#comparison.question(places.of(serving.id));
     const own = await replicas.end(serving, {
-      fingerprints: [...question.others.values()].flatMap(({ end }) => end.status?.fingerprint ?? []),
-      after: this.#isEarlierRelease || this.#onCaughtUp !== undefined ? question.place : undefined,
+      fingerprints: [...question.others.values()].flatMap(({ end }) => end.status.fingerprint ?? []),
+      after: this.#onCaughtUp !== undefined ? question.place : undefined,
     });
     if (this.#isStopped) return;
-    this.#isEarlierRelease = own.status === undefined;
     onResponse();
     const { covered, ahead } = this.#comparison.answer(question, own, runtime.now());
     if (covered.size > 0) places.covered(covered, own.primaries);

@@ -1,7 +1,7 @@
 /** Labels, filters and lays out the incidents of the healing timeline. */
 import type { Responses } from '../../api.ts';
 import { few } from '../../format-numbers-and-times.ts';
-import { type LossReport, lossIn } from '../../losses.ts';
+import { type Loss, lossIn } from '../../losses.ts';
 
 export type Incident = Responses['healing']['history']['incidents'][number];
 
@@ -32,7 +32,7 @@ export function outcomeOf(
     nodes,
     partitions,
   }: Pick<Incident, 'status' | 'summary' | 'loss' | 'nodes' | 'partitions'>,
-  losses: readonly LossReport[],
+  losses: readonly Loss[],
 ) {
   const isAffected = partitions.some((name) => lossIn(losses, name));
   const outcome = {

@@ -3,7 +3,7 @@ import { useState } from 'preact/hooks';
 import { api } from '../../api.ts';
 import { bytes, counted, instant, number } from '../../format-numbers-and-times.ts';
 import { useLive } from '../../live.ts';
-import type { LossReport } from '../../losses.ts';
+import type { Loss } from '../../losses.ts';
 import { Card, FailureNote, Time } from '../../parts/basics.tsx';
 import { LossExtent } from '../loss/loss-notice.tsx';
 import { type Incident, minorOf, outcomeOf, outstandingOf, placed, workOf } from './incidents.ts';
@@ -11,7 +11,7 @@ import { type Incident, minorOf, outcomeOf, outstandingOf, placed, workOf } from
 const INCIDENTS_FIRST = 20;
 const INCIDENTS_MAX = 1000;
 
-export function Timeline({ losses }: { losses: readonly LossReport[] }) {
+export function Timeline({ losses }: { losses: readonly Loss[] }) {
   const [limit, setLimit] = useState(INCIDENTS_FIRST);
   const { value, failure, refresh } = useLive(
     () => api().healing.history.query({ limit }),
@@ -60,7 +60,7 @@ export function Timeline({ losses }: { losses: readonly LossReport[] }) {
   );
 }
 
-function IncidentItem({ incident, losses }: { incident: Incident; losses: readonly LossReport[] }) {
+function IncidentItem({ incident, losses }: { incident: Incident; losses: readonly Loss[] }) {
   const [isOpen, setIsOpen] = useState(false);
   const { tone, text, summary, hasBar } = outcomeOf(incident, losses);
   const work = workOf(incident);

@@ -4,7 +4,7 @@ import { useState } from 'preact/hooks';
 import { api } from '../../api.ts';
 import { few } from '../../format-numbers-and-times.ts';
 import { useLive } from '../../live.ts';
-import { type LossReport, lossIn } from '../../losses.ts';
+import { type Loss, lossIn } from '../../losses.ts';
 import { Action, Card, FailureNote, Time } from '../../parts/basics.tsx';
 import { usePermissions } from '../../permissions.ts';
 import { describeProgress, isUnfinished, type Job, REASONS, rowsOf, stateOf } from './job-rows.ts';
@@ -21,7 +21,7 @@ async function fetchJobs(limit: number) {
   return { ...newest, hasMore, jobs: rowsOf([newest, ...unfinished].flatMap(({ jobs }) => jobs)) };
 }
 
-export function Jobs({ pause, losses }: { pause: ComponentChildren; losses: readonly LossReport[] }) {
+export function Jobs({ pause, losses }: { pause: ComponentChildren; losses: readonly Loss[] }) {
   const mayOperate = usePermissions().cluster('operate');
   const [limit, setLimit] = useState(JOBS_FIRST);
   const { value, failure, refresh } = useLive(() => fetchJobs(limit), limit === JOBS_FIRST ? 2000 : 5000);

@@ -2,11 +2,11 @@
 import { useState } from 'preact/hooks';
 import { api } from '../../api.ts';
 import { number } from '../../format-numbers-and-times.ts';
-import { describeIds, type LossReport } from '../../losses.ts';
+import { describeIds, type Loss } from '../../losses.ts';
 import { Action, Dialog } from '../../parts/basics.tsx';
 import { usePermissions } from '../../permissions.ts';
 
-export function LossNotice({ loss, changed }: { loss: LossReport; changed: () => void }) {
+export function LossNotice({ loss, changed }: { loss: Loss; changed: () => void }) {
   const { id, summary, advice } = loss;
   const mayOperate = usePermissions().cluster('operate');
   const [isAsking, setIsAsking] = useState(false);
@@ -18,12 +18,12 @@ export function LossNotice({ loss, changed }: { loss: LossReport; changed: () =>
       </p>
       <p>{advice}</p>
       <LossExtent loss={loss} />
-      {id !== undefined && mayOperate && (
+      {mayOperate && (
         <button type="button" class="danger" onClick={() => setIsAsking(true)}>
           Acknowledge
         </button>
       )}
-      {id !== undefined && isAsking && (
+      {isAsking && (
         <Dialog title="Acknowledge this loss?" onClose={close}>
           <p>{summary}</p>
           <p>
@@ -45,7 +45,7 @@ export function LossNotice({ loss, changed }: { loss: LossReport; changed: () =>
 export function LossExtent({
   loss: { partitions, hasMorePartitions, isExact, setAside, missingFiles = [] },
 }: {
-  loss: LossReport;
+  loss: Loss;
 }) {
   if (partitions.length + setAside.length === 0) return null;
   return (

@@ -4,7 +4,7 @@
 import type { ComponentChildren } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { bytes } from '../../format-numbers-and-times.ts';
-import type { LossReport } from '../../losses.ts';
+import type { Loss } from '../../losses.ts';
 import { Action, FailureNote } from '../../parts/basics.tsx';
 import { usePermissions } from '../../permissions.ts';
 import { LossNotice } from '../loss/loss-notice.tsx';
@@ -16,7 +16,7 @@ const SIGNS = { good: '✓', warn: '!', bad: '!', neutral: '…' } as const;
 interface BannerProps {
   readonly verdict: Verdict;
   readonly verify: () => Promise<Verification>;
-  readonly losses: readonly LossReport[];
+  readonly losses: readonly Loss[];
   readonly refreshHealth: () => void;
   /** Extra buttons, shown after the Verify buttons. */
   readonly children: ComponentChildren;

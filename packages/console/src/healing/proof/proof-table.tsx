@@ -2,14 +2,14 @@
 import { api } from '../../api.ts';
 import { number } from '../../format-numbers-and-times.ts';
 import { useLive } from '../../live.ts';
-import { type LossReport, lossIn } from '../../losses.ts';
+import { type Loss, lossIn } from '../../losses.ts';
 import { Card, FailureNote, LastTime } from '../../parts/basics.tsx';
 import { describeFindings, type ProofStatus, type Verification } from './verdict.ts';
 
 interface ProofTableProps {
   readonly status: ProofStatus;
   readonly findings: Verification['partitions'];
-  readonly losses: readonly LossReport[];
+  readonly losses: readonly Loss[];
   readonly compare: (partitionId: string) => void;
 }
 

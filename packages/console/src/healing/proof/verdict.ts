@@ -3,7 +3,7 @@
  */
 import type { Responses } from '../../api.ts';
 import { bytes, counted, few, number, time } from '../../format-numbers-and-times.ts';
-import type { LossReport } from '../../losses.ts';
+import type { Loss } from '../../losses.ts';
 
 export type ProofStatus = Responses['proof']['status'];
 export type Verification = Responses['proof']['verify'];
@@ -33,12 +33,9 @@ export function isSuperseded({ startedAt, durationMs, losses }: Verification, st
 }
 
 /** The verdict that overrides all others while there are losses. */
-export function lossVerdictOf(losses: readonly LossReport[]): Verdict | undefined {
+export function lossVerdictOf(losses: readonly Loss[]): Verdict | undefined {
   if (losses.length === 0) return undefined;
-  // Earlier releases report only certain losses, and give them no ID.
-  const isCertain = losses.some(
-    ({ id, partitions }) => id === undefined || partitions.some(({ records }) => records > 0),
-  );
+  const isCertain = losses.some(({ partitions }) => partitions.some(({ records }) => records > 0));
   return { tone: 'bad', title: isCertain ? 'Data is lost' : 'Data may be lost', detail: '' };
 }
 

@@ -2,7 +2,7 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { api } from '../../api.ts';
 import { useLive } from '../../live.ts';
-import { type LossReport, lossIn } from '../../losses.ts';
+import { type Loss, lossIn } from '../../losses.ts';
 import { Card, Choice, FailureNote } from '../../parts/basics.tsx';
 import type { Verification } from '../proof/verdict.ts';
 import { type Subject, worstOf } from './comparison.ts';
@@ -16,7 +16,7 @@ interface TreesProps {
    */
   readonly requested: Subject | undefined;
   readonly findings: Verification['partitions'];
-  readonly losses: readonly LossReport[];
+  readonly losses: readonly Loss[];
   readonly down: readonly string[];
 }
 

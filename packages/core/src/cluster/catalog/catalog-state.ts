@@ -257,7 +257,7 @@ export class CatalogState {
     const moved = new Set<string>();
     for (const entry of entries) {
       const { partition, version } = entry;
-      // Older releases treat the catalog-wide slot as a partition.
+      // Earlier releases may have stored the catalog-wide slot as a partition.
       if (partition === EVERY_NAME) continue;
       this.raise(version.counter);
       const slot = slots.get(partition) ?? this.#slots.get(partition);

@@ -28,7 +28,7 @@ export function createdEntry(before: Before, options: PartitionOptions): EntryCo
 
 /**
  * The entry after a `configure` call. An omitted setting reverts to the cluster default, except for `timeZone` and
- * `logFormat`, which are kept because clients of earlier releases do not know them.
+ * `logFormat`, which are kept because they describe the stored records.
  */
 export function configuredEntry(
   before: Before,

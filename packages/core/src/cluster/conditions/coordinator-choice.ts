@@ -16,7 +16,7 @@ export interface ClusterConditions {
   isAlive(nodeId: string): boolean;
   isSuspected(nodeId: string): boolean;
   /**
-   * The node's latest report on its disk and links. Undefined if it is down, is suspected or runs an earlier release.
+   * The node's latest report on its disk and links. Undefined if it is down or suspected.
    */
   conditionOf(nodeId: string): NodeCondition | undefined;
   blameOf(nodeId: string): Blame | undefined;

@@ -101,20 +101,3 @@ export function checkConditionalWrite(write: ConditionalWrite): void {
       ('noneOf' in expected ? expected.noneOf : expected).forEach(checkExpectedVersion);
   }
 }
-
-/** Catch handler that explains the refusal of a node or gateway whose release has no conditional writes. */
-export function unlessConditionsUnknown(cause: unknown): never {
-  if (!(cause instanceof MendlogError) || cause.code !== 'NOT_FOUND') throw cause;
-  throw conditionsUnknown(cause);
-}
-
-/** Explains the error of a server that rejects a valid serial name, as earlier releases do. Returns others as they are. */
-export function explainSerialName(error: MendlogError, partition: string): MendlogError {
-  const isOfName = error.code === 'BAD_REQUEST' && error.message.includes('a partition name must have');
-  return isOfName && isSerialPartition(partition) ? conditionsUnknown(error) : error;
-}
-
-function conditionsUnknown(cause: MendlogError): MendlogError {
-  const why = 'a server runs a release without conditional writes, and nothing was written: upgrade it';
-  return new MendlogError('UNAVAILABLE', why, { cause });
-}

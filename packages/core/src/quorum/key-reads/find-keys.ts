@@ -25,7 +25,7 @@ export interface FoundKeys {
 export function* findKeys(limit: number): Generator<ScanRequest, FoundKeys, readonly KeyScanPage[]> {
   const pages = yield { runBits: RUN_BITS.long };
   let found = withPages({ keys: [], last: undefined }, pages, limit);
-  // A replica without runs shares none of any length. Older releases and engines without scanKeys() never send any.
+  // A replica without runs shares none of any length. Engines without scanKeys() never send any.
   if (found.disputed.length > 0 && pages.some(({ runs }) => runs.length === 0))
     return withPages({ keys: [], last: undefined }, yield undefined, limit);
   for (const runBits of [RUN_BITS.short, RUN_BITS.single])

@@ -84,7 +84,7 @@ export interface NodeLoss {
   readonly places: readonly string[];
   /**
    * For corrupt records: the partitions in which the node still cannot read some, even if the loss is acknowledged.
-   * Like `missingFiles`, this is not stored, and earlier releases omit it.
+   * Like `missingFiles`, this is not stored.
    */
   readonly unreadable?: readonly string[] | undefined;
   /** The missing files that held those records, relative to the data directory. */

@@ -8,7 +8,6 @@ import type { Declaration } from '../calls/call-pipeline.js';
 import { admit, type CallContext, type CallRequest, handleAdmitted } from '../calls/call-pipeline.js';
 import { errorShapeOf } from '../calls/error-shape.js';
 import { callContext, type ServerContext } from './call-context.js';
-import { olderPeerCheck } from './older-peers.js';
 import type { GuardedRequest, RequestGuard } from './request-guard.js';
 
 export interface IncomingCall extends CallRequest {
@@ -29,21 +28,14 @@ export function binaryEndpoint<Request extends GuardedRequest>(
     handlerFor(request) {
       const caller = guard.callerOf(request);
       const paced = pacingOf?.(request);
-      const check = guard.isPeer(request) ? olderPeerCheck(request, server.log) : undefined;
-      return (call) => {
-        check?.(call);
-        return dispatchCall(
+      return (call) =>
+        dispatchCall(
           declarations,
           callContext(server, caller, call.type === 'subscription' ? { ...call, paced } : call),
           call,
         );
-      };
     },
-    toErrorShape(thrown) {
-      const shape = errorShapeOf(thrown);
-      // Clients of earlier releases do not know RATE_LIMITED.
-      return shape.code === 'RATE_LIMITED' ? { ...shape, code: 'OVERLOADED' } : shape;
-    },
+    toErrorShape: errorShapeOf,
   };
 }
 

@@ -23,7 +23,7 @@ import {
   type SettingsPatch,
   updatedEntry,
 } from '@mendlog/core/cluster';
-import { RULES_ENTRY } from '@mendlog/core/logs';
+import { expectNotBallots, RULES_ENTRY } from '@mendlog/core/logs';
 import { majorityOf, NO_VOTE, type ReplicaSet } from '@mendlog/core/quorum';
 import { compileFormat, timeZoneNamed } from '@mendlog/query';
 import { KeyedMutex } from '../../common/keyed-mutex.js';
@@ -44,10 +44,8 @@ export interface PartitionChangesOptions extends CommonParts<'store' | 'peers' |
   readonly guard: () => PartitionGuard;
 }
 
-/** Lets a feature refuse or hold back the changes of the partitions that it manages. */
+/** Lets a feature hold back the changes of the partitions that it manages. */
 export interface PartitionGuard {
-  /** Rejects if the partition may not be created or changed. */
-  admitName(partition: string): Promise<void>;
   /** Lowers a counter to one up to which the partition may be trimmed or fenced now. */
   removableTo(partition: string, counter: number): Promise<number>;
   /** Resolves once the replicas have every write that may still take effect. Called before a drop. */
@@ -66,7 +64,7 @@ export class PartitionChanges {
   async execute(change: PartitionChange): Promise<PartitionDetails> {
     if (change.partition === RULES_ENTRY)
       throw new MendlogError('BAD_REQUEST', `${RULES_ENTRY} is internal, and cannot be changed`);
-    await this.admitName(change.partition);
+    expectNotBallots(change.partition);
     switch (change.change) {
       case 'create':
         return await this.create(change.partition, change.options);
@@ -204,11 +202,6 @@ export class PartitionChanges {
       await this.#options.peers.view.retried((epoch) => this.#trimReplicas(partition, step, epoch));
       done = step;
     }
-  }
-
-  /** Call before a partition's name or pattern is stored. Rejects if it may not be used. */
-  admitName(name: string): Promise<void> {
-    return this.#options.guard().admitName(name);
   }
 
   /** Lowers a counter to one up to which the partition may be trimmed or fenced now. */

@@ -16,13 +16,12 @@ import {
   withMove,
 } from '@mendlog/core/cluster';
 import { Connection, type ConnectionKey } from '@mendlog/transport/connection';
+import { expectSupportedRelease } from '@mendlog/transport/previous-release';
 import { isLoopback } from '@mendlog/transport/psk';
 import type { NetworkPorts } from '@mendlog/transport/socket';
 import type { CommonParts } from '../../peers/common-parts.js';
 import { isUsableUrl } from '../../peers/epoch-gossip.js';
 import type { PeerCalls } from '../../peers/peers.js';
-import type { SerialUse } from '../../peers/serial-use.js';
-import { announces, expectSupportedRelease } from '../../protocol/features.js';
 import type { Heartbeat } from '../../protocol/heartbeat-messages.js';
 import type { MemberReport, PlannedCopy } from '../../protocol/membership-messages.js';
 import type { EpochProposer } from './epoch-proposer.js';
@@ -30,7 +29,6 @@ import { summed } from './move-sources.js';
 
 interface MembershipAdminOptions extends NetworkPorts, CommonParts<'peers' | 'view'> {
   readonly keys: readonly ConnectionKey[];
-  readonly serialUse: Pick<SerialUse, 'expectSupportedBy'>;
   readonly proposer: EpochProposer;
   readonly catalog: { existing(): CatalogEntry[] };
   readonly ownReport: () => MemberReport;
@@ -136,9 +134,8 @@ export class MembershipAdmin {
   }
 
   /**
-   * Checks a node before it is added. Rejects with UNAVAILABLE if it does not respond at its announced URL or lacks a
-   * feature that the cluster uses, with BAD_CONFIG if its release is too old, and with NOT_FOUND if it is not waiting
-   * to be added.
+   * Checks a node before it is added. Rejects with UNAVAILABLE if it does not respond at its announced URL, with
+   * BAD_CONFIG if its release is too old, and with NOT_FOUND if it is not waiting to be added.
    */
   async #probe({ id, url, storeId }: NodeFacts): Promise<void> {
     const [key, ...otherKeys] = this.#options.keys;
@@ -156,15 +153,6 @@ export class MembershipAdmin {
       connection.close();
     }
     expectSupportedRelease(heartbeat);
-    this.#options.serialUse.expectSupportedBy(heartbeat);
-    const usesTextFields = this.#options.catalog
-      .existing()
-      .some(({ options }) => options.logFormat?.textFields);
-    if (usesTextFields && !announces(heartbeat, 'hasTextFields'))
-      throw new MendlogError(
-        'UNAVAILABLE',
-        `upgrade ${id} first: that release does not know the logFormat of partitions`,
-      );
     // A node that an aborted change has removed may still be listed as waiting, as announcements expire with a delay.
     if ((heartbeat.membership?.epoch ?? 0) > 0)
       throw new MendlogError(

@@ -3,11 +3,11 @@
 import { MendlogError, toMendlogError } from '@mendlog/core';
 import { MEMBERS_MAX, type NodeFacts } from '@mendlog/core/cluster';
 import { Connection, type ConnectionKey } from '@mendlog/transport/connection';
+import { expectSupportedRelease } from '@mendlog/transport/previous-release';
 import type { Clock } from '@mendlog/transport/runtime';
 import type { NetworkPorts } from '@mendlog/transport/socket';
 import type { Log } from '../../common/log.js';
 import type { PeerCalls } from '../../peers/peers.js';
-import { expectSupportedRelease } from '../../protocol/features.js';
 
 const REMEMBERED_MS = 2000;
 const CONNECT_MS = 1000;

@@ -4,19 +4,11 @@
  * A key begins with a time and ends with 8 random bytes. In a token's writes, those are replaced by a keyed hash
  * of the whole key and the value. A retry of the same append gets the same key again, but no token can choose
  * the key of another record, or give a key another value.
- *
- * Releases before 86f51dd may leave keys unchanged, so an append that is retried across their upgrade would be stored
- * twice. Keys therefore stay unchanged for as long as a peer that has just seen such a release asks for it.
  */
 import { APPEND_KEY_BYTES, frameAppendKeyAt, type PackedGroup, TAG_BYTES, unstampDraft } from '@mendlog/core';
-import type { Clock } from '@mendlog/transport/runtime';
 import type { CommonParts } from '../../peers/common-parts.js';
-import type { Peers } from '../../peers/peers.js';
 
-export interface AppendKeyBindingOptions extends CommonParts<'kernel' | 'secret'> {
-  readonly runtime: Clock;
-  readonly peers: Pick<Peers, 'onHeartbeat'>;
-}
+type AppendKeyBindingOptions = CommonParts<'kernel' | 'secret'>;
 
 const KEY_CONTEXT = 'mendlog 2026-12 append key binding v1';
 const BOUND_BYTES = 8;
@@ -24,16 +16,11 @@ const BOUND_BYTES = 8;
 export class AppendKeyBinding {
   readonly #options: AppendKeyBindingOptions;
   #key: Uint8Array;
-  /** Until when keys stay unchanged. */
-  #graceEndMs = 0;
 
   constructor(options: AppendKeyBindingOptions) {
-    const { runtime, peers, kernel, secret } = options;
+    const { kernel, secret } = options;
     this.#options = options;
     this.#key = kernel.deriveKey(KEY_CONTEXT, secret);
-    peers.onHeartbeat((_, { unboundKeysMs }) => {
-      if (unboundKeysMs > 0) this.#graceEndMs = Math.max(this.#graceEndMs, runtime.now() + unboundKeysMs);
-    });
   }
 
   /** Derives the binding key from another secret. Used by a gateway, which learns the hash secret from the nodes. */
@@ -46,8 +33,7 @@ export class AppendKeyBinding {
    * coordinator to reject.
    */
   bind(groups: readonly PackedGroup[]): void {
-    const { runtime, kernel } = this.#options;
-    if (runtime.now() < this.#graceEndMs) return;
+    const { kernel } = this.#options;
     const drafts = groups.reduce((sum, { ends }) => sum + ends.length, 0);
     const hashed = Buffer.allocUnsafe(groups.reduce((sum, { bytes }) => sum + bytes.length, 0));
     const hashedEnds = new Uint32Array(drafts);

@@ -9,13 +9,10 @@ import { majorityOf } from '@mendlog/core/quorum';
 import type { Timer } from '@mendlog/transport/runtime';
 import type { CommonParts } from '../../peers/common-parts.js';
 import type { Peers } from '../../peers/peers.js';
-import { namesSerialPartition, type SerialUse } from '../../peers/serial-use.js';
 import type { TokenStore } from './token-store.js';
 
 export interface TokenChangesOptions extends CommonParts<'runtime' | 'peers'> {
   readonly tokens: TokenStore;
-  /** Absent on a gateway. */
-  readonly serialUse?: Pick<SerialUse, 'isUsed' | 'note'>;
 }
 
 const REPLICATE_TIMEOUT_MS = 2000;
@@ -27,15 +24,12 @@ const STRAGGLERS_MS = 500;
  * WRITE_TIMEOUT.
  */
 export async function addToken(options: TokenChangesOptions, token: TokenEntry): Promise<void> {
-  const { peers, tokens, serialUse } = options;
+  const { peers, tokens } = options;
   const limit = tokens.limitReached(token.issuers);
   if (limit !== undefined) throw new MendlogError('OVERLOADED', `token limit reached: ${limit}`);
-  if (namesSerialPartition(token) && serialUse?.isUsed !== true)
-    peers.features.expect('hasConditions', 'a token that names a serial partition');
   const missing = peers.nodeIds.filter((nodeId) => !peers.isAlive(nodeId));
   if (!isMajority(peers, (nodeId) => peers.isAlive(nodeId)))
     throw new MendlogError('UNAVAILABLE', 'too few nodes are up to store a token', { details: { missing } });
-  if (namesSerialPartition(token)) await serialUse?.note();
   await tokens.adding(token, () => replicate(options, token, 0));
 }
 

@@ -20,7 +20,7 @@ import { type Loaded, NOTHING_LOADED, sumOfLoads } from '../../protocol/loaded.j
 import type { KeyedAppend, KeyedResult } from '../../protocol/record-service.js';
 import { forwardedFor, LOCAL_CALLER, type RequestCaller } from '../../protocol/request-caller.js';
 import { rerouted } from '../../quorum/reroute.js';
-import { expectSerialSupport, routeWrites } from '../../quorum/route-writes.js';
+import { routeWrites } from '../../quorum/route-writes.js';
 import type { LastRecords, SerialPartitions, Uses } from '../../replica/extension-host.js';
 import { recordedHead } from './owned-ballot.js';
 import type { OwnerPorts } from './owner-ports.js';
@@ -35,8 +35,6 @@ interface ConditionsOptions extends Uses<'store' | 'placement' | 'coordinator'> 
   readonly peers: ConditionPeers;
 }
 
-/** The key that marks serial partitions as used before their first write. No partition has this name. */
-const USED_KEY = '@used';
 /** The number of registers that are emptied at a time. */
 const PARALLEL_REGISTERS = 32;
 
@@ -92,28 +90,9 @@ export class ConditionalWrites implements SerialPartitions {
     return await this.#options.owners.head(partition, caller, how);
   }
 
-  /** Coordinates an ordinary write request, and hands the groups of serial partitions to their owners. Never rejects. */
-  writeHere(
-    groups: readonly PackedGroup[],
-    how: WriteOptions,
-    caller: RequestCaller = LOCAL_CALLER,
-  ): Promise<WriteOutcome[]> {
-    const { coordinator } = this.#options;
-    if (!groups.some(isTaken)) return coordinator.write(groups, how, caller);
-    const ordinary = coordinator.write(
-      groups.filter((group) => !isTaken(group)),
-      how,
-      caller,
-    );
-    let others = 0;
-    return Promise.all(
-      groups.map(async (group) => {
-        if (group.partition === BALLOTS_PARTITION) return refusedWrite(isInternal());
-        if (isTaken(group)) return await this.#options.writes.writePlain(group, how, caller);
-        const index = others++;
-        return (await ordinary)[index] as WriteOutcome;
-      }),
-    );
+  async writeGroup(group: PackedGroup, how: WriteOptions, caller: RequestCaller): Promise<WriteOutcome> {
+    if (group.partition === BALLOTS_PARTITION) return refusedWrite(isInternal());
+    return await this.#options.writes.writePlain(group, how, caller);
   }
 
   /** Coordinates a group of erasers, or hands it to the owner if its partition is serial. */
@@ -180,17 +159,6 @@ export class ConditionalWrites implements SerialPartitions {
   }
 
   /**
-   * Call before a partition's name or a pattern is stored anywhere. Rejects with BAD_REQUEST for the registers'
-   * partition, and with UNAVAILABLE for a serial partition while a node may run a release that rejects its name.
-   */
-  async admitName(name: string): Promise<void> {
-    if (name === BALLOTS_PARTITION) throw isInternal();
-    if (!isSerialPartition(name) || this.#options.store.head(BALLOTS_PARTITION) > 0) return;
-    await this.#options.ports.expectSupported();
-    await this.#options.ports.registers.put(USED_KEY, '');
-  }
-
-  /**
    * Lowers a counter to one up to which the partition may be trimmed or fenced, which is at most its published head. If
    * the owner fails, as on a full disk, that is the head before the last batch, unless it is already trimmed.
    */
@@ -227,15 +195,10 @@ export class ConditionalWrites implements SerialPartitions {
     const { peers } = this.#options;
     peers.view.expectMember();
     expectSerialPartition(partition, 'a conditional or atomic write');
-    return expectSerialSupport(peers, coordinatorOf(this.#options, partition));
+    return coordinatorOf(this.#options, partition);
   }
 }
 
 function isInternal(): MendlogError {
   return new MendlogError('BAD_REQUEST', `${BALLOTS_PARTITION} is internal, and cannot be changed`);
-}
-
-/** Whether a group must not take the ordinary path. */
-function isTaken({ partition }: PackedGroup): boolean {
-  return isSerialPartition(partition) || partition === BALLOTS_PARTITION;
 }

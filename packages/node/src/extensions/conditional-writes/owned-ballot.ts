@@ -61,7 +61,6 @@ export class OwnedBallot {
 
   /** Ends all earlier ballots, and completes the last batch that one of them may have decided. */
   static async takeOver(ports: OwnerPorts, partition: string): Promise<OwnedBallot> {
-    await ports.expectSupported();
     const ballot = await new KeyRegister<BatchState>(ports.registers, partition, CODEC).takeOver();
     const owned = new OwnedBallot(ports, partition, ballot);
     // @mutation takeover-drops-batch

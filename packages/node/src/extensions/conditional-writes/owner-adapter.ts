@@ -115,17 +115,6 @@ export function ownerPorts(options: OwnerAdapterOptions): OwnerPorts {
       } while (after !== undefined);
     },
 
-    async expectSupported() {
-      if (store.head(BALLOTS_PARTITION) > 0) return;
-      try {
-        peers.features.expect('hasConditions', 'the first use of a serial partition');
-      } catch (thrown) {
-        // Any record in the registers' partition shows that the check has passed before.
-        if (peers.features.isLacking('hasConditions') || !(await survey.isKnown(BALLOTS_PARTITION)))
-          throw thrown;
-      }
-    },
-
     majorityOf: (partition) => majorityOf(placement.replicaSet(partition)),
 
     async readKeys(partition, keys) {

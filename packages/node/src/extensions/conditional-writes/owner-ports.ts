@@ -19,8 +19,6 @@ export interface OwnerPorts {
   deleteStatesAfter(partition: string, key: string): Promise<void>;
   /** Yields, page by page, the partitions whose register has a state with records. */
   registersWithRecords(): AsyncIterable<readonly string[]>;
-  /** Rejects with UNAVAILABLE if serial partitions were never used, and a node may run a release without them. */
-  expectSupported(): Promise<void>;
   majorityOf(partition: string): number;
   /** Reads keys at QUORUM, and resolves to the state of each. Never rejects. */
   readKeys(partition: string, keys: readonly RecordKey[]): Promise<KeyState[]>;

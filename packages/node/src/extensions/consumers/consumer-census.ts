@@ -1,7 +1,6 @@
 /**
  * Counts the stored consumers, so that health and the metrics can warn of their limits. Every replica of the consumers'
- * partition counts by itself, so a warning survives a change of coordinator, and appears even if the coordinator runs
- * an earlier release.
+ * partition counts by itself, so a warning survives a change of coordinator.
  */
 
 import { LIMITS, toMendlogError } from '@mendlog/core';

@@ -58,8 +58,6 @@ export class LeaseElection {
   #ask(node: string, request: LeaseVoteRequest): LeaseVote | Promise<LeaseVote> {
     const { peers } = this.#parts;
     if (node === peers.self) return this.vote(request);
-    // A node of an earlier release does not vote, and must not hold up consumers during an upgrade.
-    if (!peers.features.has(node, 'hasLeaseVotes')) return 'yes';
     return peers.connectionTo(node).call.peer.leaseVote.mutate(request, { timeoutMs: TIMEOUT_MS });
   }
 }

@@ -15,10 +15,7 @@ export const consumerCalls = {
   handled: query(
     PartitionOnly.extend({ place: ArrivalShape, from: Counter, to: Counter }),
   ).returns<Handled>(),
-  /**
-   * Returns this replica's vote on whether the coordinator may give a consumer a new owner. Only peers with the feature
-   * `hasLeaseVotes` (features.ts) have this call.
-   */
+  /** Returns this replica's vote on whether the coordinator may give a consumer a new owner. */
   leaseVote: mutation(
     z.object({
       consumer: z.string().max(1000),

@@ -66,7 +66,6 @@ export const consumers = {
     scope: 'partition',
     audit: true,
     input: Named.extend({
-      // The parsed input may be forwarded to a node of an earlier release, which knows only `end`.
       to: Position.nonoptional().transform((to) => (to === 'now' ? 'end' : to)),
     }),
     output: Consumer,
@@ -115,7 +114,7 @@ export interface Lease {
    * records that were imported since. Set only when the lease is acquired.
    */
   readonly ignoresLowWater: boolean;
-  /** The counter up to which dropping the partition has removed its records. Nodes of earlier releases omit it. */
+  /** The counter up to which dropping the partition has removed its records. */
   readonly droppedTo?: number | undefined;
 }
 

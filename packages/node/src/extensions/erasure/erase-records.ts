@@ -29,7 +29,6 @@ import {
 } from '@mendlog/core';
 import { expectNotBallots } from '@mendlog/core/logs';
 import { majorityOf } from '@mendlog/core/quorum';
-import { expectErasers } from '../../peers/peer-features.js';
 import type { RequestCaller } from '../../protocol/request-caller.js';
 import type { Uses } from '../../replica/extension-host.js';
 import type { ConditionalWrites } from '../conditional-writes/conditional-writes.js';
@@ -69,7 +68,7 @@ export async function eraseRecords(
   request: EraseRequest,
   caller: RequestCaller,
 ): Promise<Erasure> {
-  expectErasers(parts.peers.features, parts.store);
+  parts.peers.erasers.expect(parts.store);
   const { partitionId } = request;
   expectNotBallots(partitionId);
   if (

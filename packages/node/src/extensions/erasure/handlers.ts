@@ -4,7 +4,6 @@ import { MendlogError } from '@mendlog/core';
 import { fullName } from '../../api/calls/authorization/tenant-names.js';
 import type { Nodes } from '../../api/calls/cluster-nodes.js';
 import { coordinatorOf } from '../../peers/choose-coordinator.js';
-import { expectErasers } from '../../peers/peer-features.js';
 import type { CallsOf, Handlers, LocalHandlers, TokenHandlers } from '../../protocol/handler-types.js';
 import { expectPartition, type Identity } from '../../protocol/identity.js';
 import { forwardedFor, type RequestCaller } from '../../protocol/request-caller.js';
@@ -21,7 +20,7 @@ export function erasureOnNode(erasing: ErasingParts, wiping: WipingParts): Handl
   const { peers } = erasing;
   return {
     erase(input, caller) {
-      expectErasers(peers.features, erasing.store);
+      peers.erasers.expect(erasing.store);
       const [node, request] = [
         coordinatorOf(erasing, input.partitionId),
         { ...input, by: caller.identity.name },
@@ -40,16 +39,13 @@ export function erasureOnGateway(
   const { peers } = nodes;
   return {
     erase(input, caller) {
-      // Refuse here if a node is known to be unable to erase. Otherwise the coordinator checks, since it may know the
-      // features of a node that has been down since before this gateway started.
-      if (peers.features.isLacking('hasErasers')) expectErasers(peers.features);
       return nodes.forward(input.partitionId, ({ peer }) =>
         peer.erase.mutate({ ...input, by: caller.identity.name }, optionsOf(caller)),
       );
     },
     wipe(input, caller) {
-      const node = peers.firstAlive(peers.nodeIds.filter((one) => peers.features.has(one, 'hasWipes')));
-      if (node === undefined) throw new MendlogError('UNAVAILABLE', 'no node of this release can be reached');
+      const node = peers.firstAlive(peers.nodeIds);
+      if (node === undefined) throw new MendlogError('UNAVAILABLE', 'no node can be reached');
       return nodes.callTo(node).erasure.wipe.mutate(input, optionsOf(caller));
     },
   };

@@ -1,4 +1,4 @@
-/** The peer calls for erasing and wiping. They need the features `hasErasers` and `hasWipes`. */
+/** The peer calls for erasing and wiping. */
 
 import { LIMITS } from '@mendlog/core';
 import { z } from 'zod';

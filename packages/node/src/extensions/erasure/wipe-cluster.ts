@@ -121,7 +121,6 @@ function absentMembers({ peers, diskMonitor }: WipingParts): string[] {
     if (node === peers.self)
       return diskMonitor.problem === 'stalled' ? `the disk of ${node} is stalled: check it` : [];
     if (!peers.isAlive(node)) return `${node} ${NODE_PROBLEMS.down}`;
-    if (!peers.features.has(node, 'hasWipes')) return `${node} runs an earlier release: upgrade it`;
     return peers.isImpaired(node)
       ? `${node} is silent, or its disk is stalled: check its load, network and disk`
       : [];

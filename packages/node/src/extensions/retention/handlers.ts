@@ -1,19 +1,15 @@
 /** Handlers for retention rules. */
 
-import type { RetentionRule } from '@mendlog/core/logs';
+import { expectNotBallots, type RetentionRule } from '@mendlog/core/logs';
 import type { Handlers } from '../../protocol/handler-types.js';
-import type { Uses } from '../../replica/extension-host.js';
 import type { Deletion } from './messages.js';
 import { PREVIEWED_MAX, type retention } from './procedures.js';
 import type { PreviewParts } from './rule-preview.js';
 import { previewChange } from './rule-preview.js';
 
-export function retentionOnNode(
-  parts: PreviewParts,
-  changes: Uses<'changes'>['changes'],
-): Handlers<typeof retention> {
+export function retentionOnNode(parts: PreviewParts): Handlers<typeof retention> {
   const change = async (rule: RetentionRule): Promise<RetentionRule> => {
-    await changes.admitName(rule.pattern);
+    expectNotBallots(rule.pattern);
     await parts.rules.change(rule);
     return rule;
   };

@@ -39,7 +39,6 @@ export class RuleRegistry {
     await this.#mutex.run(RULES_ENTRY, () =>
       this.#options.entries.change(RULES_ENTRY, async (before) => {
         const rules = changedRules(before?.options.rules ?? [], change);
-        // Omit an empty list of rules, so that earlier releases read the entry as that of a dropped partition.
         return { exists: false, options: rules.length === 0 ? {} : { rules }, floor: 0 };
       }),
     );

@@ -61,7 +61,7 @@ export function startRetention(
   return {
     rules,
     usageSurvey,
-    handlers: retentionOnNode(planning, changes),
+    handlers: retentionOnNode(planning),
     peerHandlers: {
       sizes: (request) => usage.sizes(request),
       slices: (request) => usage.slices(request),

@@ -35,7 +35,7 @@ export async function explainLoss(
   const groups = groupLosses([...responses].map(([node, { losses }]) => [node, losses]));
   const isMet = (report: NodeLoss & { readonly node: string }): boolean =>
     failed.includes(report.node) &&
-    unreadableIn(report).includes(partition) &&
+    (report.unreadable ?? []).includes(partition) &&
     report.partitions.some(
       ({ partitionId, fromId, toId }) =>
         partitionId === partition && (fromId ?? 0) <= counters.to && (toId ?? counters.from) >= counters.from,
@@ -44,7 +44,7 @@ export async function explainLoss(
   if (group === undefined) return thrown;
 
   const { id, status } = lossOfGroup(group);
-  const unreadable = new Set(groups.flat().flatMap(unreadableIn));
+  const unreadable = new Set(groups.flat().flatMap(({ unreadable = [] }) => unreadable));
   const names = await partitionsMatching(sources, patterns, how).catch(() => [partition]);
   const lost = names.filter((name) => unreadable.has(name));
   const others = patternsWithout(patterns, { names, excluded: lost });
@@ -57,12 +57,6 @@ export async function explainLoss(
   return new MendlogError(code, message, {
     details: { ...details, lossId: id, lostPartitions: lost, otherPartitions: others },
   });
-}
-
-/** The partitions in which a node cannot read lost records. Earlier releases say so only while the loss is open. */
-function unreadableIn({ cause, status, partitions, unreadable }: NodeLoss): readonly string[] {
-  const isOpen = cause === 'corrupt records' && status === 'lost';
-  return unreadable ?? (isOpen ? partitions.map(({ partitionId }) => partitionId) : []);
 }
 
 /**

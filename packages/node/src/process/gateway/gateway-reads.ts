@@ -34,9 +34,7 @@ export function idReads(runtime: Runtime, nodes: Nodes): RecordService['read'] {
     );
     const read = { partition, ids: texts, consistency };
     const { records } = await nodes.forwardRead(partition, async (call, nodeId) => {
-      const outcome = await (nodes.peers.features.has(nodeId, 'hasReadBatches')
-        ? shared.read(nodeId, { read, caller }, idCalls(call))
-        : idCalls(call).alone(read, caller));
+      const outcome = await shared.read(nodeId, { read, caller }, idCalls(call));
       if ('error' in outcome) throw MendlogError.fromShape(outcome.error);
       return outcome;
     });

@@ -1,7 +1,6 @@
 /** A gateway's record service, which forwards each call to a replica of the partition. */
 
-import { decodeItems, isSerialPartition } from '@mendlog/core';
-import { unlessConditionsUnknown, unlessKeysUnknown } from '@mendlog/core/logs';
+import { decodeItems } from '@mendlog/core';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { Nodes } from '../../api/calls/cluster-nodes.js';
 import type { Placement } from '../../peers/placement.js';
@@ -10,17 +9,14 @@ import { unpackOutcomes } from '../../protocol/packed-outcomes.js';
 import { packWrite } from '../../protocol/packed-writes.js';
 import type { RecordService } from '../../protocol/record-service.js';
 import { forwardedFor, LOCAL_CALLER } from '../../protocol/request-caller.js';
-import { expectSerialSupport, routeWrites } from '../../quorum/route-writes.js';
+import { routeWrites } from '../../quorum/route-writes.js';
 import { forwardedWrite, sharingCalls } from '../../quorum/shared-writes.js';
 import { tailNodesOf } from '../../replica/tails/tail-nodes.js';
 import { notReplica } from '../../replica/tails/tails.js';
 import { idReads, keyReads } from './gateway-reads.js';
 
 export function gatewayRecords(runtime: Runtime, nodes: Nodes, placement: Placement): RecordService {
-  const coordinatorOf = (partition: string): string => {
-    const nodeId = nodes.coordinatorOf(partition);
-    return isSerialPartition(partition) ? expectSerialSupport(nodes.peers, nodeId) : nodeId;
-  };
+  const coordinatorOf = (partition: string): string => nodes.coordinatorOf(partition);
   const send = sharingCalls(async (nodeId, part, options, caller) => {
     const { write } = nodes.callTo(nodeId).batches;
     return unpackOutcomes(
@@ -40,7 +36,7 @@ export function gatewayRecords(runtime: Runtime, nodes: Nodes, placement: Placem
     // An append with an idempotency key is safe to repeat, so it is forwarded and retried like a read.
     appendOnce: (append, caller = LOCAL_CALLER) =>
       nodes.forwardRead(append.partition, ({ batches }) =>
-        batches.appendOnce.mutate(append, forwardedFor(caller)).catch(unlessKeysUnknown),
+        batches.appendOnce.mutate(append, forwardedFor(caller)),
       ),
 
     writeAll: (writes, caller = LOCAL_CALLER) =>
@@ -55,9 +51,7 @@ export function gatewayRecords(runtime: Runtime, nodes: Nodes, placement: Placem
       }),
 
     head: (partition, caller = LOCAL_CALLER) =>
-      nodes.forwardRead(partition, ({ batches }) =>
-        batches.head.query({ partition }, forwardedFor(caller)).catch(unlessConditionsUnknown),
-      ),
+      nodes.forwardRead(partition, ({ batches }) => batches.head.query({ partition }, forwardedFor(caller))),
 
     readKeys: keyReads(runtime, nodes),
     read: idReads(runtime, nodes),

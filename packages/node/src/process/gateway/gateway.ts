@@ -148,7 +148,7 @@ export async function startGateway(options: GatewayOptions): Promise<Gateway> {
   const records = gatewayRecords(runtime, clusterNodes, placement);
   const tokens = new TokenStore({ clocks });
   const tokenSync = new TokenSync({ runtime, peers, tokens, log });
-  const appendKeys = new AppendKeyBinding({ runtime, peers, kernel, secret: accepted.at(-1) ?? accepted[0] });
+  const appendKeys = new AppendKeyBinding({ kernel, secret: accepted.at(-1) ?? accepted[0] });
   followHashSecret(peers, accepted, appendKeys);
   const clusterAccess = new ClusterAccess(options, { runtime, peers, log });
   const refusals = new TokenRefusals(runtime, log);

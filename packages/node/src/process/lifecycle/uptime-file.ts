@@ -38,11 +38,8 @@ export class UptimeFile {
     const { runtime, clocks } = this.#parts;
     const last = this.#file.load();
     if (last === undefined) return;
-    // An earlier release may have run since. It saves its trusted time, but not this file.
-    const trustedMs = clocks.savedTrustedMs ?? 0;
-    const hasRunSince = trustedMs > last.wallMs + Math.max(0, last.correctionMs ?? 0);
-    const [stoppedMs, startedMs] = [hasRunSince ? trustedMs : last.wallMs, runtime.wallMs()];
-    const reason = DOWNTIME_REASONS[last.hasStopped && !hasRunSince ? 'stopped' : 'crashed'];
+    const [stoppedMs, startedMs] = [last.wallMs, runtime.wallMs()];
+    const reason = DOWNTIME_REASONS[last.hasStopped ? 'stopped' : 'crashed'];
     const record = (correctionMs: number): void =>
       recorder.downtime(reason, stoppedMs + (last.correctionMs ?? correctionMs), startedMs + correctionMs);
     record(clocks.correctionMs ?? last.correctionMs ?? 0);

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import type { ClusterPause } from '../heartbeat-messages.js';
 import { HoldShape } from '../hold-messages.js';
 import { mutation } from '../peer-call.js';
-import { Counter, PartitionId } from '../schemas.js';
+import { Counter } from '../schemas.js';
 
 export const jobCalls = {
   /**
@@ -22,6 +22,4 @@ export const jobCalls = {
    * Suspends or releases the repair of one partition. Has no effect if the node knows a later hold on the partition.
    */
   holdPartition: mutation(HoldShape, { inAnyEpoch: true }).returns<void>(),
-  /** Interrupts the fetching of a partition's records that a `purge` call may have started on this node. */
-  stopAdoption: mutation(z.object({ partition: PartitionId }), { inAnyEpoch: true }).returns<void>(),
 };

@@ -49,8 +49,8 @@ export const readCalls = {
   ).returns<readonly boolean[]>(),
 
   /**
-   * Returns a page of keys, as Store.listKeys() does, or with `scan` as Store.scanKeys() does. Releases up to c4149db
-   * and engines without that method ignore `scan`. Throws NO_VOTE while recovering.
+   * Returns a page of keys, as Store.listKeys() does, or with `scan` as Store.scanKeys() does. Engines without
+   * that method ignore `scan`. Throws NO_VOTE while recovering.
    */
   listKeys: query(
     PartitionOnly.extend({

@@ -112,7 +112,7 @@ export const repairCalls = {
       from: Counter,
       to: Counter,
       bytesMax: PageBytes,
-      /** The caller's block format, if it can take compressed blocks as they are. Earlier releases ignore it. */
+      /** The caller's block format, if it can take compressed blocks as they are. */
       format: z.string().max(100).optional(),
     }),
   ).returns<PackedRange>(),

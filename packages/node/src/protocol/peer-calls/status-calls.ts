@@ -19,6 +19,7 @@ const HandshakeRequest = z.object({
   votes: z.boolean(),
   process: z.string().max(100).optional(),
   at: z.string().max(1000).optional(),
+  release: Counter.optional(),
   hasConditions: z.literal(true).optional(),
   secretCheck: z.string().max(100).optional(),
   position: Position.optional(),
@@ -43,7 +44,7 @@ const HandshakeRequest = z.object({
 export const statusCalls = {
   /**
    * Checks that a peer is alive, and exchanges node state with it. `from` names the sender once it is listening. `to`
-   * names the addressee; earlier releases omit it. An empty request has no side effects. Rejects with BAD_CONFIG if the
+   * names the addressee. An empty request has no side effects. Rejects with BAD_CONFIG if the
    * sender is not a valid peer.
    */
   heartbeat: query(

@@ -107,15 +107,13 @@ export class JobControl {
   }
 
   /**
-   * Returns the paused holds whose job is gone, or is on a node that is down or does not support holds. This node
-   * reports and resumes them on that job's behalf.
+   * Returns the paused holds whose job is gone, or is on a node that is down. This node reports
+   * and resumes them on that job's behalf.
    */
   #orphans(): PartitionHold[] {
     const { peers, queue, holds } = this.#options;
     return holds.paused.filter(({ node, jobId }) =>
-      node === peers.self
-        ? queue.jobs.get(jobId)?.status !== 'PENDING'
-        : !peers.isAlive(node) || !peers.features.has(node, 'hasHolds'),
+      node === peers.self ? queue.jobs.get(jobId)?.status !== 'PENDING' : !peers.isAlive(node),
     );
   }
 

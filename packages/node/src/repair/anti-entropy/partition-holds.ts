@@ -79,21 +79,10 @@ export class PartitionHolds {
    * Applies a hold here at once and sends it to the peers. Resolves when the live peers have responded or timed out.
    */
   async spread(hold: PartitionHold): Promise<void> {
-    const { peers, log } = this.#options;
-    const { partition, state } = hold;
+    const { peers } = this.#options;
     this.adopt(hold);
-    const tell = async (peer: string): Promise<void> => {
-      const calls = peers.connectionTo(peer).call.peer;
-      if (peers.features.has(peer, 'hasHolds')) return await calls.holdPartition.mutate(hold, SPREAD);
-      if (state === 'ended') return;
-      log.warn('a node of an earlier release may still repair this partition; pause all jobs to stop it', {
-        peer,
-        partition,
-      });
-      // Stop any purge adoption on the peer: once a job has asked it to raise its purge watermark, it copies the
-      // partition on its own.
-      await calls.stopAdoption.mutate({ partition }, SPREAD);
-    };
+    const tell = async (peer: string): Promise<void> =>
+      await peers.connectionTo(peer).call.peer.holdPartition.mutate(hold, SPREAD);
     await Promise.allSettled(peers.nodeIds.filter((peer) => peer !== peers.self).map(tell));
   }
 

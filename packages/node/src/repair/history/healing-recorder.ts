@@ -58,7 +58,7 @@ export class HealingRecorder {
     if (this.log.downtime(reason, startMs, endMs)) this.#options.onEvent('node-down', 0);
   }
 
-  held(): HeldHistory {
+  held(): Omit<HeldHistory, 'losses'> {
     this.observeStates();
     return { entries: this.log.entries(this.nowMs), problems: this.#options.problems() };
   }

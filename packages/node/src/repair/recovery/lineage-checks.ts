@@ -1,6 +1,6 @@
 /** Heartbeat checks that a store belongs to this cluster and was not rolled back. */
 
-import { type Lineage, MendlogError } from '@mendlog/core';
+import type { Lineage } from '@mendlog/core';
 import type {
   Heartbeat,
   HeartbeatRequest,
@@ -57,17 +57,9 @@ export class LineageChecks {
     return { cluster: this.cluster.identity, ...(nodeId !== undefined && this.rollback.fieldsFor(nodeId)) };
   }
 
-  /**
-   * Checks an incoming heartbeat request. Throws BAD_CONFIG if the sender belongs to another cluster.
-   *
-   * Throws UNAVAILABLE if the request names no addressee and remembers a different store than this one, since it may be
-   * meant for another node. If it is meant for this node, the response to this node's own heartbeat brings the same
-   * evidence, and later requests pass.
-   */
-  onRequest(request: HeartbeatRequest, { mayBeMisdirected }: { readonly mayBeMisdirected: boolean }): void {
+  /** Checks an incoming heartbeat request. Throws BAD_CONFIG if the sender belongs to another cluster. */
+  onRequest(request: HeartbeatRequest): void {
     this.cluster.admit(request, 'request');
-    if (mayBeMisdirected && this.rollback.isRival(request.seen))
-      throw new MendlogError('UNAVAILABLE', 'this heartbeat may be meant for another node');
     this.rollback.onRequest(request.node, request);
     this.witness?.onPeerState(request);
   }

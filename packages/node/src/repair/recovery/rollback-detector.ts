@@ -54,7 +54,7 @@ export class RollbackDetector {
    * Whether a position belongs to a different store whose generation is at least this store's, so that it is not known
    * to be a predecessor.
    */
-  isRival(seen: StorePosition | undefined): boolean {
+  #isRival(seen: StorePosition | undefined): boolean {
     return (
       seen !== undefined &&
       seen.storeId !== this.#options.lineage.storeId &&
@@ -108,7 +108,7 @@ export class RollbackDetector {
       if (seen.generation > this.#generation) this.#raiseGeneration(seen.generation);
       return;
     }
-    if (!isOwn && !this.isRival(seen)) return;
+    if (!isOwn && !this.#isRival(seen)) return;
     // A new store raises its generation above its predecessors' at first contact. After that, a different store with an
     // equal or higher generation must be its successor, so this directory is an old copy.
     if (isOwn || isInSync() || this.#establishedStore === lineage.storeId) {

@@ -1,5 +1,5 @@
 /** Has all replicas read their bytes (local-scans.ts), and then compares them. One call does a part of the work. */
-import { MendlogError, toMendlogError } from '@mendlog/core';
+import { toMendlogError } from '@mendlog/core';
 import type { Caller } from '@mendlog/core/quorum';
 import type { CommonParts } from '../../peers/common-parts.js';
 import type { ScanProgress, ScanRequest, Verification } from '../../protocol/proof-messages.js';
@@ -25,28 +25,18 @@ const WAIT_MS = 5000;
 
 /**
  * Advances the replicas' scans for up to `waitMs`. Returns the verification if they have finished, or else their
- * progress and a cursor (`next`) to continue with. Rejects like Verifier.verify() and DeepScans.advance(), and with
- * UNAVAILABLE during a rolling upgrade.
+ * progress and a cursor (`next`) to continue with. Rejects like Verifier.verify() and DeepScans.advance().
  */
 export async function verifyDeeply(
   parts: DeepParts,
   request: DeepRequest,
   caller: Caller,
 ): Promise<Verification> {
-  const { runtime, peers, verifier } = parts;
+  const { runtime, verifier } = parts;
   const { partitionId, within, limit, cursor: id = runtime.randomUUID() } = request;
   const { bytesPerSecondMax = BYTES_PER_SECOND, waitMs = WAIT_MS } = request;
   const selection = { partitionId, limit, includes: partitionFilter(request) };
   const nodes = verifier.nodesOf(selection);
-  const older = nodes.filter(
-    (node) => node !== peers.self && peers.isAlive(node) && !peers.features.has(node, 'hasLosses'),
-  );
-  if (older.length > 0)
-    throw new MendlogError(
-      'UNAVAILABLE',
-      `a deep verification needs this release on all nodes: upgrade ${older.join(', ')}`,
-    );
-
   const [startedMs, startedAt] = [runtime.now(), new Date(runtime.wallMs()).toISOString()];
   let scans: (ScanProgress | undefined)[];
   const isUnfinished = (): boolean => scans.some((scan) => scan?.isDone === false);

@@ -2,6 +2,7 @@
 
 import { originFromBits } from '@mendlog/core';
 import type { Level, WriteLevel } from '@mendlog/core/quorum';
+import { REQUEST_FIELDS } from '@mendlog/transport/previous-release';
 import { Catalog } from '../../cluster/catalog/catalog.js';
 import { CatalogSync } from '../../cluster/catalog/catalog-sync.js';
 import { StoredMembership } from '../../cluster/moves/stored-membership.js';
@@ -15,7 +16,6 @@ import { newestRecordMs } from '../../peers/newest-record.js';
 import { PeerAdmission } from '../../peers/peer-admission.js';
 import { type PeerCalls, Peers } from '../../peers/peers.js';
 import { Placement } from '../../peers/placement.js';
-import { SerialUse } from '../../peers/serial-use.js';
 import { ForegroundLoad } from '../../quorum/foreground-load.js';
 import { PartitionSurvey } from '../../quorum/partition-survey.js';
 import { LineageChecks } from '../../repair/recovery/lineage-checks.js';
@@ -32,7 +32,6 @@ export interface ClusterParts<Calls extends PeerCalls = PeerCalls> {
   readonly storedMembership: StoredMembership;
   readonly peers: Peers<Calls>;
   readonly admission: PeerAdmission;
-  readonly serialUse: SerialUse;
   readonly placement: Placement;
   readonly catalog: Catalog;
   readonly catalogSync: CatalogSync;
@@ -102,7 +101,6 @@ export function startClusterParts<Calls extends PeerCalls>(context: ReplicationC
     view,
     isAlive: (nodeId) => peers.isAlive(nodeId),
   });
-  const serialUse = new SerialUse(store, lineage);
   const [key, ...otherKeys] = context.keys;
   const peers: Peers<Calls> = new Peers({
     self,
@@ -121,19 +119,13 @@ export function startClusterParts<Calls extends PeerCalls>(context: ReplicationC
       node: self,
       process: incarnation,
       at: context.address,
-      hasEpochs: true,
-      hasConditions: true,
+      ...REQUEST_FIELDS,
       secretCheck: secretCheck,
       layout,
       ...recovery.greeting,
       ...lineageChecks?.fieldsFor(nodeId),
     }),
-    admit(heartbeat) {
-      serialUse.expectSupportedBy(heartbeat);
-      lineageChecks?.onResponse(heartbeat);
-      // After a failure, as on a full disk, the next heartbeat tries again.
-      if (heartbeat.usesSerial) serialUse.note().catch(() => {});
-    },
+    admit: (heartbeat) => lineageChecks?.onResponse(heartbeat),
     admitEpoch(heartbeat, membership) {
       lineageChecks?.cluster.admit(heartbeat, 'response');
       rejoinGuard.admit(heartbeat, membership);
@@ -195,14 +187,13 @@ export function startClusterParts<Calls extends PeerCalls>(context: ReplicationC
     storedMembership,
     peers,
     admission,
-    serialUse,
     placement,
     catalog,
     catalogSync,
     clocks,
     tokens,
     tokenSync,
-    appendKeys: new AppendKeyBinding({ runtime, peers, kernel, secret }),
+    appendKeys: new AppendKeyBinding({ kernel, secret }),
     lineageChecks,
     rejoinGuard,
     recovery,

@@ -100,7 +100,6 @@ export function startMoveParts(
     return { facts: ownFacts(), waiting: waiting.all, layout, catalog: catalog.digest, ...worker.state };
   };
   const membershipAdmin = new MembershipAdmin({
-    serialUse: parts.serialUse,
     view,
     peers,
     keys,

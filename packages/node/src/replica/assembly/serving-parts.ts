@@ -101,7 +101,7 @@ export function startServingParts(parts: ReplicationContext & ClusterParts & Rep
   });
   let appendOnce: RecordService['appendOnce'] = () =>
     Promise.reject(new MendlogError('UNAVAILABLE', 'this replica keeps no idempotency keys'));
-  let served = unservedSerialPartitions(coordinator);
+  let served = unservedSerialPartitions();
   const serial = (): SerialPartitions => served;
   parts.purger.fenceWithin((partition, counter) => served.removableTo(partition, counter));
   const records = nodeRecords({

@@ -6,12 +6,10 @@ import type { Replica } from '../replica-lifecycle.js';
 export function jobHandlers({
   antiEntropy: { control, holds },
   repairPause,
-  purges,
 }: Replica): Handlers<typeof jobCalls> {
   return {
     pauseRepair: (pause) => repairPause.adopt(pause),
     pauseJob: ({ jobId, isPaused }) => (isPaused ? control.pause(jobId) : control.resume(jobId)),
     holdPartition: (hold) => holds.adopt(hold),
-    stopAdoption: ({ partition }) => purges.stop(partition),
   };
 }

@@ -2,8 +2,8 @@
 
 import { MendlogError, messageOf } from '@mendlog/core';
 import type { Membership } from '@mendlog/core/cluster';
+import { expectSupportedRelease, RESPONSE_FIELDS } from '@mendlog/transport/previous-release';
 import { epochResponseTo } from '../../peers/epoch-gossip.js';
-import { OWN_FEATURES } from '../../protocol/features.js';
 import type { Handlers } from '../../protocol/handler-types.js';
 import type { HeartbeatRequest } from '../../protocol/heartbeat-messages.js';
 import type { NodeActivity, NodeTotals } from '../../protocol/node-status.js';
@@ -40,8 +40,8 @@ export function statusHandlers(
    */
   const follow = (sender: HeartbeatRequest, state: Membership | undefined): void => {
     try {
+      expectSupportedRelease(sender);
       admission.expectCompatible(sender);
-      replica.serialUse.expectSupportedBy(sender);
       if (state === undefined || !view.isNews(state)) return;
       if (lineageChecks?.cluster.admit(sender, 'request') === false) return;
       replica.rejoinGuard.admit(sender, state);
@@ -65,12 +65,7 @@ export function statusHandlers(
       const request = isPeer() ? sender : undefined;
       if (request !== undefined && url !== undefined) peers.advertised(request.node, url);
       if (from !== undefined) peers.heardFrom(from);
-      // A request without `to` may have been meant for another node, so what it says about this store needs confirming
-      // by a heartbeat from this node. An unlisted sender gets no heartbeats, so its request is taken as it is.
-      if (request !== undefined)
-        lineageChecks?.onRequest(request, {
-          mayBeMisdirected: to === undefined && peers.nodeIds.includes(request.node),
-        });
+      if (request !== undefined) lineageChecks?.onRequest(request);
       const response =
         request === undefined
           ? { ...recovery.greeting, knows: 'another' as const }
@@ -84,13 +79,11 @@ export function statusHandlers(
         tokens: tokens.digest,
         hasAllTokens: tokenSync.isComplete,
         ...(needsTokens && { needsTokens }),
-        unboundKeysMs: 0,
         process,
         layout,
-        ...OWN_FEATURES,
+        ...RESPONSE_FIELDS,
         hasErasers: replica.store.storesErasers || undefined,
         hasFingerprints: fingerprints !== undefined,
-        ...(replica.serialUse.isUsed && { usesSerial: true }),
         hintsFor: hints.targets,
         ...(lossDigest !== undefined && { lossDigest }),
         ...(rate.override && { healingRate: rate.override }),

@@ -1,11 +1,10 @@
 /** Serves the peer calls for access tokens. */
 
-import { namesSerialPartition } from '../../peers/serial-use.js';
 import type { Handlers } from '../../protocol/handler-types.js';
 import type { tokenCalls } from '../../protocol/peer-calls/token-calls.js';
 import type { Replica } from '../replica-lifecycle.js';
 
-export function tokenHandlers({ tokens, tokenSync, serialUse }: Replica): Handlers<typeof tokenCalls> {
+export function tokenHandlers({ tokens, tokenSync }: Replica): Handlers<typeof tokenCalls> {
   return {
     tokenSummary: ({ unless }) => ({
       digest: tokens.digest,
@@ -13,9 +12,6 @@ export function tokenHandlers({ tokens, tokenSync, serialUse }: Replica): Handle
       isComplete: tokenSync.isComplete,
     }),
     tokenPage: ({ ids }) => tokens.page(ids),
-    learnTokens: ({ tokens: received }) =>
-      received.some(namesSerialPartition)
-        ? serialUse.note().then(() => tokens.learn(received))
-        : tokens.learn(received),
+    learnTokens: ({ tokens: received }) => tokens.learn(received),
   };
 }

@@ -8,6 +8,7 @@ import { groupsOfWrite } from '../../protocol/packed-writes.js';
 import type { writeCalls } from '../../protocol/peer-calls/write-calls.js';
 import { adoptTrim } from '../../repair/anti-entropy/adopt-trim.js';
 import type { Replica } from '../replica-lifecycle.js';
+import { writeHere } from '../serial-partitions.js';
 
 export function writeHandlers({
   coordinator,
@@ -27,7 +28,12 @@ export function writeHandlers({
     heads: ({ partitions }) => ({ heads: coordinator.writes.reportHeads(partitions) }),
     write: async ({ consistency, order, byToken, ...write }, caller) =>
       packOutcomes(
-        await serial().writeHere(groupsOfWrite(write), { level: consistency, order, byToken }, caller),
+        await writeHere(
+          { coordinator, serial },
+          groupsOfWrite(write),
+          { level: consistency, order, byToken },
+          caller,
+        ),
       ),
     trim: (trim) => adoptTrim(store, trim),
     retriedAppends: ({ partition }) => ({ packed: store.retriedAppends(partition) }),

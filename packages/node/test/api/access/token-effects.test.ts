@@ -1,8 +1,7 @@
 // A token cannot use a permitted call to achieve a forbidden effect, such as replacing a record by an append, or to
 // learn hidden partition names.
 import { createClient } from '@mendlog/client';
-import { decodeFrame, draftOf, encodeDraft, encodeDrafts, LIMITS, packItems } from '@mendlog/core';
-import { loadKernel } from '@mendlog/merkle';
+import { decodeFrame, draftOf, encodeDrafts, LIMITS } from '@mendlog/core';
 import type { NodeCalls } from '@mendlog/node';
 import { BareCluster, contentsOf } from '@mendlog/test-support/bare-cluster';
 import { CLOSED, gatewayOf, ownerOf } from '@mendlog/test-support/token-requests';
@@ -10,8 +9,6 @@ import { Connection } from '@mendlog/transport/connection';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { whileServed } from '../../../src/api/calls/authorization/end-with-token.js';
-import { AppendKeyBinding } from '../../../src/cluster/tokens/append-key-binding.js';
-import type { Heartbeat } from '../../../src/protocol/heartbeat-messages.js';
 
 let cluster: BareCluster;
 let gateway: Awaited<ReturnType<typeof gatewayOf>>;
@@ -150,37 +147,4 @@ test('permissions: a busy subscription delivers nothing once its token is no lon
   };
   await expect(consume()).rejects.toThrow('revoked');
   expect(delivered).toEqual([1, 2]);
-});
-
-test('permissions: append keys stay unchanged for as long as a peer that has seen an older release asks', () => {
-  let nowMs = 0;
-  const node = () => {
-    let hear: (nodeId: string, heartbeat: Heartbeat, sentMs: number) => void = () => {};
-    const binding = new AppendKeyBinding({
-      runtime: { now: () => nowMs },
-      peers: {
-        onHeartbeat(listener) {
-          hear = listener;
-        },
-      },
-      kernel: loadKernel(),
-      secret: new Uint8Array(16),
-    });
-    const binds = () => {
-      const draft = encodeDraft({ value: Buffer.from('1'), append: { id: new Uint8Array(16), attempt: 0 } });
-      const group = packItems('p', [draft.slice()]);
-      binding.bind([group]);
-      return !Buffer.from(draft).equals(group.bytes);
-    };
-    return { binds, hear: (fields: Partial<Heartbeat>) => hear('n', fields as Heartbeat, nowMs) };
-  };
-  const { hear, binds } = node();
-  hear({ unboundKeysMs: 0 });
-  expect(binds()).toBe(true);
-  hear({ unboundKeysMs: 30_000 });
-  nowMs = 29_999;
-  hear({ unboundKeysMs: 0 });
-  expect(binds()).toBe(false);
-  nowMs = 30_000;
-  expect(binds()).toBe(true);
 });

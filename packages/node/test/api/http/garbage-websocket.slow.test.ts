@@ -13,7 +13,7 @@ import { WebSocket } from 'ws';
 import { Neighbour } from '../../support/neighbour.js';
 import { rawRequest, sendRaw } from '../../support/raw-http.js';
 
-const SUBPROTOCOL = 'mendlog.5';
+const SUBPROTOCOL = 'mendlog.11';
 const packr = new Packr({ useRecords: false, mapsAsObjects: true });
 
 const folder = temporaryFolder();

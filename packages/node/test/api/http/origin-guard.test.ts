@@ -200,7 +200,7 @@ test('origin guard: a node rejects other origins on every endpoint, and lets an 
   const socketUrl = node.url.replace('http', 'ws');
   for (const [path, protocol] of [
     ['/trpc', undefined],
-    ['/trpc/binary', 'mendlog.5'],
+    ['/trpc/binary', 'mendlog.11'],
   ] as const) {
     const answers = [FOREIGN, APP, undefined].map((origin) =>
       answerOfSocket(`${socketUrl}${path}`, protocol, origin),

@@ -9,11 +9,15 @@ import { PartitionOwners } from '../../../src/extensions/conditional-writes/part
 
 function stalledOwners(limits: object) {
   const takeovers: (() => void)[] = [];
-  const expectSupported = () =>
-    new Promise<void>((_, reject) =>
+  const put = () =>
+    new Promise<never>((_, reject) =>
       takeovers.push(() => reject(new MendlogError('WRITE_TIMEOUT', 'stalled'))),
     );
-  const ports: Partial<OwnerPorts> = { runtime: systemRuntime, expectSupported };
+  const registers: Partial<OwnerPorts['registers']> = { put };
+  const ports: Partial<OwnerPorts> = {
+    runtime: systemRuntime,
+    registers: registers as OwnerPorts['registers'],
+  };
   const owners = new PartitionOwners(ports as OwnerPorts, {
     ownersMax: 9,
     requestsMax: 9,

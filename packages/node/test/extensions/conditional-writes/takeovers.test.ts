@@ -8,7 +8,6 @@ import { all } from '@mendlog/test-support/collect';
 import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest';
 import { ConditionalWrites } from '../../../src/extensions/conditional-writes/conditional-writes.js';
 import { OwnedBallot } from '../../../src/extensions/conditional-writes/owned-ballot.js';
-import { PeerFeatures } from '../../../src/peers/peer-features.js';
 import { NodeCoordinator } from '../../../src/quorum/node-coordinator.js';
 
 let cluster: BareCluster;
@@ -170,33 +169,9 @@ test('owners: rivals lose no update, and leave one empty state when they are idl
   await expect.poll(() => registerOf(lists.name), { timeout: 10_000 }).toEqual([0]);
 }, 30_000);
 
-test('upgrade: the first use needs every node, and is remembered while a node is down', async () => {
+test('restart: a condition holds while a node is down, and that node catches up', async () => {
   await using fresh = await BareCluster.start(3);
-  const own = fresh.client('n1');
-  const keys = own.partition('first@serial');
-  const { has } = PeerFeatures.prototype;
-  const older = vi.spyOn(PeerFeatures.prototype, 'has').mockImplementation(function (
-    this: PeerFeatures,
-    nodeId,
-    feature,
-  ) {
-    return feature !== 'hasConditions' && has.call(this, nodeId, feature);
-  });
-  const uses = [
-    () => keys.put('k', 1),
-    () => keys.put('k', 1, { ifAbsent: true }),
-    () => own.createPartition(keys.name),
-    () => own.createToken('t', { read: [keys.name] }),
-    () => own.retention.set(keys.name, { maxAgeMs: 86_400_000 }),
-  ];
-  for (const use of uses)
-    await expect(use(), String(use)).rejects.toMatchObject({
-      code: 'UNAVAILABLE',
-      message: expect.stringContaining('upgrade'),
-    });
-  older.mockRestore();
-  expect(await keys.head()).toBe(0);
-
+  const keys = fresh.client('n1').partition('first@serial');
   const { version } = await keys.put('k', 1, { ifAbsent: true });
   await fresh.converged();
   await fresh.stopAll();

@@ -17,7 +17,7 @@ function replicas() {
     const leases = new ConsumerLeases();
     const parts = {
       runtime: { now: () => clock.ms },
-      peers: { self, connectionTo, worthWaitingFor: () => REPLICAS, features: { has: () => true } },
+      peers: { self, connectionTo, worthWaitingFor: () => REPLICAS },
       placement: { replicaSet: () => REPLICAS },
       leases,
     };

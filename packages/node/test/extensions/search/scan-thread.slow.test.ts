@@ -15,14 +15,19 @@ const { bytes = Buffer.of(), headBytes } =
     { wantsColumns: true },
   ).columns ?? {};
 
-function jobOf(query: string, by?: string) {
+function jobOf(query: string) {
   const block = {
     head: bytes.subarray(0, headBytes),
     places: [0, LINES],
     body: [{ offset: 0, bytes: bytes.subarray(headBytes) }],
   };
   return {
-    definition: { partition: 'p', query, goal: { kind: 'count', window: ALL_TIME, by } as const },
+    definition: {
+      partition: 'p',
+      query,
+      goal: { kind: 'hits', window: ALL_TIME, limit: 1000 } as const,
+      detection: { name: 'p' },
+    },
     blocks: packColumnParts([block]),
   };
 }
@@ -46,9 +51,9 @@ test('scan thread: starts on demand, and accepts only jobs that it can start soo
   const results = await Promise.all(
     [false, false, false, false, true].map((isBusy) => thread.offer(jobOf('err:timeout'), isBusy)),
   );
-  const counted = { wanted: [[]], collected: { total: LINES / 150 } };
+  const counted = { wanted: [[]], collected: { hits: { length: LINES / 150 } } };
   expect(results).toMatchObject([counted, counted, counted, undefined, counted]);
-  await expect(thread.offer(jobOf('', 'request'), false)).rejects.toMatchObject({ code: 'TOO_LARGE' });
+  await expect(thread.offer(jobOf('('), false)).rejects.toMatchObject({ code: 'BAD_REQUEST' });
 });
 
 test('scan thread: if it dies, its job has no result and later jobs run on the calling thread', async () => {

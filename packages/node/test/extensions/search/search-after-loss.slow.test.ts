@@ -84,7 +84,7 @@ test('search after a loss: a tenant learns of all its lost partitions, under its
   });
   const { token } = await cluster.client('n1').createToken('ann', { read: ['*'], prefix: 'ann.' });
   const ann = cluster.client('n1', { token });
-  for (const search of [() => ann.query('*', COUNT), () => ann.count('*', 'request')]) {
+  for (const search of [() => ann.query('*', COUNT), () => ann.search('*', 'request').next()]) {
     const error = await errorOf(search());
     expect(error.details).toMatchObject({ lostPartitions: ['a', 'b'], otherPartitions: ['c'] });
     expect(error.message).toMatch(

@@ -8,13 +8,13 @@ import { runMendlog } from '@mendlog/test-support/command';
 import { deferred } from '@mendlog/test-support/deferred';
 import { soon } from '@mendlog/test-support/eventually';
 import { counters, frame, groupOf } from '@mendlog/test-support/records';
-import { loadRelease } from '@mendlog/test-support/releases';
+import { loadRelease, PREVIOUS_RELEASE } from '@mendlog/test-support/releases';
 import { describe, expect, test } from 'vitest';
 import { memoryStoreOptions } from '../../support/memory-store-options.js';
 
 type Job = Jobs['jobs'][number];
 
-const released = await loadRelease('86f51dd');
+const released = await loadRelease(PREVIOUS_RELEASE);
 const SLOW = { healing: { bytesPerSecondMax: 2000 } };
 const PATIENT = { timeout: 20_000 };
 const ALL = counters(1, 5000);
@@ -233,7 +233,7 @@ describe('job control', { timeout: 90_000 }, () => {
     );
   });
 
-  test('a job is paused and resumed beside a node of an earlier release', async () => {
+  test('a job is paused and resumed beside a node of the previous release', async () => {
     await using cluster = await BareCluster.start(2, {}, (options) =>
       (options.id === 'n2' ? released.createNode : createNode)(options),
     );

@@ -5,13 +5,13 @@ import { createGateway, createNode, type Verification } from '@mendlog/node';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { soon } from '@mendlog/test-support/eventually';
 import { counters, frame, frameOf, groupOf } from '@mendlog/test-support/records';
-import { loadRelease } from '@mendlog/test-support/releases';
+import { loadRelease, PREVIOUS_RELEASE } from '@mendlog/test-support/releases';
 import { spoilFrame } from '@mendlog/test-support/spoil-frame';
 import { expect, test } from 'vitest';
 import { memoryStoreOptions } from '../../support/memory-store-options.js';
 import { steadyWrites } from '../../support/steady-writes.js';
 
-const earlier = await loadRelease('86f51dd');
+const earlier = await loadRelease(PREVIOUS_RELEASE);
 const QUICK = { writeTimeoutMs: 2000 };
 
 async function store(cluster: BareCluster, ids: readonly string[], name: string, held: number[]) {
@@ -117,7 +117,7 @@ test.concurrent('verify: tokens see only their partitions, also through a gatewa
   expect(await owner.cluster.proof()).toMatchObject({ total: 4, neverVerified: 2 });
 });
 
-test('verify: one upgraded node compares those of an earlier release', async () => {
+test('verify: one upgraded node compares those of the previous release', async () => {
   await using cluster = await BareCluster.start(3, QUICK, (options) =>
     options.id === 'n2' ? createNode(options) : earlier.createNode(options),
   );

@@ -16,8 +16,6 @@ export function clusterLosses(
     const { responses, missing } = await askNodes(peers, own?.healingEntries(), (peer) =>
       peer.healingEntries.query(undefined, DEADLINE),
     );
-    for (const [node, { losses }] of responses)
-      if (losses === undefined) missing.push({ node, reason: 'earlier release' });
     return {
       groups: groupLosses([...responses].map(([node, { losses }]) => [node, losses])),
       missing,
@@ -69,7 +67,7 @@ export function clusterLosses(
       const leftOver = groups.flat().filter((report) => isLeftOver(report, group));
       for (const report of [...group, ...leftOver].sort((a, b) => Number(a.id === id) - Number(b.id === id)))
         for (const [node, { losses }] of responses)
-          if (losses?.some((held) => held.id === report.id))
+          if (losses.some((held) => held.id === report.id))
             await acknowledgeOn(node, { id: report.id, atMs });
       return { loss: lossOfGroup((await groupWith(leftOver[0]?.id ?? id)).group), missing };
     },

@@ -24,8 +24,6 @@ type HistoryParts = CommonParts<'peers' | 'clocks'>;
 const ABSENCES: Record<Missing[number]['reason'], string> = {
   down: 'is down, so its latest entries may be missing',
   'no response': 'did not respond, so its latest entries may be missing',
-  'earlier release':
-    'runs an earlier release, which keeps no history, so repairs of that node are not counted',
 };
 
 const UNNAMED = 'Some entries name only their first partitions, so these counts may be too low.';

@@ -41,9 +41,7 @@ const Incident = z.object({
 /** A fault and its repair, as all nodes together have seen it. */
 export type HealingIncident = z.infer<typeof Incident>;
 
-const Missing = z.array(
-  z.object({ node: NodeId, reason: z.enum(['down', 'no response', 'earlier release']) }),
-);
+const Missing = z.array(z.object({ node: NodeId, reason: z.enum(['down', 'no response']) }));
 
 export const HistoryShape = z.object({
   /** Ongoing incidents come first, and then the newest. */

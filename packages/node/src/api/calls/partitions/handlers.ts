@@ -27,10 +27,6 @@ export function partitionsOnNode(parts: PartitionParts): Handlers<typeof partiti
 
   /** Executes a change on the partition's coordinator. */
   const change = (input: PartitionChange): Promise<PartitionDetails> => {
-    // A coordinator of an earlier release would ignore the option.
-    const format =
-      'options' in input ? input.options.logFormat : 'patch' in input ? input.patch.logFormat : null;
-    if (format?.textFields) peers.features.expect('hasTextFields', 'textFields');
     return rerouted(async () => {
       const coordinator = coordinatorOf(parts, input.partition);
       if (coordinator === peers.self) return await changes.execute(input);

@@ -79,9 +79,7 @@ export function proofOnGateway(nodes: Nodes): LocalHandlers<typeof proof> {
   const { peers } = nodes;
   const calls = (): ReplicaCalls['proof'] => {
     const able = peers.nodeIds.filter((node) => peers.isAlive(node));
-    // Prefer nodes that report data losses. A node of an earlier release would omit them from its response.
-    const latest = able.filter((node) => peers.features.has(node, 'hasLosses'));
-    const node = coordinatorAmong(peers, latest) ?? coordinatorAmong(peers, able);
+    const node = coordinatorAmong(peers, able);
     if (node === undefined) throw new MendlogError('UNAVAILABLE', 'no node can be reached');
     return nodes.callTo(node).proof;
   };

@@ -14,7 +14,6 @@ import { expectNotBallots } from '@mendlog/core/logs';
 import type { Level } from '@mendlog/core/quorum';
 import { compareOutlines } from '@mendlog/query';
 import { addToken } from '../../../cluster/tokens/create-revoke.js';
-import { expectErasers } from '../../../peers/peer-features.js';
 import type { Handlers } from '../../../protocol/handler-types.js';
 import type { RequestCaller } from '../../../protocol/request-caller.js';
 import { findLost } from '../../../quorum/find-lost.js';
@@ -82,7 +81,7 @@ export function transferOnNode(replica: Replica): Handlers<typeof transfer> {
     async load({ partition, packed, trimTo = 0 }) {
       expectNotBallots(partition);
       const frames = decodeItems(packed);
-      if (frames.some((frame) => frameIsEraser(frame))) expectErasers(replica.peers.features, replica.store);
+      if (frames.some((frame) => frameIsEraser(frame))) replica.peers.erasers.expect(replica.store);
       if (isSerialPartition(partition)) {
         // Only counters up to the head can be trimmed, so the owner raises that first.
         const loaded = await replica.serial().load(partition, frames, trimTo);

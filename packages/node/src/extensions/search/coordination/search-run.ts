@@ -111,8 +111,8 @@ export class SearchRun {
   }
 
   /**
-   * Adds the missing nanoseconds to a page cursor, by reading the record that it names. Clients of earlier releases
-   * build the cursor from a hit's milliseconds only.
+   * Adds the missing nanoseconds to a page cursor, by reading the record that it names. Cursors that were saved
+   * with earlier releases lack them.
    */
   async #completeCursor(partitions: readonly string[]): Promise<void> {
     const { collector } = this.#request;

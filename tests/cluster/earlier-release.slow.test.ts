@@ -32,7 +32,7 @@ async function everyCall(release: Release, url: string, name: string): Promise<v
   const partition = client.partition(name);
   const all = { consistency: 'ALL' } as const;
   const { id } = await partition.append('appended', all);
-  expect((await partition.appendMany(['one', 'two'], all)).map(({ ok }) => ok)).toEqual([true, true]);
+  await partition.appendAll(['one', 'two'], all);
   await partition.put('key', 'put', all);
   expect(await partition.get('key', all)).toMatchObject({ value: 'put' });
   expect(await partition.read(id, all)).toMatchObject({ value: 'appended' });
@@ -52,7 +52,7 @@ async function everyChange(url: string, name: string): Promise<void> {
   await client.createPartition(name, { retention: { maxRecords: 1000 } });
   const partition = client.partition(name);
   await partition.append('x');
-  expect(await partition.configure({ consistency: 'ALL' })).toMatchObject({ name, consistency: 'ALL' });
+  expect(await partition.update({ consistency: 'ALL' })).toMatchObject({ name, consistency: 'ALL' });
   expect(await partition.trim(1)).toMatchObject({ trimmedTo: 1 });
   const names: string[] = [];
   for await (const one of client.partitions()) names.push(one.name);
@@ -397,7 +397,7 @@ test('release bd029b3: its block summaries hide no level or time that it did not
     priority: 'err',
     timereported,
   }));
-  await cluster.withClient((client) => client.partition('syslog').appendMany(events));
+  await cluster.withClient((client) => client.partition('syslog').appendAll(events));
   const range = { fromTimeMs: WRITTEN_MS, toTimeMs: WRITTEN_MS };
   for (const [next, n] of [
     [format11, 0],

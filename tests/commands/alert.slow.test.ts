@@ -17,7 +17,7 @@ test(
     await using cluster = await startCluster();
     using webhook = await startWebhook();
     const api = cluster.client.partition('api');
-    await api.appendMany([{ level: 30, msg: 'started' }]);
+    await api.appendAll([{ level: 30, msg: 'started' }]);
     const args = ['alert', 'api', '_level:>=error', '--over', '4s', '--every', '100ms', '--above', '1'];
     await using alert = mendlog([...args, '--webhook', webhook.url], {
       env: { MENDLOG_CLUSTER: cluster.urls[0] },
@@ -25,7 +25,7 @@ test(
     await untilPrinted(alert, 'ok: 0 matches', 'stdout');
 
     await cluster.kill('node1');
-    await api.appendMany(Array.from({ length: 7 }, (_, n) => ({ level: 50, msg: `declined ${n}` })));
+    await api.appendAll(Array.from({ length: 7 }, (_, n) => ({ level: 50, msg: `declined ${n}` })));
     const [firing = ''] = await webhook.until(2);
     expect(firing).toContain('7 matches in 4s (threshold 1)');
     expect(firing.match(/(?<=declined )\d/g)?.join('')).toBe('65432');
@@ -59,7 +59,7 @@ test(
     writeFileSync(file, `\ufeff${webhook.url}\r\n`, 'utf16le');
     await cluster.client
       .partition('api')
-      .appendMany([{ msg: 'failed' }, { msg: 'failed', time: Date.now() + 3_600_000 }]);
+      .appendAll([{ msg: 'failed' }, { msg: 'failed', time: Date.now() + 3_600_000 }]);
     const once = (partition: string, ...args: string[]) =>
       runMendlog(['alert', partition, 'failed', '--once', '--no-late', '--webhook-file', file, ...args], {
         env: { MENDLOG_CLUSTER: cluster.urls[0] },
@@ -89,7 +89,7 @@ test(
     using webhook = await startWebhook();
     using folder = temporaryFolder();
     const log = (partition: string, leadMs: number) =>
-      cluster.client.partition(partition).appendMany(Array(3).fill({ level: 50, time: Date.now() + leadMs }));
+      cluster.client.partition(partition).appendAll(Array(3).fill({ level: 50, time: Date.now() + leadMs }));
     const args = [
       'alert',
       'api*',
@@ -177,7 +177,7 @@ test(
       JSON.parse(
         (await runMendlog([...args, ...more], { env: { MENDLOG_CLUSTER: cluster.urls[0] } })).stdout,
       );
-    await api.appendMany(['started', 'failed']);
+    await api.appendAll(['started', 'failed']);
     await run();
     await run('--webhook', webhook.url);
     expect((await webhook.until(1)).map(headingOf)).toEqual(['Firing']);
@@ -186,7 +186,7 @@ test(
     await using restored = await startCluster({ nodes: 1 });
     await restored.client
       .partition('api')
-      .appendMany([{ msg: 'failed', time: Date.now() - 600_000 }, 'paid', 'paid']);
+      .appendAll([{ msg: 'failed', time: Date.now() - 600_000 }, 'paid', 'paid']);
     const there = ['--cluster', restored.urls.join()];
     expect([(await run(...there)).late, (await run(...there)).late]).toEqual([1, undefined]);
   },
@@ -227,9 +227,9 @@ test(
     await untilPrinted(alert, 'ok: 0 matches', 'stdout');
 
     const tills = cluster.client.partition('tills');
-    await tills.appendMany([`1;${Date.now()};opened`, `9;${Date.now() - 300_000};jammed`]);
+    await tills.appendAll([`1;${Date.now()};opened`, `9;${Date.now() - 300_000};jammed`]);
     expect((await webhook.until(1))[0]).toMatch(/late.*jammed/is);
-    await tills.appendMany([`9;${Date.now()};declined`]);
+    await tills.appendAll([`9;${Date.now()};declined`]);
     expect((await webhook.until(2))[1]).toMatch(/Firing.*1 match.*declined/s);
   },
   TIMEOUT_MS,

@@ -183,7 +183,7 @@ describe('read', () => {
 
   test('tail: prints the latest records, then follows new records until Ctrl-C', async () => {
     const partition = client.partition('followed');
-    await partition.appendMany([1, 2, 3], { pipeline: 'ordered' });
+    await partition.appendAll([1, 2, 3], { pipeline: 'ordered' });
     await using command = startScript('mendlog tail -f -n 2 followed --raw');
     const said = (text: string) =>
       eventually(
@@ -236,11 +236,9 @@ describe('administration', () => {
   test('partitions: a trim prints the number of records that remain', async () => {
     const outcomes = await client
       .partition('trimmed')
-      .appendMany(Array(5000).fill(0), { pipeline: 'ordered' });
+      .appendAll(Array(5000).fill(0), { pipeline: 'ordered' });
     const last = outcomes.at(-6);
-    const { stdout, stderr } = await runScript(
-      `mendlog partitions trim trimmed ${last?.ok && last.id} --json`,
-    );
+    const { stdout, stderr } = await runScript(`mendlog partitions trim trimmed ${last?.id} --json`);
     expect({ ...JSON.parse(stdout), stderr }).toMatchObject({ records: 5, stderr: '' });
   });
 
@@ -267,7 +265,7 @@ describe('administration', () => {
       const name = await partitionLedBy('node1');
       await nodes.kill(['node3']);
       await nodes.waitUntilSeenDown('node3', ['node1', 'node2']);
-      await client.partition(name).appendMany([1, 2, 3]);
+      await client.partition(name).appendAll([1, 2, 3]);
       expect((await runScript('mendlog healing --rate 20M --json')).stdout).toBe(
         '{"bytesPerSecondMax":20971520,"source":"override"}\n',
       );

@@ -238,7 +238,7 @@ describe('query', () => {
 
   beforeAll(async () => {
     const append = (name: string, lines: readonly string[]) =>
-      client.partition(name, { codec: bytesCodec }).appendMany(lines.map((line) => Buffer.from(line)));
+      client.partition(name, { codec: bytesCodec }).appendAll(lines.map((line) => Buffer.from(line)));
     await append('api-1', [EVENTS[3], EVENTS[0]]);
     await append('api-2', [EVENTS[1], EVENTS[2]]);
   });
@@ -317,7 +317,7 @@ describe('query', () => {
   );
 
   test('query -f: starts with at most 10,000 matches, and follows at most 256 partitions', async () => {
-    await client.partition('long').appendMany(
+    await client.partition('long').appendAll(
       Array.from({ length: 10_005 }, (_, i) => i),
       { pipeline: 'ordered' },
     );
@@ -371,7 +371,7 @@ test('query: prints columns, safe CSV and every page, and follows a filter', asy
     '2026-01-01 13:00:00 ERROR =cmd(), "x" n=-5',
     ...Array.from({ length: 1500 }, (_, n) => `id=${n}`),
   ];
-  await client.partition('asked').appendMany(lines);
+  await client.partition('asked').appendAll(lines);
   const { stdout } = await runScript(`mendlog query asked _level:error
     mendlog query asked '_level:error | fields _message, n' --csv
     mendlog query asked 'id:*' --raw | sort -u | wc -l | tr -d ' '`);

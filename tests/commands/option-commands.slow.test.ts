@@ -1,11 +1,11 @@
-// Commands that could silently drop a setting or a record warn or fail: `partitions configure` and `update`, `import`
+// Commands that could silently drop a setting or a record warn or fail: `partitions update`, `import`
 // and `consumers restrict`.
 
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { runMendlog } from '@mendlog/test-support/command';
 import { expect, test } from 'vitest';
 
-test('partitions: update changes only the given options, and configure reports the options that it removes', async () => {
+test('partitions: update changes only the given options', async () => {
   await using cluster = await BareCluster.start(3);
   const run = (line: string) =>
     runMendlog(['partitions', ...line.split(' '), '--cluster', cluster.urlOf('n1')]);
@@ -22,11 +22,8 @@ test('partitions: update changes only the given options, and configure reports t
   expect((await run('update api --max-records 0 --no-max-age')).stdout).toMatch(
     /\tn.,n.\tALL\t(max(Bytes=7|Records=0),){2}waitFor=archive\n/,
   );
-  expect((await run('configure api --max-records 20')).stderr).toMatch(
-    /^removed consistency=ALL, maxBytes=7, waitFor=archive;/,
-  );
   expect(
-    (await client.partition('api').update({ retention: { maxRecords: null } })).retention,
+    (await client.partition('api').update({ retention: { maxRecords: null, maxBytes: null } })).retention,
   ).toBeUndefined();
   expect((await run('update api')).stderr).toContain('name an option');
   await expect(client.partition('none').update({ retention: null })).rejects.toMatchObject({

@@ -49,11 +49,11 @@ const CASES: Record<string, (scene: Scene) => Promise<void>> = {
     expect(await log.head()).toBe(3);
   },
 
-  async 'log.append log.appendAll log.appendMany log.read log.scan'({ log }) {
+  async 'log.append log.appendAll log.read log.scan'({ log }) {
     const { version } = await log.append('a', { idempotencyKey: 'once' });
     expect(await log.append('a', { idempotencyKey: 'once' })).toMatchObject({ version });
     await log.appendAll(['b', 'c'], { pipeline: 'ordered' });
-    await log.appendMany(['d']);
+    await log.appendAll(['d']);
     expect(await log.read(version)).toMatchObject({ value: 'a' });
     expect(await allValues(log.scan())).toEqual(['a', 'b', 'c', 'd']);
   },
@@ -99,13 +99,10 @@ const CASES: Record<string, (scene: Scene) => Promise<void>> = {
     expect(await consumers.list({ partition: log.name })).toEqual([]);
   },
 
-  async 'createPartition ensurePartition log.details log.configure log.update log.trim log.drop'({
-    client,
-    log,
-  }) {
+  async 'createPartition ensurePartition log.details log.update log.trim log.drop'({ client, log }) {
     await client.createPartition(log.name, { replicationFactor: 1 });
     expect(await client.ensurePartition(log.name)).toMatchObject({ replicationFactor: 1 });
-    await log.configure({ consistency: 'ALL' });
+    await log.update({ consistency: 'ALL' });
     await log.update({ timeZone: 'Europe/Paris' });
     await log.trim((await log.append('a')).version);
     expect(await log.details()).toMatchObject({ consistency: 'ALL', timeZone: 'Europe/Paris', trimmedTo: 1 });

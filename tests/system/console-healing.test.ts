@@ -20,7 +20,7 @@ async function write({ urls }: TestCluster, length: number, consistency?: 'ALL')
   // The cluster's own client retries after two seconds, which would store hints twice.
   await using client = createClient({ nodes: urls, timeoutMs: 60_000 });
   const values = Array.from({ length }, (_, i) => `${i}`.padEnd(200, '.'));
-  await client.partition('orders').appendMany(values, { consistency });
+  await client.partition('orders').appendAll(values, { consistency });
 }
 
 const work = (page: Page, text: string | RegExp) =>

@@ -52,7 +52,7 @@ test(
     await page.getByText('All nodes are up').waitFor();
     await page.getByRole('button', { name: 'Kill node3' }).click();
     await page.getByText(/node3 is down\. It has been down since \d.+\d\. Writes still work/).waitFor();
-    await events.appendMany(Array.from({ length: 500 }, (_, i) => `meanwhile ${i}`));
+    await events.appendAll(Array.from({ length: 500 }, (_, i) => `meanwhile ${i}`));
     await page.goto(`${url}/#/search?partition=events&query=meanwhile`);
     await page.getByRole('heading', { name: '500 records, 1 partition searched' }).waitFor();
     await page.getByText('confirmed by 2 of 3 replicas').waitFor();
@@ -119,7 +119,7 @@ test(
     const invoices = client.partition('invoices');
     await client.createPartition('invoices', { retention: { maxRecords: 10_000 }, waitFor: 'billing' });
     await client.consumers.reset('invoices', 'billing', { to: 'start' });
-    await invoices.appendMany(Array.from({ length: 1200 }, (_, i) => i));
+    await invoices.appendAll(Array.from({ length: 1200 }, (_, i) => i));
     await using page = await openPage(browser, `${url}/#/partitions`);
     await signIn(page);
     await page.getByRole('link', { name: 'invoices' }).click();

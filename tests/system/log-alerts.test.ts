@@ -14,7 +14,7 @@ test('log alerts: error lines fire an alert, and so does a cluster that cannot a
   await using cluster = await startCluster();
   const api = cluster.client.partition('api');
   const path = '/pay"} 99\nup 0 # \\n {{ $value }} ü\r\t';
-  await api.appendMany([{ level: 'info', path }, ...Array(10).fill({ level: 'error', path })]);
+  await api.appendAll([{ level: 'info', path }, ...Array(10).fill({ level: 'error', path })]);
 
   const [config = '', rules = ''] = docBlocks('alerts.md', 'yaml');
   const file = join(folder.path, 'prometheus.yml');

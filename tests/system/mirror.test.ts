@@ -4,6 +4,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { bytesCodec, type Client, createClient, textCodec } from '@mendlog/client';
+import { outcomesOf } from '@mendlog/client/internal';
 import { mendlog, runMendlog, startCommand } from '@mendlog/test-support/command';
 import { eventually } from '@mendlog/test-support/eventually';
 import { NODE_IDS, Nodes } from '@mendlog/test-support/nodes';
@@ -150,7 +151,7 @@ test('Kafka: an oversized record is reported by version, and blocks the mirror u
   const api = client.partition('api', { codec: textCodec });
   await api.append('before');
   const { version } = await api.append('x'.repeat(5000));
-  await api.appendMany(Array.from({ length: 50 }, () => 'after'));
+  await api.appendAll(Array.from({ length: 50 }, () => 'after'));
   const to = `kafka://${kafka.address}/small`;
   {
     await using waiting = startMirror(client, 'api', { to });
@@ -219,8 +220,7 @@ test("Kafka: Java's consumer reads the write times of a backlog that spans month
 test('S3: more partitions than slots are archived, ClickHouse queries the files, and a day loads back', async () => {
   await using cluster = await startCluster({ nodes: 1 });
   const { client } = cluster;
-  for (let i = 0; i < 20; i++)
-    await client.partition(`api${i}`).appendMany([{ level: 30 }, { level: 50, i }]);
+  for (let i = 0; i < 20; i++) await client.partition(`api${i}`).appendAll([{ level: 30 }, { level: 50, i }]);
   const api = client.partition('api0', { codec: bytesCodec });
   await api.put('logo', Uint8Array.of(0xff, 0));
   await api.delete('gone');
@@ -300,7 +300,7 @@ test('Kafka: a partition that shares a slot commits the records that precede an 
   await using cluster = await startCluster({ nodes: 1 });
   const { client } = cluster;
   await kafka.createTopic('turns', { 'max.message.bytes': '2000' });
-  await client.partition('api0').appendMany([1, 2, 'x'.repeat(5000)]);
+  await client.partition('api0').appendAll([1, 2, 'x'.repeat(5000)]);
   for (let i = 1; i < 20; i++) await client.partition(`api${i}`).append(i);
   await using _running = startMirror(client, 'api*', { to: `kafka://${kafka.address}/turns` });
   await eventually(
@@ -378,7 +378,7 @@ test(`every acknowledged record arrives through ${kills} kills, retention and a 
     const partition = client.partition(name, { codec: textCodec });
     for (let i = 0; isWriting; i++) {
       const values = [0, 1, 2, 3].map((n) => `${name} ${i}.${n}`);
-      const outcomes = await partition.appendMany(values);
+      const outcomes = await outcomesOf(partition.appendAll(values));
       acknowledged.push(...values.filter((_, n) => outcomes[n]?.ok));
       await delay(50);
     }

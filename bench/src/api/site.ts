@@ -32,7 +32,7 @@ export async function startSite(run: Run, checkout: string, profiles?: string): 
   const gatewayUrl = await nodes.startGateway();
   const client = createClient({ nodes: nodes.urls });
   const records = run.isSmoke ? 1000 : 100_000;
-  await writeInBatches(records, (numbers) => client.partition('log').appendMany(numbers.map(() => VALUE)));
+  await writeInBatches(records, (numbers) => client.partition('log').appendAll(numbers.map(() => VALUE)));
   await writeInBatches(records, (numbers) =>
     client.partition('keys').putMany(numbers.map((n) => [String(n + 1), VALUE])),
   );
@@ -41,7 +41,7 @@ export async function startSite(run: Run, checkout: string, profiles?: string): 
   const events = run.isSmoke ? records : LARGE_LOG_RECORDS;
   const fill = async (): Promise<number> => {
     await writeInBatches(events, (numbers) =>
-      client.partition('events').appendMany(numbers.map(requestEvent)),
+      client.partition('events').appendAll(numbers.map(requestEvent)),
     );
     await run.pause(SETTLE_MS);
     return events;

@@ -103,7 +103,7 @@ export async function idleCpu(run: Run, partitions: number, seconds: number): Pr
   {
     await using client = createClient({ nodes: nodes.urls, timeoutMs: 60_000 });
     await writeInBatches(partitions, async (numbers) =>
-      (await Promise.all(numbers.map((n) => client.partition(`tenant-${n}`).appendMany([n])))).flat(),
+      (await Promise.all(numbers.map((n) => client.partition(`tenant-${n}`).appendAll([n])))).flat(),
     );
   }
   const ids = Object.keys(nodes.urlOf);

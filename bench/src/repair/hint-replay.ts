@@ -59,7 +59,7 @@ export async function missWrites(
   if (isOneByOne) for (let n = 0; n < hints; n++) await partitionOf(n).append(randomBytes(256), { signal });
   else
     await writeInBatches(hints, (numbers, batch) =>
-      partitionOf(batch).appendMany(numbers.map(() => randomBytes(256))),
+      partitionOf(batch).appendAll(numbers.map(() => randomBytes(256))),
     );
   await untilMetric(others, { name: 'hints_pending', is: (pending) => pending >= hints, signal });
 }

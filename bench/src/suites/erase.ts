@@ -26,7 +26,7 @@ export default defineSuite(FLAGS, async (run, { records, every, rate, profile })
   const log = client.partition('log');
   run.progress('Writing ...');
   await writeInBatches(records, (numbers) =>
-    log.appendMany(numbers.map((n) => ({ ...requestEvent(), ...(n % every === 0 && { user: 'ann' }) }))),
+    log.appendAll(numbers.map((n) => ({ ...requestEvent(), ...(n % every === 0 && { user: 'ann' }) }))),
   );
   run.progress('Erasing and wiping ...');
   const pids = process.platform === 'linux' ? [process.pid, ...Object.values(nodes.pids)] : [];

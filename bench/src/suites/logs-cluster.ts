@@ -70,7 +70,7 @@ async function measureRound(
   await ingest();
   await measure('ingest', ingest);
   const maxRecords = Math.floor(lines / LOG_PARTITIONS.length);
-  for (const name of LOG_PARTITIONS) await client.partition(name).configure({ retention: { maxRecords } });
+  for (const name of LOG_PARTITIONS) await client.partition(name).update({ retention: { maxRecords } });
   await ingest();
   await measure('ingest with retention', ingest);
   const kept = maxRecords * LOG_PARTITIONS.length;

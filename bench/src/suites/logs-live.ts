@@ -92,7 +92,7 @@ async function measurePhases(
   };
   await feed.sendLines(nodes.urls, lines);
   const maxRecords = Math.floor(lines / LOG_PARTITIONS.length);
-  for (const name of LOG_PARTITIONS) await client.partition(name).configure({ retention: { maxRecords } });
+  for (const name of LOG_PARTITIONS) await client.partition(name).update({ retention: { maxRecords } });
   await measure('right after a bulk load', nodes.urls, incident);
   await measure('without queries', nodes.urls, {});
   await measure('three nodes', nodes.urls, incident);

@@ -70,7 +70,7 @@ async function fill(nodes: ClusterNodes, partitions: readonly string[], records:
   await writeInBatches(records, (numbers, batch) =>
     client
       .partition(partitions[batch % partitions.length] ?? '', { codec: bytesCodec })
-      .appendMany(numbers.map(() => randomBytes(VALUE_BYTES))),
+      .appendAll(numbers.map(() => randomBytes(VALUE_BYTES))),
   );
 }
 

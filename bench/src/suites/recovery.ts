@@ -42,7 +42,7 @@ async function recover(
   for (let i = 0; i < partitions; i++) {
     const partition = client.partition(`bench-${i}`, { codec: bytesCodec });
     await writeInBatches(records, (numbers) =>
-      partition.appendMany(
+      partition.appendAll(
         numbers.map(() => VALUE),
         { consistency: 'ALL' },
       ),

@@ -50,7 +50,7 @@ export interface WriteAllOptions extends Omit<WriteOptions, 'order'> {
   readonly idempotencyKey?: string | undefined;
 }
 
-/** The options of `append()`, `appendAll()` and `appendMany()`. */
+/** The options of `append()` and `appendAll()`. */
 export interface AppendOptions extends WriteOptions, HeadCondition {
   /**
    * A key of up to 255 characters that makes the append safe to repeat, such as a request ID. For 24 hours by default,

@@ -26,7 +26,6 @@ export type { ClusterAdmin, HistoryOptions, JobsOptions, MembershipOptions } fro
 export type { ErasedMatches, EraseMatchesOptions, EraseOptions, EraseReceipt } from './admin/erase.js';
 export type {
   ChangeOptions,
-  ConfigureOptions,
   CreatePartitionOptions,
   EnsurePartitionOptions,
   ListPartitionsOptions,

@@ -5,3 +5,4 @@ export { createClientOn, createClientWithRetries, poolOf, stopConsumers } from '
 export type { NodePool } from './connections/node-pool.js';
 export { checkedPatterns } from './consumers/group-options.js';
 export { checkNames, namesOf } from './option-names.js';
+export { outcomesOf } from './writes/settled-writes.js';

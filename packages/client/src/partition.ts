@@ -41,12 +41,7 @@ import type { TailCursor, TailedFrame } from '@mendlog/transport/tail';
 import { type EraseOptions, eraseVersions } from './admin/erase.js';
 import type { PartitionAdmin } from './admin/partition-admin.js';
 import type { UpdateOptions } from './admin/partition-options.js';
-import {
-  CHANGE_OPTION_NAMES,
-  type ChangeOptions,
-  type ConfigureOptions,
-  type PartitionDetails,
-} from './admin/partition-options.js';
+import { CHANGE_OPTION_NAMES, type ChangeOptions, type PartitionDetails } from './admin/partition-options.js';
 import {
   type AppendOptions,
   type CallOptions,
@@ -227,8 +222,11 @@ export class Partition<T, Input = never> {
         return this.#writeAll('appendAll', writes, options);
       });
     }
-    if (options.idempotencyKey === undefined) return allStored(await this.appendMany(values, options));
-    return allStored(await settled(this.#appendKeyed([...values], options), options));
+    const appends =
+      options.idempotencyKey === undefined
+        ? Array.from(values, (value) => this.append(value, options))
+        : this.#appendKeyed([...values], options);
+    return allStored(await settled(appends, options));
   }
 
   /**
@@ -256,19 +254,6 @@ export class Partition<T, Input = never> {
     });
     const fail = failAs('append', this.name, options.signal);
     return keyed.appendAll(appends).map((appending) => pending.track(appending.catch(fail)));
-  }
-
-  /**
-   * The earlier form of `appendAll()`. It resolves even if records fail, so check the `ok` of each result. `appendAll()`
-   * rejects instead, with the same results in its error.
-   */
-  async appendMany(values: Iterable<T | Input>, options: AppendOptions = {}): Promise<WriteSettled[]> {
-    if (options.ifHead !== undefined)
-      throw new MendlogError('BAD_REQUEST', 'appendMany is not atomic, so it takes no ifHead: use appendAll');
-    return await settled(
-      Array.from(values, (value, index) => this.append(value, optionsAt(options, index))),
-      options,
-    );
   }
 
   /** Puts several records. It never rejects, so check the `ok` of each result. If a key repeats, the later entry wins. */
@@ -567,15 +552,6 @@ export class Partition<T, Input = never> {
   async details(options: ChangeOptions = {}): Promise<PartitionDetails | undefined> {
     checkNames('details', options, CHANGE_OPTION_NAMES.change);
     return await this.#options.changes.details(this.name, options);
-  }
-
-  /**
-   * The earlier form of `update()`. It replaces the partition's options: omitted ones revert to the cluster defaults,
-   * except for `timeZone` and `logFormat`, which are kept. Rejects like `update()`.
-   */
-  async configure(options: ConfigureOptions): Promise<PartitionDetails> {
-    checkNames('configure', options, CHANGE_OPTION_NAMES.configure);
-    return await this.#options.changes.configure(this.name, copyOptions(options));
   }
 
   /**

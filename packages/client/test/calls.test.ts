@@ -1,4 +1,5 @@
 // Calls that are aborted, have mistyped options, or carry values that cannot be decoded.
+
 import { setTimeout as pause } from 'node:timers/promises';
 import { createNode, type MendlogNode } from '@mendlog/node';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
@@ -11,6 +12,7 @@ import {
   type MendlogError,
   textCodec,
 } from '../src/index.js';
+import { outcomesOf } from '../src/internal.js';
 
 const folder = temporaryFolder();
 let node: MendlogNode;
@@ -46,7 +48,7 @@ describe('signals', () => {
     ];
     for (const call of calls) await expect(call).rejects.toBe(REASON);
     expect((await lines.get('key', { signal: new AbortController().signal }))?.value).toBe('there');
-    const [outcome] = await lines.appendMany(['x'], { signal: gone });
+    const [outcome] = await outcomesOf(lines.appendAll(['x'], { signal: gone }));
     expect(outcome).toMatchObject({ ok: false, error: { code: 'CONNECTION_LOST', cause: REASON } });
   });
 

@@ -1,10 +1,12 @@
 // The buffer of the pino transport, against a cluster that rejects appends.
+
 import { type ErrorCode, LIMITS, MendlogError } from '@mendlog/core';
 import { decideRetry, FIRST_SEND } from '@mendlog/core/quorum';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { expect, test } from 'vitest';
 import type { WriteSettled } from '../src/index.js';
 import { LineShipper } from '../src/pino/line-shipper.js';
+import { allStored } from '../src/writes/settled-writes.js';
 
 /** `rejection` gives the error code for a line in the request with that number, from 1. */
 function shipperOf(
@@ -13,16 +15,17 @@ function shipperOf(
   now = systemRuntime.now,
 ) {
   const seen = { stored: [] as string[], warnings: [] as string[], requests: 0 };
-  async function appendMany(values: Iterable<Uint8Array>): Promise<WriteSettled[]> {
+  async function appendAll(values: Iterable<Uint8Array>) {
     seen.requests++;
-    return Array.from(values, (value) => {
+    const outcomes = Array.from(values, (value): WriteSettled => {
       const code = rejection(String(value), seen.requests);
       if (code !== undefined) return { ok: false, error: new MendlogError(code, code) };
       return { ok: true, version: '', id: seen.stored.push(String(value)), acks: 2 };
     });
+    return allStored(outcomes);
   }
   const shipper = new LineShipper(
-    { name: 'logs', appendMany },
+    { name: 'logs', appendAll },
     {
       runtime: { ...systemRuntime, now, pause: () => systemRuntime.nextIteration() },
       bufferBytesMax,
@@ -121,7 +124,7 @@ test.each([
     },
   };
   const shipper = new LineShipper(
-    { name: 'logs', appendMany: () => new Promise(() => {}) },
+    { name: 'logs', appendAll: () => new Promise(() => {}) },
     { runtime, bufferBytesMax: 10_000, flushTimeoutMs: 1, warn() {} },
   );
   for (const line of numbers(30)) shipper.add(line);
@@ -134,7 +137,7 @@ test('pino buffer: the exit does not wait for a cluster that was stopped, and re
   const warnings: string[] = [];
   const error = new MendlogError('UNREACHABLE', 'no node');
   const shipper = new LineShipper(
-    { name: 'logs', appendMany: async () => [{ ok: false, error }] },
+    { name: 'logs', appendAll: async () => allStored([{ ok: false, error }]) },
     {
       runtime: systemRuntime,
       bufferBytesMax: 1000,

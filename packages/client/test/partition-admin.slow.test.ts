@@ -37,7 +37,7 @@ test('partitions: options can be set, replaced and read back', async () => {
   expect(created.primaries).toHaveLength(2);
   const audit = client.partition('audit');
   expect(await audit.details()).toMatchObject({ retention });
-  const configured = await audit.configure({ retention: { maxBytes: 1000 } });
+  const configured = await audit.update({ consistency: null, retention: { maxBytes: 1000 } });
   expect(configured).toMatchObject({ replicationFactor: 2, retention: { maxBytes: 1000 } });
   expect(configured.consistency).toBeUndefined();
   await expect(client.createPartition('audit')).rejects.toMatchObject({ code: 'PARTITION_EXISTS' });
@@ -45,7 +45,7 @@ test('partitions: options can be set, replaced and read back', async () => {
 
 test('partitions: a trim accepts a version or a counter, and a drop removes all records', async () => {
   const lines = client.partition('lines');
-  await lines.appendMany([1, 2, 3, 4]);
+  await lines.appendAll([1, 2, 3, 4]);
   expect(await lines.trim(1)).toMatchObject({ trimmedTo: 1, head: 4 });
   const second = await lines.read(2);
   expect(await lines.trim(second?.version ?? '')).toMatchObject({ trimmedTo: 2 });
@@ -71,8 +71,8 @@ test('partitions: an invalid call is rejected', async () => {
   await expect(client.partitions({ signal }).next()).rejects.toBe(signal.reason);
   await expect(client.createPartition('a b')).rejects.toMatchObject({ code: 'BAD_REQUEST' });
   const wrong = { retention: { maxRecords: 1, maxDays: 3 } };
-  await expect(client.partition('audit').configure(wrong)).rejects.toThrow(/maxDays/);
-  await expect(client.partition('none').configure({})).rejects.toMatchObject({ code: 'NOT_FOUND' });
+  await expect(client.partition('audit').update(wrong)).rejects.toThrow(/maxDays/);
+  await expect(client.partition('none').update({})).rejects.toMatchObject({ code: 'NOT_FOUND' });
 });
 
 /** Proxies the node at another address. `close` stops listening but keeps existing connections. */

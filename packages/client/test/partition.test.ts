@@ -1,4 +1,5 @@
 // The client's partition API (writes, reads, scans and tails), against a real node.
+
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -14,6 +15,7 @@ import { createNode, type MendlogNode } from '@mendlog/node';
 import { allValues } from '@mendlog/test-support/collect';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { bytesCodec, type Client, createClient, textCodec } from '../src/index.js';
+import { outcomesOf } from '../src/internal.js';
 
 describe('partition', () => {
   let dataDir: string;
@@ -54,7 +56,7 @@ describe('partition', () => {
     const refused = { code: 'BAD_REQUEST', cause: refusal };
     await expect(numbers.append('one')).rejects.toMatchObject(refused);
     await expect(numbers.put('key', 'one')).rejects.toMatchObject(refused);
-    const outcomes = await numbers.appendMany([1, 'two', 3]);
+    const outcomes = await outcomesOf(numbers.appendAll([1, 'two', 3]));
     expect(outcomes.map(({ ok }) => ok)).toEqual([true, false, true]);
     expect(outcomes[1]).toMatchObject({ error: refused });
   });
@@ -105,9 +107,8 @@ describe('partition', () => {
     const lines = client.partition('ordered', { codec: textCodec });
     const values = Array.from({ length: 3000 }, (_, i) => `line ${i}`);
     const beside = Array.from({ length: 100 }, (_, i) => lines.append(`beside ${i}`));
-    const outcomes = await lines.appendMany(values, { pipeline: 'ordered' });
+    await lines.appendAll(values, { pipeline: 'ordered' });
     await Promise.all(beside);
-    expect(outcomes.filter(({ ok }) => !ok)).toEqual([]);
     const found = (await allValues(lines.scan())).filter((value) => value.startsWith('line'));
     expect(found).toEqual(values);
   });
@@ -235,9 +236,9 @@ describe('partition', () => {
 
   test('partition: a scan with a limit skips deleted keys in a few pages, and does not exceed the limit', async () => {
     const settings = client.partition('passed', { codec: textCodec });
-    await settings.appendMany(['1', '2', '3']);
+    await settings.appendAll(['1', '2', '3']);
     await Promise.all(Array.from({ length: 500 }, (_, i) => settings.delete(`key-${i}`)));
-    await settings.appendMany(['4', '5']);
+    await settings.appendAll(['4', '5']);
     const reads = async () => {
       const text = await (await fetch(`${node.url}/metrics`)).text();
       return Number(/mendlog_reads_total{outcome="answered",consistency="QUORUM",.*} (\d+)/.exec(text)?.[1]);
@@ -292,7 +293,7 @@ describe('partition', () => {
 
   test('partition: each of many writes has its own result, in order', async () => {
     const many = client.partition('many', { codec: textCodec });
-    const appended = await many.appendMany(['a', 'x'.repeat(2 ** 20 + 1), 'b']);
+    const appended = await outcomesOf(many.appendAll(['a', 'x'.repeat(2 ** 20 + 1), 'b']));
     expect(appended).toMatchObject([
       { ok: true, id: 1 },
       { ok: false, error: { code: 'TOO_LARGE' } },

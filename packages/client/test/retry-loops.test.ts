@@ -22,7 +22,7 @@ const QUEUED: Record<string, Call> = {
 
 const CALLS: Record<string, Call> = {
   ...QUEUED,
-  appendMany: (client, options) => client.partition('p').appendMany([1], options),
+  appendAll: (client, options) => client.partition('p').appendAll([1], options),
   delete: (client, options) => client.partition('p').delete('k', options),
   get: (client, options) => client.partition('p').get('k', options),
   read: (client, options) => client.partition('p').read(1, options),

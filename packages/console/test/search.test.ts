@@ -1,5 +1,3 @@
-// The logic of the search page: its URL, query editing, completion, buckets, pages and patterns.
-import { parseFilter, parsePipeline } from '@mendlog/query';
 import { afterEach, expect, test, vi } from 'vitest';
 import { addressIn, hashOf, rangeFailure, scopeOf } from '../src/search/address.ts';
 import { sorted } from '../src/search/cells.ts';
@@ -46,21 +44,6 @@ test.each([
 ])('address: the range %s', (parameters, problem) => {
   const message = rangeFailure(scopeOf(addressIn(parameters), NOW_MS))?.message;
   expect(message).toEqual(problem && expect.stringContaining(problem));
-});
-
-test.each([
-  'a|b',
-  'a | limit 1',
-  'a || b',
-  '(a|b c)',
-  'k:=a|b',
-  '"a|b" /c|d/',
-  'a\\|b',
-  'a|||b',
-  'k:[a|b TO c]',
-])('address: the filter %s of an earlier link keeps its meaning', (q) => {
-  const { query } = addressIn(String(new URLSearchParams({ q })));
-  expect(parsePipeline(query)).toEqual({ filter: parseFilter(q), pipes: [] });
 });
 
 test.each([

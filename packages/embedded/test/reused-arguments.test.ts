@@ -35,7 +35,7 @@ describe.each(['network', 'in-process'])('reused arguments (%s)', (path) => {
     await Promise.all(FOUR.map((n) => chunks.append(buffer.fill(n), { idempotent: false })));
     await Promise.all(FOUR.map((n) => chunks.append(buffer.fill(n), { pipeline: 'ordered' })));
     await Promise.all(FOUR.map((n) => chunks.put(`key-${n}`, buffer.fill(n))));
-    await chunks.appendMany(filled());
+    await chunks.appendAll(filled());
     await chunks.putMany(entries());
     const stored = (await allValues(chunks.scan())).map((value) => value.at(-1));
     expect(stored).toEqual(Array(6).fill(FOUR).flat());
@@ -46,7 +46,7 @@ describe.each(['network', 'in-process'])('reused arguments (%s)', (path) => {
     const scratch = new Uint8Array(4);
     const codec: Codec<number> = { encode: (n) => scratch.fill(n).subarray(1, 2), decode: ([n = 0]) => n };
     const numbers = started.client.partition('numbers', { codec });
-    await numbers.appendMany(FOUR);
+    await numbers.appendAll(FOUR);
     Reflect.set(codec, 'encode', String);
     await expect(numbers.append(5)).rejects.toMatchObject({ code: 'BAD_REQUEST' });
     expect(await allValues(numbers.scan())).toEqual(FOUR);
@@ -60,12 +60,12 @@ describe.each(['network', 'in-process'])('reused arguments (%s)', (path) => {
     retention.maxRecords = 20;
     expect(await creating).toMatchObject({ retention: { maxRecords: 10 } });
     const numbers = client.partition('numbers');
-    const configuring = numbers.configure({ retention });
+    const configuring = numbers.update({ retention });
     retention.maxRecords = 30;
     expect(await configuring).toMatchObject({ retention: { maxRecords: 20 } });
 
     const consistency = { r: 1, w: 1 };
-    const appending = numbers.appendMany(FOUR, { consistency });
+    const appending = numbers.appendAll(FOUR, { consistency });
     consistency.w = 3;
     expect(await appending).toMatchObject(FOUR.map(() => ({ ok: true })));
 

@@ -17,7 +17,7 @@ export class ScriptedCluster extends Base {
 
   async append(count: number): Promise<void> {
     await using client = this.cluster.connect('writer');
-    await client.partition(PARTITION).appendMany(Array.from({ length: count }, (_, i) => `line ${i}`));
+    await client.partition(PARTITION).appendAll(Array.from({ length: count }, (_, i) => `line ${i}`));
   }
 
   /** Leaves the missed records to Merkle repair. */

@@ -120,7 +120,7 @@ test('consume: nothing repeats after a clean stop, and lag, reset and removal wo
   await using cluster = await startCluster();
   const { client } = cluster;
   const orders = client.partition('orders');
-  await orders.appendMany(numbers(0, 50));
+  await orders.appendAll(numbers(0, 50));
   let batches = 0;
   const first = collect(orders, 'billing', { batchRecordsMax: 7 }, () => {
     if (++batches === 3) void first.stop();
@@ -168,7 +168,7 @@ test('consume: onCaughtUp follows the commit of the backlog, also if the last re
     return consumer.values;
   };
   expect(await drain()).toEqual([]);
-  await orders.appendMany(numbers(0, 20), { consistency: 'ALL' });
+  await orders.appendAll(numbers(0, 20), { consistency: 'ALL' });
   expect(await drain()).toEqual(numbers(0, 20));
   expect(await drain()).toEqual([]);
 
@@ -234,13 +234,13 @@ test('consume: only one process is active, and another takes over after that pro
   const active = collect(doomed.partition('orders'), 'billing');
   await eventually('the first to be active', () => active.state.isActive);
   const standby = collect(orders, 'billing');
-  await orders.appendMany(numbers(0, 10));
+  await orders.appendAll(numbers(0, 10));
   await eventually('the commit', async () => (await cluster.client.consumers.list())[0]?.position === 10);
   expect(standby.state.isActive).toBe(false);
 
   poolOf(doomed).close();
   await expect(active.ended).rejects.toMatchObject({ code: 'CLOSED' });
-  await orders.appendMany(numbers(10, 20));
+  await orders.appendAll(numbers(10, 20));
   await standby.until(10);
   expect(standby.values).toEqual(numbers(10, 20));
 
@@ -254,7 +254,7 @@ test('consume: a handler is retried, and only the records that keep failing beco
   await using cluster = await startCluster({ nodes: 1 });
   const { client } = cluster;
   const orders = client.partition('orders');
-  await orders.appendMany([1, 'poison', 3]);
+  await orders.appendAll([1, 'poison', 3]);
   await client.partition('orders', { codec: textCodec }).put('k', 'not JSON');
   const refuse = (records: ConsumedRecord<unknown>[]) => {
     if (records.some(({ value }) => value === 'poison')) throw new Error('refused');
@@ -357,7 +357,7 @@ test('waitFor: health warns while a replica that is down holds retention back', 
   const logs = cluster.client.partition('logs');
   await cluster.client.createPartition('logs', { retention: { maxRecords: 5 }, waitFor: 'archive' });
   await cluster.kill('node3');
-  await logs.appendMany(numbers(0, 20));
+  await logs.appendAll(numbers(0, 20));
   const consumer = collect(logs, 'archive');
   await eventually('the commit', async () => (await cluster.client.consumers.list())[0]?.lag === 0);
   await eventually('the warning', async () =>
@@ -374,7 +374,7 @@ test('waitFor: retention stops at the position of the consumer, and health repor
   const { client } = cluster;
   const logs = client.partition('logs');
   await client.createPartition('logs', { retention: { maxRecords: 5 }, waitFor: 'archive' });
-  await logs.appendMany(numbers(0, 3000));
+  await logs.appendAll(numbers(0, 3000));
   const heldBack = async () =>
     (await (await fetch(`${cluster.urls[0]}/api/health`)).json()).nodes.flatMap(
       (node: Health['nodes'][number]) => node.heldBack?.first ?? [],
@@ -405,7 +405,7 @@ test('waitFor: retention stops at the position of the consumer, and health repor
 test('consume: changes that a failed handler made to a record affect neither retries nor dead letters', async () => {
   await using cluster = await startCluster({ nodes: 1 });
   const blobs = cluster.client.partition('blobs', { codec: bytesCodec });
-  await blobs.appendMany([Buffer.from('ab'), Buffer.from('cd')]);
+  await blobs.appendAll([Buffer.from('ab'), Buffer.from('cd')]);
   const seen: string[] = [];
   const stop = new AbortController();
   const options = { signal: stop.signal, onCaughtUp: () => stop.abort(), onError() {}, batchWaitMs: 60_000 };
@@ -426,7 +426,7 @@ test('consume: changes that a failed handler made to a record affect neither ret
 test('consume: a trim before the first commit is reported as a gap, unless it predates the consumer', async () => {
   await using cluster = await startCluster();
   const orders = cluster.client.partition('orders');
-  await orders.appendMany(numbers(0, 100));
+  await orders.appendAll(numbers(0, 100));
   await orders.trim(10);
   await cluster.client.consumers.reset('orders', 'reset', { to: 'start' });
   await expect(
@@ -482,7 +482,7 @@ test.each(
     await using cluster = await startCluster({ nodes: 1 });
     const orders = cluster.client.partition('orders');
     const { version } = await (removal === 'erase' ? orders.append('secret') : orders.put('k', 'secret'));
-    await orders.appendMany(['poison', 'milk']);
+    await orders.appendAll(['poison', 'milk']);
     const remove = {
       erase: () => orders.erase([version]),
       delete: () => orders.delete('k'),

@@ -2,6 +2,7 @@
 // of each waiting for its own timeout.
 
 import { createClient } from '@mendlog/client';
+import { outcomesOf } from '@mendlog/client/internal';
 import { countOf } from '@mendlog/test-support/count';
 import { startCluster } from '@mendlog/testing';
 import { expect, test } from 'vitest';
@@ -12,7 +13,7 @@ test('idempotency keys: waiting appends fail with those in flight, and can be re
   await client.ready();
   await cluster.pause('node1');
   const [values, once] = [new Array(1100).fill('tea'), { idempotencyKey: 'k' }];
-  const results = await client.partition('orders').appendMany(values, once);
+  const results = await outcomesOf(client.partition('orders').appendAll(values, once));
   expect(results.at(-1)).toMatchObject({
     error: { code: 'UNAVAILABLE', message: expect.stringContaining('was not sent') },
   });

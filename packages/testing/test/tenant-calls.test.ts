@@ -8,13 +8,16 @@ const KEYED = { idempotencyKey: 'request' };
 
 test('appendAll: a batch that conflicts stores nothing, also against keys without a batch hash', async () => {
   await using cluster = await startCluster({ nodes: 1 });
-  // appendMany stores its keys as appendAll did in earlier releases.
+  // Single appends store their keys as appendAll did in earlier releases.
   for (const [method, others] of [
     ['appendAll', ['xab', 'axc', 'abc', 'a', 'ba']],
-    ['appendMany', ['xab', 'axc', 'ba']],
+    ['append', ['xab', 'axc', 'ba']],
   ] as const) {
     const log = cluster.client.partition(method);
-    await log[method]([...'ab'], KEYED);
+    if (method === 'appendAll') await log.appendAll([...'ab'], KEYED);
+    else
+      for (const [i, value] of [...'ab'].entries())
+        await log.append(value, { idempotencyKey: `request#${i}` });
     for (const other of others)
       await expect(log.appendAll([...other], KEYED)).rejects.toMatchObject({ code: 'IDEMPOTENCY_CONFLICT' });
     expect((await log.appendAll([...'ab'], KEYED)).map(({ isRepeat }) => isRepeat)).toEqual([true, true]);

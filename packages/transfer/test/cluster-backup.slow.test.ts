@@ -220,7 +220,7 @@ test('export: a key that is rewritten ahead of the reader is not lost, and an im
   await using cluster = await startCluster({ nodes: 1 });
   const { client } = cluster;
   const source = client.partition('source');
-  await source.appendMany(Array.from({ length: 5000 }, (_, i) => i));
+  await source.appendAll(Array.from({ length: 5000 }, (_, i) => i));
   await source.putMany([
     ['moving', 'old'],
     ['still', 'exported'],

@@ -62,7 +62,7 @@ test('import: overwriting a key does not use up a version that a later import fr
   const exports: string[][] = [];
   for (const price of [1, 2, 3]) {
     await source.put('price', price);
-    await source.appendMany(['a', 'b']);
+    await source.appendAll(['a', 'b']);
     exports.push(await all(exportFromCluster(client, 'shop')));
   }
   for (const i of [0, 1, 0, 2]) {

@@ -161,8 +161,7 @@ test('backup: backups taken during rapid retention trimming restore without gaps
   const write = async (count: number) => {
     for (const end = written + count; written < end; written += 250) {
       const values = Array.from({ length: 250 }, (_, i) => Buffer.from(String(written + i)));
-      const outcomes = await client.partition('logs', { codec: bytesCodec }).appendMany(values);
-      expect(outcomes.every(({ ok }) => ok)).toBe(true);
+      await client.partition('logs', { codec: bytesCodec }).appendAll(values);
     }
   };
   await write(4000);

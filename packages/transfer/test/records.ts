@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { open } from 'node:fs/promises';
 import { bytesCodec, type Client } from '@mendlog/client';
 import { all } from '@mendlog/test-support/collect';
-import { expect, vi } from 'vitest';
+import { vi } from 'vitest';
 import { exportFromCluster } from '../src/index.js';
 
 export const exported = async (client: Client, name: string) =>
@@ -13,10 +13,7 @@ export const exported = async (client: Client, name: string) =>
 export async function fill(client: Client, name: string, count: number): Promise<void> {
   const partition = client.partition(name, { codec: bytesCodec });
   for (let left = count; left > 0; left -= 1000) {
-    const outcomes = await partition.appendMany(
-      Array.from({ length: Math.min(left, 1000) }, () => randomBytes(200)),
-    );
-    expect(outcomes.find(({ ok }) => !ok)).toBeUndefined();
+    await partition.appendAll(Array.from({ length: Math.min(left, 1000) }, () => randomBytes(200)));
   }
 }
 

@@ -16,7 +16,7 @@ test.each(['drop', 'trim'])(
     const { client } = cluster;
     const orders = client.partition('orders');
     await client.createPartition('orders', { replicationFactor: 2, consistency: 'ALL' });
-    await orders.appendMany(['trimmed', 'handled']);
+    await orders.appendAll(['trimmed', 'handled']);
     await orders.trim(1);
     await client.consumers.reset('orders', 'billing', { to: 'end' });
     await orders.put('key', 'unhandled');

@@ -39,7 +39,7 @@ async function consumedAfterRestore(from: string) {
 }
 
 async function stopAtEnd(client: Client) {
-  await client.partition('orders').appendMany(['first', 'second']);
+  await client.partition('orders').appendAll(['first', 'second']);
   await client.consumers.reset('orders', 'billing', { to: 'end' });
 }
 
@@ -129,7 +129,7 @@ test('an active consumer gets old records that were imported before its replica 
   const orders = client.partition('orders');
   await stopAtEnd(client);
   // More than a node sends ahead.
-  await orders.appendMany(Array.from({ length: 100 }, () => 'x'.repeat(20_000)));
+  await orders.appendAll(Array.from({ length: 100 }, () => 'x'.repeat(20_000)));
   const stop = new AbortController();
   const values: unknown[] = [];
   await orders.consume(

@@ -56,7 +56,7 @@ test('consumer restriction: enforced by every node and gateway, and persists unt
     });
   }
 
-  await admin.partition('api').configure({});
+  await admin.partition('api').update({ waitFor: null });
   expect(await admin.consumers.reset('api', 'archive', { to: 'start' })).toMatchObject({
     tokens: [mirror.id],
   });

@@ -45,7 +45,7 @@ describe.each(['this release', 'an earlier release'])('a backup location written
     await using _original = await production(backUp);
     await using staging = await single();
     await expect(backUp(staging.own)).rejects.toThrow('another cluster');
-    await staging.own.partition('orders').appendMany([1, 2, 3, 4]);
+    await staging.own.partition('orders').appendAll([1, 2, 3, 4]);
     await expect(backUp(staging.own)).rejects.toThrow('another cluster');
   });
 
@@ -83,7 +83,7 @@ describe.each([1, 3])('two records have no intact copy (nodes=%d)', (nodes) => {
       const visits = client.partition('visits');
       await visits.append('first');
       await backupCluster(client, { to });
-      await visits.appendMany(['doomed append', 'second']);
+      await visits.appendAll(['doomed append', 'second']);
       await visits.putMany([
         ['a', 'doomed put'],
         ['b', 'third'],
@@ -137,7 +137,7 @@ test.each([{ maxAgeMs: 1 }, { maxRecords: 0 }, { maxBytes: 1 }])(
     await using cluster = await BareCluster.start(1, { retention: { intervalMs: 3_600_000 } });
     const client = cluster.client('n1');
     await client.createPartition('api', { retention });
-    await client.partition('api').appendMany([1, 2]);
+    await client.partition('api').appendAll([1, 2]);
     await backupCluster(client, { to: folder.path });
     await using limited = await single();
     expect((await restoreCluster(limited.own, { from: folder.path })).warnings).toEqual([

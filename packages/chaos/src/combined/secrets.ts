@@ -2,9 +2,11 @@
  * Tests erasure under faults: appends values with unique markers, erases some of them (the secrets), wipes the cluster,
  * and checks that no read or file still has an erased marker.
  */
+
 import { readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type Client, jsonCodec } from '@mendlog/client';
+import { outcomesOf } from '@mendlog/client/internal';
 import { markerOf, markersIn } from '@mendlog/sim';
 import type { Run } from './run.js';
 
@@ -37,9 +39,11 @@ export class Secrets {
       marker: markerOf(++this.#serial),
       isSecret: i % 10 === 0,
     }));
-    const results = await partition.appendMany(values, {
-      idempotent: this.#serial % (2 * BATCH_RECORDS) === 0,
-    });
+    const results = await outcomesOf(
+      partition.appendAll(values, {
+        idempotent: this.#serial % (2 * BATCH_RECORDS) === 0,
+      }),
+    );
     for (const [i, { marker, isSecret }] of values.entries()) {
       const result = results[i];
       if (result?.ok && isSecret) this.#unerased.set(marker, result.version);

@@ -2,6 +2,7 @@
 
 import type { Client, ConsumeOptions, CreatePartitionOptions, Partition } from '@mendlog/client';
 import { jsonCodec } from '@mendlog/client';
+import { outcomesOf } from '@mendlog/client/internal';
 import type { Partitions } from '@mendlog/node';
 import { type Acknowledged, type Line, lineOf, Reading } from './ledger.js';
 import type { Run } from './run.js';
@@ -64,7 +65,7 @@ export class Stream {
     const lines = Array.from({ length: isKeyed ? 3 : this.#plan.batchRecords }, () => lineOf(this.#next++));
     const results = await (isKeyed
       ? this.#partition.putMany(lines.map((line) => [`key${line.n}`, line]))
-      : this.#partition.appendMany(lines));
+      : outcomesOf(this.#partition.appendAll(lines)));
     for (const [i, result] of results.entries()) {
       if (result.ok) this.#acknowledged.set((lines[i] as Line).n, result.id);
       this.#run.count(result.ok ? 'records acknowledged' : 'writes failed');

@@ -47,14 +47,6 @@ export function addPartitionCommands(program: Command): void {
     .addHelpText('after', examples('mendlog partitions update audit --max-bytes 10G --no-max-age'))
     .action((name, options) => exec(async (signal) => (await commands()).runUpdate(name, options, signal)));
 
-  withSettings(clusterCommand(partitions, 'configure'))
-    .argument('<partition>', 'name of the partition')
-    .description('replace the options of a partition; omitted options revert to their defaults')
-    .addHelpText('after', examples('mendlog partitions configure audit --max-bytes 10G --consistency ALL'))
-    .action((name, options) =>
-      exec(async (signal) => (await commands()).runConfigure(name, options, signal)),
-    );
-
   clusterCommand(partitions, 'trim')
     .argument('<partition>', 'name of the partition')
     .argument('<id>', 'id or version of the last record to delete')

@@ -68,31 +68,6 @@ export async function runCreate(
   return 0;
 }
 
-export async function runConfigure(
-  name: string,
-  options: SettingsCommandOptions,
-  signal: AbortSignal,
-): Promise<number> {
-  await using cluster = await connectCluster(options, signal);
-  const partition = cluster.client.partition(name);
-  const before = await partition.details({ signal });
-  const after = await partition.configure({ ...settingsOf(options), signal });
-  printDetails(after, options);
-  const kept = settingsIn(after);
-  const removed = [...settingsIn(before ?? after)].filter(([setting]) => !kept.has(setting));
-  if (removed.length > 0)
-    process.stderr.write(
-      `removed ${removed.map((pair) => pair.join('=')).join(', ')}; "mendlog partitions update" keeps the options that it is not given\n`,
-    );
-  return 0;
-}
-
-function settingsIn({ consistency, retention, waitFor }: PartitionDetails): Map<string, unknown> {
-  return new Map(
-    Object.entries({ consistency, ...retention, waitFor }).filter(([, value]) => value !== undefined),
-  );
-}
-
 export async function runUpdate(
   name: string,
   options: UpdateCommandOptions,

@@ -1,7 +1,7 @@
 /** `mendlog append`: appends the values on the command line, or one record per line of stdin. */
 import { existsSync } from 'node:fs';
 import { bytesCodec, type HeadCondition } from '@mendlog/client';
-import { poolOf } from '@mendlog/client/internal';
+import { outcomesOf, poolOf } from '@mendlog/client/internal';
 import { MendlogError } from '@mendlog/core';
 import { isOutcomeUnknown } from '@mendlog/core/quorum';
 import { BatchSender } from '../connection/batch-sender.js';
@@ -50,7 +50,7 @@ export async function runAppend(
     return 0;
   }
   const how = { consistency, pipeline: 'ordered', signal } as const;
-  const outcomes = await partition.appendMany(given, how);
+  const outcomes = await outcomesOf(partition.appendAll(given, how));
   for (const outcome of outcomes) if (outcome.ok) printWritten(outcome, options);
   const errors = outcomes.map((outcome) => (outcome.ok ? undefined : outcome.error));
   const error = errors.find((found) => found !== undefined);

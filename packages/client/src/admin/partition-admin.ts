@@ -11,7 +11,6 @@ import type { NodeConnection, NodePool } from '../connections/node-pool.js';
 import { routeTo, tryRoutes } from '../connections/node-routes.js';
 import type {
   ChangeOptions,
-  ConfigureOptions,
   CreatePartitionOptions,
   ListPartitionsOptions,
   PartitionDetails,
@@ -34,12 +33,6 @@ export class PartitionAdmin {
   create(partitionId: string, { signal, ...options }: CreatePartitionOptions): Promise<PartitionDetails> {
     return this.#request(partitionId, signal, (calls) =>
       calls.create.mutate({ partitionId, ...options }, { signal }),
-    );
-  }
-
-  configure(partitionId: string, { signal, ...settings }: ConfigureOptions): Promise<PartitionDetails> {
-    return this.#request(partitionId, signal, (calls) =>
-      calls.configure.mutate({ partitionId, ...settings }, { signal }),
     );
   }
 

@@ -15,9 +15,6 @@ export interface ListPartitionsOptions extends ChangeOptions {
   readonly prefix?: string | undefined;
 }
 
-/** The options of `partition.configure()`. Omitted settings use the cluster defaults. */
-export interface ConfigureOptions extends PartitionSettings, ChangeOptions {}
-
 /**
  * The options of `partition.update()`. Omitted settings and limits stay as they are, and null removes one.
  */
@@ -67,7 +64,6 @@ const SETTING_OPTIONS = {
 export const CHANGE_OPTION_NAMES = {
   change: namesOf<ChangeOptions>(CHANGE_OPTIONS),
   list: namesOf<ListPartitionsOptions>({ ...CHANGE_OPTIONS, prefix: true }),
-  configure: namesOf<ConfigureOptions>(SETTING_OPTIONS),
   update: namesOf<UpdateOptions>(SETTING_OPTIONS),
   create: namesOf<CreatePartitionOptions>({ ...SETTING_OPTIONS, replicationFactor: true }),
   ensure: namesOf<EnsurePartitionOptions>({

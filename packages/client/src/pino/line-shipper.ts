@@ -6,10 +6,12 @@
  * Backpressure moves lines to pino's own queue, which has no limit. It is therefore applied only briefly, so
  * that a working cluster absorbs a burst. After that, lines that do not fit are dropped and counted.
  */
+
 import { type Backoff, backoffMs, LIMITS, type MendlogError } from '@mendlog/core';
 import { type AppendBudget, isOutcomeUnknown } from '@mendlog/core/quorum';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { Partition } from '../partition.js';
+import { outcomesOf } from '../writes/settled-writes.js';
 
 export interface LineShipperOptions {
   readonly runtime: Runtime;
@@ -25,7 +27,7 @@ interface Line {
   readonly sequence: number;
 }
 
-type Target = Pick<Partition<Uint8Array>, 'appendMany' | 'name'>;
+type Target = Pick<Partition<Uint8Array>, 'appendAll' | 'name'>;
 
 /** Approximate memory of a buffered line, besides its text. */
 const LINE_OVERHEAD_BYTES = 200;
@@ -173,9 +175,11 @@ export class LineShipper {
 
   async #sendBatch(): Promise<void> {
     const batch = firstBatch(this.#buffer);
-    const outcomes = await this.#partition.appendMany(
-      batch.map(({ bytes }) => bytes),
-      { pipeline: 'ordered' },
+    const outcomes = await outcomesOf(
+      this.#partition.appendAll(
+        batch.map(({ bytes }) => bytes),
+        { pipeline: 'ordered' },
+      ),
     );
     if (this.#isClosed) return;
     const retried: Line[] = [];

@@ -4,7 +4,7 @@ import { isOutcomeUnknown } from '@mendlog/core/quorum';
 import type { WriteOptions } from '../call-options.js';
 import type { WriteResult } from './write-run.js';
 
-/** The result of one write in `appendMany()` or `putMany()`. */
+/** The result of one write of `appendAll()` or `putMany()`. */
 export type WriteSettled =
   | ({ readonly ok: true } & WriteResult)
   | { readonly ok: false; readonly error: MendlogError };
@@ -53,6 +53,18 @@ export function allStored(results: readonly WriteSettled[]): WriteResult[] {
   return results.flatMap((result) =>
     result.ok ? withRepeat({ version: result.version, id: result.id, acks: result.acks }, result) : [],
   );
+}
+
+/** Resolves to the outcome of each value of a call of `appendAll()`, also if some have failed. */
+export async function outcomesOf(
+  appending: Promise<readonly WriteResult[]>,
+): Promise<readonly WriteSettled[]> {
+  try {
+    return (await appending).map((result) => ({ ok: true, ...result }));
+  } catch (thrown) {
+    if (thrown instanceof AppendAllError) return thrown.results;
+    throw thrown;
+  }
 }
 
 /** Gives a result the non-enumerable `isRepeat` of its source. */

@@ -130,7 +130,7 @@ test('hung disk: partitions are still created, and retention still trims', async
       ) ?? '';
     const client = cluster.client('n2', { timeoutMs: 4500 });
     await client.createPartition(name, { retention: { maxRecords: 5 } });
-    await client.partition(name).appendMany(Array.from({ length: 50 }, String));
+    await client.partition(name).appendAll(Array.from({ length: 50 }, String));
     await soon(
       'the trim',
       () => cluster.recordsOn('n3'),

@@ -75,7 +75,7 @@ test('range coordinator: ids in any order, repeated or missing, each get their o
   await using cluster = await BareCluster.start(1);
   await using client = createClient({ nodes: [cluster.urlOf('n1')] });
   const partition = client.partition('numbers');
-  await partition.appendMany(Array.from({ length: 200 }, (_, i) => i + 1));
+  await partition.appendAll(Array.from({ length: 200 }, (_, i) => i + 1));
   const ids = Array.from({ length: 500 }, (_, i) => 1 + ((i * 37) % 220));
   const records = await Promise.all(ids.map((id) => partition.read(id)));
   expect(records.map((record) => record?.value)).toEqual(ids.map((id) => (id > 200 ? undefined : id)));

@@ -40,9 +40,9 @@ test(
     await using cluster = await BareCluster.start(3, { reconciliation: {} });
     const client = cluster.client('n1');
     await cluster.stop('n3');
-    await client.partition('audit').appendMany(lines(800));
+    await client.partition('audit').appendAll(lines(800));
     await dropHints(cluster);
-    await client.partition('logs').appendMany(lines(3200));
+    await client.partition('logs').appendAll(lines(3200));
     const during = await client.cluster.history();
     expect(during).toMatchObject({
       incidents: [{ status: 'ongoing' }],
@@ -96,7 +96,7 @@ test('history: a first start, and reads and comparisons that race with writes, r
   await client.cluster.history();
   for (let i = 0; i < 200; i++)
     await Promise.all([
-      client.partition('logs').appendMany(lines(20), { consistency: 'ONE' }),
+      client.partition('logs').appendAll(lines(20), { consistency: 'ONE' }),
       client.partition('keys').put('key', i, { consistency: 'ONE' }),
       client.partition('keys').get('key', { consistency: 'ALL' }),
     ]);
@@ -145,7 +145,7 @@ test('history: concurrent read repairs count once, and a pause is an incident of
   const client = cluster.client('n1');
   await client.cluster.pauseRepair();
   await cluster.stop('n3');
-  await client.partition('logs').appendMany(lines(50));
+  await client.partition('logs').appendAll(lines(50));
   await dropHints(cluster);
   await cluster.start('n3');
   await cluster.allSeen();
@@ -211,7 +211,7 @@ test('history: a token sees only its partitions, on nodes and gateways', async (
   const stranger = await owner.createToken('stranger', { read: ['other'] });
   const monitor = await owner.createToken('monitor', { observe: true });
   await cluster.stop('n3');
-  for (const name of ['acme.logs', 'acme.hidden', 'hidden']) await owner.partition(name).appendMany(lines(7));
+  for (const name of ['acme.logs', 'acme.hidden', 'hidden']) await owner.partition(name).appendAll(lines(7));
   for (const url of [cluster.urlOf('n1'), gateway.url]) {
     const get = async ({ token }: { token: string }, query = '') =>
       await (
@@ -251,7 +251,7 @@ test(
   async () => {
     await using cluster = await BareCluster.start(3, { reconciliation: {} });
     const client = cluster.client('n1');
-    for (const name of 'abcdef') await client.partition(name).appendMany(lines(50), { consistency: 'ALL' });
+    for (const name of 'abcdef') await client.partition(name).appendAll(lines(50), { consistency: 'ALL' });
     await cluster.start('n4');
     await client.cluster.change({ add: ['n4'] });
     await client.cluster.change({ remove: ['n2'] });

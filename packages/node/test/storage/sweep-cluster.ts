@@ -81,8 +81,8 @@ async function exceedLimits(client: Client): Promise<void> {
   await client.retention.set('erased*', { maxTotalBytes: 1_000_000 });
   await client.createPartition('limited', { retention: { maxRecords: 50 } });
   await client.createPartition('sized', { retention: { maxBytes: 10_900 } });
-  await client.partition('limited').appendMany(counters(1, 80), ALL);
-  await client.partition('sized').appendMany(SIZED, ALL);
+  await client.partition('limited').appendAll(counters(1, 80), ALL);
+  await client.partition('sized').appendAll(SIZED, ALL);
   await vi.waitFor(
     async () => {
       expect(await contentsOf(client, 'limited', 'ALL')).toHaveLength(50);
@@ -108,9 +108,9 @@ export async function build(cluster: BareCluster, factor: number): Promise<Map<s
   };
   const isEverywhere = factor === cluster.ids.length;
   await cluster.withClient(async (client) => {
-    await client.partition('compressed').appendMany(LINES, ALL);
-    await client.partition('columns').appendMany(LOGS.slice(0, 300), ALL);
-    await client.partition('erased').appendMany(LOGS.slice(0, 300), ALL);
+    await client.partition('compressed').appendAll(LINES, ALL);
+    await client.partition('columns').appendAll(LOGS.slice(0, 300), ALL);
+    await client.partition('erased').appendAll(LOGS.slice(0, 300), ALL);
     await client.partition('raw').putMany(
       LINES.map((line, i) => [`k${i}`, line]),
       ALL,
@@ -123,8 +123,8 @@ export async function build(cluster: BareCluster, factor: number): Promise<Map<s
     await exceedLimits(client);
     await erase(client, 'erased', ERASED_IDS.slice(0, 3));
     await client.cluster.wipe();
-    await client.partition('columns').appendMany(LOGS.slice(300), ALL);
-    for (const name of ['events', 'dropped']) await client.partition(name).appendMany(counters(1, 120), ALL);
+    await client.partition('columns').appendAll(LOGS.slice(300), ALL);
+    for (const name of ['events', 'dropped']) await client.partition(name).appendAll(counters(1, 120), ALL);
     await client.partition('keys').putMany(
       counters(1, 60).map((i) => [`k${i}`, i]),
       ALL,
@@ -132,7 +132,7 @@ export async function build(cluster: BareCluster, factor: number): Promise<Map<s
     for (const i of counters(1, 10)) await client.partition('keys').delete(`k${i}`, ALL);
     if (isEverywhere) await cluster.purge('keys');
     await client.createPartition('solo', { replicationFactor: 1 });
-    await client.partition('solo').appendMany(LOGS, ALL);
+    await client.partition('solo').appendAll(LOGS, ALL);
   });
   await stopAs('second');
   const replicas = new Map<string, string[]>();
@@ -153,7 +153,7 @@ export async function build(cluster: BareCluster, factor: number): Promise<Map<s
     await client.createToken('valid', { read: ['*'] });
     const token = await client.createToken('revoked', { read: ['*'] });
     crashAs('running');
-    await client.partition('pair').appendMany(counters(1, 40));
+    await client.partition('pair').appendAll(counters(1, 40));
     await client.partition('solo').append('last');
     await erase(client, 'limited', [50]);
     for (const id of replicas.get('keys') ?? [])
@@ -165,7 +165,7 @@ export async function build(cluster: BareCluster, factor: number): Promise<Map<s
   if (factor === 3) await cluster.stop('n3');
   await cluster.withClient(async (client) => {
     await client.revokeToken(revoked.id);
-    await client.partition('events').configure({ retention: { maxRecords: 9000 } });
+    await client.partition('events').update({ retention: { maxRecords: 9000 } });
     await client.partition('events').trim(40);
     await erase(client, 'erased', ERASED_IDS.slice(3));
     for (const i of counters(11, 15)) {

@@ -57,7 +57,7 @@ export const RETENTION_SCRIPTS: Scripts = {
     recordOf(await s.client('a', KEPT).append());
     await operator.retention.set(KEPT, { maxAgeMs: 1 });
     await s.sleep(PASSES_MS);
-    await operator.partition(KEPT).configure({});
+    await operator.partition(KEPT).update({ waitFor: null });
     await s.until('the rule trims without the consumer', () => isTrimmed(s));
   },
 

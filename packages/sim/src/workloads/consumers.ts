@@ -71,7 +71,7 @@ export class ConsumersWorkload implements Workload {
     const { recorder, cluster } = this.#context;
     const options = { retention: { maxRecords: this.#random.of([0, 2, 8]) }, waitFor: NAME };
     const { outcome } = await recorder.attempt('change', () =>
-      this.#operator.partition(PARTITION).configure(options),
+      this.#operator.partition(PARTITION).update(options),
     );
     if (outcome === 'ok') this.#heldSinceMs = cluster.world.scheduler.nowMs;
   }

@@ -48,7 +48,7 @@ export class PartitionsWorkload implements Workload {
       create: change(() =>
         this.#client.createPartition(partition.name, { replicationFactor, ...this.#settings() }),
       ),
-      configure: change(() => partition.configure(this.#settings())),
+      configure: change(() => partition.update(this.#settings())),
       drop: change(() => partition.drop()),
     };
     await operations[

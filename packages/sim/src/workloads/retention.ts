@@ -14,12 +14,12 @@ export function retentionWorkload({ cluster, recorder }: WorkloadContext): Workl
     async step() {
       await scheduler.sleep(random.below(1200));
       const retention = {
-        maxRecords: random.chance(0.7) ? random.of([2, 4, 8, 16]) : undefined,
-        maxAgeMs: random.chance(0.7) ? random.of(AGES_MS) : undefined,
+        maxRecords: random.chance(0.7) ? random.of([2, 4, 8, 16]) : null,
+        maxAgeMs: random.chance(0.7) ? random.of(AGES_MS) : null,
         maxBytes: maxBytes++,
       };
       await recorder.attempt('change', () =>
-        client.partition(random.of(cluster.scenario.partitions)).configure({ retention }),
+        client.partition(random.of(cluster.scenario.partitions)).update({ retention }),
       );
     },
     close: client.close,

@@ -4,6 +4,7 @@ import type { Workload, WorkloadContext } from './workload.js';
 /** A partition that gets no puts, so that no live key keeps a rule from trimming it. */
 export const LOG_PARTITION = 'kept-1';
 const TRIM_MS_MAX = 20_000;
+const NO_OPTIONS = { waitFor: null, retention: null };
 const PATTERNS = ['*', 'kept*', 'kept*', LOG_PARTITION] as const;
 
 export function rulesWorkload({ cluster, recorder }: WorkloadContext): Workload {
@@ -30,11 +31,10 @@ export function rulesWorkload({ cluster, recorder }: WorkloadContext): Workload 
     },
     preview: () => client.retention.preview(random.of(PATTERNS), limits()),
     configure: () =>
-      client
-        .partition(random.of(scenario.partitions))
-        .configure(
-          random.of([{}, { waitFor: `absent${changes++}` }, { retention: { maxRecords: 1e9 + changes++ } }]),
-        ),
+      client.partition(random.of(scenario.partitions)).update({
+        ...NO_OPTIONS,
+        ...random.of([{}, { waitFor: `absent${changes++}` }, { retention: { maxRecords: 1e9 + changes++ } }]),
+      }),
   };
   return {
     async step() {
@@ -51,7 +51,7 @@ export function rulesWorkload({ cluster, recorder }: WorkloadContext): Workload 
     async read() {
       const { outcome } = await recorder.attempt('change', async () => {
         await client.partition(LOG_PARTITION).append(`last ${changes++}`);
-        await client.partition(LOG_PARTITION).configure({});
+        await client.partition(LOG_PARTITION).update(NO_OPTIONS);
         await client.retention.set(LOG_PARTITION, { maxAgeMs: changes++, maxTotalBytes: 1 });
       });
       if (outcome !== 'ok') return false;

@@ -170,7 +170,7 @@ function removals(
   const changes = {
     trim: () =>
       partition.trim(Math.max(1, (monitors.serial.get(name)?.publishedTo ?? 0) + random.between(-6, 4))),
-    limit: () => partition.configure({ retention: { maxRecords: random.of([2, 8]), maxBytes: maxBytes++ } }),
+    limit: () => partition.update({ retention: { maxRecords: random.of([2, 8]), maxBytes: maxBytes++ } }),
     drop: () => partition.drop(),
   };
   return {

@@ -191,7 +191,9 @@ class Restore {
         `retention deletes ${expired.count} of the ${expired.records} restored records of ${partition} ${when}: to keep them, restore into another empty cluster with --no-retention (retention: false)`,
       );
     if (options !== undefined)
-      await calls.retried(() => this.#client.partition(partition).configure(settings));
+      await calls.call(partition, (call) =>
+        call.partitions.configure.mutate({ partitionId: partition, ...settings }),
+      );
   }
 }
 

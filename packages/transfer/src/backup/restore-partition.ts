@@ -113,14 +113,13 @@ export async function restorePartition(
     warnings.push(
       `retention deletes ${expired.count} of the ${expired.records} restored records of ${into}: to keep them, restore under another name with --no-retention (retention: false)`,
     );
-  const rule = settings.retention === undefined ? ruleFor((await rulesOf(calls)) ?? [], into) : undefined;
+  const rule = settings.retention === undefined ? ruleFor(await rulesOf(calls), into) : undefined;
   if (rule !== undefined)
     warnings.push(
       `${into} is exempt from the retention rule ${rule.pattern}, so that its records stay: to apply the rule, run mendlog partitions update ${into} --no-max-records`,
     );
-  await calls.retried(() =>
-    client.partition(into).configure({ ...settings, ...(rule && { retention: UNLIMITED }) }),
-  );
+  const restored = { partitionId: into, ...settings, ...(rule && { retention: UNLIMITED }) };
+  await calls.call(into, (call) => call.partitions.configure.mutate(restored));
   return { ...summary, warnings: [...summary.warnings, ...warnings] };
 }
 

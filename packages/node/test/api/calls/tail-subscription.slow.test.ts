@@ -89,7 +89,7 @@ test('a subscriber with a query receives only the matches, with their event time
   const values = [{ level: 50, time: '2020-01-02T03:04:05Z' }, { level: 30 }, { level: 60 }];
   await using tail = subscribe(url, { query: 'level:>=50' });
   await tail.begun();
-  await cluster.withClient((client) => client.partition('lines').appendMany(values));
+  await cluster.withClient((client) => client.partition('lines').appendAll(values));
   await tail.until('{"level":60}');
   const records = tail.events.flatMap(({ data }) => data.records);
   expect(records.map(({ id, eventTimeMs }) => [id, eventTimeMs])).toEqual([

@@ -163,7 +163,6 @@ test('conditions: none is ignored', async () => {
     () => serial.append(1, untyped({ ifAbsent: true })),
     () => serial.appendAll([1], untyped({ ifAbsent: true, idempotencyKey: 'k' })),
     () => serial.append(1, { ifHead: -1 }),
-    () => serial.appendMany([1], { ifHead: 0 }),
     () => serial.writeAll([{ append: 1 }], untyped({ ifHead: 5 })),
     () => serial.writeAll([{ append: 1, ...untyped({ ifAbsent: true }) }]),
     () => serial.modify('k', () => 1, untyped({ ifAbsent: true })),
@@ -237,7 +236,7 @@ test('serial partitions: trimmed and expired keys are absent, and counters go on
   await sessions.put('a', 1);
   await sessions.trim(100);
   expect(await sessions.put('a', 2, { ifAbsent: true })).toMatchObject({ id: 2 });
-  await sessions.configure({ retention: { maxAgeMs: 1 } });
+  await sessions.update({ retention: { maxAgeMs: 1 } });
   await expect.poll(() => sessions.get('a'), { timeout: 10_000 }).toBeUndefined();
   expect(await sessions.put('a', 3, { ifAbsent: true })).toMatchObject({ id: 3 });
 }, 15_000);
@@ -260,7 +259,7 @@ test('serial partitions: nothing writes around the owner, or changes the registe
     () => ballots.append(1, { idempotencyKey: 'k' }),
     () => ballots.trim(1),
     () => ballots.drop(),
-    () => ballots.configure({ retention: { maxRecords: 1 } }),
+    () => ballots.update({ retention: { maxRecords: 1 } }),
   ];
   for (const call of calls) await expect(call(), String(call)).rejects.toMatchObject({ code: 'BAD_REQUEST' });
 });

@@ -148,7 +148,7 @@ async function removals({ client, partition, relative }: Subject): Promise<unkno
   await fill(partition);
   const { trimmedTo } = await partition.trim(3);
   const trimmed = await recordsOf(partition);
-  await partition.configure({ retention: { maxRecords: 4 } });
+  await partition.update({ retention: { maxRecords: 4 } });
   await expect.poll(async () => (await recordsOf(partition)).length, SOON).toBeLessThanOrEqual(4);
   await partition.drop();
   const dropped = [await partition.details(), await recordsOf(partition)];

@@ -109,7 +109,7 @@ test.each([
     };
     await append(1000);
     const { records, bytes } = (await app.details()) ?? {};
-    await app.configure({ retention: { [how.limit]: how.limit === 'maxRecords' ? records : bytes } });
+    await app.update({ retention: { [how.limit]: how.limit === 'maxRecords' ? records : bytes } });
     for (const [erasedEvery, appended] of [
       [2, 0],
       [3, 600],

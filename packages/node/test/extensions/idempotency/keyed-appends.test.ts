@@ -86,11 +86,11 @@ test('idempotency keys: a client holds a bounded number of bytes', async () => {
   const stop = new AbortController();
   const partition = cluster.client('n1').partition('large', { codec: textCodec });
   const value = 'x'.repeat(2 ** 20);
-  const held = partition.appendMany(new Array(63).fill(value), { ...once, signal: stop.signal });
+  const held = partition.appendAll(new Array(63).fill(value), { ...once, signal: stop.signal });
   const excess = partition.append(value, once);
   stop.abort();
   await expect(excess).rejects.toMatchObject({ code: 'OVERLOADED' });
-  await held;
+  await expect(held).rejects.toMatchObject({ code: 'CONNECTION_LOST' });
 });
 
 test('idempotency keys: a key outlives its record and its coordinator', async () => {

@@ -11,7 +11,7 @@ let cluster: BareCluster;
 let client: Client;
 
 const write = (name: string, lines: string[]) =>
-  client.partition(name, { codec: textCodec }).appendMany(lines, { consistency: 'ALL' });
+  client.partition(name, { codec: textCodec }).appendAll(lines, { consistency: 'ALL' });
 
 beforeAll(async () => {
   cluster = await BareCluster.start();

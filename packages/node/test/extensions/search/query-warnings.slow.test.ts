@@ -37,7 +37,7 @@ async function load(prefix: string): Promise<void> {
   for (const [name, lines] of Object.entries(LOGS)) {
     // So one of the nodes holds no replica.
     await client.createPartition(prefix + name, { replicationFactor: 2 });
-    await client.partition(prefix + name, { codec: textCodec }).appendMany(lines, { consistency: 'ALL' });
+    await client.partition(prefix + name, { codec: textCodec }).appendAll(lines, { consistency: 'ALL' });
   }
 }
 
@@ -179,9 +179,9 @@ describe.each(['rows.', 'columns.'])('warnings (%s)', (prefix) => {
 
   test('a field is no longer reported once it has been written', async () => {
     const late = client.partition(`${prefix}late`, { codec: textCodec });
-    await late.appendMany([pino({})], { consistency: 'ALL' });
+    await late.appendAll([pino({})], { consistency: 'ALL' });
     await expectWarnings('api,late', { q: 'code:8' }, ['no record of late']);
-    await late.appendMany(LOGS.api, { consistency: 'ALL' });
+    await late.appendAll(LOGS.api, { consistency: 'ALL' });
     await expectWarnings('api,late', { q: 'code:8' }, []);
   });
 });

@@ -41,7 +41,7 @@ afterAll(async () => {
 });
 
 const write = (name: string, lines: string[]) =>
-  client.partition(name, { codec: textCodec }).appendMany(lines, { consistency: 'ALL' });
+  client.partition(name, { codec: textCodec }).appendAll(lines, { consistency: 'ALL' });
 
 async function get(input: Record<string, string>, { url = gateway.urls[0], token = '' } = {}) {
   const headers = token === '' ? {} : { authorization: `Bearer ${token}` };
@@ -136,7 +136,7 @@ test('query: a log format applies to compressed records, whatever earlier querie
 
   const logFormat = { pattern: '<_time> <_> <verb>ed <_message>', levelField: 'n', levelScale: '1..7=fatal' };
   await app.update({ logFormat: { ...logFormat, timeLayout: null } });
-  expect((await app.configure({})).logFormat).toEqual(logFormat);
+  expect((await app.update({ consistency: null })).logFormat).toEqual(logFormat);
   await client.ensurePartition('app', { logFormat });
   await expect(client.ensurePartition('app', { logFormat: { levelField: 'm' } })).rejects.toThrow(
     'logFormat.levelField is n',
@@ -160,8 +160,8 @@ test('query: a constant time offset is reported until the time zone is set, and 
   const west = client.partition('west');
   for (const timeZone of ['Mars/Olympus', 'BST'])
     await expect(west.update({ timeZone })).rejects.toThrow('unknown time zone');
-  await west.configure({ timeZone: 'America/Phoenix' });
-  expect(await west.configure({ consistency: 'QUORUM' })).toMatchObject({ timeZone: 'America/Phoenix' });
+  await west.update({ timeZone: 'America/Phoenix' });
+  expect(await west.update({ consistency: 'QUORUM' })).toMatchObject({ timeZone: 'America/Phoenix' });
   expect(await recent()).toEqual({
     rows: [{ _message: 'late' }],
     partitions: ['west'],

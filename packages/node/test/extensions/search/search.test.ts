@@ -144,7 +144,7 @@ test('search: values are returned as stored, and deleted, replaced and trimmed o
 
 test('search: a page of large records ends at its size limit', async () => {
   const large = client.partition('large');
-  await large.appendMany(Array.from({ length: 5 }, (_, i) => `${i} ${'x'.repeat(800_000)}`));
+  await large.appendAll(Array.from({ length: 5 }, (_, i) => `${i} ${'x'.repeat(800_000)}`));
   const page = await get('?partition=large');
   expect(page.records).toHaveLength(3);
   const rest = await get(`?partition=large&cursor=${page.next}`);

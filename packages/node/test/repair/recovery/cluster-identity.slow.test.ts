@@ -15,7 +15,7 @@ import { importPartition } from '../../../src/backup/import-partition.js';
 import { clusterSecret } from '../../../src/common/cluster-secret.js';
 
 const append = (cluster: BareCluster, ...values: string[]) =>
-  cluster.withClient((client) => client.partition('queue').appendMany(values));
+  cluster.withClient((client) => client.partition('queue').appendAll(values));
 
 /** n1 and n2 lose their disks, and start before n3. */
 async function refound(cluster: BareCluster): Promise<void> {

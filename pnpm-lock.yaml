@@ -457,6 +457,9 @@ importers:
       '@mendlog/testing':
         specifier: workspace:*
         version: link:../testing
+      '@mendlog/transfer':
+        specifier: workspace:*
+        version: link:../transfer
       '@opentelemetry/api':
         specifier: 1.9.0
         version: 1.9.0
@@ -602,16 +605,25 @@ importers:
       '@mendlog/core':
         specifier: workspace:*
         version: link:../core
+      '@mendlog/merkle':
+        specifier: workspace:*
+        version: link:../merkle
       '@mendlog/node':
         specifier: workspace:*
         version: link:../node
+      '@mendlog/storage':
+        specifier: workspace:*
+        version: link:../storage
+      '@mendlog/transport':
+        specifier: workspace:*
+        version: link:../transport
+      zod:
+        specifier: ^4.6.7
+        version: 4.6.7
     devDependencies:
       '@aws-sdk/client-s3':
         specifier: 3.1194.0
         version: 3.1194.0
-      '@mendlog/storage':
-        specifier: workspace:*
-        version: link:../storage
       '@mendlog/testing':
         specifier: workspace:*
         version: link:../testing

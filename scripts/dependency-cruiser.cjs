@@ -36,6 +36,20 @@ function layers(parent, folders) {
 
 /** The folders of each parent, in import order. */
 const LAYERS = {
+  'core/src': [
+    'errors',
+    'common',
+    'digest',
+    'record',
+    'protocol',
+    'ports',
+    'quorum',
+    'extensions',
+    'cluster',
+    'repair',
+    'memory-store',
+    'conformance',
+  ],
   'node/src': [
     'common',
     'settings',
@@ -46,7 +60,6 @@ const LAYERS = {
     'quorum',
     'cluster',
     'replica',
-    'backup',
     'api',
     'extensions',
     'process',
@@ -118,7 +131,7 @@ module.exports = {
     mayImport('node', ['core', 'query', 'merkle', 'transport', 'storage', 'npm', 'node:*']),
     mayImport('client', ['core', 'query', 'transport', 'node', 'npm', 'node:*']),
     mayImport('sim', ['core', 'query', 'merkle', 'transport', 'storage', 'node', 'client', 'npm', 'node:*']),
-    mayImport('transfer', ['core', 'node', 'client', 'npm', 'node:*']),
+    mayImport('transfer', ['core', 'merkle', 'transport', 'storage', 'node', 'client', 'npm', 'node:*']),
     mayImport('cli', ['core', 'query', 'merkle', 'storage', 'node', 'client', 'transfer', 'npm', 'node:*']),
     mayImport('embedded', ['merkle', 'node', 'client']),
     mayImport('browser', ['core', 'query', 'node', 'npm']),
@@ -218,7 +231,10 @@ module.exports = {
     {
       name: 'zod-and-trpc-stop-at-the-shell',
       severity: 'error',
-      from: { path: '^(packages|bench)/', pathNot: '^packages/(node|storage|client|transport|console)/' },
+      from: {
+        path: '^(packages|bench)/',
+        pathNot: '^packages/(node|storage|transfer|client|transport|console)/',
+      },
       to: { path: 'node_modules/(zod|@trpc)/' },
     },
     {

@@ -14,7 +14,7 @@ const EXPORTS = {
   'browser/index': 'browser/dist/index',
   'client/index': 'client/dist/index',
   'client/pino/index': 'client/dist/pino/index',
-  'node/backup/index': 'node/dist/backup/index',
+  'transfer/offline/index': 'transfer/dist/offline/index',
   'node/engine': 'node/dist/engine',
   'testing/index': 'testing/dist/index',
   'transfer/index': 'transfer/dist/index',

@@ -68,7 +68,7 @@ export const ENTRY_POINTS = [
   {
     module: 'mendlog/backup',
     page: 'backup.md',
-    source: 'node/src/backup/index.ts',
+    source: 'transfer/src/offline/index.ts',
     title: 'Node backups',
     purpose:
       'Verifies and restores the backup of a single node, and exports or imports its partitions. See [backups](../backup.md).',

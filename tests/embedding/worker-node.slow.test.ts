@@ -8,12 +8,12 @@ import type { Worker } from 'node:worker_threads';
 import { createClient } from '@mendlog/client';
 import type { Store } from '@mendlog/core';
 import { createNode, type LoneNodeOptions, type MendlogNode } from '@mendlog/node';
-import { verifyBackup } from '@mendlog/node/backup';
 import { allValues } from '@mendlog/test-support/collect';
 import { startCommand } from '@mendlog/test-support/command';
 import { listenLocally } from '@mendlog/test-support/listen';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { kernel } from '@mendlog/test-support/test-store';
+import { verifyBackup } from '@mendlog/transfer/offline';
 import { expect, test, vi } from 'vitest';
 
 const secret = 'a secret for tests only';

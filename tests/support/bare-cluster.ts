@@ -15,8 +15,8 @@ import {
   peerToken,
   type Service,
 } from '@mendlog/node';
-import { restoreBackup } from '@mendlog/node/backup';
 import { freePort, freePorts } from '@mendlog/node/free-ports';
+import { restoreBackup } from '@mendlog/transfer/offline';
 import { Connection } from '@mendlog/transport/connection';
 import { soon } from './eventually.js';
 import { temporaryFolder } from './temporary-folder.js';

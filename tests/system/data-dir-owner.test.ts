@@ -2,10 +2,10 @@
 import { chmodSync, chownSync, lstatSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { loadKernel } from '@mendlog/merkle';
-import { restoreBackup } from '@mendlog/node/backup';
 import { LmdbStore } from '@mendlog/storage';
 import { frame, groupOf } from '@mendlog/test-support/records';
 import { type TemporaryFolder, temporaryFolder } from '@mendlog/test-support/temporary-folder';
+import { restoreBackup } from '@mendlog/transfer/offline';
 import { expect, test } from 'vitest';
 import { DirectoryStore } from '../../packages/transfer/src/stores/directory-store.js';
 

@@ -12,14 +12,14 @@ import {
   KeyModifier,
   modifiedValue,
   refuseIfCondition,
-} from '@mendlog/core/logs';
+} from '@mendlog/core/extensions';
 import type { AppRouter, TailEvent } from '@mendlog/node';
 import { type BrowserRecord, recordOf } from './record.js';
 import { type BrowserSearch, searchOver } from './search.js';
 import { SocketCaller } from './socket.js';
 
 export { type ErrorCode, MendlogError } from '@mendlog/core';
-export type { AtomicWrite, HeadCondition, KeyConditions } from '@mendlog/core/logs';
+export type { AtomicWrite, HeadCondition, KeyConditions } from '@mendlog/core/extensions';
 export { logsql, type QueryResult, type QueryValue } from '@mendlog/query';
 export type { BrowserRecord } from './record.js';
 export type { QueryOptions, SearchHit, SearchOptions } from './search.js';

@@ -5,9 +5,9 @@
 import { cpSync, existsSync, rmSync } from 'node:fs';
 import { MendlogError } from '@mendlog/core';
 import type { Health, NodeOptions } from '@mendlog/node';
-import { restoreBackup } from '@mendlog/node/backup';
 import type { Child } from '@mendlog/testing/child';
 import { FailingDisk } from '@mendlog/testing/failing-disk';
+import { restoreBackup } from '@mendlog/transfer/offline';
 import type { ClockCommand } from './clock-shift.js';
 import { type Fault, failDisk, type NodeId } from './fault.js';
 import type { Network } from './network.js';

@@ -9,7 +9,7 @@ import {
   IDEMPOTENCY_KEY_LENGTH_MAX,
   isIdempotencyKey,
   type KeyConditions,
-} from '@mendlog/core/logs';
+} from '@mendlog/core/extensions';
 import type { Level, WriteLevel, WriteOrder } from '@mendlog/core/quorum';
 import { namesOf } from './option-names.js';
 

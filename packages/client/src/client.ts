@@ -1,7 +1,7 @@
 /** The cluster client. It keeps one connection to each node. */
 
 import { checkPartitionName, decodeSecret, MendlogError } from '@mendlog/core';
-import { KeyModifier } from '@mendlog/core/logs';
+import { KeyModifier } from '@mendlog/core/extensions';
 import type { Level } from '@mendlog/core/quorum';
 import type { HealthCheck } from '@mendlog/node';
 import type { QueryResult } from '@mendlog/query';

@@ -1,7 +1,13 @@
 export type { ErasedRecord } from '@mendlog/core';
 export { type ErrorCode, MendlogError } from '@mendlog/core';
 export type { LogFormat, PartitionSettings } from '@mendlog/core/cluster';
-export type { AtomicWrite, HeadCondition, KeyConditions, Retention, RetentionRule } from '@mendlog/core/logs';
+export type {
+  AtomicWrite,
+  HeadCondition,
+  KeyConditions,
+  Retention,
+  RetentionRule,
+} from '@mendlog/core/extensions';
 export type { ConsistencyLevel, Level, WriteLevel, WriteOrder } from '@mendlog/core/quorum';
 export type {
   AcknowledgedLoss,

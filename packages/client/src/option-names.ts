@@ -3,7 +3,7 @@
  * ignored them and existing programs must keep running.
  */
 import { adviceForName, MendlogError, similarName } from '@mendlog/core';
-import { refuseIfCondition } from '@mendlog/core/logs';
+import { refuseIfCondition } from '@mendlog/core/extensions';
 
 const warned = new Set<string>();
 const WARNED_MAX = 100;

@@ -33,7 +33,7 @@ import {
   expectSerialPartition,
   type KeyModifier,
   modifiedValue,
-} from '@mendlog/core/logs';
+} from '@mendlog/core/extensions';
 import type { Level } from '@mendlog/core/quorum';
 import type { Erasure } from '@mendlog/node';
 import { checkSignal, untilAborted } from '@mendlog/transport/abort-signals';

@@ -1,3 +1,4 @@
+// The logic of the search page: its URL, query editing, completion, buckets, pages and patterns.
 import { afterEach, expect, test, vi } from 'vitest';
 import { addressIn, hashOf, rangeFailure, scopeOf } from '../src/search/address.ts';
 import { sorted } from '../src/search/cells.ts';

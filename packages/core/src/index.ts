@@ -6,6 +6,7 @@
 export { preferenceList, rankedMembers } from './cluster/placement.js';
 export { type Backoff, backoffMs } from './common/backoff.js';
 export { BoundedQueue, type QueueBounds, tooMany } from './common/bounded-queue.js';
+export { BufferViews } from './common/buffer-views.js';
 export { chunksOf, groupBy, groupValues } from './common/collections.js';
 export { compressionOf } from './common/compressed-file.js';
 export { forEachConcurrently } from './common/for-each-concurrently.js';
@@ -48,7 +49,6 @@ export {
   MERKLE_DEPTH_MAX,
   type MerkleOptions,
 } from './digest/merkle-layout.js';
-export { prefixDigest } from './digest/prefix-digest.js';
 export { rowCount } from './digest/row-count.js';
 export { ERROR_CODES, type ErrorCode, isErrorCode } from './errors/codes-and-http-statuses.js';
 export {
@@ -95,7 +95,6 @@ export type {
   TailRange,
   TailRecord,
   TimeRanges,
-  TimeWindow,
   TombstoneTotals,
 } from './ports/store.js';
 export type {
@@ -118,13 +117,13 @@ export type {
   StoreUsage,
 } from './ports/store-extensions.js';
 export { WIPE_STEPS, type WipeProgress } from './ports/store-extensions.js';
+export type { TimeWindow } from './ports/time-window.js';
 export {
   type AppendClaim,
   findAppendClaim,
   packAppendClaims,
   unpackAppendClaims,
 } from './protocol/append-claims.js';
-export { BufferViews } from './protocol/buffer-views.js';
 export { KEY_CLAIM_BYTES, type KeyState, packKeyStates, unpackKeyStates } from './protocol/key-claims.js';
 export {
   compareTags,
@@ -136,6 +135,7 @@ export {
   rangeOfCounters,
   type VersionRange,
 } from './protocol/listing.js';
+export { type Loaded, NOTHING_LOADED, sumOfLoads } from './protocol/loaded.js';
 export {
   type DraftGroup,
   type DraftRun,
@@ -255,3 +255,4 @@ export {
   versionBefore,
   writeVersion,
 } from './record/version.js';
+export { prefixDigest } from './repair/anti-entropy/prefix-digest.js';

@@ -3,11 +3,11 @@ import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Client } from '@mendlog/client';
 import { clusterSecret } from '@mendlog/node';
-import { importPartition } from '@mendlog/node/backup';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { all, allValues } from '@mendlog/test-support/collect';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { openStore } from '@mendlog/test-support/test-store';
+import { importPartition } from '@mendlog/transfer/offline';
 import { expect, test } from 'vitest';
 import {
   backupCluster,

@@ -6,7 +6,6 @@ import { join } from 'node:path';
 import { type Client, createClient } from '@mendlog/client';
 import { encodeFrame, originFromBits } from '@mendlog/core';
 import { createNode } from '@mendlog/node';
-import { endLine, headerLine, recordLine } from '@mendlog/node/formats';
 import { readMeta } from '@mendlog/storage';
 import { all } from '@mendlog/test-support/collect';
 import { MAIN } from '@mendlog/test-support/command';
@@ -17,6 +16,7 @@ import { expect, test } from 'vitest';
 import { ClusterCalls } from '../src/cluster/cluster-calls.js';
 import { loadFrames } from '../src/cluster/load-frames.js';
 import { backupCluster, importIntoCluster, restoreCluster } from '../src/index.js';
+import { endLine, headerLine, recordLine } from '../src/offline/export-format.js';
 import { fill, onFlush } from './records.js';
 
 /** Consumes until the condition holds, and resolves to the values. */

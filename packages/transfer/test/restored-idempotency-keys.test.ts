@@ -1,6 +1,6 @@
 // A request that is retried after a restore leaves one record, whether or not the backup had it.
 import type { Client } from '@mendlog/client';
-import { IDEMPOTENCY_PARTITION } from '@mendlog/core/logs';
+import { IDEMPOTENCY_PARTITION } from '@mendlog/core/extensions';
 import { all } from '@mendlog/test-support/collect';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { startCluster } from '@mendlog/testing';

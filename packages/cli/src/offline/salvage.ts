@@ -2,9 +2,9 @@
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { MendlogError } from '@mendlog/core';
-import { exportPartition } from '@mendlog/node/backup';
 import { damagedPlaces, LmdbStore, type SalvageReport, salvageStore } from '@mendlog/storage';
 import { TargetDirectory } from '@mendlog/storage/backup';
+import { exportPartition } from '@mendlog/transfer/offline';
 import { counted } from '../terminal/format-numbers.js';
 import { type FolderOptions, storeOptionsOf, warn } from './stopped-node.js';
 

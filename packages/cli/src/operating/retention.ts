@@ -1,7 +1,7 @@
 /** `mendlog retention`: lists retention rules, and changes one after showing what that deletes. */
 
 import { MendlogError } from '@mendlog/core';
-import { hasLimits, type RetentionRule, ruleFor } from '@mendlog/core/logs';
+import { hasLimits, type RetentionRule, ruleFor } from '@mendlog/core/extensions';
 import type { RetentionPreview } from '@mendlog/node';
 import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
 import { durationText } from '../flags/value-parsers.js';

@@ -1,5 +1,5 @@
 /** `mendlog backup`: backs up a stopped node. For a running node, use MendlogNode.backup(). */
-import type { BackupManifest } from '@mendlog/node/backup';
+import type { BackupManifest } from '@mendlog/transfer/offline';
 import { type FolderOptions, openInsteadOfCluster, warnOfSetAsideStores } from '../offline/stopped-node.js';
 import { bytesInWords, counted, percentOf } from '../terminal/format-numbers.js';
 import { MessagePrinter } from '../terminal/message-printer.js';

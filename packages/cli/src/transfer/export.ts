@@ -1,6 +1,7 @@
 /** `mendlog export`: writes a partition as JSON Lines to stdout or a file. */
-import { exportPartition } from '@mendlog/node/backup';
+
 import { exportFromCluster } from '@mendlog/transfer';
+import { exportPartition } from '@mendlog/transfer/offline';
 import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
 import { type FolderOptions, openInsteadOfCluster, warnOfSetAsideStores } from '../offline/stopped-node.js';
 import { counted } from '../terminal/format-numbers.js';

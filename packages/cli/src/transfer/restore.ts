@@ -1,5 +1,5 @@
 /** `mendlog restore`: restores a backup into a new data directory. */
-import { restoreBackup } from '@mendlog/node/backup';
+import { restoreBackup } from '@mendlog/transfer/offline';
 import { bytesInWords, percentOf } from '../terminal/format-numbers.js';
 import { MessagePrinter } from '../terminal/message-printer.js';
 import { summaryOf } from './backup.js';

@@ -1,7 +1,7 @@
 /** `mendlog verify-backup`: reads and verifies a whole backup without modifying it. */
 import { loadKernel } from '@mendlog/merkle';
-import { type VerifyProgress, verifyBackup } from '@mendlog/node/backup';
 import { secretOfFolder } from '@mendlog/storage';
+import { type VerifyProgress, verifyBackup } from '@mendlog/transfer/offline';
 import { readConfig } from '../common/config.js';
 import { readSecretsOfData } from '../common/secret.js';
 import { bytesInWords, percentOf } from '../terminal/format-numbers.js';

@@ -1,5 +1,5 @@
 /** Lists, previews and changes retention rules through any node. */
-import type { RetentionRule, RuleLimits } from '@mendlog/core/logs';
+import type { RetentionRule, RuleLimits } from '@mendlog/core/extensions';
 import type { RetentionPreview } from '@mendlog/node';
 import { untilAborted } from '@mendlog/transport/abort-signals';
 import type { NodePool } from '../connections/node-pool.js';

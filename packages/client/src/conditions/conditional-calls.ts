@@ -12,7 +12,7 @@ import {
   reasonOf,
   toMendlogError,
 } from '@mendlog/core';
-import type { ConditionalWrite, SerialOutcome } from '@mendlog/core/logs';
+import type { ConditionalWrite, SerialOutcome } from '@mendlog/core/extensions';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { NodeConnection } from '../connections/node-pool.js';
 import { RequestPacer } from '../connections/request-pacer.js';

@@ -10,7 +10,7 @@ import {
   MendlogError,
   toMendlogError,
 } from '@mendlog/core';
-import type { AtomicDrafts } from '@mendlog/core/logs';
+import type { AtomicDrafts } from '@mendlog/core/extensions';
 import { decideRetry, FIRST_SEND, isOutcomeUnknown, requestedDelayMs } from '@mendlog/core/quorum';
 import { mayWorkElsewhere, type NodeConnection, type NodePool } from '../connections/node-pool.js';
 import type { HeadLimits } from '../writes/head-limits.js';

@@ -3,7 +3,7 @@
  * delete from replacing the client's next write of its key (writes/head-limits.ts).
  */
 import { type Draft, draftHasPutKey, draftPutKey, type MendlogError } from '@mendlog/core';
-import type { KeyCondition } from '@mendlog/core/logs';
+import type { KeyCondition } from '@mendlog/core/extensions';
 import { headInRefusal } from '@mendlog/core/quorum';
 import type { KeyedWrites } from '../writes/abandoned-keys.js';
 import { type HeadLimits, LIMIT_REFUSALS_MAX } from '../writes/head-limits.js';

@@ -21,7 +21,7 @@ import {
   readFrame,
   toMendlogError,
 } from '@mendlog/core';
-import { deadLetterKey } from '@mendlog/core/logs';
+import { deadLetterKey } from '@mendlog/core/extensions';
 import { LinkedAbort, untilAborted } from '@mendlog/transport/abort-signals';
 import type { Timer } from '@mendlog/transport/runtime';
 import type { NodePool } from '../connections/node-pool.js';

@@ -1,7 +1,7 @@
 /** The options of `partition.consume()`. */
 
 import { MendlogError } from '@mendlog/core';
-import { CONSUMER_LEASE_MS, CONSUMER_LEASE_MS_MAX, checkDeadLetter } from '@mendlog/core/logs';
+import { CONSUMER_LEASE_MS, CONSUMER_LEASE_MS_MAX, checkDeadLetter } from '@mendlog/core/extensions';
 import { checkSignal } from '@mendlog/transport/abort-signals';
 import type { LostRecord, TailGap } from '@mendlog/transport/tail';
 import { POSITION_WORDS, timeOf } from '../call-options.js';

@@ -1,7 +1,7 @@
 /** Lists, resets, restricts and removes consumers. */
 
 import { isDraining, type MendlogError } from '@mendlog/core';
-import { CONSUMERS_PARTITION } from '@mendlog/core/logs';
+import { CONSUMERS_PARTITION } from '@mendlog/core/extensions';
 import type { ConsumerState } from '@mendlog/node';
 import { untilAborted } from '@mendlog/transport/abort-signals';
 import type { ChangeOptions } from '../admin/partition-options.js';

@@ -3,7 +3,7 @@
  * wants.
  */
 import { LIMITS } from '@mendlog/core';
-import { CONSUMERS_PARTITION } from '@mendlog/core/logs';
+import { CONSUMERS_PARTITION } from '@mendlog/core/extensions';
 import type { NodeCalls } from '@mendlog/node';
 import { untilAborted, untilSilent } from '@mendlog/transport/abort-signals';
 import type { NodePool } from '../connections/node-pool.js';

@@ -1,20 +1,38 @@
 /** `@mendlog/core/cluster`: members, the partition catalog, tokens and cluster time. */
 
+export type {
+  CatalogEntry,
+  CatalogSlot,
+  LogFormat,
+  PartitionOptions,
+  ProposedEntry,
+} from '../ports/stored/catalog.js';
+export {
+  type ClusterLayout,
+  type EpochBallots,
+  type KnownLayout,
+  type Member,
+  type Membership,
+  MOVE_PHASES,
+  type Move,
+  type Roster,
+} from '../ports/stored/membership.js';
+export {
+  CLUSTER_OPERATIONS,
+  type ClusterOperation,
+  type Grants,
+  PARTITION_OPERATIONS,
+  type PartitionOperation,
+  type TokenEntry,
+} from '../ports/stored/tokens.js';
+export { covers } from '../record/partition-name.js';
 export {
   CatalogChange,
   type ChangeOutcome,
   type ChangeStep,
   type EntryContent,
 } from './catalog/catalog-change.js';
-export {
-  type CatalogEntry,
-  type CatalogSlot,
-  catalogEntryText,
-  checkPartitionOptions,
-  mergeEntries,
-  type PartitionOptions,
-  type ProposedEntry,
-} from './catalog/catalog-entry.js';
+export { catalogEntryText, checkPartitionOptions, mergeEntries } from './catalog/catalog-entry.js';
 export {
   type CatalogAcceptance,
   type CatalogBallots,
@@ -35,7 +53,7 @@ export {
   settledEntry,
   updatedEntry,
 } from './catalog/entry-content.js';
-export { LOG_FORMAT_LENGTHS_MAX, type LogFormat } from './catalog/log-format.js';
+export { LOG_FORMAT_LENGTHS_MAX } from './catalog/log-format.js';
 export { mergePartitions } from './catalog/merge-partitions.js';
 export { placedGroups } from './catalog/placed-groups.js';
 export { CLOCKS_APART_MS, type ClockReport, type ClocksApart, ClusterClock } from './clock/cluster-clock.js';
@@ -45,15 +63,15 @@ export {
   ASIDE_REASONS,
   type AsideReason,
   asideReasonOf,
-  type ClusterConditions,
+  type ClusterFitness,
   chooseCoordinator,
-} from './conditions/coordinator-choice.js';
-export { CutLinks } from './conditions/cut-links.js';
-export { FlapDamper } from './conditions/flap-damper.js';
-export { FlushTimes } from './conditions/flush-times.js';
-export { type Blame, blameForLinks, isAtFault } from './conditions/link-blame.js';
-export { LinkJudge, RECONNECT_MS } from './conditions/link-judge.js';
-export { isLate, LOSS_WINDOW_MS } from './conditions/loss-detector.js';
+} from './fitness/coordinator-choice.js';
+export { CutLinks } from './fitness/cut-links.js';
+export { FlapDamper } from './fitness/flap-damper.js';
+export { FlushTimes } from './fitness/flush-times.js';
+export { type Blame, blameForLinks, isAtFault } from './fitness/link-blame.js';
+export { LinkJudge, RECONNECT_MS } from './fitness/link-judge.js';
+export { isLate, LOSS_WINDOW_MS } from './fitness/loss-detector.js';
 export {
   type DiskCondition,
   isBroken,
@@ -62,30 +80,17 @@ export {
   linkTo,
   type NodeCondition,
   shownStateOf,
-} from './conditions/node-condition.js';
-export {
-  type ClusterLayout,
-  canForgetLayout,
-  type KnownLayout,
-  type LayoutFacts,
-  layoutAfter,
-  layoutChange,
-  layoutText,
-} from './layout-change.js';
-export { afterBallot, type EpochBallots, highestBallots } from './membership/epoch-register.js';
+} from './fitness/node-condition.js';
+export { canForgetLayout, type LayoutFacts, layoutAfter, layoutChange, layoutText } from './layout-change.js';
+export { afterBallot, highestBallots } from './membership/epoch-register.js';
 export {
   advanced,
   decidingRosters,
   hasSamePlacement,
   idsOf,
   MEMBERS_MAX,
-  type Member,
-  type Membership,
-  MOVE_PHASES,
-  type Move,
   membersOf,
   needsLeavingVoters,
-  type Roster,
   requiredFor,
   reverted,
   withMove,
@@ -104,21 +109,15 @@ export {
   ALL_GRANTS,
   allowsCluster,
   allowsPartition,
-  CLUSTER_OPERATIONS,
-  type ClusterOperation,
-  covers,
   cursorAfter,
   endsInSeparator,
-  type Grants,
   grantBeyond,
   grantsUnder,
   isPartitionPattern,
-  PARTITION_OPERATIONS,
-  type PartitionOperation,
   patternsWithin,
   seesPartition,
 } from './tokens/grants.js';
 export { principalOf, UNNAMED_TOKEN } from './tokens/principal.js';
 export { restoresTokens } from './tokens/restores-tokens.js';
 export { type TokenSource, tokensSyncedMs } from './tokens/token-quorum.js';
-export { type TokenEntry, TokenSet, type TokenState, type TokenStatus } from './tokens/token-set.js';
+export { TokenSet, type TokenState, type TokenStatus } from './tokens/token-set.js';

@@ -13,22 +13,8 @@
  * it has no records. This cannot happen when all stores are new, as after a restore from backup: then it is
  * enough that one node of every old majority is still a replica.
  */
+import type { ClusterLayout, KnownLayout } from '../ports/stored/membership.js';
 import { majorityOf } from '../quorum/consistency-levels.js';
-
-export interface ClusterLayout {
-  /** Node IDs, in any order. */
-  readonly nodes: readonly string[];
-  /** The replication factor of partitions that do not set their own. */
-  readonly replicationFactor: number;
-}
-
-/** The layout as recorded in a store. */
-export interface KnownLayout extends ClusterLayout {
-  /** Replaced nodes. Their data directories lack later writes but would still count as in sync. */
-  readonly former?: readonly string[];
-  /** The layout the node last started with, if different. Newer partitions were placed by it. */
-  readonly running?: ClusterLayout | undefined;
-}
 
 /**
  * The effect of a layout change: `none` if every partition keeps its replicas, `safe` if replicas change but

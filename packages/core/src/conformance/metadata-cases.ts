@@ -1,8 +1,9 @@
 /** A store's metadata: jobs, the catalog and the recovery marker. */
 
-import type { CatalogEntry } from '../cluster/catalog/catalog-entry.js';
+import type { CatalogEntry } from '../ports/stored/catalog.js';
+import type { Job } from '../ports/stored/repair.js';
 import { newJob } from '../repair/anti-entropy/job-order.js';
-import { type Job, jobStarted } from '../repair/anti-entropy/job-states.js';
+import { jobStarted } from '../repair/anti-entropy/job-states.js';
 import { expectEqual } from './expect.js';
 import { storeCase } from './opened-store.js';
 import type { StoreCase } from './store-engine.js';

@@ -3,11 +3,11 @@
 import { LIMITS } from '../common/limits.js';
 import { CELL_BYTES } from '../digest/kernel.js';
 import { DIGEST_LAYOUT, rowIndexOf } from '../digest/layout.js';
-import { SketchDecoder } from '../digest/sketch-decoder.js';
 import type { RecordItem } from '../protocol/record-items.js';
 import { frameVersion } from '../record/record.js';
 import { serveItems } from '../repair/anti-entropy/serve-items.js';
 import { type HeldRecords, heldRecords, serveSymbols } from '../repair/anti-entropy/serve-symbols.js';
+import { SketchDecoder } from '../repair/anti-entropy/sketch-decoder.js';
 import { expectEqual } from './expect.js';
 import { type OpenedStore, storeCase } from './opened-store.js';
 import type { StoreCase } from './store-engine.js';

@@ -1,6 +1,6 @@
 /** Time ranges cover all records of a time window, and few others. */
 import type { IndexRange } from '../digest/layout.js';
-import type { TimeWindow } from '../ports/store.js';
+import type { TimeWindow } from '../ports/time-window.js';
 import { expectEqual } from './expect.js';
 import { type OpenedStore, storeCase } from './opened-store.js';
 import type { StoreCase } from './store-engine.js';

@@ -5,7 +5,6 @@
  * Digests are recomputed from the records on every request. Writes and trims take effect immediately.
  */
 
-import type { CatalogSlot } from '../cluster/catalog/catalog-entry.js';
 import { packIndexedRows } from '../digest/indexed-rows.js';
 import { type DigestKernel, ROW_BYTES, TAG_BYTES } from '../digest/kernel.js';
 import { type IndexRange, joinedRanges, rowIndexOf, segmentCounters } from '../digest/layout.js';
@@ -28,10 +27,13 @@ import type {
   TailRange,
   TailRecord,
   TimeRanges,
-  TimeWindow,
   TombstoneTotals,
 } from '../ports/store.js';
 import type { PartitionHandover } from '../ports/store-extensions.js';
+import type { CatalogSlot } from '../ports/stored/catalog.js';
+import type { VoteNote } from '../ports/stored/recovery.js';
+import type { Job } from '../ports/stored/repair.js';
+import type { TimeWindow } from '../ports/time-window.js';
 import { packAppendClaims, unpackAppendClaims } from '../protocol/append-claims.js';
 import { type KeyState, packKeyStates } from '../protocol/key-claims.js';
 import { compareTags, type Listing, packListingEntries, type VersionRange } from '../protocol/listing.js';
@@ -43,8 +45,6 @@ import type { KeyScan, KeyScanPage } from '../record/key-scan.js';
 import { decodeFrame, ERASER_ATTEMPT, frameKey, frameVersion } from '../record/record.js';
 import { APPEND_NAMESPACE, appendKey, compareClaims, type RecordKey } from '../record/record-key.js';
 import { compareVersions, formatVersion, type RecordId, type Version } from '../record/version.js';
-import type { Job } from '../repair/anti-entropy/job-states.js';
-import type { VoteNote } from '../repair/recovery/recovery-marker.js';
 import { scanKeyedRecords } from './scan-keyed-records.js';
 import { TrimmedAppends } from './trimmed-appends.js';
 

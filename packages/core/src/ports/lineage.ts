@@ -1,6 +1,5 @@
 /** A store's identity and lineage, with which a node detects a rolled-back directory or one from another cluster. */
-import type { ClusterIdentity } from '../repair/recovery/cluster-identity.js';
-import type { SeenPositions, StorePosition } from '../repair/recovery/store-lineage.js';
+import type { ClusterIdentity, SeenPositions, StorePosition } from './stored/recovery.js';
 
 export interface Lineage {
   readonly storeId: string;

@@ -1,9 +1,7 @@
 /** Metadata that a node persists for itself. It is not replicated, and not part of the Store interface. */
 
-import type { KnownLayout } from '../cluster/layout-change.js';
-import type { EpochBallots } from '../cluster/membership/epoch-register.js';
-import type { Membership } from '../cluster/membership/membership.js';
-import type { TokenEntry } from '../cluster/tokens/token-set.js';
+import type { EpochBallots, KnownLayout, Membership } from './stored/membership.js';
+import type { TokenEntry } from './stored/tokens.js';
 
 /** A node's epoch, and its acceptor state for the next. */
 export interface MembershipNote extends EpochBallots {

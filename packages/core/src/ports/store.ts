@@ -5,7 +5,6 @@
  * survives a power failure. Every engine must pass the suite in `@mendlog/core/conformance`.
  */
 
-import type { CatalogSlot } from '../cluster/catalog/catalog-entry.js';
 import type { IndexRange } from '../digest/layout.js';
 import type { KeyState } from '../protocol/key-claims.js';
 import type { Listing, VersionRange } from '../protocol/listing.js';
@@ -14,9 +13,6 @@ import type { KeyRange } from '../record/key-pages.js';
 import type { KeyScan, KeyScanPage } from '../record/key-scan.js';
 import type { RecordKey } from '../record/record-key.js';
 import type { RecordId, Version } from '../record/version.js';
-import type { Job } from '../repair/anti-entropy/job-states.js';
-import type { HintState } from '../repair/hints/hint-policy.js';
-import type { VoteNote } from '../repair/recovery/recovery-marker.js';
 import type { RecordSource } from './record-source.js';
 import type { RequiredTokens } from './required-tokens.js';
 import type {
@@ -30,6 +26,10 @@ import type {
   StoreUsage,
   WipeProgress,
 } from './store-extensions.js';
+import type { CatalogSlot } from './stored/catalog.js';
+import type { VoteNote } from './stored/recovery.js';
+import type { HintState, Job } from './stored/repair.js';
+import type { TimeWindow } from './time-window.js';
 
 export interface PartitionSummary {
   readonly partition: string;
@@ -157,12 +157,6 @@ export interface ColumnParts {
 export interface Page {
   readonly frames: readonly Uint8Array[];
   readonly truncated: boolean;
-}
-
-/** An inclusive range of write times or event times, in milliseconds since the Unix epoch. */
-export interface TimeWindow {
-  readonly fromMs: number;
-  readonly toMs: number;
 }
 
 export interface TombstoneTotals {

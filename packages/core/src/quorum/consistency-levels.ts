@@ -4,12 +4,11 @@
  *
  * ANY is for writes only. It needs one replica or, if none is reachable, a hint on the coordinator.
  */
+
 import { MendlogError } from '../errors/mendlog-error.js';
+import { CONSISTENCY_LEVELS, type ConsistencyLevel } from '../ports/stored/catalog.js';
 import { quorumOf, type ReplicaSet } from './replica-set.js';
 
-export const CONSISTENCY_LEVELS = ['ONE', 'TWO', 'THREE', 'QUORUM', 'ALL'] as const;
-/** How many replicas must respond to a call. `QUORUM` is a majority of them. */
-export type ConsistencyLevel = (typeof CONSISTENCY_LEVELS)[number];
 /** A named level, or the number of replicas needed for reads (`r`) and writes (`w`). */
 export type Level = ConsistencyLevel | { readonly r: number; readonly w: number };
 

@@ -1,6 +1,7 @@
 /** Coordinates a node's writes and key reads, and combines them to deduplicate retried appends. */
+
+import { BufferViews } from '../common/buffer-views.js';
 import { toMendlogError } from '../errors/mendlog-error.js';
-import { BufferViews } from '../protocol/buffer-views.js';
 import type { PackedGroup } from '../protocol/packed.js';
 import { KeyReadCoordinator } from './key-reads/key-read-coordinator.js';
 import type { KeyReadPorts } from './key-reads/key-read-ports.js';

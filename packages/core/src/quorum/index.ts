@@ -1,10 +1,10 @@
 /** `@mendlog/core/quorum`: consistency levels, and the coordination of writes and reads. */
+
+export { CONSISTENCY_LEVELS, type ConsistencyLevel } from '../ports/stored/catalog.js';
 export { type Caller, NO_DEADLINE, requestAbandoned } from './caller.js';
 export { canFailOver, isRepeatableWrite } from './can-fail-over.js';
 export {
   acknowledgementsNeeded,
-  CONSISTENCY_LEVELS,
-  type ConsistencyLevel,
   type Level,
   levelText,
   majorityOf,

@@ -15,3 +15,8 @@ export function checkPartitionName(name: string): void {
 export function isSerialPartition(name: string): boolean {
   return name.endsWith('@serial');
 }
+
+/** Whether `pattern` matches a name, or everything another pattern matches. Names never contain `*`. */
+export function covers(pattern: string, other: string): boolean {
+  return pattern.endsWith('*') ? other.startsWith(pattern.slice(0, -1)) : pattern === other;
+}

@@ -15,9 +15,9 @@
  * look like a permanent divergence. Decoders reject unknown flags rather than drop their data.
  */
 
+import { BufferViews } from '../common/buffer-views.js';
 import { LIMITS } from '../common/limits.js';
 import { MendlogError } from '../errors/mendlog-error.js';
-import { BufferViews } from '../protocol/buffer-views.js';
 import {
   APPEND_KEY_BYTES,
   APPEND_NAMESPACE,

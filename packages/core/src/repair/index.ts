@@ -1,4 +1,15 @@
 /** `@mendlog/core/repair`: hints, anti-entropy and the recovery of a replica. */
+
+export type { ClusterIdentity, SeenPositions, StorePosition, VoteNote } from '../ports/stored/recovery.js';
+export {
+  type HintState,
+  JOB_REASONS,
+  JOB_STATUSES,
+  type Job,
+  type JobReason,
+  type JobStatus,
+  type PartitionLife,
+} from '../ports/stored/repair.js';
 export {
   Exchange,
   type ExchangeOutcome,
@@ -26,12 +37,7 @@ export {
 export { newJob, nextJobs } from './anti-entropy/job-order.js';
 export {
   isJobDue,
-  JOB_REASONS,
-  JOB_STATUSES,
-  type Job,
   type JobProgress,
-  type JobReason,
-  type JobStatus,
   jobAfterRestart,
   jobCancelled,
   jobCompleted,
@@ -43,7 +49,6 @@ export {
   jobResumed,
   jobStarted,
   jobStopped,
-  type PartitionLife,
 } from './anti-entropy/job-states.js';
 export {
   firstGap,
@@ -96,12 +101,7 @@ export {
   partitionFrames,
 } from './copying/partition-frames.js';
 export { counterSpan, RangeReservations, type ReservedRanges } from './copying/range-reservations.js';
-export {
-  HINT_POLICY_DEFAULT,
-  type HintPolicy,
-  type HintState,
-  hintAfterFailure,
-} from './hints/hint-policy.js';
+export { HINT_POLICY_DEFAULT, type HintPolicy, hintAfterFailure } from './hints/hint-policy.js';
 export {
   carriedBytes,
   checkHint,
@@ -149,7 +149,6 @@ export {
 export { corruptionId, isDescribedBy, isLeftOver } from './loss/loss-ids.js';
 export { COMPARED_PAGE_MAX, type ComparedPage } from './recovery/catch-up.js';
 export {
-  type ClusterIdentity,
   type ClusterRelation,
   clusterRelation,
   FOUNDERS_MAX,
@@ -158,15 +157,9 @@ export {
   mergeIdentities,
   UNDONE_MAX,
 } from './recovery/cluster-identity.js';
-export type { HandshakeRequest, HandshakeResponse, VoteNote } from './recovery/recovery-marker.js';
+export type { HandshakeRequest, HandshakeResponse } from './recovery/recovery-marker.js';
 export { type CompareWork, type MarkerReason, RecoveryState } from './recovery/recovery-state.js';
-export {
-  hasPassed,
-  RUNS_MAX,
-  type SeenPositions,
-  type StorePosition,
-  type StoreRun,
-} from './recovery/store-lineage.js';
+export { hasPassed, RUNS_MAX, type StoreRun } from './recovery/store-lineage.js';
 export { branchesAt, treeShape } from './verification/digest-tree.js';
 export {
   type CompleteListing,

@@ -5,12 +5,12 @@ import {
   type ChangeOutcome,
   type ChangeStep,
 } from '../../src/cluster/catalog/catalog-change.js';
-import type { CatalogEntry, PartitionOptions } from '../../src/cluster/catalog/catalog-entry.js';
 import {
   type CatalogAcceptance,
   type CatalogPromise,
   CatalogState,
 } from '../../src/cluster/catalog/catalog-state.js';
+import type { CatalogEntry, PartitionOptions } from '../../src/ports/stored/catalog.js';
 import { version } from '../support/bytes.js';
 import { oracleKernel } from '../support/oracle-kernel.js';
 

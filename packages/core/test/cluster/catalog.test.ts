@@ -3,13 +3,12 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import {
-  type CatalogEntry,
   catalogEntryText,
   checkPartitionOptions,
   mergeEntries,
-  type PartitionOptions,
 } from '../../src/cluster/catalog/catalog-entry.js';
-import { type RetainedRecord, retentionCut } from '../../src/logs/retention/max-age-and-size-limits.js';
+import { type RetainedRecord, retentionCut } from '../../src/extensions/retention/max-age-and-size-limits.js';
+import type { CatalogEntry, PartitionOptions } from '../../src/ports/stored/catalog.js';
 import { version } from '../support/bytes.js';
 
 const entryOf = (counter: number, origin: number, maxRecords?: number): CatalogEntry => ({

@@ -1,12 +1,7 @@
 import { expect, test } from 'vitest';
-import {
-  type ClusterLayout,
-  canForgetLayout,
-  type KnownLayout,
-  type LayoutFacts,
-  layoutChange,
-} from '../../src/cluster/layout-change.js';
+import { canForgetLayout, type LayoutFacts, layoutChange } from '../../src/cluster/layout-change.js';
 import { preferenceList } from '../../src/cluster/placement.js';
+import type { ClusterLayout, KnownLayout } from '../../src/ports/stored/membership.js';
 import { majorityOf } from '../../src/quorum/consistency-levels.js';
 
 const PARTITIONS = Array.from({ length: 150 }, (_, i) => `p${i}`);

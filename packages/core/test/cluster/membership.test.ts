@@ -2,7 +2,7 @@
 // agree on the next epoch.
 import { describe, expect, test } from 'vitest';
 import { afterBallot, highestBallots } from '../../src/cluster/membership/epoch-register.js';
-import { advanced, type Membership, reverted, withMove } from '../../src/cluster/membership/membership.js';
+import { advanced, reverted, withMove } from '../../src/cluster/membership/membership.js';
 import {
   blockingChange,
   blockingPartition,
@@ -11,6 +11,7 @@ import {
   planMove,
 } from '../../src/cluster/membership/plan-move.js';
 import { preferenceList, rankedMembers } from '../../src/cluster/placement.js';
+import type { Membership } from '../../src/ports/stored/membership.js';
 import { majorityOf } from '../../src/quorum/consistency-levels.js';
 import { jointSet, quorumOf } from '../../src/quorum/replica-set.js';
 

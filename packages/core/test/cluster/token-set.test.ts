@@ -1,8 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { cursorAfter } from '../../src/cluster/tokens/grants.js';
 import { tokensSyncedMs } from '../../src/cluster/tokens/token-quorum.js';
-import { type TokenEntry, TokenSet } from '../../src/cluster/tokens/token-set.js';
+import { TokenSet } from '../../src/cluster/tokens/token-set.js';
 import { LIMITS } from '../../src/common/limits.js';
+import type { TokenEntry } from '../../src/ports/stored/tokens.js';
 import { CounterAdvanceLimit } from '../../src/quorum/writes/counter-advance-limit.js';
 
 const DAY_MS = 86_400_000;

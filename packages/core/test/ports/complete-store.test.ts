@@ -1,6 +1,7 @@
 // completeStore(), which fills in the optional members of a storage engine with defaults.
 import { expect, test } from 'vitest';
 import { frame, groupOf, version } from '../../src/conformance/test-records.js';
+import { findErasers } from '../../src/extensions/retention/count-erasers.js';
 import {
   completeStore,
   type Eraser,
@@ -10,7 +11,6 @@ import {
   MemoryStore,
   type Store,
 } from '../../src/index.js';
-import { findErasers } from '../../src/logs/retention/count-erasers.js';
 import { MEMORY_OPTIONS } from '../support/memory-engine.js';
 
 /** An engine with the required members only. */

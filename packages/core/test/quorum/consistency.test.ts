@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
+import { CONSISTENCY_LEVELS } from '../../src/ports/stored/catalog.js';
 import {
   acknowledgementsNeeded,
-  CONSISTENCY_LEVELS,
   majorityOf,
   responsesNeeded,
   WRITE_LEVELS,

@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
+import type { Job } from '../../src/ports/stored/repair.js';
 import { JOB_PRIORITIES, newJob, nextJobs } from '../../src/repair/anti-entropy/job-order.js';
 import {
   isJobDue,
   JOB_POLICY,
-  type Job,
   jobAfterRestart,
   jobCancelled,
   jobCompleted,

@@ -2,9 +2,9 @@
 // of all replicas match.
 import { describe, expect, test } from 'vitest';
 import { frame, groupOf, keyedFrame, version } from '../../src/conformance/test-records.js';
-import { prefixDigest } from '../../src/digest/prefix-digest.js';
 import { MemoryStore } from '../../src/memory-store/memory-store.js';
 import { putKey } from '../../src/record/record-key.js';
+import { prefixDigest } from '../../src/repair/anti-entropy/prefix-digest.js';
 import {
   type PurgeDigest,
   type PurgeStep,

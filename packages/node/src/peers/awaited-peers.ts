@@ -61,7 +61,7 @@ export class AwaitedPeers {
   }
 
   #reaches(from: string, to: string): boolean {
-    const report = this.#peers.conditions.conditionOf(from);
+    const report = this.#peers.fitness.conditionOf(from);
     return report !== undefined && !isBroken(linkTo(report, to));
   }
 }

@@ -1,6 +1,6 @@
 /** Abandons the repeatable calls to a live but unhealthy peer, so that their callers retry them on another node. */
 
-import { type ClusterConditions, isBroken, linkTo } from '@mendlog/core/cluster';
+import { type ClusterFitness, isBroken, linkTo } from '@mendlog/core/cluster';
 import { canFailOver, majorityOf } from '@mendlog/core/quorum';
 import type { Connection } from '@mendlog/transport/connection';
 import { needsOnlyMajority } from '../protocol/call-routing.js';
@@ -28,10 +28,10 @@ type Cause = keyof typeof CAUSES;
 
 export class Bypass {
   readonly #options: BypassOptions;
-  readonly #cluster: ClusterConditions;
+  readonly #cluster: ClusterFitness;
   readonly #causes = new WeakMap<Peer, { readonly cause: Cause; readonly brokenLinks: number }>();
 
-  constructor(options: BypassOptions, cluster: ClusterConditions) {
+  constructor(options: BypassOptions, cluster: ClusterFitness) {
     this.#options = options;
     this.#cluster = cluster;
   }

@@ -8,10 +8,10 @@ import type { Placement } from './placement.js';
  * Clients rank replicas in the same order.
  */
 export function coordinatorAmong(
-  peers: Pick<Peers, 'conditions'>,
+  peers: Pick<Peers, 'fitness'>,
   replicas: readonly string[],
 ): string | undefined {
-  return peers.conditions.coordinatorAmong(replicas);
+  return peers.fitness.coordinatorAmong(replicas);
 }
 
 /** Returns the partition's coordinator. Throws UNAVAILABLE if no replica is alive. */

@@ -1,7 +1,7 @@
 /**
  * Maintains a connection to each other node of the cluster, and tracks which nodes are alive.
  *
- * Each peer is in one of two states. How well a live peer works is judged in conditions.ts.
+ * Each peer is in one of two states. How well a live peer works is judged in fitness.ts.
  *
  *   down --it responds to a heartbeat, in this node's epoch-------------------------------> alive
  *   alive --its connection closes, it rejects this node, or it is silent for deadAfterMs--> down
@@ -30,12 +30,12 @@ import { PEER_LANES } from '../protocol/call-routing.js';
 import type { CallsOf } from '../protocol/handler-types.js';
 import type { Heartbeat, HeartbeatRequest } from '../protocol/heartbeat-messages.js';
 import type { PeerCallTable, peer as peerProcedures } from '../protocol/peer-procedures.js';
-import { Conditions } from './conditions.js';
 import type { DiskMonitor } from './disk-monitor.js';
 import { callsInEpoch } from './epoch-calls.js';
 import { epochRequestFor, isUsableUrl } from './epoch-gossip.js';
 import { EraserSupport } from './eraser-support.js';
 import { FailureDetector, type FailureTimeouts, failureTimeouts } from './failure-detector.js';
+import { Fitness } from './fitness.js';
 import { MembershipView } from './membership-view.js';
 
 export interface PeersOptions extends NetworkPorts, Partial<FailureTimeouts> {
@@ -119,7 +119,7 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
   readonly self: string;
   readonly view: MembershipView;
   readonly erasers = new EraserSupport(() => this.#nodeIds.filter((nodeId) => nodeId !== this.self));
-  readonly conditions: Conditions;
+  readonly fitness: Fitness;
   readonly #options: PeersOptions;
   #nodeIds: readonly string[] = [];
   #voters: readonly string[] = [];
@@ -138,7 +138,7 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
     this.self = options.self;
     this.#options = options;
     this.#timeouts = failureTimeouts(options);
-    this.conditions = new Conditions({
+    this.fitness = new Fitness({
       ...options,
       ...this.#timeouts,
       peers: this.#peers,
@@ -177,12 +177,12 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
 
   /** Whether a node is connected and responds to heartbeats. Always true for this node. */
   isAlive(nodeId: string): boolean {
-    return this.conditions.isAlive(nodeId);
+    return this.fitness.isAlive(nodeId);
   }
 
   /** Whether a live node has briefly stopped responding, or reports a stalled disk. */
   isImpaired(nodeId: string): boolean {
-    return this.conditions.isImpaired(nodeId);
+    return this.fitness.isImpaired(nodeId);
   }
 
   canStore(nodeId: string): boolean {
@@ -197,8 +197,7 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
 
   /** Orders nodes by health and measured latency. Among equals this node comes first, and the rest keep their order. */
   nearestFirst(nodeIds: readonly string[]): string[] {
-    const distanceTo = (nodeId: string) =>
-      this.conditions.distanceTo(nodeId) - (nodeId === this.self ? 1 : 0);
+    const distanceTo = (nodeId: string) => this.fitness.distanceTo(nodeId) - (nodeId === this.self ? 1 : 0);
     return [...nodeIds].sort((a, b) => distanceTo(a) - distanceTo(b));
   }
 
@@ -337,7 +336,7 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
       peer.alive = false;
     }
     for (const id of wanted) if (!this.#peers.has(id)) this.#peers.set(id, this.#connect(id, view.urlOf(id)));
-    this.conditions.livenessChanged();
+    this.fitness.livenessChanged();
   }
 
   #endLingering(connection: Connection<Calls>): void {
@@ -372,9 +371,9 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
           suspectAfterMs: this.#timeouts.suspectAfterMs,
           isAlwaysWatched: true,
           expectedNode: () => id,
-          onSuspicion: () => this.conditions.update(),
+          onSuspicion: () => this.fitness.update(),
           onCondition: () => {
-            this.conditions.update();
+            this.fitness.update();
             peer.isDue = peer.beating;
             this.#startBeat(peer);
           },
@@ -427,7 +426,7 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
         this.#startBeat(peer);
       }
     }
-    this.conditions.tick();
+    this.fitness.tick();
   }
 
   #startBeat(peer: Peer): void {
@@ -465,7 +464,7 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
       if (!this.#sharesEpoch(peer, heartbeat, epoch)) return;
       this.#options.admit?.(heartbeat);
       this.erasers.record(heartbeat);
-      this.conditions.reported(peer, heartbeat, sentMs);
+      this.fitness.reported(peer, heartbeat, sentMs);
       peer.detector.responded();
       this.#setAlive(peer, peer.connection.isOpen && !this.#hasDuplicateId);
       for (const listener of this.#heartbeatListeners) listener(peer.id, heartbeat, sentMs);
@@ -528,7 +527,7 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
     if (peer.alive === alive) return;
     peer.alive = alive;
     this.#options.log.info(alive ? 'peer is up' : 'peer is down', { peer: peer.id });
-    if (!this.#isClosed) this.conditions.livenessChanged();
+    if (!this.#isClosed) this.fitness.livenessChanged();
     if (alive) for (const listener of this.#aliveListeners) listener(peer.id);
   }
 }

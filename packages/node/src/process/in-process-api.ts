@@ -2,7 +2,7 @@
 
 import type { PackedGroup } from '@mendlog/core';
 import type { PartitionOptions, SettingsPatch } from '@mendlog/core/cluster';
-import type { RetentionRule } from '@mendlog/core/logs';
+import type { RetentionRule } from '@mendlog/core/extensions';
 import type { Disks, Health, Layout, Summary } from '../api/calls/cluster/procedures.js';
 import { valid } from '../api/calls/error-shape.js';
 import type { HintStats, HintsPage } from '../api/calls/hints/procedures.js';

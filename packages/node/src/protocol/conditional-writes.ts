@@ -1,6 +1,6 @@
 /** The wire format of writes to serial partitions, which clients send and gateways and nodes forward to the owner. */
 import { decodePacked, encodePacked, LIMITS, MendlogError } from '@mendlog/core';
-import type { ConditionalWrite } from '@mendlog/core/logs';
+import type { ConditionalWrite } from '@mendlog/core/extensions';
 import { z } from 'zod';
 import { AnyWriteLevel, Bytes, Counter, IdempotencyKey } from './schemas.js';
 

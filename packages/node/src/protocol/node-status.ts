@@ -2,7 +2,7 @@
 
 import type { DiskTrouble } from '@mendlog/core';
 import type { AsideReason } from '@mendlog/core/cluster';
-import type { LimitWarning } from '@mendlog/core/logs';
+import type { LimitWarning } from '@mendlog/core/extensions';
 import type { NodeLoss } from '@mendlog/core/repair';
 import type { FailingTask } from '@mendlog/transport/tasks';
 

@@ -1,7 +1,7 @@
 /** The record operations of a process. A node coordinates them; a gateway forwards them to nodes. */
 
 import type { PackedGroup, RecordId, TailPage, Version, VersionRange } from '@mendlog/core';
-import type { ConditionalWrite, SerialOutcome } from '@mendlog/core/logs';
+import type { ConditionalWrite, SerialOutcome } from '@mendlog/core/extensions';
 import type {
   KeyOutcome,
   KeyQuery,

@@ -2,7 +2,11 @@
 
 import { LIMITS, ORIGIN_PATTERN, PARTITION_NAME_PATTERN, PARTITION_NAME_RULE } from '@mendlog/core';
 import { isPartitionPattern, LOG_FORMAT_LENGTHS_MAX } from '@mendlog/core/cluster';
-import { CONSUMER_NAME_PATTERN, CONSUMER_NAME_RULE, IDEMPOTENCY_KEY_LENGTH_MAX } from '@mendlog/core/logs';
+import {
+  CONSUMER_NAME_PATTERN,
+  CONSUMER_NAME_RULE,
+  IDEMPOTENCY_KEY_LENGTH_MAX,
+} from '@mendlog/core/extensions';
 import { CONSISTENCY_LEVELS, WRITE_LEVELS, WRITE_ORDERS } from '@mendlog/core/quorum';
 import { z } from 'zod';
 

@@ -23,7 +23,7 @@ import { replicaPorts } from './replica-ports.js';
 import type { TracedWork } from './traced-work.js';
 
 export interface KeyReadAdapterOptions extends CommonParts<'runtime' | 'log' | 'store' | 'readTimeoutMs'> {
-  readonly peers: Pick<Peers, 'self' | 'isAlive' | 'conditions' | 'connectionTo' | 'view'>;
+  readonly peers: Pick<Peers, 'self' | 'isAlive' | 'fitness' | 'connectionTo' | 'view'>;
   readonly placement: Pick<Placement, 'replicaSet' | 'counted'>;
   readonly recovery: Pick<ReplicaRecovery, 'isInSyncOn' | 'isInSyncHere'>;
   readonly metrics: Pick<ReplicationMetrics, 'readRepair'>;

@@ -2,10 +2,11 @@
  * Stores records that already have versions, from a backup or an export. Like any write, they are rejected at or below
  * a replica's trim watermark or fence. A replica that misses them gets them by anti-entropy.
  */
+
+import type { Loaded } from '@mendlog/core';
 import { type ApplyResult, encodePacked, MendlogError, type PackedGroup, packItems } from '@mendlog/core';
 import { majorityOf } from '@mendlog/core/quorum';
 import type { CommonParts } from '../peers/common-parts.js';
-import type { Loaded } from '../protocol/loaded.js';
 
 interface LoadParts extends CommonParts<'store' | 'peers' | 'placement'> {
   readonly placedWrites: { apply(groups: readonly PackedGroup[], hints: []): Promise<ApplyResult> };

@@ -28,7 +28,7 @@ import { sharingDigestCalls } from './shared-digests.js';
 export interface RangeReadAdapterOptions
   extends Pick<RequestSettings, 'readTimeoutMs' | 'readRepairChance'>,
     CommonParts<'runtime' | 'log' | 'kernel' | 'store'> {
-  readonly peers: Pick<Peers, 'self' | 'isAlive' | 'conditions' | 'connectionTo' | 'view'>;
+  readonly peers: Pick<Peers, 'self' | 'isAlive' | 'fitness' | 'connectionTo' | 'view'>;
   readonly placement: Pick<Placement, 'replicaSet' | 'counted'>;
   readonly recovery: Pick<ReplicaRecovery, 'isInSyncOn' | 'expectInSync'>;
   readonly metrics: Pick<ReplicationMetrics, 'readRepair'>;

@@ -2,14 +2,14 @@ import type { ReplicaPorts } from '@mendlog/core/quorum';
 import type { Peers } from '../peers/peers.js';
 
 /** What the coordinators of writes and reads know about the replicas. */
-export function replicaPorts(peers: Pick<Peers, 'self' | 'isAlive' | 'conditions'>): Required<ReplicaPorts> {
+export function replicaPorts(peers: Pick<Peers, 'self' | 'isAlive' | 'fitness'>): Required<ReplicaPorts> {
   return {
     self: peers.self,
     isAlive: (node) => peers.isAlive(node),
-    isImpaired: (node) => peers.conditions.isImpaired(node),
-    isBypassed: (node) => peers.conditions.isBypassed(node),
-    distanceTo: (node) => peers.conditions.distanceTo(node),
-    lagMs: () => peers.conditions.own.lagMs,
-    pausedMs: () => peers.conditions.pausedMs,
+    isImpaired: (node) => peers.fitness.isImpaired(node),
+    isBypassed: (node) => peers.fitness.isBypassed(node),
+    distanceTo: (node) => peers.fitness.distanceTo(node),
+    lagMs: () => peers.fitness.own.lagMs,
+    pausedMs: () => peers.fitness.pausedMs,
   };
 }

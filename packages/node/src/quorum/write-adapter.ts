@@ -30,7 +30,7 @@ export interface WriteAdapterOptions {
   readonly placedWrites: {
     apply(groups: readonly PackedGroup[], hints: readonly HintBatch[]): Promise<ApplyResult>;
   };
-  readonly peers: Pick<Peers, 'self' | 'isAlive' | 'conditions' | 'connectionTo' | 'view'>;
+  readonly peers: Pick<Peers, 'self' | 'isAlive' | 'fitness' | 'connectionTo' | 'view'>;
   readonly placement: Pick<Placement, 'replicaSet' | 'replicasCounted'>;
   readonly recovery: Pick<ReplicaRecovery, 'isInSyncOn'>;
   readonly hints: Pick<HintedHandoff, 'keep' | 'noteStored' | 'reserve' | 'release'>;

@@ -3,7 +3,7 @@
  * no extension, and works without any. process/extensions.ts lists them.
  */
 
-import type { CompleteStore, DigestKernel, Lineage, PackedGroup } from '@mendlog/core';
+import type { CompleteStore, DigestKernel, Lineage, Loaded, PackedGroup } from '@mendlog/core';
 import type { WriteOptions, WriteOutcome } from '@mendlog/core/quorum';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { Task } from '@mendlog/transport/tasks';
@@ -18,7 +18,6 @@ import type { Placement } from '../peers/placement.js';
 import type { ReplicationMetrics } from '../ports/metrics.js';
 import type { ReplicationObserver } from '../ports/observer.js';
 import type { CallsOf } from '../protocol/handler-types.js';
-import type { Loaded } from '../protocol/loaded.js';
 import type { RecordService } from '../protocol/record-service.js';
 import type { RequestCaller } from '../protocol/request-caller.js';
 import type { ForegroundLoad } from '../quorum/foreground-load.js';

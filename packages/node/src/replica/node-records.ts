@@ -133,6 +133,6 @@ function coordinatorOfWrite(
   // The caller may have noticed a silent coordinator before this node has. If the first retry of an append went there
   // too, the next one would rewrite a record that tails have already delivered.
   const isAvoided = chosen === slowNode || (chosen !== peers.self && groups.every(isFirstRetry));
-  if (!isAvoided || peers.conditions.aside !== undefined) return chosen;
+  if (!isAvoided || peers.fitness.aside !== undefined) return chosen;
   return placement.replicaSet(partition).includes(peers.self) ? peers.self : chosen;
 }

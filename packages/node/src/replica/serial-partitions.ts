@@ -1,7 +1,7 @@
 /** Separates the writes of serial partitions, which an extension serves, from ordinary ones. */
 
 import { isSerialPartition, MendlogError, type PackedGroup } from '@mendlog/core';
-import { BALLOTS_PARTITION } from '@mendlog/core/logs';
+import { BALLOTS_PARTITION } from '@mendlog/core/extensions';
 import { refusedWrite, type WriteOptions, type WriteOutcome } from '@mendlog/core/quorum';
 import type { RequestCaller } from '../protocol/request-caller.js';
 import type { NodeCoordinator } from '../quorum/node-coordinator.js';

@@ -1,7 +1,7 @@
 /** The settings of a node. */
 
 import { DIGEST_LAYOUT, MERKLE_DEFAULT, MERKLE_DEPTH_MAX } from '@mendlog/core';
-import { IDEMPOTENCY_RETENTION } from '@mendlog/core/logs';
+import { IDEMPOTENCY_RETENTION } from '@mendlog/core/extensions';
 import { CONSISTENCY_LEVELS } from '@mendlog/core/quorum';
 import { HINT_POLICY_DEFAULT } from '@mendlog/core/repair';
 import { z } from 'zod';

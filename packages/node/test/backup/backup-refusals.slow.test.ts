@@ -18,8 +18,8 @@ import { frame } from '@mendlog/test-support/records';
 import { spoilFrame, spoilIndex } from '@mendlog/test-support/spoil-frame';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { kernel, openStore, secret } from '@mendlog/test-support/test-store';
+import { restoreBackup, verifyBackup } from '@mendlog/transfer/offline';
 import { describe, expect, test } from 'vitest';
-import { restoreBackup, verifyBackup } from '../../src/backup/index.js';
 import { BackedUp, valueAt } from '../support/backed-up.js';
 
 const FILES = ['log/data.mdb', 'log/journal-0', 'meta.json'] as const;

@@ -7,9 +7,9 @@ import { writeLines } from '@mendlog/test-support/log-lines';
 import { segmentPaths } from '@mendlog/test-support/spoil-frame';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { kernel, openStore, secret, TestStore } from '@mendlog/test-support/test-store';
+import { verifyBackup } from '@mendlog/transfer/offline';
 import { afterEach, expect, test, vi } from 'vitest';
 import { LmdbDatabase } from '../../../storage/src/engine/system/lmdb-database.js';
-import { verifyBackup } from '../../src/backup/verify-backup.js';
 
 afterEach(() => vi.restoreAllMocks());
 

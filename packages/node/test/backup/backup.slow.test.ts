@@ -10,8 +10,8 @@ import { scaled } from '@mendlog/test-support/seed';
 import { expectDigestsOf, framesOf, hex, UNBOUNDED } from '@mendlog/test-support/store-digests';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { kernel, openStore, secret } from '@mendlog/test-support/test-store';
+import { restoreBackup, verifyBackup } from '@mendlog/transfer/offline';
 import { expect, test } from 'vitest';
-import { restoreBackup, verifyBackup } from '../../src/backup/index.js';
 import { createNode } from '../../src/process/create-node.js';
 import { BackedUp, held, keyed, summariesOf } from '../support/backed-up.js';
 

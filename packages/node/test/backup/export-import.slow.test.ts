@@ -15,9 +15,9 @@ import { spoilFrames } from '@mendlog/test-support/spoil-frame';
 import { hex } from '@mendlog/test-support/store-digests';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { kernel, openStore, TestStore, tagKeyOf } from '@mendlog/test-support/test-store';
+import { exportPartition, importPartition } from '@mendlog/transfer/offline';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { exportPartition, importPartition } from '../../src/backup/index.js';
 import { held } from '../support/backed-up.js';
 
 /** The engines that stand behind the storage port. */

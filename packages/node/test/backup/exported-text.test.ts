@@ -4,8 +4,8 @@
 import { gzipSync } from 'node:zlib';
 import { MemoryStore } from '@mendlog/core';
 import { kernel, tagKeyOf } from '@mendlog/test-support/test-store';
+import { importPartition } from '@mendlog/transfer/offline';
 import { describe, expect, test } from 'vitest';
-import { importPartition } from '../../src/backup/index.js';
 
 const LINES = [
   '{"mendlog":"partition","format":1,"partition":"colours","head":2,"trimmedTo":0}',

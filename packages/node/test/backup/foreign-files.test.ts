@@ -2,8 +2,8 @@
 import { writeFileSync } from 'node:fs';
 import { addForeignFiles, hasAllForeignFiles } from '@mendlog/test-support/foreign-files';
 import { kernel, openStore, secret } from '@mendlog/test-support/test-store';
+import { restoreBackup, verifyBackup } from '@mendlog/transfer/offline';
 import { expect, test } from 'vitest';
-import { restoreBackup, verifyBackup } from '../../src/backup/index.js';
 import { BackedUp } from '../support/backed-up.js';
 
 test('foreign files: a backup is made, verified, restored and opened among them, and they stay', async () => {

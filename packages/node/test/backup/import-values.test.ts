@@ -4,8 +4,8 @@ import { decodeFrame, encodeFrame, type LogRecord, putKey } from '@mendlog/core'
 import { groupOf, version } from '@mendlog/test-support/records';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { openStore } from '@mendlog/test-support/test-store';
+import { exportPartition, importPartition } from '@mendlog/transfer/offline';
 import { describe, expect, test } from 'vitest';
-import { exportPartition, importPartition } from '../../src/backup/index.js';
 
 /** A value of a key by its writer; none where it was deleted. */
 interface Written {

@@ -3,11 +3,11 @@
 import { join } from 'node:path';
 import { decodeFrame, encodeDraft, packItems, preferenceList, putKey } from '@mendlog/core';
 import { createGateway, createNode, type Service } from '@mendlog/node';
-import { restoreBackup } from '@mendlog/node/backup';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { soon } from '@mendlog/test-support/eventually';
 import { recordingLog } from '@mendlog/test-support/recording-log';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
+import { restoreBackup } from '@mendlog/transfer/offline';
 import { describe, expect, test } from 'vitest';
 
 const PARTITION = 'settings';

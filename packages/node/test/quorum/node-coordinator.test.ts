@@ -7,7 +7,7 @@ import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { describe, expect, test } from 'vitest';
 import { silentLog } from '../../src/common/log.js';
 import { NodeCoordinator } from '../../src/quorum/node-coordinator.js';
-import { idleConditions } from '../support/idle-conditions.js';
+import { idleFitness } from '../support/idle-fitness.js';
 import { staticView } from '../support/static-view.js';
 
 /** Two peers that appear alive but refuse connections. */
@@ -20,7 +20,7 @@ function coordinatorOf({ onConnect = () => {} }: { onConnect?: () => void } = {}
       self: 'n1',
       view: staticView(),
       isAlive: () => true,
-      conditions: idleConditions(),
+      fitness: idleFitness(),
       connectionTo() {
         onConnect();
         throw new MendlogError('UNREACHABLE', 'the peer has died');

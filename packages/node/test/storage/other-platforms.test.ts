@@ -6,12 +6,12 @@ import { soon } from '@mendlog/test-support/eventually';
 import { frame, groupOf } from '@mendlog/test-support/records';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { openStore } from '@mendlog/test-support/test-store';
+import { restoreBackup } from '@mendlog/transfer/offline';
 import { afterEach, expect, test, vi } from 'vitest';
 import { writeDurably } from '../../../storage/src/data-dir/durable-file.js';
 import { Environment } from '../../../storage/src/lmdb/environment.js';
 import { DiskWatch } from '../../../storage/src/system/disk-watch.js';
 import { diskError } from '../../../storage/src/system/store-error.js';
-import { restoreBackup } from '../../src/backup/restore-backup.js';
 
 const { platform } = process;
 const systemError = (code: string) => Object.assign(new Error(code), { code });

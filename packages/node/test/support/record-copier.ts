@@ -8,7 +8,7 @@ import { RecordCopier } from '../../src/repair/copying/record-copier.js';
 export function copierOf(store: Store, runtime: Runtime = systemRuntime): RecordCopier {
   const peers = {
     view: { epoch: 0, expect() {} },
-    conditions: { latencyTo: () => 0 },
+    fitness: { latencyTo: () => 0 },
     nodeIds: [],
   };
   return new RecordCopier({ runtime, store, peers, bytesPerSecondMax: 0, isClosed: () => false });

@@ -6,7 +6,7 @@
  * was live, and any setting that was current, at some time since the leader's pass began.
  */
 import { compareVersions } from '@mendlog/core';
-import type { Retention } from '@mendlog/core/logs';
+import type { Retention } from '@mendlog/core/extensions';
 import type { Cluster } from '../cluster/cluster.js';
 import { type Disk, recordName } from '../cluster/disk.js';
 import type { CatalogMonitor } from './catalog-monitor.js';

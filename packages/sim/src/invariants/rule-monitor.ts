@@ -6,7 +6,7 @@
 
 import { decodeFrame } from '@mendlog/core';
 import type { CatalogEntry } from '@mendlog/core/cluster';
-import { type RetentionRule, RULES_ENTRY, ruleFor } from '@mendlog/core/logs';
+import { type RetentionRule, RULES_ENTRY, ruleFor } from '@mendlog/core/extensions';
 import type { Cluster } from '../cluster/cluster.js';
 import { recordName } from '../cluster/disk.js';
 import { losesData } from '../scenario.js';

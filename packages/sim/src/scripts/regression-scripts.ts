@@ -191,9 +191,7 @@ export const REGRESSION_SCRIPTS: Scripts = {
 };
 
 function untilSuspected(s: ScriptedCluster): Promise<void> {
-  return s.until('b and c suspect a', () =>
-    [...'bc'].every((id) => peersOf(s, id).conditions.isSuspected('a')),
-  );
+  return s.until('b and c suspect a', () => [...'bc'].every((id) => peersOf(s, id).fitness.isSuspected('a')));
 }
 
 function peersOf(s: ScriptedCluster, id: string) {

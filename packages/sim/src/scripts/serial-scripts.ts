@@ -2,7 +2,7 @@
 import { serialize } from 'node:v8';
 import { textCodec } from '@mendlog/client';
 import { MendlogError } from '@mendlog/core';
-import { BALLOTS_PARTITION } from '@mendlog/core/logs';
+import { BALLOTS_PARTITION } from '@mendlog/core/extensions';
 import type { SerialCall, SerialRequest } from '../invariants/serial-call.js';
 import { SerialClient } from '../workloads/serial-client.js';
 import type { World } from '../world/world.js';

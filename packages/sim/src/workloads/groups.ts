@@ -11,7 +11,7 @@
 import type { Client, ConsumePatternOptions } from '@mendlog/client';
 import { poolOf } from '@mendlog/client/internal';
 import { encodeFrame, ORIGIN_LOWEST, packItems, toMendlogError } from '@mendlog/core';
-import { CONSUMERS_PARTITION } from '@mendlog/core/logs';
+import { CONSUMERS_PARTITION } from '@mendlog/core/extensions';
 import { LOCAL_CALLER } from '@mendlog/node/internal';
 import type { Random } from '../world/random.js';
 import type { Workload, WorkloadContext } from './workload.js';

@@ -1,4 +1,4 @@
-import { countTombstones, lastTombstone } from '@mendlog/core/logs';
+import { countTombstones, lastTombstone } from '@mendlog/core/extensions';
 import { counters, frameOf, groupOf } from '@mendlog/test-support/records';
 import { TestStore } from '@mendlog/test-support/test-store';
 import { expect, test } from 'vitest';

@@ -1,5 +1,5 @@
 import { completeStore, type Store } from '@mendlog/core';
-import { type Retention, RetentionPass } from '@mendlog/core/logs';
+import { type Retention, RetentionPass } from '@mendlog/core/extensions';
 import { lineFrame, writeLines } from '@mendlog/test-support/log-lines';
 import { TestStore } from '@mendlog/test-support/test-store';
 import { expect, test, vi } from 'vitest';

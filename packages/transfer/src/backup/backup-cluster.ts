@@ -3,7 +3,7 @@
 import type { Client, PartitionTotals } from '@mendlog/client';
 import { forEachConcurrently, MendlogError } from '@mendlog/core';
 import type { TokenEntry } from '@mendlog/core/cluster';
-import { CONSUMERS_PARTITION, IDEMPOTENCY_PARTITION, importedUntilKey } from '@mendlog/core/logs';
+import { CONSUMERS_PARTITION, IDEMPOTENCY_PARTITION, importedUntilKey } from '@mendlog/core/extensions';
 import { FOUNDERS_MAX } from '@mendlog/core/repair';
 import type { NodeCalls } from '@mendlog/node';
 import { ClusterCalls } from '../cluster/cluster-calls.js';

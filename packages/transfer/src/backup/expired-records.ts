@@ -1,6 +1,6 @@
 /** Counts the restored records that a partition's retention will not keep. */
 import { frameIsEraser, frameIsTombstone, frameTimeMs } from '@mendlog/core';
-import type { Retention } from '@mendlog/core/logs';
+import type { Retention } from '@mendlog/core/extensions';
 
 export class ExpiredRecords {
   readonly #retention: Retention;

@@ -8,7 +8,7 @@
  */
 import { bytesCodec, jsonCodec } from '@mendlog/client';
 import { forEachConcurrently, formatVersion, readFrame } from '@mendlog/core';
-import { IDEMPOTENCY_PARTITION, type IdempotencyState } from '@mendlog/core/logs';
+import { IDEMPOTENCY_PARTITION, type IdempotencyState } from '@mendlog/core/extensions';
 import { loadFrames } from '../cluster/load-frames.js';
 import type { PartitionSource } from '../cluster/partition-source.js';
 import { type ChunkWriter, readChunk } from './chunks.js';

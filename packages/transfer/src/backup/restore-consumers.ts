@@ -2,7 +2,7 @@
 
 import { type TailCursor, textCodec } from '@mendlog/client';
 import { forEachConcurrently, readFrame } from '@mendlog/core';
-import { CONSUMERS_PARTITION, RESTRICTION_PREFIX } from '@mendlog/core/logs';
+import { CONSUMERS_PARTITION, RESTRICTION_PREFIX } from '@mendlog/core/extensions';
 import { PartitionSource } from '../cluster/partition-source.js';
 import { readChunk } from './chunks.js';
 import type { BackedUpPartition, Manifest } from './manifest.js';

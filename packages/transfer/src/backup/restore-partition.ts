@@ -7,7 +7,7 @@
 import type { Client } from '@mendlog/client';
 import { checkPartitionName, frameCounter, LIMITS, MendlogError, readFrame } from '@mendlog/core';
 import type { PartitionOptions } from '@mendlog/core/cluster';
-import { type Retention, ruleFor } from '@mendlog/core/logs';
+import { type Retention, ruleFor } from '@mendlog/core/extensions';
 import type { Described } from '@mendlog/node';
 import { ClusterCalls } from '../cluster/cluster-calls.js';
 import { batchesOf } from '../cluster/load-frames.js';

@@ -1,6 +1,6 @@
 /** Reads a cluster's retention rules, and restores those of a backup. */
 import { MendlogError } from '@mendlog/core';
-import { type RetentionRule, ruleFor } from '@mendlog/core/logs';
+import { type RetentionRule, ruleFor } from '@mendlog/core/extensions';
 import type { ClusterCalls } from '../cluster/cluster-calls.js';
 import { ExpiredRecords } from './expired-records.js';
 import { type BackedUpPartition, chunksOf, type Manifest } from './manifest.js';

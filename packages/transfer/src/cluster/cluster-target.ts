@@ -12,15 +12,17 @@ import {
   type IndexRange,
   isSerialPartition,
   LIMITS,
+  type Loaded,
   type LogRecord,
   MendlogError,
+  NOTHING_LOADED,
   originFromBits,
   packItems,
   putKey,
+  sumOfLoads,
 } from '@mendlog/core';
-import { CONSUMERS_PARTITION, importedUntilKey } from '@mendlog/core/logs';
-import type { Loaded } from '@mendlog/node';
-import { type ImportOptions, type ImportTarget, NOTHING_LOADED, sumOfLoads } from '@mendlog/node/formats';
+import { CONSUMERS_PARTITION, importedUntilKey } from '@mendlog/core/extensions';
+import type { ImportOptions, ImportTarget } from '../offline/import-lines.js';
 import { ClusterCalls } from './cluster-calls.js';
 import { batchesOf, loadFrames } from './load-frames.js';
 import { PartitionSource } from './partition-source.js';

@@ -1,15 +1,9 @@
 /** Exports from and imports into a running cluster, in the same format as for a stopped node. */
 import type { Client } from '@mendlog/client';
 import { checkPartitionName, MendlogError, withoutErasers } from '@mendlog/core';
-import {
-  type Chunks,
-  endLine,
-  headerLine,
-  type ImportOptions,
-  type ImportResult,
-  importLines,
-  recordLine,
-} from '@mendlog/node/formats';
+import type { Chunks } from '@mendlog/node/decoded-input';
+import { endLine, headerLine, recordLine } from '../offline/export-format.js';
+import { type ImportOptions, type ImportResult, importLines } from '../offline/import-lines.js';
 import { ClusterCalls } from './cluster-calls.js';
 import { ClusterTarget } from './cluster-target.js';
 import { PartitionSource } from './partition-source.js';

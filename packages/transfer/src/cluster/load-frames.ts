@@ -1,7 +1,5 @@
 /** Stores frames in a running cluster under their own versions. */
-import { encodeItems, LIMITS } from '@mendlog/core';
-import type { Loaded } from '@mendlog/node';
-import { NOTHING_LOADED, sumOfLoads } from '@mendlog/node/formats';
+import { encodeItems, LIMITS, type Loaded, NOTHING_LOADED, sumOfLoads } from '@mendlog/core';
 import type { ClusterCalls } from './cluster-calls.js';
 
 const REQUEST_BYTES = 1024 * 1024;

@@ -3,8 +3,10 @@
 import { resolve } from 'node:path';
 import type { Client } from '@mendlog/client';
 import { checkPartitionName, isForeignFile, MendlogError, messageOf, readFrame } from '@mendlog/core';
-import { decodedInput, type ImportOptions, type ImportResult, SourceErasures } from '@mendlog/node/formats';
+import { decodedInput } from '@mendlog/node/decoded-input';
 import { ClusterTarget } from '../cluster/cluster-target.js';
+import type { ImportOptions, ImportResult } from '../offline/import-lines.js';
+import { SourceErasures } from '../offline/source-erasures.js';
 import { DirectoryStore } from '../stores/directory-store.js';
 import { OBJECT_BYTES_MAX, type ObjectStore } from '../stores/object-store.js';
 import { openStore } from '../stores/open-store.js';

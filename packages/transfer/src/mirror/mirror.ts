@@ -2,7 +2,7 @@
 import { bytesCodec, type Client, type LostRecord, type TailGap } from '@mendlog/client';
 import { checkedPatterns, checkNames, namesOf, poolOf } from '@mendlog/client/internal';
 import { MendlogError, toMendlogError } from '@mendlog/core';
-import { checkConsumerName, checkDeadLetter, deadLetterKey } from '@mendlog/core/logs';
+import { checkConsumerName, checkDeadLetter, deadLetterKey } from '@mendlog/core/extensions';
 import { sha256Of } from '../backup/chunks.js';
 import { type S3Options, S3Store } from '../stores/s3-store.js';
 import { ArchiveSink } from './archive-sink.js';

@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { mkdir, open, readdir, readFile, rename, rm, stat, unlink } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { codeOf, isForeignFile, MendlogError, messageOf } from '@mendlog/core';
-import { flushToDisk } from '@mendlog/node/formats';
+import { flushToDisk } from '@mendlog/storage/files';
 import { OBJECT_BYTES_MAX, type ObjectStore } from './object-store.js';
 
 const PARTIAL = '.partial';

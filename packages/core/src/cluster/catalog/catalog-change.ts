@@ -22,9 +22,11 @@
  * This node accepts last, and only if that completes the majority, so a proposal that reaches no peer leaves
  * no trace. This is a pure state machine: the caller performs each step and passes in the responses.
  */
+
+import type { CatalogEntry, ProposedEntry } from '../../ports/stored/catalog.js';
 import { majorityOf } from '../../quorum/consistency-levels.js';
 import { compareVersions, VERSION_LOWEST, type Version } from '../../record/version.js';
-import { type CatalogEntry, haveSameContent, type ProposedEntry } from './catalog-entry.js';
+import { haveSameContent } from './catalog-entry.js';
 import type { CatalogAcceptance, CatalogPromise } from './catalog-state.js';
 
 export type EntryContent = Pick<CatalogEntry, 'exists' | 'options' | 'floor'>;

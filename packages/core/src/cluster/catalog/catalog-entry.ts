@@ -12,59 +12,11 @@
  */
 
 import { MendlogError } from '../../errors/mendlog-error.js';
-import type { Retention } from '../../logs/retention/max-age-and-size-limits.js';
-import { type RetentionRule, rulesText } from '../../logs/retention/rules.js';
-import { type ConsistencyLevel, responsesNeeded } from '../../quorum/consistency-levels.js';
-import { compareVersions, formatVersion, VERSION_LOWEST, type Version } from '../../record/version.js';
-import { type LogFormat, logFormatText } from './log-format.js';
-
-export interface PartitionOptions {
-  /** The number of nodes that store the partition. It cannot be changed later. */
-  readonly replicationFactor?: number | undefined;
-  /** The consistency level for calls that specify none. */
-  readonly consistency?: ConsistencyLevel | undefined;
-  /** Limits beyond which the oldest records are permanently removed. */
-  readonly retention?: Retention | undefined;
-  /** The name of a consumer. Retention and tombstone purges remove only what it has handled. */
-  readonly waitFor?: string | undefined;
-  /**
-   * The time zone of log timestamps that state none, such as `Europe/Berlin`. Defaults to UTC. A `configure` call that
-   * omits this option leaves it unchanged.
-   */
-  readonly timeZone?: string | undefined;
-  /**
-   * How queries parse lines whose format is not detected. A `configure` call that omits this option leaves it
-   * unchanged.
-   */
-  readonly logFormat?: LogFormat | undefined;
-}
-
-export interface CatalogEntry {
-  readonly partition: string;
-  /** A catalog version, unrelated to record versions. */
-  readonly version: Version;
-  /** The partition was created and not dropped since, so it exists even without records. */
-  readonly exists: boolean;
-  /** The partition's options. Only the entry named RULES_ENTRY has `rules`, the cluster's retention rules. */
-  readonly options: PartitionOptions & { readonly rules?: readonly RetentionRule[] | undefined };
-  readonly floor: number;
-  /** A majority has accepted the entry. Older releases omit this. */
-  readonly chosen?: boolean | undefined;
-}
-
-/** An entry that is not committed yet. */
-export interface ProposedEntry extends CatalogEntry {
-  /** Extra node lists, besides the cluster, whose majorities must accept it. Older releases omit this. */
-  readonly lists?: readonly (readonly string[])[] | undefined;
-}
-
-/** A node's state for one partition: the committed entry, and its acceptor state for the next one. */
-export interface CatalogSlot extends CatalogEntry {
-  /** The promised ballot. Lower versions are rejected. */
-  readonly promised?: Version | undefined;
-  /** A proposal that this node has accepted but not seen committed. It has no effect yet. */
-  readonly accepted?: ProposedEntry | undefined;
-}
+import { rulesText } from '../../extensions/retention/rules.js';
+import type { CatalogEntry, PartitionOptions } from '../../ports/stored/catalog.js';
+import { responsesNeeded } from '../../quorum/consistency-levels.js';
+import { compareVersions, formatVersion, VERSION_LOWEST } from '../../record/version.js';
+import { logFormatText } from './log-format.js';
 
 /** Merges two nodes' entries for a partition. Both nodes get the same result. */
 export function mergeEntries(a: CatalogEntry, b: CatalogEntry): CatalogEntry {

@@ -16,16 +16,15 @@
 import { LIMITS } from '../../common/limits.js';
 import { type DigestKernel, ROW_BYTES, TAG_BYTES } from '../../digest/kernel.js';
 import { MendlogError } from '../../errors/mendlog-error.js';
+import type {
+  CatalogEntry,
+  CatalogSlot,
+  PartitionOptions,
+  ProposedEntry,
+} from '../../ports/stored/catalog.js';
 import { checkCounterJump } from '../../record/counter-jump.js';
 import { compareVersions, ORIGIN_HIGHEST, VERSION_LOWEST, type Version } from '../../record/version.js';
-import {
-  type CatalogEntry,
-  type CatalogSlot,
-  catalogEntryText,
-  mergeEntries,
-  type PartitionOptions,
-  type ProposedEntry,
-} from './catalog-entry.js';
+import { catalogEntryText, mergeEntries } from './catalog-entry.js';
 
 export interface CatalogStatePorts {
   readonly kernel: DigestKernel;

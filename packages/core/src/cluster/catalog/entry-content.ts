@@ -1,11 +1,9 @@
 /** The catalog entry that results from each partition operation, and the nodes that must accept it. */
 
-import type { Retention } from '../../logs/retention/max-age-and-size-limits.js';
 import type { Store } from '../../ports/store.js';
+import type { CatalogEntry, LogFormat, PartitionOptions, Retention } from '../../ports/stored/catalog.js';
 import { ORIGIN_LOWEST, VERSION_HIGHEST } from '../../record/version.js';
 import type { EntryContent } from './catalog-change.js';
-import type { CatalogEntry, PartitionOptions } from './catalog-entry.js';
-import type { LogFormat } from './log-format.js';
 
 /** The options that can change after a partition is created. */
 export type PartitionSettings = Omit<PartitionOptions, 'replicationFactor'>;

@@ -2,19 +2,9 @@
  * The acceptor's rules for choosing the next membership epoch by single-decree Paxos (Lamport, "Paxos Made Simple",
  * 2001). Each epoch is a separate write-once register, so the set of acceptors of a register never changes.
  */
+
+import type { EpochBallots, Membership } from '../../ports/stored/membership.js';
 import { compareVersions, laterVersion, VERSION_LOWEST, type Version } from '../../record/version.js';
-import type { Membership } from './membership.js';
-
-interface EpochProposal {
-  readonly ballot: Version;
-  readonly value: Membership;
-}
-
-/** A node's state for the epoch after its own. */
-export interface EpochBallots {
-  readonly promised?: Version | undefined;
-  readonly accepted?: EpochProposal | undefined;
-}
 
 /** The state after a prepare request, or an accept request if there is a value. Undefined if it is refused. */
 export function afterBallot(

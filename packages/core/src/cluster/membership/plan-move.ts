@@ -4,18 +4,11 @@
  */
 
 import { MendlogError, toMendlogError } from '../../errors/mendlog-error.js';
-import { type ConsistencyLevel, majorityOf, responsesNeeded } from '../../quorum/consistency-levels.js';
-import type { CatalogEntry, ProposedEntry } from '../catalog/catalog-entry.js';
+import type { CatalogEntry, ConsistencyLevel, ProposedEntry } from '../../ports/stored/catalog.js';
+import type { Member, Membership, Move, Roster } from '../../ports/stored/membership.js';
+import { majorityOf, responsesNeeded } from '../../quorum/consistency-levels.js';
 import { rankedMembers } from '../placement.js';
-import {
-  hasSamePlacement,
-  idsOf,
-  MEMBERS_MAX,
-  type Member,
-  type Membership,
-  type Move,
-  type Roster,
-} from './membership.js';
+import { hasSamePlacement, idsOf, MEMBERS_MAX } from './membership.js';
 
 export interface MembershipChange {
   /** Nodes that were started with `join`. */

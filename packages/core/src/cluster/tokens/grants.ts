@@ -1,16 +1,12 @@
-/**
- * A token's permissions. Each partition operation has a list of partition names, where a trailing `*` matches
- * any suffix. Cluster operations are booleans.
- */
-export const PARTITION_OPERATIONS = ['read', 'append', 'put', 'delete', 'administer'] as const;
-export const CLUSTER_OPERATIONS = ['observe', 'operate'] as const;
-
-export type PartitionOperation = (typeof PARTITION_OPERATIONS)[number];
-export type ClusterOperation = (typeof CLUSTER_OPERATIONS)[number];
-
-export type Grants = { readonly [Operation in PartitionOperation]?: readonly string[] | undefined } & {
-  readonly [Operation in ClusterOperation]?: boolean | undefined;
-};
+/** Checks and compares the permissions of tokens. */
+import {
+  CLUSTER_OPERATIONS,
+  type ClusterOperation,
+  type Grants,
+  PARTITION_OPERATIONS,
+  type PartitionOperation,
+} from '../../ports/stored/tokens.js';
+import { covers } from '../../record/partition-name.js';
 
 /** Full access, as granted by the cluster secret. */
 export const ALL_GRANTS: Grants = {
@@ -90,9 +86,4 @@ export function grantsUnder(prefix: string, grants: Grants): Grants {
     return patterns === undefined ? [] : [[operation, patterns] as const];
   });
   return { ...grants, ...Object.fromEntries(under) };
-}
-
-/** Whether `pattern` matches a name, or everything another pattern matches. Names never contain `*`. */
-export function covers(pattern: string, other: string): boolean {
-  return pattern.endsWith('*') ? other.startsWith(pattern.slice(0, -1)) : pattern === other;
 }

@@ -7,26 +7,9 @@
  * An ended token is still listed. A tombstone is a revoked entry without grants: it keeps a stale node or a
  * backup from bringing the token back, and covers the token's descendants, which are forgotten instead.
  */
-import { LIMITS } from '../../common/limits.js';
-import type { Grants } from './grants.js';
 
-export interface TokenEntry {
-  readonly id: string;
-  /** A human-readable label. */
-  readonly name: string;
-  /** Hex-encoded hash of the token's secret. */
-  readonly hash: string;
-  readonly grants: Grants;
-  /** Prepended to the partition names in this token's requests. */
-  readonly prefix: string;
-  /** The chain of issuing tokens, root first. Revoking any of them revokes this token. */
-  readonly issuers: readonly string[];
-  readonly createdMs: number;
-  readonly expiresMs: number;
-  readonly revoked: boolean;
-  /** When the revocation was made, or else when it was learned: earlier releases do not record it. */
-  readonly revokedMs?: number | undefined;
-}
+import { LIMITS } from '../../common/limits.js';
+import type { TokenEntry } from '../../ports/stored/tokens.js';
 
 /** A token without its large fields. */
 export type TokenStatus = Pick<TokenEntry, 'id' | 'revoked' | 'revokedMs'>;

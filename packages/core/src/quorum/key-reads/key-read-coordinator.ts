@@ -32,7 +32,7 @@ import { assert } from '../../errors/assert.js';
 import { MendlogError } from '../../errors/mendlog-error.js';
 import { compareHoldings } from '../../protocol/key-claims.js';
 import { APPEND_NAMESPACE } from '../../record/record-key.js';
-import { type KeyRepair, keyRepairs } from '../../repair/read-repair/pack-key-repairs.js';
+import { type KeyRepair, keyRepairs } from '../read-repair/pack-key-repairs.js';
 import type { Exclusion } from '../replica-selection.js';
 import { SpeculativeReads } from '../speculative-reads.js';
 import type { KeyReadPorts, KeyResponses } from './key-read-ports.js';

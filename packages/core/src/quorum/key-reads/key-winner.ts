@@ -3,7 +3,7 @@
 import { compareHoldings, type KeyHolding } from '../../protocol/key-claims.js';
 import { compareClaims } from '../../record/record-key.js';
 import { compareVersions, type Version } from '../../record/version.js';
-import { replicasToRepair } from '../../repair/read-repair/replicas-a-get-repairs.js';
+import { replicasToRepair } from '../read-repair/replicas-a-get-repairs.js';
 import type { KeyResponses } from './key-read-ports.js';
 
 /** The newest record of a key among the responses, with a replica that holds it and those that lack it. */

@@ -25,11 +25,11 @@
 import { LIMITS } from '../../common/limits.js';
 import { MendlogError, toMendlogError } from '../../errors/mendlog-error.js';
 import type { VersionRange } from '../../protocol/listing.js';
-import { recordRepairs } from '../../repair/read-repair/pack-range-repairs.js';
 import { type Caller, NO_DEADLINE, requestAbandoned } from '../caller.js';
 import { type Level, responsesNeeded } from '../consistency-levels.js';
 import type { KeyReadCoordinator } from '../key-reads/key-read-coordinator.js';
 import type { KeyOutcome, ReadRepairMode } from '../key-reads/key-read-request.js';
+import { recordRepairs } from '../read-repair/pack-range-repairs.js';
 import type { Exclusion } from '../replica-selection.js';
 import { checkRangeResponse } from './check-range-response.js';
 import { type Lacking, ListedRanges } from './listed-ranges.js';

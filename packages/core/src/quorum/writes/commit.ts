@@ -3,9 +3,9 @@
  * the first counter round to the last replica response. write-coordinator.ts describes its stages.
  */
 
+import { BufferViews } from '../../common/buffer-views.js';
 import { MendlogError } from '../../errors/mendlog-error.js';
 import type { HintBatch } from '../../ports/store.js';
-import { BufferViews } from '../../protocol/buffer-views.js';
 import { itemStart, type PackedGroup } from '../../protocol/packed.js';
 import { isStamped, stampDraft, unstampDraft } from '../../record/record.js';
 import { requestAbandoned } from '../caller.js';

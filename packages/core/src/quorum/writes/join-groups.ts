@@ -2,8 +2,9 @@
  * Joins the groups of a request by partition. Each retried append arrives as a group of its own, and after a failover
  * there are thousands. Every group would cost its own entry in messages, journals and hints.
  */
+
+import { BufferViews } from '../../common/buffer-views.js';
 import { LIMITS } from '../../common/limits.js';
-import { BufferViews } from '../../protocol/buffer-views.js';
 import { itemsOf, type PackedGroup, packItems } from '../../protocol/packed.js';
 import { draftFloor } from '../../record/record.js';
 import type { WriteOutcome } from './write-request.js';

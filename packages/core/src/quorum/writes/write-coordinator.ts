@@ -23,11 +23,11 @@
  * as sent. A commit that overlaps no other may skip the round: see fast-path-write.ts.
  */
 
+import { BufferViews } from '../../common/buffer-views.js';
 import { LIMITS } from '../../common/limits.js';
 import { assert } from '../../errors/assert.js';
 import { MendlogError, reasonOf } from '../../errors/mendlog-error.js';
 import type { ApplyResult } from '../../ports/store.js';
-import { BufferViews } from '../../protocol/buffer-views.js';
 import type { PackedGroup } from '../../protocol/packed.js';
 import { checkFrame } from '../../record/record.js';
 import { AssignedHeads } from './assigned-heads.js';

@@ -4,10 +4,10 @@
  */
 
 import { BoundedQueue, tooMany } from '../../common/bounded-queue.js';
+import { BufferViews } from '../../common/buffer-views.js';
 import { LIMITS } from '../../common/limits.js';
 import { assert } from '../../errors/assert.js';
 import { MendlogError, toMendlogError } from '../../errors/mendlog-error.js';
-import { BufferViews } from '../../protocol/buffer-views.js';
 import { itemAt, type PackedGroup } from '../../protocol/packed.js';
 import { isSerialPartition } from '../../record/partition-name.js';
 import { draftFloor, frameVersion } from '../../record/record.js';

@@ -35,11 +35,11 @@
 import { LIMITS } from '../../common/limits.js';
 import { CELL_BYTES, type DigestKernel, ROW_BYTES, TAG_BYTES } from '../../digest/kernel.js';
 import { type IndexRange, joinedRanges, rowIndexOf } from '../../digest/layout.js';
-import { SketchDecoder, type SketchItem } from '../../digest/sketch-decoder.js';
 import { toMendlogError } from '../../errors/mendlog-error.js';
 import { hasPrefix, type RecordItem } from '../../protocol/record-items.js';
 import { type SketchPlan, symbolsAfter } from './plan-diff.js';
 import type { HeldRecords, SymbolsResponse } from './serve-symbols.js';
+import { SketchDecoder, type SketchItem } from './sketch-decoder.js';
 
 export type SketchStep =
   /** Read the local records of these segments with heldRecords(). */

@@ -16,7 +16,9 @@
  * Example: with the default policy, a hint for a node that is down for an hour is replayed with no attempt used. If the
  * node stays down for three hours, the hint expires.
  */
+
 import { backoffMs } from '../../common/backoff.js';
+import type { HintState } from '../../ports/stored/repair.js';
 
 export interface HintPolicy {
   readonly expiryMs: number;
@@ -31,12 +33,6 @@ export const HINT_POLICY_DEFAULT: HintPolicy = {
   backoffMs: 1000,
   backoffMaxMs: 60_000,
 };
-
-export interface HintState {
-  readonly createdAtMs: number;
-  readonly attempts: number;
-  readonly nextAttemptAtMs: number;
-}
 
 type HintDecision =
   | { readonly do: 'replay' }

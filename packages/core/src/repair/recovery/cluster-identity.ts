@@ -2,23 +2,7 @@
  * The identity of a cluster is the set of stores that founded it. Any two majorities of the same stores intersect, so
  * founders need no agreement: identities that share a store belong to one cluster, and are merged on contact.
  */
-import type { TimeWindow } from '../../ports/store.js';
-
-export interface ClusterIdentity {
-  /** Short hashes of the founding stores' IDs, sorted. */
-  readonly founders: readonly string[];
-  /**
-   * How the founders were determined. `founded`: they started a new cluster. `upgraded`: the cluster began on a release
-   * without identities, and they are the stores that it had at the upgrade. `unknown`: they come from a backup of such
-   * a release, and may all have been replaced before the upgrade.
-   */
-  readonly origin: 'founded' | 'upgraded' | 'unknown';
-  /**
-   * The periods whose writes were discarded by restoring all nodes to an earlier state. Their counters have been reused
-   * since.
-   */
-  readonly undone: readonly TimeWindow[];
-}
+import type { ClusterIdentity } from '../../ports/stored/recovery.js';
 
 /** What a node reports to its peers about the lineage of its store. */
 export interface IdentityReport {

@@ -3,13 +3,6 @@
  * is wiped, partly lost, restored or replaced gets a new ID, so an old marker does not count.
  */
 
-export interface VoteNote {
-  /** The ID of the store that is in sync. */
-  readonly storeId: string;
-  /** The peers' stores that are known to be in sync, by node. */
-  readonly known: Readonly<Record<string, string>>;
-}
-
 /** Announces a node's store to a peer. */
 export interface HandshakeRequest {
   readonly storeId: string;

@@ -23,9 +23,11 @@
  *
  * A synchronous state machine. Its logical clock, the tick, counts the peers notified.
  */
+
+import type { VoteNote } from '../../ports/stored/recovery.js';
 import { majorityOf } from '../../quorum/consistency-levels.js';
 import { CatchUp, type ComparedPage } from './catch-up.js';
-import type { HandshakeRequest, HandshakeResponse, VoteNote } from './recovery-marker.js';
+import type { HandshakeRequest, HandshakeResponse } from './recovery-marker.js';
 
 export interface RecoveryPorts {
   readonly self: string;

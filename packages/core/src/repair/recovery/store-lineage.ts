@@ -3,32 +3,12 @@
  * Peers remember the last position that they saw. One that is not in the store's own lineage proves that the directory
  * was rolled back, or is a copy that has diverged.
  */
+import type { StorePosition } from '../../ports/stored/recovery.js';
 
 export interface StoreRun {
   readonly id: string;
   /** The store's change number when the run began, which is where the previous run ended. */
   readonly start: number;
-}
-
-/**
- * A point in a store's lineage: a run, and a change number within it. Only flushed changes advance the number, or a
- * crash would look like a rollback.
- */
-export interface StorePosition {
-  readonly storeId: string;
-  /** Orders one node's stores. A new store takes a higher generation than any its peers remember. */
-  readonly generation: number;
-  readonly run: string;
-  readonly number: number;
-}
-
-/** What a store remembers of the positions in its cluster. */
-export interface SeenPositions {
-  readonly peers: Readonly<Record<string, StorePosition>>;
-  /** This store's generation. */
-  readonly generation: number;
-  /** The ID of the store that took this generation. After a restore, it is the ID of the store that was backed up. */
-  readonly storeId?: string;
 }
 
 export const RUNS_MAX = 64;

@@ -1,6 +1,6 @@
 // Fake recovery ports. Requests are held until a test responds.
 
-import type { VoteNote } from '../../../src/repair/recovery/recovery-marker.js';
+import type { VoteNote } from '../../../src/ports/stored/recovery.js';
 import { type RecoveryPorts, RecoveryState } from '../../../src/repair/recovery/recovery-state.js';
 
 interface Options {

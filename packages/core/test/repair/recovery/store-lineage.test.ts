@@ -2,8 +2,8 @@
 // whether two nodes belong to one cluster.
 
 import { expect, test } from 'vitest';
+import type { ClusterIdentity } from '../../../src/ports/stored/recovery.js';
 import {
-  type ClusterIdentity,
   clusterRelation,
   FOUNDERS_MAX,
   mergeIdentities,

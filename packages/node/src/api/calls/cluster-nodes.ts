@@ -59,7 +59,7 @@ export class Nodes<More = unknown> {
       const other = peers.firstAlive(this.#placement.replicaSet(partition).filter((id) => id !== nodeId));
       return other === undefined ? undefined : send(this.callTo(other), other);
     };
-    return reroutedRead(forward, () => !peers.isAlive(nodeId) || peers.conditions.isBypassed(nodeId)).then(
+    return reroutedRead(forward, () => !peers.isAlive(nodeId) || peers.fitness.isBypassed(nodeId)).then(
       (result) => repeatAfter(errorsIn(result)) ?? result,
       (thrown: unknown) => repeatAfter([toMendlogError(thrown)]) ?? Promise.reject(thrown),
     );
@@ -71,7 +71,7 @@ export class Nodes<More = unknown> {
    */
   #wasCutOff(nodeId: string, error: ErrorShape): boolean {
     return error.code === 'READ_TIMEOUT'
-      ? this.peers.conditions.hasLostQuorum(nodeId)
+      ? this.peers.fitness.hasLostQuorum(nodeId)
       : missesLiveReplicas(error, this.peers);
   }
 

@@ -1,6 +1,6 @@
 /** The HTTP headers that make a write conditional. A write that cannot honour one is refused. */
 import { MendlogError } from '@mendlog/core';
-import type { KeyCondition } from '@mendlog/core/logs';
+import type { KeyCondition } from '@mendlog/core/extensions';
 
 export type ConditionHeader = 'If-Match' | 'If-None-Match' | 'If-Unmodified-Since';
 

@@ -4,7 +4,7 @@
  */
 import type { IncomingHttpHeaders } from 'node:http';
 import { isSerialPartition, LIMITS, MendlogError } from '@mendlog/core';
-import { expectSerialPartition, isAsExpected, isExpectedVersion } from '@mendlog/core/logs';
+import { expectSerialPartition, isAsExpected, isExpectedVersion } from '@mendlog/core/extensions';
 import { z } from 'zod';
 import { conditionHeaderIn, type Preconditions, unsupportedCondition } from '../calls/condition-headers.js';
 import type { Exchange } from './log-body.js';

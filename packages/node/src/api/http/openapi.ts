@@ -1,7 +1,7 @@
 /** Generates the OpenAPI 3.1 document from the route table and its schemas. */
 
 import { RELEASE_VERSION } from '@mendlog/core';
-import { BALLOTS_PARTITION, RULES_ENTRY } from '@mendlog/core/logs';
+import { BALLOTS_PARTITION, RULES_ENTRY } from '@mendlog/core/extensions';
 import { z } from 'zod';
 import { codesByStatus, PROBLEM_TYPE, ProblemOutput } from './problem-details.js';
 import type { Route } from './routes.js';

@@ -1,5 +1,5 @@
 /** The use of the limits on consumers and tails, as gauges of a node and as text for a gateway. */
-import type { LimitUsage } from '@mendlog/core/logs';
+import type { LimitUsage } from '@mendlog/core/extensions';
 import type { ExtensionGauge } from './state-gauges.js';
 
 const GAUGES = [

@@ -1,7 +1,7 @@
 /** Connects the gauges to the parts of a node. */
 
 import type { DiskTrouble } from '@mendlog/core';
-import { storedBytesIn } from '@mendlog/core/logs';
+import { storedBytesIn } from '@mendlog/core/extensions';
 import { recordsIn } from '@mendlog/core/repair';
 import type { ConnectionFaults } from '@mendlog/transport/connection-faults';
 import { tasksOf } from '@mendlog/transport/tasks';
@@ -82,9 +82,9 @@ export function metricSourcesOf(
     connectionFaults: () => faults.counts,
     clock: () => ({ aheadMs: clocks.aheadMs(self), behindMs: clocks.behindMs }),
     peers: () => peers.nodeIds.filter((id) => id !== self).map((id) => ({ id, alive: peers.isAlive(id) })),
-    links: () => peers.conditions.own.links,
+    links: () => peers.fitness.own.links,
     traffic: (peer) => replica.copier.linkTo(peer).traffic,
     steppedAside: () =>
-      replica.diskMonitor.blamesPoolFor(peers.conditions.aside) ? 'thread pool' : peers.conditions.aside,
+      replica.diskMonitor.blamesPoolFor(peers.fitness.aside) ? 'thread pool' : peers.fitness.aside,
   };
 }

@@ -24,7 +24,7 @@ import {
   type PartitionOptions,
   type ProposedEntry,
 } from '@mendlog/core/cluster';
-import { type RetentionRule, RULES_ENTRY } from '@mendlog/core/logs';
+import { type RetentionRule, RULES_ENTRY } from '@mendlog/core/extensions';
 import { partitionKey } from '@mendlog/merkle';
 import type { CommonParts } from '../../peers/common-parts.js';
 import type { MembershipView } from '../../peers/membership-view.js';

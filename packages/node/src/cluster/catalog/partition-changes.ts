@@ -23,7 +23,7 @@ import {
   type SettingsPatch,
   updatedEntry,
 } from '@mendlog/core/cluster';
-import { expectNotBallots, RULES_ENTRY } from '@mendlog/core/logs';
+import { expectNotBallots, RULES_ENTRY } from '@mendlog/core/extensions';
 import { majorityOf, NO_VOTE, type ReplicaSet } from '@mendlog/core/quorum';
 import { compileFormat, timeZoneNamed } from '@mendlog/query';
 import { KeyedMutex } from '../../common/keyed-mutex.js';

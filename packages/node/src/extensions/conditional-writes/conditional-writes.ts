@@ -3,8 +3,11 @@ import {
   encodeItems,
   forEachConcurrently,
   isSerialPartition,
+  type Loaded,
   MendlogError,
+  NOTHING_LOADED,
   type PackedGroup,
+  sumOfLoads,
 } from '@mendlog/core';
 import {
   BALLOTS_PARTITION,
@@ -12,11 +15,10 @@ import {
   expectSerialPartition,
   importBatches,
   type SerialOutcome,
-} from '@mendlog/core/logs';
+} from '@mendlog/core/extensions';
 import { refusedWrite, type WriteLevel, type WriteOptions, type WriteOutcome } from '@mendlog/core/quorum';
 import { coordinatorOf } from '../../peers/choose-coordinator.js';
 import { packConditionalWrites } from '../../protocol/conditional-writes.js';
-import { type Loaded, NOTHING_LOADED, sumOfLoads } from '../../protocol/loaded.js';
 import type { KeyedAppend, KeyedResult } from '../../protocol/record-service.js';
 import { forwardedFor, LOCAL_CALLER, type RequestCaller } from '../../protocol/request-caller.js';
 import { rerouted } from '../../quorum/reroute.js';

@@ -9,7 +9,15 @@
  * Invariant: a record reaches a replica of the partition only after its batch is decided, and a batch is proposed only
  * after all earlier ones are published.
  */
-import { encodeItems, frameCounter, frameTimeMs, MendlogError, type PackedGroup } from '@mendlog/core';
+import {
+  encodeItems,
+  frameCounter,
+  frameTimeMs,
+  type Loaded,
+  MendlogError,
+  NOTHING_LOADED,
+  type PackedGroup,
+} from '@mendlog/core';
 import {
   BatchEvaluation,
   type BatchState,
@@ -22,9 +30,8 @@ import {
   type SerialOutcome,
   type SerialRequest,
   type StoredKey,
-} from '@mendlog/core/logs';
+} from '@mendlog/core/extensions';
 import { asBuffer } from '@mendlog/transport/as-buffer';
-import { type Loaded, NOTHING_LOADED } from '../../protocol/loaded.js';
 import { type Ballot, KeyRegister } from '../../quorum/key-register.js';
 import type { LastRecords } from '../../replica/extension-host.js';
 import type { OwnerPorts } from './owner-ports.js';

@@ -26,7 +26,7 @@ import {
   type IdempotencyState,
   type KeyState,
   keyStateOf,
-} from '@mendlog/core/logs';
+} from '@mendlog/core/extensions';
 import {
   type KeyOutcome,
   type KeyQuery,

@@ -1,9 +1,8 @@
 /** The I/O that the owners of serial partitions need. owner-adapter.ts implements it on a replica. */
-import type { IndexRange, MendlogError, PackedGroup, RecordKey } from '@mendlog/core';
-import type { KeyState, StoredKey } from '@mendlog/core/logs';
+import type { IndexRange, Loaded, MendlogError, PackedGroup, RecordKey } from '@mendlog/core';
+import type { KeyState, StoredKey } from '@mendlog/core/extensions';
 import type { WriteLevel } from '@mendlog/core/quorum';
 import type { Runtime } from '@mendlog/transport/runtime';
-import type { Loaded } from '../../protocol/loaded.js';
 import type { WrittenGroup } from '../../protocol/record-service.js';
 import type { RegisterStore } from '../../quorum/key-register.js';
 

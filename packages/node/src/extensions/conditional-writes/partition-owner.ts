@@ -15,7 +15,7 @@ import {
   toMendlogError,
   tooMany,
 } from '@mendlog/core';
-import { bytesInBatch, type SerialOutcome, type SerialRequest } from '@mendlog/core/logs';
+import { bytesInBatch, type SerialOutcome, type SerialRequest } from '@mendlog/core/extensions';
 import { type Caller, refusedWrite, requestAbandoned } from '@mendlog/core/quorum';
 import type { Timer } from '@mendlog/transport/runtime';
 import { tasksOf } from '@mendlog/transport/tasks';

@@ -1,6 +1,6 @@
 /** The serial partitions that this node owns. It admits their requests, and bounds owners and queued writes in total. */
 import { LIMITS, MendlogError, toMendlogError, tooMany } from '@mendlog/core';
-import type { SerialOutcome, SerialRequest } from '@mendlog/core/logs';
+import type { SerialOutcome, SerialRequest } from '@mendlog/core/extensions';
 import { type Caller, CounterAdvanceLimit, refusedWrite } from '@mendlog/core/quorum';
 import { tasksOf } from '@mendlog/transport/tasks';
 import { BatchRounds } from './batch-rounds.js';

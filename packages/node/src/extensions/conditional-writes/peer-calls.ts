@@ -1,9 +1,9 @@
 /** The peer calls to the owner of a serial partition. They need the feature `hasConditions`. */
 
-import type { SerialOutcome } from '@mendlog/core/logs';
+import type { Loaded } from '@mendlog/core';
+import type { SerialOutcome } from '@mendlog/core/extensions';
 import { z } from 'zod';
 import { ConditionalWritesInput } from '../../protocol/conditional-writes.js';
-import type { Loaded } from '../../protocol/loaded.js';
 import { mutation, query } from '../../protocol/peer-call.js';
 import { FORWARDED } from '../../protocol/peer-calls/shapes.js';
 import { Bytes, Counter, PartitionId } from '../../protocol/schemas.js';

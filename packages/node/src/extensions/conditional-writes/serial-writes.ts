@@ -22,7 +22,7 @@ import {
   draftKeysOf,
   type SerialOutcome,
   type SerialRequest,
-} from '@mendlog/core/logs';
+} from '@mendlog/core/extensions';
 import {
   acknowledgementsNeeded,
   majorityOf,

@@ -4,7 +4,7 @@
  */
 
 import { LIMITS, toMendlogError } from '@mendlog/core';
-import { CONSUMERS_PARTITION, LIMIT_WARNING_SHARE, type LimitUsage } from '@mendlog/core/logs';
+import { CONSUMERS_PARTITION, LIMIT_WARNING_SHARE, type LimitUsage } from '@mendlog/core/extensions';
 import type { Runtime } from '@mendlog/transport/runtime';
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
 import { RequestCaller } from '../../protocol/request-caller.js';

@@ -7,7 +7,7 @@
  * committed position.
  */
 
-import { handledRecords } from '@mendlog/core/logs';
+import { handledRecords } from '@mendlog/core/extensions';
 import { runCooperatively } from '../../common/run-cooperatively.js';
 import type { Uses } from '../../replica/extension-host.js';
 import { type ConsumerStore, consumerId } from './consumer-store.js';

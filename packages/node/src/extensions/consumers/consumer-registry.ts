@@ -4,7 +4,7 @@
  */
 
 import { LIMITS, MendlogError, parseRecordId } from '@mendlog/core';
-import { CONSUMER_LEASE_MS, CONSUMERS_PARTITION, ConsumerLeases, limitError } from '@mendlog/core/logs';
+import { CONSUMER_LEASE_MS, CONSUMERS_PARTITION, ConsumerLeases, limitError } from '@mendlog/core/extensions';
 import { counterBefore, endCursor, type TailCursor } from '@mendlog/transport/tail';
 import { KeyedMutex } from '../../common/keyed-mutex.js';
 import { type OriginalCaller, originalCallerOf } from '../../protocol/identity.js';

@@ -19,7 +19,7 @@ import {
   putKey,
   readFrame,
 } from '@mendlog/core';
-import { CONSUMERS_PARTITION, importedUntilKey, RESTRICTION_PREFIX } from '@mendlog/core/logs';
+import { CONSUMERS_PARTITION, importedUntilKey, RESTRICTION_PREFIX } from '@mendlog/core/extensions';
 import { asBuffer } from '@mendlog/transport/as-buffer';
 import type { TailCursor } from '@mendlog/transport/tail';
 import type { RecordService } from '../../protocol/record-service.js';

@@ -1,6 +1,6 @@
 /** Gauges of the consumers. Only the node that coordinates them exports these, so each consumer has one series. */
 
-import { CONSUMERS_PARTITION } from '@mendlog/core/logs';
+import { CONSUMERS_PARTITION } from '@mendlog/core/extensions';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { ExtensionGauge } from '../../api/metrics/state-gauges.js';
 import { coordinatorAmong } from '../../peers/choose-coordinator.js';

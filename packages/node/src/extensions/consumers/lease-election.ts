@@ -6,7 +6,7 @@ import {
   type LeaseVote,
   type LeaseVoteRequest,
   LeaseVotes,
-} from '@mendlog/core/logs';
+} from '@mendlog/core/extensions';
 import { majorityOf } from '@mendlog/core/quorum';
 import type { Uses } from '../../replica/extension-host.js';
 import type { ConsumerPeers } from './peer-calls.js';

@@ -5,7 +5,7 @@
  */
 
 import { LIMITS, lruCache } from '@mendlog/core';
-import type { ConsumerLeases } from '@mendlog/core/logs';
+import type { ConsumerLeases } from '@mendlog/core/extensions';
 import type { RequestCaller } from '../../protocol/request-caller.js';
 import type { Uses } from '../../replica/extension-host.js';
 import { type ConsumerStore, consumerId, READ_CONSUMERS_MAX, type StoredConsumer } from './consumer-store.js';

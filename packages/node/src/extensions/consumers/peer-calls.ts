@@ -1,6 +1,6 @@
 /** The peer calls for consumers. */
 
-import type { Handled, LeaseVote } from '@mendlog/core/logs';
+import type { Handled, LeaseVote } from '@mendlog/core/extensions';
 import { z } from 'zod';
 import { mutation, query } from '../../protocol/peer-call.js';
 import { PartitionOnly } from '../../protocol/peer-calls/shapes.js';

@@ -1,7 +1,7 @@
 /** Calls that list and administer consumers, and the lease calls with which a process runs a consumer. */
 
 import { LIMITS } from '@mendlog/core';
-import { CONSUMER_LEASE_MS, CONSUMER_LEASE_MS_MAX, CONSUMERS_PARTITION } from '@mendlog/core/logs';
+import { CONSUMER_LEASE_MS, CONSUMER_LEASE_MS_MAX, CONSUMERS_PARTITION } from '@mendlog/core/extensions';
 import { TokenId } from '@mendlog/storage/formats';
 import type { TailCursor } from '@mendlog/transport/tail';
 import { z } from 'zod';

@@ -1,6 +1,6 @@
 /** Consumers: named readers whose position the cluster stores, and of which one process at a time is running. */
 
-import { handledRecords } from '@mendlog/core/logs';
+import { handledRecords } from '@mendlog/core/extensions';
 import type { ExtensionGauge } from '../../api/metrics/state-gauges.js';
 import { runCooperatively } from '../../common/run-cooperatively.js';
 import type { Handlers } from '../../protocol/handler-types.js';

@@ -27,7 +27,7 @@ import {
   type Version,
   victimOf,
 } from '@mendlog/core';
-import { expectNotBallots } from '@mendlog/core/logs';
+import { expectNotBallots } from '@mendlog/core/extensions';
 import { majorityOf } from '@mendlog/core/quorum';
 import type { RequestCaller } from '../../protocol/request-caller.js';
 import type { Uses } from '../../replica/extension-host.js';
@@ -161,7 +161,7 @@ function lookUp(
     // A replica that has only paused is awaited, or the erasure would be incomplete.
     const outcomes = await Promise.allSettled(
       replicas
-        .filter((node) => fit.includes(node) || peers.conditions.isSuspected(node))
+        .filter((node) => fit.includes(node) || peers.fitness.isSuspected(node))
         .map(async (node) =>
           node === peers.self
             ? await victimsHere(parts, partition, versions)

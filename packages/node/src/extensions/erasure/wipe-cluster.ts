@@ -11,7 +11,7 @@
 
 import { createHash } from 'node:crypto';
 import { MendlogError, rowCount } from '@mendlog/core';
-import { BALLOTS_PARTITION } from '@mendlog/core/logs';
+import { BALLOTS_PARTITION } from '@mendlog/core/extensions';
 import type { NodeTotals } from '../../protocol/node-status.js';
 import type { ReplicaProblem } from '../../protocol/proof-messages.js';
 import type { RequestCaller } from '../../protocol/request-caller.js';

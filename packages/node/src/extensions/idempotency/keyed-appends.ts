@@ -16,7 +16,7 @@ import {
   idempotencyConflict,
   type SendingKey,
   type StoredKey,
-} from '@mendlog/core/logs';
+} from '@mendlog/core/extensions';
 import {
   ATTEMPT_MAX,
   acknowledgementsNeeded,

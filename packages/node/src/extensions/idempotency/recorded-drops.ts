@@ -4,7 +4,7 @@
  * the partition of the idempotency keys, so it expires later than the keys that it frees.
  */
 import { draftOf, LIMITS, readFrame } from '@mendlog/core';
-import { IDEMPOTENCY_PARTITION } from '@mendlog/core/logs';
+import { IDEMPOTENCY_PARTITION } from '@mendlog/core/extensions';
 import { asBuffer } from '@mendlog/transport/as-buffer';
 import { LOCAL_CALLER } from '../../protocol/request-caller.js';
 import type { GroupWriter } from '../../quorum/group-writer.js';

@@ -4,7 +4,7 @@
  */
 
 import { draftOf, MendlogError, putKey } from '@mendlog/core';
-import { IDEMPOTENCY_PARTITION as partition } from '@mendlog/core/logs';
+import { IDEMPOTENCY_PARTITION as partition } from '@mendlog/core/extensions';
 import { LOCAL_CALLER } from '../../protocol/request-caller.js';
 import type { GroupWriter } from '../../quorum/group-writer.js';
 import type { RegisterStore } from '../../quorum/key-register.js';

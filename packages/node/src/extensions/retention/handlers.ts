@@ -1,6 +1,6 @@
 /** Handlers for retention rules. */
 
-import { expectNotBallots, type RetentionRule } from '@mendlog/core/logs';
+import { expectNotBallots, type RetentionRule } from '@mendlog/core/extensions';
 import type { Handlers } from '../../protocol/handler-types.js';
 import type { Deletion } from './messages.js';
 import { PREVIEWED_MAX, type retention } from './procedures.js';

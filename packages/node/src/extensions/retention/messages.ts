@@ -1,7 +1,7 @@
 /** Retention rules, and what nodes ask each other in order to apply them. */
 
 import { LIMITS } from '@mendlog/core';
-import type { Slice } from '@mendlog/core/logs';
+import type { Slice } from '@mendlog/core/extensions';
 import { z } from 'zod';
 import { Counter, PartitionId, RulePattern } from '../../protocol/schemas.js';
 

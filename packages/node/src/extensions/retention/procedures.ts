@@ -1,7 +1,7 @@
 /** Calls that list, preview and change retention rules. */
 
 import type { ErrorCode } from '@mendlog/core';
-import { hasLimits } from '@mendlog/core/logs';
+import { hasLimits } from '@mendlog/core/extensions';
 import { z } from 'zod';
 import { mutation, query } from '../../api/calls/json-call.js';
 import {

@@ -9,7 +9,7 @@ import {
   olderTo,
   slicesOf,
   storedBytesIn,
-} from '@mendlog/core/logs';
+} from '@mendlog/core/extensions';
 import { runCooperatively } from '../../common/run-cooperatively.js';
 import type { Uses } from '../../replica/extension-host.js';
 import type {

@@ -5,7 +5,12 @@
  */
 
 import { toMendlogError } from '@mendlog/core';
-import { IDEMPOTENCY_PARTITION, type Retention, RetentionPass, type RetentionStep } from '@mendlog/core/logs';
+import {
+  IDEMPOTENCY_PARTITION,
+  type Retention,
+  RetentionPass,
+  type RetentionStep,
+} from '@mendlog/core/extensions';
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
 import { runCooperatively } from '../../common/run-cooperatively.js';
 import { coordinatorAmong } from '../../peers/choose-coordinator.js';

@@ -9,7 +9,7 @@
  */
 
 import { MendlogError, toMendlogError } from '@mendlog/core';
-import { type RetentionRule, rulesText } from '@mendlog/core/logs';
+import { type RetentionRule, rulesText } from '@mendlog/core/extensions';
 import { majorityOf } from '@mendlog/core/quorum';
 import { coordinatorAmong } from '../../peers/choose-coordinator.js';
 import type { Uses } from '../../replica/extension-host.js';

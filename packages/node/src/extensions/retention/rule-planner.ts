@@ -1,5 +1,5 @@
 /** Computes which records a retention rule expires in each of its partitions. Used by enforcement and by previews. */
-import { type RetentionRule, sizeCuts } from '@mendlog/core/logs';
+import { type RetentionRule, sizeCuts } from '@mendlog/core/extensions';
 import type { ConsumerLimit } from '../consumers/consumer-limit.js';
 import type { Expiry } from './messages.js';
 import type { RuleRegistry } from './rule-registry.js';

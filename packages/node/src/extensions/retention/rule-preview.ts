@@ -2,7 +2,7 @@
 
 import { MendlogError } from '@mendlog/core';
 import { covers } from '@mendlog/core/cluster';
-import { changedRules, type RetentionRule, ruleFor } from '@mendlog/core/logs';
+import { changedRules, type RetentionRule, ruleFor } from '@mendlog/core/extensions';
 import { majorityOf } from '@mendlog/core/quorum';
 import type { Uses } from '../../replica/extension-host.js';
 import { type Deletion, SURVEYED_MAX } from './messages.js';

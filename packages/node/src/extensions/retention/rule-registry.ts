@@ -1,5 +1,5 @@
 /** Reads and changes the retention rules in the catalog. */
-import { changedRules, type RetentionRule, RULES_ENTRY, ruleFor } from '@mendlog/core/logs';
+import { changedRules, type RetentionRule, RULES_ENTRY, ruleFor } from '@mendlog/core/extensions';
 import { KeyedMutex } from '../../common/keyed-mutex.js';
 import type { Uses } from '../../replica/extension-host.js';
 

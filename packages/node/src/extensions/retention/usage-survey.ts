@@ -1,6 +1,6 @@
 /** Asks all nodes for the sizes of their partitions. A node that does not respond counts as holding nothing. */
 
-import { reachedBy, type Slice, type SlicedPartition } from '@mendlog/core/logs';
+import { reachedBy, type Slice, type SlicedPartition } from '@mendlog/core/extensions';
 import { majorityOf } from '@mendlog/core/quorum';
 import type { Uses } from '../../replica/extension-host.js';
 import {

@@ -3,7 +3,7 @@
  * node's partitions, count in no metric, and end as soon as a real search starts. They wait while many writes arrive.
  */
 
-import { INTERNAL_PARTITIONS } from '@mendlog/core/logs';
+import { INTERNAL_PARTITIONS } from '@mendlog/core/extensions';
 import { type QueryRow, quotedName } from '@mendlog/query';
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
 import { heldPartitions } from '../../common/held-partitions.js';

@@ -6,7 +6,7 @@ export { isLoopback, ownerProof } from '@mendlog/transport/psk';
 export { asClientIssuers } from '../../common/client-issuers.js';
 export { clusterSecret, clusterSecrets } from '../../common/cluster-secret.js';
 export { parseListen } from '../../common/parse-listen.js';
-export { peersFromText } from '../../common/peer-list.js';
+export { checkNodeId, peersFromText } from '../../common/peer-list.js';
 export {
   mergeSettings,
   PATH_KEYS,

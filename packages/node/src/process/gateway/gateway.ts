@@ -210,9 +210,9 @@ export async function startGateway(options: GatewayOptions): Promise<Gateway> {
   const announce = (): void =>
     server.announce({
       aside: isMajorityAlive(peers, peers.voters) ? null : 'no quorum',
-      silent: peers.conditions.silentPeers,
+      silent: peers.fitness.silentPeers,
     });
-  peers.conditions.onChange(announce);
+  peers.fitness.onChange(announce);
   announce();
   const stop = async () => {
     await server.close();

@@ -90,7 +90,7 @@ export class NodeHealingHistory {
       peers.view.current.move !== undefined && !placement.oldReplicas(partition).includes(self);
     recorder.observeStates = guarded('history-states', () => states.observe());
     recorder.observeStates();
-    peers.conditions.onChange(() => recorder.observeStates());
+    peers.fitness.onChange(() => recorder.observeStates());
     const settle = guarded('history-equality', () => {
       recorder.log.evict(recorder.nowMs);
       recordEquality(recorder, replica);

@@ -1,7 +1,7 @@
 /** Starts and stops a node: storage, then the replica, its extensions and the API. The simulator runs it on fake ports. */
 
 import { RELEASE_VERSION } from '@mendlog/core';
-import { type LimitUsage, limitWarnings } from '@mendlog/core/logs';
+import { type LimitUsage, limitWarnings } from '@mendlog/core/extensions';
 import type { Matcher } from '@mendlog/query';
 import { isLoopback } from '@mendlog/transport/psk';
 import { tasksOf } from '@mendlog/transport/tasks';
@@ -93,7 +93,7 @@ export async function startNode<Server extends NodeServer>(
   });
 
   const { records, tokens, tokenSync, appendKeys, view } = replica;
-  const { conditions } = replica.peers;
+  const { fitness } = replica.peers;
   const clusterAccess = new ClusterAccess(options, replica);
   const isOpen = (): boolean => clusterAccess.mode === 'open' && !isLoopback(listen.host);
   const awaitedPeers = new AwaitedPeers(replica.peers, runtime, log);
@@ -106,7 +106,7 @@ export async function startNode<Server extends NodeServer>(
     disk: disk.diskTrouble,
     flushes: diskMonitor.problem,
     ...(diskMonitor.poolProblem && { threadPool: diskMonitor.poolProblem }),
-    steppedAside: diskMonitor.blamesPoolFor(conditions.aside) ? undefined : conditions.aside,
+    steppedAside: diskMonitor.blamesPoolFor(fitness.aside) ? undefined : fitness.aside,
     ...lossTotals(replica),
     ...running.status(),
     limits: limitWarnings([...running.limits.latest, ...tailLimits()]),
@@ -189,10 +189,10 @@ export async function startNode<Server extends NodeServer>(
   view.onAddress(notify);
   const announce = (): void =>
     server.announce({
-      aside: conditions.aside && conditions.isStuck ? 'no quorum' : (conditions.aside ?? null),
-      silent: conditions.silentPeers,
+      aside: fitness.aside && fitness.isStuck ? 'no quorum' : (fitness.aside ?? null),
+      silent: fitness.silentPeers,
     });
-  conditions.onChange(announce);
+  fitness.onChange(announce);
   announce();
   metrics.observe(
     metricSourcesOf(replica, {

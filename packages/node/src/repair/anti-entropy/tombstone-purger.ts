@@ -4,7 +4,7 @@
  */
 
 import { MendlogError, toMendlogError } from '@mendlog/core';
-import { lastTombstone } from '@mendlog/core/logs';
+import { lastTombstone } from '@mendlog/core/extensions';
 import {
   type PurgeDigest,
   type PurgeOutcome,

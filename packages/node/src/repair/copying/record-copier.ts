@@ -9,7 +9,7 @@ import { Intake } from './intake.js';
 interface RecordCopierOptions extends CommonParts<'runtime' | 'store'> {
   readonly peers: {
     readonly view: Pick<Peers['view'], 'epoch' | 'expect'>;
-    readonly conditions: Pick<Peers['conditions'], 'latencyTo'>;
+    readonly fitness: Pick<Peers['fitness'], 'latencyTo'>;
     readonly nodeIds: readonly string[];
   };
   /** The configured limit on incoming healing traffic. 0 is no limit. */
@@ -43,7 +43,7 @@ export class RecordCopier {
     const link = new HealingLink({
       runtime,
       intake: this.intake,
-      latencyMs: () => peers.conditions.latencyTo(nodeId),
+      latencyMs: () => peers.fitness.latencyTo(nodeId),
     });
     this.#links.set(nodeId, link);
     return link;

@@ -54,8 +54,8 @@ export class StateWatcher {
 
   #observeCondition(): void {
     const { peers, recorder, recovery, deliveries } = this.#parts;
-    const { self, conditions } = peers;
-    const { aside } = conditions;
+    const { self, fitness } = peers;
+    const { aside } = fitness;
     // Ignore two reasons for not coordinating: being far from the peers is no fault, and catching up is recorded as
     // part of an outage.
     const reason = aside === 'distance' || aside === 'catching up' ? undefined : aside;
@@ -66,7 +66,7 @@ export class StateWatcher {
       reason,
     });
     const isTroubled =
-      !this.#hasCoordinated || reason !== undefined || !recovery.isInSync || conditions.isBehind(self);
+      !this.#hasCoordinated || reason !== undefined || !recovery.isInSync || fitness.isBehind(self);
     deliveries.troubledMs = isTroubled
       ? recorder.nowMs + TROUBLE_MS
       : Math.min(deliveries.troubledMs, recorder.nowMs);

@@ -211,7 +211,7 @@ export class LossRecorder implements LossWitness {
     )
       return entries;
     // A node that is catching up may still hold records that its peers have replaced.
-    const isCurrent = recovery.isInSync && !peers.conditions.isBehind(self);
+    const isCurrent = recovery.isInSync && !peers.fitness.isBehind(self);
     return withCorruption(entries, {
       nowMs: clocks.commonMs(),
       damaged,

@@ -1,7 +1,7 @@
 /** Selects the partitions that a verification request covers. */
 import { MendlogError } from '@mendlog/core';
 import { covers } from '@mendlog/core/cluster';
-import { INTERNAL_PARTITIONS } from '@mendlog/core/logs';
+import { INTERNAL_PARTITIONS } from '@mendlog/core/extensions';
 import type { ScanRequest } from '../../protocol/proof-messages.js';
 
 const PATTERNS_MAX = 1000;

@@ -1,6 +1,6 @@
 /** Compares all replicas of some or all partitions on request, from any node, without repairing them. */
 import { compareVersions, forEachConcurrently, formatVersion, MendlogError, rowCount } from '@mendlog/core';
-import { INTERNAL_PARTITIONS } from '@mendlog/core/logs';
+import { INTERNAL_PARTITIONS } from '@mendlog/core/extensions';
 import type { Caller } from '@mendlog/core/quorum';
 import { versionsInGap } from '@mendlog/core/repair';
 import type { CommonParts } from '../../peers/common-parts.js';

@@ -136,7 +136,7 @@ export function startRepairParts(parts: ReplicationContext & ClusterParts): Repa
     onCorruptRecords: (hint) => recordCorruptHint({ store, peers, placement, losses }, hint),
     onUnreadable: () => tasksOf(runtime).watch('scheduled-comparison', antiEntropy.compareAll()),
   });
-  parts.peers.conditions.hasHintsFor = (nodeId) => hints.hasPendingFor(nodeId);
+  parts.peers.fitness.hasHintsFor = (nodeId) => hints.hasPendingFor(nodeId);
   const fingerprints =
     settings.reconciliation.intervalMs === 0 || !store.supports.changeTracking
       ? undefined

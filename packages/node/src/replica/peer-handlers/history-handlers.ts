@@ -12,7 +12,7 @@ export interface HistoryHandlers {
 }
 
 export function historyHandlers({ recorder, losses, peers, hints, copier }: Replica): HistoryHandlers {
-  const { conditions } = peers;
+  const { fitness } = peers;
   return {
     healingEntries: () => ({ entries: [], problems: [], ...recorder?.held(), losses: losses.list() }),
     acknowledgeLoss: ({ id, atMs }) => losses.acknowledge(id, atMs),
@@ -22,8 +22,8 @@ export function historyHandlers({ recorder, losses, peers, hints, copier }: Repl
         .filter((to) => to !== peers.self)
         .map((to) => ({
           to,
-          state: shownStateOf(linkTo(conditions.own, to)),
-          latencyMs: conditions.roundTripTo(to) ?? null,
+          state: shownStateOf(linkTo(fitness.own, to)),
+          latencyMs: fitness.roundTripTo(to) ?? null,
           pendingHints: hints.pendingFor(to),
           ...copier.linkTo(to).traffic,
         })),

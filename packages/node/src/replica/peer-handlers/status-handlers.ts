@@ -75,7 +75,7 @@ export function statusHandlers(
         node: nodeId,
         catalog: catalog.digest,
         clock: clocks.note,
-        condition: peers.conditions.report,
+        condition: peers.fitness.report,
         tokens: tokens.digest,
         hasAllTokens: tokenSync.isComplete,
         ...(needsTokens && { needsTokens }),

@@ -10,7 +10,7 @@ import {
   ROW_BYTES,
   type StoreIntegrity,
 } from '@mendlog/core';
-import { isLimitReached, type LimitUsage, limitError } from '@mendlog/core/logs';
+import { isLimitReached, type LimitUsage, limitError } from '@mendlog/core/extensions';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { Clocks } from '../../peers/clocks.js';
 import { isMajorityAlive } from '../../peers/live-majority.js';

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { healthOf } from '../../../src/api/calls/cluster/health.js';
 import type { NodeTotals } from '../../../src/protocol/node-status.js';
-import { idleConditions } from '../../support/idle-conditions.js';
+import { idleFitness } from '../../support/idle-fitness.js';
 import { staticView } from '../../support/static-view.js';
 
 const TOTALS: NodeTotals = { partitions: 1, records: 2 };
@@ -20,7 +20,7 @@ const seen = async (own: NodeTotals, others: readonly ('down' | 'silent')[]) =>
       urlOf: (id) => `http://${id}`,
       upgradeAdviceFor: () => undefined,
       isAlive: (id) => id === 'n1' || others[Number(id.slice(1)) - 2] === 'silent',
-      conditions: idleConditions(),
+      fitness: idleFitness(),
       connectionTo: () => {
         throw new Error('no answer in time');
       },

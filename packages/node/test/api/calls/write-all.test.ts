@@ -1,6 +1,6 @@
 // Which conditional JSON writes a server sends again after an unknown outcome, and how often.
 import { type ErrorCode, MendlogError } from '@mendlog/core';
-import type { AtomicWrite, SerialOutcome } from '@mendlog/core/logs';
+import type { AtomicWrite, SerialOutcome } from '@mendlog/core/extensions';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { expect, test } from 'vitest';
 import { writeAllOver } from '../../../src/api/calls/records/write-all.js';

@@ -7,8 +7,8 @@ import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { soon } from '@mendlog/test-support/eventually';
 import { draftsOf } from '@mendlog/test-support/records';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
+import { restoreBackup } from '@mendlog/transfer/offline';
 import { expect, test } from 'vitest';
-import { restoreBackup } from '../../../src/backup/index.js';
 
 const MANY = 64;
 

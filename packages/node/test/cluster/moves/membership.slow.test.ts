@@ -5,10 +5,10 @@ import { join } from 'node:path';
 import { type Client, createClient } from '@mendlog/client';
 import { preferenceList } from '@mendlog/core';
 import { createGateway } from '@mendlog/node';
-import { restoreBackup } from '@mendlog/node/backup';
 import { freePorts } from '@mendlog/node/free-ports';
 import { BareCluster, contentsOf } from '@mendlog/test-support/bare-cluster';
 import { soon } from '@mendlog/test-support/eventually';
+import { restoreBackup } from '@mendlog/transfer/offline';
 import { describe, expect, test } from 'vitest';
 
 const PARTITIONS = Array.from({ length: 12 }, (_, i) => `p${i}`);

@@ -7,10 +7,10 @@ import type { NodeCalls } from '@mendlog/node';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { soon } from '@mendlog/test-support/eventually';
 import { CLOSED, gatewayOf, ownerOf, statusOf } from '@mendlog/test-support/token-requests';
+import { restoreBackup } from '@mendlog/transfer/offline';
 import { Connection } from '@mendlog/transport/connection';
 import { expect, test } from 'vitest';
 import { WebSocket } from 'ws';
-import { restoreBackup } from '../../../src/backup/restore-backup.js';
 
 const READ = { read: ['*'] };
 

@@ -1,7 +1,7 @@
 // Conditional writes on real nodes, through the typed client. takeovers.test.ts covers failures.
 
 import { bytesCodec, type Client, createClient, type MendlogError } from '@mendlog/client';
-import { BALLOTS_PARTITION } from '@mendlog/core/logs';
+import { BALLOTS_PARTITION } from '@mendlog/core/extensions';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { all } from '@mendlog/test-support/collect';
 import { countOf } from '@mendlog/test-support/count';

@@ -1,6 +1,6 @@
 // The bounds of a node's owners, on ports whose takeovers wait until the test ends them.
 import { decodePacked, draftOf, encodeDrafts, MendlogError, type PackedGroup } from '@mendlog/core';
-import { draftKeysOf } from '@mendlog/core/logs';
+import { draftKeysOf } from '@mendlog/core/extensions';
 import { NO_DEADLINE } from '@mendlog/core/quorum';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { expect, test } from 'vitest';

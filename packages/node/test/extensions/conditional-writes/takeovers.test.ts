@@ -1,7 +1,7 @@
 // Owners of serial partitions that fail, compete and restart, on real nodes.
 import { bytesCodec, type Client } from '@mendlog/client';
 import { MendlogError } from '@mendlog/core';
-import { BALLOTS_PARTITION, decodeBatchState } from '@mendlog/core/logs';
+import { BALLOTS_PARTITION, decodeBatchState } from '@mendlog/core/extensions';
 import { refusedWrite } from '@mendlog/core/quorum';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { all } from '@mendlog/test-support/collect';

@@ -1,5 +1,5 @@
 // Three replicas that disagree about which of them coordinates the consumers.
-import { CONSUMER_LEASE_MS, ConsumerLeases, type LeaseVoteRequest } from '@mendlog/core/logs';
+import { CONSUMER_LEASE_MS, ConsumerLeases, type LeaseVoteRequest } from '@mendlog/core/extensions';
 import { expect, test } from 'vitest';
 import { LeaseElection } from '../../../src/extensions/consumers/lease-election.js';
 

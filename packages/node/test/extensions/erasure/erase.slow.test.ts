@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { createClient, type Partition } from '@mendlog/client';
 import { poolOf } from '@mendlog/client/internal';
 import { draftOf, encodeDrafts, encodeFrame, MendlogError, ORIGIN_LOWEST, packItems } from '@mendlog/core';
-import { BALLOTS_PARTITION, encodeBatchState } from '@mendlog/core/logs';
+import { BALLOTS_PARTITION, encodeBatchState } from '@mendlog/core/extensions';
 import { refusedWrite } from '@mendlog/core/quorum';
 import { findBlocks } from '@mendlog/storage/engine';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';

@@ -1,6 +1,6 @@
 // Idempotency keys on real nodes. The `idempotency` simulation covers crashes and competing coordinators.
 import { textCodec } from '@mendlog/client';
-import { IDEMPOTENCY_PARTITION } from '@mendlog/core/logs';
+import { IDEMPOTENCY_PARTITION } from '@mendlog/core/extensions';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { CLOSED, gatewayOf, ownerOf } from '@mendlog/test-support/token-requests';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';

@@ -1,9 +1,9 @@
 // A directory takes its first secret in place, and a cluster rotates it by rolling restarts.
 import { rmSync } from 'node:fs';
 import { loadKernel } from '@mendlog/merkle';
-import { restoreBackup, verifyBackup } from '@mendlog/node/backup';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { soon } from '@mendlog/test-support/eventually';
+import { restoreBackup, verifyBackup } from '@mendlog/transfer/offline';
 import { describe, expect, test } from 'vitest';
 
 const [OLD, NEW] = ['the first secret of the cluster', 'the second secret of the cluster'];

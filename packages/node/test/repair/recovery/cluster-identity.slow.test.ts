@@ -9,9 +9,8 @@ import { copyAsCrashed } from '@mendlog/test-support/crash-image';
 import { soon } from '@mendlog/test-support/eventually';
 import { filesOf } from '@mendlog/test-support/files-of';
 import { kernel } from '@mendlog/test-support/test-store';
+import { exportPartition, importPartition } from '@mendlog/transfer/offline';
 import { expect, test } from 'vitest';
-import { exportPartition } from '../../../src/backup/export-partition.js';
-import { importPartition } from '../../../src/backup/import-partition.js';
 import { clusterSecret } from '../../../src/common/cluster-secret.js';
 
 const append = (cluster: BareCluster, ...values: string[]) =>

@@ -4,10 +4,10 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { decodeFrame, encodeDraft, packItems, putKey, VERSION_HIGHEST, VERSION_LOWEST } from '@mendlog/core';
 import type { KeyOutcome, Level, WriteOrder, WriteOutcome } from '@mendlog/core/quorum';
-import { restoreBackup } from '@mendlog/node/backup';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { soon } from '@mendlog/test-support/eventually';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
+import { restoreBackup } from '@mendlog/transfer/offline';
 import { describe, expect, test } from 'vitest';
 
 const EVERYTHING = { from: VERSION_LOWEST, to: VERSION_HIGHEST, limit: 100 };

@@ -1,5 +1,5 @@
 /** Encodes the blocks of the memtable. A full one is compressed at once, because a search reads that form much faster. */
-import { IDEMPOTENCY_PARTITION, INTERNAL_PARTITIONS } from '@mendlog/core/logs';
+import { IDEMPOTENCY_PARTITION, INTERNAL_PARTITIONS } from '@mendlog/core/extensions';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { MemoryBlock, Memtable } from '../blocks/memtable.js';
 import type { EncodedBlock } from '../encoding/block-encoding.js';

@@ -1,6 +1,6 @@
 /** Shows a token the healing history of its own partitions, under the names that it uses. */
 import { allowsCluster, PARTITION_OPERATIONS, seesPartition } from '@mendlog/core/cluster';
-import { INTERNAL_PARTITIONS } from '@mendlog/core/logs';
+import { INTERNAL_PARTITIONS } from '@mendlog/core/extensions';
 import type { TokenHandlers } from '../../../protocol/handler-types.js';
 import { forbidden, type Identity } from '../../../protocol/identity.js';
 import { firstIncidents, historyWithin } from '../healing/gather-history.js';

@@ -9,7 +9,7 @@ import {
   toMendlogError,
 } from '@mendlog/core';
 import { allowsPartition } from '@mendlog/core/cluster';
-import { expectSerialPartition, type SerialOutcome } from '@mendlog/core/logs';
+import { expectSerialPartition, type SerialOutcome } from '@mendlog/core/extensions';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { AppendKeyBinding } from '../../../cluster/tokens/append-key-binding.js';
 import { expectPartition, forbidden, type Identity } from '../../../protocol/identity.js';

@@ -1,7 +1,7 @@
 /** Translates between the partition names that a token uses and those that are stored. */
 
 import { checkPartitionName, MendlogError } from '@mendlog/core';
-import { INTERNAL_PARTITIONS } from '@mendlog/core/logs';
+import { INTERNAL_PARTITIONS } from '@mendlog/core/extensions';
 import type { Identity } from '../../../protocol/identity.js';
 
 /** Returns the partition name with the token's prefix. Throws BAD_REQUEST if it is too long, or FORBIDDEN. */

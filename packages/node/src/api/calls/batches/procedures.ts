@@ -2,7 +2,7 @@
 
 import type { ErrorShape } from '@mendlog/core';
 import { LIMITS, type Version } from '@mendlog/core';
-import type { SerialOutcome } from '@mendlog/core/logs';
+import type { SerialOutcome } from '@mendlog/core/extensions';
 import type { TailEnd, TailItem } from '@mendlog/transport/tail';
 import { z } from 'zod';
 import { mutation, query, subscription } from '../../../protocol/binary-call.js';

@@ -2,7 +2,7 @@
 
 import { type DigestKernel, type Store, TAG_BYTES } from '@mendlog/core';
 import { type Member, membersOf } from '@mendlog/core/cluster';
-import { CONSUMERS_PARTITION, type LimitUsage, limitWarnings } from '@mendlog/core/logs';
+import { CONSUMERS_PARTITION, type LimitUsage, limitWarnings } from '@mendlog/core/extensions';
 import { partitionKey } from '@mendlog/merkle';
 import type { Runtime } from '@mendlog/transport/runtime';
 import { tasksOf } from '@mendlog/transport/tasks';

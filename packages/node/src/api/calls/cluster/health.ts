@@ -1,7 +1,7 @@
 /** The state of the cluster as one process sees it. */
 
 import { isBroken, type LinkCondition, linkTo, shownStateOf } from '@mendlog/core/cluster';
-import { isLimitReached, type LimitWarning, mergeLimitWarnings } from '@mendlog/core/logs';
+import { isLimitReached, type LimitWarning, mergeLimitWarnings } from '@mendlog/core/extensions';
 import { majorityOf } from '@mendlog/core/quorum';
 import type { Clocks } from '../../../peers/clocks.js';
 import type { Peers } from '../../../peers/peers.js';
@@ -43,7 +43,7 @@ type HealthPeers = Pick<
   | 'connectionTo'
   | 'voters'
   | 'view'
-  | 'conditions'
+  | 'fitness'
   | 'upgradeAdviceFor'
 >;
 
@@ -134,11 +134,11 @@ export async function healthOf({
  * Returns a node's outgoing links that are broken, slow or have a high latency. Links to a node that nobody can reach
  * are omitted, since that node is already reported as down.
  */
-function linksOf({ conditions, nodeIds }: HealthPeers, nodeId: string): NonNullable<NodeHealth['links']> {
-  const reports = nodeIds.flatMap((id) => conditions.conditionOf(id) ?? []);
+function linksOf({ fitness, nodeIds }: HealthPeers, nodeId: string): NonNullable<NodeHealth['links']> {
+  const reports = nodeIds.flatMap((id) => fitness.conditionOf(id) ?? []);
   const isReached = (to: string) =>
-    conditions.isAlive(to) || reports.some((report) => !isBroken(linkTo(report, to)));
-  return (conditions.conditionOf(nodeId)?.links ?? [])
+    fitness.isAlive(to) || reports.some((report) => !isBroken(linkTo(report, to)));
+  return (fitness.conditionOf(nodeId)?.links ?? [])
     .map((link) => ({ to: link.to, state: shownStateOf(link), latencyMs: link.latencyMs }))
     .filter(({ to, state, latencyMs }) => isReached(to) && (state !== 'up' || latencyMs > 0));
 }

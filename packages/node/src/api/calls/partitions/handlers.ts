@@ -1,7 +1,7 @@
 /** Handlers for partition calls. A node uses its catalog; a gateway merges the nodes' lists. */
 
 import { mergePartitions } from '@mendlog/core/cluster';
-import { INTERNAL_PARTITIONS } from '@mendlog/core/logs';
+import { INTERNAL_PARTITIONS } from '@mendlog/core/extensions';
 import type { Catalog } from '../../../cluster/catalog/catalog.js';
 import type { PartitionChanges } from '../../../cluster/catalog/partition-changes.js';
 import { partitionTotals } from '../../../cluster/catalog/partition-totals.js';

@@ -1,7 +1,7 @@
 /** Handlers for the replica verification (`proof`) calls. A gateway forwards them to a node whose release has them. */
 
 import { LIMITS, MendlogError } from '@mendlog/core';
-import { INTERNAL_PARTITIONS } from '@mendlog/core/logs';
+import { INTERNAL_PARTITIONS } from '@mendlog/core/extensions';
 import { coordinatorAmong } from '../../../peers/choose-coordinator.js';
 import type { Handlers, LocalHandlers } from '../../../protocol/handler-types.js';
 import { forwardedFor, type RequestCaller } from '../../../protocol/request-caller.js';

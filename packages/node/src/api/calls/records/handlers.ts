@@ -15,7 +15,7 @@ import {
   VERSION_HIGHEST,
   VERSION_LOWEST,
 } from '@mendlog/core';
-import { type AtomicWrite, checkIdempotencyKey, type KeyConditions } from '@mendlog/core/logs';
+import { type AtomicWrite, checkIdempotencyKey, type KeyConditions } from '@mendlog/core/extensions';
 import { type Level, levelText, type WriteLevel } from '@mendlog/core/quorum';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { Scan, TailNode } from '@mendlog/transport/tail';

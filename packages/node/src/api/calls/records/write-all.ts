@@ -9,7 +9,7 @@ import {
   MendlogError,
   newAppendDraft,
 } from '@mendlog/core';
-import { type AtomicWrite, atomicDrafts } from '@mendlog/core/logs';
+import { type AtomicWrite, atomicDrafts } from '@mendlog/core/extensions';
 import type { AppendBudget, WriteLevel } from '@mendlog/core/quorum';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { RecordService, WrittenGroup } from '../../../protocol/record-service.js';

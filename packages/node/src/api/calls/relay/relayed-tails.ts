@@ -1,7 +1,7 @@
 /** Counts and bounds the tails that one process relays from other nodes. */
 
 import { LIMITS } from '@mendlog/core';
-import { isLimitReached, type LimitUsage, limitError } from '@mendlog/core/logs';
+import { isLimitReached, type LimitUsage, limitError } from '@mendlog/core/extensions';
 
 export class RelayedTails {
   readonly #node: string | undefined;

@@ -10,7 +10,7 @@ import {
   rowIndexOf,
 } from '@mendlog/core';
 import { CLOCKS_APART_MS } from '@mendlog/core/cluster';
-import { expectNotBallots } from '@mendlog/core/logs';
+import { expectNotBallots } from '@mendlog/core/extensions';
 import type { Level } from '@mendlog/core/quorum';
 import { compareOutlines } from '@mendlog/query';
 import { addToken } from '../../../cluster/tokens/create-revoke.js';

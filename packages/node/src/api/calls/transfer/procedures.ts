@@ -1,11 +1,11 @@
 /** The calls behind backups, restores, exports and imports of a running cluster. */
 
+import type { Loaded } from '@mendlog/core';
 import { LIMITS } from '@mendlog/core';
 import type { PartitionOptions, TokenEntry } from '@mendlog/core/cluster';
 import { TokenEntryShape } from '@mendlog/storage/formats';
 import { z } from 'zod';
 import { mutation, query } from '../../../protocol/binary-call.js';
-import type { Loaded } from '../../../protocol/loaded.js';
 import { Bytes, Counter, Level, PartitionId, RangeShape } from '../../../protocol/schemas.js';
 import type { LostRun } from '../../../quorum/find-lost.js';
 import type { LastRecords } from '../../../replica/extension-host.js';

@@ -4,7 +4,7 @@
 
 import { LIMITS } from '@mendlog/core';
 import { allowsPartition } from '@mendlog/core/cluster';
-import { INTERNAL_PARTITIONS } from '@mendlog/core/logs';
+import { INTERNAL_PARTITIONS } from '@mendlog/core/extensions';
 import { heldPartitions } from '../../../common/held-partitions.js';
 import type { Uses } from '../../../replica/extension-host.js';
 import type { NodeNames } from '../peer-calls.js';

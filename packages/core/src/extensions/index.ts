@@ -1,0 +1,87 @@
+/** `@mendlog/core/extensions`: retention, consumers, idempotency keys and conditional writes. */
+
+export type { Retention, RetentionRule, RuleLimits } from '../ports/stored/catalog.js';
+export {
+  type AtomicDrafts,
+  type AtomicWrite,
+  atomicDrafts,
+  conditionsOf,
+} from './conditional-writes/atomic-writes.js';
+export { BatchEvaluation, type SerialOutcome } from './conditional-writes/batch-evaluation.js';
+export {
+  type BatchState,
+  decodeBatchState,
+  emptyBatch,
+  encodeBatchState,
+  headAfter,
+} from './conditional-writes/batch-state.js';
+export {
+  checkSerialOptions,
+  expectedHeadOf,
+  expectedOf,
+  type HeadCondition,
+  type KeyConditions,
+  refuseIfCondition,
+} from './conditional-writes/condition-options.js';
+export {
+  BALLOTS_PARTITION,
+  bytesInBatch,
+  type ConditionalWrite,
+  checkConditionalWrite,
+  checkExpectedVersion,
+  expectNotBallots,
+  expectSerialPartition,
+  isAsExpected,
+  isExpectedVersion,
+  type KeyCondition,
+} from './conditional-writes/conditional-write.js';
+export { importBatches } from './conditional-writes/import-batches.js';
+export { KeyModifier, modifiedValue } from './conditional-writes/key-modifier.js';
+export {
+  type DraftKey,
+  draftKeysOf,
+  type KeyState,
+  keyStateOf,
+  keysToRead,
+  type SerialRequest,
+} from './conditional-writes/serial-request.js';
+export { CONSUMER_LEASE_MS, CONSUMER_LEASE_MS_MAX, ConsumerLeases } from './consumers/consumer-leases.js';
+export {
+  isLimitReached,
+  LIMIT_WARNING_SHARE,
+  type LimitUsage,
+  type LimitWarning,
+  limitError,
+  limitWarnings,
+  mergeLimitWarnings,
+} from './consumers/consumer-limits.js';
+export {
+  CONSUMER_NAME_PATTERN,
+  CONSUMER_NAME_RULE,
+  CONSUMERS_PARTITION,
+  checkConsumerName,
+  checkDeadLetter,
+  deadLetterKey,
+  importedUntilKey,
+  RESTRICTION_PREFIX,
+} from './consumers/consumer-names.js';
+export { type Handled, handledRecords } from './consumers/handled-records.js';
+export { type LeaseVote, type LeaseVoteRequest, LeaseVotes } from './consumers/lease-votes.js';
+export {
+  checkIdempotencyKey,
+  IDEMPOTENCY_KEY_LENGTH_MAX,
+  IDEMPOTENCY_PARTITION,
+  IDEMPOTENCY_RETENTION,
+  type IdempotencyState,
+  idempotencyConflict,
+  isIdempotencyKey,
+  type SendingKey,
+  type StoredKey,
+} from './idempotency-keys.js';
+export { INTERNAL_PARTITIONS } from './internal-partitions.js';
+export { countTombstones, lastTombstone } from './retention/count-tombstones.js';
+export { RetentionPass, type RetentionStep } from './retention/retention-pass.js';
+export { excessErasersTo, keylessTo, olderTo } from './retention/rule-expiry.js';
+export { reachedBy, type SlicedPartition, sizeCuts } from './retention/rule-size-limit.js';
+export { changedRules, hasLimits, RULES_ENTRY, ruleFor, rulesText } from './retention/rules.js';
+export { type Slice, slicesOf, storedBytesIn } from './retention/usage-slices.js';

@@ -110,7 +110,7 @@ const SCAN_THREAD = '^packages/node/src/extensions/search/scan-thread';
 const EXTENSION_LIBRARY = [
   '/peers/choose-coordinator\\.ts$',
   '/repair/(loss/merge-losses|verification/replica-readers)\\.ts$',
-  '/quorum/(group-writer|hedged-calls|key-register|request-coalescer|reroute|route-writes|shared-calls)\\.ts$',
+  '/quorum/(group-writer|hedged-calls|key-register|request-coalescer|reroute|route-writes)\\.ts$',
 ];
 
 const words = {

@@ -46,7 +46,7 @@ import { runningConsumersOf } from './consumers/running-consumers.js';
 import { copyOptions } from './copy-options.js';
 import { checkNames, namesOf } from './option-names.js';
 import { type ConsumedRecord, Partition } from './partition.js';
-import { IdReadBatcher } from './reads/id-read-batcher.js';
+import { batchingIdReads } from './reads/id-read-batcher.js';
 import { KeyReadBatcher } from './reads/key-read-batcher.js';
 import { type QueryOptions, Searches, type SearchHit, type SearchOptions } from './reads/search.js';
 import { KeyedAppends } from './writes/keyed-appends.js';
@@ -241,7 +241,7 @@ export function createClientOn(
   const seen = new SeenCounters();
   const batcher = new WriteBatcher(pool, seen, timeoutMs);
   const gets = new KeyReadBatcher(pool, timeoutMs);
-  const reads = new IdReadBatcher(pool);
+  const reads = batchingIdReads(pool);
   const ordered = new OrderedAppends(network.runtime, batcher, { ready: () => pool.ready(), retries });
   const changes = new PartitionAdmin(pool);
   const pending = new PendingWrites(network.runtime, batcher);

@@ -67,7 +67,7 @@ import { checkNames } from './option-names.js';
 import { abortableIterator } from './reads/abortable-iterator.js';
 import { entryPages } from './reads/entry-pages.js';
 import { flattenPages } from './reads/flatten-pages.js';
-import type { IdReadBatcher } from './reads/id-read-batcher.js';
+import type { ReadById } from './reads/id-read-batcher.js';
 import type { KeyReadBatcher } from './reads/key-read-batcher.js';
 import { type ReadRecord, RecordDecoder } from './reads/record-decoder.js';
 import { scanPages } from './reads/scan-pages.js';
@@ -117,7 +117,7 @@ export interface PartitionOptions<T, Input = never> {
   readonly modifier: KeyModifier;
   readonly pending: PendingWrites;
   readonly gets: KeyReadBatcher;
-  readonly reads: IdReadBatcher;
+  readonly reads: ReadById;
   readonly seen: SeenCounters;
   readonly retrier: Retrier;
   readonly changes: PartitionAdmin;
@@ -407,7 +407,7 @@ export class Partition<T, Input = never> {
       const text = recordIdText(id);
       const { consistency = this.#options.consistency, signal } = options;
       const frames = await untilAborted(signal, () =>
-        this.#options.reads.read(this.name, text, copyOptions(consistency)),
+        this.#options.reads(this.name, text, copyOptions(consistency)),
       );
       const found = frames.map((frame) => this.#reader.read(frame));
       if (found.length <= 1) return found[0];

@@ -3,7 +3,7 @@ import { MendlogError } from '@mendlog/core';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { expect, test } from 'vitest';
 import type { NodePool } from '../src/connections/node-pool.js';
-import { IdReadBatcher } from '../src/reads/id-read-batcher.js';
+import { batchingIdReads } from '../src/reads/id-read-batcher.js';
 
 /** A node that can read all records but one. */
 function poolWithout(lost: string): { readonly pool: NodePool; readonly requests: string[][] } {
@@ -20,10 +20,8 @@ function poolWithout(lost: string): { readonly pool: NodePool; readonly requests
 
 test('read batcher: an unreadable record does not fail the others', async () => {
   const { pool, requests } = poolWithout('2');
-  const batcher = new IdReadBatcher(pool);
-  const outcomes = await Promise.allSettled(
-    ['1', '2', '3'].map((id) => batcher.read('orders', id, undefined)),
-  );
+  const readById = batchingIdReads(pool);
+  const outcomes = await Promise.allSettled(['1', '2', '3'].map((id) => readById('orders', id, undefined)));
   expect(outcomes).toMatchObject([
     { value: [Buffer.from('1')] },
     { reason: { code: 'READ_TIMEOUT' } },
@@ -34,12 +32,12 @@ test('read batcher: an unreadable record does not fail the others', async () => 
 
 test('read batcher: sends one request per partition and consistency level', async () => {
   const { pool, requests } = poolWithout('none');
-  const batcher = new IdReadBatcher(pool);
+  const readById = batchingIdReads(pool);
   await Promise.all([
-    batcher.read('orders', '1', undefined),
-    batcher.read('orders', '2', 'ALL'),
-    batcher.read('visits', '3', undefined),
-    batcher.read('orders', '4', undefined),
+    readById('orders', '1', undefined),
+    readById('orders', '2', 'ALL'),
+    readById('visits', '3', undefined),
+    readById('orders', '4', undefined),
   ]);
   expect(requests).toEqual([['1', '4'], ['2'], ['3']]);
 });
@@ -59,12 +57,12 @@ async function readFromSlowNode(idsMax: number) {
   };
   const read = (_: string, send: (connection: object) => Promise<unknown>) =>
     send({ call: { batches: { read: { query } } } });
-  const batcher = new IdReadBatcher({
+  const readById = batchingIdReads({
     runtime: { ...systemRuntime, now: () => nowMs },
     read,
   } as unknown as NodePool);
   const outcomes = await Promise.allSettled(
-    Array.from({ length: 1000 }, (_, id) => batcher.read('orders', String(id), undefined)),
+    Array.from({ length: 1000 }, (_, id) => readById('orders', String(id), undefined)),
   );
   return { read: outcomes.filter(({ status }) => status === 'fulfilled').length, inFlightMax, requests };
 }

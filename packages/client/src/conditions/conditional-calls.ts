@@ -2,6 +2,7 @@
  * Batches the conditional writes that go to the same node into one call. As with plain writes, they accumulate while a
  * call is in flight (request-pacer.ts), so that the node's owners get them together and share their steps.
  */
+
 import {
   type DraftGroup,
   draftBytes,
@@ -14,6 +15,7 @@ import {
 } from '@mendlog/core';
 import type { ConditionalWrite, SerialOutcome } from '@mendlog/core/extensions';
 import type { Runtime } from '@mendlog/transport/runtime';
+import { failAsMissing, SharedCalls } from '@mendlog/transport/shared-calls';
 import type { NodeConnection } from '../connections/node-pool.js';
 import { RequestPacer } from '../connections/request-pacer.js';
 
@@ -28,68 +30,54 @@ export interface WireWrite {
 /** The longest time that a write is held back. Its timeout only starts once it is sent. */
 const HOLD_MS_MAX = 20;
 
-interface OpenCall {
-  readonly writes: WireWrite[];
-  readonly outcomes: Promise<readonly SerialOutcome[]>;
-  readonly send: () => void;
-  /** The share of the call's capacity that is taken. */
-  load: number;
-}
-
 /** The calls to one node. */
 interface Lane {
+  readonly connection: NodeConnection;
   readonly pacer: RequestPacer;
-  open: OpenCall | undefined;
+  /** Lets the call that is held back go, if there is one. */
+  release: (() => void) | undefined;
 }
 
 export class ConditionalCalls {
   readonly #runtime: Runtime;
   readonly #lanes = new Map<NodeConnection, Lane>();
+  readonly #calls = new SharedCalls<WireWrite, SerialOutcome, Lane>({
+    loadOf,
+    untilDue: (lane) => this.#hold(lane),
+  });
 
   constructor(runtime: Runtime) {
     this.#runtime = runtime;
   }
 
   /** Sends a write once. One with a signal gets a call of its own, so that it can be cancelled. */
-  async send(
+  send(
     connection: NodeConnection,
     write: WireWrite,
     signal: AbortSignal | undefined,
   ): Promise<SerialOutcome> {
-    const [outcomes, index] =
-      signal === undefined ? this.#join(connection, write) : [sendAll(connection, [write], signal), 0];
-    const outcome = (await outcomes)[index];
-    if (outcome === undefined) throw new MendlogError('INTERNAL', 'a write had no outcome');
-    return outcome;
+    if (signal === undefined) return this.#calls.submit(this.#laneOf(connection), write, sendPaced);
+    return sendAll(connection, [write], signal).then(([outcome]) => outcome ?? failAsMissing());
   }
 
-  #join(connection: NodeConnection, write: WireWrite): [OpenCall['outcomes'], number] {
-    const [lane, load] = [this.#laneOf(connection), loadOf(write)];
-    if (lane.open !== undefined && lane.open.load + load > 1) lane.open.send();
-    lane.open ??= this.#begin(connection, lane);
-    lane.open.load += load;
-    return [lane.open.outcomes, lane.open.writes.push(write) - 1];
-  }
-
-  #begin(connection: NodeConnection, lane: Lane): OpenCall {
-    const writes: WireWrite[] = [];
-    let send = (): void => {};
-    const outcomes = new Promise<readonly SerialOutcome[]>((resolve) => {
-      send = () => {
+  /** Holds a new call back until the pacer allows it. A call that is still held is full, and goes at once. */
+  #hold(lane: Lane): Promise<void> {
+    lane.release?.();
+    return new Promise((resolve) => {
+      lane.release = () => {
         this.#runtime.clearTimeout(timer);
-        lane.open = undefined;
+        lane.release = undefined;
         lane.pacer.sent();
-        resolve(sendAll(connection, writes, undefined).finally(() => lane.pacer.ended()));
+        resolve();
       };
+      const timer = this.#runtime.setTimeout(lane.release, HOLD_MS_MAX);
+      this.#sendIfDue(lane);
     });
-    const timer = this.#runtime.setTimeout(send, HOLD_MS_MAX);
-    this.#sendIfDue(lane);
-    return { writes, outcomes, send, load: 0 };
   }
 
   #sendIfDue(lane: Lane): void {
     this.#runtime.setImmediate(() => {
-      if (lane.open !== undefined && lane.pacer.canSend(false)) lane.open.send();
+      if (lane.release !== undefined && lane.pacer.canSend(false)) lane.release();
     });
   }
 
@@ -99,8 +87,9 @@ export class ConditionalCalls {
     for (const other of this.#lanes.keys()) if (!other.isOpen) this.#lanes.delete(other);
     const moreMayCome = (): boolean => [...this.#lanes.values()].some(({ pacer }) => pacer.expectsResponse);
     const lane: Lane = {
+      connection,
       pacer: new RequestPacer(this.#runtime, () => this.#sendIfDue(lane), moreMayCome),
-      open: undefined,
+      release: undefined,
     };
     this.#lanes.set(connection, lane);
     return lane;
@@ -118,6 +107,13 @@ function loadOf({ group, how }: WireWrite): number {
     (how.conditions?.length ?? 0) / LIMITS.conditionsMax,
     bytesOf(group) / LIMITS.batchBytesTarget,
   );
+}
+
+function sendPaced(
+  writes: readonly WireWrite[],
+  { connection, pacer }: Lane,
+): Promise<readonly SerialOutcome[]> {
+  return sendAll(connection, writes, undefined).finally(() => pacer.ended());
 }
 
 async function sendAll(

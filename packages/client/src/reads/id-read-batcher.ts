@@ -1,24 +1,30 @@
 /** Batches reads by ID: those for one partition and level in one event-loop iteration share a request. */
 
-import { LIMITS, type MendlogError, toMendlogError } from '@mendlog/core';
+import { LIMITS, toMendlogError } from '@mendlog/core';
 import type { Level } from '@mendlog/core/quorum';
+import {
+  atIterationEnd,
+  type Batch,
+  type Results,
+  SharedCalls,
+  sendEachAlone,
+  sendInParts,
+} from '@mendlog/transport/shared-calls';
 import type { Span } from '@mendlog/transport/tracing';
 import type { NodePool } from '../connections/node-pool.js';
 import { traced, traceOf } from '../tracing.js';
 
-interface PendingRead {
-  readonly id: string;
-  readonly span: Span | undefined;
-  readonly resolve: (frames: readonly Uint8Array[]) => void;
-  readonly reject: (error: MendlogError) => void;
-}
-
-/** The queued reads for one partition and consistency level. */
-interface Lane {
+interface Read {
   readonly partition: string;
   readonly level: Level | undefined;
-  readonly reads: PendingRead[];
+  readonly id: string;
+  readonly span: Span | undefined;
 }
+
+type Frames = readonly Uint8Array[];
+
+/** Returns the frames with this ID. A bare counter can match several. */
+export type ReadById = (partition: string, id: string, level: Level | undefined) => Promise<Frames>;
 
 /** When a part of a failed batch last succeeded, or else when the batch failed. */
 interface Progress {
@@ -32,71 +38,38 @@ const SINGLE_READS = LIMITS.largeQueriesMax;
 /** Retries end when none has succeeded for this long. */
 const PATIENCE_MS = 4000;
 
-export class IdReadBatcher {
-  readonly #pool: NodePool;
-  readonly #lanes = new Map<string, Lane>();
+export function batchingIdReads(pool: NodePool): ReadById {
+  const calls = new SharedCalls<Read, Frames>({
+    itemsMax: LIMITS.rangesMax,
+    untilDue: atIterationEnd(pool.runtime),
+  });
+  const send = (reads: Batch<Read>): Promise<Results<Frames>> => request(pool, reads);
+  return (partition, id, level) => {
+    const key = level === undefined ? partition : `${JSON.stringify(level)} ${partition}`;
+    return traced('read', partition, (span) => calls.submit(key, { partition, level, id, span }, send));
+  };
+}
 
-  constructor(pool: NodePool) {
-    this.#pool = pool;
-  }
-
-  /** Returns the frames with this ID. A bare counter can match several. */
-  read(partition: string, id: string, level: Level | undefined): Promise<readonly Uint8Array[]> {
-    return traced(
-      'read',
-      partition,
-      (span) =>
-        new Promise((resolve, reject) => {
-          if (this.#lanes.size === 0) this.#pool.runtime.setImmediate(() => this.#send());
-          const name = level === undefined ? partition : `${JSON.stringify(level)} ${partition}`;
-          let lane = this.#lanes.get(name);
-          if (lane === undefined) {
-            lane = { partition, level, reads: [] };
-            this.#lanes.set(name, lane);
-          }
-          lane.reads.push({ id, span, resolve, reject });
-        }),
+/**
+ * Requests a batch. One that is too large or times out is retried in smaller parts: a part may fit or finish in time,
+ * and one unreadable record must not fail the rest.
+ */
+async function request(pool: NodePool, reads: Batch<Read>, progress?: Progress): Promise<Results<Frames>> {
+  const [{ partition, level }] = reads;
+  const input = { partition, ids: reads.map(({ id }) => id), consistency: level };
+  try {
+    const { records } = await pool.read(partition, ({ call }) =>
+      call.batches.read.query(input, traceOf(reads)),
     );
-  }
-
-  #send(): void {
-    const lanes = [...this.#lanes.values()];
-    this.#lanes.clear();
-    for (const lane of lanes)
-      for (let start = 0; start < lane.reads.length; start += LIMITS.rangesMax)
-        void this.#request({ ...lane, reads: lane.reads.slice(start, start + LIMITS.rangesMax) });
-  }
-
-  async #request(lane: Lane, progress?: Progress): Promise<void> {
-    const { partition, level, reads } = lane;
-    const { runtime } = this.#pool;
-    const input = { partition, ids: reads.map(({ id }) => id), consistency: level };
-    try {
-      const { records } = await this.#pool.read(partition, ({ call }) =>
-        call.batches.read.query(input, traceOf(reads)),
-      );
-      for (const [i, { resolve }] of reads.entries()) resolve(records[i]?.frames ?? []);
-      if (progress !== undefined) progress.lastMs = runtime.now();
-    } catch (thrown) {
-      const error = toMendlogError(thrown);
-      if (reads.length > 1 && (error.code === 'TOO_LARGE' || error.code === 'READ_TIMEOUT'))
-        await this.#retryInParts(lane, error, progress ?? { lastMs: runtime.now() });
-      else for (const { reject } of reads) reject(error);
-    }
-  }
-
-  /**
-   * Retries a batch that was too large or timed out, in smaller parts. A part may fit or finish in time, and one
-   * unreadable record must not fail the rest.
-   */
-  async #retryInParts({ reads, ...lane }: Lane, error: MendlogError, progress: Progress): Promise<void> {
-    for (let start = 0; start < reads.length; ) {
-      const round = reads.slice(start, start + (reads.length > PART_READS ? PART_READS : SINGLE_READS));
-      start += round.length;
-      const parts = reads.length > PART_READS ? [round] : round.map((read) => [read]);
-      if (this.#pool.runtime.now() >= progress.lastMs + PATIENCE_MS)
-        for (const { reject } of round) reject(error);
-      else await Promise.all(parts.map((part) => this.#request({ ...lane, reads: part }, progress)));
-    }
+    if (progress !== undefined) progress.lastMs = pool.runtime.now();
+    return reads.map((_, i) => records[i]?.frames ?? []);
+  } catch (thrown) {
+    const error = toMendlogError(thrown);
+    if (reads.length === 1 || (error.code !== 'TOO_LARGE' && error.code !== 'READ_TIMEOUT')) throw error;
+    const shared = progress ?? { lastMs: pool.runtime.now() };
+    const retry = (part: Batch<Read>): Promise<Results<Frames>> =>
+      pool.runtime.now() < shared.lastMs + PATIENCE_MS ? request(pool, part, shared) : Promise.reject(error);
+    if (reads.length > PART_READS) return sendInParts(reads, PART_READS, retry);
+    return sendInParts(reads, SINGLE_READS, async (part) => sendEachAlone(part, retry));
   }
 }

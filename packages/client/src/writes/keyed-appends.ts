@@ -4,12 +4,16 @@ import { createHash } from 'node:crypto';
 import { formatVersion, LIMITS, MendlogError, toMendlogError } from '@mendlog/core';
 import { decideRetry, FIRST_SEND, isOutcomeUnknown, requestedDelayMs } from '@mendlog/core/quorum';
 import { untilAborted } from '@mendlog/transport/abort-signals';
+import { atIterationEnd, type Batch, type Results, SharedCalls } from '@mendlog/transport/shared-calls';
 import { mayWorkElsewhere, type NodeConnection, type NodePool } from '../connections/node-pool.js';
-import { KeyedRequests } from './keyed-requests.js';
 import { type AppendRetries, pauseAfter } from './resend-append.js';
 import type { SeenCounters } from './seen-counters.js';
 import { withRepeat } from './settled-writes.js';
 import type { WriteHow, WriteResult } from './write-run.js';
+
+type AppendOnce = NodeConnection['call']['batches']['appendOnce']['mutate'];
+type Input = Parameters<AppendOnce>[0];
+type Written = Awaited<ReturnType<AppendOnce>>;
 
 interface KeyedAppend extends Pick<WriteHow, 'level' | 'signal'> {
   readonly partition: string;
@@ -38,7 +42,8 @@ export class KeyedAppends {
   readonly #pool: NodePool;
   readonly #seen: SeenCounters;
   readonly #retries: AppendRetries;
-  readonly #requests: KeyedRequests;
+  /** The small appends that go to the same node in one event-loop iteration share a request. */
+  readonly #calls: SharedCalls<Input, Written, NodeConnection>;
   readonly #waiting: Waiting[] = [];
   #inFlight = 0;
   #acknowledged = 0;
@@ -46,7 +51,10 @@ export class KeyedAppends {
 
   constructor(pool: NodePool, seen: SeenCounters, retries: AppendRetries) {
     this.#pool = pool;
-    this.#requests = new KeyedRequests(pool.runtime);
+    this.#calls = new SharedCalls({
+      itemsMax: LIMITS.keyedAppendsMax,
+      untilDue: atIterationEnd(pool.runtime),
+    });
     this.#seen = seen;
     this.#retries = retries;
   }
@@ -142,8 +150,8 @@ export class KeyedAppends {
     const input = { partition, key, values: [value], batchHash, consistency: level };
     const sendTo = (connection: NodeConnection) =>
       this.#isBatched(append)
-        ? this.#requests.sendInBatch(connection, input)
-        : this.#requests.sendAlone(connection, input, signal);
+        ? this.#calls.submit(connection, input, sendBatch)
+        : connection.call.batches.appendOnce.mutate(input, { signal });
     for (let send = FIRST_SEND; ; ) {
       signal?.throwIfAborted();
       try {
@@ -163,6 +171,14 @@ export class KeyedAppends {
       }
     }
   }
+}
+
+async function sendBatch(appends: Batch<Input>, { call }: NodeConnection): Promise<Results<Written>> {
+  if (appends.length === 1) return [await call.batches.appendOnce.mutate(appends[0])];
+  const outcomes = await call.batches.appendEachOnce.mutate({ appends });
+  return outcomes.map((outcome) =>
+    outcome.ok ? outcome : Promise.reject(MendlogError.fromShape(outcome.error)),
+  );
 }
 
 function isOutage(error: MendlogError): boolean {

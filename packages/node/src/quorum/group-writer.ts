@@ -24,7 +24,7 @@ import type { Runtime } from '@mendlog/transport/runtime';
 import type { RecordService, WrittenGroup } from '../protocol/record-service.js';
 import type { RequestCaller } from '../protocol/request-caller.js';
 import { LOCAL_CALLER } from '../protocol/request-caller.js';
-import { type CoalescingKey, RequestCoalescer } from './request-coalescer.js';
+import { type CoalescingKey, coalescingRequests, type SubmitRequest } from './request-coalescer.js';
 
 export interface GroupOptions {
   readonly partition: string;
@@ -54,12 +54,12 @@ export class GroupWriter {
   readonly #service: Pick<RecordService, 'write' | 'isStandalone'>;
   /** For each partition, promises that resolve when its latest large batches have finished. */
   readonly #batches = new Map<string, Promise<unknown>[]>();
-  readonly #joined: RequestCoalescer<WriteLevel, Draft, WrittenGroup>;
+  readonly #joined: SubmitRequest<WriteLevel, Draft, WrittenGroup>;
 
   constructor(runtime: Runtime, service: Pick<RecordService, 'write' | 'isStandalone'>) {
     this.#runtime = runtime;
     this.#service = service;
-    this.#joined = new RequestCoalescer({
+    this.#joined = coalescingRequests({
       runtime,
       bytesOf: draftBytes,
       execute: async (target, drafts, caller) => {
@@ -74,7 +74,7 @@ export class GroupWriter {
    * level in this event-loop iteration. The caller must recover from an unknown outcome.
    */
   writeJoined(draft: Draft, target: CoalescingKey<WriteLevel>): Promise<WrittenGroup> {
-    return this.#joined.submit(target, draft, LOCAL_CALLER);
+    return this.#joined(target, draft, LOCAL_CALLER);
   }
 
   /** Writes all drafts or none, in one attempt. */

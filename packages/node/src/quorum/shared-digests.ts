@@ -1,10 +1,10 @@
-/** Lets the digest requests of small reads in different partitions share one call to a replica (shared-calls.ts). */
+/** Lets the digest requests of small reads in different partitions share one call to a replica. */
 import { MendlogError } from '@mendlog/core';
 import type { RangeDigest } from '@mendlog/core/quorum';
 import type { Cancellation } from '@mendlog/transport/abandonment';
+import { SharedCalls } from '@mendlog/transport/shared-calls';
 import type { Peers } from '../peers/peers.js';
 import type { DigestsOutcome, DigestsRequest } from '../protocol/peer-calls/read-calls.js';
-import { SharedCalls } from './shared-calls.js';
 
 interface CallOptions {
   readonly signal: Cancellation;
@@ -26,9 +26,12 @@ type FetchDigests = (
 const SHARED_RECORDS_MAX = 256;
 
 export function sharingDigestCalls(peers: Pick<Peers, 'connectionTo'>): FetchDigests {
-  const calls = new SharedCalls<SharedRequest, DigestsOutcome>(
-    ({ request }) => request.ranges.reduce((sum, { limit }) => sum + limit, 0) / SHARED_RECORDS_MAX,
-  );
+  const calls = new SharedCalls<SharedRequest, DigestsOutcome>({
+    loadOf: ({ request }) => request.ranges.reduce((sum, { limit }) => sum + limit, 0) / SHARED_RECORDS_MAX,
+    ifMissing() {
+      throw new MendlogError('MALFORMED', 'the response lacks a requested digest');
+    },
+  });
   return async (node, request, options) => {
     // A connection is bound to a membership epoch, so a call never mixes epochs.
     const connection = peers.connectionTo(node);
@@ -39,7 +42,6 @@ export function sharingDigestCalls(peers: Pick<Peers, 'connectionTo'>): FetchDig
       const timeoutMs = Math.max(...all.map((one) => one.options.timeoutMs));
       return await digestsOfEach.query({ requests: all.map((one) => one.request) }, { timeoutMs });
     });
-    if (outcome === undefined) throw new MendlogError('MALFORMED', 'the response lacks a requested digest');
     if ('error' in outcome) throw MendlogError.fromShape(outcome.error);
     return outcome.digests;
   };

@@ -1,14 +1,14 @@
 /**
- * Lets the outline requests of one event-loop iteration share a few calls per peer (shared-calls.ts). An outline is a
- * replica's digests for part of a partition, which a search compares across a quorum.
+ * Lets the outline requests of one event-loop iteration share a few calls per peer. An outline is a replica's digests
+ * for part of a partition, which a search compares across a quorum.
  */
 
 import { LIMITS, MendlogError } from '@mendlog/core';
 import type { Outline, OutlineRequest } from '@mendlog/query';
+import { atIterationEnd, SharedCalls } from '@mendlog/transport/shared-calls';
 import type { CommonParts } from '../peers/common-parts.js';
 import type { Peers } from '../peers/peers.js';
 import type { OutlineOutcome } from '../protocol/peer-calls/read-calls.js';
-import { SharedCalls } from './shared-calls.js';
 
 interface OutlineSources extends CommonParts<'runtime' | 'readTimeoutMs'> {
   readonly peers: Pick<Peers, 'connectionTo'>;
@@ -23,11 +23,11 @@ export function sharingOutlineCalls({
   peers,
   readTimeoutMs: timeoutMs,
 }: OutlineSources): FetchOutline {
-  const calls = new SharedCalls<PeerRequest, OutlineOutcome>(
-    () => 1 / LIMITS.searchOutlinesMax,
+  const calls = new SharedCalls<PeerRequest, OutlineOutcome>({
+    itemsMax: LIMITS.searchOutlinesMax,
     // When a replica is late, a separate timer sends each request to the next one. Those should share calls too.
-    () => new Promise((resolve) => runtime.setImmediate(resolve)),
-  );
+    untilDue: atIterationEnd(runtime),
+  });
   return async (node, request) => {
     // A connection is bound to a membership epoch, so a call never mixes epochs.
     const connection = peers.connectionTo(node);
@@ -39,7 +39,6 @@ export function sharingOutlineCalls({
       }
       return outcomes;
     });
-    if (outcome === undefined) throw new MendlogError('MALFORMED', 'the response lacks a requested outline');
     if ('error' in outcome) throw MendlogError.fromShape(outcome.error);
     return outcome;
   };

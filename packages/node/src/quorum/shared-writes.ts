@@ -1,9 +1,9 @@
-/** Lets small writes to different partitions share one call to their coordinator (shared-calls.ts). */
+/** Lets small writes to different partitions share one call to their coordinator. */
 import { LIMITS, type PackedGroup } from '@mendlog/core';
 import { isRepeatableWrite, levelText, type WriteOptions, type WriteOutcome } from '@mendlog/core/quorum';
 import type { CallOptions } from '@mendlog/transport/calls';
+import { SharedCalls } from '@mendlog/transport/shared-calls';
 import { combinedCaller, forwardedFor, type RequestCaller } from '../protocol/request-caller.js';
-import { SharedCalls } from './shared-calls.js';
 
 export type SendWrite = (
   nodeId: string,
@@ -30,9 +30,11 @@ export function forwardedWrite(
 }
 
 export function sharingCalls(send: SendWrite): SendWrite {
-  const calls = new SharedCalls<SharedWrite, WriteOutcome>(({ group: { bytes, ends } }) =>
-    Math.max(bytes.length / LIMITS.batchBytesTarget, ends.length / LIMITS.rangesMax),
-  );
+  const calls = new SharedCalls<SharedWrite, WriteOutcome | undefined>({
+    loadOf: ({ group: { bytes, ends } }) =>
+      Math.max(bytes.length / LIMITS.batchBytesTarget, ends.length / LIMITS.rangesMax),
+    ifMissing: () => undefined,
+  });
   /**
    * Whether each partition's first write in the open calls is repeatable. Repeatable writes have a call of their own,
    * which can fail over. A partition's later writes follow its first, to keep their order.

@@ -3,11 +3,11 @@ import type { Level } from '@mendlog/core/quorum';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { beforeEach, expect, test } from 'vitest';
 import { abandonmentOf, LOCAL_CALLER, RequestCaller } from '../../src/protocol/request-caller.js';
-import { type CoalescingKey, RequestCoalescer } from '../../src/quorum/request-coalescer.js';
+import { type CoalescingKey, coalescingRequests } from '../../src/quorum/request-coalescer.js';
 
 let batches: { of: CoalescingKey<Level>; items: string[]; caller: RequestCaller }[] = [];
 let answerOf: (item: string) => string | undefined;
-const together = new RequestCoalescer({
+const together = coalescingRequests({
   runtime: systemRuntime,
   async execute(of: CoalescingKey<Level>, items: string[], caller: RequestCaller) {
     batches.push({ of, items, caller });
@@ -16,7 +16,7 @@ const together = new RequestCoalescer({
   bytesOf: ({ length }) => length,
 });
 const submit = (partition: string, item: string, { level, caller = LOCAL_CALLER }: SubmitOptions = {}) =>
-  together.submit({ partition, level }, item, caller);
+  together({ partition, level }, item, caller);
 
 interface SubmitOptions {
   level?: Level;

@@ -35,11 +35,11 @@ import {
   type WriteOutcome,
 } from '@mendlog/core/quorum';
 import { asBuffer } from '@mendlog/transport/as-buffer';
+import { SharedCalls } from '@mendlog/transport/shared-calls';
 import { KEYS_BYTES_MAX } from '../../protocol/packed-outcomes.js';
 import type { WrittenGroup } from '../../protocol/record-service.js';
 import { LOCAL_CALLER } from '../../protocol/request-caller.js';
 import { type RegisterStore, stateKeyOf } from '../../quorum/key-register.js';
-import { SharedCalls } from '../../quorum/shared-calls.js';
 import type { Uses } from '../../replica/extension-host.js';
 import type { OwnerPorts } from './owner-ports.js';
 
@@ -65,7 +65,7 @@ export function ownerPorts(options: OwnerAdapterOptions): OwnerPorts {
     options;
   const readKeys = sharedKeyReads(coordinator);
   const putState = sharedStatePuts(options);
-  const publications = new SharedCalls<PackedGroup, WriteOutcome>(() => 1 / LIMITS.batchGroupsMax);
+  const publications = new SharedCalls<PackedGroup, WriteOutcome>({ itemsMax: LIMITS.batchGroupsMax });
   const outlines = async (partition: string) => [
     ...(await survey.outlines({ partition, ...LAST_ROW }, 'QUORUM', LOCAL_CALLER)).values(),
   ];
@@ -191,7 +191,9 @@ function sharedKeyReads(
 ): (queries: readonly KeyQuery[]) => Promise<readonly KeyOutcome[]> {
   const read = (queries: readonly KeyQuery[]) =>
     coordinator.readKeys(queries, 'QUORUM', { repair: 'blocking', bytesMax: KEYS_BYTES_MAX });
-  const calls = new SharedCalls<readonly KeyQuery[], KeyOutcome[]>(({ length }) => length / LIMITS.rangesMax);
+  const calls = new SharedCalls<readonly KeyQuery[], KeyOutcome[]>({
+    loadOf: ({ length }) => length / LIMITS.rangesMax,
+  });
   const readAll = async (lists: readonly (readonly KeyQuery[])[]): Promise<KeyOutcome[][]> => {
     const outcomes = await read(lists.flat());
     let end = 0;
@@ -201,7 +203,7 @@ function sharedKeyReads(
     });
   };
   return async (queries) => {
-    const outcomes = (await calls.submit('', queries, readAll)) ?? [];
+    const outcomes = await calls.submit('', queries, readAll);
     const [first] = outcomes;
     return first?.ok === false && first.error.code === 'TOO_LARGE' ? await read(queries) : outcomes;
   };
@@ -213,9 +215,9 @@ function sharedStatePuts({
   peers,
   placement,
 }: OwnerAdapterOptions): (draft: Draft) => Promise<Version> {
-  const calls = new SharedCalls<Draft, Version>((draft) =>
-    Math.max(draftBytes(draft) / LIMITS.batchBytesTarget, 1 / LIMITS.rangesMax),
-  );
+  const calls = new SharedCalls<Draft, Version>({
+    loadOf: (draft) => Math.max(draftBytes(draft) / LIMITS.batchBytesTarget, 1 / LIMITS.rangesMax),
+  });
   const putAll = async (drafts: readonly Draft[], order: 'causal' | 'real-time'): Promise<Version[]> => {
     const groups = decodePacked(encodeDrafts([{ partition: BALLOTS_PARTITION, drafts, floor: 0 }]));
     const { firstCounter, origin } = written(
@@ -229,7 +231,7 @@ function sharedStatePuts({
     const isState = draft.value.length > 0;
     const order =
       isState && placement.replicaSet(BALLOTS_PARTITION).includes(peers.self) ? 'causal' : 'real-time';
-    return (await calls.submit(order, draft, (drafts) => putAll(drafts, order))) as Version;
+    return await calls.submit(order, draft, (drafts) => putAll(drafts, order));
   };
 }
 

@@ -8,7 +8,7 @@ import { IDEMPOTENCY_PARTITION as partition } from '@mendlog/core/extensions';
 import { LOCAL_CALLER } from '../../protocol/request-caller.js';
 import type { GroupWriter } from '../../quorum/group-writer.js';
 import type { RegisterStore } from '../../quorum/key-register.js';
-import { RequestCoalescer } from '../../quorum/request-coalescer.js';
+import { coalescingRequests } from '../../quorum/request-coalescer.js';
 import type { Uses } from '../../replica/extension-host.js';
 
 interface RegisterStoreParts extends Uses<'runtime' | 'records' | 'coordinator' | 'survey'> {
@@ -25,12 +25,12 @@ export function registerStore({
   survey,
 }: RegisterStoreParts): RegisterStore {
   const batched = <Result>(read: (keys: string[]) => Promise<readonly Result[]>) => {
-    const reads = new RequestCoalescer<'QUORUM', string, Result>({
+    const submit = coalescingRequests<'QUORUM', string, Result>({
       runtime,
       bytesOf: (key) => key.length,
       execute: (_, keys) => read(keys),
     });
-    return (key: string): Promise<Result> => reads.submit(TARGET, key, LOCAL_CALLER);
+    return (key: string): Promise<Result> => submit(TARGET, key, LOCAL_CALLER);
   };
   const readKey = batched((keys) =>
     coordinator.readKeys(

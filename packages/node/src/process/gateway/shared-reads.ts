@@ -1,15 +1,15 @@
 /**
- * Lets a gateway's small reads of different partitions share one call to a node (quorum/shared-calls.ts). A read is
- * repeated in a call of its own if it did not fit in the shared response, or if that response is late, so that no
- * partition can make the reads of another fail.
+ * Lets a gateway's small reads of different partitions share one call to a node. A read is repeated in a call of its
+ * own if it did not fit in the shared response, or if that response is late, so that no partition can make the reads of
+ * another fail.
  */
 
 import { toMendlogError } from '@mendlog/core';
 import { requestAbandoned } from '@mendlog/core/quorum';
 import { Abandonment } from '@mendlog/transport/abandonment';
 import type { Runtime } from '@mendlog/transport/runtime';
+import { SharedCalls } from '@mendlog/transport/shared-calls';
 import { RequestCaller } from '../../protocol/request-caller.js';
-import { SharedCalls } from '../../quorum/shared-calls.js';
 
 export interface ReadCalls<Read, Result> {
   alone(read: Read, caller: RequestCaller): Promise<Result>;
@@ -27,7 +27,7 @@ export class SharedReads<Read, Result> {
   /** `loadOf` returns the share of a call's capacity that a read takes. */
   constructor(runtime: Runtime, loadOf: (read: Read) => number) {
     this.#runtime = runtime;
-    this.#calls = new SharedCalls(loadOf);
+    this.#calls = new SharedCalls<Read, Result | undefined>({ loadOf, ifMissing: () => undefined });
   }
 
   /** Performs a read, in one call with the others that have the same key. */

@@ -23,7 +23,7 @@ import type { Handlers } from '../../../protocol/handler-types.js';
 import type { RecordService, WrittenGroup } from '../../../protocol/record-service.js';
 import type { RequestCaller } from '../../../protocol/request-caller.js';
 import type { GroupWriter } from '../../../quorum/group-writer.js';
-import { type CoalescingKey, RequestCoalescer } from '../../../quorum/request-coalescer.js';
+import { type CoalescingKey, coalescingRequests } from '../../../quorum/request-coalescer.js';
 import { type RecordJson, recordJson, valueBytes } from './message.js';
 import type { AtomicWriteJson, records } from './procedures.js';
 import { tailEvents } from './tail-events.js';
@@ -36,7 +36,7 @@ export function recordHandlers(
   service: RecordService,
   writer: GroupWriter,
 ): Handlers<typeof records> {
-  const writes = new RequestCoalescer<WriteLevel, Draft, Written>({
+  const submitWrite = coalescingRequests<WriteLevel, Draft, Written>({
     runtime,
     // Only appends are retried, so they do not share a group with puts and deletes.
     async execute({ partition, level }: CoalescingKey<WriteLevel>, drafts: Draft[], caller) {
@@ -60,7 +60,7 @@ export function recordHandlers(
     bytesOf: draftBytes,
   });
   const write = ({ partitionId, consistency }: WriteInput, draft: Draft, caller: RequestCaller) =>
-    writes.submit({ partition: partitionId, level: consistency }, draft, caller);
+    submitWrite({ partition: partitionId, level: consistency }, draft, caller);
 
   const appendOnce = (input: WriteInput, values: Uint8Array[], caller: RequestCaller) => {
     const { partitionId: partition, idempotencyKey: key, consistency } = input;
@@ -72,7 +72,7 @@ export function recordHandlers(
   const writeIf = async (input: WriteInput, one: AtomicWriteJson, caller: RequestCaller) =>
     writtenJson(input.partitionId, await writeAll(input, [atomicWriteOf(one)], caller), 0);
 
-  const gets = new RequestCoalescer({
+  const submitGet = coalescingRequests({
     runtime,
     async execute({ partition, level }: CoalescingKey<Level>, keys: RecordKey[], caller) {
       const requests = keys.map((key) => ({ partition, key }));
@@ -84,7 +84,7 @@ export function recordHandlers(
     bytesOf: (key) => key.length,
   });
 
-  const reads = new RequestCoalescer({
+  const submitRead = coalescingRequests({
     runtime,
     execute: ({ partition, level }: CoalescingKey<Level>, ids: RecordId[], caller) =>
       service.read(partition, ids, level, caller),
@@ -140,7 +140,7 @@ export function recordHandlers(
     head: async ({ partitionId }, caller) => ({ partitionId, head: await service.head(partitionId, caller) }),
 
     async get({ partitionId, key, consistency }, caller) {
-      const outcome = await gets.submit({ partition: partitionId, level: consistency }, putKey(key), caller);
+      const outcome = await submitGet({ partition: partitionId, level: consistency }, putKey(key), caller);
       if (!outcome.ok) throw MendlogError.fromShape(outcome.error);
       const record = outcome.frame && recordJson(outcome.frame);
       if (record === undefined || record.deleted === true)
@@ -156,7 +156,7 @@ export function recordHandlers(
     async read(input, caller) {
       const { partitionId, consistency } = input;
       const of = { partition: partitionId, level: consistency };
-      const { frames, repaired } = await reads.submit(of, parseRecordId(input.id), caller);
+      const { frames, repaired } = await submitRead(of, parseRecordId(input.id), caller);
       return { partitionId, ...theOnly(frames.map(recordJson), input), repaired };
     },
 

@@ -5,15 +5,17 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { bytesCodec, type Client } from '@mendlog/client';
 import { createClientWithRetries } from '@mendlog/client/internal';
-import { toMendlogError } from '@mendlog/core';
-import { type AppendBudget, decideRetry, FIRST_SEND } from '@mendlog/core/quorum';
+import { type RetryPolicy, sendWithRetries } from '@mendlog/core/quorum';
 
 const OUTSTANDING_MAX = 256;
 /**
- * The retry budget of a line. Each call of `append()` uses a new idempotency key, so a line is appended again only if
+ * How a line is retried. Each call of `append()` uses a new idempotency key, so a line is appended again only if
  * it is certain that nothing was written.
  */
-const BUDGET: AppendBudget = { sendsMax: 5, attemptsMax: 1, waitsOut: ({ retryable }) => retryable };
+const RETRIES: RetryPolicy = {
+  budgetAfter: () => ({ sendsMax: 5, attemptsMax: 1, waitsOut: ({ retryable }) => retryable }),
+  pause: (failures) => delay(100 * failures),
+};
 
 /**
  * Creates a client that retries long enough to resolve writes with an unknown outcome even on a slow machine, so that
@@ -106,23 +108,11 @@ export class WriteTracker {
   }
 
   async #append(partition: string, line: Uint8Array): Promise<void> {
-    for (let send = FIRST_SEND; ; ) {
-      try {
-        const { version } = await this.#client.partition(partition, { codec: bytesCodec }).append(line);
-        let lines = this.#acknowledged.get(partition);
-        if (lines === undefined) {
-          lines = new Map();
-          this.#acknowledged.set(partition, lines);
-        }
-        lines.set(version, line);
-        this.#acknowledgedCount++;
-        return;
-      } catch (thrown) {
-        const { action, next } = decideRetry(toMendlogError(thrown), send, BUDGET);
-        if (action !== 'retry') throw thrown;
-        await delay(100 * send.sends);
-        send = next;
-      }
-    }
+    const { version } = await sendWithRetries(RETRIES, () =>
+      this.#client.partition(partition, { codec: bytesCodec }).append(line),
+    );
+    const lines = this.#acknowledged.get(partition) ?? new Map<string, Uint8Array>();
+    this.#acknowledged.set(partition, lines.set(version, line));
+    this.#acknowledgedCount++;
   }
 }

@@ -11,10 +11,10 @@ import {
   toMendlogError,
 } from '@mendlog/core';
 import type { AtomicDrafts } from '@mendlog/core/extensions';
-import { decideRetry, FIRST_SEND, isOutcomeUnknown, requestedDelayMs } from '@mendlog/core/quorum';
+import { decideRetry, FIRST_SEND, isOutcomeUnknown, type RetryPolicy } from '@mendlog/core/quorum';
 import { mayWorkElsewhere, type NodeConnection, type NodePool } from '../connections/node-pool.js';
 import type { HeadLimits } from '../writes/head-limits.js';
-import { type AppendRetries, pauseAfter } from '../writes/resend-append.js';
+import { type AppendRetries, retryPolicyOf } from '../writes/resend-append.js';
 import type { SeenCounters } from '../writes/seen-counters.js';
 import { withRepeat } from '../writes/settled-writes.js';
 import type { WriteHow, WriteResult } from '../writes/write-run.js';
@@ -38,7 +38,7 @@ const WRITE_BYTES = 1024;
 export class ConditionalWrites {
   readonly #pool: NodePool;
   readonly #seen: SeenCounters;
-  readonly #retries: AppendRetries;
+  readonly #retries: RetryPolicy;
   readonly #limits: HeadLimits;
   readonly #calls: ConditionalCalls;
   #bytes = 0;
@@ -47,7 +47,7 @@ export class ConditionalWrites {
     this.#limits = limits;
     this.#pool = pool;
     this.#seen = seen;
-    this.#retries = retries;
+    this.#retries = retryPolicyOf(pool.runtime, retries);
     this.#calls = new ConditionalCalls(pool.runtime);
   }
 
@@ -107,15 +107,9 @@ export class ConditionalWrites {
           continue;
         }
         if (isOutcomeUnknown(error)) expiryMs = runtime.now() + timeoutMs;
-        const requestedMs = requestedDelayMs(error);
-        const budget = { waitsOut: () => requestedMs > 0, ...this.#retries.budgetAfter(error), attemptsMax };
-        const decision = decideRetry(error, send, budget);
+        const decision = decideRetry(error, send, { ...this.#retries.budgetAfter(error), attemptsMax });
         if (decision.action !== 'retry') throw decision.error;
-        await pauseAfter(runtime, {
-          backoff: this.#retries.backoff,
-          failures: send.sends,
-          requestedMs,
-        });
+        await this.#retries.pause(send.sends, error);
         send = decision.next;
       }
     }

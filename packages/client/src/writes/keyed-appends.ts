@@ -2,11 +2,11 @@
 
 import { createHash } from 'node:crypto';
 import { formatVersion, LIMITS, MendlogError, toMendlogError } from '@mendlog/core';
-import { decideRetry, FIRST_SEND, isOutcomeUnknown, requestedDelayMs } from '@mendlog/core/quorum';
+import { isOutcomeUnknown, type RetryPolicy, sendWithRetries } from '@mendlog/core/quorum';
 import { untilAborted } from '@mendlog/transport/abort-signals';
 import { atIterationEnd, type Batch, type Results, SharedCalls } from '@mendlog/transport/shared-calls';
 import { mayWorkElsewhere, type NodeConnection, type NodePool } from '../connections/node-pool.js';
-import { type AppendRetries, pauseAfter } from './resend-append.js';
+import { type AppendRetries, retryPolicyOf } from './resend-append.js';
 import type { SeenCounters } from './seen-counters.js';
 import { withRepeat } from './settled-writes.js';
 import type { WriteHow, WriteResult } from './write-run.js';
@@ -41,7 +41,7 @@ const APPEND_BYTES = 1024;
 export class KeyedAppends {
   readonly #pool: NodePool;
   readonly #seen: SeenCounters;
-  readonly #retries: AppendRetries;
+  readonly #retries: RetryPolicy;
   /** The small appends that go to the same node in one event-loop iteration share a request. */
   readonly #calls: SharedCalls<Input, Written, NodeConnection>;
   readonly #waiting: Waiting[] = [];
@@ -56,7 +56,7 @@ export class KeyedAppends {
       untilDue: atIterationEnd(pool.runtime),
     });
     this.#seen = seen;
-    this.#retries = retries;
+    this.#retries = retryPolicyOf(pool.runtime, retries);
   }
 
   async append(append: KeyedAppend): Promise<WriteResult> {
@@ -109,9 +109,12 @@ export class KeyedAppends {
   async #inSlot(append: KeyedAppend): Promise<Acknowledged> {
     const before = this.#acknowledged;
     try {
-      const result = await this.#retried(append);
+      const written = await this.#retried(append);
+      const { firstCounter: id, origin, acks, isSameBatch = false } = written;
+      this.#seen.note(append.partition, id);
       this.#acknowledged++;
-      return result;
+      const result = withRepeat({ version: formatVersion({ counter: id, origin }), id, acks }, written);
+      return { result, isSameBatch };
     } catch (thrown) {
       if (this.#acknowledged === before && !append.signal?.aborted && isOutage(toMendlogError(thrown)))
         this.#rejectWaiting(append.partition, thrown);
@@ -144,32 +147,18 @@ export class KeyedAppends {
     }
   }
 
-  async #retried(append: KeyedAppend): Promise<Acknowledged> {
+  #retried(append: KeyedAppend): Promise<Written> {
     const { partition, key, value, batchHash, level, signal } = append;
-    const pool = this.#pool;
     const input = { partition, key, values: [value], batchHash, consistency: level };
     const sendTo = (connection: NodeConnection) =>
       this.#isBatched(append)
         ? this.#calls.submit(connection, input, sendBatch)
         : connection.call.batches.appendOnce.mutate(input, { signal });
-    for (let send = FIRST_SEND; ; ) {
-      signal?.throwIfAborted();
-      try {
-        const written = await pool.request(partition, sendTo, mayWorkElsewhere);
-        const { firstCounter: id, origin, acks, isSameBatch = false } = written;
-        this.#seen.note(partition, id);
-        const result = withRepeat({ version: formatVersion({ counter: id, origin }), id, acks }, written);
-        return { result, isSameBatch };
-      } catch (thrown) {
-        const error = toMendlogError(thrown);
-        const requestedMs = requestedDelayMs(error);
-        const budget = { waitsOut: () => requestedMs > 0, ...this.#retries.budgetAfter(error) };
-        const decision = decideRetry(error, send, budget);
-        if (decision.action !== 'retry') throw decision.error;
-        await pauseAfter(pool.runtime, { backoff: this.#retries.backoff, failures: send.sends, requestedMs });
-        send = decision.next;
-      }
-    }
+    return sendWithRetries(
+      this.#retries,
+      () => this.#pool.request(partition, sendTo, mayWorkElsewhere),
+      signal,
+    );
   }
 }
 

@@ -9,9 +9,8 @@ import {
   frameKeyAt,
   type MendlogError,
   type RetryBudget,
-  toMendlogError,
 } from '@mendlog/core';
-import { type AppendBudget, decideRetry, FIRST_SEND, requestedDelayMs } from '@mendlog/core/quorum';
+import { type AppendBudget, type RetryPolicy, requestedDelayMs, sendWithRetries } from '@mendlog/core/quorum';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { PendingWrites } from './pending-writes.js';
 import { RetryWindow } from './retry-window.js';
@@ -43,6 +42,15 @@ export async function pauseAfter(
 ): Promise<void> {
   const ms = Math.max(backoffMs(backoff, failures, runtime.random()), requestedMs * (1 + runtime.random()));
   await new Promise<void>((resolve) => runtime.setTimeout(resolve, ms));
+}
+
+/** The policy for writes that are retried one by one. It waits out any refusal for which the node requests a delay. */
+export function retryPolicyOf(runtime: Runtime, retries: AppendRetries): RetryPolicy {
+  return {
+    budgetAfter: (error) => ({ waitsOut: () => requestedDelayMs(error) > 0, ...retries.budgetAfter(error) }),
+    pause: (failures, error) =>
+      pauseAfter(runtime, { backoff: retries.backoff, failures, requestedMs: requestedDelayMs(error) }),
+  };
 }
 
 /**
@@ -97,30 +105,28 @@ async function retryAppend(
   const key = frameKeyAt(frame, 0);
   const id = frame.subarray(key.from, key.to);
   const value = frame.subarray(key.to);
-  // This loop handles the outcomes of further attempts.
+  // The loop below handles the outcomes of further attempts.
   const how = { ...first.how, retrier: undefined };
   const waitsOut = (refusal: MendlogError) =>
     (refusal.code === 'OVERLOADED' || refusal.code === 'RATE_LIMITED') &&
     requestedDelayMs(refusal) > 0 &&
     budget.spend();
-  let { error } = first;
-  for (let send = FIRST_SEND; ; ) {
-    const isExpired = how.signal?.aborted === true;
-    const decision = decideRetry(error, send, { waitsOut, isExpired, ...retries.budgetAfter(error) });
-    if (decision.action !== 'retry') throw decision.error;
-    const requestedMs = requestedDelayMs(error);
-    await pause({ backoff: retries.backoff, failures: send.sends, requestedMs });
-    send = decision.next;
-    const { attempt } = send;
+  const policy: RetryPolicy = {
+    budgetAfter: (error) => ({
+      waitsOut,
+      isExpired: how.signal?.aborted === true,
+      ...retries.budgetAfter(error),
+    }),
+    pause: (failures, error) =>
+      pause({ backoff: retries.backoff, failures, requestedMs: requestedDelayMs(error) }),
+  };
+  const result = await sendWithRetries(policy, ({ sends, attempt }) => {
+    // The first send has already failed.
+    if (sends === 1) throw first.error;
     const draft = draftOf({ value, append: { id, attempt } });
-    try {
-      const result = await (attempt === 0
-        ? batcher.write(partition, draft, how)
-        : window.run(frame.length, () => batcher.write(partition, draft, { ...how, isRetry: true })));
-      budget.earn();
-      return result;
-    } catch (thrown) {
-      error = toMendlogError(thrown);
-    }
-  }
+    if (attempt === 0) return batcher.write(partition, draft, how);
+    return window.run(frame.length, () => batcher.write(partition, draft, { ...how, isRetry: true }));
+  });
+  budget.earn();
+  return result;
 }

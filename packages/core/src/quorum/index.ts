@@ -44,6 +44,7 @@ export {
 export { CounterAdvanceLimit } from './writes/counter-advance-limit.js';
 export { NO_VOTE } from './writes/counter-round.js';
 export { headInRefusal } from './writes/head-limit.js';
+export { type RetryPolicy, sendWithRetries } from './writes/send-with-retries.js';
 export type { WritePorts } from './writes/write-ports.js';
 export { tooFewReplicas } from './writes/write-queue.js';
 export { WriteQuorum } from './writes/write-quorum.js';

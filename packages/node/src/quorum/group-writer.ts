@@ -17,9 +17,8 @@ import {
   LIMITS,
   MendlogError,
   newAppendDrafts,
-  toMendlogError,
 } from '@mendlog/core';
-import { type AppendBudget, decideRetry, FIRST_SEND, type WriteLevel } from '@mendlog/core/quorum';
+import { type AppendBudget, type RetryPolicy, sendWithRetries, type WriteLevel } from '@mendlog/core/quorum';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { RecordService, WrittenGroup } from '../protocol/record-service.js';
 import type { RequestCaller } from '../protocol/request-caller.js';
@@ -41,11 +40,11 @@ export interface GroupOptions {
 
 export const SENDS_MAX = 8;
 /** No attempt starts later than this after the first. Common senders give up after 10 s. */
-export const RETRY_WINDOW_MS = 6000;
+const RETRY_WINDOW_MS = 6000;
 /** Batches of more records than this count as large, and only a few per partition are in flight at once. */
 const SMALL_BATCH_RECORDS = 256;
 const BATCH_WAIT_MS_MAX = 10_000;
-export const PAUSE: Backoff = { firstMs: 50, maxMs: 1000 };
+const PAUSE: Backoff = { firstMs: 50, maxMs: 1000 };
 /** The error codes after which nothing was stored, and a retry goes to another coordinator. */
 const TRANSIENT: readonly ErrorCode[] = ['UNREACHABLE', 'CLOSED'];
 
@@ -129,30 +128,19 @@ export class GroupWriter {
       waitsOut: (refusal) => isTransient(refusal, options),
       maySkipLookup: true,
     };
-    return await sendWithRetries(runtime, { budget, caller: options.caller }, (attempt) =>
+    return await sendWithRetries(retriesFor(runtime, options.caller, budget), ({ attempt }) =>
       this.write(draftsOfAttempt(first, attempt), options),
     );
   }
 }
 
-/** Sends a write until it succeeds, the retry rule gives up, or the retry window ends. */
-export async function sendWithRetries(
-  runtime: Runtime,
-  { budget, caller }: { readonly budget: AppendBudget; readonly caller: RequestCaller },
-  write: (attempt: number) => Promise<WrittenGroup>,
-): Promise<WrittenGroup> {
+/** Retries within the budget, until the caller cancels or the retry window, which starts now, ends. */
+export function retriesFor(runtime: Runtime, caller: RequestCaller, budget: AppendBudget): RetryPolicy {
   const endMs = runtime.now() + RETRY_WINDOW_MS;
-  for (let send = FIRST_SEND; ; ) {
-    try {
-      return await write(send.attempt);
-    } catch (thrown) {
-      const isExpired = runtime.now() >= endMs || caller.isCancelled;
-      const { action, error, next } = decideRetry(toMendlogError(thrown), send, { ...budget, isExpired });
-      if (action !== 'retry') throw error;
-      await runtime.pause(backoffMs(PAUSE, send.sends, runtime.random()));
-      send = next;
-    }
-  }
+  return {
+    budgetAfter: () => ({ ...budget, isExpired: runtime.now() >= endMs || caller.isCancelled }),
+    pause: (failures) => runtime.pause(backoffMs(PAUSE, failures, runtime.random())),
+  };
 }
 
 /** Whether a refused write is worth retrying, because the cause is likely to pass within moments. */

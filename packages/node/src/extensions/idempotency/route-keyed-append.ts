@@ -1,11 +1,11 @@
 /** Sends an append with an idempotency key to its partition's coordinator, where calls with one key queue up. */
 
-import { backoffMs, isDraining, type MendlogError, toMendlogError } from '@mendlog/core';
-import { decideRetry, FIRST_SEND } from '@mendlog/core/quorum';
+import { isDraining, type MendlogError } from '@mendlog/core';
+import { sendWithRetries } from '@mendlog/core/quorum';
 import { coordinatorOf } from '../../peers/choose-coordinator.js';
 import type { KeyedAppend, KeyedResult } from '../../protocol/record-service.js';
 import { forwardedFor, type RequestCaller } from '../../protocol/request-caller.js';
-import { isTransient, PAUSE, RETRY_WINDOW_MS, SENDS_MAX } from '../../quorum/group-writer.js';
+import { isTransient, retriesFor, SENDS_MAX } from '../../quorum/group-writer.js';
 import { missesLiveReplicas } from '../../quorum/reroute.js';
 import type { Uses } from '../../replica/extension-host.js';
 import type { KeyedAppends } from './keyed-appends.js';
@@ -24,26 +24,12 @@ export async function routeKeyedAppend(
 ): Promise<KeyedResult> {
   const { runtime, peers } = routes;
   peers.view.expectMember();
-  const endMs = runtime.now() + RETRY_WINDOW_MS;
   const waitsOut = (refusal: MendlogError): boolean =>
     missesLiveReplicas(refusal, peers) ||
     refusal.code === 'READ_TIMEOUT' ||
     isTransient(refusal, { waitsForCapacity: true });
-  for (let send = FIRST_SEND; ; ) {
-    try {
-      return await sendOnce(routes, append, caller);
-    } catch (thrown) {
-      const isExpired = runtime.now() >= endMs || caller.isCancelled;
-      const decision = decideRetry(toMendlogError(thrown), send, {
-        sendsMax: SENDS_MAX,
-        waitsOut,
-        isExpired,
-      });
-      if (decision.action !== 'retry') throw decision.error;
-      await runtime.pause(backoffMs(PAUSE, send.sends, runtime.random()));
-      send = decision.next;
-    }
-  }
+  const retries = retriesFor(runtime, caller, { sendsMax: SENDS_MAX, waitsOut });
+  return await sendWithRetries(retries, () => sendOnce(routes, append, caller));
 }
 
 async function sendOnce(

@@ -10,11 +10,11 @@ import {
   newAppendDraft,
 } from '@mendlog/core';
 import { type AtomicWrite, atomicDrafts } from '@mendlog/core/extensions';
-import type { AppendBudget, WriteLevel } from '@mendlog/core/quorum';
+import { type AppendBudget, sendWithRetries, type WriteLevel } from '@mendlog/core/quorum';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { RecordService, WrittenGroup } from '../../../protocol/record-service.js';
 import type { RequestCaller } from '../../../protocol/request-caller.js';
-import { isTransient, SENDS_MAX, sendWithRetries } from '../../../quorum/group-writer.js';
+import { isTransient, retriesFor, SENDS_MAX } from '../../../quorum/group-writer.js';
 import type { Preconditions } from '../condition-headers.js';
 
 export interface WriteInput {
@@ -66,7 +66,7 @@ export function writeAllOver(runtime: Runtime, service: Pick<RecordService, 'wri
       attemptsMax: areAppends || idempotencyKey !== undefined ? SENDS_MAX : 1,
       waitsOut: (refusal) => isTransient(refusal, {}),
     };
-    return await sendWithRetries(runtime, { budget, caller }, (attempt) =>
+    return await sendWithRetries(retriesFor(runtime, caller, budget), ({ attempt }) =>
       send(areAppends ? draftsOfAttempt(drafts, attempt) : drafts),
     );
   };

@@ -9,6 +9,7 @@ export { BoundedQueue, type QueueBounds, tooMany } from './common/bounded-queue.
 export { BufferViews } from './common/buffer-views.js';
 export { chunksOf, groupBy, groupValues } from './common/collections.js';
 export { compressionOf } from './common/compressed-file.js';
+export { cursorPages } from './common/cursor-pages.js';
 export { forEachConcurrently } from './common/for-each-concurrently.js';
 export { isForeignFile } from './common/foreign-files.js';
 export { LIMITS } from './common/limits.js';

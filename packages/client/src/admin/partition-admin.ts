@@ -3,7 +3,7 @@
  * never retried: after a lost connection the outcome is unknown, and the caller decides what to do.
  */
 
-import { isDraining, MendlogError, unlessUnreachable } from '@mendlog/core';
+import { cursorPages, isDraining, MendlogError, unlessUnreachable } from '@mendlog/core';
 import { mergePartitions } from '@mendlog/core/cluster';
 import type { Partitions } from '@mendlog/node';
 import { untilAborted } from '@mendlog/transport/abort-signals';
@@ -71,12 +71,11 @@ export class PartitionAdmin {
         'BAD_REQUEST',
         `prefix is ${String(prefix)}: expected the beginning of a partition name, without *`,
       );
-    let cursor = cursorBefore(prefix);
-    do {
-      const page = await untilAborted(signal, () => this.#page(cursor));
-      yield* page.partitions.filter(({ partitionId }) => partitionId.startsWith(prefix)).map(named);
-      cursor = page.next;
-    } while (cursor !== undefined && cursor.slice(0, prefix.length) <= prefix);
+    const pageAt = (cursor: string | undefined) => untilAborted(signal, () => this.#page(cursor));
+    for await (const { partitions, next } of cursorPages(pageAt, cursorBefore(prefix))) {
+      yield* partitions.filter(({ partitionId }) => partitionId.startsWith(prefix)).map(named);
+      if (next !== undefined && next.slice(0, prefix.length) > prefix) return;
+    }
   }
 
   #request(

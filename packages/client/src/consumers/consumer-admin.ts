@@ -1,6 +1,6 @@
 /** Lists, resets, restricts and removes consumers. */
 
-import { isDraining, type MendlogError } from '@mendlog/core';
+import { cursorPages, isDraining, type MendlogError } from '@mendlog/core';
 import { CONSUMERS_PARTITION } from '@mendlog/core/extensions';
 import type { ConsumerState } from '@mendlog/node';
 import { untilAborted } from '@mendlog/transport/abort-signals';
@@ -41,19 +41,17 @@ export class ConsumerAdmin {
     signal,
   }: { readonly partition?: string | undefined } & ChangeOptions = {}): Promise<Consumer[]> {
     const all: Consumer[] = [];
-    let cursor: string | undefined;
-    do {
+    const pages = cursorPages((cursor) => {
       const input = { partitionId: partition, cursor, limit: 1000 };
-      const page = await untilAborted(signal, () =>
+      return untilAborted(signal, () =>
         this.#pool.read(
           CONSUMERS_PARTITION,
           ({ call }) => call.consumers.list.query(input, { signal }),
           signal,
         ),
       );
-      all.push(...page.consumers.map(consumerOf));
-      cursor = page.next;
-    } while (cursor !== undefined);
+    });
+    for await (const { consumers } of pages) all.push(...consumers.map(consumerOf));
     return all;
   }
 

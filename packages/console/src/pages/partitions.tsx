@@ -1,4 +1,5 @@
 /** The Partitions page: a searchable, sortable list. */
+import { cursorPages } from '@mendlog/core';
 import { useEffect, useState } from 'preact/hooks';
 import { api, type Responses } from '../api.ts';
 import { type Failure, failureOf } from '../failure.ts';
@@ -25,14 +26,13 @@ function usePartitions(epoch: number): {
     let isOver = false;
     const fetchAll = async () => {
       const partitions: Totals[] = [];
-      let cursor: string | undefined;
-      do {
-        const page = await api().partitions.list.query({ limit: PAGE, cursor });
+      for await (const page of cursorPages((cursor) =>
+        api().partitions.list.query({ limit: PAGE, cursor }),
+      )) {
         partitions.push(...page.partitions);
-        cursor = page.next;
         if (isOver) return;
-        setState({ partitions: [...partitions], isComplete: cursor === undefined });
-      } while (cursor !== undefined);
+        setState({ partitions: [...partitions], isComplete: page.next === undefined });
+      }
     };
     fetchAll().catch((thrown: unknown) => {
       if (!isOver) setState((before) => ({ ...before, failure: failureOf(thrown) }));
@@ -58,12 +58,8 @@ function useColumns<Row extends { partitionId: string }>(fetchPage: FetchPage<Ro
   useEffect(() => {
     const fetchAll = async () => {
       const all = new Map<string, Row>();
-      let cursor: string | undefined;
-      do {
-        const page = await fetchPage({ limit: PAGE, cursor });
+      for await (const page of cursorPages((cursor) => fetchPage({ limit: PAGE, cursor })))
         for (const row of page.partitions) all.set(row.partitionId, row);
-        cursor = page.next;
-      } while (cursor !== undefined);
       return all;
     };
     if (isAllowed) fetchAll().then(setRows, () => setRows(undefined));

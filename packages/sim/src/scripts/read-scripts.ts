@@ -1,5 +1,5 @@
 /** Scripts of gets and listings whose replicas disagree. */
-import { decodeFrame, type KeyScanPage } from '@mendlog/core';
+import { cursorPages, decodeFrame, type KeyScanPage } from '@mendlog/core';
 import { putAt, startUnhealed, writeOnlyOnA } from './replica-steps.js';
 import {
   NO_HEALING,
@@ -72,11 +72,9 @@ export const READ_SCRIPTS: Scripts = {
 
 async function keysListedBy(s: ScriptedCluster, id: string): Promise<string> {
   const keys: string[] = [];
-  let after: string | undefined;
-  do {
-    const page = await s.node(id).service.entries(PARTITION, { prefix: '', after, limit: 100 }, 'QUORUM');
-    keys.push(...page.frames.map((frame) => decodeFrame(frame).key ?? ''));
-    after = page.next;
-  } while (after !== undefined);
+  const pages = cursorPages((after) =>
+    s.node(id).service.entries(PARTITION, { prefix: '', after, limit: 100 }, 'QUORUM'),
+  );
+  for await (const { frames } of pages) keys.push(...frames.map((frame) => decodeFrame(frame).key ?? ''));
   return keys.join();
 }

@@ -7,6 +7,7 @@
  * That could split the atomic writes of a serial partition. So there, the reader catches up with the log instead.
  */
 import {
+  cursorPages,
   decodeItems,
   encodeItems,
   formatVersion,
@@ -221,18 +222,16 @@ export class PartitionSource {
   /** Pages of the live keys' frames, without the lost ones that `pages` has met. */
   async *keys({ prefix = '', since }: KeyFilter = {}): AsyncGenerator<Uint8Array[], void, undefined> {
     const lost = this.#lostKeys.sort(Buffer.compare);
-    let after: string | undefined;
-    do {
+    const pages = cursorPages((after) => {
       const start = Buffer.from(after ?? prefix);
       const except = lost
         .filter((key) => key.compare(start) > 0)
         .slice(0, LIMITS.rangesMax)
         .map(String);
       const range = { prefix, after, limit: LIMITS.rangesMax, since, except };
-      const page = await this.#read((call, input) => call.batches.entries.query({ ...input, range }));
-      yield decodeItems(page.packed);
-      after = page.next;
-    } while (after !== undefined);
+      return this.#read((call, input) => call.batches.entries.query({ ...input, range }));
+    });
+    for await (const { packed } of pages) yield decodeItems(packed);
   }
 
   #read<Result>(

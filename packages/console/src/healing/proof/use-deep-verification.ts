@@ -2,6 +2,7 @@
  * Runs a deep verification, which checks the stored bytes on every replica. The nodes read only while they are asked to
  * continue, so leaving the page stops it.
  */
+import { cursorPages } from '@mendlog/core';
 import { useEffect, useState } from 'preact/hooks';
 import { api } from '../../api.ts';
 import { type Failure, failureOf } from '../../failure.ts';
@@ -22,14 +23,12 @@ export function useDeepVerification(finished: (result: Verification) => void) {
     // A response may arrive between a click on Cancel and the cleanup below.
     const update = (next: DeepState) => setState((last) => (last.isRunning ? next : last));
     const run = async () => {
-      let cursor: string | undefined;
-      do {
-        const result = await api().proof.verify.query({ deep: true, waitMs: 0, cursor });
+      const results = cursorPages((cursor) => api().proof.verify.query({ deep: true, waitMs: 0, cursor }));
+      for await (const result of results) {
         if (isOver) return;
-        cursor = result.next;
-        update({ isRunning: cursor !== undefined, progress: result.deep });
-        if (cursor === undefined) finished(result);
-      } while (cursor !== undefined);
+        update({ isRunning: result.next !== undefined, progress: result.deep });
+        if (result.next === undefined) finished(result);
+      }
     };
     run().catch((thrown: unknown) => {
       if (!isOver) update({ isRunning: false, failure: failureOf(thrown) });

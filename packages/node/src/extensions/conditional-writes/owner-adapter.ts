@@ -4,6 +4,7 @@
  */
 import {
   allRows,
+  cursorPages,
   type Draft,
   decodePacked,
   draftBytes,
@@ -69,8 +70,8 @@ export function ownerPorts(options: OwnerAdapterOptions): OwnerPorts {
   const outlines = async (partition: string) => [
     ...(await survey.outlines({ partition, ...LAST_ROW }, 'QUORUM', LOCAL_CALLER)).values(),
   ];
-  const statesOf = (prefix: string, after: string | undefined, limit: number) =>
-    records.entries(BALLOTS_PARTITION, { prefix, after, limit }, 'QUORUM');
+  const statePages = (prefix: string, limit: number, start?: string) =>
+    cursorPages((after) => records.entries(BALLOTS_PARTITION, { prefix, after, limit }, 'QUORUM'), start);
 
   return {
     runtime,
@@ -85,34 +86,26 @@ export function ownerPorts(options: OwnerAdapterOptions): OwnerPorts {
         throw errorOf(outcome);
       },
       async first(prefix) {
-        for (let after: string | undefined; ; ) {
-          const { frames, next } = await statesOf(prefix, after, 1);
-          if (frames.length > 0 || next === undefined) return frames[0];
-          after = next;
-        }
+        for await (const { frames } of statePages(prefix, 1)) if (frames.length > 0) return frames[0];
+        return undefined;
       },
     },
 
     async deleteStatesAfter(partition, key) {
-      for (let after: string | undefined = key; after !== undefined; ) {
-        const { frames, next } = await statesOf(`${partition}/`, after, CLEAN_UP_KEYS);
+      for await (const { frames } of statePages(`${partition}/`, CLEAN_UP_KEYS, key)) {
         const keys = frames.map((frame) => readFrame(frame).key ?? '');
         await Promise.all(
           keys.map((one) => putState(draftOf({ key: one, tombstone: true, value: NO_VALUE }))),
         );
-        after = next;
       }
     },
 
     async *registersWithRecords() {
-      let after: string | undefined;
-      do {
-        const { frames, next } = await statesOf('', after, LIMITS.rangesMax);
+      for await (const { frames } of statePages('', LIMITS.rangesMax)) {
         const states = frames.map(readFrame).filter(({ key }) => key?.includes('/'));
         const filled = states.filter(({ value }) => decodeBatchState(value).runs.length > 0);
         yield [...new Set(filled.map(({ key = '' }) => key.slice(0, key.indexOf('/'))))];
-        after = next;
-      } while (after !== undefined);
+      }
     },
 
     majorityOf: (partition) => majorityOf(placement.replicaSet(partition)),

@@ -10,6 +10,7 @@
  */
 
 import {
+  cursorPages,
   encodeDraft,
   formatVersion,
   frameIsTombstone,
@@ -111,12 +112,11 @@ export class ConsumerStore {
     start?: string,
   ): Promise<string[]> {
     const ids: string[] = [];
-    let after: string | undefined;
-    do {
-      const page = await this.ids({ prefix, after, limit: LIMITS.rangesMax }, caller, start);
+    const pages = cursorPages((after) => this.ids({ prefix, after, limit: LIMITS.rangesMax }, caller, start));
+    for await (const page of pages) {
       ids.push(...page.ids);
-      after = page.next;
-    } while (after !== undefined && ids.length < limit);
+      if (ids.length >= limit) break;
+    }
     return ids;
   }
 
@@ -160,15 +160,8 @@ export class ConsumerStore {
   }
 
   /** The IDs of all consumers, in order. Rejects like a range read. */
-  async allIds(caller?: RequestCaller): Promise<string[]> {
-    const ids: string[] = [];
-    let after: string | undefined;
-    do {
-      const page = await this.ids({ prefix: '', after, limit: LIMITS.rangesMax }, caller);
-      ids.push(...page.ids);
-      after = page.next;
-    } while (after !== undefined);
-    return ids;
+  allIds(caller?: RequestCaller): Promise<string[]> {
+    return this.firstIds({ prefix: '', limit: Number.POSITIVE_INFINITY }, caller);
   }
 
   /** Stores a consumer's starting point (kind `consumer`) or its progress. Rejects like a put. */

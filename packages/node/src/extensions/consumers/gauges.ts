@@ -1,5 +1,6 @@
 /** Gauges of the consumers. Only the node that coordinates them exports these, so each consumer has one series. */
 
+import { cursorPages } from '@mendlog/core';
 import { CONSUMERS_PARTITION } from '@mendlog/core/extensions';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { ExtensionGauge } from '../../api/metrics/state-gauges.js';
@@ -59,11 +60,11 @@ async function coordinatedConsumers(sources: GaugeSources): Promise<ConsumerStat
   const coordinator = coordinatorAmong(peers, placement.replicaSet(CONSUMERS_PARTITION));
   if (coordinator !== peers.self || store.head(CONSUMERS_PARTITION) === 0) return all;
   const caller = new RequestCaller(undefined, runtime.now() + SCRAPE_MS_MAX, { clock: runtime });
-  let after: string | undefined;
-  do {
-    const page = await registry.list({ prefix: '', after, limit: 1000 }, caller).catch(() => undefined);
-    all.push(...(page?.consumers ?? []));
-    after = page?.next;
-  } while (after !== undefined);
+  const pages = cursorPages((after) =>
+    registry
+      .list({ prefix: '', after, limit: 1000 }, caller)
+      .catch(() => ({ consumers: [], next: undefined })),
+  );
+  for await (const { consumers } of pages) all.push(...consumers);
   return all;
 }

@@ -3,7 +3,7 @@
  * operations of the same kind are batched into shared requests.
  */
 
-import { draftOf, MendlogError, putKey } from '@mendlog/core';
+import { cursorPages, draftOf, MendlogError, putKey } from '@mendlog/core';
 import { IDEMPOTENCY_PARTITION as partition } from '@mendlog/core/extensions';
 import { LOCAL_CALLER } from '../../protocol/request-caller.js';
 import type { GroupWriter } from '../../quorum/group-writer.js';
@@ -55,11 +55,9 @@ export function registerStore({
 
     async first(prefix) {
       if (!(await mayHavePrefix(prefix))) return undefined;
-      for (let after: string | undefined; ; ) {
-        const { frames, next } = await records.entries(partition, { prefix, after, limit: 1 }, 'QUORUM');
-        if (frames.length > 0 || next === undefined) return frames[0];
-        after = next;
-      }
+      const pages = cursorPages((after) => records.entries(partition, { prefix, after, limit: 1 }, 'QUORUM'));
+      for await (const { frames } of pages) if (frames.length > 0) return frames[0];
+      return undefined;
     },
   };
 }

@@ -1,5 +1,6 @@
 /** Asks all nodes for the sizes of their partitions. A node that does not respond counts as holding nothing. */
 
+import { cursorPages } from '@mendlog/core';
 import { reachedBy, type Slice, type SlicedPartition } from '@mendlog/core/extensions';
 import { majorityOf } from '@mendlog/core/quorum';
 import type { Uses } from '../../replica/extension-host.js';
@@ -71,16 +72,12 @@ export class UsageSurvey {
   async all({ patterns, checkpoints }: Pick<SizesRequest, 'patterns' | 'checkpoints'>): Promise<Sizes> {
     const partitions: PartitionSize[] = [];
     const unreachable = new Set<string>();
-    for (let after: string | undefined = ''; after !== undefined; ) {
-      const page = await this.page({
-        patterns,
-        after,
-        limit: SIZES_PAGE_MAX,
-        checkpoints: checkpoints && after === '',
-      });
+    const pages = cursorPages((after = '') =>
+      this.page({ patterns, after, limit: SIZES_PAGE_MAX, checkpoints: checkpoints && after === '' }),
+    );
+    for await (const page of pages) {
       partitions.push(...page.partitions);
       for (const nodeId of page.unreachable) unreachable.add(nodeId);
-      after = page.next;
     }
     return { partitions, unreachable: [...unreachable] };
   }

@@ -273,7 +273,7 @@ export class BrowserPartition {
     }
   }
 
-  /** Returns the fields for the condition of a put or delete. A plain write has none, so older servers accept it. */
+  /** Returns the fields for the condition of a put or delete. */
   #conditionIn(call: string, options: KeyConditions): KeyConditions {
     refuseOtherOptions(this.name, call, options, ['ifAbsent', 'ifVersion']);
     if (expectedOf(this.name, options) === undefined) return {};

@@ -70,10 +70,7 @@ function withSettings(command: Command): Command {
     .option('--max-age <duration>', 'delete records older than this, such as 12h or 90d', durationMs)
     .option('--max-records <n>', 'keep at most this many records', integerFrom(0, Number.MAX_SAFE_INTEGER))
     .option('--max-bytes <bytes>', 'keep at most this much data, such as 500M or 10G', byteCount)
-    .option(
-      '--time-zone <zone>',
-      'zone of log times that state none, such as Europe/Berlin (kept if omitted)',
-    )
+    .option('--time-zone <zone>', 'zone of log times that state none, such as Europe/Berlin')
     .option('--wait-for <consumer>', 'delete only records that this consumer has handled');
   return withLogFormat(command);
 }

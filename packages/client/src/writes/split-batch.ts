@@ -1,6 +1,7 @@
 /**
  * Splits a batch into requests, so that its appends can move to another node while its puts and deletes keep waiting.
- * The requests alternate between the two kinds, and each partition's writes stay in call order.
+ * The requests alternate between the two kinds, and each partition's writes stay in call order. The puts of one key
+ * may fall into different requests, so the sender must admit each later request again (put-order.ts).
  */
 import { groupValues } from '@mendlog/core';
 import type { WriteRun } from './write-run.js';
@@ -13,8 +14,7 @@ export const REQUESTS_MAX = 8;
  * overtake its puts.
  */
 export function splitBatch(batch: WriteRun[], mayReorder: (partition: string) => boolean): WriteRun[][] {
-  const appends = new Set(batch.filter(({ isRepeatable }) => isRepeatable));
-  if (appends.size === 0 || appends.size === batch.length) return [batch];
+  if (batch.every(({ isRepeatable }) => isRepeatable === batch[0]?.isRepeatable)) return [batch];
   // Requests with an even index have the appends.
   const indexes = new Map<WriteRun, number>();
   for (const [partition, runs] of groupValues(batch, (run) => [run.partition, run])) {
@@ -22,7 +22,7 @@ export function splitBatch(batch: WriteRun[], mayReorder: (partition: string) =>
     let index = 0;
     for (const run of runs) {
       if (!keepsOrder) index = 0;
-      if (appends.has(run) !== (index % 2 === 0)) index++;
+      if (run.isRepeatable !== (index % 2 === 0)) index++;
       indexes.set(run, index);
     }
     if (index < REQUESTS_MAX) continue;

@@ -1,5 +1,3 @@
-/** A range of times. */
-
 /** An inclusive range of write times or event times, in milliseconds since the Unix epoch. */
 export interface TimeWindow {
   readonly fromMs: number;

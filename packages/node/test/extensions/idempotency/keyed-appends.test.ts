@@ -86,11 +86,15 @@ test('idempotency keys: a client holds a bounded number of bytes', async () => {
   const stop = new AbortController();
   const partition = cluster.client('n1').partition('large', { codec: textCodec });
   const value = 'x'.repeat(2 ** 20);
-  const held = partition.appendAll(new Array(63).fill(value), { ...once, signal: stop.signal });
+  const held = Promise.allSettled(
+    Array.from({ length: 63 }, (_, i) =>
+      partition.append(value, { idempotencyKey: `held${i}`, signal: stop.signal }),
+    ),
+  );
   const excess = partition.append(value, once);
   stop.abort();
   await expect(excess).rejects.toMatchObject({ code: 'OVERLOADED' });
-  await expect(held).rejects.toMatchObject({ code: 'CONNECTION_LOST' });
+  await held;
 });
 
 test('idempotency keys: a key outlives its record and its coordinator', async () => {

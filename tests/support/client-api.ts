@@ -66,7 +66,7 @@ const CASES: Record<string, (scene: Scene) => Promise<void>> = {
     expect((await all(log.entries())).map(({ key }) => key)).toEqual(['a', 'c']);
   },
 
-  async 'query search count'({ client, log }) {
+  async 'query search'({ client, log }) {
     await log.appendAll([{ msg: 'apple' }, { msg: 'pear' }]);
     expect((await client.query(log.name, 'pear')).rows).toHaveLength(1);
     expect(await all(client.search(`${log.name}*`, 'pear'))).toMatchObject([{ partition: log.name, id: 2 }]);

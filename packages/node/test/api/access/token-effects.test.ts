@@ -86,7 +86,11 @@ test.each(['', 't.'])('permissions: pages of a list reveal no hidden name (prefi
   const visible = ['b1', 'b2', 'news'];
   for (const name of [...visible, 'a-hidden', 'c-hidden', 'd-hidden', 'news-hidden', 'z-hidden'])
     await owner.partition(prefix + name).append(1, { consistency: 'ALL' });
-  const { token } = await owner.createToken('page', { prefix, read: ['b*', 'missing'], append: ['news'] });
+  const { token } = await owner.createToken('page', {
+    ...(prefix && { prefix }),
+    read: ['b*', 'missing'],
+    append: ['news'],
+  });
   const headers = { authorization: `Bearer ${token}` };
   for (const url of [cluster.urlOf('n1'), gateway.url])
     for (const limit of [1, 2, 100]) {

@@ -13,7 +13,7 @@ function nodesWith(hasLostQuorum: boolean) {
     isAlive,
     firstAlive: (ids: string[]) => ids.find(isAlive),
     connectionTo: (id: string) => ({ call: id }),
-    conditions: { coordinatorAmong: () => 'a', hasLostQuorum: () => hasLostQuorum, isBypassed: () => false },
+    fitness: { coordinatorAmong: () => 'a', hasLostQuorum: () => hasLostQuorum, isBypassed: () => false },
   };
   return new Nodes(peers as never, { replicaSet: () => ['a', 'b', 'c'] } as never);
 }

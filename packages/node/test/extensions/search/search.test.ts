@@ -1,4 +1,4 @@
-// Search and count on three real nodes and a gateway.
+// Searches on three real nodes and a gateway.
 
 import { bytesCodec, type Client, createClient } from '@mendlog/client';
 import { LIMITS } from '@mendlog/core';
@@ -73,7 +73,7 @@ test('search: all pages are in order of event time, and together read the record
 });
 
 test('search: a time range finds a backfilled record, and skips the rest', async () => {
-  await all(client.search('app', 'nothing'));
+  await all(client.search('app', 'nothing', { toTimeMs: START_MS }));
   const bytes = await bytesFiltered(async () => {
     const hits = await all(client.search('app', 'level:>=50', { toTimeMs: START_MS }));
     expect(hits).toMatchObject([

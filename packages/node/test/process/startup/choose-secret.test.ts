@@ -1,6 +1,8 @@
 // Earlier releases decoded some secret files differently. A cluster that such a release created keeps the secret in
 // that form, also on new nodes and gateways.
+
 import { join } from 'node:path';
+import { bytesCodec, createClient } from '@mendlog/client';
 import { loadKernel } from '@mendlog/merkle';
 import { createGateway, createNode } from '@mendlog/node';
 import { LmdbStore } from '@mendlog/storage';
@@ -33,7 +35,8 @@ test.each(GIVEN)(
     using folder = temporaryFolder();
     await oldFolder(folder.path, 'n1', before);
     await using node = await createNode({ id: 'n1', dataDir: folder.path, listen: '127.0.0.1:0', secret });
-    expect((await fetch(`${node.url}/api/read/orders/1`)).status).toBe(200);
+    await using client = createClient({ nodes: [node.url], secret });
+    expect(await client.partition('orders', { codec: bytesCodec }).read(1)).toMatchObject({ id: 1 });
   },
 );
 
@@ -86,7 +89,7 @@ test('secret: a new node with the right secret causes no warning about a wrong o
     );
   await probe(secret);
   await probe('another secret of a cluster\n');
-  const metrics = await (await fetch(`${node.url}/metrics`)).text();
+  const metrics = await node.service.metrics();
   // One for each interpretation of the other secret.
   expect(metrics).toMatch(/reason="wrong-secret".* 2\n/);
 });

@@ -757,6 +757,9 @@ importers:
       express:
         specifier: 5.3.0
         version: 5.3.0
+      fast-check:
+        specifier: 'catalog:'
+        version: 4.10.2
       fastify:
         specifier: 5.12.10
         version: 5.12.10

@@ -1,8 +1,18 @@
 /** A small browser client with a subset of the Node.js client's methods. Values are stored as JSON. */
-import { errorOfCall, MendlogError, RecentVersions } from '@mendlog/core';
+import {
+  checkNames,
+  errorOfCall,
+  exactJson,
+  MendlogError,
+  messageOf,
+  namesOf,
+  parseExactJson,
+  RecentVersions,
+  refuseGap,
+  refuseLoss,
+} from '@mendlog/core';
 import {
   type AtomicWrite,
-  checkSerialOptions,
   conditionsOf,
   expectedHeadOf,
   expectedOf,
@@ -11,9 +21,9 @@ import {
   type KeyConditions,
   KeyModifier,
   modifiedValue,
-  refuseIfCondition,
 } from '@mendlog/core/extensions';
 import type { AppRouter, TailEvent } from '@mendlog/node';
+import { KeyOrder } from './key-order.js';
 import { type BrowserRecord, recordOf } from './record.js';
 import { type BrowserSearch, searchOver } from './search.js';
 import { SocketCaller } from './socket.js';
@@ -44,8 +54,17 @@ export interface WriteResult {
   readonly acks: number;
 }
 
+/** The options that every write takes. */
+export interface WriteOptions {
+  /** Gives the write up. It then rejects with the signal's reason, and may still be stored. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** The options of `partition.put()` and `delete()`. */
+export interface PutOptions extends KeyConditions, WriteOptions {}
+
 /** The options of `partition.append()`. */
-export interface AppendOptions extends HeadCondition {
+export interface AppendOptions extends HeadCondition, WriteOptions {
   /**
    * A key that makes the append safe to repeat, such as a request ID. For 24 hours by default, calls with the same key,
    * partition and token store one record and return its version.
@@ -54,7 +73,7 @@ export interface AppendOptions extends HeadCondition {
 }
 
 /** The options of `partition.writeAll()`. */
-export interface WriteAllOptions {
+export interface WriteAllOptions extends WriteOptions {
   /** A key that makes the call safe to repeat after any error. A repeat returns the first result. */
   readonly idempotencyKey?: string | undefined;
 }
@@ -78,9 +97,12 @@ export interface TailOptions {
    * too. A `Date`: those since then.
    */
   readonly from?: 'start' | 'end' | 'now' | Date | undefined;
-  /** Called when a trim or purge has removed records that the tail had not delivered. */
+  /**
+   * Called when a trim or purge has removed records that the tail had not delivered. Without this callback, the tail
+   * throws RECORDS_MISSED.
+   */
   readonly onGap?: ((gap: TailGap) => void) | undefined;
-  /** Called for each record of which no replica has an intact copy. By default, the console shows a warning. */
+  /** Like `onGap`, for each record of which no replica has an intact copy. */
   readonly onLost?: ((record: LostRecord) => void) | undefined;
   /** How long to retry without a connection before throwing. Defaults to 60,000. */
   readonly patienceMs?: number | undefined;
@@ -96,47 +118,69 @@ export type LostRecord = NonNullable<TailEvent['lost']>[number];
 type Calls = AppRouter['_def']['record']['records'];
 type Output<Name extends keyof Calls> = Calls[Name]['_def']['$types']['output'];
 
+const OPTION_NAMES = {
+  createClient: namesOf<ClientOptions>({ url: true, token: true, timeoutMs: true }),
+  append: namesOf<AppendOptions>({ ifHead: true, idempotencyKey: true, signal: true }),
+  put: namesOf<PutOptions>({ ifAbsent: true, ifVersion: true, signal: true }),
+  writeAll: namesOf<WriteAllOptions>({ idempotencyKey: true, signal: true }),
+  scan: namesOf<ScanOptions>({ from: true, to: true, limit: true, reverse: true }),
+  tail: namesOf<TailOptions>({
+    signal: true,
+    from: true,
+    onGap: true,
+    onLost: true,
+    patienceMs: true,
+    everyMs: true,
+    onBegin: true,
+  }),
+  none: new Set<string>(),
+};
 const TIMEOUT_MS = 10_000;
 const PAGE = 500;
 const EVERY_MS = 1000;
 const PATIENCE_MS = 60_000;
 const REMEMBERED_MAX = 20_000;
 
+/** What the partitions of one client share. */
+interface ClientParts {
+  readonly caller: SocketCaller;
+  readonly modifier: KeyModifier;
+  readonly order: KeyOrder;
+}
+
 /** A handle to one partition, returned by `client.partition()`. Values are stored as JSON. */
 export class BrowserPartition {
   readonly name: string;
   readonly #caller: SocketCaller;
   readonly #modifier: KeyModifier;
+  readonly #order: KeyOrder;
 
-  constructor(name: string, caller: SocketCaller, modifier = newModifier()) {
+  /** @internal */
+  constructor(name: string, { caller, modifier, order }: ClientParts) {
     this.name = name;
     this.#caller = caller;
     this.#modifier = modifier;
+    this.#order = order;
   }
 
   /** Appends a record. A false condition gives CONFLICT. */
   append(value: unknown, options: AppendOptions = {}): Promise<WriteResult> {
-    const message = textOf(value);
     return this.#named('append', () => {
-      refuseOtherOptions(this.name, 'append', options, ['ifHead', 'idempotencyKey']);
+      checkNames('append', options, OPTION_NAMES.append);
+      const { idempotencyKey, signal } = options;
       const ifHead = expectedHeadOf(this.name, options);
-      return this.#write('append', { message, idempotencyKey: options.idempotencyKey, ifHead });
+      return this.#write('append', { message: textOf(value), idempotencyKey, ifHead }, signal);
     });
   }
 
   /** Stores a value under a key, replacing the previous record. A false condition gives CONFLICT. */
-  put(key: string, value: unknown, options: KeyConditions = {}): Promise<WriteResult> {
-    const message = textOf(value);
-    return this.#named('put', () =>
-      this.#write('put', { key, message, ...this.#conditionIn('put', options) }),
-    );
+  put(key: string, value: unknown, options: PutOptions = {}): Promise<WriteResult> {
+    return this.#named('put', () => this.#writeKey('put', { key, message: textOf(value) }, options));
   }
 
   /** Deletes a key. Succeeds even if the key does not exist. A false condition gives CONFLICT. */
-  delete(key: string, options: KeyConditions = {}): Promise<WriteResult> {
-    return this.#named('delete', () =>
-      this.#write('delete', { key, ...this.#conditionIn('delete', options) }),
-    );
+  delete(key: string, options: PutOptions = {}): Promise<WriteResult> {
+    return this.#named('delete', () => this.#writeKey('delete', { key }, options));
   }
 
   /**
@@ -145,13 +189,19 @@ export class BrowserPartition {
    */
   writeAll(writes: readonly AtomicWrite<unknown>[], options: WriteAllOptions = {}): Promise<WriteResult[]> {
     return this.#named('writeAll', async () => {
-      refuseOtherOptions(this.name, 'writeAll', options, ['idempotencyKey']);
+      checkNames('writeAll', options, OPTION_NAMES.writeAll);
       expectSerialPartition(this.name, 'writeAll');
       if (!Array.isArray(writes)) throw new MendlogError('BAD_REQUEST', 'writeAll takes an array of writes');
       conditionsOf(this.name, writes);
       if (writes.length === 0) return [];
       const input = { writes: writes.map(jsonOf), idempotencyKey: options.idempotencyKey };
-      const { id, versions, acks } = await this.#call('mutation', 'writeAll', input);
+      const keys = writes.flatMap((write) =>
+        'put' in write ? write.put : 'delete' in write ? write.delete : [],
+      );
+      const { id, versions, acks } = await this.#order.run(
+        { partition: this.name, keys, records: writes.length, signal: options.signal },
+        (bounds) => this.#call('mutation', 'writeAll', { ...input, bounds }, options.signal),
+      );
       return versions.map((version, i) => ({ version, id: id + i, acks }));
     });
   }
@@ -159,7 +209,8 @@ export class BrowserPartition {
   /**
    * Replaces a key's value with the function's result, in a partition whose name ends in `@serial`. The function gets
    * undefined for an absent key. If another writer changes the key meanwhile, it is called again, up to 256 times, so it
-   * should have no side effects. It is never repeated after an unknown outcome.
+   * should have no side effects. It is never repeated after an unknown outcome. Rejects with MALFORMED if the
+   * stored value is not JSON, or has a number that would be rounded.
    */
   async modify<Result>(
     key: string,
@@ -167,12 +218,12 @@ export class BrowserPartition {
     options: Record<string, never> = {},
   ): Promise<WriteResult & { readonly value: Result }> {
     await this.#named('modify', async () => {
-      refuseOtherOptions(this.name, 'modify', options, []);
+      checkNames('modify', options, OPTION_NAMES.none);
       expectSerialPartition(this.name, 'modify');
     });
     return await this.#modifier.run(`${this.name}/${key}`, async () => {
       const record = await this.#find('get', { key, consistency: 'QUORUM' });
-      const value = modifiedValue(await change(record?.value));
+      const value = modifiedValue(await change(record && rewritable(record)));
       const condition = record === undefined ? { ifAbsent: true } : { ifVersion: record.version };
       try {
         return { ...(await this.put(key, value, condition)), value };
@@ -192,22 +243,23 @@ export class BrowserPartition {
   }
 
   /** Returns the current record for a key, or undefined if there is none. */
-  get(key: string): Promise<BrowserRecord | undefined> {
-    return this.#find('get', { key });
+  async get(key: string, options: Record<string, never> = {}): Promise<BrowserRecord | undefined> {
+    checkNames('get', options, OPTION_NAMES.none);
+    const record = await this.#find('get', { key });
+    return record && recordOf(record);
   }
 
   /** Returns the record with this version or counter, or undefined if there is none. */
-  read(id: string | number): Promise<BrowserRecord | undefined> {
-    return this.#find('read', { id: String(id) });
+  async read(id: string | number, options: Record<string, never> = {}): Promise<BrowserRecord | undefined> {
+    checkNames('read', options, OPTION_NAMES.none);
+    const record = await this.#find('read', { id: String(id) });
+    return record && recordOf(record);
   }
 
   /** Iterates over a range of records in order of version, or in reverse. */
-  async *scan({
-    from,
-    to,
-    limit = Number.POSITIVE_INFINITY,
-    reverse = false,
-  }: ScanOptions = {}): AsyncGenerator<BrowserRecord, void, undefined> {
+  async *scan(options: ScanOptions = {}): AsyncGenerator<BrowserRecord, void, undefined> {
+    checkNames('scan', options, OPTION_NAMES.scan);
+    const { from, to, limit = Number.POSITIVE_INFINITY, reverse = false } = options;
     let range = { from, to };
     for (let left = limit; left > 0; ) {
       const page = await this.#page({ ...range, reverse, limit: Math.min(left, PAGE) });
@@ -224,7 +276,9 @@ export class BrowserPartition {
    * recently yielded.
    */
   async *tail(options: TailOptions = {}): AsyncGenerator<BrowserRecord, void, undefined> {
-    const { signal, from = 'end', everyMs = EVERY_MS, patienceMs = PATIENCE_MS, onBegin, onGap } = options;
+    checkNames('tail', options, OPTION_NAMES.tail);
+    const { signal, from = 'end', everyMs = EVERY_MS, patienceMs = PATIENCE_MS } = options;
+    const { onBegin, onGap = refuseGap, onLost = refuseLoss } = options;
     const yielded = new RecentVersions(REMEMBERED_MAX);
     const isOver = () => signal?.aborted === true;
     let lastEventId: string | undefined;
@@ -240,8 +294,8 @@ export class BrowserPartition {
           const { records, gaps, lost = [] } = data as TailEvent;
           if (lastEventId === undefined) onBegin?.();
           [lastEventId, failingSinceMs] = [id, undefined];
-          for (const gap of gaps) onGap?.(gap);
-          for (const record of lost) (options.onLost ?? warnOfLoss)(record);
+          for (const gap of gaps) onGap(gap);
+          for (const record of lost) onLost(record);
           for (const record of records)
             if (record.deleted !== true && !isOver() && yielded.add(record.version)) yield recordOf(record);
         }
@@ -257,11 +311,10 @@ export class BrowserPartition {
     kind: 'query' | 'mutation',
     name: Name,
     input: object,
+    signal?: AbortSignal,
   ): Promise<Output<Name>> {
-    return (await this.#caller.call(kind, `records.${name}`, {
-      partitionId: this.name,
-      ...input,
-    })) as Output<Name>;
+    const call = { kind, path: `records.${name}`, input: { partitionId: this.name, ...input } };
+    return (await this.#caller.call(call, signal)) as Output<Name>;
   }
 
   /** Adds the names of the call and the partition to an error. */
@@ -273,22 +326,32 @@ export class BrowserPartition {
     }
   }
 
-  /** Returns the fields for the condition of a put or delete. */
-  #conditionIn(call: string, options: KeyConditions): KeyConditions {
-    refuseOtherOptions(this.name, call, options, ['ifAbsent', 'ifVersion']);
-    if (expectedOf(this.name, options) === undefined) return {};
-    return { ifAbsent: options.ifAbsent, ifVersion: options.ifVersion };
+  #writeKey(
+    name: 'put' | 'delete',
+    write: { key: string; message?: string },
+    options: PutOptions,
+  ): Promise<WriteResult> {
+    checkNames(name, options, OPTION_NAMES.put);
+    const { ifAbsent, ifVersion, signal } = options;
+    const input = expectedOf(this.name, options) === undefined ? write : { ...write, ifAbsent, ifVersion };
+    return this.#order.run({ partition: this.name, keys: [write.key], records: 1, signal }, (bounds) =>
+      this.#write(name, { ...input, bounds }, signal),
+    );
   }
 
-  async #write(name: 'append' | 'put' | 'delete', input: object): Promise<WriteResult> {
-    const { version, id, acks } = await this.#call('mutation', name, input);
+  async #write(
+    name: 'append' | 'put' | 'delete',
+    input: object,
+    signal: AbortSignal | undefined,
+  ): Promise<WriteResult> {
+    const { version, id, acks } = await this.#call('mutation', name, input, signal);
     return { version, id, acks };
   }
 
-  async #find(name: 'get' | 'read', input: object): Promise<BrowserRecord | undefined> {
+  async #find(name: 'get' | 'read', input: object): Promise<Output<'get'> | undefined> {
     try {
       const record = await this.#call('query', name, input);
-      return record.deleted === true ? undefined : recordOf(record);
+      return record.deleted === true ? undefined : record;
     } catch (thrown) {
       if (isNotFound(thrown)) return undefined;
       throw errorOfCall(thrown, name, this.name);
@@ -321,30 +384,16 @@ export function createClient(options: ClientOptions = {}): BrowserClient {
     throw new TypeError(
       "the client for browsers takes url and token, not nodes or secret: in Node.js import from 'mendlog'",
     );
+  checkNames('createClient', options, OPTION_NAMES.createClient);
   const { url, token, timeoutMs = TIMEOUT_MS } = options;
   const caller = new SocketCaller({ url: url ?? location.origin, token, timeoutMs });
-  const modifier = newModifier();
+  const modifier = new KeyModifier({ pause: (ms) => pause(ms, undefined), random: Math.random });
+  const parts = { caller, modifier, order: new KeyOrder() };
   return {
     ...searchOver(caller),
-    partition: (name) => new BrowserPartition(name, caller, modifier),
+    partition: (name) => new BrowserPartition(name, parts),
     close: () => caller.close(),
   };
-}
-
-function newModifier(): KeyModifier {
-  return new KeyModifier({ pause: (ms) => pause(ms, undefined), random: Math.random });
-}
-
-/** Throws BAD_REQUEST for a condition that is misspelled, or is not among those that the call takes. */
-function refuseOtherOptions(
-  partition: string,
-  call: string,
-  options: object,
-  taken: readonly string[],
-): void {
-  checkSerialOptions(partition, call, options, new Set(taken));
-  for (const name in options)
-    if (!taken.includes(name)) refuseIfCondition(call, name, Reflect.get(options, name));
 }
 
 function jsonOf(write: AtomicWrite<unknown>): object {
@@ -353,9 +402,22 @@ function jsonOf(write: AtomicWrite<unknown>): object {
 }
 
 function textOf(value: unknown): string {
-  const text = JSON.stringify(value);
-  if (text === undefined) throw new TypeError('the value cannot be serialised as JSON');
-  return text;
+  try {
+    return exactJson(value);
+  } catch (cause) {
+    throw new MendlogError('BAD_REQUEST', `the value cannot be stored: ${messageOf(cause)}`, { cause });
+  }
+}
+
+/** Parses a value that is written back. Throws MALFORMED if that would change it. */
+function rewritable({ version, message = '' }: Output<'get'>): unknown {
+  try {
+    return parseExactJson(message);
+  } catch (cause) {
+    throw new MendlogError('MALFORMED', `cannot modify record ${version} as JSON: ${messageOf(cause)}`, {
+      cause,
+    });
+  }
 }
 
 function isTransient(thrown: unknown): boolean {
@@ -377,8 +439,4 @@ async function pause(ms: number, signal: AbortSignal | undefined): Promise<void>
     const timer = setTimeout(done, ms);
     signal?.addEventListener('abort', done);
   });
-}
-
-function warnOfLoss({ partition, version }: LostRecord): void {
-  console.warn(`record ${version} of ${partition} is corrupt on all replicas, and was skipped`);
 }

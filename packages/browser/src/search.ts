@@ -1,5 +1,6 @@
 /** Queries and searches across partitions. */
 
+import { checkNames, namesOf } from '@mendlog/core';
 import type { SearchPage } from '@mendlog/node';
 import type { QueryPageOptions, QueryResult } from '@mendlog/query';
 import { type BrowserRecord, recordOf } from './record.js';
@@ -53,18 +54,20 @@ export interface BrowserSearch {
 }
 
 const PAGE = 500;
+const RANGE = { fromTimeMs: true, toTimeMs: true, signal: true } as const;
+const QUERY_NAMES = namesOf<QueryOptions>({ ...RANGE, limit: true, cursor: true, timeZone: true });
+const SEARCH_NAMES = namesOf<SearchOptions>({ ...RANGE, limit: true, onWarning: true });
 
 export function searchOver(caller: SocketCaller): BrowserSearch {
   return {
-    async query<Row>(
-      partition: string | readonly string[],
-      q: string,
-      { fromTimeMs, toTimeMs, signal, ...page }: QueryOptions = {},
-    ) {
+    async query<Row>(partition: string | readonly string[], q: string, options: QueryOptions = {}) {
+      checkNames('query', options, QUERY_NAMES);
+      const { fromTimeMs, toTimeMs, signal, ...page } = options;
       const input = { ...page, partition, q, fromTime: fromTimeMs, toTime: toTimeMs };
       return (await caller.longQuery('search.rows', input, signal)) as QueryResult<Row>;
     },
     async *search(partition, q, options = {}) {
+      checkNames('search', options, SEARCH_NAMES);
       const {
         fromTimeMs,
         toTimeMs,

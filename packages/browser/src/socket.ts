@@ -52,13 +52,28 @@ export class SocketCaller {
     this.#base = options.url.replace(/\/+$/, '');
   }
 
-  /** Calls a procedure over the WebSocket, or over HTTP if that is unavailable. Rejects with a MendlogError. */
-  async call(kind: Kind, path: string, input: unknown): Promise<unknown> {
+  /**
+   * Calls a procedure over the WebSocket, or over HTTP if that is unavailable. Rejects with a MendlogError, or with the
+   * signal's reason as soon as it aborts.
+   */
+  call(call: Call, signal?: AbortSignal): Promise<unknown> {
+    if (signal === undefined) return this.#call(call, signal);
+    return new Promise((resolve, reject) => {
+      const abort = (): void => reject(signal.reason);
+      signal.addEventListener('abort', abort);
+      this.#call(call, signal)
+        .then(resolve, reject)
+        .finally(() => signal.removeEventListener('abort', abort));
+    });
+  }
+
+  async #call(call: Call, signal: AbortSignal | undefined): Promise<unknown> {
     this.#expectOpen();
     const socket = await this.#open();
+    signal?.throwIfAborted();
     return socket === undefined
-      ? await this.#callOverHttp({ kind, path, input }, AbortSignal.timeout(this.#options.timeoutMs))
-      : await this.#callOverSocket(socket, { kind, path, input });
+      ? await this.#callOverHttp(call, AbortSignal.timeout(this.#options.timeoutMs))
+      : await this.#callOverSocket(socket, call);
   }
 
   /** A query without a time limit. It uses HTTP, because the WebSocket cannot cancel a single query. */

@@ -2,7 +2,7 @@
 
 import { createHash } from 'node:crypto';
 import { types } from 'node:util';
-import { MendlogError } from '@mendlog/core';
+import { MendlogError, namesOf } from '@mendlog/core';
 import {
   checkIdempotencyKey,
   type HeadCondition,
@@ -11,7 +11,6 @@ import {
   type KeyConditions,
 } from '@mendlog/core/extensions';
 import type { Level, WriteLevel, WriteOrder } from '@mendlog/core/quorum';
-import { namesOf } from './option-names.js';
 
 /** The options of a read. */
 export interface CallOptions {

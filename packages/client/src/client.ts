@@ -1,6 +1,6 @@
 /** The cluster client. It keeps one connection to each node. */
 
-import { checkPartitionName, decodeSecret, MendlogError } from '@mendlog/core';
+import { checkNames, checkPartitionName, decodeSecret, MendlogError, namesOf } from '@mendlog/core';
 import { KeyModifier } from '@mendlog/core/extensions';
 import type { Level } from '@mendlog/core/quorum';
 import type { HealthCheck } from '@mendlog/node';
@@ -44,7 +44,6 @@ import { ConsumerGroup } from './consumers/consumer-group.js';
 import { type ConsumePatternOptions, groupSettings } from './consumers/group-options.js';
 import { runningConsumersOf } from './consumers/running-consumers.js';
 import { copyOptions } from './copy-options.js';
-import { checkNames, namesOf } from './option-names.js';
 import { type ConsumedRecord, Partition } from './partition.js';
 import { batchingIdReads } from './reads/id-read-batcher.js';
 import { KeyReadBatcher } from './reads/key-read-batcher.js';

@@ -1,6 +1,6 @@
 /** Converts values to and from bytes. The default is JSON; see also `textCodec` and `bytesCodec`. */
 import { isDeepStrictEqual, types } from 'node:util';
-import { MendlogError } from '@mendlog/core';
+import { exactJson, MendlogError, parseExactJson } from '@mendlog/core';
 import { schemaIssues } from './schema-issues.js';
 
 /** Converts a partition's values to and from the bytes that are stored. */
@@ -23,6 +23,7 @@ export interface SchemaWithInput<T, Input> extends Schema<T> {
   readonly '~standard': { readonly types?: { readonly input: Input } | undefined };
 }
 
+const LONE_SURROGATE = /\p{Surrogate}/u;
 const encoder = new TextEncoder();
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
@@ -47,9 +48,12 @@ export function encodeBorrowed<T>(codec: Codec<unknown, T>, value: T): Uint8Arra
   return bytes;
 }
 
+/** The `decode` of each JSON codec. */
+const jsonDecoders = new WeakSet<object>();
+
 /**
- * JSON codec. With a schema, values are parsed on both write and read. A write is rejected if the value would
- * not read back as it was stored, such as a Date under `z.date()`, or a number that the schema multiplies.
+ * JSON codec. A write is rejected if the value would not read back the same, as with a Map or NaN. With a schema, values
+ * are parsed on both write and read, which also rejects a Date under `z.date()`, or a number that the schema multiplies.
  */
 export function jsonCodec<T>(schema?: Schema<T>): Codec<T> {
   if (schema !== undefined && typeof schema?.parse !== 'function')
@@ -57,19 +61,34 @@ export function jsonCodec<T>(schema?: Schema<T>): Codec<T> {
       'BAD_REQUEST',
       'schema has no parse() method: pass a zod schema, or { parse } with a function that returns the value or throws',
     );
-  return {
-    encode: asUtf8((value) => {
-      const parsed = schema === undefined ? value : schema.parse(value);
-      const text = JSON.stringify(parsed);
-      if (text === undefined) throw new TypeError('the value cannot be serialized as JSON');
-      if (schema !== undefined) checkReadsBack(schema, parsed, text);
-      return text;
-    }),
-    decode(bytes) {
-      const value = JSON.parse(decoder.decode(bytes));
-      return schema === undefined ? value : schema.parse(value);
-    },
+  const encode = asUtf8((value: T) => {
+    if (schema === undefined) return exactJson(value);
+    const parsed = schema.parse(value);
+    if (types.isPromise(parsed))
+      throw new TypeError('the schema returned a promise; parse() must be synchronous');
+    const text = exactJson(parsed);
+    if (!isSameJson(text, JSON.stringify(parseStored(schema, text))))
+      throw new TypeError(
+        'the schema changes the value again when it is read; transform it before the write, or use a codec',
+      );
+    return text;
+  });
+  const decode = (bytes: Uint8Array): T => {
+    const value = JSON.parse(decoder.decode(bytes));
+    return schema === undefined ? value : schema.parse(value);
   };
+  jsonDecoders.add(decode);
+  return { encode, decode };
+}
+
+/** Returns a codec for values that are written back. Its `decode` throws if that would round a number in JSON. */
+export function forRewriting<T, Input>(codec: Codec<T, Input>): Codec<T, Input> {
+  if (!jsonDecoders.has(codec.decode)) return codec;
+  const decode = (bytes: Uint8Array): T => {
+    parseExactJson(decoder.decode(bytes));
+    return codec.decode(bytes);
+  };
+  return { ...codec, decode };
 }
 
 /** Returns the codec that a partition's options ask for. Throws BAD_REQUEST if the codec or the schema is unusable. */
@@ -89,28 +108,9 @@ export function codecOf<T>({
   );
 }
 
-function checkReadsBack<T>(schema: Schema<T>, stored: T, text: string): void {
-  if (types.isPromise(stored))
-    throw new TypeError('the schema returned a promise; parse() must be synchronous');
-  const read = parseStored(schema, text);
-  if (!isSameJson(text, JSON.stringify(read)))
-    throw new TypeError(
-      'the schema changes the value again when it is read; transform it before the write, or use a codec',
-    );
-  // JSON turns every Map and Set into {}, which hides the loss of their entries.
-  if (text.includes('{}') && !isSameJson(withEntries(stored), withEntries(read)))
-    throw new TypeError('JSON loses the entries of a Map or Set; use an array or object, or a codec');
-}
-
 /** Whether two JSON texts hold the same value, ignoring the order of keys. */
 function isSameJson(text: string, other: string | undefined): boolean {
   return text === other || (other !== undefined && isDeepStrictEqual(JSON.parse(text), JSON.parse(other)));
-}
-
-function withEntries(value: unknown): string {
-  return JSON.stringify(value, (_key, part) =>
-    (types.isMap(part) || types.isSet(part)) && part.size > 0 ? [...part] : part,
-  );
 }
 
 function parseStored<T>(schema: Schema<T>, text: string): T {
@@ -129,6 +129,8 @@ function parseStored<T>(schema: Schema<T>, text: string): T {
 export const textCodec: Codec<string> = {
   encode: asUtf8((value) => {
     if (typeof value !== 'string') throw new TypeError(`expected text, not ${typeof value}`);
+    if (LONE_SURROGATE.test(value))
+      throw new TypeError('the text has half of a character (a lone surrogate)');
     return value;
   }),
   decode: (bytes) => decoder.decode(bytes),

@@ -4,5 +4,4 @@ export { checkEraseFilter, noMatchWarning } from './admin/erase.js';
 export { createClientOn, createClientWithRetries, poolOf, stopConsumers } from './client.js';
 export type { NodePool } from './connections/node-pool.js';
 export { checkedPatterns } from './consumers/group-options.js';
-export { checkNames, namesOf } from './option-names.js';
 export { outcomesOf } from './writes/settled-writes.js';

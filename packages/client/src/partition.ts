@@ -1,6 +1,7 @@
 /** The client's handle to a partition: append, put, get, delete, read, scan and tail, with typed values. */
 
 import {
+  checkNames,
   checkPartitionName,
   type Draft,
   decodeFrame,
@@ -27,7 +28,6 @@ import {
   atomicDrafts,
   checkConsumerName,
   checkIdempotencyKey,
-  checkSerialOptions,
   expectedHeadOf,
   expectedOf,
   expectSerialPartition,
@@ -55,7 +55,7 @@ import {
   type WriteAllOptions,
   type WriteOptions,
 } from './call-options.js';
-import { bytesCodec, type Codec, encodeBorrowed } from './codec.js';
+import { bytesCodec, type Codec, encodeBorrowed, forRewriting } from './codec.js';
 import type { ConditionalWrites } from './conditions/conditional-writes.js';
 import type { NodeConnection, NodePool } from './connections/node-pool.js';
 import type { ConsumeContext, ConsumeHandler, DeliveryParts } from './consumers/batch-delivery.js';
@@ -63,7 +63,6 @@ import { consume } from './consumers/consume.js';
 import { CONSUME_OPTION_NAMES, type ConsumeOptions, consumeSettings } from './consumers/consume-options.js';
 import { runningConsumersOf } from './consumers/running-consumers.js';
 import { copyOptions } from './copy-options.js';
-import { checkNames } from './option-names.js';
 import { abortableIterator } from './reads/abortable-iterator.js';
 import { entryPages } from './reads/entry-pages.js';
 import { flattenPages } from './reads/flatten-pages.js';
@@ -77,7 +76,7 @@ import type { KeyedAppends } from './writes/keyed-appends.js';
 import type { OrderedAppends } from './writes/ordered-appends.js';
 import type { PendingWrites } from './writes/pending-writes.js';
 import type { SeenCounters } from './writes/seen-counters.js';
-import { allStored, settled, type WriteSettled } from './writes/settled-writes.js';
+import { allStored, expectAllStored, settled, type WriteSettled } from './writes/settled-writes.js';
 import type { WriteBatcher } from './writes/write-batcher.js';
 import { callOf, failAs, NO_RETRIES } from './writes/write-errors.js';
 import type { Retrier, WriteHow, WriteResult } from './writes/write-run.js';
@@ -162,7 +161,7 @@ export class Partition<T, Input = never> {
    */
   append(value: T | Input, options: AppendOptions = {}): Promise<WriteResult> {
     return this.#promised('append', options, () => {
-      checkWriteOptions(this.name, 'append', options, OPTION_NAMES.append);
+      checkNames('append', options, OPTION_NAMES.append);
       const ifHead = expectedHeadOf(this.name, options);
       if (ifHead !== undefined) {
         checkAppend(options);
@@ -212,11 +211,11 @@ export class Partition<T, Input = never> {
   async appendAll(values: Iterable<T | Input>, options: AppendOptions = {}): Promise<WriteResult[]> {
     if (typeof values !== 'object' || typeof values?.[Symbol.iterator] !== 'function')
       throw new MendlogError('BAD_REQUEST', 'appendAll takes an array of values; for one value, use append');
+    checkNames('appendAll', options, OPTION_NAMES.append);
     const ifHead = expectedHeadOf(this.name, options);
     if (ifHead !== undefined) {
       const writes = Array.from(values, (append) => ({ append, ifHead }));
       return await this.#promised('appendAll', options, () => {
-        checkWriteOptions(this.name, 'appendAll', options, OPTION_NAMES.append);
         checkAppend(options);
         if (writes.length === 0) throw new MendlogError('BAD_REQUEST', 'ifHead needs at least one value');
         return this.#writeAll('appendAll', writes, options);
@@ -237,7 +236,6 @@ export class Partition<T, Input = never> {
     const { codec, keyed, pending } = this.#options;
     const appends = values.map((given, index) => {
       try {
-        checkWriteOptions(this.name, 'append', options, OPTION_NAMES.append);
         checkAppend(options);
         checkSignal(options.signal);
         pending.expectOpen();
@@ -256,15 +254,21 @@ export class Partition<T, Input = never> {
     return keyed.appendAll(appends).map((appending) => pending.track(appending.catch(fail)));
   }
 
-  /** Puts several records. It never rejects, so check the `ok` of each result. If a key repeats, the later entry wins. */
+  /**
+   * Puts several records, and resolves once all are stored. If a key repeats, the later entry wins. It is not atomic,
+   * and rejects like `appendAll()`.
+   */
   async putMany(
     entries: Iterable<readonly [key: string, value: T | Input]>,
     options: PutOptions = {},
   ): Promise<WriteSettled[]> {
-    return await settled(
+    checkNames('putMany', options, OPTION_NAMES.write);
+    const results = await settled(
       Array.from(entries, ([key, value]) => this.put(key, value, options)),
       options,
     );
+    expectAllStored(results);
+    return results;
   }
 
   /**
@@ -273,7 +277,7 @@ export class Partition<T, Input = never> {
    */
   put(key: string, value: T | Input, options: PutOptions = {}): Promise<WriteResult> {
     return this.#promised('put', options, () => {
-      checkWriteOptions(this.name, 'put', options, OPTION_NAMES.write);
+      checkNames('put', options, OPTION_NAMES.write);
       checkKey(key);
       if (expectedOf(this.name, options) !== undefined) {
         const { ifAbsent, ifVersion } = options;
@@ -288,7 +292,7 @@ export class Partition<T, Input = never> {
   /** Deletes a key. Succeeds even if the key does not exist. Rejects like `put()`. */
   delete(key: string, options: PutOptions = {}): Promise<WriteResult> {
     return this.#promised('delete', options, () => {
-      checkWriteOptions(this.name, 'delete', options, OPTION_NAMES.write);
+      checkNames('delete', options, OPTION_NAMES.write);
       checkKey(key);
       if (expectedOf(this.name, options) !== undefined) {
         const { ifAbsent, ifVersion } = options;
@@ -308,7 +312,7 @@ export class Partition<T, Input = never> {
    */
   writeAll(writes: readonly AtomicWrite<T | Input>[], options: WriteAllOptions = {}): Promise<WriteResult[]> {
     return this.#promised('writeAll', options, () => {
-      checkWriteOptions(this.name, 'writeAll', options, OPTION_NAMES.writeAll);
+      checkNames('writeAll', options, OPTION_NAMES.writeAll);
       expectSerialPartition(this.name, 'writeAll');
       if (!Array.isArray(writes)) throw new MendlogError('BAD_REQUEST', 'writeAll takes an array of writes');
       if (options.idempotencyKey !== undefined) checkIdempotencyKey(options.idempotencyKey);
@@ -320,7 +324,7 @@ export class Partition<T, Input = never> {
    * Replaces a key's value with the function's result, in a partition whose name ends in `@serial`. The function gets
    * undefined for an absent key. If another writer changes the key meanwhile, it is called again, up to 256 times,
    * so it should have no side effects. This client's calls for one key run in turn. Rejects with the function's error,
-   * or like `get()` and `put()`. It is never repeated after an unknown outcome.
+   * or like `get()` and `put()`, and with MALFORMED if the stored JSON has a number that would be rounded. It is never repeated after an unknown outcome.
    */
   async modify<Result extends T | Input>(
     key: string,
@@ -330,7 +334,7 @@ export class Partition<T, Input = never> {
     const { modifier, pending } = this.#options;
     const { consistency, signal } = options;
     try {
-      checkWriteOptions(this.name, 'modify', options, OPTION_NAMES.read);
+      checkNames('modify', options, OPTION_NAMES.read);
       expectSerialPartition(this.name, 'modify');
       checkKey(key);
       if (typeof change !== 'function')
@@ -339,8 +343,9 @@ export class Partition<T, Input = never> {
     } catch (thrown) {
       throw errorOfCall(thrown, 'modify', this.name);
     }
+    const source = new Partition(this.name, { ...this.#options, codec: forRewriting(this.#options.codec) });
     const attempt = async () => {
-      const record = await this.get(key, { consistency: 'QUORUM', signal });
+      const record = await source.get(key, { consistency: 'QUORUM', signal });
       // An abort ends the key's turn even if the function never settles.
       const value = modifiedValue(await untilAborted(signal, async () => await change(record?.value)));
       const write = { put: key, value, ifAbsent: record === undefined, ifVersion: record?.version };
@@ -483,7 +488,7 @@ export class Partition<T, Input = never> {
    * Streams records as they arrive at one replica, at least once each, until you exit the loop or abort the
    * signal. Reconnects and fails over automatically. Throws UNAVAILABLE if no replica is reachable for
    * `patienceMs`, CLOSED if the client is closed, UNAUTHORIZED or FORBIDDEN without access, BAD_REQUEST for another
-   * partition's cursor, and MALFORMED if the codec cannot decode a value.
+   * partition's cursor, MALFORMED if the codec cannot decode a value, and RECORDS_MISSED at a gap.
    */
   tail(options: TailOptions = {}): AsyncGenerator<TailedRecord<T>, void, undefined> {
     checkNames('tail', options, TAIL_OPTION_NAMES);
@@ -512,8 +517,8 @@ export class Partition<T, Input = never> {
    * consumer of this name stopped. Its cursor is committed when the handler has returned, and a handler that throws is
    * retried. If several processes use the same consumer name, one is active and the others stand by.
    *
-   * Waits out outages, and resolves after the signal aborts. Rejects with UNAUTHORIZED, FORBIDDEN, MALFORMED or
-   * CLOSED, or if it cannot commit the last batch.
+   * Waits out outages, and resolves after the signal aborts. Rejects with UNAUTHORIZED, FORBIDDEN, MALFORMED,
+   * RECORDS_MISSED or CLOSED, or if it cannot commit the last batch.
    */
   async consume(
     name: string,
@@ -702,14 +707,4 @@ function recordIdText(id: string | number): string {
 
 function idOf(id: string | number): RecordId {
   return parseRecordId(String(id));
-}
-
-function checkWriteOptions(
-  partition: string,
-  call: string,
-  options: object,
-  names: ReadonlySet<string>,
-): void {
-  checkSerialOptions(partition, call, options, names);
-  checkNames(call, options, names);
 }

@@ -1,6 +1,5 @@
 // Calls that are aborted, have mistyped options, or carry values that cannot be decoded.
 
-import { setTimeout as pause } from 'node:timers/promises';
 import { createNode, type MendlogNode } from '@mendlog/node';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -150,22 +149,16 @@ test('options: a controller passed instead of its signal is rejected', async () 
   expect(() => Reflect.apply(lines.tail, lines, [mistaken])).toThrow('pass controller.signal');
 });
 
-test('options: an unknown option is ignored, with one warning that suggests only a similar name', async () => {
-  const warnings: Error[] = [];
-  const note = (warning: Error) => warnings.push(warning);
-  process.on('warning', note);
+test('options: the refusal of an unknown option suggests only a similar name', async () => {
   const lines = client.partition('lines', { codec: textCodec });
   const mistyped = { consistancy: 'ALL', order: 'causal' } as const;
-  await lines.append('x', mistyped);
-  await lines.append('y', mistyped);
-  const unknown = { ttlMs: 1000, order: 'causal' } as const;
-  await lines.put('key', 'z', unknown);
-  await pause(0);
-  process.off('warning', note);
-  expect(warnings.map(({ message }) => message)).toEqual([
+  await expect(lines.append('x', mistyped)).rejects.toThrow(
     'append has no option consistancy: did you mean consistency?',
-    'put has no option ttlMs: expected one of consistency, signal, order, ifAbsent, ifVersion',
-  ]);
+  );
+  const unknown = { ttlMs: 1000, order: 'causal' } as const;
+  await expect(lines.put('key', 'z', unknown)).rejects.toThrow(
+    'put has no option ttlMs: expected one of consistency, signal, order, ifAbsent, ifVersion.',
+  );
 });
 
 test.each([

@@ -28,7 +28,7 @@ describe('codec', () => {
     ],
     ['changes its input', (list: number[]) => (list.push(0) > 0 ? list : []), [1], 'changes the value'],
     ['reads nothing', (value: unknown) => (value === 1 ? 2 : undefined), 1, 'changes the value'],
-    ['makes a Map', (value: object) => new Map(Object.entries(value)), { a: 1 }, 'Map or Set'],
+    ['makes a Map', (value: object) => new Map(Object.entries(value)), { a: 1 }, 'the contents of Map'],
     ['is asynchronous', async (value: unknown) => value, { a: 1 }, 'must be synchronous'],
   ])('json: a value that would not read back as stored is refused (schema %s)', (_, parse, value, why) => {
     expect(() => jsonCodec({ parse }).encode(value)).toThrow(why);

@@ -299,12 +299,14 @@ describe('partition', () => {
       { ok: false, error: { code: 'TOO_LARGE' } },
       { ok: true, id: 2 },
     ]);
-    const put = await many.putMany([
+    const putting = many.putMany([
       ['k', 'first'],
       ['', 'no key'],
       ['k', 'second'],
     ]);
-    expect(put).toMatchObject([{ ok: true }, { ok: false, error: { code: 'BAD_REQUEST' } }, { ok: true }]);
+    await expect(putting).rejects.toMatchObject({
+      results: [{ ok: true }, { ok: false, error: { code: 'BAD_REQUEST' } }, { ok: true }],
+    });
     expect((await many.get('k'))?.value).toBe('second');
   });
 

@@ -10,11 +10,13 @@ export { BufferViews } from './common/buffer-views.js';
 export { chunksOf, groupBy, groupValues } from './common/collections.js';
 export { compressionOf } from './common/compressed-file.js';
 export { cursorPages } from './common/cursor-pages.js';
+export { exactJson, parseExactJson } from './common/exact-json.js';
 export { forEachConcurrently } from './common/for-each-concurrently.js';
 export { isForeignFile } from './common/foreign-files.js';
 export { LIMITS } from './common/limits.js';
 export { type LruCache, lruCache } from './common/lru-cache.js';
 export { adviceForName, nearestName, similarName } from './common/nearest-name.js';
+export { checkNames, namesOf } from './common/option-names.js';
 export { encodingOf, type TextEncoding, textOf } from './common/read-text.js';
 export { RELEASE_VERSION } from './common/release-version.js';
 export { RetryBudget } from './common/retry-budget.js';
@@ -63,6 +65,7 @@ export {
   toMendlogError,
   unlessUnreachable,
 } from './errors/mendlog-error.js';
+export { missedError, refuseGap, refuseLoss } from './errors/missed-records.js';
 export { codeOf, messageOf } from './errors/thrown.js';
 export { MemoryDisk, MemoryStore, type MemoryStoreOptions } from './memory-store/memory-store.js';
 export { checkCursor } from './ports/arrival-cursor.js';

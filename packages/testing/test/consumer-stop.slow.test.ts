@@ -20,14 +20,14 @@ const STOPS = Object.entries(FORMS).flatMap(([form, consume]) =>
   ),
 );
 
-/** Starts a consumer whose handler waits for its `requestSignal`. Resolves once the handler runs. */
+/** Starts a consumer whose handler waits for its `signal`. Resolves once the handler runs. */
 async function startHanging(client: Client, consume: Consume, options: ConsumeOptions = {}) {
   const stopping = new AbortController();
   const called = deferred<ConsumeContext>();
   const hang: Handler = async (_, context) => {
     called.resolve(context);
-    await once(context.requestSignal, 'abort');
-    throw context.requestSignal.reason;
+    await once(context.signal, 'abort');
+    throw context.signal.reason;
   };
   await client.partition('events').append(1);
   const ended = consume(client, hang, { signal: stopping.signal, onError() {}, ...options });
@@ -42,12 +42,12 @@ test.each(STOPS)(
     await client.partition('events').appendAll([1, 2, 3], { pipeline: 'ordered' });
     const sent: unknown[] = [];
     const stopping = new AbortController();
-    const send: Handler = async (records, { signal, requestSignal, markHandled }) => {
+    const stopped = deferred<void>();
+    const send: Handler = async (records, { signal, markHandled }) => {
       for (const record of records) {
-        signal.throwIfAborted();
         sent.push(record.value);
-        if (sent.length === 1) await once(signal, 'abort');
-        await client.partition('receipts').append(record.value, { signal: requestSignal });
+        if (sent.length === 1) await stopped.promise;
+        await client.partition('receipts').append(record.value, { signal });
         markHandled(record);
       }
     };
@@ -56,7 +56,9 @@ test.each(STOPS)(
     );
     await eventually('the first request', () => sent.length > 0);
     if (stop.includes('signal')) stopping.abort();
-    if (stop.includes('close')) await client.close();
+    const closing = stop.includes('close') && client.close();
+    stopped.resolve();
+    await closing;
     expect(await ended).toBe(stop === 'close' ? 'CLOSED' : undefined);
     expect(sent).toEqual([1]);
 
@@ -78,7 +80,7 @@ test.each(Object.entries(FORMS))(
     });
     stopping.abort();
     await ended;
-    expect(context.requestSignal.reason).toMatchObject({ code: 'REQUEST_TIMEOUT' });
+    expect(context.signal.reason).toMatchObject({ code: 'REQUEST_TIMEOUT' });
   },
 );
 
@@ -88,7 +90,7 @@ test('consume: after a stop, losing the lease ends a request', async () => {
   stopping.abort();
   await cluster.client.consumers.reset('events', 'hooks', { to: 'end' });
   await ended;
-  expect(context.requestSignal.aborted).toBe(true);
+  expect(context.signal.aborted).toBe(true);
 });
 
 test('consume: after a stop, a failed commit does not end a request, and is tried again', async () => {
@@ -102,13 +104,13 @@ test('consume: after a stop, a failed commit does not end a request, and is trie
   let isAborted: boolean | undefined;
   await client.partition('events').consume(
     'hooks',
-    async ([first], { markHandled, requestSignal }) => {
+    async ([first], { markHandled, signal }) => {
       markHandled(first as { version: string });
       stopping.abort();
       // The first call polls the lease, and the second commits the mark.
       pool.read = (...call) => (++leaseCalls === 2 ? Promise.reject(new Error('lost')) : read(...call));
-      await eventually('another commit', () => leaseCalls >= 4 || requestSignal.aborted);
-      isAborted = requestSignal.aborted;
+      await eventually('another commit', () => leaseCalls >= 4 || signal.aborted);
+      isAborted = signal.aborted;
     },
     { signal: stopping.signal, batchWaitMs: 50, onError() {} },
   );
@@ -122,5 +124,33 @@ test('close: waits for a handler only until the timeout, and then ends its reque
   const code = ended.catch((error) => error.code);
   await client.close();
   expect(await code).toBe('CLOSED');
-  expect(context.requestSignal.aborted).toBe(true);
+  expect(context.signal.aborted).toBe(true);
 });
+
+test.each(Object.entries(FORMS))(
+  'consume: a handler that returns at an abort loses no record (%s)',
+  async (_, consume) => {
+    await using cluster = await startCluster({ nodes: 1 });
+    const { client } = cluster;
+    await client.partition('events').appendAll([1, 2, 3], { pipeline: 'ordered' });
+    const [stopping, handled] = [new AbortController(), [] as unknown[]];
+    let calls = 0;
+    const handle: Handler = async (records, { signal, markHandled }) => {
+      const isFirst = calls++ === 0;
+      for (const record of records) {
+        if (isFirst && record.value === 2) await once(signal, 'abort');
+        if (signal.aborted) return;
+        handled.push(record.value);
+        markHandled(record);
+      }
+    };
+    const options = {
+      handlerTimeoutMs: 300,
+      batchWaitMs: 50,
+      onError() {},
+      onCaughtUp: () => stopping.abort(),
+    };
+    await consume(client, handle, { ...options, signal: stopping.signal });
+    expect(handled).toEqual([1, 2, 3]);
+  },
+);

@@ -17,8 +17,10 @@
  * The handshake negotiates the protocol version (protocol.ts) and carries the server's in-flight limits for
  * the connection (connection-limits.ts).
  */
+
 import { type ErrorShape, isErrorCode, MendlogError } from '@mendlog/core';
-import { Packr } from 'msgpackr';
+import { Packr, Unpackr } from 'msgpackr';
+import { asBuffer } from './as-buffer.js';
 import { isTraceparent } from './tracing.js';
 
 export interface CallMessage {
@@ -75,6 +77,9 @@ const END = 3;
 
 // Plain MessagePack without the record extension, so untrusted input cannot define decoder structures.
 const packr = new Packr({ useRecords: false, mapsAsObjects: true });
+/** msgpackr renames this key in an object, but keeps it in a Map. A log record may have such a field. */
+const PROTO_KEY = Buffer.from(packr.pack('__proto__'));
+const mapUnpackr = new Unpackr({ useRecords: false, mapsAsObjects: false });
 
 export function encodeRequest(message: RequestMessage): Uint8Array {
   const { id } = message;
@@ -146,7 +151,7 @@ function withOptionalFields(call: CallMessage, fields: readonly unknown[]): Call
 
 /** Decodes a server's message. Throws MALFORMED if it is invalid. */
 export function decodeResponse(bytes: Uint8Array): ResponseMessage {
-  const { id, fields } = unpack(bytes);
+  const { id, fields } = unpack(bytes, asBuffer(bytes).includes(PROTO_KEY));
   const [, kind, body] = fields;
   if (fields.length === 3 && kind === ANSWER) return { id, type: 'answer', data: body };
   if (fields.length === 3 && kind === REFUSAL && isErrorShape(body))
@@ -156,10 +161,10 @@ export function decodeResponse(bytes: Uint8Array): ResponseMessage {
   throw new MendlogError('MALFORMED', 'a message is not a valid response');
 }
 
-function unpack(bytes: Uint8Array): { id: number; fields: readonly unknown[] } {
+function unpack(bytes: Uint8Array, keepsProtoKey = false): { id: number; fields: readonly unknown[] } {
   let message: unknown;
   try {
-    message = packr.unpack(bytes);
+    message = keepsProtoKey ? withObjects(mapUnpackr.unpack(bytes)) : packr.unpack(bytes);
   } catch (cause) {
     throw new MendlogError('MALFORMED', 'a message is not MessagePack', { cause });
   }
@@ -168,6 +173,13 @@ function unpack(bytes: Uint8Array): { id: number; fields: readonly unknown[] } {
   if (typeof id !== 'number' || !Number.isSafeInteger(id))
     throw new MendlogError('MALFORMED', 'a message does not begin with an id');
   return { id, fields: message };
+}
+
+/** Turns each Map into an object, in which `__proto__` is an ordinary property. */
+function withObjects(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(withObjects);
+  if (!(value instanceof Map)) return value;
+  return Object.fromEntries(Array.from(value, ([key, part]) => [key, withObjects(part)]));
 }
 
 function isPositive(value: unknown): value is number {

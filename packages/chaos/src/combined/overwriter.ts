@@ -1,6 +1,7 @@
 /** Keeps overwriting a few keys, so that the nodes are never idle. */
 
 import { type Client, jsonCodec, type Partition } from '@mendlog/client';
+import { outcomesOf } from '@mendlog/client/internal';
 import type { Run } from './run.js';
 
 const KEYS = 40;
@@ -26,7 +27,7 @@ export class Overwriter {
 
   async writeBatch(): Promise<void> {
     const value = ++this.#written;
-    const results = await this.#partition.putMany(this.#keys.map((key) => [key, value]));
+    const results = await outcomesOf(this.#partition.putMany(this.#keys.map((key) => [key, value])));
     if (results.every(({ ok }) => ok)) this.#acknowledged = value;
     else this.#failed.add(value);
   }

@@ -63,9 +63,11 @@ export class Stream {
   async writeBatch(): Promise<void> {
     const isKeyed = ++this.#batches % 5 === 0;
     const lines = Array.from({ length: isKeyed ? 3 : this.#plan.batchRecords }, () => lineOf(this.#next++));
-    const results = await (isKeyed
-      ? this.#partition.putMany(lines.map((line) => [`key${line.n}`, line]))
-      : outcomesOf(this.#partition.appendAll(lines)));
+    const results = await outcomesOf(
+      isKeyed
+        ? this.#partition.putMany(lines.map((line) => [`key${line.n}`, line]))
+        : this.#partition.appendAll(lines),
+    );
     for (const [i, result] of results.entries()) {
       if (result.ok) this.#acknowledged.set((lines[i] as Line).n, result.id);
       this.#run.count(result.ok ? 'records acknowledged' : 'writes failed');

@@ -1,8 +1,10 @@
 /** `mendlog tail`: prints the last records of a partition and, with -f, follows new ones. */
+
 import { bytesCodec, type Partition } from '@mendlog/client';
 import { RecentVersions } from '@mendlog/core';
 import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
 import { requirePartition } from '../connection/require-partition.js';
+import { REPORTING_MISSES } from './missed-records.js';
 import { type PrintedRecord, type RecordFormat, RecordPrinter } from './print-records.js';
 
 export interface TailCommandOptions extends ClusterOptions, RecordFormat {
@@ -36,7 +38,7 @@ export async function runTail(
   const hasBegun = new Promise<void>((resolve) => {
     begun = resolve;
   });
-  const tail = partition.tail({ signal, onBegin: begun });
+  const tail = partition.tail({ ...REPORTING_MISSES, signal, onBegin: begun });
   let next = tail.next();
   await Promise.race([hasBegun, next]);
   const last = await lastOf(partition, options.lines, signal);

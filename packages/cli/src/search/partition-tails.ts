@@ -1,8 +1,10 @@
 /** Merges the tails of all partitions that match some names or patterns, including those created later. */
+
 import { setMaxListeners } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
 import { bytesCodec, type Client, type TailedRecord } from '@mendlog/client';
 import { MendlogError, toMendlogError } from '@mendlog/core';
+import { REPORTING_MISSES } from '../records/missed-records.js';
 
 interface Arrival {
   readonly partition: string;
@@ -65,7 +67,7 @@ export class PartitionTails implements Disposable {
     return new Promise((onBegin) => {
       const tail = this.#client
         .partition(partition, { codec: bytesCodec })
-        .tail({ from, onBegin, signal: this.#signal });
+        .tail({ ...REPORTING_MISSES, from, onBegin, signal: this.#signal });
       const resume = () => {
         tail.next().then(
           ({ value: record }) => record && this.#push({ partition, record, resume }),

@@ -1,6 +1,6 @@
 /** Shows and changes the members of the cluster. A change runs on the nodes, and continues if its caller stops. */
 
-import { MendlogError, toMendlogError } from '@mendlog/core';
+import { checkNames, MendlogError, namesOf, toMendlogError } from '@mendlog/core';
 import type {
   AcknowledgedLoss,
   HealingHistory,
@@ -19,8 +19,7 @@ import type {
 } from '@mendlog/node';
 import { untilAborted } from '@mendlog/transport/abort-signals';
 import type { NodePool } from '../connections/node-pool.js';
-import { checkNames, namesOf } from '../option-names.js';
-import { CHANGE_OPTION_NAMES, type ChangeOptions } from './partition-options.js';
+import { type ChangeOptions, signalOf } from './partition-options.js';
 import { callProof, type ProofOptions, type VerifyOptions, verifyReplicas } from './proof-calls.js';
 import { readAny } from './read-any.js';
 import { type WipeOptions, wipeCluster } from './wipe.js';
@@ -50,6 +49,12 @@ export interface HistoryOptions extends ChangeOptions {
 }
 
 const HISTORY_NAMES = namesOf<HistoryOptions>({ since: true, partition: true, limit: true, signal: true });
+const JOBS_NAMES = namesOf<JobsOptions>({
+  status: true,
+  limit: true,
+  cursor: true,
+  signal: true,
+});
 const OPTION_NAMES = namesOf<MembershipOptions>({
   add: true,
   remove: true,
@@ -88,8 +93,9 @@ export class ClusterAdmin {
   }
 
   /** Returns the members, the nodes that wait to be added, and the change in progress. */
-  status({ signal }: ChangeOptions = {}): Promise<MembershipStatus> {
-    return untilAborted(signal, () =>
+  async status(options: ChangeOptions = {}): Promise<MembershipStatus> {
+    const signal = signalOf('cluster.status', options);
+    return await untilAborted(signal, () =>
       this.#pool.read('', ({ call }) => call.membership.status.query(undefined, { signal }), signal),
     );
   }
@@ -115,8 +121,9 @@ export class ClusterAdmin {
   /**
    * Aborts the change in progress and returns to the old members. Rejects with NOT_FOUND if there is none.
    */
-  abort({ signal }: ChangeOptions = {}): Promise<MembershipStatus> {
-    return untilAborted(signal, () =>
+  async abort(options: ChangeOptions = {}): Promise<MembershipStatus> {
+    const signal = signalOf('cluster.abort', options);
+    return await untilAborted(signal, () =>
       this.#pool.request('', ({ call }) => call.membership.abort.mutate(undefined, { signal })),
     );
   }
@@ -137,16 +144,18 @@ export class ClusterAdmin {
   }
 
   /** Lists the recorded data losses, newest first. A loss has the status `lost` until you call `acknowledgeLoss()`. */
-  losses({ signal }: ChangeOptions = {}): Promise<Losses> {
-    return readAny(this.#pool, ({ healing }) => healing.losses.query(undefined, { signal }), signal);
+  async losses(options: ChangeOptions = {}): Promise<Losses> {
+    const signal = signalOf('cluster.losses', options);
+    return await readAny(this.#pool, ({ healing }) => healing.losses.query(undefined, { signal }), signal);
   }
 
   /**
    * Acknowledges a data loss, so that health checks and `verify()` stop reporting it. It changes no data. Rejects with
    * NOT_FOUND if no loss has this ID.
    */
-  acknowledgeLoss(id: string, { signal }: ChangeOptions = {}): Promise<AcknowledgedLoss> {
-    return this.#control(({ healing }) => healing.acknowledgeLoss.mutate({ id }, { signal }), signal);
+  async acknowledgeLoss(id: string, options: ChangeOptions = {}): Promise<AcknowledgedLoss> {
+    const signal = signalOf('cluster.acknowledgeLoss', options);
+    return await this.#control(({ healing }) => healing.acknowledgeLoss.mutate({ id }, { signal }), signal);
   }
 
   /** Returns when the replicas of each partition were last verified equal, and when they were last scrubbed. */
@@ -161,8 +170,10 @@ export class ClusterAdmin {
   }
 
   /** Lists the repair jobs of all nodes with their progress, newest first. */
-  jobs({ signal, ...query }: JobsOptions = {}): Promise<Jobs> {
-    return readAny(this.#pool, ({ jobs }) => jobs.list.query(query, { signal }), signal);
+  async jobs(options: JobsOptions = {}): Promise<Jobs> {
+    checkNames('cluster.jobs', options, JOBS_NAMES);
+    const { signal, ...query } = options;
+    return await readAny(this.#pool, ({ jobs }) => jobs.list.query(query, { signal }), signal);
   }
 
   /**
@@ -210,8 +221,9 @@ export class ClusterAdmin {
   }
 
   /** Returns the limit on the record bytes that a node receives per second from hints and repairs. */
-  healingLimit({ signal }: ChangeOptions = {}): Promise<HealingLimit> {
-    return untilAborted(signal, () =>
+  async healingLimit(options: ChangeOptions = {}): Promise<HealingLimit> {
+    const signal = signalOf('cluster.healingLimit', options);
+    return await untilAborted(signal, () =>
       this.#pool.read('', ({ call }) => call.healing.limit.query(undefined, { signal }), signal),
     );
   }
@@ -221,8 +233,12 @@ export class ClusterAdmin {
    * means no limit, and null restores each node's configured limit. The override lasts until all nodes are down at the
    * same time.
    */
-  setHealingLimit(bytesPerSecondMax: number | null, { signal }: ChangeOptions = {}): Promise<HealingLimit> {
-    return untilAborted(signal, () =>
+  async setHealingLimit(
+    bytesPerSecondMax: number | null,
+    options: ChangeOptions = {},
+  ): Promise<HealingLimit> {
+    const signal = signalOf('cluster.setHealingLimit', options);
+    return await untilAborted(signal, () =>
       this.#pool.request('', ({ call }) => call.healing.setLimit.mutate({ bytesPerSecondMax }, { signal })),
     );
   }
@@ -239,16 +255,16 @@ export class ClusterAdmin {
   }
 
   async #controlRepair(action: 'pause' | 'resume', options: ChangeOptions): Promise<PauseResult> {
-    checkNames(`${action}Repair`, options, CHANGE_OPTION_NAMES.change);
-    const { signal } = options;
+    const signal = signalOf(`${action}Repair`, options);
     return await this.#control(({ jobs }) => jobs[action].mutate({}, { signal }), signal);
   }
 
   async #controlJob(
     action: 'pause' | 'resume' | 'cancel',
     jobId: string,
-    { signal }: ChangeOptions,
+    options: ChangeOptions,
   ): Promise<void> {
+    const signal = signalOf(`${action}Job`, options);
     // Without an ID, the call would apply to all jobs.
     if (typeof jobId !== 'string')
       throw new MendlogError('BAD_REQUEST', `${action}Job needs the ID of a job`);

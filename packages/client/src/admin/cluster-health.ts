@@ -1,11 +1,10 @@
 /** `client.health()` and `client.ready()`. */
-import { MendlogError, toMendlogError } from '@mendlog/core';
+import { checkNames, MendlogError, namesOf, toMendlogError } from '@mendlog/core';
 import { describeMissingQuorum } from '@mendlog/core/cluster';
 import type { HealthCheck } from '@mendlog/node';
 import { untilAborted } from '@mendlog/transport/abort-signals';
 import { isTemporary, type ReadyOptions, untilServed } from '@mendlog/transport/waiting';
 import type { NodeConnection, NodePool } from '../connections/node-pool.js';
-import { checkNames, namesOf } from '../option-names.js';
 import { CHANGE_OPTION_NAMES, type ChangeOptions } from './partition-options.js';
 
 const READY_OPTION_NAMES = namesOf<ReadyOptions>({ timeoutMs: true, signal: true });

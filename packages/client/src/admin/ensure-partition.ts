@@ -1,10 +1,9 @@
 /** `client.ensurePartition()`. Each attempt reads first, so it is safe to repeat after an unknown outcome. */
-import { checkPartitionName, MendlogError, toMendlogError } from '@mendlog/core';
+import { checkNames, checkPartitionName, MendlogError, toMendlogError } from '@mendlog/core';
 import type { PartitionOptions } from '@mendlog/core/cluster';
 import { untilServed } from '@mendlog/transport/waiting';
 import type { NodePool } from '../connections/node-pool.js';
 import { copyOptions } from '../copy-options.js';
-import { checkNames } from '../option-names.js';
 import { PartitionAdmin } from './partition-admin.js';
 import {
   CHANGE_OPTION_NAMES,

@@ -1,17 +1,18 @@
 /** Erases records by version, and by filter: a query finds the versions page by page. */
 import {
+  checkNames,
   type ErasedRecord,
   groupValues,
   isSerialPartition,
   LIMITS,
   MendlogError,
+  namesOf,
   toMendlogError,
 } from '@mendlog/core';
 import type { Erasure } from '@mendlog/node';
 import { describeFilter, parsePipeline, quote } from '@mendlog/query';
 import { untilAborted } from '@mendlog/transport/abort-signals';
 import type { NodePool } from '../connections/node-pool.js';
-import { checkNames, namesOf } from '../option-names.js';
 import type { Searches } from '../reads/search.js';
 import type { ChangeOptions } from './partition-options.js';
 

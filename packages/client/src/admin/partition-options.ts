@@ -1,7 +1,8 @@
 /** Partition details, and options for administering partitions. */
+
+import { checkNames, namesOf } from '@mendlog/core';
 import type { PartitionOptions, PartitionSettings, SettingsPatch } from '@mendlog/core/cluster';
 import type { ReadyOptions } from '@mendlog/transport/waiting';
-import { namesOf } from '../option-names.js';
 
 /** The options that every administrative call takes. */
 export interface ChangeOptions {
@@ -60,6 +61,12 @@ const SETTING_OPTIONS = {
   timeZone: true,
   logFormat: true,
 } as const;
+
+/** Returns the signal of a call that takes no other option. Throws BAD_REQUEST if it has one. */
+export function signalOf(call: string, options: ChangeOptions): AbortSignal | undefined {
+  checkNames(call, options, CHANGE_OPTION_NAMES.change);
+  return options.signal;
+}
 
 export const CHANGE_OPTION_NAMES = {
   change: namesOf<ChangeOptions>(CHANGE_OPTIONS),

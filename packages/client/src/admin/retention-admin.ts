@@ -1,10 +1,11 @@
 /** Lists, previews and changes retention rules through any node. */
+
+import { checkNames, namesOf } from '@mendlog/core';
 import type { RetentionRule, RuleLimits } from '@mendlog/core/extensions';
 import type { RetentionPreview } from '@mendlog/node';
 import { untilAborted } from '@mendlog/transport/abort-signals';
 import type { NodePool } from '../connections/node-pool.js';
-import { checkNames, namesOf } from '../option-names.js';
-import type { ChangeOptions } from './partition-options.js';
+import { type ChangeOptions, signalOf } from './partition-options.js';
 
 /** The limits of a retention rule. */
 export interface RuleOptions extends RuleLimits, ChangeOptions {}
@@ -21,7 +22,8 @@ export class RetentionAdmin {
   }
 
   /** Lists the rules that this client may see, ordered by pattern. */
-  async list({ signal }: ChangeOptions = {}): Promise<RetentionRule[]> {
+  async list(options: ChangeOptions = {}): Promise<RetentionRule[]> {
+    const signal = signalOf('retention.list', options);
     const { rules } = await untilAborted(signal, () =>
       this.#pool.read('', ({ call }) => call.retention.list.query(undefined, { signal }), signal),
     );
@@ -59,8 +61,7 @@ export class RetentionAdmin {
 
   /** Removes the rule with this pattern. Rejects like `set()`, or with NOT_FOUND. */
   async remove(pattern: string, options: ChangeOptions = {}): Promise<void> {
-    checkNames('retention.remove', options, namesOf<ChangeOptions>({ signal: true }));
-    const { signal } = options;
+    const signal = signalOf('retention.remove', options);
     await untilAborted(signal, () =>
       this.#pool.request('', ({ call }) => call.retention.remove.mutate({ pattern }, { signal })),
     );

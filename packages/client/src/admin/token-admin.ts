@@ -1,10 +1,9 @@
 /** Creates, lists and revokes access tokens through any node. */
-import { MendlogError } from '@mendlog/core';
+import { MendlogError, namesOf } from '@mendlog/core';
 import type { NewTokenInput, TokenFacts } from '@mendlog/node';
 import { untilAborted } from '@mendlog/transport/abort-signals';
 import type { NodeConnection, NodePool } from '../connections/node-pool.js';
-import { namesOf } from '../option-names.js';
-import type { ChangeOptions } from './partition-options.js';
+import { type ChangeOptions, signalOf } from './partition-options.js';
 
 /**
  * The options of `client.createToken()`: the token's permissions and expiry. A partition permission is a list of names
@@ -75,15 +74,17 @@ export class TokenAdmin {
     });
   }
 
-  list({ signal }: ChangeOptions): Promise<Token[]> {
-    return untilAborted(signal, async () => {
+  async list(options: ChangeOptions): Promise<Token[]> {
+    const signal = signalOf('tokens', options);
+    return await untilAborted(signal, async () => {
       const { tokens } = await this.#request((calls) => calls.list.query(undefined, { signal }));
       return tokens.map(dated);
     });
   }
 
-  revoke(id: string, { signal }: ChangeOptions): Promise<RevokedToken> {
-    return untilAborted(signal, async () =>
+  async revoke(id: string, options: ChangeOptions): Promise<RevokedToken> {
+    const signal = signalOf('revokeToken', options);
+    return await untilAborted(signal, async () =>
       dated(await this.#request((calls) => calls.revoke.mutate({ id }, { signal }))),
     );
   }

@@ -1,8 +1,7 @@
 /** Implements `client.cluster.wipe()`, as a series of calls that any node can serve. */
-import { MendlogError } from '@mendlog/core';
+import { checkNames, MendlogError, namesOf } from '@mendlog/core';
 import type { WipeStatus } from '@mendlog/node';
 import type { NodePool } from '../connections/node-pool.js';
-import { checkNames, namesOf } from '../option-names.js';
 import type { ChangeOptions } from './partition-options.js';
 import { readAny } from './read-any.js';
 

@@ -22,49 +22,41 @@ import {
   toMendlogError,
 } from '@mendlog/core';
 import { deadLetterKey } from '@mendlog/core/extensions';
-import { LinkedAbort, untilAborted } from '@mendlog/transport/abort-signals';
-import type { Timer } from '@mendlog/transport/runtime';
+import { untilAborted } from '@mendlog/transport/abort-signals';
 import type { NodePool } from '../connections/node-pool.js';
 import type { ConsumeSettings } from './consume-options.js';
 import { expectTransient } from './consumer-lease.js';
+import { HandlerAttempt } from './handler-attempt.js';
 import { isOverwritten, missingAmong } from './removed-records.js';
 
 /** The second argument of a consumer's handler. */
 export interface ConsumeContext {
   /**
-   * Aborts when the consumer stops, another process takes over, the batch's records are removed by `partition.drop()`,
-   * or `handlerTimeoutMs` expires.
+   * Pass it to `fetch` and other requests. It aborts when another process takes over, the batch's records are removed
+   * by `partition.drop()`, or the handler runs out of time. From then on, only marked records count as handled. A
+   * clean stop does not abort it.
    */
   readonly signal: AbortSignal;
-  /**
-   * The signal to pass to `fetch` and other requests. It aborts like `signal`, except when the consumer stops, so that a
-   * request in flight can finish and is not sent again.
-   */
-  readonly requestSignal: AbortSignal;
   /** The partition of the records. */
   readonly partition: string;
   /**
    * Marks a record, and those before it in the batch, as handled. A retry leaves them out, and they are committed
-   * within a second. Throws BAD_REQUEST for a record of another batch.
+   * within a second. If the consumer is stopping, it then throws, to end the handler. Throws BAD_REQUEST for a record of
+   * another batch.
    */
   readonly markHandled: (record: { readonly version: string }) => void;
 }
 
-/**
- * Handles one batch of records, and may return a promise. By default, the type of `context` has only `signal`; pass
- * `ConsumeContext` as the second type argument for the other fields.
- */
-export type ConsumeHandler<Item, Context = Pick<ConsumeContext, 'signal'>> = (
-  records: Item[],
-  context: Context,
-) => unknown;
+/** Handles one batch of records, and may return a promise. */
+export type ConsumeHandler<Item, Context = ConsumeContext> = (records: Item[], context: Context) => unknown;
 
 /** A batch to deliver, with its links to the current term (the period in which this process holds the lease). */
 export interface PendingBatch {
   readonly frames: readonly Uint8Array[];
+  /** Aborts when the term ends, as at a stop. */
   readonly signal: AbortSignal;
-  /** Aborts when the term can no longer commit the batch. Unlike `signal`, it does not abort at a stop. */
-  readonly requestSignal: AbortSignal;
+  /** Aborts when the term can no longer commit the batch. A stop does not abort it. */
+  readonly lost: AbortSignal;
   /** Called with the number of leading frames that are done, whenever it grows. */
   readonly onProgress: (done: number) => void;
   /** Renews the lease, and aborts `signal` if the lease is lost or the batch's records were dropped. */
@@ -84,11 +76,6 @@ export interface DeliveryParts<Item> {
 const BACKOFF: Backoff = { firstMs: 100, maxMs: 30_000 };
 
 type Versioned = { readonly version: string };
-
-interface AttemptContext extends ConsumeContext {
-  /** Marks a record and those before it as handled. Returns whether that advanced the attempt's progress. */
-  readonly markHandled: (record: Versioned) => boolean;
-}
 
 /** A record that awaits the handler. */
 interface Waiting<Item> {
@@ -261,81 +248,38 @@ export class BatchDelivery<Item extends { readonly version: string }> {
    * Calls the handler, and removes the handled records from `left`. If it throws, reports the error and resolves to it.
    */
   async #handle(batch: PendingBatch, left: Waiting<Item>[]): Promise<unknown> {
-    const { signal, requestSignal, onProgress } = batch;
+    const { signal, onProgress } = batch;
     const records = left.map(
       ({ record, frame }) => record ?? (this.#parts.decode(Buffer.from(frame)) as Item),
     );
     const versions = records.map(({ version }) => version);
     for (const waiting of left) waiting.record = undefined;
     let [done, isOver] = [0, false];
-    const markHandled = (record: Versioned): boolean => {
+    using attempt = new HandlerAttempt(this.#parts.pool.runtime, batch, this.#settings);
+    const markHandled = (record: Versioned): void => {
       const at = versions.indexOf(record?.version, done);
       if (at < 0 && !versions.includes(record?.version))
         throw new MendlogError('BAD_REQUEST', 'markHandled takes a record of the current batch');
-      if (at < 0 || isOver) return false;
+      if (at < 0 || isOver || attempt.signal.aborted) return;
       done = at + 1;
       this.#hasMarked = true;
       onProgress((left[at] as Waiting<Item>).index + 1);
-      return true;
+      attempt.progressed();
+      if (done < versions.length) signal.throwIfAborted();
     };
     try {
-      await this.#callInTime(records, {
-        signal,
-        requestSignal,
-        partition: this.#settings.partition,
-        markHandled,
-      });
+      const context = { signal: attempt.signal, partition: this.#settings.partition, markHandled };
+      await attempt.run(() => this.#parts.handler(records, context));
       done = left.length;
       return undefined;
     } catch (thrown) {
+      if (!signal.aborted || attempt.hasExpired) this.#settings.onError(thrown);
       signal.throwIfAborted();
-      this.#settings.onError(thrown);
       return thrown;
     } finally {
       isOver = true;
       this.#hasFailedAlone = left.length === 1 && done === 0;
       left.splice(0, done);
-    }
-  }
-
-  /**
-   * Calls the handler, enforcing `handlerTimeoutMs`. A handler that times out is not awaited, since it may never
-   * return. Marking a record as handled restarts the timeout.
-   */
-  async #callInTime(records: Item[], context: AttemptContext): Promise<unknown> {
-    const { handler, pool } = this.#parts;
-    const { handlerTimeoutMs } = this.#settings;
-    if (handlerTimeoutMs === undefined) return await handler(records, context);
-    using attempt = new LinkedAbort(context.signal);
-    using requests = new LinkedAbort(context.requestSignal);
-    let timer: Timer | undefined;
-    let restart = (): void => {};
-    const expired = new Promise<never>((_, reject) => {
-      const expire = (): void => {
-        const error = new MendlogError(
-          'REQUEST_TIMEOUT',
-          `the handler took longer than ${handlerTimeoutMs} ms`,
-        );
-        reject(error);
-        attempt.abort(error);
-        requests.abort(error);
-      };
-      restart = () => {
-        pool.runtime.clearTimeout(timer);
-        timer = pool.runtime.setTimeout(expire, handlerTimeoutMs);
-      };
-      restart();
-    });
-    const markHandled = (record: Versioned): void => {
-      if (context.markHandled(record)) restart();
-    };
-    try {
-      return await Promise.race([
-        expired,
-        handler(records, { ...context, markHandled, signal: attempt.signal, requestSignal: requests.signal }),
-      ]);
-    } finally {
-      pool.runtime.clearTimeout(timer);
     }
   }
 

@@ -1,15 +1,17 @@
 /** The options of `partition.consume()`. */
 
-import { MendlogError } from '@mendlog/core';
+import { MendlogError, namesOf } from '@mendlog/core';
 import { CONSUMER_LEASE_MS, CONSUMER_LEASE_MS_MAX, checkDeadLetter } from '@mendlog/core/extensions';
 import { checkSignal } from '@mendlog/transport/abort-signals';
 import type { LostRecord, TailGap } from '@mendlog/transport/tail';
 import { POSITION_WORDS, timeOf } from '../call-options.js';
-import { namesOf } from '../option-names.js';
 
 /** The options of `partition.consume()`. */
 export interface ConsumeOptions {
-  /** Stops the consumer: it waits for the handler, commits, and lets another process take over. */
+  /**
+   * Stops the consumer. It waits until the handler marks a record or returns, for `handlerTimeoutMs` or else 30 seconds
+   * at most, and commits.
+   */
   readonly signal?: AbortSignal | undefined;
   /**
    * Where a new consumer begins: at the `start` (default), at the `end` (or `now`), or at a write time. An existing
@@ -34,8 +36,8 @@ export interface ConsumeOptions {
    */
   readonly deadLetter?: string | undefined;
   /**
-   * How long the handler may run without returning or calling `markHandled()`, up to a day. After that, its signals
-   * abort and the attempt counts as failed. By default, there is no limit.
+   * How long the handler may run without returning or calling `markHandled()`, up to a day. After that, its signal
+   * aborts and the attempt counts as failed. By default, there is no limit.
    */
   readonly handlerTimeoutMs?: number | undefined;
   /**
@@ -48,9 +50,12 @@ export interface ConsumeOptions {
    * prints a warning.
    */
   readonly onError?: ((error: unknown) => void) | undefined;
-  /** Called when a trim or purge has removed records that were not handled. By default, Node.js prints a warning. */
+  /**
+   * Called when a trim or purge may have removed records that were not handled, and the consumer continues. Without
+   * this callback, `consume()` rejects with RECORDS_MISSED.
+   */
   readonly onGap?: ((gap: TailGap) => void) | undefined;
-  /** Called for each record of which no replica has an intact copy. By default, Node.js prints a warning. */
+  /** Like `onGap`, for each record of which no replica has an intact copy. */
   readonly onLost?: ((record: LostRecord) => void) | undefined;
   /**
    * Called for each record that the codec cannot decode, which is skipped. Without this callback, the record goes to

@@ -6,9 +6,9 @@
  * A term is the period for which one process holds the lease. Every committed cursor covers only records that some
  * process has handled. So it does not matter whose commit is the last: overlapping terms repeat records, but skip none.
  */
-import { frameCounter } from '@mendlog/core';
+import { frameCounter, missedError } from '@mendlog/core';
 import { LinkedAbort } from '@mendlog/transport/abort-signals';
-import type { Tail, TailCursor, TailedFrame } from '@mendlog/transport/tail';
+import type { Tail, TailCursor, TailedFrame, TailGap } from '@mendlog/transport/tail';
 import type { NodePool } from '../connections/node-pool.js';
 import { openTail } from '../reads/tail-options.js';
 import { BatchDelivery, type DeliveryParts } from './batch-delivery.js';
@@ -89,7 +89,7 @@ export class ActiveConsumer {
       sinceMs,
       hasWaited,
       ignoresLowWater,
-      onGap,
+      onGap: onGap ?? ((gap) => this.#refuseUnlessDropped(gap)),
       onLost,
       onBlocked: settings.onError,
       onOutage: (error) => lease.isFailing || settings.onError(error),
@@ -132,6 +132,12 @@ export class ActiveConsumer {
 
   get #isDropped(): boolean {
     return this.#lowestPending <= this.#running.lease.droppedTo;
+  }
+
+  /** A drop removes a partition on purpose, so the consumer continues with whatever is written to it later. */
+  #refuseUnlessDropped(gap: TailGap): void {
+    if (gap.to <= this.#running.lease.droppedTo) return;
+    throw missedError(gap, 'pass onGap to continue, or move the consumer with mendlog consumers reset');
   }
 
   async #untilEnded(work: () => Promise<void>): Promise<void> {
@@ -188,8 +194,8 @@ export class ActiveConsumer {
       await this.#running.pool.runtime.pause(DROP_WAIT_MS, signal);
       this.#ended.abort();
     };
-    const requestSignal = this.#unrenewed.signal;
-    await this.#running.delivery.deliver({ frames, signal, requestSignal, onProgress, confirm, abandon });
+    const lost = this.#unrenewed.signal;
+    await this.#running.delivery.deliver({ frames, signal, lost, onProgress, confirm, abandon });
     onProgress(frames.length);
   }
 

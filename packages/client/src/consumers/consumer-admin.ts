@@ -1,10 +1,10 @@
 /** Lists, resets, restricts and removes consumers. */
 
-import { cursorPages, isDraining, type MendlogError } from '@mendlog/core';
+import { checkNames, cursorPages, isDraining, type MendlogError } from '@mendlog/core';
 import { CONSUMERS_PARTITION } from '@mendlog/core/extensions';
 import type { ConsumerState } from '@mendlog/node';
 import { untilAborted } from '@mendlog/transport/abort-signals';
-import type { ChangeOptions } from '../admin/partition-options.js';
+import { type ChangeOptions, signalOf } from '../admin/partition-options.js';
 import { POSITION_WORDS, timeOf } from '../call-options.js';
 import type { NodePool } from '../connections/node-pool.js';
 
@@ -36,10 +36,9 @@ export class ConsumerAdmin {
   }
 
   /** Lists all consumers, or those of one partition. */
-  async list({
-    partition,
-    signal,
-  }: { readonly partition?: string | undefined } & ChangeOptions = {}): Promise<Consumer[]> {
+  async list(options: { readonly partition?: string | undefined } & ChangeOptions = {}): Promise<Consumer[]> {
+    checkNames('consumers.list', options, new Set(['partition', 'signal']));
+    const { partition, signal } = options;
     const all: Consumer[] = [];
     const pages = cursorPages((cursor) => {
       const input = { partitionId: partition, cursor, limit: 1000 };
@@ -62,8 +61,10 @@ export class ConsumerAdmin {
   async reset(
     partition: string,
     name: string,
-    { to, signal }: { readonly to: 'start' | 'end' | 'now' | Date } & ChangeOptions,
+    options: { readonly to: 'start' | 'end' | 'now' | Date } & ChangeOptions,
   ): Promise<Consumer> {
+    checkNames('consumers.reset', options, new Set(['to', 'signal']));
+    const { to, signal } = options;
     const place = typeof to === 'string' ? to : new Date(timeOf('to', to, POSITION_WORDS)).toISOString();
     const input = { partitionId: partition, name, to: place };
     return await untilAborted(signal, async () =>
@@ -84,8 +85,10 @@ export class ConsumerAdmin {
   async restrict(
     partition: string,
     name: string,
-    { tokens, signal }: { readonly tokens: readonly string[] | null } & ChangeOptions,
+    options: { readonly tokens: readonly string[] | null } & ChangeOptions,
   ): Promise<void> {
+    checkNames('consumers.restrict', options, new Set(['tokens', 'signal']));
+    const { tokens, signal } = options;
     const input = { partitionId: partition, name, tokens: structuredClone(tokens) };
     await untilAborted(signal, () =>
       this.#pool.request(
@@ -100,7 +103,8 @@ export class ConsumerAdmin {
    * Removes a consumer and its committed position. Rejects with NOT_FOUND if it does not exist, or with BAD_REQUEST
    * while a process is running it.
    */
-  async remove(partition: string, name: string, { signal }: ChangeOptions = {}): Promise<void> {
+  async remove(partition: string, name: string, options: ChangeOptions = {}): Promise<void> {
+    const signal = signalOf('consumers.remove', options);
     const input = { partitionId: partition, name };
     await untilAborted(signal, () =>
       this.#pool.request(

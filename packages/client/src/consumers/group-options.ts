@@ -1,9 +1,8 @@
 /** The options of `client.consume()`. */
-import { MendlogError } from '@mendlog/core';
+import { checkNames, MendlogError } from '@mendlog/core';
 import { allowsPartition, isPartitionPattern } from '@mendlog/core/cluster';
 import { checkConsumerName } from '@mendlog/core/extensions';
 import type { Codec, Schema } from '../codec.js';
-import { checkNames } from '../option-names.js';
 import { CONSUME_OPTION_NAMES, type ConsumeOptions, checkRange, consumeSettings } from './consume-options.js';
 
 /** The options of `client.consume()`. Those of `partition.consume()` apply to each partition. */

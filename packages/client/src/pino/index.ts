@@ -4,12 +4,11 @@
  */
 import { writeSync } from 'node:fs';
 import type { Transform, Writable } from 'node:stream';
-import { checkPartitionName, LIMITS, MendlogError } from '@mendlog/core';
+import { checkNames, checkPartitionName, LIMITS, MendlogError, namesOf } from '@mendlog/core';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import build from 'pino-abstract-transport';
 import { type ClientOptions, createClientWithRetries, poolOf } from '../client.js';
 import { bytesCodec } from '../codec.js';
-import { checkNames, namesOf } from '../option-names.js';
 import { BACKOFF, LineShipper } from './line-shipper.js';
 
 /** The `options` of the transport. */

@@ -1,6 +1,6 @@
 /** Queries and searches across partitions. A node coordinates each call, and another takes over if it fails. */
 
-import { LIMITS, MendlogError, messageOf, parseRecordId } from '@mendlog/core';
+import { checkNames, LIMITS, MendlogError, messageOf, namesOf, parseRecordId } from '@mendlog/core';
 import type { NodeCalls, SearchPage } from '@mendlog/node';
 import {
   formatSearchCursor,
@@ -14,7 +14,6 @@ import type { CallOptions as RpcOptions } from '@mendlog/transport/calls';
 import { type CallOptions, checkScan, LAST_DATE_MS } from '../call-options.js';
 import type { Codec } from '../codec.js';
 import type { NodeConnection, NodePool } from '../connections/node-pool.js';
-import { checkNames, namesOf } from '../option-names.js';
 import { warnOnce } from '../warn-once.js';
 import { abortableIterator } from './abortable-iterator.js';
 import type { ReadRecord } from './record-decoder.js';

@@ -1,7 +1,7 @@
 /** `partition.tail()`: its options and their defaults. */
 
 import { types } from 'node:util';
-import { decodeItems, type MendlogError } from '@mendlog/core';
+import { decodeItems, type MendlogError, namesOf, refuseGap, refuseLoss } from '@mendlog/core';
 import { untilAborted } from '@mendlog/transport/abort-signals';
 import type { LostRecord } from '@mendlog/transport/tail';
 import {
@@ -16,7 +16,6 @@ import {
 } from '@mendlog/transport/tail';
 import { timeOf } from '../call-options.js';
 import type { NodePool } from '../connections/node-pool.js';
-import { namesOf } from '../option-names.js';
 import { tailNodesOf } from './tail-nodes.js';
 
 /** The options of `partition.tail()`. */
@@ -35,10 +34,10 @@ export interface TailOptions {
   readonly onBegin?: (() => void) | undefined;
   /**
    * Called when a trim or purge has removed records that the tail had not delivered. The tail continues,
-   * unless this throws. By default, Node.js prints a warning.
+   * unless this throws. Without this callback, it throws RECORDS_MISSED.
    */
   readonly onGap?: ((gap: TailGap) => void) | undefined;
-  /** Called for each record of which no replica has an intact copy. By default, Node.js prints a warning. */
+  /** Like `onGap`, for each record of which no replica has an intact copy. */
   readonly onLost?: ((record: LostRecord) => void) | undefined;
   /**
    * Called for each record that the codec cannot decode, which is skipped. Without this callback, the tail throws
@@ -84,14 +83,14 @@ async function startAt(partition: string, pool: NodePool, sinceMs: number): Prom
   });
 }
 
-/** Creates a Tail on the client's connections, with the default warnings. The pool must be ready. */
+/** Creates a Tail on the client's connections. The pool must be ready. */
 export function openTail(
   partition: string,
   pool: NodePool,
   {
     from,
-    onGap = gapWarning(),
-    onLost = lossWarning(),
+    onGap = refuseGap,
+    onLost = refuseLoss,
     windowBytes,
     ...options
   }: Omit<TailOptions, 'from'> &
@@ -109,27 +108,4 @@ export function openTail(
     onGap,
     onLost,
   });
-}
-
-/** The default for `onGap`. It warns once, because a slow consumer may have a gap in every page. */
-function gapWarning(): (gap: TailGap) => void {
-  let hasWarned = false;
-  return ({ partition, cause, from, to }) => {
-    if (hasWarned) return;
-    hasWarned = true;
-    const what = cause === 'trim' ? 'records that were trimmed' : 'deletions that were purged';
-    const message = `a tail of ${partition} may have missed ${what} (counters ${from} to ${to}): pass onGap to handle this`;
-    process.emitWarning(message, { code: 'MENDLOG_TAIL_GAP' });
-  };
-}
-
-/** The default for `onLost`. It warns once, because a compressed block holds thousands of records. */
-function lossWarning(): (record: LostRecord) => void {
-  let hasWarned = false;
-  return ({ partition, version }) => {
-    if (hasWarned) return;
-    hasWarned = true;
-    const message = `record ${version} of ${partition} is corrupt on all replicas, and was skipped, as later ones may be: pass onLost to handle this`;
-    process.emitWarning(message, { code: 'MENDLOG_RECORD_LOST' });
-  };
 }

@@ -10,7 +10,7 @@ export type WriteSettled =
   | { readonly ok: false; readonly error: MendlogError };
 
 /**
- * The rejection of `appendAll()`. Its code is that of the first value whose outcome is unknown, or else of the first
+ * The rejection of `appendAll()` and `putMany()`. Its code is that of the first value whose outcome is unknown, or else of the first
  * that failed. Whatever the code, other values may be stored.
  */
 export class AppendAllError extends MendlogError {
@@ -46,18 +46,23 @@ export async function settled(
 }
 
 /** Throws AppendAllError unless all are stored. */
-export function allStored(results: readonly WriteSettled[]): WriteResult[] {
+export function expectAllStored(results: readonly WriteSettled[]): void {
   const errors = results.flatMap((result) => (result.ok ? [] : result.error));
   const cause = errors.find(isOutcomeUnknown) ?? errors[0];
   if (cause !== undefined) throw new AppendAllError(results, cause);
+}
+
+/** Returns the results without `ok`. Throws AppendAllError unless all are stored. */
+export function allStored(results: readonly WriteSettled[]): WriteResult[] {
+  expectAllStored(results);
   return results.flatMap((result) =>
     result.ok ? withRepeat({ version: result.version, id: result.id, acks: result.acks }, result) : [],
   );
 }
 
-/** Resolves to the outcome of each value of a call of `appendAll()`, also if some have failed. */
+/** Resolves to the outcome of each value of a call of `appendAll()` or `putMany()`, also if some have failed. */
 export async function outcomesOf(
-  appending: Promise<readonly WriteResult[]>,
+  appending: Promise<readonly (WriteResult | WriteSettled)[]>,
 ): Promise<readonly WriteSettled[]> {
   try {
     return (await appending).map((result) => ({ ok: true, ...result }));

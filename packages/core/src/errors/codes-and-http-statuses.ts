@@ -26,6 +26,8 @@ export const ERROR_CODES = {
   JOB_NOT_WAITING: { httpStatus: 409, retryable: false },
   /** The idempotency key was used with a different value. */
   IDEMPOTENCY_CONFLICT: { httpStatus: 409, retryable: false },
+  /** Records were removed or lost before a tail or consumer had read them. */
+  RECORDS_MISSED: { httpStatus: 410, retryable: false },
   /** A condition of the write is false. Nothing was written. */
   CONFLICT: { httpStatus: 412, retryable: false },
   /** A value, message or body is over its limit. */

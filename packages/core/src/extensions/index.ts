@@ -16,12 +16,10 @@ export {
   headAfter,
 } from './conditional-writes/batch-state.js';
 export {
-  checkSerialOptions,
   expectedHeadOf,
   expectedOf,
   type HeadCondition,
   type KeyConditions,
-  refuseIfCondition,
 } from './conditional-writes/condition-options.js';
 export {
   BALLOTS_PARTITION,

@@ -17,6 +17,7 @@ import {
   LIMITS,
   MendlogError,
   newAppendDrafts,
+  type PackedGroup,
 } from '@mendlog/core';
 import { type AppendBudget, type RetryPolicy, sendWithRetries, type WriteLevel } from '@mendlog/core/quorum';
 import type { Runtime } from '@mendlog/transport/runtime';
@@ -36,6 +37,18 @@ export interface GroupOptions {
   readonly waitsForCapacity?: boolean;
   /** See `WriteOptions.isRetried`. */
   readonly isRetried?: boolean;
+  readonly bounds?: Bounds | undefined;
+}
+
+/** The floor and the head limit of a group (core/src/quorum/writes/head-limit.ts). */
+export interface Bounds {
+  readonly floor: number;
+  readonly headMax: number;
+}
+
+export function groupsOf(partition: string, drafts: readonly Draft[], bounds?: Bounds): PackedGroup[] {
+  const groups = decodePacked(encodeDrafts([{ partition, drafts, floor: bounds?.floor ?? 0 }]));
+  return bounds === undefined ? groups : groups.map((group) => ({ ...group, headMax: bounds.headMax }));
 }
 
 export const SENDS_MAX = 8;
@@ -78,8 +91,8 @@ export class GroupWriter {
 
   /** Writes all drafts or none, in one attempt. */
   async write(drafts: readonly Draft[], options: GroupOptions): Promise<WrittenGroup> {
-    const { partition, level, caller, isRetried } = options;
-    const groups = decodePacked(encodeDrafts([{ partition, drafts, floor: 0 }]));
+    const { partition, level, caller, isRetried, bounds } = options;
+    const groups = groupsOf(partition, drafts, bounds);
     const [outcome] = await this.#service.write(groups, { level, mayShareCall: true, isRetried }, caller);
     if (outcome === undefined) throw new MendlogError('INTERNAL', 'a write had no outcome');
     if (!outcome.ok) throw MendlogError.fromShape(outcome.error);

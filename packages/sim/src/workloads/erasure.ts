@@ -82,7 +82,7 @@ class ErasingCalls {
     const follow = async (): Promise<void> => {
       for await (const { value = '' } of client
         .partition(PARTITION, { codec: textCodec })
-        .tail({ from: 'start' })) {
+        .tail({ from: 'start', onGap() {}, onLost() {} })) {
         this.#expectNoEraser(value);
         this.#tailed.add(value);
       }

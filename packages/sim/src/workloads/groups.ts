@@ -274,7 +274,14 @@ export class GroupsWorkload implements Workload {
             world.count('record consumed');
           }
         },
-        { concurrency: CONCURRENCY, batchRecordsMax: 3, signal: stop.signal, onError() {}, onGap() {} },
+        {
+          concurrency: CONCURRENCY,
+          batchRecordsMax: 3,
+          signal: stop.signal,
+          onError() {},
+          onGap() {},
+          onLost() {},
+        },
       )
       .catch((thrown: unknown) => {
         if (!stop.signal.aborted) world.violated('I29', `a worker ends: ${toMendlogError(thrown).message}`);

@@ -1,7 +1,8 @@
 /** Mirrors partitions to Kafka or S3. Each partition has a consumer of the mirror's name, which writes to the sink. */
+
 import { bytesCodec, type Client, type LostRecord, type TailGap } from '@mendlog/client';
-import { checkedPatterns, checkNames, namesOf, poolOf } from '@mendlog/client/internal';
-import { MendlogError, toMendlogError } from '@mendlog/core';
+import { checkedPatterns, poolOf } from '@mendlog/client/internal';
+import { checkNames, MendlogError, namesOf, toMendlogError } from '@mendlog/core';
 import { checkConsumerName, checkDeadLetter, deadLetterKey } from '@mendlog/core/extensions';
 import { sha256Of } from '../backup/chunks.js';
 import { type S3Options, S3Store } from '../stores/s3-store.js';

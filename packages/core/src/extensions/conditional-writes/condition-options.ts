@@ -1,5 +1,5 @@
 /** Checks the conditions in a write's options, and converts them for the wire. No condition is ever ignored. */
-import { similarName } from '../../common/nearest-name.js';
+
 import { MendlogError } from '../../errors/mendlog-error.js';
 import { isSerialPartition } from '../../record/partition-name.js';
 import { checkExpectedVersion, expectSerialPartition, type KeyCondition } from './conditional-write.js';
@@ -19,42 +19,6 @@ export interface KeyConditions {
 export interface HeadCondition {
   /** Writes only if this is the partition's highest counter. Otherwise, CONFLICT has that counter in `details.head`. */
   readonly ifHead?: number | undefined;
-}
-
-const CONDITIONS = ['ifAbsent', 'ifVersion', 'ifHead'];
-const CONDITIONS_ADVICE =
-  'put and delete take ifAbsent or ifVersion, append and appendAll take ifHead, and so does each write of writeAll';
-
-/** Call for an option that `call` does not take. Throws BAD_REQUEST if it is a condition, or a misspelled one. */
-export function refuseIfCondition(call: string, name: string, value: unknown): void {
-  if (value !== undefined && /^if/i.test(name) && similarName(name, CONDITIONS) !== undefined)
-    throw new MendlogError(
-      'BAD_REQUEST',
-      `${call} has no option ${name}: ${CONDITIONS_ADVICE}. Nothing was changed`,
-    );
-}
-
-/**
- * Throws BAD_REQUEST if a write to a serial partition has an option that it does not take. Whatever its name, such as
- * `ifMatch` or `version`, it may be meant as a condition.
- */
-export function checkSerialOptions(
-  partition: string,
-  call: string,
-  options: unknown,
-  names: ReadonlySet<string>,
-): void {
-  if (!isSerialPartition(partition)) return;
-  const refusal = (problem: string, advice: string) =>
-    new MendlogError('BAD_REQUEST', `${problem}: ${advice}. Nothing was changed`);
-  if (typeof options !== 'object')
-    throw refusal(`the options of ${call} must be an object`, CONDITIONS_ADVICE);
-  for (const name in options) {
-    if (names.has(name) || Reflect.get(options, name) === undefined) continue;
-    const advice =
-      name === 'idempotencyKey' ? 'use writeAll, which can be repeated under a key' : CONDITIONS_ADVICE;
-    throw refusal(`${call} has no option ${name}`, advice);
-  }
 }
 
 /** Returns the state that a put or delete expects of its key, if any. Throws BAD_REQUEST. */

@@ -1,5 +1,6 @@
 /**
- * Keeps retention and purges from removing what a partition's `waitFor` consumer has not handled.
+ * Keeps retention from removing what a partition's `waitFor` consumer has not handled, and purges from removing a delete
+ * that any of its consumers has not.
  *
  * A trim first needs a proof that all replicas are fenced at a counter (they refuse new writes up to it) and are
  * identical up to it. Each replica then holds every record up to that counter that was or will be acknowledged. So it
@@ -10,7 +11,7 @@
 import { handledRecords } from '@mendlog/core/extensions';
 import { runCooperatively } from '../../common/run-cooperatively.js';
 import type { Uses } from '../../replica/extension-host.js';
-import { type ConsumerStore, consumerId } from './consumer-store.js';
+import { type ConsumerStore, consumerId, type Progress, READ_CONSUMERS_MAX } from './consumer-store.js';
 import type { ConsumerPeers } from './peer-calls.js';
 
 /** Resolves to how far a partition may be trimmed, up to the given counter. */
@@ -20,6 +21,11 @@ export interface ConsumerLimitOptions
   extends Uses<'runtime' | 'store' | 'recovery' | 'placement' | 'catalog' | 'purger'> {
   readonly peers: ConsumerPeers;
   readonly stored: ConsumerStore;
+}
+
+interface Counters {
+  readonly from: number;
+  readonly to: number;
 }
 
 /** How far below the partition's head the counter of a write in flight may be. */
@@ -56,7 +62,7 @@ export class ConsumerLimit {
    * Estimates handledTo() by bisection, without proof that the replicas are identical. The estimate misses records that
    * arrived late, so it must not be used for a trim.
    */
-  async estimateHandledTo(partition: string, { from, to }: { from: number; to: number }): Promise<number> {
+  async estimateHandledTo(partition: string, { from, to }: Counters): Promise<number> {
     let [handled, unhandled] = [from - 1, to + 1];
     for (let probe = to; unhandled - handled > 1; probe = Math.floor((handled + unhandled) / 2))
       if ((await this.handledTo(partition, { from: probe, to: probe })) === probe) handled = probe;
@@ -65,15 +71,35 @@ export class ConsumerLimit {
   }
 
   /**
-   * Returns the highest counter in the range up to which the consumer has handled every record, or `from - 1` if there
-   * is none. The replicas must be proven identical up to `to`. Rejects like a read.
+   * Returns the highest counter in the range up to which the `waitFor` consumer has handled every record, or `from - 1`
+   * if there is none. The replicas must be proven identical up to `to`. Rejects like a read.
    */
-  async handledTo(partition: string, { from, to }: { from: number; to: number }): Promise<number> {
-    const { runtime, store, peers, placement, catalog, recovery, stored } = this.#options;
+  async handledTo(partition: string, counters: Counters): Promise<number> {
+    const { catalog, stored } = this.#options;
     const { waitFor } = catalog.optionsOf(partition);
-    if (waitFor === undefined) return to;
-    const { epoch } = peers.view;
+    if (waitFor === undefined) return counters.to;
     const [consumer] = await stored.read([consumerId(partition, waitFor)]);
+    const to = await this.#handledBy(consumer, partition, counters);
+    return catalog.optionsOf(partition).waitFor === waitFor ? to : counters.from - 1;
+  }
+
+  /** Like handledTo(), but for all consumers of the partition too. */
+  async handledByAllTo(partition: string, { from, to }: Counters): Promise<number> {
+    const { stored } = this.#options;
+    const ids = await stored.firstIds({ prefix: consumerId(partition, ''), limit: READ_CONSUMERS_MAX });
+    let handledTo = await this.handledTo(partition, { from, to });
+    for (const consumer of ids.length === 0 ? [] : await stored.read(ids))
+      if (consumer !== undefined)
+        handledTo = await this.#handledBy(consumer, partition, { from, to: handledTo });
+    return handledTo;
+  }
+
+  async #handledBy(consumer: Progress | undefined, partition: string, counters: Counters): Promise<number> {
+    const { runtime, store, peers, placement, recovery } = this.#options;
+    const { epoch } = peers.view;
+    const { from } = counters;
+    // Beyond `seenTo`, the consumer could not tell that it has missed nothing, and would report a gap.
+    const to = Math.min(counters.to, consumer?.cursor?.seenTo ?? counters.to);
     let handled = { to: from - 1, mayContinue: true };
     if (consumer?.cursor === undefined) return handled.to;
     const { node, storeId, arrival, ordinal } = consumer.cursor;
@@ -87,6 +113,6 @@ export class ConsumerLimit {
       await runtime.nextIteration();
       peers.view.expect(epoch);
     }
-    return catalog.optionsOf(partition).waitFor === waitFor ? handled.to : from - 1;
+    return handled.to;
   }
 }

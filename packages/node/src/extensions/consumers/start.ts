@@ -33,7 +33,7 @@ export function startConsumers(host: HostWith<typeof consumerCalls>): Consumers 
   const registry = new ConsumerRegistry({ runtime, store, peers, placement, records, catalog, survey });
   const { stored } = registry;
   const limit = new ConsumerLimit({ runtime, store, peers, placement, catalog, recovery, purger, stored });
-  host.hooks.limitPurges((partition, counters) => limit.handledTo(partition, counters));
+  host.hooks.limitPurges((partition, counters) => limit.handledByAllTo(partition, counters));
   host.hooks.closeOnStop(new ImportNotices({ runtime, lineage, stored, clocks, log }));
   const census = new ConsumerCensus({ runtime, store, peers, placement, registry });
   host.hooks.closeOnStop(census);

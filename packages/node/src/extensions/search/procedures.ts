@@ -2,6 +2,7 @@
 
 import { type ErrorCode, LIMITS } from '@mendlog/core';
 import { isPartitionPattern } from '@mendlog/core/cluster';
+import type { QueryRow } from '@mendlog/query';
 import { z } from 'zod';
 import { query } from '../../api/calls/json-call.js';
 import { Time } from '../../api/calls/time-input.js';
@@ -98,9 +99,12 @@ export const QueryInput = z.strictObject({
   syntaxVersion: z.literal('2').optional(),
 });
 
+/** Not `z.record()`, which would copy each row and leave out a field named `__proto__`. */
+const Row = z.unknown().meta({ type: 'object' }) as z.ZodType<QueryRow, QueryRow>;
+
 export const QueryOutput = z.object({
   /** Integers beyond 2^53 are strings, so that they keep their digits. */
-  rows: z.array(z.record(z.string(), z.unknown())),
+  rows: z.array(Row),
   /** The `cursor` of the next page; absent on the last. */
   next: z.string().optional(),
   warnings,

@@ -137,12 +137,10 @@ test('conditions: none is ignored', async () => {
   const [plain, serial] = [client.partition('plain'), client.partition('strict@serial')];
   const version = '1-0000000000000';
   const untyped = (options: object) => options;
-  const first = async (results: Promise<{ ok: boolean; error?: MendlogError }[]>) =>
-    Promise.reject((await results)[0]?.error);
   const withRemedy = [
     () => plain.put('k', 1, { ifVersion: version }),
     () => plain.delete('k', { ifAbsent: true }),
-    () => first(plain.putMany([['k', 1]], { ifAbsent: true })),
+    () => plain.putMany([['k', 1]], { ifAbsent: true }),
     () => plain.append(1, { ifHead: 0 }),
     () => plain.appendAll([1], { ifHead: 0, idempotencyKey: 'k' }),
     () => plain.writeAll([{ append: 1 }]),

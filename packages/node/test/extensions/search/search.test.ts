@@ -73,7 +73,9 @@ test('search: all pages are in order of event time, and together read the record
 });
 
 test('search: a time range finds a backfilled record, and skips the rest', async () => {
-  await all(client.search('app', 'nothing', { toTimeMs: START_MS }));
+  await all(client.search('app', 'nothing'));
+  // The first search with a filter reads recent records for its warnings.
+  await all(client.search('app', 'level:>=50', { limit: 1 }));
   const bytes = await bytesFiltered(async () => {
     const hits = await all(client.search('app', 'level:>=50', { toTimeMs: START_MS }));
     expect(hits).toMatchObject([

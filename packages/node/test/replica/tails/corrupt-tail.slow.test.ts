@@ -9,7 +9,7 @@ import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { recordingLog } from '@mendlog/test-support/recording-log';
 import { counters, frame, groupOf } from '@mendlog/test-support/records';
 import { loseSegments, spoilFrame } from '@mendlog/test-support/spoil-frame';
-import { expect, test, vi } from 'vitest';
+import { expect, test } from 'vitest';
 
 const lineAt = (n: number) => frame(n, `line ${n}.`);
 
@@ -84,18 +84,20 @@ test('corrupt tail: reports that it is waiting for a replica that may have a cop
   // Nodes without a logger would add process warnings of their own, whenever they have judged the loss.
   const { log } = recordingLog();
   await cluster.startAll({ log }, [first, second]);
-  using warned = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
   const errors: unknown[] = [];
   const consuming = backlog(cluster.client(first), {
     onError: (error) => errors.push(error),
     onLost: undefined,
-  });
+  }).catch((error) => error);
   await expect
     .poll(() => errors.join(), { timeout: 20_000 })
     .toMatch(`copying them from ${third} has failed`);
   await cluster.start(third, { log });
-  expect((await consuming).handled).toBe(19);
-  expect(warned.mock.calls).toEqual([[expect.stringMatching(/^record 9-/), { code: 'MENDLOG_RECORD_LOST' }]]);
+  expect(await consuming).toMatchObject({
+    code: 'RECORDS_MISSED',
+    details: { version: expect.stringMatching(/^9-/) },
+  });
+  expect((await backlog(cluster.client(first), { onLost() {} })).handled).toBeGreaterThanOrEqual(11);
 });
 
 test('corrupt tail: a tRPC subscriber is told of a lost record', async () => {

@@ -20,7 +20,7 @@ import { soon } from '@mendlog/test-support/eventually';
 import { frame } from '@mendlog/test-support/records';
 import { Connection } from '@mendlog/transport/connection';
 import { itemsOf } from '@mendlog/transport/items';
-import { describe, expect, test, vi } from 'vitest';
+import { describe, expect, test } from 'vitest';
 
 const numbers = (from: number, to: number) =>
   Array.from({ length: to - from + 1 }, (_, i) => `line ${from + i}`);
@@ -229,7 +229,7 @@ describe('tail: one node', () => {
     expect(valuesOf(await take(lines, 2, { from: cursor }))).toEqual(numbers(4, 5));
   });
 
-  test('tail: a trim or purge past a cursor calls onGap, or else warns', async () => {
+  test('tail: a trim or purge past a cursor calls onGap, or else throws', async () => {
     await using cluster = await BareCluster.start(1, { writeTimeoutMs: 300 });
     await using client = clientOf(cluster);
     const lines = linesOf(client);
@@ -237,10 +237,11 @@ describe('tail: one node', () => {
     await lines.put('eve', 'admin');
     const from = (await take(lines, 1, { from: 'start' }))[0]?.cursor;
     await lines.trim(3);
-    const warnings = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
-    const [put] = await take(lines, 1, { from });
-    expect(warnings.mock.calls).toEqual([[expect.stringContaining('2 to 3'), { code: 'MENDLOG_TAIL_GAP' }]]);
-    warnings.mockRestore();
+    await expect(take(lines, 1, { from })).rejects.toMatchObject({
+      code: 'RECORDS_MISSED',
+      details: { from: 2, to: 3 },
+    });
+    const [put] = await take(lines, 1, { from, onGap() {} });
     await lines.delete('eve');
     await cluster.purge('lines');
     await lines.append('last');

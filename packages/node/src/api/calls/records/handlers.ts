@@ -29,6 +29,7 @@ import type { AtomicWriteJson, records } from './procedures.js';
 import { tailEvents } from './tail-events.js';
 import { type WriteInput, writeAllOver } from './write-all.js';
 
+type BoundedDraft = Draft & Pick<WriteInput, 'bounds'>;
 type Written = ReturnType<typeof writtenJson>;
 
 export function recordHandlers(
@@ -36,10 +37,10 @@ export function recordHandlers(
   service: RecordService,
   writer: GroupWriter,
 ): Handlers<typeof records> {
-  const submitWrite = coalescingRequests<WriteLevel, Draft, Written>({
+  const submitWrite = coalescingRequests<WriteLevel, BoundedDraft, Written>({
     runtime,
     // Only appends are retried, so they do not share a group with puts and deletes.
-    async execute({ partition, level }: CoalescingKey<WriteLevel>, drafts: Draft[], caller) {
+    async execute({ partition, level }: CoalescingKey<WriteLevel>, drafts: BoundedDraft[], caller) {
       const group = { partition, level, caller };
       const runs = runsOfOneKind(drafts);
       const writings = runs.map((run) =>
@@ -48,7 +49,7 @@ export function recordHandlers(
               run.map(({ value }) => value),
               group,
             )
-          : writer.write(run, group),
+          : writer.write(run, { ...group, bounds: run[0]?.bounds }),
       );
       // The usual batch has one kind, and needs no promise for each record.
       const only = writings.length === 1 ? await writings[0] : undefined;
@@ -59,8 +60,12 @@ export function recordHandlers(
     },
     bytesOf: draftBytes,
   });
-  const write = ({ partitionId, consistency }: WriteInput, draft: Draft, caller: RequestCaller) =>
-    submitWrite({ partition: partitionId, level: consistency }, draft, caller);
+  const write = ({ partitionId, consistency, bounds }: WriteInput, draft: Draft, caller: RequestCaller) =>
+    submitWrite(
+      { partition: partitionId, level: consistency },
+      bounds === undefined ? draft : { ...draft, bounds },
+      caller,
+    );
 
   const appendOnce = (input: WriteInput, values: Uint8Array[], caller: RequestCaller) => {
     const { partitionId: partition, idempotencyKey: key, consistency } = input;
@@ -212,11 +217,13 @@ function isAppend({ keyPart }: Draft): boolean {
   return keyPart.length === 0;
 }
 
-function runsOfOneKind(drafts: readonly Draft[]): Draft[][] {
-  const runs: [Draft, ...Draft[]][] = [];
+/** Cuts the drafts wherever their kind or their bounds change. */
+function runsOfOneKind(drafts: readonly BoundedDraft[]): BoundedDraft[][] {
+  const runs: [BoundedDraft, ...BoundedDraft[]][] = [];
   for (const draft of drafts) {
     const run = runs.at(-1);
-    if (run !== undefined && isAppend(run[0]) === isAppend(draft)) run.push(draft);
+    if (run !== undefined && isAppend(run[0]) === isAppend(draft) && run[0].bounds === draft.bounds)
+      run.push(draft);
     else runs.push([draft]);
   }
   return runs;

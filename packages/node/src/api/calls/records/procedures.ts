@@ -72,6 +72,11 @@ const keyConditions = {
   /** Writes only if the key's record has this version. */
   ifVersion: VersionText.max(40).optional(),
 };
+/**
+ * Orders a put or delete after the caller's abandoned ones, as the browser client does. The write gets an ID above
+ * `floor`. If the partition's highest ID is above `headMax`, it is refused with OVERLOADED and `details.head`.
+ */
+const bounds = z.strictObject({ floor: Counter, headMax: Counter.min(1) }).optional();
 /** Writes only if this is the partition's highest counter. In a query string, it must consist of decimal digits. */
 const ifHead = z
   .preprocess(
@@ -192,6 +197,7 @@ export const records = {
         ...messageOfWrite,
         consistency: WriteLevel.optional(),
         ...keyConditions,
+        bounds,
       }),
     ),
     output: Written,
@@ -219,7 +225,7 @@ export const records = {
     route: 'local',
     scope: 'custom',
     audit: false,
-    input: KeyInput.extend({ consistency: WriteLevel.optional(), ...keyConditions }),
+    input: KeyInput.extend({ consistency: WriteLevel.optional(), ...keyConditions, bounds }),
     output: Written,
     errors: [...WRITE_ERRORS, 'CONFLICT'],
   }),
@@ -240,6 +246,7 @@ export const records = {
         .min(1)
         .max(LIMITS.batchRecordsMax)
         .meta({ examples: [[{ put: 'key-1', message: 'one', ifAbsent: true }, { append: 'two' }]] }),
+      bounds,
       consistency: WriteLevel.optional(),
       idempotencyKey,
     }),

@@ -1,10 +1,8 @@
 /** Executes the JSON calls that have conditions, or whose writes are stored all or none. */
 import {
   type Draft,
-  decodePacked,
   draftHasPutKey,
   draftsOfAttempt,
-  encodeDrafts,
   LIMITS,
   MendlogError,
   newAppendDraft,
@@ -14,12 +12,13 @@ import { type AppendBudget, sendWithRetries, type WriteLevel } from '@mendlog/co
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { RecordService, WrittenGroup } from '../../../protocol/record-service.js';
 import type { RequestCaller } from '../../../protocol/request-caller.js';
-import { isTransient, retriesFor, SENDS_MAX } from '../../../quorum/group-writer.js';
+import { type Bounds, groupsOf, isTransient, retriesFor, SENDS_MAX } from '../../../quorum/group-writer.js';
 import type { Preconditions } from '../condition-headers.js';
 
 export interface WriteInput {
   readonly partitionId: string;
   readonly consistency?: WriteLevel | undefined;
+  readonly bounds?: Bounds | undefined;
   readonly idempotencyKey?: string | undefined;
   /** What the headers of a REST put or delete expect of its key. */
   readonly preconditions?: Preconditions | undefined;
@@ -34,7 +33,7 @@ type WriteAll = (
 /** After an unknown outcome, writes are repeated only if the owner can recognize them, by either kind of key. */
 export function writeAllOver(runtime: Runtime, service: Pick<RecordService, 'writeAll'>): WriteAll {
   return async (
-    { partitionId: partition, consistency, idempotencyKey, preconditions = [] },
+    { partitionId: partition, consistency, idempotencyKey, bounds, preconditions = [] },
     writes,
     caller,
   ) => {
@@ -53,7 +52,7 @@ export function writeAllOver(runtime: Runtime, service: Pick<RecordService, 'wri
         `${conditions.length} conditions exceed the limit of ${LIMITS.conditionsMax} per call`,
       );
     const send = async (sent: readonly Draft[]) => {
-      const groups = decodePacked(encodeDrafts([{ partition, drafts: sent, floor: 0 }]));
+      const groups = groupsOf(partition, sent, bounds);
       const all = groups.map((group) => ({ ...group, conditions, ifHead, idempotencyKey, consistency }));
       const [outcome] = await service.writeAll(all, caller);
       if (outcome === undefined) throw new MendlogError('INTERNAL', 'a write had no outcome');

@@ -10,7 +10,6 @@ import { freeBasePort } from '@mendlog/test-support/ports';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, test } from 'vitest';
 import { connectCluster } from '../../packages/cli/src/connection/connect-cluster.js';
-import { EveryNode } from '../../packages/cli/src/operating/every-node.js';
 
 async function forward(from: number, to: number): Promise<Disposable> {
   const sockets: Socket[] = [];
@@ -49,7 +48,6 @@ test('commands: the second address is used when the first fails, although it was
   await using running = await connectCluster({ cluster }, signal);
   await running.client.partition('app').append('zero');
   await using tail = start('tail app -f');
-  const nodes = await EveryNode.of(running, signal);
   const passes = async (line: string): Promise<void> => {
     appendFileSync(join(folder.path, 'app.log'), `${line}\n`);
     await untilPrinted(tail, line);
@@ -58,7 +56,7 @@ test('commands: the second address is used when the first fails, although it was
       () => running.client.query('app', line),
       ({ rows }) => rows.length === 1,
     );
-    expect([(await nodes.request('/api/coordinator/jobs')).length, nodes.missing]).toEqual([1, []]);
+    expect(await running.client.cluster.jobs()).not.toHaveProperty('unreachable');
   };
 
   await passes('apple');

@@ -278,7 +278,9 @@ describe('administration', () => {
       for (const path of ['/api/hints/drop', '/api/coordinator/pause'])
         await Promise.all([nodes.post('node1', path, {}), nodes.post('node2', path, {})]);
       await nodes.start(['node3']);
-      expect((await runScript(`mendlog repair ${name} --preview`)).stdout).toBe(`${name}\tnode3\t3\n`);
+      expect((await runScript(`mendlog verify ${name}`)).stdout).toMatch(
+        new RegExp(`^${name}\tnode3\t3\t\\S+\t\n$`),
+      );
       await using repair = startScript(`mendlog repair ${name}`);
       await eventually(
         'why it waits',
@@ -292,7 +294,9 @@ describe('administration', () => {
         status: 0,
         stdout: expect.stringMatching(/^1 partition compared, /),
       });
-      expect((await runScript(`mendlog repair ${name} --preview`)).stdout).toBe('');
+      expect((await runScript(`mendlog verify ${name}`)).stdout).toBe(
+        '1 partition checked: all replicas are equal.\n',
+      );
     },
     TIMEOUT_MS,
   );

@@ -19,10 +19,10 @@ test('verify: the samples of docs/healing.md run, and a difference or a stopped 
   expect(await run('mendlog verify unknown')).toMatchObject({ status: 2 });
 
   for (const id of ['n1', 'n2']) await cluster.storeOnlyOn(id, [groupOf('orders', [frame(7), frame(8)])]);
-  expect(await Promise.all([run('mendlog verify'), run('mendlog repair --preview')])).toMatchObject([
-    { status: 1, stdout: expect.stringMatching(/^orders\tn3\t2\t7-\w+\t\n$/) },
-    { status: 0, stdout: 'orders\tn3\t2\n' },
-  ]);
+  expect(await run('mendlog verify')).toMatchObject({
+    status: 1,
+    stdout: expect.stringMatching(/^orders\tn3\t2\t7-\w+\t\n$/),
+  });
   await cluster.stop('n3');
   expect(await run('mendlog verify')).toMatchObject({
     status: 1,

@@ -66,8 +66,7 @@ export function addStatusAndRepairCommands(program: Command): void {
   clusterCommand(program, 'repair')
     .argument('[partition]', 'name of a partition (default: all partitions)')
     .description('compare the replicas of one or all partitions and copy missing records')
-    .option('--preview', 'report missing records without repairing them')
-    .addHelpText('after', examples('mendlog repair --preview', 'mendlog repair logs'))
+    .addHelpText('after', examples('mendlog repair', 'mendlog repair logs'))
     .action((name, options) =>
       exec(async (signal) => (await import('../operating/repair.js')).runRepair(name, options, signal)),
     );

@@ -4,7 +4,7 @@ import type { Jobs } from '@mendlog/node';
 import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
 import { percentOf, timeInWords } from '../terminal/format-numbers.js';
 import { printRows } from '../terminal/table.js';
-import { EveryNode } from './every-node.js';
+import { warnUnreachable } from './every-node.js';
 import { warnIfPaused } from './paused-repair.js';
 
 export interface JobsCommandOptions extends ClusterOptions {
@@ -17,14 +17,11 @@ export type ShownJob = Jobs['jobs'][number];
 export async function runJobs(options: JobsCommandOptions, signal: AbortSignal): Promise<number> {
   const { limit, status } = options;
   await using cluster = await connectCluster(options, signal);
-  const nodes = await EveryNode.of(cluster, signal);
-  const query = `limit=${limit}${status === undefined ? '' : `&status=${status}`}`;
-  const pages = await nodes.request<Jobs>(`/api/coordinator/jobs?${query}`);
-  const jobs = pages.flatMap((page) => page.jobs).sort((a, b) => (a.createdAt < b.createdAt ? 1 : -1));
-  printRows(jobs.slice(0, limit), COLUMNS, options);
-  if (jobs.length > limit || pages.some(({ next }) => next !== undefined))
+  const { jobs, next, unreachable } = await cluster.client.cluster.jobs({ limit, status, signal });
+  printRows(jobs, COLUMNS, options);
+  if (next !== undefined)
     process.stderr.write('There are older jobs: raise --limit, or filter with --status.\n');
-  nodes.warnUnreachable('jobs');
+  warnUnreachable('jobs', unreachable);
   warnIfPaused(cluster.health);
   return 0;
 }

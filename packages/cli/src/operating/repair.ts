@@ -1,55 +1,50 @@
-/** `mendlog repair`: runs anti-entropy and waits for it, or with --preview only reports missing records. */
-import { MendlogError } from '@mendlog/core';
-import type { Jobs } from '@mendlog/node';
-import { type ClusterOptions, connectCluster, type RunningCluster } from '../connection/connect-cluster.js';
+/** `mendlog repair`: runs anti-entropy and waits for it. */
+import { cursorPages, MendlogError } from '@mendlog/core';
+import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
 import { requirePartition } from '../connection/require-partition.js';
 import { restCall } from '../connection/rest-call.js';
 import { counted } from '../terminal/format-numbers.js';
-import { EveryNode } from './every-node.js';
+import { downIn, onEveryNode, warnUnreachable } from './every-node.js';
 import type { ShownJob } from './jobs.js';
-import { runPreview } from './verify.js';
 import { waitForJobs } from './wait-for-jobs.js';
 
-export interface RepairCommandOptions extends ClusterOptions {
-  readonly preview?: boolean;
-}
+type Triggered = { readonly jobIds: readonly string[] };
 
+const TRIGGER = '/api/coordinator/trigger';
 const PAGE_JOBS = 1000;
 
 export async function runRepair(
   partition: string | undefined,
-  options: RepairCommandOptions,
+  options: ClusterOptions,
   signal: AbortSignal,
 ): Promise<number> {
-  if (options.preview) return await runPreview(partition, options, signal);
   await using cluster = await connectCluster(options, signal);
-  if (partition !== undefined) await requirePartition(cluster.client.partition(partition), signal);
-  const nodes = await EveryNode.of(cluster, signal);
-  await repair(cluster, { nodes, partition, options, signal });
-  nodes.warnUnreachable('records');
-  return 0;
-}
-
-interface Repair {
-  readonly nodes: EveryNode;
-  readonly partition: string | undefined;
-  readonly options: RepairCommandOptions;
-  readonly signal: AbortSignal;
-}
-
-async function repair({ url }: RunningCluster, { nodes, partition, options, signal }: Repair): Promise<void> {
-  const call = { method: 'POST', body: partition === undefined ? {} : { partitionId: partition } } as const;
-  const path = '/api/coordinator/trigger';
+  const { client } = cluster;
+  if (partition !== undefined) await requirePartition(client.partition(partition), signal);
+  const call = { method: 'POST', body: { partitionId: partition }, signal };
   // For a single partition, any node forwards the request to the node that leads it.
-  const triggered =
+  const { responses, unreachable } =
     partition === undefined
-      ? await nodes.request<{ jobIds: string[] }>(path, call)
-      : [await restCall<{ jobIds: string[] }>(`${url}${path}`, { ...call, signal })];
-  const jobIds = new Set(triggered.flatMap((response) => response.jobIds));
-  const missingBefore = nodes.missing.length;
-  const { ended, unseen } = await waitForJobs(jobIds, { allJobs: () => allJobs(nodes), signal });
+      ? await onEveryNode<Triggered>(cluster, TRIGGER, call)
+      : {
+          responses: [await restCall<Triggered>(`${cluster.url}${TRIGGER}`, call)],
+          unreachable: downIn(cluster.health),
+        };
+  const jobIds = new Set(responses.flatMap((response) => response.jobIds));
+  const missing = new Set(unreachable);
+  const allJobs = async (): Promise<ShownJob[]> => {
+    const jobs: ShownJob[] = [];
+    for await (const page of cursorPages((cursor) =>
+      client.cluster.jobs({ limit: PAGE_JOBS, cursor, signal }),
+    )) {
+      jobs.push(...page.jobs);
+      for (const node of page.unreachable ?? []) missing.add(node);
+    }
+    return jobs;
+  };
+  const { ended, unseen } = await waitForJobs(jobIds, { allJobs, signal });
   // Jobs on a node that has since become unreachable may not have finished.
-  const lost = nodes.missing.length > missingBefore ? unseen : 0;
+  const lost = missing.size > unreachable.length ? unseen : 0;
   const records = ended.reduce((sum, { recordsRepaired }) => sum + recordsRepaired, 0);
   const failures = ended.filter(({ status }) => status !== 'COMPLETED');
   const failed = failures.length + lost;
@@ -60,28 +55,15 @@ async function repair({ url }: RunningCluster, { nodes, partition, options, sign
     );
   if (unseen > lost)
     process.stderr.write(
-      `The outcome of ${counted(unseen, 'job')} is no longer available: use --preview to see what is missing\n`,
+      `The outcome of ${counted(unseen, 'job')} is no longer available: run mendlog verify to see what is missing\n`,
     );
-  if (failed === 0) return;
+  if (failed === 0) {
+    warnUnreachable('records', [...missing]);
+    return 0;
+  }
   const [first] = failures;
   const why = first
     ? `${first.partitionId}: ${first.error ?? first.status}`
-    : `${nodes.missing.join(', ')} cannot be reached`;
+    : `${[...missing].sort().join(', ')} cannot be reached`;
   throw new MendlogError('UNAVAILABLE', `${counted(failed, 'partition')} could not be repaired; ${why}`);
-}
-
-async function allJobs(nodes: EveryNode): Promise<ShownJob[]> {
-  const jobs: ShownJob[] = [];
-  let cursor: string | undefined;
-  do {
-    const from = cursor === undefined ? '' : `&cursor=${encodeURIComponent(cursor)}`;
-    const pages = await nodes.request<Jobs>(`/api/coordinator/jobs?limit=${PAGE_JOBS}${from}`);
-    jobs.push(...pages.flatMap((page) => page.jobs));
-    // Pages go back in time, so resuming all nodes from the newest cursor leaves no gap.
-    cursor = pages
-      .flatMap(({ next }) => next ?? [])
-      .sort()
-      .at(-1);
-  } while (cursor !== undefined);
-  return jobs;
 }

@@ -1,4 +1,4 @@
-/** `mendlog verify` and `mendlog repair --preview`: compare the replicas without repairing them. */
+/** `mendlog verify`: compares the replicas without repairing them. */
 
 import type { Client } from '@mendlog/client';
 import { MendlogError } from '@mendlog/core';
@@ -47,8 +47,7 @@ export async function runVerify(
       ({ partition: name, node, missing, problem }) =>
         missing > 0 || (problem && !lost.has(name) && !result.nodes.some((one) => one.node === node)),
     );
-    if (rows.length > 0)
-      printRows(rows, { ...MISSING, first: (row) => row.firstMissing, problem: (row) => row.problem }, {});
+    if (rows.length > 0) printRows(rows, COLUMNS, {});
     warnIncomplete(result);
     (result.isEqual ? process.stdout : process.stderr).write(`${conclusionOf(result, cluster.health)}\n`);
     warnIfPaused(cluster.health);
@@ -56,28 +55,12 @@ export async function runVerify(
   return result.isEqual ? 0 : 1;
 }
 
-/** Lists how many records each replica lacks, for `repair --preview`. Unlike `verify`, returns 0 whatever it finds. */
-export async function runPreview(
-  partition: string | undefined,
-  options: ClusterOptions,
-  signal: AbortSignal,
-): Promise<number> {
-  await using cluster = await connectCluster(options, signal);
-  const result = await cluster.client.cluster.verify({ partition, limit: LISTED_MAX, signal });
-  const rows = rowsOf(result).flatMap(({ partition, node, missing }) =>
-    missing > 0 ? { partition, node, missing } : [],
-  );
-  printRows(rows, MISSING, options);
-  warnIncomplete(result);
-  if (result.isEqual) process.stderr.write('No replica is missing any records.\n');
-  else if (rows.length === 0) process.stderr.write(`${conclusionOf(result, cluster.health)}\n`);
-  return 0;
-}
-
-const MISSING: Columns<{ partition: string; node: string; missing: number }> = {
+const COLUMNS: Columns<ReturnType<typeof rowsOf>[number]> = {
   partition: (row) => row.partition,
   node: (row) => row.node,
   missing: (row) => row.missing,
+  first: (row) => row.firstMissing,
+  problem: (row) => row.problem,
 };
 
 function rowsOf({ partitions }: Verification) {

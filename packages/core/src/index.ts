@@ -66,7 +66,7 @@ export {
   unlessUnreachable,
 } from './errors/mendlog-error.js';
 export { missedError, refuseGap, refuseLoss } from './errors/missed-records.js';
-export { codeOf, messageOf } from './errors/thrown.js';
+export { causeOf, codeOf, messageOf } from './errors/thrown.js';
 export { MemoryDisk, MemoryStore, type MemoryStoreOptions } from './memory-store/memory-store.js';
 export { checkCursor } from './ports/arrival-cursor.js';
 export { ArrivalListeners } from './ports/arrival-listeners.js';

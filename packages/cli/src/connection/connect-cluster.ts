@@ -10,7 +10,7 @@ import { readConfig } from '../common/config.js';
 import { readSecret } from '../common/secret.js';
 import { listed } from '../flags/value-parsers.js';
 import { authorizationFor, credentialsWith, needsToken } from './credentials.js';
-import { restCall, useCredentials } from './rest-call.js';
+import { notMendlog, restCall, useCredentials } from './rest-call.js';
 
 export interface ClusterOptions {
   readonly cluster?: readonly string[];
@@ -22,14 +22,11 @@ export interface ClusterOptions {
 export interface RunningCluster extends AsyncDisposable {
   /** URL of the node or gateway that responded first. */
   readonly url: string;
-  /**
-   * The URL that responded first, and the other URLs that the user gave. The nodes may be reachable only through these
-   * addresses.
-   */
-  readonly addresses: readonly string[];
   readonly health: Health;
   readonly client: Client;
 }
+
+type Tuning = Pick<ClientOptions, 'timeoutMs' | 'consistency'>;
 
 const VARIABLE = 'MENDLOG_CLUSTER';
 /** The number of consecutive local ports to try: that of the demo's gateway, then those of its three nodes. */
@@ -48,7 +45,7 @@ const DNS_HINT = 'its DNS lookup has failed, so check the name and the name serv
 export async function connectCluster(
   options: ClusterOptions,
   signal: AbortSignal,
-  { timeoutMs }: Pick<ClientOptions, 'timeoutMs'> = {},
+  clientOptions: Tuning = {},
 ): Promise<RunningCluster> {
   const { secretFile, cluster } = options;
   const config = readConfig({ secretFile }, options.config);
@@ -60,8 +57,24 @@ export async function connectCluster(
     given.length > 0
       ? given.map(urlOf)
       : (config.peers && Object.values(config.peers)) || localUrls(config['ports.base']);
-  const credentials = credentialsWith(readSecret(config.secretFile));
-  const isNamed = given.length > 0;
+  return await connectTo(
+    { urls, isNamed: given.length > 0, secretFile: config.secretFile },
+    signal,
+    clientOptions,
+  );
+}
+
+/** Like connectCluster(), for addresses that are already chosen. `isNamed` says that the user gave them. */
+export async function connectTo(
+  {
+    urls,
+    isNamed,
+    secretFile,
+  }: { urls: readonly string[]; isNamed: boolean; secretFile: string | undefined },
+  signal: AbortSignal,
+  clientOptions: Tuning,
+): Promise<RunningCluster> {
+  const credentials = credentialsWith(readSecret(secretFile));
   useCredentials({ ...credentials, isNamed });
   const { url, health } = await firstToRespond(urls, signal);
   const { token, secret } = credentials;
@@ -76,11 +89,11 @@ export async function connectCluster(
   // Add the other URLs only if the user gave them: a default port may belong to another cluster, and the client
   // discovers the peers by itself.
   const addresses = [...new Set([url, ...(isNamed ? urls : [])])];
-  const client = createClient({ nodes: addresses, ...(isAnonymous ? {} : credentials), timeoutMs });
-  return { url, addresses, health, client, [Symbol.asyncDispose]: () => client.close() };
+  const client = createClient({ nodes: addresses, ...(isAnonymous ? {} : credentials), ...clientOptions });
+  return { url, health, client, [Symbol.asyncDispose]: () => client.close() };
 }
 
-function localUrls(basePort: number): string[] {
+export function localUrls(basePort: number): string[] {
   return Array.from({ length: LOCAL_PORTS }, (_, i) => `http://127.0.0.1:${basePort + i}`);
 }
 
@@ -100,6 +113,7 @@ async function firstToRespond(
   const how = { signal: AbortSignal.any([signal, found.signal]), timeoutMs: HEALTH_TIMEOUT_MS };
   const requests = urls.map(async (url) => {
     const health = await restCall<Health>(`${url}/api/health`, how);
+    if (!Array.isArray(health.nodes)) throw notMendlog(url);
     if (health.status === 'DOWN' && urls.length > 1)
       await delay(SECOND_OPINION_MS, undefined, { signal: how.signal });
     return { url, health };

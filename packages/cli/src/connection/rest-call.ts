@@ -1,5 +1,5 @@
 /** REST requests to a node or gateway, for operations that the client library does not cover. */
-import { isErrorCode, MendlogError, messageOf } from '@mendlog/core';
+import { causeOf, codeOf, isErrorCode, MendlogError, messageOf } from '@mendlog/core';
 import { authorizationFor, type Credentials } from './credentials.js';
 import { requestText } from './http-text.js';
 
@@ -43,28 +43,35 @@ export async function restCall<Body extends object>(
   } catch (cause) {
     signal.throwIfAborted();
     const { origin } = new URL(url);
-    if (UNTRUSTED.test(codeOf(cause) ?? ''))
+    // After a redirect, the error is that of fetch(), whose own message is only "fetch failed".
+    const failure = causeOf(cause) ?? cause;
+    const code = String(codeOf(failure));
+    if (UNTRUSTED.test(code))
       throw new MendlogError(
         'BAD_CONFIG',
         `this machine does not trust the certificate of ${origin}: set NODE_EXTRA_CA_CERTS to the file of its issuer`,
         { cause },
       );
-    const reason = timeout.aborted ? `no response within ${timeoutMs / 1000} s` : reasonOf(cause);
+    const why = code === 'ECONNREFUSED' ? 'connection refused' : messageOf(failure) || code;
+    const reason = timeout.aborted ? `no response within ${timeoutMs / 1000} s` : why;
     throw new MendlogError('UNREACHABLE', `cannot reach ${origin}: ${reason}`, {
       cause,
       details: { timedOut: timeout.aborted },
     });
   }
   const result = parsed(text);
-  if (result === undefined)
-    throw new MendlogError(
-      'UNREACHABLE',
-      `${new URL(url).origin} responded, but is not a Mendlog node or gateway`,
-    );
+  if (result === undefined) throw notMendlog(url);
   // Ignore the HTTP status: a cluster that is DOWN returns a valid health report with 503.
   if (!('code' in result)) return result as Body;
   const { code, detail } = result as { code: unknown; detail?: unknown };
   throw new MendlogError(isErrorCode(code) ? code : 'INTERNAL', String(detail));
+}
+
+export function notMendlog(url: string): MendlogError {
+  return new MendlogError(
+    'UNREACHABLE',
+    `${new URL(url).origin} responded, but is not a Mendlog node or gateway`,
+  );
 }
 
 function parsed(text: string): object | undefined {
@@ -74,19 +81,4 @@ function parsed(text: string): object | undefined {
   } catch {
     return undefined;
   }
-}
-
-/** Unwraps the cause, because fetch's own message is only "fetch failed". */
-function causeOf(thrown: unknown): unknown {
-  return thrown instanceof Error && thrown.cause !== undefined ? thrown.cause : thrown;
-}
-
-function codeOf(thrown: unknown): string | undefined {
-  const cause = causeOf(thrown);
-  return cause instanceof Error && 'code' in cause ? String(cause.code) : undefined;
-}
-
-function reasonOf(thrown: unknown): string {
-  const code = codeOf(thrown);
-  return code === 'ECONNREFUSED' ? 'connection refused' : messageOf(causeOf(thrown)) || String(code);
 }

@@ -1,10 +1,10 @@
 /** `mendlog load-test`: puts load on a running cluster and reports throughput, latency and errors. */
 
+import { codeOf, MendlogError } from '@mendlog/core';
 import type { ConsistencyLevel } from '@mendlog/core/quorum';
 import type { LatencyHistogram, LatencySummary } from '@mendlog/node/latency-histogram';
 import { readConfig } from '../common/config.js';
-import { readSecret } from '../common/secret.js';
-import { findLocalCluster } from '../connection/find-local-cluster.js';
+import { connectTo, localUrls } from '../connection/connect-cluster.js';
 import { MessagePrinter } from '../terminal/message-printer.js';
 import { Load, type LoadOptions } from './load.js';
 
@@ -30,9 +30,18 @@ export async function runLoadTest(options: LoadTestOptions, signal: AbortSignal)
   const printer = new MessagePrinter();
   const { basePort, secretFile } = options;
   const config = readConfig({ 'ports.base': basePort, secretFile }, options.config);
-  const secret = readSecret(config.secretFile);
   const { seconds, writers, valueBytes, partitions, consistency, readShare } = options;
-  const { url, client } = await findLocalCluster(config['ports.base'], { consistency, secret, signal });
+  // Only the local cluster, whatever MENDLOG_CLUSTER and `peers` say: the test leaves its records behind.
+  const urls = localUrls(config['ports.base']);
+  const target = { urls, isNamed: false, secretFile: config.secretFile };
+  await using cluster = await connectTo(target, signal, { consistency }).catch((cause: unknown) => {
+    if (codeOf(cause) !== 'UNREACHABLE') throw cause;
+    const hint = 'start one with npm start, or specify its first port with --base-port';
+    throw new MendlogError('UNREACHABLE', `no cluster found at ${urls[0]}: ${hint}`, { cause });
+  });
+  const { url, client, health } = cluster;
+  if (health.status === 'DOWN')
+    throw new MendlogError('UNAVAILABLE', `the cluster at ${url} is DOWN: too few of its nodes are alive`);
   printer.say(
     `${writers} concurrent writers for ${seconds} s: values of ${valueBytes} bytes, ${partitions} partitions, ${consistency}, ${Math.round(readShare * 100)} % reads, against ${url}`,
   );
@@ -50,7 +59,6 @@ export async function runLoadTest(options: LoadTestOptions, signal: AbortSignal)
   } finally {
     clearInterval(live);
     clearTimeout(end);
-    await client.close();
   }
 
   // Round first, so that the printed rates equal the printed counts divided by the printed duration.

@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import { expectNothingRuns, expectOneSentence } from '@mendlog/test-support/account';
 import { mendlog, runMendlog, startCommand } from '@mendlog/test-support/command';
 import { shownBy } from '@mendlog/test-support/dev';
-import { eventually } from '@mendlog/test-support/eventually';
 import { freeBasePort } from '@mendlog/test-support/ports';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, onTestFinished, test } from 'vitest';
@@ -109,25 +108,4 @@ test('dev: a supplied secret is used, and is required on later starts', async ()
   expectOneSentence(ending, /^tokens need the secret of the data in .* --secret-file, or start with --open/);
   expect(readdirSync(data)).not.toContain('secret');
   expect(readFileSync(join(data, '.gitignore'), 'utf8')).toBe('theirs\n/secret\n/token\n');
-});
-
-test('dev: with --exit the demo runs on temporary data, which is removed', async () => {
-  using folder = temporaryFolder();
-  using temporary = temporaryFolder();
-  const basePort = await freeBasePort();
-  writeFileSync(join(folder.path, 'mendlog.json'), JSON.stringify({ dataDir: 'mine' }));
-  await using dev = mendlog(['dev', '--exit', '--base-port', `${basePort}`], {
-    cwd: folder.path,
-    env: { TMPDIR: temporary.path },
-  });
-  await eventually(
-    'its nodes',
-    () => readdirSync(temporary.path, { recursive: true }),
-    (names) => names.some((name) => String(name).endsWith('node3')),
-  );
-  dev.killGroup('SIGINT');
-  expect(await dev.ended).toMatchObject({ status: 130 });
-  expect(readdirSync(folder.path)).toEqual(['mendlog.json']);
-  expect(readdirSync(temporary.path)).toEqual([]);
-  await expectNothingRuns(basePort);
 });

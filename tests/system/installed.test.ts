@@ -36,7 +36,7 @@ async function expectProgramsToRun(project: Project, node: string): Promise<void
 }
 
 async function expectToHeal(project: Project): Promise<void> {
-  const story = await project.run(`npx --no mendlog dev --exit --base-port ${await freeBasePort()}`);
+  const story = await project.run(`npx --no mendlog demo --exit --base-port ${await freeBasePort()}`);
   expect(story).toContain(': 0 missing, 0 altered');
 }
 

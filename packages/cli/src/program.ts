@@ -128,7 +128,6 @@ withLocalCluster(
   .option('--open', 'allow access without a token')
   .option('--open-if-new', 'allow it for a new directory, until a start requires tokens (as setup.sh does)')
   .addOption(new Option('--tokens', 'require tokens, even with --open-if-new').conflicts('open'))
-  .option('--exit', 'run the demo on temporary data instead, then exit')
   .action((options) =>
     run(async (signal) => await (await import('./local-cluster/dev.js')).runDev(options, signal)),
   );

@@ -1,24 +1,20 @@
 /** `mendlog dev`: a local three-node cluster with persistent data, for application development. */
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { makeDataDir } from '@mendlog/node/config';
 import { readSecret } from '../common/secret.js';
 import { unlessAborted, untilStopped } from '../common/signals.js';
-import { runDemo } from '../demo/demo.js';
 import { MessagePrinter } from '../terminal/message-printer.js';
 import { type ClusterProcesses, NODE_IDS } from './cluster-processes.js';
 import { type AccessFlags, devSecretFile, devToken, keepOutOfGit, settleAccess } from './dev-access.js';
 import { type LocalClusterOptions, localCluster } from './local-cluster-settings.js';
 
-export interface DevOptions extends LocalClusterOptions, AccessFlags {
-  readonly exit?: boolean;
-}
-
 const DATA_DEFAULT = 'mendlog-data';
 
-export async function runDev({ exit, ...options }: DevOptions, signal: AbortSignal): Promise<number> {
-  if (exit) return await runTemporaryDemo(options, signal);
+export async function runDev(
+  options: LocalClusterOptions & AccessFlags,
+  signal: AbortSignal,
+): Promise<number> {
   const local = await localCluster(options, signal);
   const dataDir = resolve(local.dataDir ?? DATA_DEFAULT);
   const isNew = !NODE_IDS.some((id) => existsSync(join(dataDir, id)));
@@ -42,19 +38,6 @@ export async function runDev({ exit, ...options }: DevOptions, signal: AbortSign
     throw signal.reason;
   } finally {
     await cluster.stop();
-  }
-}
-
-/**
- * Runs the demo for `dev --exit`. It uses a temporary directory whatever the configuration says, because the demo
- * stores this machine's logs and kills a node.
- */
-async function runTemporaryDemo(options: DevOptions, signal: AbortSignal): Promise<number> {
-  const data = mkdtempSync(join(tmpdir(), 'mendlog-'));
-  try {
-    return await runDemo({ ...options, data, exit: true }, signal);
-  } finally {
-    rmSync(data, { recursive: true, force: true });
   }
 }
 

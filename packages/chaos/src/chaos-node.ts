@@ -14,6 +14,7 @@ import type { Network } from './network.js';
 import { backupOf, hasBackup } from './node-backup.js';
 import { forkNode } from './node-child.js';
 import type { StartupMessage } from './node-process.js';
+import { fetchJson } from './polling.js';
 
 const HEALTH_TIMEOUT_MS = 500;
 
@@ -129,15 +130,9 @@ export class ChaosNode {
 
   /** Returns this node's view of all nodes, or an empty list if it does not respond. */
   async #health(): Promise<Health['nodes']> {
-    try {
-      const response = await fetch(`${this.#url}/api/health`, {
-        signal: AbortSignal.timeout(HEALTH_TIMEOUT_MS),
-      });
-      const { nodes }: Health = JSON.parse(await response.text());
-      return nodes;
-    } catch {
-      return [];
-    }
+    const signal = AbortSignal.timeout(HEALTH_TIMEOUT_MS);
+    const health = await fetchJson<Health>(`${this.#url}/api/health`, { signal }).catch(() => undefined);
+    return health?.nodes ?? [];
   }
 
   get #snapshot(): string {

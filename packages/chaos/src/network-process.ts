@@ -8,16 +8,13 @@ import { NODE_IDS, type NodeId } from './fault.js';
 import type { LinkState } from './link-states.js';
 
 export interface NetworkCommand {
-  readonly number: number;
   /** Port by node; 0 if the node is down. */
   readonly ports: Readonly<Record<NodeId, number>>;
   readonly linkStates: readonly LinkState[];
 }
 
-/** The number of the command just applied or, in the first message, the ports that the links listen on. */
-export type NetworkReply =
-  | { readonly number: number }
-  | { readonly links: readonly { readonly from: NodeId; readonly to: NodeId; readonly port: number }[] };
+/** The first message, with the ports that the links listen on. Each later message acknowledges one command. */
+export type LinkPorts = readonly { readonly from: NodeId; readonly to: NodeId; readonly port: number }[];
 
 const gates = new Map<string, LinkGate>();
 const gateOf = (from: NodeId, to: NodeId): LinkGate => {
@@ -29,9 +26,9 @@ const gateOf = (from: NodeId, to: NodeId): LinkGate => {
 const links = NODE_IDS.flatMap((from) =>
   NODE_IDS.map((to) => ({ from, to, link: new Link({ out: gateOf(from, to), back: gateOf(to, from) }) })),
 );
-const reply = (message: NetworkReply) => void process.send?.(message);
+const reply = (message: LinkPorts | 'applied') => void process.send?.(message);
 
-process.on('message', ({ number, ports, linkStates }: NetworkCommand) => {
+process.on('message', ({ ports, linkStates }: NetworkCommand) => {
   for (const { from, to, passage, delayMs, bitsPerSecond } of linkStates)
     gateOf(from, to).set(passage, delayMs, bitsPerSecond);
   for (const { from, to, link } of links) {
@@ -40,13 +37,9 @@ process.on('message', ({ number, ports, linkStates }: NetworkCommand) => {
     if (isBlocked) link.disconnect();
     else link.enforce();
   }
-  reply({ number });
+  reply('applied');
 });
 process.once('disconnect', () => {
   for (const { link } of links) link.close();
 });
-reply({
-  links: await Promise.all(
-    links.map(async ({ from, to, link }) => ({ from, to, port: await link.listen() })),
-  ),
-});
+reply(await Promise.all(links.map(async ({ from, to, link }) => ({ from, to, port: await link.listen() }))));

@@ -5,7 +5,7 @@ import { MendlogError } from '@mendlog/core';
 import { Child } from '@mendlog/testing/child';
 import type { NodeId } from './fault.js';
 import type { LinkState } from './link-states.js';
-import type { NetworkCommand, NetworkReply } from './network-process.js';
+import type { LinkPorts, NetworkCommand } from './network-process.js';
 
 const NETWORK_PROCESS = fileURLToPath(new URL('./network-process.js', import.meta.url));
 const ROUTES = new URL('./routes.js', import.meta.url).href;
@@ -16,33 +16,20 @@ export class Network implements AsyncDisposable {
     fork(NETWORK_PROCESS, { detached: true, stdio: ['ignore', 'inherit', 'inherit', 'ipc'] }),
   );
   readonly #ports: Record<NodeId, number> = { node1: 0, node2: 0, node3: 0 };
-  readonly #waiting = new Map<number, () => void>();
-  #links: readonly { readonly from: NodeId; readonly to: NodeId; readonly port: number }[] = [];
+  #links: LinkPorts = [];
   #linkStates: readonly LinkState[] = [];
-  #nextCommand = 1;
+  /** Resolves when the last command has been acknowledged, or the process has exited. */
+  #applied: Promise<unknown> = Promise.resolve();
 
   static async start(): Promise<Network> {
     const network = new Network();
-    await new Promise<void>((resolve, reject) => {
-      network.#child.process.on('message', (reply: NetworkReply) => {
-        if ('links' in reply) {
-          network.#links = reply.links;
-          resolve();
-        } else network.#done(reply.number);
-      });
-      void network.#child.exited.then(() =>
-        reject(new MendlogError('INTERNAL', 'the network process has exited')),
-      );
-    });
+    const links = await network.#child.nextMessage<LinkPorts>();
+    if (links === undefined) throw new MendlogError('INTERNAL', 'the network process has exited');
+    network.#links = links;
     return network;
   }
 
-  private constructor() {
-    // Release waiting callers, or they would hang once the process has exited.
-    void this.#child.exited.then(() => {
-      for (const number of [...this.#waiting.keys()]) this.#done(number);
-    });
-  }
+  private constructor() {}
 
   /**
    * Returns the URLs through which a node, and the clients that share its links, reach every node, including itself.
@@ -85,20 +72,12 @@ export class Network implements AsyncDisposable {
   }
 
   async #sync(): Promise<void> {
-    const command: NetworkCommand = {
-      number: this.#nextCommand++,
-      ports: { ...this.#ports },
-      linkStates: this.#linkStates,
-    };
+    const command: NetworkCommand = { ports: { ...this.#ports }, linkStates: this.#linkStates };
     if (!this.#child.process.connected) throw new MendlogError('INTERNAL', 'the network process has exited');
-    await new Promise<void>((resolve) => {
-      this.#waiting.set(command.number, resolve);
+    this.#applied = this.#applied.then(() => {
       this.#child.process.send(command);
+      return this.#child.nextMessage();
     });
-  }
-
-  #done(number: number): void {
-    this.#waiting.get(number)?.();
-    this.#waiting.delete(number);
+    await this.#applied;
   }
 }

@@ -11,6 +11,7 @@ import type { MembershipStatus } from '@mendlog/node';
 import { AddedNode } from './added-node.js';
 import { type Cluster, neighbourOf } from './cluster.js';
 import { NODE_IDS } from './fault.js';
+import { PATIENCE_MS } from './polling.js';
 
 export interface OperatorOptions {
   readonly cluster: Cluster;
@@ -27,7 +28,6 @@ export interface OperatorOptions {
 const ADDED_MAX = 2;
 const STEP_MS = 300;
 const CALL_TIMEOUT_MS = 2500;
-const SHRINKING_MS_MAX = 120_000;
 
 export class Operator implements AsyncDisposable {
   readonly #options: OperatorOptions;
@@ -63,7 +63,7 @@ export class Operator implements AsyncDisposable {
    * membership does not settle.
    */
   async shrink(signal: AbortSignal): Promise<void> {
-    const deadlineMs = performance.now() + SHRINKING_MS_MAX;
+    const deadlineMs = performance.now() + PATIENCE_MS;
     for (let last: MembershipStatus | undefined; ; await delay(STEP_MS, undefined, { signal })) {
       if (performance.now() > deadlineMs)
         throw new MendlogError('READ_TIMEOUT', `the members did not settle: ${JSON.stringify(last)}`);

@@ -4,12 +4,11 @@
  * it.
  */
 import { setTimeout as delay } from 'node:timers/promises';
-import { type Client, textCodec } from '@mendlog/client';
+import { type Client, type PartitionDetails, textCodec } from '@mendlog/client';
 import { toMendlogError, type Version } from '@mendlog/core';
 import type { Seeded } from '@mendlog/core/conformance';
 import { type Outcome, outcomeOf } from '@mendlog/sim';
 import { type Tally, versionOf } from './chaos-client.js';
-import type { PartitionCalls, PartitionState } from './partition-calls.js';
 import type { Recorder } from './recorder.js';
 
 type Step = 'append' | 'create' | 'configure' | 'trim' | 'drop';
@@ -30,7 +29,6 @@ export interface PartitionWorkloadOptions {
   /** The client's number in the history. */
   readonly number: number;
   readonly client: Client;
-  readonly calls: PartitionCalls;
   readonly seeded: Seeded;
   readonly recorder: Recorder;
   readonly tally: Tally;
@@ -62,25 +60,26 @@ export class PartitionWorkload {
   }
 
   async #perform(step: Step, name: string): Promise<void> {
-    const { calls, seeded } = this.#options;
-    const settings = seeded.percent(50) ? { retention: RETENTION } : {};
+    const { client, seeded } = this.#options;
+    const partition = client.partition(name);
+    const retention = seeded.percent(50) ? RETENTION : undefined;
     switch (step) {
       case 'append':
         await this.#append(name);
         break;
       case 'create':
-        await this.#change(step, () => calls.create(name, settings));
+        await this.#change(step, () => client.createPartition(name, { retention }));
         break;
       case 'configure':
-        await this.#change(step, () => calls.configure(name, settings));
+        await this.#change(step, () => partition.update({ retention: retention ?? null }));
         break;
       case 'trim': {
         const to = (this.#heads.get(name) ?? 0) - seeded.below(10);
-        if (to > 0) await this.#remove(step, name, { to, call: () => calls.trim(name, to) });
+        if (to > 0) await this.#remove(step, name, { to, call: () => partition.trim(to) });
         break;
       }
       case 'drop':
-        await this.#remove(step, name, { to: null, call: () => calls.drop(name) });
+        await this.#remove(step, name, { to: null, call: () => partition.drop() });
         break;
     }
   }
@@ -108,7 +107,7 @@ export class PartitionWorkload {
   async #remove(
     step: 'trim' | 'drop',
     partition: string,
-    { to, call }: { readonly to: number | null; readonly call: () => Promise<PartitionState> },
+    { to, call }: { readonly to: number | null; readonly call: () => Promise<PartitionDetails> },
   ): Promise<void> {
     const { recorder } = this.#options;
     const start = recorder.now();
@@ -126,8 +125,8 @@ export class PartitionWorkload {
 
   async #change(
     step: Step,
-    call: () => Promise<PartitionState>,
-  ): Promise<{ readonly outcome: Outcome; readonly state?: PartitionState }> {
+    call: () => Promise<PartitionDetails>,
+  ): Promise<{ readonly outcome: Outcome; readonly state?: PartitionDetails }> {
     const { tally } = this.#options;
     try {
       const state = await call();
@@ -145,6 +144,6 @@ export class PartitionWorkload {
  * Returns the counter up to which a drop removed records. Returns null if there was no response, or if the responding
  * node still has records and so has yet to learn how far the drop reaches.
  */
-function droppedTo(state: PartitionState | undefined): number | null {
+function droppedTo(state: PartitionDetails | undefined): number | null {
   return state === undefined || state.records > 0 ? null : state.trimmedTo;
 }

@@ -3,18 +3,10 @@
  * the history.
  */
 import { join } from 'node:path';
-import { setTimeout as delay } from 'node:timers/promises';
 import { type Client, createClient } from '@mendlog/client';
 import { MendlogError, toMendlogError } from '@mendlog/core';
 import { Seeded } from '@mendlog/core/conformance';
-import {
-  type CheckReport,
-  checkHistory,
-  checkVersionChains,
-  type History,
-  isExpected,
-  ScanJudge,
-} from '@mendlog/sim';
+import { type CheckReport, checkHistory, checkVersionChains, type History, ScanJudge } from '@mendlog/sim';
 import { availableFaults } from './available-faults.js';
 import { ChaosClient, PARTITIONS, Tally } from './chaos-client.js';
 import { Cluster, neighbourOf } from './cluster.js';
@@ -24,7 +16,6 @@ import { untilHealed } from './healing.js';
 import { readEverything } from './last-reads.js';
 import { Operator } from './operator.js';
 import type { ChaosOptions } from './options.js';
-import { PartitionCalls } from './partition-calls.js';
 import { keptBy, PartitionWorkload } from './partition-workload.js';
 import { Recorder } from './recorder.js';
 import { oneOfEach, randomSchedule, withCalmSpells } from './schedule.js';
@@ -33,9 +24,6 @@ import { oneOfEach, randomSchedule, withCalmSpells } from './schedule.js';
 const CALL_TIMEOUT_MS = 2500;
 /** The final reads are large, and run against a healed cluster. */
 const LAST_READS_TIMEOUT_MS = 30_000;
-/** How often the first request is retried. Newly started nodes need a second or two to find each other. */
-const FIRST_TRIES_MAX = 100;
-const FIRST_PAUSE_MS = 100;
 /** The retention period of the partition that has one. It is longer than the longest run. */
 const KEPT_MS = 2 * 86_400_000;
 
@@ -92,13 +80,11 @@ export async function runChaos(run: ChaosRun): Promise<ChaosResult> {
     const untilOver = AbortSignal.any([isOver.signal, broken]);
     const work = Promise.all([
       operator?.run(untilOver),
-      ...clients.map(({ client, number, url }) => {
+      ...clients.map((client, number) => {
         const seeded = new Seeded(options.seed * 1009 + number);
         const about = { number, client, seeded, recorder, tally };
         const caller =
-          number < options.clients
-            ? new ChaosClient({ ...about, judge })
-            : new PartitionWorkload({ ...about, calls: new PartitionCalls(url, CALL_TIMEOUT_MS) });
+          number < options.clients ? new ChaosClient({ ...about, judge }) : new PartitionWorkload(about);
         return caller.run(untilOver);
       }),
     ]);
@@ -125,13 +111,13 @@ export async function runChaos(run: ChaosRun): Promise<ChaosResult> {
       nodes: cluster.nodes.map(({ url }) => url),
       timeoutMs: LAST_READS_TIMEOUT_MS,
     });
-    const kept = clients.slice(options.clients).flatMap(({ number }) => keptBy(number));
+    const kept = clients.flatMap((_, number) => (number < options.clients ? [] : keptBy(number)));
     await readEverything(last, { number: callers, kept, recorder });
   } catch (thrown) {
     if (signal.aborted) throw thrown;
     if (failures.length === 0) failures.push(toMendlogError(thrown).message);
   } finally {
-    await Promise.all(clients.map(({ client }) => client.close()));
+    await Promise.all(clients.map((client) => client.close()));
   }
   failures.push(...tally.unexpected);
   const history = recorder.history();
@@ -143,28 +129,14 @@ export async function runChaos(run: ChaosRun): Promise<ChaosResult> {
  * Enables retention on one partition, with a period so long that it removes nothing unless a wrong clock misleads it.
  */
 async function keepForDays(cluster: Cluster, signal: AbortSignal): Promise<void> {
-  const calls = new PartitionCalls(cluster.nodes[0]?.url ?? '', CALL_TIMEOUT_MS);
-  for (let left = FIRST_TRIES_MAX; ; left--) {
-    try {
-      await calls.create(PARTITIONS[0], { retention: { maxAgeMs: KEPT_MS } });
-      return;
-    } catch (thrown) {
-      const { code } = toMendlogError(thrown);
-      // An earlier attempt succeeded, but its response was lost.
-      if (code === 'PARTITION_EXISTS') return;
-      if (left === 0 || !isExpected('change', code)) throw thrown;
-    }
-    await delay(FIRST_PAUSE_MS, undefined, { signal });
-  }
+  await using client = createClient({ nodes: cluster.nodes.map(({ url }) => url) });
+  await client.ensurePartition(PARTITIONS[0], { retention: { maxAgeMs: KEPT_MS }, signal });
 }
 
 /** Creates a client that is seeded with its neighbouring node only, and discovers the others from it. */
-function clientBeside(
-  cluster: Cluster,
-  number: number,
-): { readonly client: Client; readonly number: number; readonly url: string } {
+function clientBeside(cluster: Cluster, number: number): Client {
   const node = neighbourOf(number);
   const url = cluster.network.urlsFor(node)[node];
   if (url === undefined) throw new MendlogError('INTERNAL', `${node} has no address`);
-  return { client: createClient({ nodes: [url], timeoutMs: CALL_TIMEOUT_MS }), number, url };
+  return createClient({ nodes: [url], timeoutMs: CALL_TIMEOUT_MS });
 }

@@ -2,10 +2,7 @@
 import { setMaxListeners } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
 import { messageOf } from '@mendlog/core';
-
-/** How long anything may take once the faults have stopped. */
-const PATIENCE_MS = 120_000;
-const POLL_MS = 200;
+import { until } from '../polling.js';
 
 export class Run {
   readonly folder: string;
@@ -51,22 +48,9 @@ export class Run {
     what: string,
     attempt: () => Result | false | Promise<Result | false>,
   ): Promise<Result> {
-    let why = '';
-    const timer = setTimeout(
-      () => this.fail(`waited ${PATIENCE_MS / 1000} s for ${what}${why}`),
-      PATIENCE_MS,
-    );
-    try {
-      for (; ; await this.pause(POLL_MS)) {
-        try {
-          const result = await attempt();
-          if (result !== false) return result;
-        } catch (thrown) {
-          why = `: ${messageOf(thrown)}`;
-        }
-      }
-    } finally {
-      clearTimeout(timer);
-    }
+    return await until(what, attempt, { signal: this.signal }).catch((thrown: unknown) => {
+      this.fail(thrown);
+      throw thrown;
+    });
   }
 }

@@ -4,6 +4,7 @@ import { closeSync, cpSync, existsSync, mkdirSync, openSync, rmSync } from 'node
 import { join } from 'node:path';
 import type { Health } from '@mendlog/node';
 import { Child } from '@mendlog/testing/child';
+import { fetchJson } from '../polling.js';
 import type { Run } from './run.js';
 import { hasMounts, mountDisk, unmountDisk } from './small-disks.js';
 
@@ -61,7 +62,9 @@ export class ServedNode implements AsyncDisposable {
     );
     closeSync(log);
     this.#child = new Child(child).onLost((ending) => run.fail(`${this.id} exited unexpectedly ${ending}`));
-    await run.until(`${this.id} to start`, () => this.#get('/livez'));
+    await run.until(`${this.id} to start`, () =>
+      fetch(`${this.url}/livez`, { method: 'HEAD', signal: AbortSignal.timeout(5000) }),
+    );
   }
 
   async stop(signal: 'SIGKILL' | 'SIGTERM' = 'SIGKILL'): Promise<void> {
@@ -78,7 +81,7 @@ export class ServedNode implements AsyncDisposable {
 
   /** Rejects unless this node sees all members as up and in sync. */
   async expectHealthy(): Promise<true> {
-    const { nodes }: Health = JSON.parse(await this.#get('/api/health'));
+    const { nodes } = await fetchJson<Health>(`${this.url}/api/health`);
     const ill = nodes.find(({ status, withoutVote }) => status !== 'UP' || withoutVote !== undefined);
     if (ill !== undefined) throw new Error(`${this.id} sees ${JSON.stringify(ill)}`);
     return true;
@@ -90,9 +93,5 @@ export class ServedNode implements AsyncDisposable {
       cpSync(this.dataDir, `${this.disk}-data`, { recursive: true });
     if (hasMounts) unmountDisk(this.disk);
     rmSync(this.disk, { recursive: true, force: true });
-  }
-
-  async #get(path: string): Promise<string> {
-    return await (await fetch(this.url + path, { signal: AbortSignal.timeout(5000) })).text();
   }
 }

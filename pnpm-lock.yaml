@@ -279,6 +279,9 @@ importers:
       '@mendlog/transfer':
         specifier: workspace:*
         version: link:../transfer
+      birpc:
+        specifier: ^4.2.0
+        version: 4.2.0
       commander:
         specifier: ^14.0.3
         version: 14.0.3

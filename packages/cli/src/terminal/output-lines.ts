@@ -41,12 +41,7 @@ export class OutputLines {
 
   /** Flushes the buffer; call it after the last line. Rejects if the output could not be written. */
   async end(): Promise<void> {
-    await new Promise<void>((resolve, reject) => {
-      process.stdout.write(this.#take(), (cause) => {
-        if (cause) reject(outputFailure('standard output', cause));
-        else resolve();
-      });
-    });
+    await toStandardOutput(this.#take());
   }
 
   async #drained(): Promise<void> {
@@ -73,4 +68,13 @@ export class OutputLines {
     this.#bytes += bytes.length;
     this.#text = '';
   }
+}
+
+export function toStandardOutput(chunk: string | Uint8Array): Promise<void> {
+  return new Promise((resolve, reject) => {
+    process.stdout.write(chunk, (cause) => {
+      if (cause) reject(outputFailure('standard output', cause));
+      else resolve();
+    });
+  });
 }

@@ -3,6 +3,7 @@ import { fchmodSync, fstatSync, statSync } from 'node:fs';
 import { type FileHandle, open, rm } from 'node:fs/promises';
 import { codeOf, MendlogError } from '@mendlog/core';
 import { outputFailure, unlessAborted } from '../common/signals.js';
+import { toStandardOutput } from './output-lines.js';
 
 type Write = (chunk: string) => Promise<void>;
 
@@ -51,15 +52,6 @@ function closeRedirectedFile(): void {
   } catch {
     // The file belongs to another user, or its file system has no modes.
   }
-}
-
-function toStandardOutput(chunk: string): Promise<void> {
-  return new Promise((resolve, reject) => {
-    process.stdout.write(chunk, (cause) => {
-      if (cause) reject(outputFailure('standard output', cause));
-      else resolve();
-    });
-  });
 }
 
 /** Whether the path exists and is neither a file nor a directory, so that writing overwrites nothing. */

@@ -2,7 +2,9 @@
 // and `consumers restrict`.
 
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
+import { allValues } from '@mendlog/test-support/collect';
 import { runMendlog } from '@mendlog/test-support/command';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, test } from 'vitest';
 
 test('partitions: update changes only the given options', async () => {
@@ -56,4 +58,59 @@ test('consumers: restrict accepts a token name, and warns about unknown token ID
   for (const text of [`tokens ${id}, 0123456789ab`, 'warning: 0123456789ab', 'no consumer archive yet'])
     expect(stderr).toContain(text);
   expect([(await restrict()).status, (await restrict('miror')).status]).toEqual([1, 1]);
+});
+
+test('import: fails if it leaves records out, and finds the cluster in MENDLOG_CLUSTER, as export and backup do', async () => {
+  await using cluster = await BareCluster.start(1);
+  using folder = temporaryFolder();
+  const run = (line: string) =>
+    runMendlog(line.split(' '), { cwd: folder.path, env: { MENDLOG_CLUSTER: cluster.urlOf('n1') } });
+  const orders = cluster.client('n1').partition('orders');
+  await orders.appendAll([1, 2]);
+  for (const line of [
+    'export --partition orders --to orders.jsonl',
+    'backup --to backups',
+    'restore backups --partition orders --into restored',
+  ])
+    expect(await run(line)).toMatchObject({ status: 0 });
+  await orders.drop();
+  expect(await run('import orders.jsonl')).toMatchObject({
+    status: 1,
+    stderr: expect.stringContaining('--into'),
+  });
+  expect((await run('import orders.jsonl --into copy')).stdout).toContain('2 of them new');
+  expect((await run('backup --data missing --to other')).stderr).toContain('missing');
+});
+
+test('retention: a narrower rule names the limits that stop applying', async () => {
+  await using cluster = await BareCluster.start(1);
+  await cluster.client('n1').retention.set('*', { maxAgeMs: 86_400_000, maxTotalBytes: 2 ** 21 });
+  const { stderr } = await runMendlog([
+    'retention',
+    'set',
+    'nginx*',
+    '--max-age',
+    '1h',
+    '--dry-run',
+    '--cluster',
+    cluster.urlOf('n1'),
+  ]);
+  expect(stderr).toMatch(
+    /the rule for \* will no longer delete .* 2\.0 MiB from these\.\nThey will have no size limit/,
+  );
+  expect(stderr).not.toContain('no age limit');
+});
+
+test('erase: a filter that draws a warning erases nothing', async () => {
+  await using cluster = await BareCluster.start(1);
+  const client = cluster.client('n1');
+  await client.partition('api').appendAll([{ status: 200 }, { status: 500 }]);
+  const erase = (filter: string) =>
+    runMendlog(['erase', 'api', filter, '--yes', '--no-wipe', '--cluster', cluster.urlOf('n1')]);
+  expect(await erase('NOT status=200')).toMatchObject({
+    status: 1,
+    stderr: expect.stringContaining('nothing was erased'),
+  });
+  expect(await erase('NOT status:200')).toMatchObject({ status: 0 });
+  expect(await allValues(client.partition('api').scan())).toEqual([{ status: 200 }]);
 });

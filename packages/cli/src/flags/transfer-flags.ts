@@ -13,14 +13,22 @@ const BACKUP = [
 const FROM = ['--from <location>', 'directory or s3://bucket/prefix with the backups of a cluster'] as const;
 const MIRRORED_FILE = /\d{16}-[0-9a-f]{24}\.ndjson(\.gz)?$/;
 
-/**
- * Creates the `--cluster` option, which alone makes a transfer command use a running cluster. MENDLOG_CLUSTER and the
- * configuration file do not, so that scripts for stopped nodes keep working.
- */
 function clusterOption(...conflicts: string[]): Option {
-  return new Option('--cluster <url>', 'use the running cluster at these URLs')
+  return new Option('--cluster <url>', 'use the running cluster at these URLs (default: MENDLOG_CLUSTER)')
     .argParser(listed)
     .conflicts(conflicts);
+}
+
+/** Lets MENDLOG_CLUSTER stand for `--cluster`, unless the option `directory` names a data directory. */
+function clusterFromEnvironment(directory: 'data' | 'to'): (command: Command) => void {
+  return (command) => {
+    const urls = listed(process.env.MENDLOG_CLUSTER ?? '');
+    if (
+      urls.length > 0 &&
+      (command.getOptionValue('cluster') ?? command.getOptionValue(directory)) === undefined
+    )
+      command.setOptionValue('cluster', urls);
+  };
 }
 
 export function addTransferCommands(program: Command): void {
@@ -31,6 +39,7 @@ export function addTransferCommands(program: Command): void {
     .description('back up a running cluster (--cluster) or a stopped node')
     .option('--data <dir>', 'data directory of the node')
     .addOption(clusterOption('data'))
+    .hook('preAction', clusterFromEnvironment('data'))
     .requiredOption('--to <dir>', 'backup directory (for a node: empty or missing), or s3://bucket/prefix')
     .addOption(
       new Option('--allow-incomplete', 'if records have no intact copy, save all others').conflicts('data'),
@@ -92,6 +101,7 @@ export function addTransferCommands(program: Command): void {
     .option('--to <dir>', 'data directory to create (must be empty or not exist)')
     .option('--id <node>', 'id of the restored node (default: the node that was backed up)')
     .addOption(clusterOption('to', 'id'))
+    .hook('preAction', clusterFromEnvironment('to'))
     .addOption(new Option(...BACKUP).conflicts('to'))
     .addOption(
       new Option(
@@ -132,6 +142,7 @@ export function addTransferCommands(program: Command): void {
     .description('export a partition of a running cluster (--cluster) or a stopped node as JSON Lines')
     .option('--data <dir>', 'data directory of the node')
     .addOption(clusterOption('data'))
+    .hook('preAction', clusterFromEnvironment('data'))
     .requiredOption('--partition <name>', 'partition to export')
     .option('--to <file>', 'file to create (default: - for stdout)')
     .option(...SECRET_FILE)
@@ -152,6 +163,7 @@ export function addTransferCommands(program: Command): void {
     )
     .option('--data <dir>', 'data directory of the node')
     .addOption(clusterOption('data'))
+    .hook('preAction', clusterFromEnvironment('data'))
     .option(
       '--partition <name>',
       'fail unless the export is of this partition; names the source of a copied archive',

@@ -66,8 +66,16 @@ export async function runSet(
   );
   if (limits.maxTotalBytes !== undefined)
     say("Partitions under one --max-total can push each other's records out.");
-  const replaced = (await retention.list({ signal })).find((rule) => rule.pattern === pattern);
-  if (replaced !== undefined) say(`It replaces the rule that deletes ${limitsInWords(replaced)}.`);
+  const before = ruleFor(await retention.list({ signal }), pattern);
+  if (before?.pattern === pattern) say(`It replaces the rule that deletes ${limitsInWords(before)}.`);
+  else if (before !== undefined)
+    say(
+      `Only one rule applies to a partition, so the rule for ${before.pattern} will no longer delete ${limitsInWords(before)} from these.`,
+    );
+  if (before?.maxTotalBytes !== undefined && limits.maxTotalBytes === undefined)
+    say('They will have no size limit, and can fill the disks: to keep one, add --max-total.');
+  if (before?.maxAgeMs !== undefined && limits.maxAgeMs === undefined)
+    say('They will have no age limit: to keep one, add --max-age.');
   if (!(await isConfirmed(options, signal))) return 0;
   await retention.set(pattern, { ...limits, signal });
   say(`The rule for ${pattern} is set.`);

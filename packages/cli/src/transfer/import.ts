@@ -51,9 +51,7 @@ export async function runImport(
   printer.clear();
   process.stdout.write(`${inWords(result)}\n`);
   for (const warning of result.warnings ?? []) warn(warning);
-  // Fail if records were left out. For a mirror's archive this includes records in the trimmed range, since getting
-  // those back is the purpose of importing it.
-  if (result.fencedTo > 0 || (result.trimmedTo > 0 && path !== undefined && isArchive(path)))
+  if (result.fencedTo > 0 || result.trimmedTo > 0)
     throw new MendlogError(
       'BAD_REQUEST',
       `records were left out, because ${result.partition} no longer accepts their counters: import into a new partition, with --into`,

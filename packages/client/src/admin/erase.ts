@@ -60,7 +60,10 @@ export interface ErasedMatches {
   readonly isComplete: boolean;
   /** The partitions that were searched. */
   readonly partitions: readonly string[];
-  /** Parts of the filter that probably do not mean what was intended, and how it was read if nothing matches. */
+  /**
+   * If nothing matches, or in a dry run: parts of the filter that probably do not mean what was intended. Otherwise
+   * such a filter is refused.
+   */
   readonly warnings: readonly string[];
 }
 
@@ -115,6 +118,15 @@ export function checkEraseFilter(text: string): void {
     );
 }
 
+/** Throws BAD_REQUEST if the query of a filter has warnings, since it may then match other records than were meant. */
+function expectNoWarning(warnings: readonly string[]): void {
+  if (warnings.length === 0) return;
+  const why = `nothing was erased, because the filter may not mean what you intend: ${warnings.join('; ')}`;
+  throw new MendlogError('BAD_REQUEST', `${why}. Correct it, name fewer partitions, or erase by version`, {
+    details: { warnings },
+  });
+}
+
 /** Says how a filter that matches nothing was read. If that was not as plain text, also says how to find its text. */
 export function noMatchWarning(text: string): string {
   const { filter } = parsePipeline(text);
@@ -163,6 +175,7 @@ export async function eraseMatches(
   if (serial.length > 0) page = await pageAt(undefined);
   const warnings = [...(page.warnings ?? [])];
   if (page.rows.length === 0 && page.next === undefined) warnings.push(noMatchWarning(filter));
+  else if (!how.dryRun) expectNoWarning(warnings);
   const keys: ErasedMatches['keys'][number][] = [];
   for (let [erased, isComplete] = [0, true]; ; ) {
     // Search for the next page while this one is erased. If the erasure fails first, the search's error is irrelevant.

@@ -28,6 +28,7 @@ import { majorityOf, NO_VOTE, type ReplicaSet } from '@mendlog/core/quorum';
 import { compileFormat, timeZoneNamed } from '@mendlog/query';
 import { KeyedMutex } from '../../common/keyed-mutex.js';
 import type { CommonParts } from '../../peers/common-parts.js';
+import { isMajorityAlive } from '../../peers/live-majority.js';
 import { canSpareOne } from '../../protocol/call-routing.js';
 import type { PartitionChange, PartitionDetails } from '../../protocol/partition-details.js';
 import type { PartitionSurvey } from '../../quorum/partition-survey.js';
@@ -122,6 +123,9 @@ export class PartitionChanges {
   }
 
   async details(partition: string): Promise<PartitionDetails> {
+    const { peers, entries } = this.#options;
+    // This node may have missed a change while it was paused. Without a majority, it reports what it knows.
+    if (isMajorityAlive(peers, peers.voters)) await entries.refresh([partition]);
     await this.#expectKnown(partition);
     return this.#details(partition);
   }

@@ -204,3 +204,18 @@ describe('catalog: coordinators that are behind', () => {
     }
   });
 });
+
+test('details: include a change that the coordinator has missed', async () => {
+  await using cluster = await BareCluster.start(3);
+  const { primaries } = await cluster.client('n1').createPartition(P);
+  for (const maxRecords of [1000, 2000, 3000]) {
+    const options = { retention: { maxRecords } };
+    const entries = [
+      { partition: P, version: version(maxRecords), exists: true, options, floor: 0, chosen: true },
+    ];
+    await Promise.all(
+      primaries.slice(1).map((id) => cluster.ask(id, ({ peer }) => peer.mergeCatalog.mutate({ entries }))),
+    );
+    expect(await cluster.node(primaries[0] ?? '').service.partition(P)).toMatchObject(options);
+  }
+});

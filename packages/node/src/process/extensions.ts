@@ -8,7 +8,7 @@ import type { Nodes } from '../api/calls/cluster-nodes.js';
 import type { HandlersOf, ReplicaHandlers, SomeHandlers } from '../api/calls/handler-table.js';
 import { recordHandlers } from '../api/calls/records/handlers.js';
 import type { RestAdditions } from '../api/http/routes.js';
-import type { ExtensionGauge } from '../api/metrics/state-gauges.js';
+import type { Metric } from '../api/metrics/metric-text.js';
 import { conditionCalls } from '../extensions/conditional-writes/peer-calls.js';
 import { startConditions } from '../extensions/conditional-writes/start.js';
 import { authorizedConsumers } from '../extensions/consumers/authorized-consumers.js';
@@ -88,7 +88,7 @@ export interface RunningExtensions {
   readonly retention: Retention;
   readonly handlers: HandlersOf<ClientCalls>;
   readonly peerHandlers: Handlers<PeerCalls>;
-  readonly gauges: readonly ExtensionGauge[];
+  readonly gauges: readonly Metric[];
   /** The use of the extensions' limits, for the node's health and metrics. */
   readonly limits: Consumers['census'];
   /** The extensions' part of the node's health. */

@@ -5,12 +5,17 @@ import type { TokenEntry } from '@mendlog/core/cluster';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { Log } from '../../common/log.js';
 import { ThrottledLog } from '../../common/throttled-log.js';
-
-const METRIC = 'mendlog_token_refusals_total';
+import { counterBy, type Metric } from '../metrics/metric-text.js';
 
 export class TokenRefusals {
   readonly #log: ThrottledLog;
   readonly #counts = { unknown: 0, expired: 0, revoked: 0 };
+  readonly metric: Metric = counterBy(
+    'reason',
+    'mendlog_token_refusals_total',
+    'Requests and connections refused because of their token',
+    () => Object.entries(this.#counts),
+  );
 
   constructor(clock: Pick<Runtime, 'now'>, log: Log) {
     this.#log = new ThrottledLog(clock, log);
@@ -28,21 +33,5 @@ export class TokenRefusals {
       tokenName: token?.name,
       total,
     });
-  }
-
-  /**
-   * Renders the refusal counts in the Prometheus text format, by hand because gateways do not load prom-client. A
-   * gateway omits `node`, and its series have no `node` label.
-   */
-  metricsText(node?: string): string {
-    const nodeLabel = node === undefined ? '' : `,node=${JSON.stringify(node)}`;
-    return [
-      `# HELP ${METRIC} Requests and connections refused because of their token`,
-      `# TYPE ${METRIC} counter`,
-      ...Object.entries(this.#counts).map(
-        ([reason, count]) => `${METRIC}{reason="${reason}"${nodeLabel}} ${count}`,
-      ),
-      '',
-    ].join('\n');
   }
 }

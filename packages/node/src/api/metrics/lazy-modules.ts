@@ -1,8 +1,8 @@
-/** The code that renders metrics. The first scrape loads it, because prom-client is slow to load. */
+/** The metrics of Node.js. The first scrape loads them, because prom-client is slow to load. */
 import { lazyModule } from '@mendlog/transport/file-descriptors';
 import { preloadLibrary } from '../../common/preload-library.js';
 
-export const loadMetricsPage = lazyModule(() => {
+export const loadNodejsMetrics = lazyModule(() => {
   preloadLibrary('prom-client');
-  return import('./metrics-page.js');
+  return import('./nodejs-metrics.js');
 });

@@ -15,9 +15,9 @@ import {
   WRITE_OUTCOMES,
 } from '../../ports/metrics.js';
 import type { Activity } from '../../protocol/node-status.js';
+import type { Metric } from './metric-text.js';
 import { RecentActivity } from './recent-activity.js';
-import type { MetricSources } from './state-gauges.js';
-import { Counter, Histogram, type Tally } from './tallies.js';
+import { Counter, Histogram } from './tallies.js';
 
 /** Histogram buckets for reads and writes, in seconds: from a commit on a fast disk up to the request timeouts. */
 const LATENCY_BUCKETS = [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5];
@@ -29,9 +29,8 @@ const LATENCY_BUCKETS = [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0
 const JOB_BUCKETS = [0.01, 0.05, 0.1, 0.5, 1, 5, 10, 30, 60, 300];
 
 export class Metrics implements ReplicationMetrics {
-  readonly #nodeId: string;
-  readonly #tallies: Tally[] = [];
-  #sources: MetricSources | undefined;
+  /** The metrics that a scrape renders: these, and those of the node's state once it has started. */
+  readonly all: Metric[] = [];
   readonly #jobsCompleted = this.#counter(
     'reconciliation_jobs_completed_total',
     'Completed anti-entropy jobs',
@@ -119,8 +118,7 @@ export class Metrics implements ReplicationMetrics {
 
   readonly #recent = new RecentActivity();
 
-  constructor(nodeId: string) {
-    this.#nodeId = nodeId;
+  constructor() {
     // Initialize every series to 0, because rate() misses the event that creates a series.
     for (const consistency of WRITE_LEVELS)
       for (const outcome of WRITE_OUTCOMES) this.#writes.add(0, { outcome, consistency });
@@ -133,11 +131,6 @@ export class Metrics implements ReplicationMetrics {
     for (const kind of ENTRY_KINDS)
       for (const counter of [this.#healingEvents, this.#healingRecords]) counter.add(0, { kind });
     for (const direction of ['sent', 'received']) this.#repairBytes.add(0, { direction });
-  }
-
-  /** Sets the sources of the gauges, which are read on each scrape. Call it once. */
-  observe(sources: MetricSources): void {
-    this.#sources = sources;
   }
 
   /** Records one write request. */
@@ -212,21 +205,15 @@ export class Metrics implements ReplicationMetrics {
     return this.#recent.activity;
   }
 
-  /** Renders all metrics in the Prometheus text format. */
-  async text(): Promise<string> {
-    const { metricsPage } = await import('./metrics-page.js');
-    return await metricsPage(this.#nodeId, this.#tallies, this.#sources);
-  }
-
   #counter<Label extends string>(name: string, help: string, labelNames: Label[] = []): Counter<Label> {
     const counter = new Counter(name, help, labelNames);
-    this.#tallies.push(counter);
+    this.all.push(counter);
     return counter;
   }
 
   #histogram(name: string, help: string, buckets: number[]): Histogram {
     const histogram = new Histogram(name, help, buckets);
-    this.#tallies.push(histogram);
+    this.all.push(histogram);
     return histogram;
   }
 }

@@ -1,29 +1,16 @@
-/**
- * Counters and histograms that work without prom-client. They count from startup, while prom-client is loaded only by
- * the first scrape, if there ever is one. Loading it at once would add a fifth to the time that importing
- * Mendlog takes.
- */
+/** Counters and histograms that are updated as events happen. */
+import type { Labels, Metric, Sample } from './metric-text.js';
 
-type Labels = Readonly<Record<string, string | number>>;
-
-interface Sample {
-  readonly metricName?: string;
-  readonly labels: Labels;
-  readonly value: number;
-}
-
-export interface Tally {
-  readonly description: { readonly name: string; readonly help: string; readonly type: string };
-  samples(): Sample[];
-}
-
-export class Counter<Label extends string> implements Tally {
-  readonly description: Tally['description'];
+export class Counter<Label extends string> implements Metric {
+  readonly name: string;
+  readonly help: string;
+  readonly type = 'counter';
   readonly #labelNames: readonly Label[];
   readonly #series = new Map<string, { readonly labels: Labels; value: number }>();
 
   constructor(name: string, help: string, labelNames: readonly Label[]) {
-    this.description = { name, help, type: 'counter' };
+    this.name = name;
+    this.help = help;
     this.#labelNames = labelNames;
     if (labelNames.length === 0) this.add(0);
   }
@@ -40,14 +27,17 @@ export class Counter<Label extends string> implements Tally {
   }
 }
 
-export class Histogram implements Tally {
-  readonly description: Tally['description'];
+export class Histogram implements Metric {
+  readonly name: string;
+  readonly help: string;
+  readonly type = 'histogram';
   readonly #buckets: readonly { readonly le: number; count: number }[];
   #sum = 0;
   #count = 0;
 
   constructor(name: string, help: string, bounds: readonly number[]) {
-    this.description = { name, help, type: 'histogram' };
+    this.name = name;
+    this.help = help;
     this.#buckets = bounds.map((le) => ({ le, count: 0 }));
   }
 
@@ -58,12 +48,12 @@ export class Histogram implements Tally {
   }
 
   samples(): Sample[] {
-    const { name } = this.description;
+    const { name } = this;
     const buckets = [...this.#buckets, { le: '+Inf', count: this.#count }];
     return [
       ...buckets.map(({ le, count }) => ({ metricName: `${name}_bucket`, labels: { le }, value: count })),
-      { metricName: `${name}_sum`, labels: {}, value: this.#sum },
-      { metricName: `${name}_count`, labels: {}, value: this.#count },
+      { metricName: `${name}_sum`, value: this.#sum },
+      { metricName: `${name}_count`, value: this.#count },
     ];
   }
 }

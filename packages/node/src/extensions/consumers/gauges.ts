@@ -3,7 +3,7 @@
 import { cursorPages } from '@mendlog/core';
 import { CONSUMERS_PARTITION } from '@mendlog/core/extensions';
 import type { Runtime } from '@mendlog/transport/runtime';
-import type { ExtensionGauge } from '../../api/metrics/state-gauges.js';
+import type { Metric } from '../../api/metrics/metric-text.js';
 import { coordinatorAmong } from '../../peers/choose-coordinator.js';
 import { RequestCaller } from '../../protocol/request-caller.js';
 import type { ConsumerRegistry } from './consumer-registry.js';
@@ -27,7 +27,7 @@ interface GaugeSources extends HeadSources {
   readonly registry: ConsumerRegistry;
 }
 
-export function consumerGauges(sources: GaugeSources): ExtensionGauge[] {
+export function consumerGauges(sources: GaugeSources): Metric[] {
   // The gauges of one scrape share a listing.
   let listing: Promise<readonly ConsumerState[]> | undefined;
   const listed = () => {
@@ -39,7 +39,7 @@ export function consumerGauges(sources: GaugeSources): ExtensionGauge[] {
   return GAUGES.map(([name, help, sampleOf]) => ({
     name,
     help,
-    labelNames: ['partition', 'consumer'],
+    type: 'gauge',
     samples: async () =>
       (await listed()).flatMap((consumer) => {
         const value = sampleOf(consumer);

@@ -1,7 +1,7 @@
 /** Consumers: named readers whose position the cluster stores, and of which one process at a time is running. */
 
 import { handledRecords } from '@mendlog/core/extensions';
-import type { ExtensionGauge } from '../../api/metrics/state-gauges.js';
+import type { Metric } from '../../api/metrics/metric-text.js';
 import { runCooperatively } from '../../common/run-cooperatively.js';
 import type { Handlers } from '../../protocol/handler-types.js';
 import type { HostWith } from '../../replica/extension-host.js';
@@ -21,7 +21,7 @@ export interface Consumers {
   readonly census: Pick<ConsumerCensus, 'latest' | 'forScrape'>;
   readonly handlers: ConsumerHandlers;
   readonly peerHandlers: Handlers<typeof consumerCalls>;
-  readonly gauges: readonly ExtensionGauge[];
+  readonly gauges: readonly Metric[];
 }
 
 export function startConsumers(host: HostWith<typeof consumerCalls>): Consumers {

@@ -1,6 +1,6 @@
 /** Retention: trims partitions by their own age and size limits, and by rules that cover many partitions. */
 
-import type { ExtensionGauge } from '../../api/metrics/state-gauges.js';
+import { gauge, type Metric } from '../../api/metrics/metric-text.js';
 import type { Handlers } from '../../protocol/handler-types.js';
 import type { NodeTotals } from '../../protocol/node-status.js';
 import type { HostWith } from '../../replica/extension-host.js';
@@ -23,7 +23,7 @@ export interface Retention {
   readonly peerHandlers: Handlers<typeof retentionCalls>;
   /** The partitions that retention cannot trim as far as it should, for the node's health. */
   status(): Pick<NodeTotals, 'heldBack' | 'heldByKeys'>;
-  readonly gauges: readonly ExtensionGauge[];
+  readonly gauges: readonly Metric[];
 }
 
 export function startRetention(
@@ -70,16 +70,16 @@ export function startRetention(
     },
     status: () => ({ heldBack: worker.heldBack, heldByKeys: worker.heldByKeys }),
     gauges: [
-      {
-        name: 'mendlog_retention_held_partitions',
-        help: 'Partitions in which retention is waiting for a consumer',
-        samples: async () => [{ value: worker.heldBack?.count ?? 0 }],
-      },
-      {
-        name: 'mendlog_retention_key_held_partitions',
-        help: 'Partitions in which a retention rule has stopped at a live key',
-        samples: async () => [{ value: worker.heldByKeys?.count ?? 0 }],
-      },
+      gauge(
+        'mendlog_retention_held_partitions',
+        'Partitions in which retention is waiting for a consumer',
+        () => worker.heldBack?.count ?? 0,
+      ),
+      gauge(
+        'mendlog_retention_key_held_partitions',
+        'Partitions in which a retention rule has stopped at a live key',
+        () => worker.heldByKeys?.count ?? 0,
+      ),
     ],
   };
 }

@@ -1,6 +1,7 @@
 /** Turns the rows of a `stats` query into Prometheus's text format: a gauge per function, and a label per key. */
 import { MendlogError } from '@mendlog/core';
 import { addedFields, parsePipeline, type QueryRow, type StatsFunction } from '@mendlog/query';
+import { labelsText, valueText } from '../../api/metrics/metric-text.js';
 import type { QueryResult } from './procedures.js';
 
 const SERIES_MAX = 10_000;
@@ -80,8 +81,7 @@ export function gaugeText(
         samples.set(labelSet, merged(kind, samples.get(labelSet), Number(textOf(value))));
     }
     lines.push(`# HELP ${name} A result of a log query.`, `# TYPE ${name} gauge`);
-    for (const [labelSet, value] of samples)
-      lines.push(`${name}${labelSet} ${String(value).replace('Infinity', 'Inf')}`);
+    for (const [labelSet, value] of samples) lines.push(`${name}${labelSet} ${valueText(value)}`);
   }
   return `${lines.join('\n')}\n`;
 }
@@ -97,21 +97,12 @@ function merged(kind: Gauge['kind'], earlier: number | undefined, value: number)
 }
 
 function labelSetOf(row: QueryRow, labels: readonly Column[]): string {
-  const pairs = labels
-    .filter(({ field }) => Object.hasOwn(row, field))
-    .map(({ field, name }) => `${name}="${escaped(textOf(row[field]))}"`);
-  return pairs.length === 0 ? '' : `{${pairs.join(',')}}`;
+  const present = labels.filter(({ field }) => Object.hasOwn(row, field));
+  return labelsText(Object.fromEntries(present.map(({ field, name }) => [name, textOf(row[field])])));
 }
 
 function textOf(value: unknown): string {
   return typeof value === 'string' ? value : JSON.stringify(value);
-}
-
-function escaped(text: string): string {
-  return text
-    .replace(/["\\]/g, '\\$&')
-    .replaceAll('\n', '\\n')
-    .replace(/[\0\p{Cs}]/gu, '\ufffd');
 }
 
 /** Converts a name to a Prometheus identifier. The result never starts with `__`, which Prometheus reserves. */

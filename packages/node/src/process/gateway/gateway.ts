@@ -30,7 +30,7 @@ import { OriginGuard } from '../../api/http/origin-guard.js';
 import type { HttpTimeouts } from '../../api/http/server.js';
 import type { CertificateFiles } from '../../api/http/tls-certificates.js';
 import { TrustedProxies } from '../../api/http/trusted-proxies.js';
-import { logMetricsText } from '../../api/metrics/log-metrics.js';
+import { processMetrics } from '../../api/metrics/process-metrics.js';
 import { AdmissionControl } from '../../api/overload/admission-control.js';
 import { AppendKeyBinding } from '../../cluster/tokens/append-key-binding.js';
 import { TokenStore } from '../../cluster/tokens/token-store.js';
@@ -162,7 +162,7 @@ export async function startGateway(options: GatewayOptions): Promise<Gateway> {
     cluster: clusterOnGateway(
       clusterNodes,
       { runtime, placement, clocks, access: clusterAccess },
-      () => refusals.metricsText() + logMetricsText(log),
+      [refusals.metric, ...processMetrics(runtime, log)],
       () => [relayedTails.usage],
     ),
     membership: membershipHandlers({ peers, hasSecret: options.secret !== undefined }),

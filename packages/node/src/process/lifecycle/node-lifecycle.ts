@@ -17,9 +17,9 @@ import { OriginGuard } from '../../api/http/origin-guard.js';
 import type { ApiServer, ApiServerOptions } from '../../api/http/server.js';
 import { TrustedProxies } from '../../api/http/trusted-proxies.js';
 import { DiskForecast, diskSpaceOf } from '../../api/metrics/disk-forecast.js';
-import { limitGauges } from '../../api/metrics/limit-metrics.js';
 import { machineLoad } from '../../api/metrics/machine-load.js';
-import { metricSourcesOf } from '../../api/metrics/metric-sources.js';
+import { limitGauges, processMetrics } from '../../api/metrics/process-metrics.js';
+import { stateGauges } from '../../api/metrics/state-gauges.js';
 import { AdmissionControl } from '../../api/overload/admission-control.js';
 import { expiringTokens, tokensWithoutSeparator } from '../../cluster/tokens/tokens-to-replace.js';
 import { parseListen } from '../../common/parse-listen.js';
@@ -194,20 +194,12 @@ export async function startNode<Server extends NodeServer>(
     });
   fitness.onChange(announce);
   announce();
-  metrics.observe(
-    metricSourcesOf(replica, {
-      totals,
-      disk,
-      forecast,
-      gate,
-      refusals,
-      log,
-      faults: server.faults,
-      extensionGauges: [
-        ...running.gauges,
-        ...limitGauges(async () => [...(await running.limits.forScrape()), ...tailLimits()]),
-      ],
-    }),
+  metrics.all.push(
+    ...stateGauges(replica, { totals, disk, forecast, gate, faults: server.faults }),
+    ...running.gauges,
+    ...limitGauges(async () => [...(await running.limits.forScrape()), ...tailLimits()]),
+    refusals.metric,
+    ...processMetrics(replica.runtime, log),
   );
 
   const proofTask = ports.startProofTask?.(replica);

@@ -76,7 +76,7 @@ export async function openReplica<Calls extends PeerCalls>(
   });
   const { hashSecret, accepted, sealed } = storage.secrets;
   const credentials = credentialsOf(kernel, accepted);
-  const metrics = new Metrics(options.id);
+  const metrics = new Metrics();
   const diskMonitor = new DiskMonitor({
     runtime,
     store: completeStore(storage.store),

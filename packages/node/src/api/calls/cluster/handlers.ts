@@ -12,11 +12,11 @@ import type { Placement } from '../../../peers/placement.js';
 import type { Handlers, LocalHandlers } from '../../../protocol/handler-types.js';
 import type { NodeActivity } from '../../../protocol/node-status.js';
 import type { ClusterAccess } from '../../access/access-mode.js';
-import { loadMetricsPage } from '../../metrics/lazy-modules.js';
-import { limitMetricsText } from '../../metrics/limit-metrics.js';
+import { loadNodejsMetrics } from '../../metrics/lazy-modules.js';
 import { mergeMetricsTexts } from '../../metrics/merge-text.js';
+import { gaugeBy, type Metric, metricsText } from '../../metrics/metric-text.js';
 import type { Metrics } from '../../metrics/metrics.js';
-import { taskMetricsText } from '../../metrics/task-metrics.js';
+import { limitGauges } from '../../metrics/process-metrics.js';
 import type { Nodes } from '../cluster-nodes.js';
 import type { ReplicaCalls } from '../replica-calls.js';
 import { type HealthSources, healthOf } from './health.js';
@@ -54,8 +54,12 @@ export function clusterOnNode(parts: ClusterSources): Handlers<typeof cluster> {
     replicas: replicaComparison(parts),
     summary: () => [summaryOf(parts)],
     async metrics() {
-      await loadMetricsPage();
-      return await parts.metrics.text();
+      const { nodejsMetrics } = await loadNodejsMetrics();
+      return await metricsText(
+        [...parts.metrics.all, ...nodejsMetrics],
+        tasksOf(parts.runtime),
+        parts.peers.self,
+      );
     },
   };
 }
@@ -68,7 +72,7 @@ export function clusterOnGateway(
     clocks,
     access,
   }: Pick<ClusterSources, 'runtime' | 'placement' | 'clocks'> & { readonly access: ClusterAccess },
-  ownMetrics: () => string,
+  ownMetrics: readonly Metric[],
   ownLimits: () => readonly LimitUsage[],
 ): LocalHandlers<typeof cluster> {
   const { peers } = nodes;
@@ -96,13 +100,14 @@ export function clusterOnGateway(
         .sort((a, b) => (a.node < b.node ? -1 : 1)),
     async metrics() {
       const { responses, unreachable = [] } = await nodes.callAll((call) => call.cluster.metrics.query());
-      return mergeMetricsTexts([
-        ...responses,
-        taskMetricsText(tasksOf(runtime).counts),
-        ownMetrics(),
-        limitMetricsText(ownLimits()),
-        reachability(peers.nodeIds, unreachable),
-      ]);
+      const reachability = gaugeBy(
+        'node',
+        'mendlog_gateway_node_up',
+        '1 if the gateway could scrape the node',
+        () => peers.nodeIds.map((node) => [node, unreachable.includes(node) ? 0 : 1]),
+      );
+      const own = [...ownMetrics, ...limitGauges(async () => ownLimits()), reachability];
+      return mergeMetricsTexts([...responses, await metricsText(own, tasksOf(runtime))]);
     },
   };
 }
@@ -182,11 +187,4 @@ function summaryOf({ store, peers, kernel, secret }: ClusterSources): Summary {
   const root = new Uint8Array(TAG_BYTES);
   kernel.tags(partitionKey(kernel, secret, ''), text, Uint32Array.of(text.length), root);
   return { node: peers.self, root: Buffer.from(root).toString('hex'), partitions };
-}
-
-/** Renders a Prometheus gauge that shows which nodes the gateway could scrape. */
-function reachability(nodeIds: readonly string[], unreachable: readonly string[]): string {
-  const name = 'mendlog_gateway_node_up';
-  const samples = nodeIds.map((node) => `${name}{node="${node}"} ${unreachable.includes(node) ? 0 : 1}\n`);
-  return `# HELP ${name} 1 if the gateway could scrape the node\n# TYPE ${name} gauge\n${samples.join('')}`;
 }

@@ -1,32 +1,36 @@
 /** The results of building and comparing a partition's Merkle trees. */
+import { z } from 'zod';
+import { Counter, NodeId, PartitionId } from './schemas.js';
 
-export interface MerkleBuild {
-  readonly partitionId: string;
-  readonly node: string;
-  readonly rootHash: string;
-  readonly depth: number;
-  readonly segmentSize: number;
-  readonly leafCount: number;
-  readonly recordCount: number;
-  readonly cached: boolean;
-  readonly durationMs: number;
-}
+export const MerkleBuild = z.object({
+  partitionId: PartitionId,
+  node: NodeId,
+  rootHash: z.string(),
+  depth: z.int(),
+  segmentSize: z.int(),
+  leafCount: z.int(),
+  recordCount: z.int(),
+  cached: z.boolean(),
+  durationMs: z.number(),
+});
+export type MerkleBuild = z.infer<typeof MerkleBuild>;
 
-export interface MerkleComparison {
-  readonly partitionId: string;
-  readonly consistent: boolean;
-  readonly root1: string;
-  readonly root2: string;
+export const MerkleComparison = z.object({
+  partitionId: PartitionId,
+  consistent: z.boolean(),
+  root1: z.string(),
+  root2: z.string(),
   /**
    * The counter ranges in which the replicas differ, both ends included. If there are too many, the last one covers the
    * rest.
    */
-  readonly differences: { readonly from: number; readonly to: number }[];
-  readonly missingOnNode1: number;
-  readonly missingOnNode2: number;
-  readonly bytesExchanged: number;
-  readonly durationMs: number;
-}
+  differences: z.array(z.object({ from: Counter, to: Counter })),
+  missingOnNode1: z.int(),
+  missingOnNode2: z.int(),
+  bytesExchanged: z.int(),
+  durationMs: z.number(),
+});
+export type MerkleComparison = z.infer<typeof MerkleComparison>;
 
 /** The root of a replica's tree. A missing partition counts as empty. */
 export interface TreeView {

@@ -1,101 +1,124 @@
 /** The status that a node reports in cluster status requests. */
 
-import type { DiskTrouble } from '@mendlog/core';
-import type { AsideReason } from '@mendlog/core/cluster';
+import { DISK_TROUBLES } from '@mendlog/core';
+import { ASIDE_REASONS } from '@mendlog/core/cluster';
 import type { LimitWarning } from '@mendlog/core/extensions';
 import type { NodeLoss } from '@mendlog/core/repair';
-import type { FailingTask } from '@mendlog/transport/tasks';
+import { z } from 'zod';
+import { NodeId, PartitionId } from './schemas.js';
 
-/** The progress of a recovering store, which counts towards a partition's quorums once it has caught up. */
-export interface RecoveryStatus {
-  /** The number of partitions placed on this node that are not in sync yet. */
-  readonly partitions: number;
-  /** The names of the first few partitions that are not in sync. */
-  readonly first: string[];
-  /** The nodes that the recovering node has yet to hear from or catch up with. */
-  readonly waitsFor: string[];
-}
+export const FailingTasks = z.array(z.object({ task: z.string(), failures: z.int(), error: z.string() }));
 
-/** Corrupt records of which no replica has an intact copy. */
-interface LostRecords {
-  readonly count: number;
-  readonly first: { readonly partitionId: string; readonly version: string }[];
-}
+/**
+ * The callers without a token or HTTPS that were refused lately although `access` is not set to `tokens`, the address
+ * of the last one, and what to set.
+ */
+export const RefusedCallers = z.object({
+  count: z.int(),
+  address: z.string().optional(),
+  advice: z.string(),
+});
+export type RefusedCallers = z.infer<typeof RefusedCallers>;
 
-/** The partitions in which retention is waiting for a consumer. */
-export interface HeldBack {
-  readonly count: number;
-  readonly first: { readonly partitionId: string; readonly consumer: string }[];
-}
-
-/** The partitions in which a retention rule has stopped at a record that is the current value of a key. */
-export interface HeldByKeys {
-  readonly count: number;
-  readonly first: string[];
-}
-
-/** The jobs that wait because an operator has paused them, or has paused or cancelled a job of their partition. */
-export interface PausedJobs {
-  readonly count: number;
-  readonly first: { readonly jobId: string; readonly partitionId: string }[];
-}
-
-/** The callers that a process has refused lately because it requires tokens, although its `access` is not `tokens`. */
-export interface RefusedCallers {
-  readonly count: number;
-  /** The address of the last one. */
-  readonly address?: string | undefined;
-  readonly advice: string;
-}
-
-export interface NodeTotals {
-  readonly partitions: number;
-  readonly records: number;
-  /** Set while the node is recovering: it is not in sync on all partitions yet. */
-  readonly withoutVote?: RecoveryStatus | undefined;
-  readonly isRepairPaused?: true | undefined;
-  readonly pausedJobs?: PausedJobs | undefined;
-  /** Why the node's disk refuses writes, if it does. */
-  readonly disk?: DiskTrouble | undefined;
-  /** Set if the node's disk reports no error, but hangs or is far slower than those of the other nodes. */
-  readonly flushes?: 'stalled' | 'slow' | undefined;
-  /** Set if libuv's thread pool is exhausted: `full` if background work waits for it, `stalled` if writes do too. */
-  readonly threadPool?: 'full' | 'stalled' | undefined;
-  /** Why the node leaves coordination to other nodes, if it does. */
-  readonly steppedAside?: AsideReason | undefined;
-  /** The data losses that an operator has yet to acknowledge, and those that were just closed. */
-  readonly losses?: readonly NodeLoss[] | undefined;
-  /** The number of corrupt records that await repair. */
-  readonly corruptRecords?: number | undefined;
-  readonly lostRecords?: LostRecords | undefined;
+/** The part of a node's health that the node itself reports. */
+export const NodeTotalsShape = z.object({
+  partitions: z.int(),
+  records: z.int(),
   /**
-   * The damaged stores in the data directory that hold records which no replica has. They are listed until the loss is
+   * Present while the node is recovering. The node counts toward a partition's quorums once it has caught up on it.
+   */
+  withoutVote: z
+    .object({
+      /** The number of partitions that are not in sync yet. */
+      partitions: z.int(),
+      /** The names of the first few partitions that are not in sync. */
+      first: z.array(PartitionId),
+      /** The nodes that the recovering node still has to contact or catch up with. */
+      waitsFor: z.array(NodeId),
+    })
+    .optional(),
+  /** Present while the node runs no repair jobs, including those of its recovery. */
+  isRepairPaused: z.literal(true).optional(),
+  /**
+   * The number of repair jobs that are paused individually or held back after a cancellation, and the first few.
+   */
+  pausedJobs: z
+    .object({ count: z.int(), first: z.array(z.object({ jobId: z.string(), partitionId: PartitionId })) })
+    .optional(),
+  /** Why the disk rejects some or all writes. Absent while it is writable. */
+  disk: z.enum(DISK_TROUBLES).optional(),
+  /** Present if the disk reports no error, but hangs or is far slower than those of the other nodes. */
+  flushes: z.enum(['stalled', 'slow']).optional(),
+  /**
+   * The state of the process's thread pool: `full` while background work waits for a thread, and `stalled` once
+   * writes wait too.
+   */
+  threadPool: z.enum(['full', 'stalled']).optional(),
+  /** Why the node has stopped coordinating requests and leaves that to the other nodes. */
+  steppedAside: z.enum(ASIDE_REASONS).optional(),
+  /** The number of corrupt records that await repair. Absent if there are none. */
+  corruptRecords: z.int().optional(),
+  /** Corrupt records with no intact copy on any replica, and the first few. Absent if there are none. */
+  lostRecords: z
+    .object({
+      count: z.int(),
+      first: z.array(z.object({ partitionId: PartitionId, version: z.string() })),
+    })
+    .optional(),
+  /**
+   * Damaged stores in the data directory that held records which no replica has. They are listed until the loss is
    * acknowledged.
    */
-  readonly lostStores?: string[] | undefined;
-  readonly failingTasks?: FailingTask[] | undefined;
+  lostStores: z.array(z.string()).optional(),
+  /** Partitions that keep expired records because their consumer has not handled them, and the first few. */
+  heldBack: z
+    .object({
+      count: z.int(),
+      first: z.array(z.object({ partitionId: PartitionId, consumer: z.string() })),
+    })
+    .optional(),
+  /** Partitions in which a retention rule has stopped at a live key, and the first few. */
+  heldByKeys: z.object({ count: z.int(), first: z.array(PartitionId) }).optional(),
+  /** Background tasks that keep failing, each with its failures in a row and its last error. */
+  failingTasks: FailingTasks.optional(),
+  /** The tokens that expire soon, and the first few. */
+  expiringTokens: z
+    .object({
+      count: z.int(),
+      first: z.array(z.object({ id: z.string(), name: z.string(), expiresAt: z.string() })),
+    })
+    .optional(),
+  /** The tokens whose prefix does not end in a separator, and so also covers longer names, and the first few. */
+  tokensWithoutSeparator: z
+    .object({
+      count: z.int(),
+      first: z.array(z.object({ id: z.string(), name: z.string(), prefix: z.string() })),
+    })
+    .optional(),
+  refusedCallers: RefusedCallers.optional(),
+  /**
+   * The node's configured zone, if replica placement does not use it yet. The next membership change applies it.
+   */
+  unappliedZone: z.string().optional(),
+  /** The peers that are up, but not yet connected with the node in both directions since its start. */
+  awaitedPeers: z.array(z.string()).optional(),
+  /** Present while the index is corrupt. The node rebuilds it. */
+  isIndexCorrupt: z.literal(true).optional(),
+  /** Present if other machines have full access to the node without a token. */
+  isOpen: z.literal(true).optional(),
+});
+
+export interface NodeTotals extends z.infer<typeof NodeTotalsShape> {
+  /** The data losses that an operator has yet to acknowledge, and those that were just closed. */
+  readonly losses?: readonly NodeLoss[] | undefined;
   /** The limits on consumers and tails that are reached or nearly so. */
   readonly limits?: readonly LimitWarning[] | undefined;
-  readonly heldBack?: HeldBack | undefined;
-  readonly heldByKeys?: HeldByKeys | undefined;
-  /** The number of tokens that expire soon, and the first few of them. */
-  readonly expiringTokens?:
-    | { count: number; first: { id: string; name: string; expiresAt: string }[] }
-    | undefined;
-  /** The number of valid tokens whose prefix does not end in a separator, and the first few of them. */
-  readonly tokensWithoutSeparator?:
-    | { count: number; first: { id: string; name: string; prefix: string }[] }
-    | undefined;
-  readonly refusedCallers?: RefusedCallers | undefined;
-  /** The node's configured zone, if placement does not use it yet. It takes effect with the next membership change. */
-  readonly unappliedZone?: string | undefined;
-  /** The peers that are up, but not yet connected with the node in both directions since its start. */
-  readonly awaitedPeers?: string[] | undefined;
-  /** Set while the index is corrupt. The store rebuilds it. */
-  readonly isIndexCorrupt?: true | undefined;
-  /** The node is reachable from other machines, and requires no token from them. */
-  readonly isOpen?: true | undefined;
 }
+
+export type RecoveryStatus = NonNullable<NodeTotals['withoutVote']>;
+export type HeldBack = NonNullable<NodeTotals['heldBack']>;
+export type HeldByKeys = NonNullable<NodeTotals['heldByKeys']>;
+export type PausedJobs = NonNullable<NodeTotals['pausedJobs']>;
 
 /** A summary of a node's replica of one partition: its record count, and its root digest in hexadecimal. */
 export interface Held {
@@ -119,37 +142,40 @@ export interface HeldChanges {
   readonly partitions: readonly Held[];
 }
 
-export interface ActivityPoint {
-  /** Records acknowledged in this step. */
-  readonly records: number;
+/** The space on a node's data disk. The fields are absent if the node has no data directory. */
+export const DiskSpaceShape = z.object({
+  diskFreeBytes: z.int().optional(),
+  diskTotalBytes: z.int().optional(),
+  /** Days until the disk is full, at the growth rate of the last hour. Absent unless the free space is shrinking. */
+  diskDaysLeft: z.number().optional(),
+});
+export type DiskSpace = z.infer<typeof DiskSpaceShape>;
+
+const ActivityPointShape = z.object({
+  /** Records acknowledged in this interval of `stepMs`. */
+  records: z.int(),
   /** Ranges and keys read. */
-  readonly reads: number;
+  reads: z.int(),
   /** Writes and reads that failed. */
-  readonly failed: number;
-  /** Reads that found a replica missing a record. */
-  readonly readRepairs: number;
-  /** The 99th percentile of write latency; 0 if the step had no writes. */
-  readonly writeP99Ms: number;
-  readonly readP99Ms: number;
-}
+  failed: z.int(),
+  /** Reads that triggered a read repair. */
+  readRepairs: z.int(),
+  /** The 99th percentile of write latency, or 0 if there were no writes. */
+  writeP99Ms: z.number(),
+  readP99Ms: z.number(),
+});
+export type ActivityPoint = z.infer<typeof ActivityPointShape>;
 
-export interface Activity {
-  readonly stepMs: number;
-  /** One point per step, oldest first. The last point ended less than one step ago. */
-  readonly points: readonly ActivityPoint[];
-}
-
-/** The disk space of a node's data directory. All fields are absent if the node has none. */
-export interface DiskSpace {
-  readonly diskFreeBytes?: number | undefined;
-  readonly diskTotalBytes?: number | undefined;
-  /** The estimated number of days until the disk is full. Absent unless the free space is shrinking. */
-  readonly diskDaysLeft?: number | undefined;
-}
-
-export interface NodeActivity extends Activity, DiskSpace {
-  readonly node: string;
-  readonly version: string;
-  readonly startedAt: string;
-  readonly cores: number;
-}
+export const NodeActivityShape = z.object({
+  node: NodeId,
+  version: z.string(),
+  startedAt: z.string(),
+  /** CPU cores used over the last few seconds; 0.5 is half a core. */
+  cores: z.number(),
+  ...DiskSpaceShape.shape,
+  stepMs: z.int(),
+  /** One point per interval of `stepMs`, oldest first. */
+  points: z.array(ActivityPointShape).readonly(),
+});
+export type NodeActivity = z.infer<typeof NodeActivityShape>;
+export type Activity = Pick<NodeActivity, 'stepMs' | 'points'>;

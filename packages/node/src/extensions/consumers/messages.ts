@@ -1,8 +1,16 @@
 /** What consumers and nodes send each other. */
 
 import { LIMITS } from '@mendlog/core';
+import { TokenId } from '@mendlog/storage/formats';
 import { z } from 'zod';
-import { ArrivalShape, Counter, NodeId, VersionShape } from '../../protocol/schemas.js';
+import {
+  ArrivalShape,
+  ConsumerName,
+  Counter,
+  NodeId,
+  PartitionId,
+  VersionShape,
+} from '../../protocol/schemas.js';
 
 const Place = ArrivalShape.extend({ node: NodeId });
 const PLACES_MAX = 1000;
@@ -29,15 +37,18 @@ export type WantedLease = readonly [partition: string, name: string];
 /** Whether a lease can be acquired, and the counter up to which its consumer is known to have missed no record. */
 export type LeaseState = readonly [isFree: boolean, seenTo: number];
 
-export interface ConsumerState {
-  readonly partitionId: string;
-  readonly name: string;
-  /** Whether a process is running the consumer. */
-  readonly isActive: boolean;
-  /** The highest counter that the consumer has handled. */
-  readonly position: number;
+export const TokenIds = z.array(TokenId).max(100).readonly();
+
+export const ConsumerState = z.object({
+  partitionId: PartitionId,
+  name: ConsumerName,
+  /** Whether a process is running the consumer now. */
+  isActive: z.boolean(),
+  /** The highest record counter that the consumer has handled. */
+  position: Counter,
   /** An upper bound on the number of records after `position`. Absent while no replica responds. */
-  readonly lag?: number | undefined;
+  lag: Counter.optional(),
   /** The IDs of the only tokens that may run the consumer. Absent unless it is restricted. */
-  readonly tokens?: readonly string[] | undefined;
-}
+  tokens: TokenIds.optional(),
+});
+export type ConsumerState = z.infer<typeof ConsumerState>;

@@ -10,28 +10,14 @@ import { WRITE_ERRORS } from '../../api/calls/records/procedures.js';
 import { Position } from '../../api/calls/time-input.js';
 import { mutation as binaryMutation } from '../../protocol/binary-call.js';
 import { ConsumerName, Counter, PageLimit, PartitionId } from '../../protocol/schemas.js';
-import { type LeaseState, TailCursorShape } from './messages.js';
+import { ConsumerState, type LeaseState, TailCursorShape, TokenIds } from './messages.js';
 
 /** All calls run on the node that holds the leases. */
 const ROUTE = { coordinatorOf: CONSUMERS_PARTITION };
 
 const Named = z.strictObject({ partitionId: PartitionId, name: ConsumerName });
 
-const TokenIds = z.array(TokenId).max(100).readonly();
 const Restriction = Named.extend({ tokens: TokenIds.nullable() });
-
-const Consumer = z.object({
-  partitionId: PartitionId,
-  name: ConsumerName,
-  /** Whether a process is running the consumer now. */
-  isActive: z.boolean(),
-  /** The highest record counter that the consumer has handled. */
-  position: Counter,
-  /** An upper bound on the number of records after `position`. Absent while no replica responds. */
-  lag: Counter.optional(),
-  /** The IDs of the only tokens that may run the consumer. Absent unless it is restricted. */
-  tokens: TokenIds.optional(),
-});
 
 const Id = z.string().min(1).max(100);
 
@@ -54,7 +40,7 @@ export const consumers = {
         .optional(),
     }),
     /** One page of consumers. It may hold fewer than the limit, or none, even if `next` is set. */
-    output: z.object({ consumers: z.array(Consumer), next: z.string().optional() }),
+    output: z.object({ consumers: z.array(ConsumerState), next: z.string().optional() }),
     errors: ['READ_TIMEOUT'],
   }),
 
@@ -68,7 +54,7 @@ export const consumers = {
     input: Named.extend({
       to: Position.nonoptional().transform((to) => (to === 'now' ? 'end' : to)),
     }),
-    output: Consumer,
+    output: ConsumerState,
     errors: ['READ_TIMEOUT', 'TOO_LARGE', ...WRITE_ERRORS],
   }),
 

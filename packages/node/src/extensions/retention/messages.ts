@@ -69,12 +69,18 @@ export interface Clearance {
   readonly isFenced: boolean;
 }
 
-export interface Deletion {
+export const Amounts = z.object({
+  records: z.int(),
+  /** The compressed size of one copy. */
+  storedBytes: z.int(),
+  deletedRecords: z.int(),
+  deletedBytes: z.int(),
+  /**
+   * The number of records that the rule must keep, because no rule deletes the oldest live key or anything after it.
+   */
+  heldBackRecords: z.int(),
+});
+
+export interface Deletion extends z.infer<typeof Amounts> {
   readonly partitionId: string;
-  readonly records: number;
-  readonly storedBytes: number;
-  readonly deletedRecords: number;
-  readonly deletedBytes: number;
-  /** The number of records from the oldest current value of a key onward. No rule deletes them. */
-  readonly heldBackRecords: number;
 }

@@ -12,21 +12,10 @@ import {
   RuleShape,
   Unreachable,
 } from '../../protocol/schemas.js';
+import { Amounts } from './messages.js';
 
 export const PREVIEWED_MAX = 1000;
 const CHANGE_ERRORS: readonly ErrorCode[] = ['WRITE_TIMEOUT', 'DISK_FULL', 'DISK_FAILED'];
-
-const Amounts = z.object({
-  records: z.int(),
-  /** The compressed size of one copy. */
-  storedBytes: z.int(),
-  deletedRecords: z.int(),
-  deletedBytes: z.int(),
-  /**
-   * The number of records that the rule must keep, because no rule deletes the oldest live key or anything after it.
-   */
-  heldBackRecords: z.int(),
-});
 
 const RetentionPreview = z.object({
   /** The sums over all affected partitions. */

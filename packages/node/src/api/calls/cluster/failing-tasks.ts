@@ -5,11 +5,8 @@
 
 import { MendlogError, toMendlogError } from '@mendlog/core';
 import type { FailingTask, TaskSupervisor } from '@mendlog/transport/tasks';
-import { z } from 'zod';
-import type { NodeTotals } from '../../../protocol/node-status.js';
+import { FailingTasks, type NodeTotals } from '../../../protocol/node-status.js';
 import { errorShapeOf } from '../error-shape.js';
-
-export const FailingTasks = z.array(z.object({ task: z.string(), failures: z.int(), error: z.string() }));
 
 /**
  * Adds the failing tasks to a node's totals, or to the error of reading them. Partial totals are never returned,

@@ -1,34 +1,17 @@
 /** The state of the cluster as one process sees it. */
 
-import { isBroken, type LinkCondition, linkTo, shownStateOf } from '@mendlog/core/cluster';
+import { isBroken, linkTo, shownStateOf } from '@mendlog/core/cluster';
 import { isLimitReached, type LimitWarning, mergeLimitWarnings } from '@mendlog/core/extensions';
 import { majorityOf } from '@mendlog/core/quorum';
 import type { Clocks } from '../../../peers/clocks.js';
 import type { Peers } from '../../../peers/peers.js';
 import type { Placement } from '../../../peers/placement.js';
-import type { Loss } from '../../../protocol/loss-messages.js';
 import type { NodeTotals } from '../../../protocol/node-status.js';
 import { unacknowledgedLosses } from '../../../repair/loss/merge-losses.js';
 import { failingTasksIn } from './failing-tasks.js';
+import type { Health } from './procedures.js';
 
-interface NodeHealth extends Partial<NodeTotals> {
-  readonly id: string;
-  readonly url: string;
-  readonly status: 'UP' | 'DOWN';
-  readonly clockAheadMs?: number;
-  readonly upgradeAdvice?: string;
-  /** The node is alive but did not respond in time. */
-  readonly isSilent?: true;
-  readonly links?: Pick<LinkCondition, 'to' | 'state' | 'latencyMs'>[];
-}
-
-export interface ClusterHealth {
-  readonly status: 'UP' | 'DEGRADED' | 'DOWN';
-  readonly isRepairPaused?: true;
-  readonly losses?: Loss[];
-  readonly limits?: LimitWarning[];
-  readonly nodes: Omit<NodeHealth, 'losses' | 'limits'>[];
-}
+type NodeHealth = Health['nodes'][number] & Partial<NodeTotals>;
 
 type ReportedTotals = Pick<NodeHealth, keyof NodeTotals | 'isSilent'>;
 
@@ -68,7 +51,7 @@ export async function healthOf({
   clocks,
   ownTotals,
   gatewayLimits = [],
-}: HealthSources): Promise<ClusterHealth> {
+}: HealthSources): Promise<Health> {
   const { view, voters } = peers;
   // A node outside the cluster has no connections, and knows only of itself.
   const nodeIds = view.standing === 'member' ? peers.nodeIds : [peers.self];

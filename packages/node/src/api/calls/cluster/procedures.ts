@@ -1,12 +1,15 @@
-/** Cluster-wide calls: layout, health and contents. */
-
-import { DISK_TROUBLES } from '@mendlog/core';
-import { ASIDE_REASONS, LINK_STATES } from '@mendlog/core/cluster';
+import { LINK_STATES } from '@mendlog/core/cluster';
 import { z } from 'zod';
 import { type Loss, LossShape } from '../../../protocol/loss-messages.js';
+import {
+  DiskSpaceShape,
+  FailingTasks,
+  NodeActivityShape,
+  NodeTotalsShape,
+  RefusedCallers,
+} from '../../../protocol/node-status.js';
 import { Counter, NodeId, NoInput, PageInput, PartitionId, Unreachable } from '../../../protocol/schemas.js';
 import { query, Text } from '../json-call.js';
-import { FailingTasks } from './failing-tasks.js';
 
 const LimitWarningShape = z.object({
   /** The limit's name: `consumers`, `partitionConsumers`, `tails` or `relayedTails`. A later release may add others. */
@@ -21,12 +24,6 @@ const LimitWarningShape = z.object({
   advice: z.string(),
 });
 
-/**
- * The callers without a token or HTTPS that were refused lately although `access` is not set to `tokens`, the address
- * of the last one, and what to set.
- */
-const RefusedCallers = z.object({ count: z.int(), address: z.string().optional(), advice: z.string() });
-
 const HealthReport = z.object({
   status: z.enum(['UP', 'DEGRADED', 'DOWN']),
   /** Present while repair is paused on any node or for any job. It does not affect `status`. */
@@ -40,94 +37,11 @@ const HealthReport = z.object({
       id: NodeId,
       url: z.string(),
       status: z.enum(['UP', 'DOWN']),
-      partitions: z.int().optional(),
-      records: z.int().optional(),
-      /**
-       * Present while the node is recovering. The node counts toward a partition's quorums once it has caught up on it.
-       */
-      withoutVote: z
-        .object({
-          /** The number of partitions that are not in sync yet. */
-          partitions: z.int(),
-          /** The names of the first few partitions that are not in sync. */
-          first: z.array(PartitionId),
-          /** The nodes that the recovering node still has to contact or catch up with. */
-          waitsFor: z.array(NodeId),
-        })
-        .optional(),
-      /** Present while the node runs no repair jobs, including those of its recovery. */
-      isRepairPaused: z.literal(true).optional(),
-      /**
-       * The number of repair jobs that are paused individually or held back after a cancellation, and the first few.
-       */
-      pausedJobs: z
-        .object({ count: z.int(), first: z.array(z.object({ jobId: z.string(), partitionId: PartitionId })) })
-        .optional(),
+      ...NodeTotalsShape.partial().shape,
       /** Clock skew relative to the other nodes; negative if behind. Absent if the clocks agree. */
       clockAheadMs: z.int().optional(),
-      /** Why the disk rejects some or all writes. Absent while it is writable. */
-      disk: z.enum(DISK_TROUBLES).optional(),
-      /** Present if the disk reports no error, but hangs or is far slower than those of the other nodes. */
-      flushes: z.enum(['stalled', 'slow']).optional(),
-      /**
-       * The state of the process's thread pool: `full` while background work waits for a thread, and `stalled` once
-       * writes wait too.
-       */
-      threadPool: z.enum(['full', 'stalled']).optional(),
-      /** Why the node has stopped coordinating requests and leaves that to the other nodes. */
-      steppedAside: z.enum(ASIDE_REASONS).optional(),
       /** The node's outgoing links to other nodes that are not up, or whose latency exceeds a few milliseconds. */
       links: z.array(z.object({ to: NodeId, state: z.enum(LINK_STATES), latencyMs: z.int() })).optional(),
-      /** The number of corrupt records that await repair. Absent if there are none. */
-      corruptRecords: z.int().optional(),
-      /** Corrupt records with no intact copy on any replica, and the first few. Absent if there are none. */
-      lostRecords: z
-        .object({
-          count: z.int(),
-          first: z.array(z.object({ partitionId: PartitionId, version: z.string() })),
-        })
-        .optional(),
-      /**
-       * Damaged stores in the data directory that held records which no replica has. They are listed until the loss is
-       * acknowledged.
-       */
-      lostStores: z.array(z.string()).optional(),
-      /** Partitions that keep expired records because their consumer has not handled them, and the first few. */
-      heldBack: z
-        .object({
-          count: z.int(),
-          first: z.array(z.object({ partitionId: PartitionId, consumer: z.string() })),
-        })
-        .optional(),
-      /** Partitions in which a retention rule has stopped at a live key, and the first few. */
-      heldByKeys: z.object({ count: z.int(), first: z.array(PartitionId) }).optional(),
-      /** Background tasks that keep failing, each with its failures in a row and its last error. */
-      failingTasks: FailingTasks.optional(),
-      /** The tokens that expire soon, and the first few. */
-      expiringTokens: z
-        .object({
-          count: z.int(),
-          first: z.array(z.object({ id: z.string(), name: z.string(), expiresAt: z.string() })),
-        })
-        .optional(),
-      /** The tokens whose prefix does not end in a separator, and so also covers longer names, and the first few. */
-      tokensWithoutSeparator: z
-        .object({
-          count: z.int(),
-          first: z.array(z.object({ id: z.string(), name: z.string(), prefix: z.string() })),
-        })
-        .optional(),
-      refusedCallers: RefusedCallers.optional(),
-      /**
-       * The node's configured zone, if replica placement does not use it yet. The next membership change applies it.
-       */
-      unappliedZone: z.string().optional(),
-      /** The peers that are up, but not yet connected with the node in both directions since its start. */
-      awaitedPeers: z.array(z.string()).optional(),
-      /** Present while the index is corrupt. The node rebuilds it. */
-      isIndexCorrupt: z.literal(true).optional(),
-      /** Present if other machines have full access to the node without a token. */
-      isOpen: z.literal(true).optional(),
       /** Present if the node is alive but did not respond in time, so its state is unknown. */
       isSilent: z.literal(true).optional(),
       /** Present if the node counts as down because its release is too old to be a peer. Says how to upgrade. */
@@ -159,16 +73,8 @@ export interface HealthCheck {
   readonly nodes: Health['nodes'];
 }
 
-/** The space on a node's data disk. The fields are absent if the node has no data directory. */
-const diskSpace = {
-  diskFreeBytes: z.int().optional(),
-  diskTotalBytes: z.int().optional(),
-  /** Days until the disk is full, at the growth rate of the last hour. Absent unless the free space is shrinking. */
-  diskDaysLeft: z.number().optional(),
-};
-
 const DisksShape = z.object({
-  nodes: z.array(z.object({ node: NodeId, ...diskSpace })),
+  nodes: z.array(z.object({ node: NodeId, ...DiskSpaceShape.shape })),
   /**
    * The partitions in name order, each with the compressed size of one replica. A write is included within 30 seconds.
    */
@@ -178,33 +84,8 @@ const DisksShape = z.object({
 });
 export type Disks = z.infer<typeof DisksShape>;
 
-const ActivityPointShape = z.object({
-  /** Records acknowledged in this interval of `stepMs`. */
-  records: z.int(),
-  /** Ranges and keys read. */
-  reads: z.int(),
-  /** Writes and reads that failed. */
-  failed: z.int(),
-  /** Reads that triggered a read repair. */
-  readRepairs: z.int(),
-  /** The 99th percentile of write latency, or 0 if there were no writes. */
-  writeP99Ms: z.number(),
-  readP99Ms: z.number(),
-});
 const HistoryShape = z.object({
-  nodes: z.array(
-    z.object({
-      node: NodeId,
-      version: z.string(),
-      startedAt: z.string(),
-      /** CPU cores used over the last few seconds; 0.5 is half a core. */
-      cores: z.number(),
-      ...diskSpace,
-      stepMs: z.int(),
-      /** One point per interval of `stepMs`, oldest first. */
-      points: z.array(ActivityPointShape).readonly(),
-    }),
-  ),
+  nodes: z.array(NodeActivityShape),
   unreachable: Unreachable,
 });
 export type ClusterActivity = z.infer<typeof HistoryShape>;

@@ -1,5 +1,6 @@
 /** Calls that build and compare the Merkle trees of partitions. */
 import { z } from 'zod';
+import { MerkleBuild, MerkleComparison } from '../../../protocol/merkle-messages.js';
 import {
   Counter,
   NodeId,
@@ -26,17 +27,7 @@ export const merkle = {
     scope: 'cluster',
     audit: false,
     input: z.strictObject({ partitionId: PartitionId, nodeUrl: NodeUrl }),
-    output: z.object({
-      partitionId: PartitionId,
-      node: NodeId,
-      rootHash: z.string(),
-      depth: z.int(),
-      segmentSize: z.int(),
-      leafCount: z.int(),
-      recordCount: z.int(),
-      cached: z.boolean(),
-      durationMs: z.number(),
-    }),
+    output: MerkleBuild,
     errors: ['NOT_FOUND'],
   }),
 
@@ -52,18 +43,7 @@ export const merkle = {
       node1Url: NodeUrl,
       node2Url: NodeUrl.meta({ examples: ['http://node2:8082'] }),
     }),
-    output: z.object({
-      partitionId: PartitionId,
-      consistent: z.boolean(),
-      root1: z.string(),
-      root2: z.string(),
-      /** The counter ranges in which the replicas differ, both ends included. */
-      differences: z.array(z.object({ from: Counter, to: Counter })),
-      missingOnNode1: z.int(),
-      missingOnNode2: z.int(),
-      bytesExchanged: z.int(),
-      durationMs: z.number(),
-    }),
+    output: MerkleComparison,
     errors: ['NOT_FOUND', 'READ_TIMEOUT'],
   }),
 

@@ -2,8 +2,7 @@
 
 import type { PackedGroup } from '@mendlog/core';
 import type { PartitionOptions, SettingsPatch } from '@mendlog/core/cluster';
-import type { RetentionRule } from '@mendlog/core/extensions';
-import type { Disks, Health, Layout, Summary } from '../api/calls/cluster/procedures.js';
+import type { Health, Layout, Summary } from '../api/calls/cluster/procedures.js';
 import { valid } from '../api/calls/error-shape.js';
 import type { HintStats, HintsPage } from '../api/calls/hints/procedures.js';
 import {
@@ -19,7 +18,6 @@ import {
   type MembershipStatus,
   validChange,
 } from '../api/calls/membership/procedures.js';
-import type { merkle } from '../api/calls/merkle/procedures.js';
 import type { Partitions } from '../api/calls/partitions/procedures.js';
 import {
   type ProofQuery,
@@ -27,8 +25,6 @@ import {
   type TreesQuery,
   type VerifyQuery,
 } from '../api/calls/proof/procedures.js';
-import { type RetentionPreview, retention as retentionCalls } from '../extensions/retention/procedures.js';
-import type { Handlers } from '../protocol/handler-types.js';
 import type { MerkleBuild, MerkleComparison } from '../protocol/merkle-messages.js';
 import type { PartitionDetails } from '../protocol/partition-details.js';
 import type { MerkleTreePair, ProofStatus, Verification } from '../protocol/proof-messages.js';
@@ -48,14 +44,12 @@ export interface Service extends RecordService {
   layout(): Promise<Layout>;
   health(): Promise<Health>;
   summary(): Promise<Summary[]>;
-  disks(page: Page): Promise<Disks>;
   /** Returns the metrics in the Prometheus text format. */
   metrics(): Promise<string>;
 
   membership(): Promise<MembershipStatus>;
   /** Resolves once the change has begun. */
   changeMembership(change: MembershipRequest): Promise<MembershipPlan>;
-  abortMembership(): Promise<MembershipStatus>;
 
   partitions(page: Page): Promise<Partitions>;
   partition(partition: string): Promise<PartitionDetails>;
@@ -65,12 +59,6 @@ export interface Service extends RecordService {
   trimPartition(partition: string, to: number): Promise<PartitionDetails>;
   dropPartition(partition: string): Promise<PartitionDetails>;
 
-  retentionRules(): Promise<RetentionRule[]>;
-  /** Previews what a retention rule would delete. For a rule without limits, previews the effect of removing it. */
-  previewRetentionRule(rule: RetentionRule): Promise<RetentionPreview>;
-  setRetentionRule(rule: RetentionRule): Promise<RetentionRule>;
-  removeRetentionRule(pattern: string): Promise<void>;
-
   /** Compares all replicas without repairing them. */
   verify(query?: VerifyQuery): Promise<Verification>;
   /** Returns when partitions were last verified and scrubbed. */
@@ -78,7 +66,6 @@ export interface Service extends RecordService {
   merkleTrees(query: TreesQuery): Promise<MerkleTreePair>;
   merkleBuild(partition: string, nodeUrl: string): Promise<MerkleBuild>;
   merkleCompare(partition: string, node1Url: string, node2Url: string): Promise<MerkleComparison>;
-  merkleHealth(): Promise<Awaited<ReturnType<Handlers<typeof merkle>['health']>>>;
 
   hintStats(): Promise<HintStats>;
   hintsPending(page: Page): Promise<HintsPage>;
@@ -104,7 +91,7 @@ function copyOf({ partition, bytes, ends }: PackedGroup): PackedGroup {
 
 export function serviceOf(
   records: RecordService,
-  { cluster, membership, partitions, retention, merkle, proof, hints, antiEntropy, jobs }: NodeHandlers,
+  { cluster, membership, partitions, merkle, proof, hints, antiEntropy, jobs }: NodeHandlers,
 ): Service {
   const caller = LOCAL_CALLER;
   return {
@@ -113,11 +100,9 @@ export function serviceOf(
     layout: async () => cluster.layout(undefined, caller),
     health: async () => cluster.health(undefined, caller),
     summary: async () => cluster.summary(undefined, caller),
-    disks: async (page) => cluster.disks(page, caller),
     metrics: async () => cluster.metrics(undefined, caller),
     membership: async () => membership.status(undefined, caller),
     changeMembership: async (change) => membership.change(validChange(change), caller),
-    abortMembership: async () => membership.abort(undefined, caller),
     partitions: async (page) => partitions.list(page, caller),
     partition: async (partitionId) => partitions.get({ partitionId }, caller),
     createPartition: async (partitionId, options) =>
@@ -128,18 +113,12 @@ export function serviceOf(
       partitions.update({ partitionId, ...structuredClone(patch) }, caller),
     trimPartition: async (partitionId, to) => partitions.trim({ partitionId, to }, caller),
     dropPartition: async (partitionId) => partitions.drop({ partitionId }, caller),
-    retentionRules: async () => (await retention.list(undefined, caller)).rules,
-    previewRetentionRule: async (rule) =>
-      retention.preview(valid(retentionCalls.preview.declared.input, rule), caller),
-    setRetentionRule: async (rule) => retention.set(valid(retentionCalls.set.declared.input, rule), caller),
-    removeRetentionRule: async (pattern) => void (await retention.remove({ pattern }, caller)),
     verify: async (query = {}) => proof.verify(valid(proofCalls.verify.declared.input, query), caller),
     proof: async (query = {}) => proof.status(valid(proofCalls.status.declared.input, query), caller),
     merkleTrees: async (query) => proof.trees(valid(proofCalls.trees.declared.input, query), caller),
     merkleBuild: async (partitionId, nodeUrl) => merkle.build({ partitionId, nodeUrl }, caller),
     merkleCompare: async (partitionId, node1Url, node2Url) =>
       merkle.compare({ partitionId, node1Url, node2Url }, caller),
-    merkleHealth: async () => merkle.health(undefined, caller),
     hintStats: async () => hints.stats(undefined, caller),
     hintsPending: async (page) => hints.pending(page, caller),
     dropHints: async (target, fraction) => (await hints.drop({ target, fraction }, caller)).dropped,

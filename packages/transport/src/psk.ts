@@ -38,14 +38,12 @@ export function ownerProof(secret: Uint8Array): string {
 /** One key, or two while the secret is rotated. */
 export type ServerPsk = Uint8Array | { readonly current: Uint8Array; readonly previous: Uint8Array };
 
-/**
- * Returns the server's TLS options. A server with two keys asks each client to identify its key. Clients of earlier
- * releases cannot, and are assumed to have the previous key.
- */
+/** Returns the server's TLS options. A server with two keys asks each client to identify its key. */
 export function pskServerOptions(psk: ServerPsk): TlsOptions {
   const hasOne = ArrayBuffer.isView(psk);
-  const keys = new Map([[PSK_IDENTITY, hasOne ? psk : psk.previous]]);
-  if (!hasOne) for (const key of [psk.current, psk.previous]) keys.set(identityOf(key), key);
+  const keys = new Map(
+    hasOne ? [[PSK_IDENTITY, psk]] : [psk.current, psk.previous].map((key) => [identityOf(key), key]),
+  );
   const pskCallback = (_socket: unknown, identity: string) => keys.get(identity) ?? null;
   return { ...SUITE, pskCallback, ...(!hasOne && { pskIdentityHint: NAME_YOUR_KEY }) };
 }

@@ -58,7 +58,7 @@ export interface Heartbeat extends HandshakeResponse, LineageFields, ReleaseFiel
   /** The responder's wall clock and trusted time. */
   readonly clock: ClockNote;
   /** The responder's disk and links. */
-  readonly condition?: NodeCondition;
+  readonly condition: NodeCondition;
   /** The digest of the responder's access tokens. */
   readonly tokens: string;
   /** Whether the responder holds every token change that it has acknowledged. */
@@ -68,12 +68,12 @@ export interface Heartbeat extends HandshakeResponse, LineageFields, ReleaseFiel
   /** Set if the responder's storage engine stores erasers. */
   readonly hasErasers?: true | undefined;
   /** The responder's random process ID, different after each start. */
-  readonly process?: string;
-  readonly layout?: ClusterLayout;
+  readonly process: string;
+  readonly layout: ClusterLayout;
   /** The responder runs the divergence detector and supports `verify`. */
-  readonly hasFingerprints?: boolean;
+  readonly hasFingerprints: boolean;
   /** The nodes for which the responder has pending hints. */
-  readonly hintsFor?: readonly string[];
+  readonly hintsFor: readonly string[];
   /** Set if some of the responder's pending hints hold writes at ANY, which no replica may have yet. */
   readonly hasPayloads?: true;
   /** The rate limit of healing, if it was changed at run time. */

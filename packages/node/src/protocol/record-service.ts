@@ -54,10 +54,8 @@ export interface EntriesPage {
 export type RequestedLevel = Level | undefined;
 
 /** A page with the partition's watermarks at the time it was read. */
-export interface TailedPage extends Omit<TailPage, 'unreadable'>, Pick<TailItem, 'lost' | 'rewrites'> {
-  readonly trimmedTo: number;
-  readonly purgedTo: number;
-}
+export type TailedPage = Omit<TailPage, 'unreadable'> &
+  Pick<TailItem, 'trimmedTo' | 'purgedTo' | 'lost' | 'rewrites'>;
 
 export type WrittenGroup = Extract<WriteOutcome, { ok: true }>;
 

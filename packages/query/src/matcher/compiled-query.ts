@@ -19,7 +19,7 @@ export interface Matcher {
    * Computes the tokens and time bounds of valid frames, by which a search can skip their block. With `wantsColumns`,
    * it also encodes the frames as a column block.
    */
-  summarize(frames: Frames, options?: { wantsColumns?: boolean; findsRare?: boolean }): BlockSummary;
+  summarize(frames: Frames, options?: { wantsColumns?: boolean }): BlockSummary;
   /**
    * Decodes the frames of a column block, or those from index `start` up to `end`. Undefined if the block is corrupt.
    */
@@ -29,8 +29,6 @@ export interface Matcher {
 type Frames = Pick<PackedGroup, 'bytes' | 'ends'>;
 
 export interface BlockSummary {
-  /** @deprecated A 0 for each record: none is left out of the tokens, even with `findsRare`. */
-  readonly isRare: Uint8Array;
   /** The frames as a column block. Undefined unless that block was verified to decode to exactly the same frames. */
   readonly columns: { readonly bytes: Uint8Array; readonly headBytes: number } | undefined;
   /** The hashes of the distinct tokens. */

@@ -39,7 +39,7 @@ export function unpackRequired(result: Buffer): RequiredTokens {
   return next();
 }
 
-export function unpackSummary(result: Buffer, records: number): BlockSummary {
+export function unpackSummary(result: Buffer): BlockSummary {
   const tokens = new Uint32Array(
     result.buffer,
     result.byteOffset + SUMMARY_HEAD_BYTES,
@@ -51,7 +51,6 @@ export function unpackSummary(result: Buffer, records: number): BlockSummary {
     tokens,
     times,
     detectedTimes: { absolute, local },
-    isRare: new Uint8Array(records),
     columns:
       bytes.length === 0 ? undefined : { bytes, headBytes: COLUMN_PREFIX_BYTES + bytes.readUInt32LE(0) },
   };

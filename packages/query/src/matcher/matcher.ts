@@ -37,7 +37,7 @@ export function matcherOf(load: () => Search): Matcher {
   return {
     compilePlan: (plan) => compiledPlan(module(), plan),
     summarize: ({ bytes, ends }, { wantsColumns = false } = {}) =>
-      unpackSummary(checked(module().summarize(bytes, ends, wantsColumns)), ends.length),
+      unpackSummary(checked(module().summarize(bytes, ends, wantsColumns))),
     decodeColumns: (block, start = 0, end = 2 ** 31) =>
       unpackFrames(module().decodeColumns(block, start, end)),
   };

@@ -6,10 +6,8 @@ import { LossFile } from '../data-dir/loss-file.js';
 import { foundersOf, setAside, setFilesAside } from '../data-dir/set-aside.js';
 import { type CleanStop, readCleanStop } from '../data-dir/stop-file.js';
 import { metaOf } from '../data-dir/stored-secret.js';
-import { JOURNAL_FILES, readJournal } from '../engine/journal/recover-journal.js';
+import { JOURNAL_FILES } from '../engine/journal/recover-journal.js';
 import type { MissingWrites } from '../engine/missing-writes.js';
-import { JOURNAL_PAGE_BYTES } from '../engine/settings/checkpoint-and-block-sizes.js';
-import { SystemFiles } from '../engine/system/system-files.js';
 
 /**
  * Records a damaged store in losses.json, moves it to `set-aside/`, and returns its new path. Throws like setAside().
@@ -39,21 +37,8 @@ export function setDamagedFilesAside(
   return join(dataDir, place);
 }
 
-/**
- * Returns what the store held at its last clean shutdown. Returns undefined if that is unknown or the store has run
- * since, as it may have under an earlier release, which does not delete stopped.json.
- */
+/** Returns what the store held at its last clean shutdown, or undefined if that is unknown. */
 function lastStopOf(dataDir: string): CleanStop | undefined {
   const stop = readCleanStop(dataDir);
-  if (stop === undefined || stop.logId !== metaOf(dataDir)?.logId) return undefined;
-  const files = new SystemFiles(join(dataDir, 'log'));
-  try {
-    const { commits } = readJournal(files, stop.sequence, { salt: stop.salt, pageBytes: JOURNAL_PAGE_BYTES });
-    return commits.length === 0 ? stop : undefined;
-  } catch {
-    // The whole log is gone.
-    return stop;
-  } finally {
-    files.close();
-  }
+  return stop?.logId === metaOf(dataDir)?.logId ? stop : undefined;
 }

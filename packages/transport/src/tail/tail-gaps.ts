@@ -4,6 +4,7 @@
  * A counter that the tail has skipped may be unused, or its record may still be on its way to the serving
  * replica. It counts as seen only once that replica is known to hold what a majority holds.
  */
+import type { TailItem } from './tail-messages.js';
 
 /** Counters whose records a tail may have missed. */
 export interface TailGap {
@@ -20,12 +21,6 @@ export interface TailGap {
 export interface LostRecord {
   readonly partition: string;
   readonly version: string;
-}
-
-interface Watermarks {
-  readonly rewrites?: number | undefined;
-  readonly trimmedTo?: number | undefined;
-  readonly purgedTo?: number | undefined;
 }
 
 export interface GapMarks {
@@ -86,15 +81,15 @@ export class TailGaps {
     if (marks !== undefined && head !== undefined) marks.seenTo = Math.max(marks.seenTo, head);
   }
 
-  /**
-   * Returns the new gaps that a page's watermarks reveal. Call it before delivering the page's records. Earlier
-   * releases send no watermarks.
-   */
-  before({ trimmedTo, purgedTo, rewrites }: Watermarks): TailGap[] {
+  /** Returns the new gaps that a page's watermarks reveal. Call it before delivering the page's records. */
+  before({
+    trimmedTo,
+    purgedTo,
+    rewrites,
+  }: Pick<TailItem, 'trimmedTo' | 'purgedTo' | 'rewrites'>): TailGap[] {
     // A repaired record is still to come, whatever its counter.
     if (rewrites !== this.#rewrites) this.#isCaughtUp = false;
     this.#rewrites = rewrites;
-    if (trimmedTo === undefined || purgedTo === undefined) return [];
     let known: GapMarks = this.#marks ?? {
       seenTo: Math.min(this.#startsAfter ?? trimmedTo, trimmedTo),
       trimmedTo,

@@ -22,14 +22,14 @@ export interface TailItem {
   readonly ordinals: number[];
   readonly cursor: ArrivalCursor;
   /** The partition's trim and purge watermarks when the page was read. */
-  readonly trimmedTo?: number;
-  readonly purgedTo?: number;
+  readonly trimmedTo: number;
+  readonly purgedTo: number;
   /** The versions of records after the cursor of which no replica has an intact copy. */
   readonly lost?: readonly string[];
   /** Changes whenever a repair moves a record to the end of the arrival order, as in ReplicaStatus. Missing while 0. */
   readonly rewrites?: number;
   /** Whether the replica had no later record. */
-  readonly atEnd?: boolean;
+  readonly atEnd: boolean;
 }
 
 export interface TailEndQuery {
@@ -75,8 +75,8 @@ interface ReplicaStatus {
   /** Whether the replica has found no corrupt record in the partition that awaits repair. */
   readonly isIntact: boolean;
   /**
-   * A count that changes whenever a repair moves a record to the end of the arrival order. Missing from releases and
-   * engines whose tails skip corrupt records instead of waiting for their repair.
+   * A count that changes whenever a repair moves a record to the end of the arrival order. Missing from engines
+   * whose tails skip corrupt records instead of waiting for their repair.
    */
   readonly rewrites?: number | undefined;
   /** The timestamp that the replica would give a write now. */

@@ -1,4 +1,4 @@
-/** The peer calls to the owner of a serial partition. They need the feature `hasConditions`. */
+/** The peer calls to the owner of a serial partition. */
 
 import type { Loaded } from '@mendlog/core';
 import type { SerialOutcome } from '@mendlog/core/extensions';

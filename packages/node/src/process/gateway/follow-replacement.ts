@@ -27,7 +27,7 @@ export function followReplacement(
   view.onChange(() => reports.clear());
   return ({ node, layout, membership, cluster }) => {
     const { epoch = 0, isOutside = false } = membership ?? {};
-    if (isOutside || layout === undefined) return;
+    if (isOutside) return;
     const theirs = cluster?.identity?.founders;
     // Compare the founders too, because a new cluster may have reached the same epoch number.
     const isForeign =

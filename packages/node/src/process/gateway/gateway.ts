@@ -247,13 +247,7 @@ export async function startGateway(options: GatewayOptions): Promise<Gateway> {
 function warnOfOtherLayouts(peers: Peers, own: ClusterLayout, log: Log): void {
   const warned = new Set<string>();
   peers.onHeartbeat((nodeId, { layout, membership }) => {
-    if (
-      layout === undefined ||
-      membership !== undefined ||
-      warned.has(nodeId) ||
-      layoutChange(layout, own) === 'none'
-    )
-      return;
+    if (membership !== undefined || warned.has(nodeId) || layoutChange(layout, own) === 'none') return;
     warned.add(nodeId);
     log.warn(`${nodeId} was started with ${layoutText(layout)}, but this gateway with ${layoutText(own)}`);
   });

@@ -1,4 +1,4 @@
-/** The peer calls for the healing history. They need the feature `hasHistory`. */
+/** The peer calls for the healing history. */
 import { HISTORY_ENTRIES_MAX } from '@mendlog/core/repair';
 import { z } from 'zod';
 import { EntryShape, type HeldHistory, type LinkReport } from '../history-messages.js';

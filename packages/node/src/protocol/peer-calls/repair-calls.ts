@@ -158,9 +158,7 @@ export const repairCalls = {
     }),
   ).returns<FingerprintResponse>(),
   proofReport: query(z.object({})).returns<ProofReport>(),
-  /**
-   * Advances this node's part of a deep verification briefly, and returns its progress. Needs the feature `hasLosses`.
-   */
+  /** Advances this node's part of a deep verification briefly, and returns its progress. */
   scanBytes: query(
     z.object({
       id: z.string().max(100),

@@ -28,10 +28,7 @@ export class OutageWatcher {
     this.#expected = recovery.isInSync ? peers.nodeIds : [];
     peers.onHeartbeat((node, { process }) => {
       if (!peers.isAlive(node)) return;
-      this.#end(
-        node,
-        process !== undefined && process === this.#processes.get(node) ? 'unreachable' : undefined,
-      );
+      this.#end(node, process === this.#processes.get(node) ? 'unreachable' : undefined);
       this.#processes.set(node, process);
     });
   }

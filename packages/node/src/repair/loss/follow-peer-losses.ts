@@ -7,7 +7,7 @@ export function followPeerLosses({ peers, log }: CommonParts<'peers' | 'log'>, r
   const fetched = new Map<string, string>();
   const fetchFrom = async (node: string): Promise<void> => {
     try {
-      const { losses = [] } = await peers.connectionTo(node).call.peer.healingEntries.query();
+      const { losses } = await peers.connectionTo(node).call.peer.healingEntries.query();
       recorder.adopt(node, losses);
     } catch (error) {
       fetched.delete(node);

@@ -1,4 +1,4 @@
-/** Handlers for the replica verification (`proof`) calls. A gateway forwards them to a node whose release has them. */
+/** Handlers for the replica verification (`proof`) calls. A gateway forwards them to a live node. */
 
 import { LIMITS, MendlogError } from '@mendlog/core';
 import { INTERNAL_PARTITIONS } from '@mendlog/core/extensions';

@@ -23,6 +23,10 @@ export class Abandonment implements Cancellation {
     return this.#reason;
   }
 
+  get cancellation(): Cancellation {
+    return this;
+  }
+
   /** Aborts when the call is abandoned. Always returns the same signal. */
   get signal(): AbortSignal {
     if (this.#controller === undefined) {

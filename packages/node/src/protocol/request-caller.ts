@@ -2,7 +2,7 @@
 
 import { setMaxListeners } from 'node:events';
 import { type Caller, requestAbandoned } from '@mendlog/core/quorum';
-import { Abandonment, type Cancellation } from '@mendlog/transport/abandonment';
+import type { Cancellation } from '@mendlog/transport/abandonment';
 import type { Clock } from '@mendlog/transport/runtime';
 import type { TailItem, TailQuery } from '@mendlog/transport/tail';
 import { type Identity, OWNER } from './identity.js';
@@ -12,6 +12,8 @@ export interface CallerAbandonment {
   readonly aborted: boolean;
   /** Aborts when the caller stops waiting, if the transport can detect that. May be created lazily. */
   readonly signal: AbortSignal | undefined;
+  /** A cheaper stand-in for `signal`, if the transport has one. */
+  readonly cancellation?: Cancellation;
 }
 
 export type OpenPages = (query: TailQuery, signal: AbortSignal | undefined) => AsyncIterable<TailItem>;
@@ -70,7 +72,7 @@ export class RequestCaller implements Caller {
 
   /** Like `signal`, but without the cost of creating one. It is enough to cancel an RPC. */
   get cancellation(): Cancellation | undefined {
-    return this.abandonment instanceof Abandonment ? this.abandonment : this.signal;
+    return this.abandonment?.cancellation ?? this.signal;
   }
 
   /** Whether the request can share a call with those of other callers: it has neither a deadline nor a trace. */

@@ -58,7 +58,7 @@ export function* slicesOf(store: Reads, partition: string, request: SliceRequest
   const counters = untrimmed(store, partition, request);
   const erasers = yield* findErasers(store, partition, counters.from);
   const sized = withoutGrowth(blocks, sumOf(erasers).records);
-  const extents = withoutErasers(extentsIn(sized, counters), erasers);
+  const extents = withoutEraserBytes(extentsIn(sized, counters), erasers);
   const slices: Slice[] = [];
   let timeMs = Number.MAX_SAFE_INTEGER;
   for (const { to, bytes } of sliceExtents(extents, request)) {
@@ -149,7 +149,7 @@ function withoutGrowth(blocks: BlockExtent[], erasers: number): BlockExtent[] {
  * they can take, and an error only causes more to be kept. The other records always keep some size, so that the limit
  * still applies to a partition with erasers in every block.
  */
-function withoutErasers(extents: BlockExtent[], erasers: readonly EraserTotals[]): BlockExtent[] {
+function withoutEraserBytes(extents: BlockExtent[], erasers: readonly EraserTotals[]): BlockExtent[] {
   let first = 0;
   return extents
     .sort((a, b) => a.from - b.from)

@@ -14,14 +14,7 @@ import {
   mayRepeatKey,
   TYPED_CHARACTERS_MAX,
 } from '../../common/json-problems.js';
-import {
-  arrivedBody,
-  type BodyLimits,
-  mediaTypeOf,
-  readBody,
-  unsupported,
-  withJsonAccount,
-} from './request-body.js';
+import { type BodyLimits, mediaTypeOf, readJsonBytes, unsupported } from './request-body.js';
 
 const JSON_TYPE = /^application\/(?:[\w.+-]+\+)?json$/;
 const TREATED_AS_JSON = ['', 'text/plain', 'application/x-www-form-urlencoded'];
@@ -41,9 +34,7 @@ export async function readJsonBody(
 ): Promise<Record<string, unknown> | undefined> {
   if (!hasBody(request)) return undefined;
   checkType(request);
-  const bytes =
-    arrivedBody(request) ??
-    (await withJsonAccount(limits, (bytesMax, account) => readBody(request, bytesMax, account)));
+  const bytes = await readJsonBytes(request, limits);
   if (bytes.length === 0) return undefined;
   const body = parse(bytes);
   if (!isObject(body)) throw new MendlogError('BAD_REQUEST', 'the body is not a JSON object');

@@ -3,29 +3,25 @@ import type { ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 
-/** A connection's last response, until it is sent. Those to earlier, pipelined requests are sent before it. */
-interface Connection {
-  last: ServerResponse | undefined;
-}
-
 export class OpenResponses {
-  /** An entry lasts as long as its connection, so that a request does not change the map. */
-  readonly #connections = new Map<Socket, Connection>();
+  /** Each connection's last response. Those to earlier, pipelined requests are sent before it. */
+  readonly #last = new Map<Socket, ServerResponse>();
+  readonly #watched = new WeakSet<Socket>();
   /** Subscriptions, which never end by themselves. */
   readonly #endless = new WeakSet<ServerResponse>();
-  /** The number of connections with an unsent response. */
-  #busy = 0;
   #onIdle: (() => void) | undefined;
 
   add(response: ServerResponse): void {
     const { socket } = response.req;
     if (socket.destroyed) return;
-    const connection = this.#connections.get(socket) ?? this.#watch(socket);
-    if (connection.last === undefined) this.#busy++;
-    connection.last = response;
+    this.#last.set(socket, response);
     response.on('close', () => {
-      if (connection.last === response) this.#markIdle(connection);
+      if (this.#last.get(socket) === response) this.#remove(socket);
     });
+    if (this.#watched.has(socket)) return;
+    this.#watched.add(socket);
+    // A response that is queued behind another has no close event if the connection ends.
+    socket.once('close', () => this.#remove(socket));
   }
 
   markEndless(response: ServerResponse): void {
@@ -34,15 +30,14 @@ export class OpenResponses {
 
   /** Resolves when all responses have been sent. Those that take longer than the timeout are cut off. */
   async drain(timeoutMs: number): Promise<void> {
-    for (const { last: response } of this.#connections.values()) {
-      if (response === undefined) continue;
+    for (const response of this.#last.values()) {
       if (this.#endless.has(response)) response.destroy();
       else if (!response.headersSent) response.setHeader('connection', 'close');
     }
-    if (this.#busy === 0) return;
+    if (this.#last.size === 0) return;
     await new Promise<void>((resolve) => {
       const timer = systemRuntime.setTimeout(() => {
-        for (const [socket, { last }] of this.#connections) if (last !== undefined) socket.destroy();
+        for (const socket of this.#last.keys()) socket.destroy();
         resolve();
       }, timeoutMs);
       this.#onIdle = () => {
@@ -52,20 +47,8 @@ export class OpenResponses {
     });
   }
 
-  #watch(socket: Socket): Connection {
-    const connection: Connection = { last: undefined };
-    this.#connections.set(socket, connection);
-    // A response that is queued behind another has no close event if the connection ends.
-    socket.once('close', () => {
-      this.#connections.delete(socket);
-      this.#markIdle(connection);
-    });
-    return connection;
-  }
-
-  #markIdle(connection: Connection): void {
-    if (connection.last === undefined) return;
-    connection.last = undefined;
-    if (--this.#busy === 0) this.#onIdle?.();
+  #remove(socket: Socket): void {
+    this.#last.delete(socket);
+    if (this.#last.size === 0) this.#onIdle?.();
   }
 }

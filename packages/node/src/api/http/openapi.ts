@@ -1,7 +1,6 @@
 /** Generates the OpenAPI 3.1 document from the route table and its schemas. */
 
 import { RELEASE_VERSION } from '@mendlog/core';
-import { BALLOTS_PARTITION, RULES_ENTRY } from '@mendlog/core/extensions';
 import { z } from 'zod';
 import { codesByStatus, PROBLEM_TYPE, ProblemOutput } from './problem-details.js';
 import type { Route } from './routes.js';
@@ -135,18 +134,12 @@ function operation(route: Route): JsonSchema {
 
 function inputOf(route: Route): ObjectSchema {
   const input: ObjectSchema = route.input === undefined ? {} : jsonSchema(route.input, 'input');
-  const [partitionId, refused] = [input.properties?.partitionId, refusedPartitions(route)];
-  if (partitionId === undefined || refused.length === 0) return input;
+  const [partitionId, refused] = [input.properties?.partitionId, route.refusedPartitions];
+  if (partitionId === undefined || refused === undefined) return input;
   return {
     ...input,
     properties: { ...input.properties, partitionId: { ...partitionId, not: { enum: refused } } },
   };
-}
-
-/** The internal partitions that a route refuses to change. */
-function refusedPartitions({ call, declared: { needs } }: Route): string[] {
-  if (call.startsWith('partitions.') && needs === 'administer') return [BALLOTS_PARTITION, RULES_ENTRY];
-  return ['append', 'put', 'delete'].includes(needs) || call === 'erasure.erase' ? [BALLOTS_PARTITION] : [];
 }
 
 function carriesBody({ method }: Route): boolean {

@@ -24,7 +24,7 @@ export function mediaTypeOf({ headers }: IncomingMessage): string {
  * Returns a small body that has arrived in full, as most have by the time their call is admitted. It needs neither
  * stream listeners nor an account. Returns undefined for any other body.
  */
-export function arrivedBody(request: IncomingMessage): Buffer | undefined {
+function arrivedBody(request: IncomingMessage): Buffer | undefined {
   const length = request.readableLength;
   if (length === 0 || length > UNCHARGED_JSON_BYTES || request.readableEncoding !== null) return undefined;
   if (length !== Number(request.headers['content-length']) || request.destroyed) return undefined;
@@ -43,6 +43,17 @@ export async function readBody(
   if (Number(request.headers['content-length'] ?? 0) > bytesMax) throw tooLarge(bytesMax);
   if (request.readableEnded || request.destroyed) throw bodyConsumed();
   return await collect(request, bytesMax, account);
+}
+
+/**
+ * Reads the body of a JSON call. Omit `limits` if admission control has already charged its declared length. Throws
+ * like readBody().
+ */
+export function readJsonBytes(request: IncomingMessage, limits?: BodyLimits): Buffer | Promise<Buffer> {
+  const arrived = arrivedBody(request);
+  if (arrived !== undefined) return arrived;
+  if (limits === undefined) return readBody(request, LIMITS.jsonBodyBytesMax, { take: () => undefined });
+  return withJsonAccount(limits, (bytesMax, account) => readBody(request, bytesMax, account));
 }
 
 export interface BodyLimits {

@@ -20,6 +20,7 @@ export interface Route {
   /** The input field that receives the lines of a plain-text body. */
   readonly linesAs?: string;
   readonly hasEntityTag?: true;
+  readonly refusedPartitions?: readonly string[] | undefined;
   /** Set if the body has a format of its own. `input` then describes the path and query. */
   readonly format?: BodyFormat;
   /** Executes the call and responds, in place of the usual JSON response. */
@@ -96,6 +97,7 @@ function routeAt(place: Place, call: string, declared: JsonDeclaration): Route {
     summary,
     ...(linesAs === undefined ? {} : { linesAs }),
     ...(hasEntityTag && { hasEntityTag }),
+    refusedPartitions: declared.refusedPartitions,
     ...(input === NoInput ? {} : { input }),
     ...(output === Text ? {} : { output }),
     status,

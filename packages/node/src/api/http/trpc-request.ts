@@ -17,7 +17,7 @@ import { withIdempotencyHeader } from './call-context.js';
 import type { Exchange } from './log-body.js';
 import { offHeap } from './off-heap.js';
 import { retryAfterOf } from './problem-details.js';
-import { arrivedBody, mediaTypeOf, readBody } from './request-body.js';
+import { mediaTypeOf, readJsonBytes } from './request-body.js';
 
 export const TRPC_PATH = '/trpc/';
 
@@ -34,8 +34,6 @@ type Inputs = Readonly<Record<number, unknown>>;
 /** Matches the procedure paths, and a query string of printable ASCII without a fragment. */
 const TARGET = /^\/trpc\/([\w.,]+)(\?[!"$-~]*)?$/;
 const NO_PARAMETERS = new URLSearchParams();
-/** Admission control has already charged the declared length of the body. */
-const NO_ACCOUNT = { take: () => undefined };
 const utf8 = new TextDecoder();
 
 /** The JSON calls by path, such as `hints.stats`. */
@@ -116,9 +114,7 @@ export function retryHeaderOf(errors: readonly TRPCError[]): { readonly 'retry-a
 async function readInputs(request: IncomingMessage, { input, isBatch }: TrpcRequest): Promise<Inputs> {
   let inputs: unknown;
   try {
-    const text =
-      input ??
-      utf8.decode(arrivedBody(request) ?? (await readBody(request, LIMITS.jsonBodyBytesMax, NO_ACCOUNT)));
+    const text = input ?? utf8.decode(await readJsonBytes(request));
     if (text === '') return [];
     inputs = JSON.parse(text);
   } catch (cause) {

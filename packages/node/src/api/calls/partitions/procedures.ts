@@ -1,6 +1,7 @@
 /** Calls that list and administer partitions. */
 
 import type { ErrorCode } from '@mendlog/core';
+import { BALLOTS_PARTITION, RULES_ENTRY } from '@mendlog/core/extensions';
 import { z } from 'zod';
 import {
   ConsumerName,
@@ -59,6 +60,7 @@ const CHANGE = {
   scope: 'partition',
   audit: true,
   isCancellable: false,
+  refusedPartitions: [BALLOTS_PARTITION, RULES_ENTRY],
 } as const;
 
 export const partitions = {

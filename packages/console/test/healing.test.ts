@@ -277,11 +277,11 @@ const loss: Loss = {
 };
 
 test('losses: the records are counted once, however many nodes report them', () => {
-  const lostRecords = { count: 900, first: [{ partitionId: 'orders', version: '1-a' }] };
-  const nodes = [...'abc'].map((id) => node(id, { lostRecords }));
+  const nodes = [...'abc'].map((id) => node(id));
   const health = { status: 'DEGRADED' as const, nodes, losses: [{ ...loss, nodes: [...'abc'] }] };
   expect(JSON.stringify(problemsOf(health, undefined)).match(/900/g)).toHaveLength(1);
   expect(badgeOf(health)).toEqual({ kind: 'down', text: 'Data loss' });
+  expect([...'ad'].map((id) => conditionOf(node(id), health.losses).tone)).toEqual(['bad', 'good']);
   expect(lossIn(health.losses, 'orders')).toContain('lost data');
 });
 

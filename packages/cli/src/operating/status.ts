@@ -112,8 +112,6 @@ function problems({
   upgradeAdvice,
   isOpen,
   corruptRecords,
-  lostRecords,
-  lostStores = [],
   heldBack,
   heldByKeys,
   failingTasks = [],
@@ -137,12 +135,6 @@ function problems({
     ...failingTasks.map(({ task, error }) => `its task ${task} keeps failing: ${error.replace(/\s+/g, ' ')}`),
     ...(isIndexCorrupt ? ['its index is corrupt: restart it'] : []),
     ...(corruptRecords === undefined ? [] : [`${counted(corruptRecords, 'corrupt record')} to repair`]),
-    ...(lostRecords === undefined
-      ? []
-      : [
-          `no intact copy of ${counted(lostRecords.count, 'record')}: ${lostRecords.first.map(({ partitionId, version }) => `${partitionId} ${version}`).join(', ')}`,
-        ]),
-    ...lostStores.map((place) => `its damaged store is in ${place}: run mendlog salvage, then remove it`),
     ...(heldBack?.first ?? []).map(
       ({ partitionId, consumer }) => `retention of ${partitionId} waits for the consumer ${consumer}`,
     ),

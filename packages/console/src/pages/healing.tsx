@@ -60,7 +60,7 @@ export function HealingPage({ health, refreshHealth, parameters }: HealingProps)
       {may.cluster('operate') && <Demo pause={pause} />}
       {obstacles.length > 0 && <ProblemNotes problems={obstacles} />}
       <div class="overview">
-        {may.cluster('observe') && <Network nodes={health.nodes} />}
+        {may.cluster('observe') && <Network nodes={health.nodes} losses={health.losses ?? []} />}
         <Timeline losses={allLosses} />
       </div>
       {status?.partitions.some(({ replicas }) => replicas.length > 1) && (

@@ -58,18 +58,6 @@ export const NodeTotalsShape = z.object({
   steppedAside: z.enum(ASIDE_REASONS).optional(),
   /** The number of corrupt records that await repair. Absent if there are none. */
   corruptRecords: z.int().optional(),
-  /** Corrupt records with no intact copy on any replica, and the first few. Absent if there are none. */
-  lostRecords: z
-    .object({
-      count: z.int(),
-      first: z.array(z.object({ partitionId: PartitionId, version: z.string() })),
-    })
-    .optional(),
-  /**
-   * Damaged stores in the data directory that held records which no replica has. They are listed until the loss is
-   * acknowledged.
-   */
-  lostStores: z.array(z.string()).optional(),
   /** Partitions that keep expired records because their consumer has not handled them, and the first few. */
   heldBack: z
     .object({

@@ -108,7 +108,12 @@ describe.each([1, 3])('on %i nodes', (nodes) => {
     await cluster.allSeen();
     expect(await healthOf(cluster)).toMatchObject({
       status: 'DEGRADED',
-      nodes: cluster.ids.map(() => ({ lostStores: ['set-aside/store-1'] })),
+      losses: [
+        {
+          cause: 'damaged store',
+          setAside: expect.arrayContaining(cluster.ids.map((node) => ({ node, path: 'set-aside/store-1' }))),
+        },
+      ],
     });
     for (const id of cluster.ids)
       rmSync(join(cluster.dataDirOf(id), 'set-aside/store-1'), { recursive: true });

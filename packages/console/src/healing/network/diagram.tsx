@@ -1,5 +1,6 @@
 /** Draws the nodes and their links. The card around it says the same in words. */
 import { latency } from '../../format-numbers-and-times.ts';
+import type { Loss } from '../../losses.ts';
 import { conditionOf, type Link, type NodeHealth } from './links.ts';
 import { arrowOf, type Point, ringOf } from './ring.ts';
 
@@ -9,12 +10,13 @@ const shortened = (id: string) => (id.length > NAME_MAX ? `${id.slice(0, 3)}…$
 
 interface DiagramProps {
   readonly nodes: readonly NodeHealth[];
+  readonly losses: readonly Loss[];
   readonly links: readonly Link[];
   /** The node whose idle links are drawn even in a large cluster. */
   readonly chosen: string;
 }
 
-export function Diagram({ nodes, links, chosen }: DiagramProps) {
+export function Diagram({ nodes, losses, links, chosen }: DiagramProps) {
   const { isDetailed, radius, places, viewBox } = ringOf(nodes.length);
   const placeOf = new Map(nodes.map(({ id }, i) => [id, places[i]]));
   const drawn = links.toReversed().flatMap((link) => {
@@ -22,7 +24,7 @@ export function Diagram({ nodes, links, chosen }: DiagramProps) {
     const isShown = isDetailed || link.notes.length > 0 || link.from === chosen;
     return start && end && isShown ? [{ ...link, start, end, ...arrowOf(start, end, radius) }] : [];
   });
-  const label = nodes.map((node) => `${node.id}: ${conditionOf(node).text}`).join(', ');
+  const label = nodes.map((node) => `${node.id}: ${conditionOf(node, losses).text}`).join(', ');
   return (
     <svg class="diagram" viewBox={viewBox} role="img" aria-label={label}>
       {drawn.map(({ from, to, kind, line, head }) => (
@@ -42,7 +44,7 @@ export function Diagram({ nodes, links, chosen }: DiagramProps) {
         })}
       {nodes.map((node, i) => {
         const { x = 0, y = 0, degrees = 0 } = places[i] ?? {};
-        const { tone, text } = conditionOf(node);
+        const { tone, text } = conditionOf(node, losses);
         const isLeft = degrees > 90;
         return (
           <g key={node.id} class={`node ${tone}`} transform={`translate(${x} ${y})`}>

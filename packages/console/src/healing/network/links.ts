@@ -1,6 +1,7 @@
 /** What the diagram says about each node and each direction of a link. */
 import type { Responses } from '../../api.ts';
 import { bytes, counted } from '../../format-numbers-and-times.ts';
+import type { Loss } from '../../losses.ts';
 
 type Counters = Responses['healing']['links']['links'][number];
 export type NodeHealth = Responses['cluster']['health']['nodes'][number];
@@ -60,12 +61,20 @@ export function linksOf(now: Sample, before: Sample | undefined, nodes: readonly
   return links.sort((a, b) => KINDS.indexOf(a.kind) - KINDS.indexOf(b.kind));
 }
 
-export function conditionOf(node: NodeHealth): { tone: 'good' | 'warn' | 'bad'; text: string } {
+const CORRUPTIONS: ReadonlySet<Loss['cause']> = new Set(['corrupt records', 'damaged store']);
+
+export function conditionOf(
+  node: NodeHealth,
+  losses: readonly Loss[] = [],
+): { tone: 'good' | 'warn' | 'bad'; text: string } {
   if (node.status === 'DOWN') return { tone: 'bad', text: 'down' };
   if (node.flushes === 'stalled') return { tone: 'bad', text: 'disk hung' };
   if (node.threadPool === 'stalled') return { tone: 'bad', text: 'thread pool full' };
   if (node.disk) return { tone: 'bad', text: node.disk === 'failing' ? 'disk failing' : 'disk full' };
-  if (node.lostRecords || node.lostStores || node.isIndexCorrupt)
+  if (
+    node.isIndexCorrupt ||
+    losses.some(({ cause, nodes }) => CORRUPTIONS.has(cause) && nodes.includes(node.id))
+  )
     return { tone: 'bad', text: 'corrupt data' };
   if (node.corruptRecords) return { tone: 'warn', text: 'corrupt data' };
   if (node.isSilent) return { tone: 'warn', text: 'no response' };

@@ -3,13 +3,14 @@ import { useRef, useState } from 'preact/hooks';
 import { api } from '../../api.ts';
 import { counted, latency } from '../../format-numbers-and-times.ts';
 import { useLive } from '../../live.ts';
+import type { Loss } from '../../losses.ts';
 import { Card, Choice, FailureNote } from '../../parts/basics.tsx';
 import { Diagram } from './diagram.tsx';
 import { type Link, linksOf, type NodeHealth, type Sample } from './links.ts';
 
 const NOTES_MAX = 6;
 
-export function Network({ nodes }: { nodes: readonly NodeHealth[] }) {
+export function Network({ nodes, losses }: { nodes: readonly NodeHealth[]; losses: readonly Loss[] }) {
   const last = useRef<Sample | undefined>(undefined);
   const sample = async () => {
     const { links } = await api().healing.links.query();
@@ -25,7 +26,7 @@ export function Network({ nodes }: { nodes: readonly NodeHealth[] }) {
   return (
     <Card title="Nodes and links">
       <FailureNote failure={failure} />
-      <Diagram nodes={nodes} links={links} chosen={chosen} />
+      <Diagram nodes={nodes} losses={losses} links={links} chosen={chosen} />
       <LinkList links={notable.slice(0, NOTES_MAX)} />
       {notable.length > NOTES_MAX && (
         <p class="hint">And {counted(notable.length - NOTES_MAX, 'more link')}.</p>

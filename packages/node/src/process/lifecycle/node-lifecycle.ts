@@ -107,7 +107,7 @@ export async function startNode<Server extends NodeServer>(
     flushes: diskMonitor.problem,
     ...(diskMonitor.poolProblem && { threadPool: diskMonitor.poolProblem }),
     steppedAside: diskMonitor.blamesPoolFor(fitness.aside) ? undefined : fitness.aside,
-    ...lossTotals(replica),
+    ...lossTotals(replica.losses),
     ...running.status(),
     limits: limitWarnings([...running.limits.latest, ...tailLimits()]),
     isIndexCorrupt: disk.isIndexCorrupt || undefined,

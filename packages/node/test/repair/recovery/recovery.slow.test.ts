@@ -1,6 +1,8 @@
 // Recovery of real nodes from corrupt records and empty stores, in edge cases: no intact copy, sparse or distant
 // counters, unconfirmed purges and lost promises.
+
 import { encodePacked, LIMITS } from '@mendlog/core';
+import type { Health } from '@mendlog/node';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { eventually, soon } from '@mendlog/test-support/eventually';
 import { counters, frame, groupOf, version } from '@mendlog/test-support/records';
@@ -32,15 +34,16 @@ test.concurrent.each([false, true])(
     await cluster.startAll();
     await cluster.allSeen();
     await cluster.converged();
+    const corruptionIn = ({ losses }: Health) => losses?.find(({ cause }) => cause === 'corrupt records');
     const health = await soon(
       'the loss to be named',
       () => cluster.node('n2').service.health(),
-      ({ nodes }) => nodes.every(({ lostRecords }) => lostRecords),
+      (health) => corruptionIn(health)?.nodes.length === 3,
     );
     expect(health.status).toBe('DEGRADED');
-    expect(health.nodes[1]?.lostRecords).toEqual({
-      count: 1,
-      first: [{ partitionId: 'kv', version: expect.stringMatching(/^7-/) }],
+    expect(corruptionIn(health)).toMatchObject({
+      records: 1,
+      partitions: [{ partitionId: 'kv', fromId: 7, toId: 7 }],
     });
 
     await cluster.stopAll();
@@ -48,7 +51,7 @@ test.concurrent.each([false, true])(
     await soon(
       'the loss to be named after a restart',
       () => cluster.node('n2').service.health(),
-      ({ nodes }) => nodes.every(({ lostRecords }) => lostRecords),
+      (health) => corruptionIn(health)?.nodes.length === 3,
     );
 
     // The refilled nodes alone must not say that it is absent.
@@ -76,7 +79,7 @@ test.concurrent.each([false, true])(
       'the intact copy to spread',
       () => cluster.node('n2').service.health(),
       ({ nodes, losses = [] }) =>
-        nodes.every(({ status, lostRecords }) => status === 'UP' && !lostRecords) &&
+        nodes.every(({ status }) => status === 'UP') &&
         losses.every(({ cause }) => cause === 'replaced store'),
     );
     // Nothing can show that the two wiped nodes had no writes of their own.

@@ -88,13 +88,12 @@ export async function healthOf({
   const isHealthy =
     !limits.some(isLimitReached) &&
     losses.length === 0 &&
-    nodes.every(({ lostStores, corruptRecords }) => (lostStores ?? corruptRecords) === undefined) &&
     out.length === 0 &&
     nodes.every(
       ({ flushes, links = [] }) => flushes === undefined && links.every(({ state }) => state === 'up'),
     ) &&
-    nodes.every(({ disk, isSilent, clockAheadMs, lostRecords, isIndexCorrupt, failingTasks }) =>
-      [disk, isSilent, clockAheadMs, lostRecords, isIndexCorrupt, failingTasks].every(
+    nodes.every(({ disk, isSilent, clockAheadMs, corruptRecords, isIndexCorrupt, failingTasks }) =>
+      [disk, isSilent, clockAheadMs, corruptRecords, isIndexCorrupt, failingTasks].every(
         (problem) => problem === undefined,
       ),
     );

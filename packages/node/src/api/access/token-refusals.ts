@@ -5,17 +5,10 @@ import type { TokenEntry } from '@mendlog/core/cluster';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { Log } from '../../common/log.js';
 import { ThrottledLog } from '../../common/throttled-log.js';
-import { counterBy, type Metric } from '../metrics/metric-text.js';
 
 export class TokenRefusals {
   readonly #log: ThrottledLog;
-  readonly #counts = { unknown: 0, expired: 0, revoked: 0 };
-  readonly metric: Metric = counterBy(
-    'reason',
-    'mendlog_token_refusals_total',
-    'Requests and connections refused because of their token',
-    () => Object.entries(this.#counts),
-  );
+  readonly counts = { unknown: 0, expired: 0, revoked: 0 };
 
   constructor(clock: Pick<Runtime, 'now'>, log: Log) {
     this.#log = new ThrottledLog(clock, log);
@@ -26,7 +19,7 @@ export class TokenRefusals {
     address: string | undefined,
     token?: Pick<TokenEntry, 'id' | 'name'>,
   ): void {
-    const total = ++this.#counts[reason];
+    const total = ++this.counts[reason];
     this.#log.warn(`refused a token that is ${reason}`, {
       address,
       tokenId: token?.id,

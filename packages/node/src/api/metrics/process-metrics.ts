@@ -3,12 +3,19 @@ import type { LimitUsage } from '@mendlog/core/extensions';
 import type { Runtime } from '@mendlog/transport/runtime';
 import { type TaskCounts, tasksOf } from '@mendlog/transport/tasks';
 import type { CountingLog } from '../../common/log.js';
+import type { TokenRefusals } from '../access/token-refusals.js';
 import { counterBy, gaugeBy, type Metric } from './metric-text.js';
 
-export function processMetrics(runtime: Runtime, log: CountingLog): Metric[] {
+export function processMetrics(runtime: Runtime, log: CountingLog, refusals: TokenRefusals): Metric[] {
   const byTask = (read: (counts: TaskCounts) => number) => (): [string, number][] =>
     tasksOf(runtime).counts.map((counts) => [counts.task, read(counts)]);
   return [
+    counterBy(
+      'reason',
+      'mendlog_token_refusals_total',
+      'Requests and connections refused because of their token',
+      () => Object.entries(refusals.counts),
+    ),
     counterBy(
       'kind',
       'mendlog_log_lines_dropped_total',

@@ -162,7 +162,7 @@ export async function startGateway(options: GatewayOptions): Promise<Gateway> {
     cluster: clusterOnGateway(
       clusterNodes,
       { runtime, placement, clocks, access: clusterAccess },
-      [refusals.metric, ...processMetrics(runtime, log)],
+      processMetrics(runtime, log, refusals),
       () => [relayedTails.usage],
     ),
     membership: membershipHandlers({ peers, hasSecret: options.secret !== undefined }),

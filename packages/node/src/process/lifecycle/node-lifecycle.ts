@@ -198,8 +198,7 @@ export async function startNode<Server extends NodeServer>(
     ...stateGauges(replica, { totals, disk, forecast, gate, faults: server.faults }),
     ...running.gauges,
     ...limitGauges(async () => [...(await running.limits.forScrape()), ...tailLimits()]),
-    refusals.metric,
-    ...processMetrics(replica.runtime, log),
+    ...processMetrics(replica.runtime, log, refusals),
   );
 
   const proofTask = ports.startProofTask?.(replica);

@@ -1,6 +1,12 @@
 /** Runs an anti-entropy session between two stores in this process, and counts the messages that nodes would send. */
-import { type DigestKernel, ROW_BYTES, type Store } from '@mendlog/core';
-import { AntiEntropySession, heldRecords, type SessionStep, serveSymbols } from '@mendlog/core/repair';
+import type { DigestKernel, Store } from '@mendlog/core';
+import {
+  AntiEntropySession,
+  heldRecords,
+  replicaSummary,
+  type SessionStep,
+  serveSymbols,
+} from '@mendlog/core/repair';
 import { Packr } from 'msgpackr';
 
 export const COMPARED_PARTITION = 'orders';
@@ -37,7 +43,10 @@ export function compareStores(kernel: DigestKernel, here: Store, there: Store): 
     switch (step.need) {
       case 'roots':
         if (messages.trips > 0) throw new Error('the stores differ by more than one round can find');
-        step = session.onRoots(summaryOf(here), messages.count('root', { partition }, summaryOf(there)));
+        step = session.onRoots(
+          replicaSummary(here, partition),
+          messages.count('root', { partition }, replicaSummary(there, partition)),
+        );
         break;
       case 'rows': {
         const { level, ranges } = step;
@@ -77,15 +86,6 @@ export function compareStores(kernel: DigestKernel, here: Store, there: Store): 
     }
   }
   return { missing: step.outcome.missingHere, bytes: messages.bytes, roundTrips: messages.trips };
-}
-
-function summaryOf(store: Store): { root: Uint8Array; trimmedTo: number; purgedTo: number } {
-  const {
-    root = new Uint8Array(ROW_BYTES),
-    trimmedTo = 0,
-    purgedTo = 0,
-  } = store.summary(COMPARED_PARTITION) ?? {};
-  return { root, trimmedTo, purgedTo };
 }
 
 function runToEnd<Result>(work: Generator<void, Result>): Result {

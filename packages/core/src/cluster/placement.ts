@@ -1,30 +1,24 @@
 /**
  * Rendezvous hashing (Thaler and Ravishankar, "Using name-based mappings to increase hit
  * rates", 1998): every node scores every partition, and the partition's preference list is
- * the nodes by descending score: N replicas, then fallbacks. Adding or removing a node moves
+ * the nodes by descending score, whose first N are its replicas. Adding or removing a node moves
  * only the partitions that it gains or loses.
  */
-
-interface PreferenceList {
-  readonly primaries: readonly string[];
-  readonly fallbacks: readonly string[];
-}
 
 export interface ZonedNode {
   readonly id: string;
   readonly zone?: string | undefined;
 }
 
-/** The nodes of a partition in order of preference. Equal scores are ordered by node id. */
+/** The replicas of a partition in order of preference. Equal scores are ordered by node id. */
 export function preferenceList(
   partition: string,
   nodeIds: readonly string[],
   replicationFactor: number,
-): PreferenceList {
+): { readonly primaries: readonly string[] } {
   const scored = nodeIds.map((nodeId) => ({ nodeId, score: score(partition, nodeId) }));
   scored.sort((a, b) => b.score - a.score || (a.nodeId < b.nodeId ? -1 : 1));
-  const ordered = scored.map((entry) => entry.nodeId);
-  return { primaries: ordered.slice(0, replicationFactor), fallbacks: ordered.slice(replicationFactor) };
+  return { primaries: scored.slice(0, replicationFactor).map(({ nodeId }) => nodeId) };
 }
 
 /**

@@ -7,8 +7,8 @@ const partitions = Array.from({ length: 6000 }, (_, i) => `partition-${i}`);
 
 test('placement: matches the golden values, so that all releases choose the same replicas', () => {
   const lists = ['orders', 'orders-1', 'a', 'users.eu'].map((name) => {
-    const { primaries, fallbacks } = preferenceList(name, nodesOf(5), 3);
-    return [name, primaries.join(' '), fallbacks.join(' ')];
+    const others = preferenceList(name, nodesOf(5), 5).primaries.slice(3);
+    return [name, preferenceList(name, nodesOf(5), 3).primaries.join(' '), others.join(' ')];
   });
   expect(lists).toEqual([
     ['orders', 'n3 n5 n2', 'n1 n4'],
@@ -32,11 +32,11 @@ test('placement: ranks every node exactly once, regardless of configuration orde
         const [ids, reordered] = orders;
         const list = preferenceList(partition, ids, n);
         expect(list.primaries).toHaveLength(Math.min(n, ids.length));
-        expect([...list.primaries, ...list.fallbacks].sort()).toEqual([...ids].sort());
-        expect(preferenceList(partition, reordered, n)).toEqual(list);
-        // The order does not depend on the factor: a fallback becomes a replica.
-        const { primaries, fallbacks } = preferenceList(partition, ids, 1);
-        expect([...primaries, ...fallbacks]).toEqual([...list.primaries, ...list.fallbacks]);
+        const all = preferenceList(partition, ids, ids.length).primaries;
+        expect(all.toSorted()).toEqual([...ids].sort());
+        expect(preferenceList(partition, reordered, ids.length).primaries).toEqual(all);
+        // The order does not depend on the factor.
+        expect(list.primaries).toEqual(all.slice(0, n));
       },
     ),
   );
@@ -76,9 +76,9 @@ test('placement: partitions move only to a joining node, which gets a fair share
 
 test('placement: when a node leaves, only its partitions move', () => {
   for (const partition of partitions) {
-    const before = preferenceList(partition, nodesOf(5), 3);
-    const after = preferenceList(partition, ['n1', 'n2', 'n4', 'n5'], 3);
-    const order = [...before.primaries, ...before.fallbacks].filter((id) => id !== 'n3');
-    expect([...after.primaries, ...after.fallbacks]).toEqual(order);
+    const before = preferenceList(partition, nodesOf(5), 5);
+    const after = preferenceList(partition, ['n1', 'n2', 'n4', 'n5'], 4);
+    const order = before.primaries.filter((id) => id !== 'n3');
+    expect(after.primaries).toEqual(order);
   }
 });

@@ -310,7 +310,12 @@ describe('session: bounds', () => {
     let turn = 0;
     // Every answer differs from the last, in every row that was asked for.
     const liar: Peer = {
-      root: () => ({ root: new Uint8Array(ROW_BYTES).fill(++turn % 256), trimmedTo: 0, purgedTo: 0 }),
+      root: () => ({
+        root: new Uint8Array(ROW_BYTES).fill(++turn % 256),
+        trimmedTo: 0,
+        purgedTo: 0,
+        retried: new Uint8Array(0),
+      }),
       trim: () => {},
       purge: () => {},
       rows: (_, ranges) => {
@@ -336,7 +341,12 @@ describe('session: bounds', () => {
     const here = new MemoryReplica([record(1)]);
     const asked = { ranges: 0, rows: 0 };
     const wide: Peer = {
-      root: () => ({ root: new Uint8Array(ROW_BYTES), trimmedTo: 0, purgedTo: 0 }),
+      root: () => ({
+        root: new Uint8Array(ROW_BYTES),
+        trimmedTo: 0,
+        purgedTo: 0,
+        retried: new Uint8Array(0),
+      }),
       trim: () => {},
       purge: () => {},
       rows: (_, ranges) => {
@@ -385,7 +395,10 @@ describe('session: malicious responses', () => {
     ],
     ['a listing that does not ascend', { list: () => listing([entry(version(2)), entry(version(1))]) }],
     ['an empty listing marked as truncated', { list: () => listing([], true) }],
-    ['an empty root', { root: () => ({ root: new Uint8Array(0), trimmedTo: 0, purgedTo: 0 }) }],
+    [
+      'an empty root',
+      { root: () => ({ root: new Uint8Array(0), trimmedTo: 0, purgedTo: 0, retried: new Uint8Array(0) }) },
+    ],
     ['an invalid watermark', { root: () => ({ root: tag24, trimmedTo: 0, purgedTo: Number.NaN }) }],
     ['a row that was not asked for', { rows: () => indexedRows([[Number.MAX_SAFE_INTEGER, tag24]]) }],
     ['records outside the range', { list: () => listing([entry(version(2 ** 50), 3)]) }],
@@ -404,7 +417,7 @@ describe('session: malicious responses', () => {
     ],
     [
       'an ever-increasing trim watermark',
-      { root: () => ({ root: tag24, trimmedTo: ++watermark, purgedTo: 0 }) },
+      { root: () => ({ root: tag24, trimmedTo: ++watermark, purgedTo: 0, retried: new Uint8Array(0) }) },
     ],
     [
       'an ever-increasing purge watermark',

@@ -66,7 +66,12 @@ export class MemoryReplica {
   }
 
   root(): ReplicaSummary {
-    return { root: sumOf(this.records), trimmedTo: this.#trimmedTo, purgedTo: this.#purgedTo };
+    return {
+      root: sumOf(this.records),
+      trimmedTo: this.#trimmedTo,
+      purgedTo: this.#purgedTo,
+      retried: new Uint8Array(0),
+    };
   }
 
   trim(counter: number): void {

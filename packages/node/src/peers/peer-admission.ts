@@ -29,7 +29,7 @@ const LINES_MAX = 100;
 export class PeerAdmission {
   readonly #options: PeerAdmissionOptions;
   /** The process that last responded at each peer's address. */
-  readonly #processes = new Map<string, string | undefined>();
+  readonly #processes = new Map<string, string>();
   /** Warnings already logged, to avoid repeating them. */
   readonly #logged = new Set<string>();
 

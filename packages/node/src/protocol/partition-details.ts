@@ -1,14 +1,19 @@
 /** The partition details that the API returns, and the changes it accepts. */
 import type { PartitionOptions, SettingsPatch } from '@mendlog/core/cluster';
+import { z } from 'zod';
+import { Counter, NodeId, PartitionId } from './schemas.js';
 
-export interface PartitionTotals {
-  readonly partitionId: string;
-  readonly records: number;
-  readonly bytes: number;
-  readonly head: number;
-  readonly trimmedTo: number;
-  readonly primaries: string[];
-}
+export const PartitionTotals = z.object({
+  partitionId: PartitionId,
+  records: z.int(),
+  /** The size of the values, including their frames. */
+  bytes: z.int(),
+  head: Counter,
+  /** The trim watermark: records with a counter at or below it are gone. */
+  trimmedTo: Counter,
+  primaries: z.array(NodeId),
+});
+export type PartitionTotals = z.infer<typeof PartitionTotals>;
 
 export interface PartitionDetails
   extends PartitionTotals,

@@ -1,4 +1,5 @@
 /** What nodes tell each other, and their callers, about whether replicas are equal. */
+import { LIMITS } from '@mendlog/core';
 import type { Matched, NodeLoss } from '@mendlog/core/repair';
 import { z } from 'zod';
 import { LossShape } from './loss-messages.js';
@@ -25,13 +26,14 @@ export interface ProofReport {
 }
 
 /** A request to start or continue a node's part of a deep verification, which reads and checks every stored record. */
-export interface ScanRequest {
-  readonly id: string;
-  readonly partitionId?: string | undefined;
-  readonly within?: string | undefined;
+export const ScanRequest = z.object({
+  id: z.string().max(100),
+  partitionId: z.string().max(LIMITS.partitionNameMax).optional(),
+  within: z.string().optional(),
   /** The limit on the read rate; 0 for no limit. */
-  readonly bytesPerSecondMax: number;
-}
+  bytesPerSecondMax: Counter,
+});
+export type ScanRequest = z.infer<typeof ScanRequest>;
 
 const DeepProgressShape = z.object({
   /** The number of records read so far, out of `totalRecords`. Each replica's copy counts separately. */

@@ -25,7 +25,7 @@
 
 import type { CatalogEntry, ProposedEntry } from '../../ports/stored/catalog.js';
 import { majorityOf } from '../../quorum/consistency-levels.js';
-import { compareVersions, VERSION_LOWEST, type Version } from '../../record/version.js';
+import { compareVersions, laterVersion, VERSION_LOWEST, type Version } from '../../record/version.js';
 import { haveSameContent } from './catalog-entry.js';
 import type { CatalogAcceptance, CatalogPromise } from './catalog-state.js';
 
@@ -125,7 +125,7 @@ export class CatalogChange {
   learned(): ChangeStep {
     this.#committed = [...this.#promises.values()]
       .flatMap(({ entry }) => entry?.version ?? [])
-      .reduce(laterOf, VERSION_LOWEST);
+      .reduce(laterVersion, VERSION_LOWEST);
     // A later proposer may already have completed this change, which must not be applied twice.
     if (this.#left !== undefined && compareVersions(this.#committed, this.#left.madeOf) > 0)
       return this.#end('unknown');
@@ -253,10 +253,6 @@ export class CatalogChange {
       nodes.filter((node) => !this.#replaced.has(node)),
     );
   }
-}
-
-function laterOf(a: Version, b: Version): Version {
-  return compareVersions(a, b) > 0 ? a : b;
 }
 
 function haveMajorities(lists: readonly (readonly string[])[], nodes: readonly string[]): boolean {

@@ -52,11 +52,8 @@ export interface ReplicaSummary {
   readonly root: Uint8Array;
   readonly trimmedTo: number;
   readonly purgedTo: number;
-  /**
-   * A hash of the deduplication entries that the replica keeps for retried appends whose records it has trimmed. Older
-   * nodes do not report it.
-   */
-  readonly retried?: Uint8Array | undefined;
+  /** A hash of the deduplication entries that the replica keeps for retried appends whose records it has trimmed. */
+  readonly retried: Uint8Array;
 }
 
 /** Whether two replicas have nothing to exchange, including watermarks. */
@@ -78,7 +75,6 @@ export function rememberTheSame(
   { retried: a }: Pick<ReplicaSummary, 'retried'>,
   { retried: b }: Pick<ReplicaSummary, 'retried'>,
 ): boolean {
-  if (a === undefined || b === undefined) return true;
   return a.length === b.length && a.every((byte, i) => byte === b[i]);
 }
 

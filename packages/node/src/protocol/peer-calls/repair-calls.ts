@@ -14,7 +14,7 @@ import { FINGERPRINT_BYTES, type FingerprintResponse } from '../fingerprint-chec
 import type { MerkleComparison, TreeView } from '../merkle-messages.js';
 import type { PackedRange, PackedSnapshots } from '../packed-snapshots.js';
 import { mutation, query } from '../peer-call.js';
-import type { PartitionProof, ProofReport, ScanProgress } from '../proof-messages.js';
+import { type PartitionProof, type ProofReport, type ScanProgress, ScanRequest } from '../proof-messages.js';
 import { Bytes, Counter, NodeId, PartitionId } from '../schemas.js';
 import {
   type Packed,
@@ -31,7 +31,7 @@ const ReplicaSummaryShape = z.object({
   root: Bytes,
   trimmedTo: Counter,
   purgedTo: Counter,
-  retried: Bytes.optional(),
+  retried: Bytes,
 });
 
 const Segment = z.int().min(0).max(allRows(0).to);
@@ -159,15 +159,7 @@ export const repairCalls = {
   ).returns<FingerprintResponse>(),
   proofReport: query(z.object({})).returns<ProofReport>(),
   /** Advances this node's part of a deep verification briefly, and returns its progress. */
-  scanBytes: query(
-    z.object({
-      id: z.string().max(100),
-      partitionId: z.string().max(LIMITS.partitionNameMax).optional(),
-      within: z.string().optional(),
-      bytesPerSecondMax: Counter,
-    }),
-    { inAnyEpoch: true },
-  ).returns<ScanProgress>(),
+  scanBytes: query(ScanRequest, { inAnyEpoch: true }).returns<ScanProgress>(),
   /** Returns when this node's partitions were last verified and scrubbed, in name order, starting at the given name. */
   proofs: query(
     z.object({ from: z.string().max(LIMITS.partitionNameMax), limit: z.int().min(1).max(PROOFS_PER_PAGE) }),

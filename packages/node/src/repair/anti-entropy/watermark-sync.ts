@@ -42,7 +42,7 @@ export class WatermarkSync {
   async #adoptFrom(peerId: string): Promise<void> {
     for await (const [partition, there] of summariesOf(this.#peers, peerId)) {
       const here = replicaSummary(this.#store, partition);
-      const hasOtherRetries = (there.retried?.length ?? 0) > 0 && !rememberTheSame(here, there);
+      const hasOtherRetries = there.retried.length > 0 && !rememberTheSame(here, there);
       if (there.trimmedTo <= here.trimmedTo && !hasOtherRetries) continue;
       const { peer } = this.#peers.connectionTo(peerId).call;
       const retried = hasOtherRetries ? (await peer.retriedAppends.query({ partition })).packed : undefined;

@@ -3,11 +3,11 @@
 import type { ErrorCode } from '@mendlog/core';
 import { BALLOTS_PARTITION, RULES_ENTRY } from '@mendlog/core/extensions';
 import { z } from 'zod';
+import { PartitionTotals } from '../../../protocol/partition-details.js';
 import {
   ConsumerName,
   Counter,
   Level,
-  NodeId,
   PageInput,
   PartitionId,
   PartitionInput,
@@ -24,17 +24,6 @@ import { mutation, query } from '../json-call.js';
  * the new options to one of them.
  */
 const CHANGE_ERRORS: readonly ErrorCode[] = ['READ_TIMEOUT', 'WRITE_TIMEOUT', 'DISK_FULL', 'DISK_FAILED'];
-
-const PartitionTotals = z.object({
-  partitionId: PartitionId,
-  records: z.int(),
-  /** The size of the values, including their frames. */
-  bytes: z.int(),
-  head: Counter,
-  /** The trim watermark: records with a counter at or below it are gone. */
-  trimmedTo: Counter,
-  primaries: z.array(NodeId),
-});
 
 const PartitionsPage = z.object({
   partitions: z.array(PartitionTotals),

@@ -399,7 +399,10 @@ describe('session: malicious responses', () => {
       'an empty root',
       { root: () => ({ root: new Uint8Array(0), trimmedTo: 0, purgedTo: 0, retried: new Uint8Array(0) }) },
     ],
-    ['an invalid watermark', { root: () => ({ root: tag24, trimmedTo: 0, purgedTo: Number.NaN }) }],
+    [
+      'an invalid watermark',
+      { root: () => ({ root: tag24, trimmedTo: 0, purgedTo: Number.NaN, retried: new Uint8Array(0) }) },
+    ],
     ['a row that was not asked for', { rows: () => indexedRows([[Number.MAX_SAFE_INTEGER, tag24]]) }],
     ['records outside the range', { list: () => listing([entry(version(2 ** 50), 3)]) }],
     ['an invalid counter', { list: () => ({ ...listing([]), entries: new Uint8Array(32).fill(255) }) }],
@@ -421,7 +424,7 @@ describe('session: malicious responses', () => {
     ],
     [
       'an ever-increasing purge watermark',
-      { root: () => ({ root: tag24, trimmedTo: 0, purgedTo: ++watermark }) },
+      { root: () => ({ root: tag24, trimmedTo: 0, purgedTo: ++watermark, retried: new Uint8Array(0) }) },
     ],
     ['a listing cut at its first entry, each time', { list: ({ from }) => listing([entry(from, 3)], true) }],
   ])('session: stops at its limit when the peer sends %s', (_, answers) => {
@@ -495,7 +498,7 @@ describe('session: malicious responses', () => {
     fc.assert(
       fc.property(answers, fc.boolean(), ({ roots, rows, lists }, onlyCounts) => {
         const hostile: Peer = {
-          root: () => next(roots),
+          root: () => ({ ...next(roots), retried: new Uint8Array(0) }),
           trim: () => {},
           purge: () => {},
           rows: () => next(rows),

@@ -250,7 +250,7 @@ export class Fitness implements ClusterFitness {
     const isNews = this.isReportAwaited(peer.id) || essenceOf(state.report) !== essenceOf(report);
     state.report = report;
     state.hadLostQuorum = this.hasLostQuorum(peer.id);
-    state.isRecovering = votes === false;
+    state.isRecovering = !votes;
     state.judge.roundTrip(nowMs - sentMs, this.#lagWith(state), nowMs);
     if (peer.alive) this.#watchForLoss(peer, nowMs - sentMs);
     if (isNews) this.update();

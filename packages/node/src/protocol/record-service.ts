@@ -2,17 +2,12 @@
 
 import type { PackedGroup, RecordId, TailPage, Version, VersionRange } from '@mendlog/core';
 import type { ConditionalWrite, SerialOutcome } from '@mendlog/core/extensions';
-import type {
-  KeyOutcome,
-  KeyQuery,
-  Level,
-  WriteLevel,
-  WriteOptions,
-  WriteOutcome,
-} from '@mendlog/core/quorum';
+import type { KeyOutcome, KeyQuery, Level, WriteOptions, WriteOutcome } from '@mendlog/core/quorum';
 import type { ReadingOptions } from '@mendlog/query';
 import type { TailEnd, TailEndQuery, TailItem, TailNodes, TailQuery } from '@mendlog/transport/tail';
+import type { z } from 'zod';
 import type { RequestCaller } from './request-caller.js';
+import type { KeyedAppendInput } from './schemas.js';
 
 /** The records of one range, in its order. */
 export interface ReadOutcome {
@@ -68,18 +63,7 @@ export interface KeyedResult extends WrittenGroup {
 }
 
 /** Values to append under one idempotency key, all or none. */
-export interface KeyedAppend {
-  readonly partition: string;
-  readonly key: string;
-  /** The ID of the caller's token. Each token has its own keys. */
-  readonly token?: string | undefined;
-  readonly values: readonly Uint8Array[];
-  /**
-   * A hash of the whole batch of which these values are the first part. The key then conflicts with any other batch.
-   */
-  readonly batchHash?: string | undefined;
-  readonly consistency?: WriteLevel | undefined;
-}
+export type KeyedAppend = z.infer<typeof KeyedAppendInput>;
 
 export interface RecordService {
   /** True if the cluster consists of this process, so that no other node can fail during a write. */

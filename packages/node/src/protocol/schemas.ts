@@ -98,8 +98,9 @@ export const IdempotencyKey = z.string().min(1).max(IDEMPOTENCY_KEY_LENGTH_MAX);
 export const KeyedAppendInput = z.object({
   partition: PartitionId,
   key: IdempotencyKey,
-  /** The ID of the caller's token. Set by a gateway or node that forwards the append. */
+  /** The ID of the caller's token, which has its own keys. Set by a gateway or node that forwards the append. */
   token: z.string().optional(),
+  /** A hash of the whole batch of which these values are the first part. The key then conflicts with any other batch. */
   batchHash: z.string().max(64).optional(),
   values: z.array(Bytes).min(1).max(LIMITS.batchRecordsMax).readonly(),
   consistency: AnyWriteLevel.optional(),

@@ -21,7 +21,15 @@ function server() {
     state.openSources++;
     try {
       for (const arrival of PAGES.slice(last))
-        yield { packed, arrivals: [arrival], ordinals: [0], cursor: { storeId: 's', arrival, ordinal: 0 } };
+        yield {
+          packed,
+          arrivals: [arrival],
+          ordinals: [0],
+          cursor: { storeId: 's', arrival, ordinal: 0 },
+          trimmedTo: 0,
+          purgedTo: 0,
+          atEnd: false,
+        };
     } finally {
       state.openSources--;
     }

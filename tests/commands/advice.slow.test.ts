@@ -228,7 +228,9 @@ test(
     await cluster.stopAll();
     expect((await run(cluster, 'mendlog check --data n1')).text).toContain('run mendlog salvage on it');
     await cluster.start('n1');
-    expect((await run(cluster, 'mendlog status')).text).toContain('run mendlog salvage, then remove it');
+    expect((await run(cluster, 'mendlog status')).text).toContain(
+      'run "mendlog salvage" on set-aside/store-1',
+    );
     await awaitObstacle(cluster, /acknowledge|salvage what you need, and delete it/);
     const stores = [
       ...readdirSync(cluster.dataDirOf('moved')).map((name) => `moved/${name}`),

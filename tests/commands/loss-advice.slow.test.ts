@@ -287,7 +287,8 @@ test.each([
       for (const line of await cluster.contents(`old${i}`)) salvaged.add(line);
     }
     if (end === 'removed') {
-      expect(await run(cluster, 'status')).toContain(`${path}: run mendlog salvage, then remove it`);
+      const { stderr } = await runMendlog(['status', '--cluster', cluster.urlOf('n1')]);
+      expect(stderr).toContain(`run "mendlog salvage" on ${path} on ${node}`);
       rmSync(join(cluster.dataDirOf(node), path), { recursive: true });
     } else await follow(cluster, loss, 'losses acknowledge');
     await expectHealthy(cluster);

@@ -539,6 +539,9 @@ importers:
       acorn-walk:
         specifier: 8.3.4
         version: 8.3.4
+      zod:
+        specifier: ^4.6.7
+        version: 4.6.7
     devDependencies:
       vitest:
         specifier: 'catalog:'

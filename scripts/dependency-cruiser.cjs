@@ -233,7 +233,7 @@ module.exports = {
       severity: 'error',
       from: {
         path: '^(packages|bench)/',
-        pathNot: '^packages/(node|storage|transfer|client|transport|console)/',
+        pathNot: '^packages/(node|storage|transfer|client|transport|console|sim)/',
       },
       to: { path: 'node_modules/(zod|@trpc)/' },
     },

@@ -65,7 +65,13 @@ export {
   toMendlogError,
   unlessUnreachable,
 } from './errors/mendlog-error.js';
-export { missedError, refuseGap, refuseLoss } from './errors/missed-records.js';
+export {
+  type LostRecord,
+  missedError,
+  refuseGap,
+  refuseLoss,
+  type TailGap,
+} from './errors/missed-records.js';
 export { causeOf, codeOf, messageOf } from './errors/thrown.js';
 export { MemoryDisk, MemoryStore, type MemoryStoreOptions } from './memory-store/memory-store.js';
 export { checkCursor } from './ports/arrival-cursor.js';

@@ -56,36 +56,39 @@ describe('history line', () => {
   test.each([
     ['not JSON', '{"client":1', 'it is not JSON'],
     ['nothing', '', 'it is not JSON'],
-    ['an array', '[]', 'it is not a JSON object'],
-    ['null', 'null', 'it is not a JSON object'],
+    ['an array', '[]', 'Invalid input: expected object, received array'],
+    ['null', 'null', 'Invalid input: expected object, received null'],
   ])('history line: a non-object is rejected (%s)', (_, text, message) => {
     expect(() => parseLine(text)).toThrow(expect.objectContaining({ code: 'MALFORMED', message }));
   });
 
   test.each<[Record<string, unknown>, string]>([
-    [{ op: 'read' }, '"op" must be put, get, delete, append, cas, trim or final, not "read"'],
-    [{ client: -1 }, '"client" must be an integer from 0 to 2^53 - 1, not -1'],
-    [{ client: '1' }, '"client" must be an integer from 0 to 2^53 - 1, not "1"'],
-    [{ start: 1.5 }, '"start" must be an integer from 0 to 2^53 - 1, not 1.5'],
-    [{ end: 2 ** 53 }, '"end" must be an integer from 0 to 2^53 - 1, not 9007199254740992'],
+    [
+      { op: 'read' },
+      `"op": Invalid discriminator value. Expected 'put' | 'get' | 'delete' | 'append' | 'cas' | 'trim' | 'final'`,
+    ],
+    [{ client: -1 }, '"client": Too small: expected number to be >=0'],
+    [{ client: '1' }, '"client": Invalid input: expected number, received string'],
+    [{ start: 1.5 }, '"start": Invalid input: expected int, received number'],
+    [{ end: 2 ** 53 }, '"end": Too big: expected int to be <=9007199254740991'],
     [{ end: 9 }, '"end" is before "start"'],
     [{ end: null }, '"end" may be null only if "outcome" is unknown'],
-    [{ outcome: 'maybe' }, '"outcome" must be ok, fail or unknown, not "maybe"'],
+    [{ outcome: 'maybe' }, '"outcome": Invalid option: expected one of "ok"|"fail"|"unknown"'],
     [{ partition: 'a/b' }, expect.stringMatching(/^"partition": a partition name must have /)],
-    [{ partition: 1 }, '"partition" must be text, not 1'],
+    [{ partition: 1 }, '"partition": Invalid input: expected string, received number'],
     [{ key: '' }, expect.stringMatching(/^"key": a key must be /)],
-    [{ key: 1 }, '"key" must be text or null, not 1'],
+    [{ key: 1 }, '"key": Invalid input: expected string, received number'],
     [{ key: null }, 'a put must have a "key"'],
     [{ op: 'append' }, 'an append must have a null "key"'],
     [{ op: 'append', key: null, version: null }, 'a successful append must have a "version"'],
     [{ op: 'delete' }, 'a delete must have a null "value"'],
     [{ op: 'get', outcome: 'fail', version: null }, 'an unsuccessful get must have a null "value"'],
     [{ value: null }, 'a put must have a "value"'],
-    [{ value: {} }, '"value" must be text, not {}'],
+    [{ value: {} }, '"value": Invalid input: expected string, received object'],
     [{ outcome: 'unknown' }, '"version" must be null unless "outcome" is ok'],
-    [{ version: '1042' }, '"version" must be a version such as 1042-0k3v9x2m7q1ab, not "1042"'],
-    [{ version: 1042 }, '"version" must be a version such as 1042-0k3v9x2m7q1ab, not 1042'],
-    [{ note: 'x' }, 'unknown field "note"'],
+    [{ version: '1042' }, '"version": expected a version such as 1042-0k3v9x2m7q1ab'],
+    [{ version: 1042 }, '"version": Invalid input: expected string, received number'],
+    [{ note: 'x' }, 'Unrecognized key: "note"'],
   ])('history line: an invalid operation is rejected (%j)', (change, message) => {
     expect(() => parseLine(JSON.stringify(PUT))).not.toThrow();
     expect(() => parseLine(JSON.stringify({ ...PUT, ...change }))).toThrow(
@@ -97,15 +100,15 @@ describe('history line', () => {
     'history line: every field is required (%s)',
     (name) => {
       const fields = Object.entries(PUT).filter(([other]) => other !== name);
-      expect(() => parseLine(JSON.stringify(Object.fromEntries(fields)))).toThrow(`"${name}" is missing`);
+      expect(() => parseLine(JSON.stringify(Object.fromEntries(fields)))).toThrow(`"${name}": Invalid`);
     },
   );
 
   test.each<[Record<string, unknown>, string]>([
-    [{ to: -1 }, '"to" must be an integer from 0 to 2^53 - 1, not -1'],
+    [{ to: -1 }, '"to": Too small: expected number to be >=0'],
     [{ to: null }, 'a successful trim must have a "to"'],
     [{ end: null }, '"end" may be null only if "outcome" is unknown'],
-    [{ client: 1 }, 'unknown field "client"'],
+    [{ client: 1 }, 'Unrecognized key: "client"'],
   ])('history line: an invalid trim is rejected (%j)', (change, message) => {
     expect(parseLine(JSON.stringify(TRIM))).toEqual(TRIM);
     expect(() => parseLine(JSON.stringify({ ...TRIM, ...change }))).toThrow(
@@ -114,8 +117,8 @@ describe('history line', () => {
   });
 
   test.each<[Record<string, unknown>, string]>([
-    [{ records: {} }, '"records" must be an array'],
-    [{ records: [['1-0000000000001']] }, '"records[0]" must be a pair of version and value'],
+    [{ records: {} }, '"records": Invalid input: expected array, received object'],
+    [{ records: [['1-0000000000001']] }, '"records[0]": Too small: expected array to have >=2 items'],
     [
       {
         records: [
@@ -123,10 +126,13 @@ describe('history line', () => {
           ['1', 'b'],
         ],
       },
-      expect.stringMatching(/^"records\[1\]\[0\]" must be a version/),
+      expect.stringMatching(/^"records\[1\]\[0\]": expected a version/),
     ],
-    [{ records: [['1-0000000000001', null]] }, '"records[0][1]" must be text, not null'],
-    [{ client: 1 }, 'unknown field "client"'],
+    [
+      { records: [['1-0000000000001', null]] },
+      '"records[0][1]": Invalid input: expected string, received null',
+    ],
+    [{ client: 1 }, 'Unrecognized key: "client"'],
   ])('history line: an invalid final read is rejected (%j)', (change, message) => {
     expect(() => parseLine(JSON.stringify(FINAL))).not.toThrow();
     expect(() => parseLine(JSON.stringify({ ...FINAL, ...change }))).toThrow(

@@ -1,14 +1,24 @@
 /** The errors with which tails and consumers end, instead of passing records that are gone. */
 import { MendlogError } from './mendlog-error.js';
 
-interface Gap {
+/** Counters whose records a tail may have missed. */
+export interface TailGap {
   readonly partition: string;
+  /** `trim`: retention, a trim or a drop removed records. `purge`: deletions of keys were removed. */
   readonly cause: 'trim' | 'purge';
+  /** The first counter of the gap. */
   readonly from: number;
+  /** The last counter of the gap, inclusive. */
   readonly to: number;
 }
 
-export function missedError(gap: Gap, advice: string): MendlogError {
+/** A record of which no replica has an intact copy. */
+export interface LostRecord {
+  readonly partition: string;
+  readonly version: string;
+}
+
+export function missedError(gap: TailGap, advice: string): MendlogError {
   const { partition, cause, from, to } = gap;
   const what = cause === 'trim' ? 'records of' : 'deletes in';
   const why = `${what} ${partition} with IDs from ${from} to ${to} were removed, and may not have been read: ${advice}`;
@@ -16,18 +26,12 @@ export function missedError(gap: Gap, advice: string): MendlogError {
 }
 
 /** The default for `onGap`. */
-export function refuseGap(gap: Gap): never {
+export function refuseGap(gap: TailGap): never {
   throw missedError(gap, 'pass onGap to continue');
 }
 
 /** The default for `onLost`. */
-export function refuseLoss({
-  partition,
-  version,
-}: {
-  readonly partition: string;
-  readonly version: string;
-}): never {
+export function refuseLoss({ partition, version }: LostRecord): never {
   const why = `record ${version} of ${partition} is corrupt on all replicas: see mendlog losses, or pass onLost to continue`;
   throw new MendlogError('RECORDS_MISSED', why, { details: { partition, version } });
 }

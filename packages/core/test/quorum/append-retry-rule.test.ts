@@ -33,6 +33,7 @@ const KINDS: Record<ErrorCode, keyof typeof EXPECTED> = {
   UNREACHABLE: 'transient',
   AMBIGUOUS_ID: 'final',
   IDEMPOTENCY_CONFLICT: 'final',
+  RECORDS_MISSED: 'final',
   CONFLICT: 'final',
   BACKUP_INVALID: 'final',
   BAD_CONFIG: 'final',

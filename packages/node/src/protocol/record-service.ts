@@ -1,24 +1,23 @@
 /** The record operations of a process. A node coordinates them; a gateway forwards them to nodes. */
 
-import type { PackedGroup, RecordId, TailPage, Version, VersionRange } from '@mendlog/core';
+import type { PackedGroup, RecordId, TailPage, VersionRange } from '@mendlog/core';
 import type { ConditionalWrite, SerialOutcome } from '@mendlog/core/extensions';
-import type { KeyOutcome, KeyQuery, Level, WriteOptions, WriteOutcome } from '@mendlog/core/quorum';
+import type {
+  KeyOutcome,
+  KeyQuery,
+  Level,
+  RangeOutcome,
+  WriteOptions,
+  WriteOutcome,
+} from '@mendlog/core/quorum';
 import type { ReadingOptions } from '@mendlog/query';
 import type { TailEnd, TailEndQuery, TailItem, TailNodes, TailQuery } from '@mendlog/transport/tail';
 import type { z } from 'zod';
 import type { RequestCaller } from './request-caller.js';
 import type { KeyedAppendInput } from './schemas.js';
 
-/** The records of one range, in its order. */
-export interface ReadOutcome {
-  readonly frames: readonly Uint8Array[];
-  /** Where the rest of the range begins; absent if the range is complete. */
-  readonly next?: Version | undefined;
-  /** A queried replica holds records of the partition, or the partition has a catalog entry. */
-  readonly isKnown: boolean;
-  /** A replica was missing one of the records and has been repaired. */
-  readonly repaired: boolean;
-}
+/** The records of one range. `isKnown` is also set if the partition has a catalog entry. */
+export type ReadOutcome = Omit<RangeOutcome, 'next'> & Partial<Pick<RangeOutcome, 'next'>>;
 
 /** A window of coordinator timestamps, both ends included. */
 interface TimeRange {

@@ -21,7 +21,7 @@ function lastPositionOf({ partition, counters, times }: Extent): HitPosition {
 }
 
 export class TopHits implements Collector {
-  #goal: HitsGoal;
+  readonly #goal: HitsGoal;
   /** The hits kept so far, in result order. */
   readonly #hits: Hit[] = [];
   #bytes = 0;
@@ -48,12 +48,6 @@ export class TopHits implements Collector {
   get goal(): HitsGoal {
     this.#narrowed ??= this.#narrow();
     return this.#narrowed;
-  }
-
-  /** Makes the page start after this position. Call it before any hit is added. */
-  startAfter(after: HitPosition): void {
-    this.#goal = { ...this.#goal, after };
-    this.#narrowed = undefined;
   }
 
   #narrow(): HitsGoal {

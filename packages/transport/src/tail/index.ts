@@ -1,11 +1,11 @@
 /** Follows a partition across its replicas. The client and the tRPC subscription share it. */
 
+export type { LostRecord, TailGap } from '@mendlog/core';
 export type { VersionRun } from './delivered-runs.js';
 export { endCursor } from './end-cursor.js';
 export { hasReached } from './replica-comparison.js';
 export { checkCursor, type TailCursor, type TailPlace } from './tail-cursor.js';
 export { Tail, type TailedFrame, type TailSettings } from './tail-failover.js';
-export type { LostRecord, TailGap } from './tail-gaps.js';
 export type { TailEnd, TailEndQuery, TailItem, TailQuery } from './tail-messages.js';
 export {
   type TailCalls,

@@ -4,6 +4,7 @@
  * the guarantees and tail-cursor.ts for why they hold.
  */
 
+import type { LostRecord, TailGap } from '@mendlog/core';
 import {
   type Backoff,
   backoffMs,
@@ -19,7 +20,7 @@ import { LinkedAbort, untilAborted } from '../abort-signals.js';
 import { advancePlace } from './advance-place.js';
 import { areFragmented } from './delivered-runs.js';
 import { type TailCursor, TailCursorTracker, type TailPlace } from './tail-cursor.js';
-import { type LostRecord, type TailGap, TailGaps } from './tail-gaps.js';
+import { TailGaps } from './tail-gaps.js';
 import type { TailItem, TailQuery } from './tail-messages.js';
 import type { TailNode, TailNodes } from './tail-nodes.js';
 import { TailProbes } from './tail-probes.js';

@@ -4,24 +4,9 @@
  * A counter that the tail has skipped may be unused, or its record may still be on its way to the serving
  * replica. It counts as seen only once that replica is known to hold what a majority holds.
  */
+
+import type { TailGap } from '@mendlog/core';
 import type { TailItem } from './tail-messages.js';
-
-/** Counters whose records a tail may have missed. */
-export interface TailGap {
-  readonly partition: string;
-  /** `trim`: retention, a trim or a drop removed records. `purge`: deletions of keys were removed. */
-  readonly cause: 'trim' | 'purge';
-  /** The first counter of the gap. */
-  readonly from: number;
-  /** The last counter of the gap, inclusive. */
-  readonly to: number;
-}
-
-/** A record of which no replica has an intact copy. */
-export interface LostRecord {
-  readonly partition: string;
-  readonly version: string;
-}
 
 export interface GapMarks {
   /** Every record up to this counter was delivered, is in a reported gap, or predates the tail. */

@@ -91,7 +91,7 @@ async function pageOf(
 ): Promise<Found> {
   const [, returned = 0, , position = ''] = CURSOR.exec(cursor ?? '') ?? [];
   const last = cursor === undefined ? undefined : parseSearchCursor(position);
-  const after = last && { ...last, nanos: last.nanos ?? 0, partition: scope.prefix + last.partition };
+  const after = last && { ...last, partition: scope.prefix + last.partition };
   const left = Math.max(0, total - Number(returned));
   const size = Math.min(left, limit ?? (total === NO_LIMIT ? PAGE_ROWS : total), LIMITS.searchPageRecordsMax);
   // Fetch one extra match, to detect whether there is another page.

@@ -39,7 +39,6 @@ import {
   NO_TIME,
   type Outline,
   type OutlineRequest,
-  TopHits,
 } from '@mendlog/query';
 import { FilterDispatch } from './filter-dispatch.js';
 import { MergedReads } from './merged-reads.js';
@@ -87,7 +86,6 @@ export class SearchRun {
   /** Passes the matches in the partitions to the collector, and resolves to those partitions that exist. */
   async search(partitions: readonly string[]): Promise<string[]> {
     const { collector } = this.#request;
-    await this.#completeCursor(partitions);
     const spans = await this.#outline(
       partitions,
       (partition) => ({ partition, level: 1, range: allRows(1), wantsEntry: true }),
@@ -108,26 +106,6 @@ export class SearchRun {
     return partitions.filter(
       (name) => this.#existing.has(name) || this.#merged.known.has(name) || this.#parts.catalog.exists(name),
     );
-  }
-
-  /**
-   * Adds the missing nanoseconds to a page cursor, by reading the record that it names. Cursors that were saved
-   * with earlier releases lack them.
-   */
-  async #completeCursor(partitions: readonly string[]): Promise<void> {
-    const { collector } = this.#request;
-    if (!(collector instanceof TopHits)) return;
-    const { after } = collector.goal;
-    if (after === undefined || after.nanos !== undefined || !partitions.includes(after.partition)) return;
-    const [outcome] = await this.#merged.read(after.partition, {
-      from: after.version,
-      to: after.version,
-      limit: 1,
-    });
-    const [nanos] = this.#compiledFor(after.partition).match(
-      packItems(after.partition, outcome?.frames ?? []),
-    ).nanos;
-    collector.startAfter({ ...after, nanos });
   }
 
   /**

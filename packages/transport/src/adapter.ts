@@ -7,6 +7,7 @@ import { WebSocketServer } from 'ws';
 import { PROGRESS_PONG, watchArrivals } from './arrival-progress.js';
 import type { ConnectionFaults, Refusal } from './connection-faults.js';
 import { formatGrant, GRANT_HEADER } from './connection-limits.js';
+import { refusalOfProtocols } from './previous-release.js';
 import { type ConditionNotice, latestCommon, NODE_HEADER, PEER_PROTOCOLS, PROTOCOLS } from './protocol.js';
 import type { Runtime } from './runtime.js';
 import { ServedConnections, type ServedConnectionsOptions } from './served-connections.js';
@@ -56,7 +57,8 @@ export function createBinaryAdapter(options: BinaryAdapterOptions): BinaryAdapte
     const offered = request.headers['sec-websocket-protocol']?.split(/\s*,\s*/) ?? [];
     const protocols = protocolsFor(request);
     if (latestCommon(offered, protocols) === undefined) {
-      const why = `this endpoint supports ${protocols.join(', ')}`;
+      const tooOld = refusalOfProtocols(offered.join(), 'the caller');
+      const why = tooOld?.message ?? `this endpoint supports ${protocols.join(', ')}`;
       return { reason: 'wrong-protocol', status: '400 Bad Request', why };
     }
     return served.refusalOf(request);

@@ -10,8 +10,8 @@ const RELEASE = 8;
 /** The protocol versions of the previous release, without and with lanes. */
 export const PREVIOUS_PROTOCOL = 'mendlog.9';
 export const PREVIOUS_LINK_PROTOCOL = 'mendlog.10';
-/** Matches a list of protocol versions, the latest first, that has neither of those. */
-const OLDER_PROTOCOLS = /^mendlog\.[1-8]\b/;
+/** Matches a caller's offer or a server's refusal whose protocol versions, the latest first, have neither of those. */
+const OLDER_PROTOCOLS = /^(this endpoint \w+ )?mendlog\.[1-8]\b/;
 
 export interface ReleaseFields {
   readonly release?: number | undefined;

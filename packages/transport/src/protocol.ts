@@ -10,9 +10,6 @@ export const PROTOCOLS: readonly string[] = ['mendlog.11', PREVIOUS_PROTOCOL];
 const LINK_PROTOCOLS: readonly string[] = ['mendlog.12', PREVIOUS_LINK_PROTOCOL];
 export const PEER_PROTOCOLS: readonly string[] = [...LINK_PROTOCOLS, ...PROTOCOLS];
 
-/** A server that rejects the offered versions responds with this text, followed by its own. */
-export const SUPPORTS = 'this endpoint supports ';
-
 /** The header of the handshake's response in which a node gives its ID. */
 export const NODE_HEADER = 'mendlog-node';
 

@@ -11,7 +11,7 @@ import { GRANT_HEADER, parseGrant } from './connection-limits.js';
 import { CorkedWriter } from './corked-writer.js';
 import { NameLookups, type Resolution } from './name-lookups.js';
 import { refusalOfProtocols } from './previous-release.js';
-import { NODE_HEADER, PROTOCOLS, SUPPORTS } from './protocol.js';
+import { NODE_HEADER, PROTOCOLS } from './protocol.js';
 import { isLoopback, pskClientOptions, runtimeWithoutPsk } from './psk.js';
 import type { DialEvents, MessageSocket, NetworkPorts, SocketTarget } from './socket.js';
 import { systemRuntime } from './system-runtime.js';
@@ -161,7 +161,7 @@ function openSocket(target: SocketTarget, { onRefused, onUnreachable }: DialEven
       const { statusCode } = response;
       const reason = statusCode === 404 ? NO_UPGRADE : printable(why);
       const message = `${target.url} refused the connection: ${statusCode} ${reason}`.trim();
-      const tooOld = refusalOfProtocols(why.replace(SUPPORTS, ''), target.url);
+      const tooOld = refusalOfProtocols(why, target.url);
       onRefused(tooOld ?? new MendlogError(statusCode === 401 ? 'UNAUTHORIZED' : 'UNREACHABLE', message));
       socket.terminate();
     };

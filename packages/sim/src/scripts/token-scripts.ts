@@ -20,7 +20,8 @@ export const TOKEN_SCRIPTS: Scripts = {
   },
 
   async 'a node that starts while cut off does not serve the tokens on its disk'(world) {
-    const s = await ScriptedCluster.start(world, 'abc', { node: { access: 'tokens' } });
+    // A lease would refuse the token too, and so hide the rule under test.
+    const s = await ScriptedCluster.start(world, 'abc', { node: { access: 'tokens', tokenLeaseMs: 0 } });
     const token = await createToken(s);
     await s.stop('c', 'crash', 0);
     await token.revoke();

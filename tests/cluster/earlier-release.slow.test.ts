@@ -1,4 +1,4 @@
-// Earlier releases beside this build. Nodes mix from 86f51dd on, and the clients and stored data of all releases work.
+// Earlier releases beside this build. The previous one works with it, older ones are refused, and the data of all opens.
 
 import { type Client, createClient } from '@mendlog/client';
 import { createGateway, createNode } from '@mendlog/node';
@@ -189,97 +189,148 @@ test('previous release: a rolling upgrade under load fails no call, and loses no
   expect(storeIds()).toEqual(storeIdsBefore);
 }, 180_000);
 
-const UPGRADE_ADVICE =
-  /runs a release before 86f51dd.*upgrade all nodes and gateways to 86f51dd first, or stop them all/;
+const UPGRADE_ADVICE = /runs a release before d24c9eb.*upgrade it \(docs\/upgrade\.md\)/;
+/** The releases that are refused at the handshake. c4149db has the protocol of its successor, and is refused later. */
+const OLDER_PROTOCOLS = Object.entries({
+  '1efed09': format8,
+  '84d24d0': format9,
+  '4378b67': format10,
+  bd029b3: format11,
+  '86f51dd': format12,
+});
+const OLDER = [...OLDER_PROTOCOLS, ['c4149db', format13] as const];
+
+function clientOf(release: Release, cluster: BareCluster): Client {
+  return release.createClient({ nodes: cluster.running.map(({ url }) => url) });
+}
+
+async function firstOf<Item>(items: AsyncIterable<Item>): Promise<Item> {
+  for await (const item of items) return item;
+  return expect.unreachable();
+}
 
 function recordedWarnings() {
   const warnings: string[] = [];
   const warn = (...all: unknown[]) => void warnings.push(JSON.stringify(all));
   return {
     log: { debug() {}, info() {}, warn },
+    warnings,
     advice: () => warnings.filter((line) => UPGRADE_ADVICE.test(line)),
   };
 }
 
-test.each([
-  ['1efed09', format8],
-  ['84d24d0', format9],
-  ['4378b67', format10],
-  ['bd029b3', format11],
-])('release %s: its nodes are refused, and an upgrade loses nothing', async (_, old) => {
+test.each(OLDER)('release %s: its nodes are refused, and an upgrade loses nothing', async (_, old) => {
   let release: Release = old;
   await using cluster = await BareCluster.start(3, { reconciliation: {} }, (options) =>
     release.createNode(options),
   );
-  await everyCall(today, cluster.urlOf('n1'), 'of-today');
-  await cluster.withClient((client) => client.partition('log').append('before', { consistency: 'ALL' }));
-  const token =
-    old === format8 ? undefined : (await cluster.client('n1').createToken('kept', { read: ['*'] })).token;
+  await using oldClient = old.createClient({ nodes: [cluster.urlOf('n2')] });
+  await oldClient.partition('log').append('before', { consistency: 'ALL' });
+  for (const key of ['kept', 'deleted']) await oldClient.partition('kv').put(key, 1);
+  await oldClient.partition('kv').delete('deleted');
+  const { cursor } = await firstOf(oldClient.partition('log').tail({ from: 'start' }));
+  const token = old === format8 ? undefined : (await oldClient.createToken('kept', { read: ['*'] })).token;
 
   await cluster.stop('n1');
   release = today;
-  const { log, advice } = recordedWarnings();
+  const { log, warnings, advice } = recordedWarnings();
   const { service, url } = await cluster.start('n1', { log });
   const refused = { status: 'DOWN', upgradeAdvice: expect.stringMatching(UPGRADE_ADVICE) };
   await expect
     .poll(() => service.health(), PATIENT)
     .toMatchObject({ status: 'DOWN', nodes: [{ status: 'UP' }, refused, refused] });
-  // One line for each node that this one has called, and one for each that has called it.
-  await expect.poll(advice, PATIENT).toHaveLength(4);
+  for (const peer of ['n2', 'n3'])
+    await expect.poll(advice, PATIENT).toContainEqual(expect.stringContaining(`"peer":"${peer}"`));
+  // Their calls are refused too: at the handshake, or else with a line for each caller.
+  if (old === format13) await expect.poll(advice, PATIENT).toHaveLength(4);
+  else await expect.poll(() => warnings, PATIENT).toContainEqual(expect.stringContaining('wrong-protocol'));
   await expect
     .poll(() => cluster.node('n2').service.health(), PATIENT)
     .toMatchObject({ nodes: [{ status: 'DOWN' }, { status: 'UP' }, { status: 'UP' }] });
   await expect(service.createPartition('none', {})).rejects.toMatchObject({ code: 'UNAVAILABLE' });
-  await using oldClient = old.createClient({ nodes: [cluster.urlOf('n2')] });
   await oldClient.partition('log').append('meanwhile');
   if (old === format11)
     expect((await runMendlog(['status', '--cluster', url])).stdout).toMatch(UPGRADE_ADVICE);
   expect(await cluster.recordsOn('n1')).toBeLessThan(await cluster.recordsOn('n2'));
-  expect(new Set(advice()).size).toBe(3);
+  // Each is logged once.
+  expect(advice()).toHaveLength(old === format13 ? 4 : 2);
 
+  await oldClient.close();
   await cluster.stopAll();
   await cluster.startAll();
   await cluster.allSeen();
   expect(await cluster.contents('log', 'ALL')).toEqual(['before', 'meanwhile']);
+  expect(await cluster.contents('kv', 'ALL')).toEqual(['kept=1']);
+  const resumed = cluster.client('n2').partition('log').tail({ from: cursor });
+  expect(await firstOf(resumed)).toMatchObject({ value: 'meanwhile' });
   if (token !== undefined) expect(await statusOf(url, token)).toBe(200);
 });
 
-test('joining: 86f51dd can be added, and an older node neither joins nor is joined', async () => {
-  const releases: Record<string, Release> = { old: format11, supported: format12 };
+test.each(OLDER_PROTOCOLS)(
+  'release %s: its clients are refused, and so are its nodes by a client',
+  async (_, old) => {
+    await using current = await BareCluster.start(1);
+    await using older = await BareCluster.start(1, {}, old.createNode);
+    await using gateway = await createGateway({ listen: ['127.0.0.1:0'], nodes: current.urls });
+    for (const [release, nodes] of [
+      [old, [current.urlOf('n1')]],
+      [old, gateway.urls],
+      [today, [older.urlOf('n1')]],
+    ] as const) {
+      await using client = release.createClient({ nodes, timeoutMs: 1000 });
+      await expect(client.partition('log').append('refused')).rejects.toThrow(UPGRADE_ADVICE);
+    }
+    expect([await current.recordsOn('n1'), await older.recordsOn('n1')]).toEqual([0, 0]);
+  },
+);
+
+test.each(OLDER)('release %s: a gateway refuses its nodes', async (_, old) => {
+  await using cluster = await BareCluster.start(1, {}, old.createNode);
+  const { log, advice } = recordedWarnings();
+  await using gateway = await createGateway({ listen: ['127.0.0.1:0'], nodes: cluster.urls, log });
+  await expect.poll(advice, PATIENT).toHaveLength(1);
+  expect((await fetch(`${gateway.urls[0]}/readyz`)).status).toBe(503);
+});
+
+test.each([
+  ['86f51dd', format12],
+  ['c4149db', format13],
+])('joining: the previous release can be added, and %s neither joins nor is joined', async (_, old) => {
+  const releases: Record<string, Release> = { old, supported: previous };
   await using cluster = await BareCluster.start(1, {}, (options) =>
     (releases[options.id] ?? today).createNode(options),
   );
   const client = cluster.client('n1');
   await cluster.start('supported');
   await client.cluster.change({ add: ['supported'] });
-  await cluster.start('old', { join: [cluster.urlOf('n1')] });
-  await expect(client.cluster.change({ add: ['old'] })).rejects.toThrow(UPGRADE_ADVICE);
+  const joiner = recordedWarnings();
+  await cluster.start('old', { join: [cluster.urlOf('n1')], log: joiner.log });
+  // A node that is refused at the handshake cannot announce itself, so only its own log says why.
+  if (old === format12) await expect.poll(joiner.advice, PATIENT).toHaveLength(1);
+  await expect(client.cluster.change({ add: ['old'] })).rejects.toThrow(
+    old === format12 ? 'old is not waiting to be added' : UPGRADE_ADVICE,
+  );
 
   await using older = await BareCluster.start(1, {}, (options) =>
-    (options.id === 'n1' ? format11 : today).createNode(options),
+    (options.id === 'n1' ? old : today).createNode(options),
   );
+  older.protocols = ['mendlog.7'];
   const { log, advice } = recordedWarnings();
   await older.start('new', { log });
   await expect.poll(advice, PATIENT).toHaveLength(1);
   expect(await older.ask('n1', ({ peer }) => peer.report.query({}))).toMatchObject({ waiting: [] });
 });
 
-test('release c4149db: a record erased through either release stays erased', async () => {
-  const old = new Set(['n1']);
-  const start: Create = (options) => (old.has(options.id) ? format13 : today).createNode(options);
-  await using cluster = await BareCluster.start(2, {}, start);
-  for (const [id, release] of [
-    ['n1', format13],
-    ['n2', today],
-  ] as const) {
-    await everyCall(today, cluster.urlOf(id), `today-by-${id}`);
-    await everyCall(format13, cluster.urlOf(id), `earlier-by-${id}`);
-    await using client = release.createClient({ nodes: [cluster.urlOf(id)] });
+test('release c4149db: a record that it has erased stays erased', async () => {
+  let release: Release = format13;
+  await using cluster = await BareCluster.start(2, {}, (options) => release.createNode(options));
+  for (const id of cluster.ids) {
+    await using client = format13.createClient({ nodes: [cluster.urlOf(id)] });
     await client.partition('log').append(`kept by ${id}`);
     await client.partition('log').erase([(await client.partition('log').append('erased')).version]);
   }
   await cluster.stopAll();
-  old.delete('n1');
+  release = today;
   await cluster.startAll();
   await cluster.allSeen();
   expect(await cluster.contents('log', 'ALL')).toEqual(['kept by n1', 'kept by n2']);
@@ -290,17 +341,17 @@ test.each(['complete', 'half-filled'])(
   async (third) => {
     let release: Release = format9;
     await using cluster = await BareCluster.start(3, {}, (options) => release.createNode(options));
-    await cluster.withClient((client) =>
-      client.partition('kv').putMany(
-        [
-          ['kept', 1],
-          ['deleted', 2],
-        ],
-        { consistency: 'ALL' },
-      ),
+    cluster.protocols = ['mendlog.6'];
+    await using client = clientOf(format9, cluster);
+    await client.partition('kv').putMany(
+      [
+        ['kept', 1],
+        ['deleted', 2],
+      ],
+      { consistency: 'ALL' },
     );
     for (const id of ['n1', 'n2']) await cluster.backUp(id, `backup-${id}`);
-    await cluster.withClient((client) => client.partition('kv').delete('deleted', { consistency: 'ALL' }));
+    await client.partition('kv').delete('deleted', { consistency: 'ALL' });
     await cluster.purge('kv');
     if (third === 'half-filled') {
       await cluster.stopAll();
@@ -329,7 +380,7 @@ test.each(['newest', 'overwritten'])(
     // The last start indexes the last put.
     for (const value of ['overwritten', 'newest', undefined]) {
       await using node = await format9.createNode(options);
-      await using client = createClient({ nodes: [node.url] });
+      await using client = format9.createClient({ nodes: [node.url] });
       if (value !== undefined)
         await client.partition('kv').putMany([
           ['key', `${value} value`],
@@ -353,6 +404,7 @@ test.each(['newest', 'overwritten'])(
 test('release 4378b67: queries and searches return correct results on migrated blocks', async () => {
   let release: Release = format10;
   await using cluster = await BareCluster.start(3, {}, (options) => release.createNode(options));
+  cluster.protocols = ['mendlog.7'];
   const copies = 40;
   const frames = LOG_FORMATS.flatMap(({ line }, i) =>
     Array.from({ length: copies }, (_, n) =>
@@ -360,8 +412,7 @@ test('release 4378b67: queries and searches return correct results on migrated b
     ),
   );
   await Promise.all(cluster.ids.map((id) => cluster.storeOnlyOn(id, [groupOf('logs', frames)])));
-  await using client = createClient({ nodes: Object.values(cluster.urls) });
-  await expect(client.query('logs', '*')).rejects.toThrow('upgrade');
+  await using client = clientOf(format10, cluster);
   for (const name of 'abcdef')
     await client
       .createPartition(`one-${name}`, { replicationFactor: 1 })
@@ -397,7 +448,10 @@ test('release bd029b3: its block summaries hide no level or time that it did not
     priority: 'err',
     timereported,
   }));
-  await cluster.withClient((client) => client.partition('syslog').appendAll(events));
+  await using writer = clientOf(format11, cluster);
+  const syslog = writer.partition('syslog');
+  for (let at = 0; at < events.length; at += 1000)
+    await Promise.all(events.slice(at, at + 1000).map((event) => syslog.append(event)));
   const range = { fromTimeMs: WRITTEN_MS, toTimeMs: WRITTEN_MS };
   for (const [next, n] of [
     [format11, 0],
@@ -406,7 +460,7 @@ test('release bd029b3: its block summaries hide no level or time that it did not
     await cluster.stop('n1');
     release = next;
     await cluster.start('n1');
-    await using client = createClient({ nodes: [cluster.urlOf('n1')] });
+    await using client = clientOf(next, cluster);
     expect((await client.query('syslog', '_level:error | stats count() as n', range)).rows).toEqual([{ n }]);
   }
 });

@@ -23,6 +23,8 @@ import { temporaryFolder } from './temporary-folder.js';
 
 const HOST = '127.0.0.1';
 const START_ATTEMPTS_MAX = 5;
+/** Puts every call in the control lane, where it carries no send time, which older protocols reject. */
+const WITHOUT_SEND_TIMES = Object.assign(new Map<string, 'control'>(), { get: () => 'control' as const });
 
 export async function contentsOf(
   client: Client,
@@ -42,6 +44,8 @@ export class BareCluster implements AsyncDisposable {
   readonly ids: readonly string[];
   readonly #folder = temporaryFolder();
   readonly urls: Readonly<Record<string, string>>;
+  /** The protocol versions that `ask` offers. Set them while the nodes run a release that this build refuses. */
+  protocols: readonly string[] | undefined;
   readonly #nodes = new Map<string, MendlogNode>();
   readonly #joiners = new Map<string, Pick<NodeOptions, 'listen' | 'join'>>();
   readonly #clients: Client[] = [];
@@ -262,8 +266,13 @@ export class BareCluster implements AsyncDisposable {
     id: string,
     question: (call: Connection<NodeCalls>['call']) => Promise<Answer>,
   ): Promise<Answer> {
+    const { protocols } = this;
     const token = peerToken(loadKernel(), clusterSecret(undefined, HOST));
-    const connection = new Connection<NodeCalls>({ url: this.urlOf(id), token });
+    const connection = new Connection<NodeCalls>({
+      url: this.urlOf(id),
+      token,
+      ...(protocols && { protocols, lanes: WITHOUT_SEND_TIMES }),
+    });
     try {
       await connection.waitUntilOpen(5000);
       return await question(connection.call);

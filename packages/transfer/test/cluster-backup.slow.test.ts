@@ -44,7 +44,9 @@ test.each(['node1', 'node2', 'node3'])(
 
     await backupCluster(client, { to: folder.path });
     await using target = await startCluster({ nodes: 1 });
-    expect(await restoreCluster(target.client, { from: folder.path })).toMatchObject({ records: 1 });
+    expect(await restoreCluster(target.client, { from: folder.path, tokens: true })).toMatchObject({
+      records: 1,
+    });
     expect((await target.client.tokens()).map(({ name }) => name)).toEqual(['reader']);
   },
 );

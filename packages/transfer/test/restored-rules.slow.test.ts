@@ -1,17 +1,14 @@
 // Retention rules in backups, and in the clusters that backups are restored into.
 
 import type { Client } from '@mendlog/client';
-import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { countOf } from '@mendlog/test-support/count';
 import { eventually } from '@mendlog/test-support/eventually';
-import { loadRelease } from '@mendlog/test-support/releases';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { startCluster } from '@mendlog/testing';
 import { expect, test, vi } from 'vitest';
 import { backupCluster, restoreCluster, restorePartition, saveReceipt } from '../src/index.js';
 import { fill } from './records.js';
 
-const earlier = await loadRelease('4378b67');
 const eager = () => startCluster({ nodes: 1, retention: { intervalMs: 100 } });
 const trimmed = (client: Client, name: string) =>
   eventually(
@@ -85,16 +82,6 @@ test('restore: it refuses a cluster with a matching rule, and sets none without 
   expect((await restore()).warnings).toEqual(Array(3).fill(expect.stringContaining('was not restored')));
   expect(await target.client.retention.list()).toEqual([]);
   expect(await countOf(target.client, 'app*', '')).toBe(9);
-});
-
-test('backup: a cluster of an earlier release neither provides nor accepts retention rules', async () => {
-  using folder = temporaryFolder();
-  await backUpWithRules(folder.path);
-  await using cluster = await BareCluster.start(1, {}, earlier.createNode);
-  const client = cluster.client('n1');
-  await expect(restoreCluster(client, { from: folder.path })).rejects.toThrow('does not support');
-  await restoreCluster(client, { from: folder.path, retention: false });
-  expect(await backupCluster(client, { to: folder.path })).toMatchObject({ records: 9 });
 });
 
 test('partition restore: loads no retention rules, and is exempt from the rules of the cluster', async () => {

@@ -54,7 +54,7 @@ test.each(['cluster', 'nodes'])(
     await using target = await BareCluster.start(kind === 'cluster' ? 2 : 0);
     if (kind === 'cluster') {
       await backupCluster(before, { to: folder.path });
-      await restoreCluster(target.client('n1'), { from: folder.path });
+      await restoreCluster(target.client('n1'), { from: folder.path, tokens: true });
     } else {
       for (const id of source.ids) await source.backUp(id, `of-${id}`);
       await orders.put('order', 'after the backup');

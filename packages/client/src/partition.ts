@@ -154,8 +154,8 @@ export class Partition<T, Input = never> {
    * creating duplicates after an unknown outcome, an overloaded node, or a concurrent trim or fence (the version cutoff
    * that replicas set before they purge deleted keys).
    *
-   * Nothing was written after UNREACHABLE, UNAVAILABLE, OVERLOADED, DISK_FULL, DISK_FAILED, TRIMMED, FENCED,
-   * CLOSED, TOO_LARGE or BAD_REQUEST (whose `cause` is the codec's or schema's error, if any). After
+   * Nothing was written after UNREACHABLE, UNAVAILABLE, OVERLOADED, RATE_LIMITED, DISK_FULL, DISK_FAILED, TRIMMED,
+   * FENCED, CLOSED, TOO_LARGE or BAD_REQUEST (whose `cause` is the codec's or schema's error, if any). After
    * WRITE_TIMEOUT, CONNECTION_LOST or INTERNAL the outcome is unknown: appending again may store a duplicate,
    * unless both calls have the same `idempotencyKey`.
    */
@@ -263,8 +263,14 @@ export class Partition<T, Input = never> {
     options: PutOptions = {},
   ): Promise<WriteSettled[]> {
     checkNames('putMany', options, OPTION_NAMES.write);
+    const pairs = typeof entries?.[Symbol.iterator] === 'function' ? [...entries] : undefined;
+    if (!pairs?.every((pair) => Array.isArray(pair) && pair.length === 2))
+      throw new MendlogError(
+        'BAD_REQUEST',
+        'putMany takes pairs of key and value, such as a Map or Object.entries(object)',
+      );
     const results = await settled(
-      Array.from(entries, ([key, value]) => this.put(key, value, options)),
+      pairs.map(([key, value]) => this.put(key, value, options)),
       options,
     );
     expectAllStored(results);

@@ -307,6 +307,8 @@ describe('partition', () => {
     await expect(putting).rejects.toMatchObject({
       results: [{ ok: true }, { ok: false, error: { code: 'BAD_REQUEST' } }, { ok: true }],
     });
+    for (const entries of [{ k: 'third' }, ['kv'], [{ key: 'k', value: 'third' }], undefined])
+      await expect(many.putMany(entries as never)).rejects.toThrow('putMany takes pairs');
     expect((await many.get('k'))?.value).toBe('second');
   });
 

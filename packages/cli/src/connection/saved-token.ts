@@ -1,7 +1,7 @@
 /** Keeps a token in a file, for startup scripts. It is created once, and again when no longer valid. */
 import type { Client, CreatedToken, CreateTokenOptions, Token } from '@mendlog/client';
 import { MendlogError } from '@mendlog/core';
-import { grantBeyond } from '@mendlog/core/cluster';
+import { endsInSeparator, grantBeyond } from '@mendlog/core/cluster';
 import { readPrivateFile, writePrivateFile } from '../common/private-file.js';
 import { retryDuringStartup } from './startup-retry.js';
 
@@ -42,6 +42,8 @@ function differenceOf(kept: Token, asked: CreateTokenOptions, issuerPrefix = '')
   if (less !== undefined) return `lacks a permission (${less})`;
   if ((kept.prefix ?? '') !== issuerPrefix + (asked.prefix ?? ''))
     return kept.prefix === undefined ? 'has no prefix' : `has the prefix ${kept.prefix}`;
+  if (kept.prefix !== undefined && !endsInSeparator(kept.prefix))
+    return `has the prefix ${kept.prefix}, which does not end in a separator`;
   if (asked.expiresAt !== undefined && kept.expiresAt > asked.expiresAt)
     return `expires later, at ${kept.expiresAt.toISOString()}`;
   return undefined;

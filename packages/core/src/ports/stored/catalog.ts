@@ -10,15 +10,9 @@ export interface PartitionOptions {
   readonly retention?: Retention | undefined;
   /** The name of a consumer. Retention and tombstone purges remove only what it has handled. */
   readonly waitFor?: string | undefined;
-  /**
-   * The time zone of log timestamps that state none, such as `Europe/Berlin`. Defaults to UTC. A `configure` call that
-   * omits this option leaves it unchanged.
-   */
+  /** The time zone of log timestamps that state none, such as `Europe/Berlin`. Defaults to UTC. */
   readonly timeZone?: string | undefined;
-  /**
-   * How queries parse lines whose format is not detected. A `configure` call that omits this option leaves it
-   * unchanged.
-   */
+  /** How queries parse lines whose format is not detected. */
   readonly logFormat?: LogFormat | undefined;
 }
 

@@ -16,10 +16,14 @@ export interface GatedExchange {
 
 const RECHECK_MS = 10_000;
 const WARNING_INTERVAL_MS = 60_000;
+/** The number of different causes that are reported in one interval. */
+const WARNINGS_MAX = 5;
 
 export class LoginGate {
   readonly #authorize: Authorize;
   readonly #recheckMs: number;
+  /** The causes that were reported since `#warnedMs`. */
+  readonly #warned = new Set<string>();
   #warnedMs = Number.NEGATIVE_INFINITY;
 
   constructor(authorize: Authorize, { recheckMs = RECHECK_MS }: HandlerOptions) {
@@ -82,8 +86,12 @@ export class LoginGate {
   }
 
   #warn(why: string): void {
-    if (systemRuntime.now() - this.#warnedMs < WARNING_INTERVAL_MS) return;
-    this.#warnedMs = systemRuntime.now();
+    if (systemRuntime.now() - this.#warnedMs >= WARNING_INTERVAL_MS) {
+      this.#warnedMs = systemRuntime.now();
+      this.#warned.clear();
+    }
+    if (this.#warned.has(why) || this.#warned.size >= WARNINGS_MAX) return;
+    this.#warned.add(why);
     process.emitWarning(`a request was refused because authorize failed: ${why}`, {
       code: 'MENDLOG_AUTHORIZE',
     });

@@ -96,7 +96,7 @@ export class Metrics implements ReplicationMetrics {
   );
   readonly #searchSeconds = this.#histogram(
     'mendlog_search_seconds',
-    'Duration of a search page or count',
+    'Duration of a search page or aggregate',
     JOB_BUCKETS,
   );
   readonly #searchedBytes = this.#counter(

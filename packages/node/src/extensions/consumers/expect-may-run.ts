@@ -27,6 +27,6 @@ export function expectMayRun(
   if (principal === undefined || callerAdministers || (callerPrincipal ?? principal) === principal) return;
   throw new MendlogError(
     'FORBIDDEN',
-    `the consumer ${name} belongs to whoever first ran it: choose another consumer name, use a token with the name of theirs, or hand it over with mendlog consumers restrict`,
+    `the consumer ${name} belongs to whoever first ran it, with a token of another name or with the secret: choose another consumer name, or hand it over with mendlog consumers restrict`,
   );
 }

@@ -250,7 +250,7 @@ test('restore: works from a read-only backup (mode=0444)', async () => {
   for (const { path } of made.manifest.files) chmodSync(join(made.at('backup'), path), 0o444);
   await restoreBackup({ from: made.at('backup'), to: made.at('restored') });
   for (const { path } of made.manifest.files)
-    expect(statSync(join(made.at('restored'), path)).mode & 0o777).toBe(0o644);
+    expect(statSync(join(made.at('restored'), path)).mode & 0o777).toBe(0o600);
   const store = openStore(made.at('restored'));
   await store.apply([groupOf('a', [frame(500)])], []);
   await store.close();

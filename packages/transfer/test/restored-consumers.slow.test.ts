@@ -172,6 +172,10 @@ test('restore: warns about a consumer that is behind the purge watermark', async
   const { client } = cluster;
   const orders = client.partition('orders');
   await stopAtEnd(client);
+  // A purge waits for every consumer, but the data of an earlier release can have one that a purge has passed.
+  const [stored, key] = [client.partition('__mendlog.consumers'), 'consumer/orders/billing'];
+  const behind = await stored.get(key);
+  await client.consumers.remove('orders', 'billing');
   await orders.delete('key');
   await client.consumers.reset('orders', 'current', { to: 'end' });
   await eventually(
@@ -179,6 +183,7 @@ test('restore: warns about a consumer that is behind the purge watermark', async
     () => orders.details(),
     (details) => details?.records === 2,
   );
+  await stored.put(key, behind?.value);
   await backupCluster(client, { to: folder.path });
 
   await using target = await startCluster({ nodes: 1 });

@@ -113,6 +113,7 @@ describe.each([
         Uint8Array.of(1),
         Symbol(),
         new Secret(),
+        { toJSON: () => ({ amount: Number.NaN }) },
         new Date(Number.NaN),
       ),
     ];
@@ -132,7 +133,13 @@ describe.each([
   });
 
   test('toJSON, undefined properties and instances behave as in JSON, and an error names the part', async () => {
-    const value = { at: new Date(0), no: undefined, point: new Point(), bare: Object.create(null) };
+    const value = {
+      at: new Date(0),
+      no: undefined,
+      point: new Point(),
+      patch: new (class {})(),
+      bare: Object.create(null),
+    };
     await partitionOf(name).put('k', value);
     expect((await partitionOf(name).get('k'))?.value).toStrictEqual(JSON.parse(JSON.stringify(value)));
     await expect(partitionOf(name).append({ carts: [{ items: new Map() }] })).rejects.toThrow(
@@ -143,6 +150,8 @@ describe.each([
   test.each([
     ['{"id":7301948572019384757}', false],
     ['[9223372036854775808]', false],
+    ['[9007199254740993.0]', false],
+    ['[99999999999999.99]', false],
     ['[1e400]', false],
     ['[1e-400]', false],
     ['[0.12345678901234567890123]', false],

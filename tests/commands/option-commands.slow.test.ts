@@ -101,6 +101,17 @@ test('retention: a narrower rule names the limits that stop applying', async () 
   expect(stderr).not.toContain('no age limit');
 });
 
+test('erase: warnings about partitions without matches, or about untested times, do not stop it', async () => {
+  await using cluster = await BareCluster.start(1);
+  const client = cluster.client('n1');
+  const time = new Date().toISOString();
+  await client.partition('app.a').appendAll([{ time, user: 'ann' }, { user: 'ann' }, { time, user: 'bob' }]);
+  await client.partition('app.b').append({ time, tick: 1 });
+  for (const filter of ['NOT user:=bob', '_time:1h user:=ann'])
+    await expect(client.erase('app.*', filter)).rejects.toThrow('nothing was erased');
+  expect(await client.erase('app.*', 'user:=ann')).toMatchObject({ erased: 2 });
+});
+
 test('erase: a filter that draws a warning erases nothing', async () => {
   await using cluster = await BareCluster.start(1);
   const client = cluster.client('n1');

@@ -12,7 +12,7 @@ const ENTRIES = [
   'browser/dist/index',
   'transfer/dist/index',
   'testing/dist/index',
-  'node/dist/backup/index',
+  'transfer/dist/offline/index',
 ];
 
 test('every optional property of an argument of the package accepts undefined', () => {

@@ -278,7 +278,8 @@ export class BrowserPartition {
   async *tail(options: TailOptions = {}): AsyncGenerator<BrowserRecord, void, undefined> {
     checkNames('tail', options, OPTION_NAMES.tail);
     const { signal, from = 'end', everyMs = EVERY_MS, patienceMs = PATIENCE_MS } = options;
-    const { onBegin, onGap = refuseGap, onLost = refuseLoss } = options;
+    let reachedTo = 0;
+    const { onBegin, onGap = (gap) => refuseGap(gap, reachedTo), onLost = refuseLoss } = options;
     const yielded = new RecentVersions(REMEMBERED_MAX);
     const isOver = () => signal?.aborted === true;
     let lastEventId: string | undefined;
@@ -296,8 +297,10 @@ export class BrowserPartition {
           [lastEventId, failingSinceMs] = [id, undefined];
           for (const gap of gaps) onGap(gap);
           for (const record of lost) onLost(record);
-          for (const record of records)
+          for (const record of records) {
+            reachedTo = Math.max(reachedTo, record.id);
             if (record.deleted !== true && !isOver() && yielded.add(record.version)) yield recordOf(record);
+          }
         }
       } catch (thrown) {
         failingSinceMs ??= Date.now();

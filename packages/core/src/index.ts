@@ -67,7 +67,6 @@ export {
 } from './errors/mendlog-error.js';
 export {
   type LostRecord,
-  missedError,
   refuseGap,
   refuseLoss,
   type TailGap,

@@ -31,6 +31,17 @@ test('consume: a gap rejects each run, until onGap accepts it', async () => {
   expect(await caughtUp(log, 'billing')).toEqual([]);
 });
 
+test('consume: a trim of handled records is no gap, although overwritten keys left holes', async () => {
+  await using cluster = await BareCluster.start(1);
+  const log = cluster.client('n1').partition('orders');
+  for (const value of [1, 2]) await log.put('k', value);
+  await log.appendAll([3, 4, 5]);
+  const stop = new AbortController();
+  await log.consume('billing', () => stop.abort(), { signal: stop.signal, batchRecordsMax: 2 });
+  await log.trim(3);
+  expect(await caughtUp(log, 'billing')).toEqual([4, 5]);
+});
+
 test('consume: a drop is no gap', async () => {
   await using cluster = await BareCluster.start(1);
   const log = cluster.client('n1').partition('orders');

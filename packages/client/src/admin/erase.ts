@@ -61,8 +61,8 @@ export interface ErasedMatches {
   /** The partitions that were searched. */
   readonly partitions: readonly string[];
   /**
-   * If nothing matches, or in a dry run: parts of the filter that probably do not mean what was intended. Otherwise
-   * such a filter is refused.
+   * Why the filter may miss records, or may not mean what was intended. If it may match wrong records, it is refused,
+   * except in a dry run.
    */
   readonly warnings: readonly string[];
 }
@@ -75,6 +75,8 @@ const MATCHES_NAMES = namesOf<EraseMatchesOptions>({ ...OPTIONS, onProgress: tru
 /** The timeout of an erase request. It is long because the nodes may have to decode a block for each record. */
 const TIMEOUT_MS = 120_000;
 const KEYS_MAX = 1000;
+/** With this many partitions that have matches, the warnings of all partitions count. */
+const MATCHING_PARTITIONS_MAX = 100;
 
 export async function eraseVersions(
   pool: NodePool,
@@ -118,8 +120,29 @@ export function checkEraseFilter(text: string): void {
     );
 }
 
-/** Throws BAD_REQUEST if the query of a filter has warnings, since it may then match other records than were meant. */
-function expectNoWarning(warnings: readonly string[]): void {
+/**
+ * Throws BAD_REQUEST if a filter draws warnings in the partitions in which it matches, since it may then match other
+ * records than were meant. Warnings about times count only if the filter tests the time.
+ */
+async function expectNoWarning(
+  searches: Searches,
+  patterns: string | readonly string[],
+  filter: string,
+  signal: AbortSignal | undefined,
+): Promise<void> {
+  const counting = `${filter}\n| stats by (_partition) count() | limit ${MATCHING_PARTITIONS_MAX}`;
+  const { rows } = await searches.query<Match>(patterns, counting, { signal });
+  const matching = rows.length < MATCHING_PARTITIONS_MAX ? rows.map((row) => row._partition) : patterns;
+  if (matching.length === 0) return;
+  const warnings: string[] = [];
+  const options = { limit: 1, signal };
+  if (filter.includes('_time'))
+    warnings.push(...((await searches.query(matching, filter, options)).warnings ?? []));
+  else
+    for await (const _ of searches.search(matching, filter, {
+      ...options,
+      onWarning: (one) => warnings.push(one),
+    }));
   if (warnings.length === 0) return;
   const why = `nothing was erased, because the filter may not mean what you intend: ${warnings.join('; ')}`;
   throw new MendlogError('BAD_REQUEST', `${why}. Correct it, name fewer partitions, or erase by version`, {
@@ -175,7 +198,7 @@ export async function eraseMatches(
   if (serial.length > 0) page = await pageAt(undefined);
   const warnings = [...(page.warnings ?? [])];
   if (page.rows.length === 0 && page.next === undefined) warnings.push(noMatchWarning(filter));
-  else if (!how.dryRun) expectNoWarning(warnings);
+  else if (!how.dryRun && warnings.length > 0) await expectNoWarning(searches, patterns, filter, how.signal);
   const keys: ErasedMatches['keys'][number][] = [];
   for (let [erased, isComplete] = [0, true]; ; ) {
     // Search for the next page while this one is erased. If the erasure fails first, the search's error is irrelevant.

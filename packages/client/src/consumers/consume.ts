@@ -6,9 +6,9 @@
  * A term is the period for which one process holds the lease. Every committed cursor covers only records that some
  * process has handled. So it does not matter whose commit is the last: overlapping terms repeat records, but skip none.
  */
-import { frameCounter, missedError } from '@mendlog/core';
+import { frameCounter, refuseGap } from '@mendlog/core';
 import { LinkedAbort } from '@mendlog/transport/abort-signals';
-import type { Tail, TailCursor, TailedFrame, TailGap } from '@mendlog/transport/tail';
+import type { Tail, TailCursor, TailedFrame } from '@mendlog/transport/tail';
 import type { NodePool } from '../connections/node-pool.js';
 import { openTail } from '../reads/tail-options.js';
 import { BatchDelivery, type DeliveryParts } from './batch-delivery.js';
@@ -30,6 +30,7 @@ const FOLLOW_UP_MS = 3000;
 const IDLE_COMMIT_MS = 60_000;
 /** The minimum flow-control window, which holds two pages. Above that, the window is half a batch. */
 const WINDOW_BYTES_MIN = 256 * 1024;
+const GAP_ADVICE = 'pass onGap to continue, or move the consumer with mendlog consumers reset';
 
 /** The state of one consumer in this process, which is kept from one term (period of holding the lease) to the next. */
 export interface Running {
@@ -89,7 +90,9 @@ export class ActiveConsumer {
       sinceMs,
       hasWaited,
       ignoresLowWater,
-      onGap: onGap ?? ((gap) => this.#refuseUnlessDropped(gap)),
+      onGap,
+      // A drop removes a partition on purpose, so the consumer continues with whatever is written to it later.
+      gapRule: (gap, reachedTo) => refuseGap(gap, Math.max(reachedTo, lease.droppedTo), GAP_ADVICE),
       onLost,
       onBlocked: settings.onError,
       onOutage: (error) => lease.isFailing || settings.onError(error),
@@ -132,12 +135,6 @@ export class ActiveConsumer {
 
   get #isDropped(): boolean {
     return this.#lowestPending <= this.#running.lease.droppedTo;
-  }
-
-  /** A drop removes a partition on purpose, so the consumer continues with whatever is written to it later. */
-  #refuseUnlessDropped(gap: TailGap): void {
-    if (gap.to <= this.#running.lease.droppedTo) return;
-    throw missedError(gap, 'pass onGap to continue, or move the consumer with mendlog consumers reset');
   }
 
   async #untilEnded(work: () => Promise<void>): Promise<void> {

@@ -89,7 +89,8 @@ export function openTail(
   pool: NodePool,
   {
     from,
-    onGap = refuseGap,
+    onGap,
+    gapRule = refuseGap,
     onLost = refuseLoss,
     windowBytes,
     ...options
@@ -100,12 +101,14 @@ export function openTail(
       'hasWaited' | 'ignoresLowWater' | 'onCaughtUp' | 'onCompared' | 'onBlocked' | 'onOutage'
     > & {
       readonly windowBytes?: number;
+      /** Applies to gaps if there is no `onGap`. */
+      readonly gapRule?: TailSettings['onGap'];
     },
 ): Tail {
   return new Tail(partition, tailNodesOf(pool, partition, windowBytes), {
     ...options,
     from,
-    onGap,
+    onGap: onGap ? (gap) => onGap(gap) : gapRule,
     onLost,
   });
 }

@@ -29,10 +29,15 @@ function lossIn(value: unknown): Loss | undefined {
 
 function lossInObject(value: object): Loss | undefined {
   const { toJSON, getTime } = value as Record<string, unknown>;
-  if (typeof toJSON === 'function')
-    return typeof getTime === 'function' && Number.isNaN(getTime.call(value))
-      ? lost('an invalid Date')
-      : undefined;
+  if (typeof toJSON !== 'function') return lossInParts(value);
+  if (typeof getTime === 'function')
+    return Number.isNaN(getTime.call(value)) ? lost('an invalid Date') : undefined;
+  const replacement: unknown = toJSON.call(value);
+  if (typeof replacement === 'object' && replacement !== null) return lossInParts(replacement);
+  return replacement === undefined ? undefined : lossIn(replacement);
+}
+
+function lossInParts(value: object): Loss | undefined {
   if (Array.isArray(value)) {
     for (let i = 0; i < value.length; i++) {
       const loss = lossIn(value[i]);
@@ -50,11 +55,15 @@ function lossInObject(value: object): Loss | undefined {
   return undefined;
 }
 
-/** Whether an object is a built-in such as a Map, an Error or a typed array, or an instance without public fields. */
+/** Whether an object is a built-in such as a Map, an Error or a typed array, or has methods but no public fields. */
 function hidesContents(value: object): boolean {
-  if (Object.prototype.toString.call(value) !== '[object Object]') return true;
-  const prototype: unknown = Object.getPrototypeOf(value);
-  return prototype !== null && Object.getPrototypeOf(prototype) !== null && Object.keys(value).length === 0;
+  const tag = Object.prototype.toString.call(value);
+  if (tag === '[object Error]' || Symbol.iterator in value) return true;
+  if (Object.keys(value).length > 0) return false;
+  const prototype: object | null = Object.getPrototypeOf(value);
+  if (tag !== '[object Object]') return true;
+  if (prototype === null || Object.getPrototypeOf(prototype) === null) return false;
+  return Object.getOwnPropertyNames(prototype).some((name) => name !== 'constructor');
 }
 
 function lost(what: string): Loss {
@@ -76,8 +85,10 @@ export function parseExactJson(text: string): unknown {
 
 function isExact(number: string): boolean {
   const [digits, kept] = [number, String(Number(number))].map(significantDigits) as [string, string];
-  const isFraction = number.includes('.') && /^[1-9]/.test(kept);
-  return digits === kept || (isFraction && digits.length <= DOUBLE_DIGITS);
+  if (digits === kept) return true;
+  // Other languages write a double with more digits than it needs, as in 0.10000000000000001.
+  const isFraction = /\.\d*[1-9]/.test(number) && kept !== '' && digits.length <= DOUBLE_DIGITS;
+  return isFraction && significantDigits(Number(number).toPrecision(digits.length)) === digits;
 }
 
 function significantDigits(number: string): string {

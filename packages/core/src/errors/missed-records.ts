@@ -18,16 +18,16 @@ export interface LostRecord {
   readonly version: string;
 }
 
-export function missedError(gap: TailGap, advice: string): MendlogError {
+/**
+ * The default for `onGap`. A gap that ends at or below `reachedTo`, the highest counter that was delivered, is let
+ * pass. Overwritten keys and failed writes leave such gaps all the time, since their counters have no records.
+ */
+export function refuseGap(gap: TailGap, reachedTo: number, advice = 'pass onGap to continue'): void {
   const { partition, cause, from, to } = gap;
+  if (to <= reachedTo) return;
   const what = cause === 'trim' ? 'records of' : 'deletes in';
   const why = `${what} ${partition} with IDs from ${from} to ${to} were removed, and may not have been read: ${advice}`;
-  return new MendlogError('RECORDS_MISSED', why, { details: { ...gap } });
-}
-
-/** The default for `onGap`. */
-export function refuseGap(gap: TailGap): never {
-  throw missedError(gap, 'pass onGap to continue');
+  throw new MendlogError('RECORDS_MISSED', why, { details: { ...gap } });
 }
 
 /** The default for `onLost`. */

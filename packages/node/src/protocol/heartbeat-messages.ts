@@ -65,6 +65,8 @@ export interface Heartbeat extends HandshakeResponse, LineageFields, ReleaseFiel
   readonly hasAllTokens: boolean;
   /** Set if the responder's own settings require tokens. */
   readonly needsTokens?: true;
+  /** The members that told an open responder that they require tokens. Missing if there are none. */
+  readonly closedPeers?: readonly string[];
   /** Set if the responder's storage engine stores erasers. */
   readonly hasErasers?: true | undefined;
   /** The responder's random process ID, different after each start. */

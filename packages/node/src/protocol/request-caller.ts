@@ -13,7 +13,7 @@ export interface CallerAbandonment {
   /** Aborts when the caller stops waiting, if the transport can detect that. May be created lazily. */
   readonly signal: AbortSignal | undefined;
   /** A cheaper stand-in for `signal`, if the transport has one. */
-  readonly cancellation?: Cancellation;
+  readonly cancellation?: Cancellation | undefined;
 }
 
 export type OpenPages = (query: TailQuery, signal: AbortSignal | undefined) => AsyncIterable<TailItem>;

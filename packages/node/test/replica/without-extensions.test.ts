@@ -48,7 +48,7 @@ async function startBareReplica(options: NodeOptions) {
     {},
   );
   const reports = {
-    needsTokens: false,
+    announcedAccess: () => ({}),
     totals: () => expect.unreachable(),
     activity: () => expect.unreachable(),
   };

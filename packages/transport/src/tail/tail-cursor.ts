@@ -121,6 +121,10 @@ export class TailCursorTracker {
     return this.#lowWater;
   }
 
+  get reachedTo(): number {
+    return Math.max(this.#lowWater.counter, ...this.#delivered.map(({ to }) => to));
+  }
+
   of(node: string): ArrivalCursor | undefined {
     const place = this.#places.get(node);
     return place && { storeId: place.storeId, arrival: place.arrival, ordinal: place.ordinal };

@@ -48,7 +48,8 @@ export interface TailSettings {
   readonly onCaughtUp?: (() => void) | undefined;
   /** Called after each comparison of the replicas, which may have moved the cursor. */
   readonly onCompared?: (() => void) | undefined;
-  readonly onGap: (gap: TailGap) => void;
+  /** Called with each gap, and the highest counter that the tail is known to have reached. */
+  readonly onGap: (gap: TailGap, reachedTo: number) => void;
   readonly onLost: (record: LostRecord) => void;
   /** Called when corrupt records block a replica's tail. It is not called again until records have been delivered. */
   readonly onBlocked?: ((error: MendlogError) => void) | undefined;
@@ -242,7 +243,7 @@ export class Tail {
     const { storeId } = cursor;
     const places = this.#places;
     this.#hasLostPlace = false;
-    for (const gap of places.gaps.before(item)) this.#options.onGap(gap);
+    for (const gap of places.gaps.before(item)) this.#options.onGap(gap, places.reachedTo);
     for (const version of item.lost ?? []) this.#options.onLost({ partition: this.#partition, version });
     let i = 0;
     for (const group of decodePacked(packed)) {

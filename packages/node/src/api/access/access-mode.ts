@@ -3,11 +3,13 @@
  *
  * A process forwards calls and reads replicas with its own credentials, so it would expose the records of every member.
  * It is therefore open only if its own setting and those of all members are. A member announces its setting in its
- * heartbeats, and the last announcement counts while it is down.
+ * heartbeats, and the last announcement counts while it is down. A process that starts in that time learns it from the
+ * others.
  */
 import { MendlogError } from '@mendlog/core';
 import { ThrottledLog } from '../../common/throttled-log.js';
 import type { CommonParts } from '../../peers/common-parts.js';
+import type { Heartbeat } from '../../protocol/heartbeat-messages.js';
 import type { RefusedCallers } from '../../protocol/node-status.js';
 
 /** `open`: requests without a token have full access. `tokens`: they are rejected. */
@@ -43,6 +45,8 @@ export class ClusterAccess {
   readonly #log: ThrottledLog;
   /** The members that require tokens. */
   readonly #closed = new Set<string>();
+  /** The members whose own announcement this process has heard. */
+  readonly #heard = new Set<string>();
   #refused = { count: 0, address: undefined as string | undefined, lastMs: Number.NEGATIVE_INFINITY };
 
   constructor(options: AccessOptions, parts: CommonParts<'runtime' | 'peers' | 'log'>) {
@@ -51,7 +55,11 @@ export class ClusterAccess {
     this.#parts = parts;
     this.#isExplicit = options.access === 'tokens';
     this.#log = new ThrottledLog(runtime, log);
-    peers.onHeartbeat((nodeId, { needsTokens }) => {
+    peers.onHeartbeat((nodeId, { needsTokens, closedPeers = [] }) => {
+      this.#heard.add(nodeId);
+      for (const other of closedPeers)
+        if (!this.#heard.has(other) && other !== peers.self && peers.nodeIds.includes(other))
+          this.#closed.add(other);
       if (needsTokens) this.#closed.add(nodeId);
       else this.#closed.delete(nodeId);
     });
@@ -62,6 +70,13 @@ export class ClusterAccess {
 
   get mode(): AccessMode {
     return this.#closed.size > 0 ? 'tokens' : this.own;
+  }
+
+  /** The fields for a heartbeat. Only first-hand news is passed on, so that it cannot outlive the setting. */
+  get announced(): Pick<Heartbeat, 'needsTokens' | 'closedPeers'> {
+    if (this.own === 'tokens') return { needsTokens: true };
+    const closedPeers = [...this.#closed].filter((nodeId) => this.#heard.has(nodeId));
+    return closedPeers.length > 0 ? { closedPeers } : {};
   }
 
   /**

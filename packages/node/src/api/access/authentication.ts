@@ -39,6 +39,8 @@ export interface AuthenticatorOptions {
    */
   readonly tokenLeaseMs?: number | undefined;
   readonly secret: Uint8Array;
+  /** The secret as commands read it. It differs from `secret` if the data is keyed with an earlier reading. */
+  readonly meant?: Uint8Array | undefined;
   /**
    * The key from which the IDs of application logins are derived. Unlike `secret`, it stays the same when the cluster
    * secret is rotated. Only nodes need it.
@@ -64,8 +66,8 @@ export class Authenticator {
 
   constructor(options: AuthenticatorOptions) {
     this.#options = options;
-    const { secret, peerToken, previous } = options;
-    this.#ownerProofs = [secret, ...(previous ? [previous.secret] : [])].map(ownerProof);
+    const { secret, meant = secret, peerToken, previous } = options;
+    this.#ownerProofs = [...new Set([secret, meant, previous?.secret ?? secret].map(ownerProof))];
     this.#peerTokens = [peerToken, ...(previous ? [previous.token] : [])];
   }
 

@@ -9,19 +9,20 @@ import type { AuthenticatorOptions } from './authentication.js';
 
 interface Credentials {
   readonly keys: readonly [PeerKey, ...PeerKey[]];
-  readonly access: Pick<AuthenticatorOptions, 'secret' | 'peerToken' | 'previous'>;
+  readonly access: Pick<AuthenticatorOptions, 'secret' | 'peerToken' | 'previous' | 'meant'>;
   readonly server: { readonly token: string; readonly psk: ServerPsk };
 }
 
 export function credentialsOf(
   kernel: DigestKernel,
   [secret, older]: readonly [Uint8Array, ...Uint8Array[]],
+  meant?: Uint8Array,
 ): Credentials {
   const key = connectionKey(kernel, secret);
   const previous = older && { secret: older, ...connectionKey(kernel, older) };
   return {
     keys: previous ? [key, { token: previous.token, psk: previous.psk }] : [key],
-    access: { secret, peerToken: key.token, previous },
+    access: { secret, peerToken: key.token, previous, meant },
     server: { token: key.token, psk: previous ? { current: key.psk, previous: previous.psk } : key.psk },
   };
 }

@@ -175,7 +175,10 @@ export function createRequestRouter(
       await untilChunksArrived(req, context, intake);
       return withIdempotencyHeader(context, req, info.calls.length);
     },
-    responseMeta: ({ errors }) => ({ headers: { vary: 'origin', ...retryHeaderOf(errors) } }),
+    // The adapter would let a cache store an event stream.
+    responseMeta: ({ errors }) => ({
+      headers: { vary: 'origin', 'cache-control': 'no-store, no-transform', ...retryHeaderOf(errors) },
+    }),
   });
   const faults = new ConnectionFaults({ warn: (message, fields) => log.warn(message, fields) });
   const binary = createBinaryAdapter({

@@ -97,9 +97,7 @@ export class ConsumerLimit {
   async #handledBy(consumer: Progress | undefined, partition: string, counters: Counters): Promise<number> {
     const { runtime, store, peers, placement, recovery } = this.#options;
     const { epoch } = peers.view;
-    const { from } = counters;
-    // Beyond `seenTo`, the consumer could not tell that it has missed nothing, and would report a gap.
-    const to = Math.min(counters.to, consumer?.cursor?.seenTo ?? counters.to);
+    const { from, to } = counters;
     let handled = { to: from - 1, mayContinue: true };
     if (consumer?.cursor === undefined) return handled.to;
     const { node, storeId, arrival, ordinal } = consumer.cursor;

@@ -125,7 +125,7 @@ export async function startGateway(options: GatewayOptions): Promise<Gateway> {
   const placement = new Placement(layout.nodes, layout.replicationFactor).follow(view);
   const previous = previousSecrets(options);
   const { accepted, others } = await chooseGatewaySecrets([...nodes.values()], { kernel, secrets, previous });
-  const credentials = credentialsOf(kernel, accepted);
+  const credentials = credentialsOf(kernel, accepted, secrets.meant);
   const [key, ...older] = credentials.keys;
   const otherKeys = [...older, ...others.map((other) => connectionKey(kernel, other))];
   const peers = new Peers<NodeCalls>({

@@ -75,7 +75,8 @@ export async function startNode<Server extends NodeServer>(
   ports: NodePorts<Server>,
 ): Promise<RunningNode<Server>> {
   const listen = parseListen(options.listen);
-  const needsTokens = ownAccessMode(options) === 'tokens';
+  // Refuse a wrong setting before anything is opened.
+  ownAccessMode(options);
   const opened = await openReplica<NodeCalls>(options, ports, extensions.binaryCalls.peer);
   const { replica, log, storage, nodes, credentials, metrics, healing } = opened;
   const { runtime, settings, diskMonitor, secret: hashSecret } = replica;
@@ -135,7 +136,7 @@ export async function startNode<Server extends NodeServer>(
     activity,
     relayedTails,
     hasSecret: options.secret !== undefined,
-    needsTokens,
+    announcedAccess: () => clusterAccess.announced,
     access: clusterAccess,
   });
   const gate = new AdmissionControl({

@@ -75,7 +75,7 @@ export async function openReplica<Calls extends PeerCalls>(
     log,
   });
   const { hashSecret, accepted, sealed } = storage.secrets;
-  const credentials = credentialsOf(kernel, accepted);
+  const credentials = credentialsOf(kernel, accepted, secrets.meant);
   const metrics = new Metrics();
   const diskMonitor = new DiskMonitor({
     runtime,

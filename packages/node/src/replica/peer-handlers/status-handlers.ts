@@ -5,7 +5,7 @@ import type { Membership } from '@mendlog/core/cluster';
 import { expectSupportedRelease, RESPONSE_FIELDS } from '@mendlog/transport/previous-release';
 import { epochResponseTo } from '../../peers/epoch-gossip.js';
 import type { Handlers } from '../../protocol/handler-types.js';
-import type { HeartbeatRequest } from '../../protocol/heartbeat-messages.js';
+import type { Heartbeat, HeartbeatRequest } from '../../protocol/heartbeat-messages.js';
 import type { NodeActivity, NodeTotals } from '../../protocol/node-status.js';
 import type { statusCalls } from '../../protocol/peer-calls/status-calls.js';
 import { partitionUpdates } from '../partition-updates.js';
@@ -14,12 +14,12 @@ import type { Replica } from '../replica-lifecycle.js';
 export interface NodeReports {
   readonly totals: () => NodeTotals;
   readonly activity: () => NodeActivity;
-  readonly needsTokens: boolean;
+  readonly announcedAccess: () => Pick<Heartbeat, 'needsTokens' | 'closedPeers'>;
 }
 
 export function statusHandlers(
   replica: Replica,
-  { totals, activity, needsTokens }: NodeReports,
+  { totals, activity, announcedAccess }: NodeReports,
 ): Handlers<typeof statusCalls> {
   const {
     self: nodeId,
@@ -78,7 +78,7 @@ export function statusHandlers(
         condition: peers.fitness.report,
         tokens: tokens.digest,
         hasAllTokens: tokenSync.isComplete,
-        ...(needsTokens && { needsTokens }),
+        ...announcedAccess(),
         process,
         layout,
         ...RESPONSE_FIELDS,

@@ -26,6 +26,9 @@ test('access: one node that requires tokens closes the others and their tails, a
   for (const stream of streams) expect(await stream.text()).toContain('UNAUTHORIZED');
   await cluster.stop('n3');
   expect(await Promise.all(urls.map(statusOf))).toEqual([401, 401]);
+  await cluster.stop('n1');
+  await cluster.start('n1');
+  await expect.poll(() => statusOf(cluster.urlOf('n1')), PATIENT).toBe(401);
   const [n1] = (await cluster.node('n1').service.health()).nodes;
   expect(n1?.refusedCallers?.advice).toMatch(/^n3 requires tokens/);
 

@@ -56,7 +56,7 @@ async function overHttp(url: string, token?: string): Promise<Outcomes> {
       ...(method !== 'GET' && { body: `"${INVALID}"` }),
     });
     const text = await response.text();
-    if (!/no-store|no-cache/.test(response.headers.get('cache-control') ?? ''))
+    if (!/no-store/.test(response.headers.get('cache-control') ?? ''))
       outcomes[`caching of ${method} ${path}`] = 'allowed';
     // An event stream reports its error as an event.
     const isRefused = response.status === 401 || /^event: serialized-error\n.*UNAUTHORIZED/m.test(text);

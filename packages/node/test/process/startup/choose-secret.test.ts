@@ -3,8 +3,10 @@
 
 import { join } from 'node:path';
 import { bytesCodec, createClient } from '@mendlog/client';
+import { decodeSecret } from '@mendlog/core';
 import { loadKernel } from '@mendlog/merkle';
 import { createGateway, createNode } from '@mendlog/node';
+import { ownerProof } from '@mendlog/node/config';
 import { LmdbStore } from '@mendlog/storage';
 import { soon } from '@mendlog/test-support/eventually';
 import { frame, groupOf } from '@mendlog/test-support/records';
@@ -37,6 +39,8 @@ test.each(GIVEN)(
     await using node = await createNode({ id: 'n1', dataDir: folder.path, listen: '127.0.0.1:0', secret });
     await using client = createClient({ nodes: [node.url], secret });
     expect(await client.partition('orders', { codec: bytesCodec }).read(1)).toMatchObject({ id: 1 });
+    const headers = { authorization: `Bearer ${ownerProof(decodeSecret(secret).meant)}` };
+    expect((await fetch(`${node.url}/api/partitions`, { headers })).status).toBe(200);
   },
 );
 

@@ -3,25 +3,29 @@ import type { ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 
+/** A connection's last response, until it is sent. Those to earlier, pipelined requests are sent before it. */
+interface Connection {
+  last: ServerResponse | undefined;
+}
+
 export class OpenResponses {
-  /** Each connection's last response. Those to earlier, pipelined requests are sent before it. */
-  readonly #last = new Map<Socket, ServerResponse>();
-  readonly #watched = new WeakSet<Socket>();
+  /** An entry lasts as long as its connection, because a map that changes with each request makes garbage collection slow. */
+  readonly #connections = new Map<Socket, Connection>();
   /** Subscriptions, which never end by themselves. */
   readonly #endless = new WeakSet<ServerResponse>();
+  /** The number of connections with an unsent response. */
+  #busy = 0;
   #onIdle: (() => void) | undefined;
 
   add(response: ServerResponse): void {
     const { socket } = response.req;
     if (socket.destroyed) return;
-    this.#last.set(socket, response);
+    const connection = this.#connections.get(socket) ?? this.#watch(socket);
+    if (connection.last === undefined) this.#busy++;
+    connection.last = response;
     response.on('close', () => {
-      if (this.#last.get(socket) === response) this.#remove(socket);
+      if (connection.last === response) this.#markIdle(connection);
     });
-    if (this.#watched.has(socket)) return;
-    this.#watched.add(socket);
-    // A response that is queued behind another has no close event if the connection ends.
-    socket.once('close', () => this.#remove(socket));
   }
 
   markEndless(response: ServerResponse): void {
@@ -30,14 +34,15 @@ export class OpenResponses {
 
   /** Resolves when all responses have been sent. Those that take longer than the timeout are cut off. */
   async drain(timeoutMs: number): Promise<void> {
-    for (const response of this.#last.values()) {
+    for (const { last: response } of this.#connections.values()) {
+      if (response === undefined) continue;
       if (this.#endless.has(response)) response.destroy();
       else if (!response.headersSent) response.setHeader('connection', 'close');
     }
-    if (this.#last.size === 0) return;
+    if (this.#busy === 0) return;
     await new Promise<void>((resolve) => {
       const timer = systemRuntime.setTimeout(() => {
-        for (const socket of this.#last.keys()) socket.destroy();
+        for (const [socket, { last }] of this.#connections) if (last !== undefined) socket.destroy();
         resolve();
       }, timeoutMs);
       this.#onIdle = () => {
@@ -47,8 +52,20 @@ export class OpenResponses {
     });
   }
 
-  #remove(socket: Socket): void {
-    this.#last.delete(socket);
-    if (this.#last.size === 0) this.#onIdle?.();
+  #watch(socket: Socket): Connection {
+    const connection: Connection = { last: undefined };
+    this.#connections.set(socket, connection);
+    // A response that is queued behind another has no close event if the connection ends.
+    socket.once('close', () => {
+      this.#connections.delete(socket);
+      this.#markIdle(connection);
+    });
+    return connection;
+  }
+
+  #markIdle(connection: Connection): void {
+    if (connection.last === undefined) return;
+    connection.last = undefined;
+    if (--this.#busy === 0) this.#onIdle?.();
   }
 }

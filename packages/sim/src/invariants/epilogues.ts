@@ -15,8 +15,8 @@ const SAVE_MS = 3000;
 const STALL_MS = 950;
 
 /**
- * Checks I17: two clusters never merge their data. Two of three nodes lose their disks while the third is down, form a
- * new cluster and accept a write. When the third node returns, both sides keep exactly their own records.
+ * Checks I17: two clusters never merge their data. Two of three nodes lose their disks while the third is down, and accept
+ * no write until the third starts empty too. When it gets its old disk back, both sides keep exactly their own records.
  */
 export async function checkSecondCluster(cluster: Cluster): Promise<void> {
   const { world, machines, scenario } = cluster;
@@ -33,9 +33,19 @@ export async function checkSecondCluster(cluster: Cluster): Promise<void> {
       .append('new')
       .then(
         () => undefined,
-        () => 'a majority of empty nodes takes no write',
+        () => 'a cluster of empty nodes takes no write',
       );
+  await world.scheduler.sleep(MERGE_MS);
+  if ((await append()) === undefined)
+    world.violated('I17', `a cluster was founded without ${survivor.id}`, partition);
+  const { disk: kept } = survivor;
+  survivor.disk = new Disk(world);
+  await survivor.start();
   if (!(await world.eventually('I16', append))) return;
+  survivor.crash();
+  survivor.disk = kept;
+  // Let the write reach both of the others.
+  await world.scheduler.sleep(MERGE_MS);
   const records = (): string =>
     JSON.stringify(
       machines.map(({ disk }) => [...(disk.contents.partitions.get(partition)?.records.keys() ?? [])]),

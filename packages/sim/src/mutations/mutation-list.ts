@@ -671,6 +671,13 @@ export const MUTATIONS: readonly Mutation[] = [
     needs: epilogue('second cluster'),
   },
   {
+    name: 'founded-without-all',
+    breaks: 'a majority of empty nodes founds a cluster',
+    change: { value: 'here.length > 0' },
+    invariants: ['I17'],
+    needs: epilogue('second cluster'),
+  },
+  {
     name: 'promises-forgotten',
     breaks: 'a recovered catalog acceptor does not inherit the promises of its lost disk',
     change: { value: '[]' },

@@ -3,7 +3,7 @@
  * store holds everything it ever acknowledged; a wiped, partly lost, restored or replaced one may not.
  *
  * A store is either recovering or in sync. It is in sync from the start if it has its own recovery marker. It saves one
- * at once if it was added to a cluster while empty, or founds a new cluster: a majority of the nodes is up, all are
+ * at once if it was added to a cluster while empty, or founds a new cluster: every listed node is up, all are
  * empty, and none remembers another store. Any other store recovers in these stages:
  *
  *   1. learn placement  fetch the catalog from enough nodes to know every committed replica set
@@ -71,7 +71,7 @@ interface OpenSession {
   readonly nodes: readonly string[];
 }
 
-/** Heartbeats for which a new cluster waits for all its nodes. After that a majority is enough. */
+/** Heartbeats for which a store that a founder has counted still waits to hear from all nodes itself. */
 const BEATS_FOR_ALL = 4;
 /**
  * The heartbeats for which a restored store with no known peers delays its marker, so that nodes added after its backup
@@ -96,6 +96,8 @@ export class RecoveryState {
   #beats = 0;
   /** A peer reported an existing cluster to which this store is new. */
   #isNewcomer = false;
+  /** A peer has founded a cluster with this store, and so has found all nodes empty. */
+  #isNamedFounder = false;
 
   constructor(ports: RecoveryPorts, note: VoteNote | undefined) {
     this.#ports = ports;
@@ -122,9 +124,22 @@ export class RecoveryState {
     return store !== undefined && store === this.#stores.get(node);
   }
 
+  /**
+   * The nodes without which this store cannot tell whether its cluster is new. Any of them may hold all that the others
+   * have lost.
+   */
+  get awaitedFounders(): readonly string[] {
+    const ports = this.#ports;
+    return this.#mayFound
+      ? ports.others.filter((node) => !ports.isAlive(node) || !this.#notifiedAt.has(node))
+      : [];
+  }
+
   /** The nodes that recovery of this partition is waiting for; empty if it is in sync. */
   waitsFor(partition: string): readonly string[] {
     if (this.#isInSync) return [];
+    const { awaitedFounders } = this;
+    if (awaitedFounders.length > 0) return awaitedFounders;
     if (!this.#knowsPlacement) return this.#silent;
     const others = this.#ports.replicaSet(partition).filter((node) => node !== this.#ports.self);
     const unnotified = others.filter((node) => !this.#notifiedAt.has(node));
@@ -157,6 +172,7 @@ export class RecoveryState {
     this.#recordStore(node, storeId, votes);
     if (this.#isInSync || !this.#ports.others.includes(node)) return;
     if (knows === 'another') this.#isNewcomer = true;
+    if (knows === 'you') this.#isNamedFounder = true;
     if (!this.#notifiedAt.has(node)) this.#markNotified(node);
     this.#foundClusterIfNew();
     this.#proceed();
@@ -271,14 +287,19 @@ export class RecoveryState {
     for (const peer of this.#notifiedAt.keys()) this.#catchUps.get(peer)?.begin(this.#tick);
   }
 
+  get #mayFound(): boolean {
+    const { others, wasEmpty, isWaiting = false } = this.#ports;
+    return !this.#isInSync && !this.#isNewcomer && !isWaiting && (wasEmpty || others.length === 0);
+  }
+
   /** Founds a new cluster if the conditions hold, which makes the nodes present in sync. */
   #foundClusterIfNew(): void {
-    const { others, wasEmpty, isWaiting = false } = this.#ports;
-    if (this.#isInSync || this.#isNewcomer || isWaiting || (!wasEmpty && others.length > 0)) return;
-    const here = others.filter((node) => this.#ports.isAlive(node) && this.#notifiedAt.has(node));
-    const isEnough =
-      here.length === others.length ||
-      (this.#beats >= BEATS_FOR_ALL && here.length + 1 >= majorityOf(others.length + 1));
+    if (!this.#mayFound) return;
+    const { others } = this.#ports;
+    const { awaitedFounders } = this;
+    const here = others.filter((node) => !awaitedFounders.includes(node));
+    // @mutation founded-without-all
+    const isEnough = awaitedFounders.length === 0 || (this.#isNamedFounder && this.#beats >= BEATS_FOR_ALL);
     if (isEnough)
       this.#saveMarker(
         Object.fromEntries(here.map((node) => [node, this.#stores.get(node) ?? ''])),

@@ -67,13 +67,13 @@ describe('recovery: a new cluster', () => {
     expect(node.votes.isInSyncOn('p')).toBe(true);
   });
 
-  test('recovery: a majority forms a new cluster if the other nodes do not connect (n=3)', () => {
-    const node = new HeldRecovery();
-    node.votes.onHandshakeResponse('b', newOne('b'));
-    beats(node, BEATS_FOR_ALL - 1);
-    expect(node.ports.notes).toEqual([]);
-    node.votes.onHeartbeat();
-    expect(node.ports.notes).toEqual([{ storeId: 'a1', known: { b: 'b1' } }]);
+  test('recovery: empty nodes wait for every other node, also for partitions that it does not hold (n=3, 5)', () => {
+    for (const nodes of [[...'abc'], [...'abcde']]) {
+      const node = new HeldRecovery({ nodes });
+      for (const other of nodes.slice(1, -1)) node.votes.onHandshakeResponse(other, newOne(other));
+      beats(node, 20);
+      expect([node.ports.notes, node.votes.waitsFor('p')]).toEqual([[], nodes.slice(-1)]);
+    }
   });
 
   test('recovery: a minority never forms a new cluster, and disconnected nodes do not count (n=3, 5)', () => {
@@ -90,12 +90,12 @@ describe('recovery: a new cluster', () => {
       expect([ports.notes, votes.isInSync, votes.isInSyncOn('p')]).toEqual([[], false, false]);
   });
 
-  test('recovery: two nodes that find each other are both in sync, in either order (n=3, one missing)', () => {
+  test('recovery: a node that a founder has counted needs no other, in either order (n=3, one leaves)', () => {
     for (const order of ['ab', 'ba']) {
       const nodes = { a: new HeldRecovery({ self: 'a' }), b: new HeldRecovery({ self: 'b' }) };
       const [first, second] = order === 'ab' ? [nodes.a, nodes.b] : [nodes.b, nodes.a];
       first.greets(second);
-      beats(first);
+      first.votes.onHandshakeResponse('c', newOne('c'));
       first.flush();
       // The first is in sync by now, and remembers the store of the second.
       second.greets(first);

@@ -12,6 +12,7 @@ import type { Peers } from '../../peers/peers.js';
 import type { Authenticator } from '../access/authentication.js';
 
 const AWAITING = 'waiting for connections with';
+const FOUNDING = 'waiting to found a cluster with';
 
 export type Readiness =
   | 'ready'
@@ -24,6 +25,8 @@ export type Readiness =
   | 'its disk is stalled'
   | 'its thread pool is full'
   | 'tokens are not synced'
+  | `${typeof FOUNDING} ${string}`
+  | 'applying zones'
   | 'recovering'
   | `${typeof AWAITING} ${string}`
   | 'shutting down';
@@ -41,6 +44,9 @@ interface ProcessState {
   readonly isInSync?: boolean;
   /** The peers that are up, but not yet connected with the node in both directions. */
   readonly awaitedPeers?: readonly string[];
+  /** The peers that are down, and without which this empty node does not found a cluster. */
+  readonly absentFounders?: readonly string[];
+  readonly isApplyingZones?: boolean;
   readonly isDiskStalled?: boolean;
   readonly isPoolStalled?: boolean;
 }
@@ -51,6 +57,8 @@ export function readinessOf(
     isAwaitingPeers = false,
     isInSync = true,
     awaitedPeers = [],
+    absentFounders = [],
+    isApplyingZones = false,
     isDiskStalled = false,
     isPoolStalled = false,
   }: ProcessState,
@@ -63,9 +71,11 @@ export function readinessOf(
   if (peers.view.cannotRejoin) return 'cannot rejoin its cluster';
   if (isAwaitingPeers) return 'starting';
   if (!isMajorityAlive(peers, peers.voters)) return 'no majority of nodes is reachable';
+  if (absentFounders.length > 0) return `${FOUNDING} ${absentFounders.join(', ')}`;
   if (isDiskStalled) return 'its disk is stalled';
   if (isPoolStalled) return 'its thread pool is full';
   if (access.mode !== 'open' && !access.servesTokens) return 'tokens are not synced';
+  if (isApplyingZones) return 'applying zones';
   // These come last: a plain /readyz passes in these states, so they must not hide any other problem.
   if (!isInSync) return 'recovering';
   return awaitedPeers.length > 0 ? `${AWAITING} ${awaitedPeers.join(', ')}` : 'ready';

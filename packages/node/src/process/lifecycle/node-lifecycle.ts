@@ -159,6 +159,8 @@ export async function startNode<Server extends NodeServer>(
         phase,
         isAwaitingPeers: replica.peers.isAwaitingPeers,
         isInSync: replica.recovery.isInSync,
+        absentFounders: replica.recovery.absentFounders,
+        isApplyingZones: replica.foundingZones.isPending,
         ...awaitedPeers.status,
         isDiskStalled: diskMonitor.problem === 'stalled',
         isPoolStalled: diskMonitor.poolProblem === 'stalled',

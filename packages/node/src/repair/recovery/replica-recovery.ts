@@ -58,6 +58,7 @@ export class ReplicaRecovery {
   #restartedMs = 0;
   #isQueueing = false;
   #isClosed = false;
+  #hasFounded = false;
   /** The last state that was logged, to avoid repeating it. */
   #lastLogged = '';
 
@@ -173,6 +174,16 @@ export class ReplicaRecovery {
     return this.#state.isInSync;
   }
 
+  /** Whether this process has taken part in founding its cluster. */
+  get hasFounded(): boolean {
+    return this.#hasFounded;
+  }
+
+  /** The peers that are down, and without which this empty node does not found a cluster. */
+  get absentFounders(): string[] {
+    return this.#state.awaitedFounders.filter((nodeId) => !this.#options.peers.isAlive(nodeId));
+  }
+
   /** This node's handshake request. `votes` means that it is in sync on all partitions. */
   get greeting(): HandshakeRequest {
     return { storeId: this.#options.store.storeId, votes: this.#state.isInSync };
@@ -265,7 +276,7 @@ export class ReplicaRecovery {
       this.#state.isInSync &&
       peers.voters.filter((nodeId) => this.#state.isNodeInSync(nodeId)).length >= count;
     const alive = peers.voters.filter((nodeId) => peers.isAlive(nodeId)).length;
-    if (alive < count || isEnough()) return;
+    if (alive < count || this.absentFounders.length > 0 || isEnough()) return;
     await new Promise<void>((resolve) => {
       const end = () => {
         this.#runtime.clearTimeout(timer);
@@ -328,6 +339,7 @@ export class ReplicaRecovery {
     }
     const becomesInSync = !state.isInSync;
     state.onMarkerSaved(marker);
+    this.#hasFounded ||= occasion === 'founded';
     if (becomesInSync) peers.beatAll();
     this.#logState();
     this.#notify();
@@ -386,7 +398,10 @@ export class ReplicaRecovery {
 
   #logState(): void {
     const { missing } = this.#state;
-    const summary = this.#state.isInSync ? 'in sync' : `waits for ${missing.join(', ')}`;
+    const { absentFounders } = this;
+    const summary = this.#state.isInSync
+      ? 'in sync'
+      : `waits for ${missing.join(', ')}; ${absentFounders.join()}`;
     if (summary === this.#lastLogged) return;
     // Being in sync is only logged after a recovery.
     const isUsual = this.#lastLogged === '' && this.#state.isInSync;
@@ -394,6 +409,11 @@ export class ReplicaRecovery {
     if (isUsual) return;
     const { log } = this.#options;
     if (this.#state.isInSync) log.info('recovery finished: the new store is in sync on all partitions');
+    else if (absentFounders.length > 0)
+      log.info(
+        'this node is empty, and a new cluster needs all its peers: start them, or remove from peers any that is gone for good',
+        { waitsFor: absentFounders },
+      );
     else
       log.info('recovering a new store; it counts towards the quorums of a partition once it has caught up', {
         waitsFor: [...missing],

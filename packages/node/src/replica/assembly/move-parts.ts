@@ -7,6 +7,7 @@ import { MendlogError, toMendlogError } from '@mendlog/core';
 import { layoutText, type NodeFacts } from '@mendlog/core/cluster';
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
 import { EpochProposer } from '../../cluster/moves/epoch-proposer.js';
+import { FoundingZones } from '../../cluster/moves/founding-zones.js';
 import { MembershipAdmin } from '../../cluster/moves/membership-admin.js';
 import { MoveDriver } from '../../cluster/moves/move-driver.js';
 import { plannedCopiesFrom } from '../../cluster/moves/move-sources.js';
@@ -21,6 +22,7 @@ import type { ServingParts } from './serving-parts.js';
 
 export interface MoveParts {
   readonly membershipAdmin: MembershipAdmin;
+  readonly foundingZones: FoundingZones;
   readonly ownReport: () => MemberReport;
   /** Handles the announcement of a node that was started with `join`. Throws BAD_CONFIG. */
   onAnnounced(node: NodeFacts): void;
@@ -75,9 +77,9 @@ export function startMoveParts(
     () => isClosed,
   );
 
+  const canMove = store.supports.handover && notes.putMembership !== undefined;
   const obstacleOf = (): string | undefined => {
-    if (!store.supports.handover || notes.putMembership === undefined)
-      return 'has a custom store that does not support membership changes (docs/engines.md)';
+    if (!canMove) return 'has a custom store that does not support membership changes (docs/engines.md)';
     if (view.standing !== 'waiting') return isInSync() ? undefined : 'is still recovering';
     const hasData = store.partitions().length + catalog.size + parts.tokens.entries.length > 0;
     return hasData
@@ -109,6 +111,17 @@ export function startMoveParts(
     proposer,
     ownReport,
     ownPlannedCopies: (move) => plannedCopiesFrom({ self, store, catalog }, view.current, move),
+  });
+  // A store that cannot take part in a move would wait for its zone for ever.
+  const zone = canMove ? parts.zone : undefined;
+  const foundingZones = new FoundingZones({
+    runtime,
+    log,
+    peers,
+    view,
+    zone,
+    recovery,
+    admin: membershipAdmin,
   });
   const driver = new MoveDriver({
     runtime,
@@ -168,6 +181,7 @@ export function startMoveParts(
 
   return {
     membershipAdmin,
+    foundingZones,
     ownReport,
     watchMoves,
     onAnnounced(node) {
@@ -191,7 +205,7 @@ export function startMoveParts(
     },
     async closeMoves() {
       isClosed = true;
-      await Promise.all([stopAnnouncing(), ...tasks.map((task) => task.close())]);
+      await Promise.all([stopAnnouncing(), foundingZones.close(), ...tasks.map((task) => task.close())]);
       await storedMembership.settled();
     },
   };

@@ -1,0 +1,50 @@
+// A new cluster begins only with all its nodes, and with their zones in effect.
+import { createNode } from '@mendlog/node';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
+import { expect, test } from 'vitest';
+
+async function withTwoEmptyNodes() {
+  const cluster = await BareCluster.start(3);
+  await cluster.client('n1').partition('accounts').put('ann', 100, { consistency: 'ALL' });
+  await cluster.stopAll();
+  for (const id of ['n1', 'n2']) cluster.wipe(id);
+  await cluster.startAll({}, ['n1', 'n2']);
+  return cluster;
+}
+
+test('founding: two empty nodes wait for the third, say so, and recover from it', async () => {
+  await using cluster = await withTwoEmptyNodes();
+  await expect(cluster.node('n1').ready({ timeoutMs: 2000 })).rejects.toThrow(
+    'waiting to found a cluster with n3',
+  );
+  const accounts = cluster.client('n1', { timeoutMs: 500 }).partition('accounts');
+  for (const consistency of ['ONE', 'QUORUM'] as const)
+    await expect(accounts.get('ann', { consistency })).rejects.toThrow('n3');
+  await expect(accounts.put('bob', 5)).rejects.toThrow();
+  await cluster.start('n3');
+  await cluster.node('n1').ready({ synced: true });
+  expect(await cluster.client('n1').partition('accounts').get('ann')).toMatchObject({ value: 100 });
+});
+
+test('founding: goes ahead without a node that was removed from the peers', async () => {
+  await using cluster = await withTwoEmptyNodes();
+  await cluster.stopAll();
+  const { n3: _, ...peers } = cluster.urls;
+  await cluster.startAll({ peers }, ['n1', 'n2']);
+  await cluster.node('n1').ready({ synced: true });
+  expect(await cluster.client('n1').partition('accounts').append(1)).toMatchObject({ id: 1 });
+});
+
+test('founding: no zone holds two replicas once a node is ready', async () => {
+  const zoneOf = (id = '') => `zone${Number(id.slice(1)) % 3}`;
+  await using cluster = await BareCluster.start(6, {}, (options) =>
+    createNode({ ...options, zone: zoneOf(options.id) }),
+  );
+  await cluster.node('n1').ready();
+  const client = cluster.client('n1');
+  for (let i = 0; i < 20; i++) {
+    const orders = client.partition(`orders${i}`);
+    await orders.append(i);
+    expect(new Set((await orders.details())?.primaries.map(zoneOf)).size).toBe(3);
+  }
+});

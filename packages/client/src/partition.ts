@@ -263,16 +263,14 @@ export class Partition<T, Input = never> {
     options: PutOptions = {},
   ): Promise<WriteSettled[]> {
     checkNames('putMany', options, OPTION_NAMES.write);
-    const pairs = typeof entries?.[Symbol.iterator] === 'function' ? [...entries] : undefined;
-    if (!pairs?.every((pair) => Array.isArray(pair) && pair.length === 2))
-      throw new MendlogError(
-        'BAD_REQUEST',
-        'putMany takes pairs of key and value, such as a Map or Object.entries(object)',
-      );
-    const results = await settled(
-      pairs.map(([key, value]) => this.put(key, value, options)),
-      options,
+    if (typeof entries?.[Symbol.iterator] !== 'function') throw notPairs();
+    // Each value is encoded before the next is taken, because a generator may reuse its buffer.
+    const puts = Array.from(entries, (pair) =>
+      Array.isArray(pair) && pair.length === 2
+        ? this.put(pair[0], pair[1], options)
+        : Promise.reject(notPairs()),
     );
+    const results = await settled(puts, options);
     expectAllStored(results);
     return results;
   }
@@ -713,4 +711,11 @@ function recordIdText(id: string | number): string {
 
 function idOf(id: string | number): RecordId {
   return parseRecordId(String(id));
+}
+
+function notPairs(): MendlogError {
+  return new MendlogError(
+    'BAD_REQUEST',
+    'putMany takes pairs of key and value, such as a Map or Object.entries(object)',
+  );
 }

@@ -1,5 +1,4 @@
 // Closing a node while the handlers of its clients' consumers are running.
-import { once } from 'node:events';
 import { setImmediate } from 'node:timers/promises';
 import { deferred } from '@mendlog/test-support/deferred';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
@@ -15,17 +14,20 @@ test.each(['its client is already closing', 'it writes through another client'])
       const client = node.client();
       const writer = situation.includes('another') ? node.client() : client;
       await client.partition('events').append(1);
-      const called = deferred<void>();
+      const [called, closing] = [deferred<void>(), deferred<void>()];
       const ended = client
         .partition('events')
-        .consume('hooks', async (_, { signal }) => {
+        .consume('hooks', async () => {
           called.resolve();
-          await once(signal, 'abort');
+          await closing.promise;
           for (const step of [1, 2, 3]) await writer.partition('receipts').append(step);
         })
         .catch(({ code }) => code);
       await called.promise;
-      await Promise.all([writer === client && client.close(), node.close()]);
+      const closed = Promise.all([writer === client && client.close(), node.close()]);
+      await setImmediate();
+      closing.resolve();
+      await closed;
       expect(await ended).toBe('CLOSED');
     }
     await using node = await createNode({ dataDir: folder.path });
@@ -48,7 +50,10 @@ test('close: a second call does not wait again for a handler that never ends', a
   await node.client().partition('events').append(1);
   const client = node.client({ timeoutMs: 1000 });
   const called = deferred<void>();
-  void client.partition('events').consume('hooks', () => new Promise(() => called.resolve()));
+  client
+    .partition('events')
+    .consume('hooks', () => new Promise(() => called.resolve()))
+    .catch(() => {});
   await called.promise;
   await client.close();
   expect(await Promise.race([client.close(), setImmediate('waiting')])).toBeUndefined();

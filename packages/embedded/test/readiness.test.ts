@@ -94,9 +94,10 @@ test.each([false, true])(
   async (worker) => {
     using folder = temporaryFolder();
     const port = await freePort(4);
+    const peersAt = (offsets: number[]) =>
+      Object.fromEntries(offsets.map((at, i) => [`n${i}`, `http://127.0.0.1:${port + at}`]));
     // The peers know n2 by an address that does not lead to it yet.
-    const peers = Object.fromEntries([0, 1, 3].map((at, i) => [`n${i}`, `http://127.0.0.1:${port + at}`]));
-    const start = (i: number) =>
+    const start = (i: number, peers = peersAt([0, 1, 3])) =>
       createNode({
         id: `n${i}`,
         dataDir: join(folder.path, `${i}`),
@@ -104,6 +105,9 @@ test.each([false, true])(
         peers,
         worker: worker && i === 2,
       });
+    const founders = await Promise.all([0, 1, 2].map((i) => start(i, peersAt([0, 1, 2]))));
+    for (const node of founders) await node.ready({ synced: true });
+    for (const node of founders) await node.close();
     const nodes = await Promise.all([start(0), start(1), start(2)]);
     await using _first = nodes[0];
     await using second = nodes[1];

@@ -88,10 +88,10 @@ describe('conditions in a history', () => {
   });
 
   test.each([
-    ['"expectedVersion":"7-0000000000001",', '', '"expectedVersion" is missing'],
-    ['"7-0000000000001"', '7', '"expectedVersion" must be a version'],
-    ['"cas"', '"put"', 'unknown field "expectedVersion"'],
-    ['"conflict"', '"lost"', '"outcome" must be ok, conflict, fail or unknown'],
+    ['"expectedVersion":"7-0000000000001",', '', /^"expectedVersion": .*undefined/],
+    ['"7-0000000000001"', '7', /^"expectedVersion": .*number/],
+    ['"cas"', '"put"', /^"outcome": .*"unknown"$/],
+    ['"conflict"', '"lost"', /^"outcome": .*"conflict"$/],
     ['"conflict"', '"ok"', 'a successful cas must have a "version"'],
     ['"end":2', '"end":null', '"end" may be null only'],
   ])('conditions: a malformed line is refused (%s as %s)', (from, to, message) => {

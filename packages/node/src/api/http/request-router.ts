@@ -175,9 +175,13 @@ export function createRequestRouter(
       await untilChunksArrived(req, context, intake);
       return withIdempotencyHeader(context, req, info.calls.length);
     },
-    // The adapter would let a cache store an event stream.
-    responseMeta: ({ errors }) => ({
-      headers: { vary: 'origin', 'cache-control': 'no-store, no-transform', ...retryHeaderOf(errors) },
+    responseMeta: ({ errors, info }) => ({
+      headers: {
+        vary: 'origin',
+        // The adapter would let a cache store an event stream.
+        ...(info?.type === 'subscription' && { 'cache-control': 'no-store, no-transform' }),
+        ...retryHeaderOf(errors),
+      },
     }),
   });
   const faults = new ConnectionFaults({ warn: (message, fields) => log.warn(message, fields) });

@@ -40,7 +40,7 @@ fuzz_target!(|line: &[u8]| {
     let ends = &[frames.len() as u32];
     let batch =
         Batch { partition: "p", zone: &[], frames, ends, window: f64::MIN..=f64::MAX, wants_span: false };
-    let found = search(&numbers(&[1, 0, 0, 1, 63, 0]), &batch);
+    let found = search(&numbers(&[0, 0, 1, 63, 0]), &batch);
     let summary = summarize(frames, ends, false);
     let float = |bytes: &[u8], at: usize| f64::from_le_bytes(*bytes[at..].first_chunk().unwrap());
     assert!(

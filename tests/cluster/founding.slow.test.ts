@@ -1,5 +1,6 @@
 // A new cluster begins only with all its nodes, and with their zones in effect.
 import { createNode } from '@mendlog/node';
+import { freePort } from '@mendlog/node/free-ports';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { expect, test } from 'vitest';
 
@@ -47,4 +48,19 @@ test('founding: no zone holds two replicas once a node is ready', async () => {
     await orders.append(i);
     expect(new Set((await orders.details())?.primaries.map(zoneOf)).size).toBe(3);
   }
+});
+
+test('founding: the first node of a grown cluster starts none after it has lost its disk', async () => {
+  await using cluster = BareCluster.empty();
+  const [port, secret] = [await freePort(), 'the secret of this test'];
+  const first = { listen: `0.0.0.0:${port}`, advertise: `http://127.0.0.1:${port}`, secret };
+  await cluster.start('a', first);
+  for (const id of ['b', 'c']) await cluster.start(id, { secret, join: first.advertise });
+  const accounts = () => cluster.client('a', { secret, nodes: [first.advertise] }).partition('accounts');
+  await cluster.client('a', { secret, nodes: [first.advertise] }).cluster.change({ add: ['b', 'c'] });
+  await accounts().put('ann', 100);
+  await cluster.stop('a');
+  cluster.wipe('a');
+  await cluster.start('a', first);
+  expect(await accounts().get('ann')).toMatchObject({ value: 100 });
 });

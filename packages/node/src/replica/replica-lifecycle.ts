@@ -24,7 +24,7 @@ const JOIN_TIMEOUT_MS = 1000;
 /** How long a starting node waits for a majority to be in sync, after it has waited for one to be up. */
 const IN_SYNC_TIMEOUT_MS = 2000;
 /**
- * How long a starting single node waits to be in sync. If it was restored from a backup, it first gives the members of
+ * How long a starting single node waits to be in sync. With a new or restored store, it may first give the members of
  * any later epoch time to contact it.
  */
 const ALONE_TIMEOUT_MS = 6000;

@@ -38,8 +38,8 @@ export interface RecoveryPorts {
   readonly wasEmpty: boolean;
   /** The node waits to be added to a cluster, so it must not found one. */
   readonly isWaiting?: boolean;
-  /** The store comes from a backup, which may be older than the other nodes of its cluster. */
-  readonly isRestored?: boolean;
+  /** The store may replace one that has gained peers which `others` lacks, as after a restore or a lost disk. */
+  readonly mayHaveCallers?: boolean;
   replicaSet(partition: string): readonly string[];
   isAlive(node: string): boolean;
   /**
@@ -74,8 +74,8 @@ interface OpenSession {
 /** Heartbeats for which a store that a founder has counted still waits to hear from all nodes itself. */
 const BEATS_FOR_ALL = 4;
 /**
- * The heartbeats for which a restored store with no known peers delays its marker, so that nodes added after its backup
- * can contact it. Peers try to reconnect at least every four heartbeats.
+ * The heartbeats for which a new store with no known peers waits, so that nodes which were added to its predecessor can
+ * contact it. Peers try to reconnect at least every four heartbeats.
  */
 const BEATS_FOR_CALLERS = 8;
 
@@ -138,6 +138,7 @@ export class RecoveryState {
   /** The nodes that recovery of this partition is waiting for; empty if it is in sync. */
   waitsFor(partition: string): readonly string[] {
     if (this.#isInSync) return [];
+    if (this.#awaitsCallers) return ['any former peers'];
     const { awaitedFounders } = this;
     if (awaitedFounders.length > 0) return awaitedFounders;
     if (!this.#knowsPlacement) return this.#silent;
@@ -356,10 +357,13 @@ export class RecoveryState {
       this.#saveMarker({ ...this.#marker?.known, ...Object.fromEntries(this.#inSyncStores) }, 'peer changed');
   }
 
+  get #awaitsCallers(): boolean {
+    const { others, mayHaveCallers = false } = this.#ports;
+    return mayHaveCallers && others.length === 0 && this.#beats < BEATS_FOR_CALLERS;
+  }
+
   #saveMarker(known: VoteNote['known'], occasion: MarkerReason): void {
-    const { others, isRestored = false } = this.#ports;
-    if (this.#isSavingMarker || (isRestored && others.length === 0 && this.#beats < BEATS_FOR_CALLERS))
-      return;
+    if (this.#isSavingMarker || this.#awaitsCallers) return;
     this.#isSavingMarker = true;
     this.#ports.saveMarker({ storeId: this.#ports.storeId, known }, occasion);
   }

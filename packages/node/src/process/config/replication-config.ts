@@ -2,6 +2,8 @@
 
 import { checkMerkleOptions } from '@mendlog/core';
 import { responsesNeeded } from '@mendlog/core/quorum';
+import { isLoopback } from '@mendlog/transport/psk';
+import { parseListen } from '../../common/parse-listen.js';
 import type { ReplicationConfig } from '../../replica/assembly/config.js';
 import { NODE_SETTINGS, REQUEST_SETTINGS } from '../../settings/node-settings.js';
 import { valuesOf } from '../../settings/setting.js';
@@ -25,6 +27,7 @@ export function replicationConfigOf(options: NodeOptions, hostname: string): Rep
     self: id,
     nodes,
     address: `${options.listen} on ${hostname}`,
+    isOnNetwork: !isLoopback(parseListen(options.listen).host),
     layout: { nodes: [...nodes.keys()].sort(), replicationFactor },
     seeds,
     zone: options.zone,

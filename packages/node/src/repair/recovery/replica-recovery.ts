@@ -26,6 +26,7 @@ import type { ClusterGuard } from './cluster-guard.js';
 export interface ReplicaRecoveryOptions
   extends CommonParts<'runtime' | 'log' | 'store' | 'peers' | 'view' | 'placement'> {
   readonly lineage?: Pick<Lineage, 'backupMs'> | undefined;
+  readonly isOnNetwork: boolean;
   /** Fetches a peer's catalog, which determines placement. */
   readonly fetchCatalog: (nodeId: string) => Promise<void>;
   /** Copies a peer's promises and accepted entries. */
@@ -124,7 +125,7 @@ export class ReplicaRecovery {
   }
 
   #newState(): RecoveryState {
-    const { store, peers, view, placement, cluster, log } = this.#options;
+    const { store, peers, view, placement, cluster, log, lineage, isOnNetwork } = this.#options;
     const stored = this.#storedMarker();
     // @mutation joiners-found-a-cluster
     const state: RecoveryState = new RecoveryState(
@@ -133,7 +134,7 @@ export class ReplicaRecovery {
         storeId: store.storeId,
         others: this.#others,
         isWaiting: view.standing !== 'member',
-        isRestored: this.#options.lineage?.backupMs !== undefined && view.epoch === 0,
+        mayHaveCallers: view.epoch === 0 && (lineage?.backupMs !== undefined || isOnNetwork),
         // Any recovery marker means that a cluster existed, which may have records that are not here.
         wasEmpty:
           view.epoch === 0 &&

@@ -171,6 +171,7 @@ export function startClusterParts<Calls extends PeerCalls>(context: ReplicationC
     placement,
     log,
     lineage,
+    isOnNetwork: context.isOnNetwork,
     fetchCatalog: (nodeId) => catalogSync.fetch(nodeId),
     inheritCatalog: (nodeId) => catalogSync.inherit(nodeId, (ballots) => storedMembership.inherit(ballots)),
     inheritTokens: (nodeId) => tokenSync.inherit(nodeId),

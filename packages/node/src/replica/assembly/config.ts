@@ -17,6 +17,8 @@ export interface ReplicationConfig extends RequestSettings {
   readonly nodes: ReadonlyMap<string, string>;
   /** Where this node listens, for error messages. */
   readonly address: string;
+  /** Whether nodes on other machines can reach this one. */
+  readonly isOnNetwork: boolean;
   readonly layout: ClusterLayout;
   /** The URLs to which a node that waits to be added announces itself. Empty for any other node. */
   readonly seeds: readonly string[];

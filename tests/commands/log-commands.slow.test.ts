@@ -3,7 +3,9 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { bytesCodec, type Client, createClient } from '@mendlog/client';
+import { createNode } from '@mendlog/node';
 import { expectOneSentence } from '@mendlog/test-support/account';
+import { allValues } from '@mendlog/test-support/collect';
 import {
   type Command,
   type Ending,
@@ -28,7 +30,7 @@ beforeAll(async () => {
   nodes = new Nodes(folder.path, await freeBasePort());
   await nodes.start();
   client = createClient({ nodes: Object.values(nodes.urls) });
-  env = { MENDLOG_CLUSTER: Object.values(nodes.urls).join() };
+  env = { MENDLOG_CLUSTER: Object.values(nodes.urls).join(), XDG_STATE_HOME: folder.path };
 });
 
 afterAll(async () => {
@@ -212,9 +214,37 @@ describe('pino', () => {
     };
     await using app = startApp(toMendlog(options), 'for (let n = 0; n < 5000; n++) logger.info({ n });');
     const { status, stderr } = await app.ended;
-    const [, dropped, left] = /dropped so far: (\d+)\n.*not acknowledged at exit: (\d+)/.exec(stderr) ?? [];
+    const [, dropped, left] = /dropped so far: (\d+)\n.*kept for the next start: (\d+)/.exec(stderr) ?? [];
     expect({ status, lost: Number(dropped) + Number(left) }, stderr).toEqual({ status: 0, lost: 5000 });
   });
+
+  test.each([
+    ['ends', ''],
+    ['exits', 'process.exit(0);'],
+    ['throws', "throw new Error('crash');"],
+    ['SIGTERM', "logger.flush(() => process.kill(process.pid, 'SIGTERM'));"],
+    ['SIGKILL', "logger.flush(() => process.kill(process.pid, 'SIGKILL'));"],
+  ])(
+    'pino: lines that a program leaves in an outage (%s) are stored once by the next ones',
+    async (_, end) => {
+      const listen = `127.0.0.1:${await freeBasePort()}`;
+      const options = { nodes: [`http://${listen}`], partition: `outage-${performance.now()}` };
+      const program = `for (let n = 0; n < 3000; n++) logger.info({ n }); ${end}`;
+      await using app = startApp(toMendlog({ ...options, flushTimeoutMs: 100 }), program);
+      await app.ended;
+      await using node = await createNode({ dataDir: join(folder.path, options.partition), listen });
+      await using reader = createClient({ nodes: [node] });
+      // This one dies while it sends the lines.
+      await using crashing = startApp(toMendlog(options), 'setInterval(() => {}, 1000);');
+      await untilStored(reader, options.partition, 1);
+      crashing.kill('SIGKILL');
+      await crashing.ended;
+      for (const ending of await Promise.all([1, 2, 3].map(() => startApp(toMendlog(options), '').ended)))
+        expect(ending).toMatchObject({ status: 0, stderr: '' });
+      const stored = await allValues(reader.partition<{ n: number }>(options.partition).scan());
+      expect(stored.sort((a, b) => a.n - b.n).map((line) => JSON.stringify(line))).toEqual(pinoLines(3000));
+    },
+  );
 
   test('pino: an invalid option is an error at startup', async () => {
     await using app = startApp(toMendlog({ flushTimeoutMs: 60_000 }), '');

@@ -197,6 +197,7 @@ const CLIENT_OPTION_NAMES = namesOf<ClientOptions>({
 });
 const VALUE_OPTION_NAMES = new Set(['codec', 'schema']);
 const POOL = Symbol('pool');
+const ORDERED = Symbol('ordered');
 const TIMEOUT_MS_DEFAULT = 5000;
 /** 100 years: stands in for Infinity in deadline arithmetic. */
 const TIMEOUT_MS_MAX = 100 * 365 * 24 * 3600 * 1000;
@@ -341,7 +342,12 @@ export function createClientOn(
     close,
     [Symbol.asyncDispose]: close,
   };
-  return Object.assign(client, { [POOL]: pool });
+  return Object.assign(client, { [POOL]: pool, [ORDERED]: ordered });
+}
+
+/** Returns the ordered appends of a client, for a writer that keeps its own append keys. */
+export function orderedAppendsOf(client: Client): OrderedAppends {
+  return Reflect.get(client, ORDERED);
 }
 
 /** Returns the connection pool of a client, or of a shallow copy of one. Throws BAD_REQUEST for any other value. */

@@ -2,11 +2,17 @@
 
 import { type ErrorCode, LIMITS, MendlogError } from '@mendlog/core';
 import { decideRetry, FIRST_SEND } from '@mendlog/core/quorum';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
-import { expect, test } from 'vitest';
-import type { WriteSettled } from '../src/index.js';
+import { expect, onTestFinished, test } from 'vitest';
 import { LineShipper } from '../src/pino/line-shipper.js';
-import { allStored } from '../src/writes/settled-writes.js';
+import { type Line, RENEW_MS, Spool } from '../src/pino/spool.js';
+
+function newSpool(): Spool {
+  const folder = temporaryFolder();
+  onTestFinished(() => folder[Symbol.dispose]());
+  return new Spool({ stateDir: folder.path, destination: 'logs', warn() {} });
+}
 
 /** `rejection` gives the error code for a line in the request with that number, from 1. */
 function shipperOf(
@@ -15,18 +21,21 @@ function shipperOf(
   now = systemRuntime.now,
 ) {
   const seen = { stored: [] as string[], warnings: [] as string[], requests: 0 };
-  async function appendAll(values: Iterable<Uint8Array>) {
-    seen.requests++;
-    const outcomes = Array.from(values, (value): WriteSettled => {
-      const code = rejection(String(value), seen.requests);
-      if (code !== undefined) return { ok: false, error: new MendlogError(code, code) };
-      return { ok: true, version: '', id: seen.stored.push(String(value)), acks: 2 };
+  let isInRequest = false;
+  async function append({ bytes }: Line) {
+    if (!isInRequest) seen.requests++;
+    isInRequest = true;
+    queueMicrotask(() => {
+      isInRequest = false;
     });
-    return allStored(outcomes);
+    const code = rejection(String(bytes), seen.requests);
+    if (code !== undefined) throw new MendlogError(code, code);
+    return { version: '', id: seen.stored.push(String(bytes)), acks: 2 };
   }
   const shipper = new LineShipper(
-    { name: 'logs', appendAll },
+    { name: 'logs', append },
     {
+      spool: newSpool(),
       runtime: { ...systemRuntime, now, pause: () => systemRuntime.nextIteration() },
       bufferBytesMax,
       flushTimeoutMs: 30_000,
@@ -119,13 +128,14 @@ test.each([
     ...systemRuntime,
     now: () => nowMs,
     setTimeout(callback, ms) {
+      if (ms === RENEW_MS) return systemRuntime.setTimeout(() => {}, 0);
       nowMs += ms;
       return systemRuntime.setTimeout(callback, 0);
     },
   };
   const shipper = new LineShipper(
-    { name: 'logs', appendAll: () => new Promise(() => {}) },
-    { runtime, bufferBytesMax: 10_000, flushTimeoutMs: 1, warn() {} },
+    { name: 'logs', append: () => new Promise(() => {}) },
+    { runtime, spool: newSpool(), bufferBytesMax: 10_000, flushTimeoutMs: 1, warn() {} },
   );
   for (const line of numbers(30)) shipper.add(line);
   if (error) shipper.budgetAfter(error);
@@ -137,8 +147,9 @@ test('pino buffer: the exit does not wait for a cluster that was stopped, and re
   const warnings: string[] = [];
   const error = new MendlogError('UNREACHABLE', 'no node');
   const shipper = new LineShipper(
-    { name: 'logs', appendAll: async () => allStored([{ ok: false, error }]) },
+    { name: 'logs', append: () => Promise.reject(error) },
     {
+      spool: newSpool(),
       runtime: systemRuntime,
       bufferBytesMax: 1000,
       flushTimeoutMs: 3_600_000,
@@ -148,5 +159,5 @@ test('pino buffer: the exit does not wait for a cluster that was stopped, and re
   );
   shipper.add('bye');
   await shipper.close();
-  expect(warnings.at(-1)).toBe('lines not acknowledged at exit: 1 (the cluster has shut down)');
+  expect(warnings.at(-1)).toMatch(/^lines kept for the next start: 1, in /);
 });

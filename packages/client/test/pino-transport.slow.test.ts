@@ -1,6 +1,8 @@
 // The pino transport against real nodes, over a link that loses responses.
+import { readdirSync } from 'node:fs';
 import { MendlogError } from '@mendlog/core';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import pinoTransport from '../src/pino/index.js';
 import { WriteBatcher } from '../src/writes/write-batcher.js';
@@ -24,9 +26,9 @@ function loseResponses(count: number): void {
 }
 
 /** Resolves once the transport has flushed the lines and closed. */
-async function log(options: Parameters<typeof pinoTransport>[0]): Promise<void> {
+async function log(options: Parameters<typeof pinoTransport>[0], lines = LINES): Promise<void> {
   const transport = pinoTransport(options);
-  await new Promise((resolve) => transport.on('close', resolve).end(`${LINES.join('\n')}\n`));
+  await new Promise((resolve) => transport.on('close', resolve).end(`${lines.join('\n')}\n`));
 }
 
 test('pino transport: each line is stored once, although more responses are lost than append() tolerates (I9)', async () => {
@@ -47,4 +49,42 @@ test('pino transport: at ONE, a retry succeeds on the last replica', async () =>
   // The retry has replaced the records of the first attempt, which had the ids 2 to 4.
   expect(page.records.slice(-3)).toMatchObject([{ id: 5 }, { id: 6 }, { id: 7 }]);
   expect(page.records).toHaveLength(4);
+});
+
+test('pino transport: a line whose outcome was unknown at the exit keeps its record', async () => {
+  await using cluster = await BareCluster.start(3);
+  using folder = temporaryFolder();
+  const options = { nodes: Object.values(cluster.urls), stateDir: folder.path };
+  const { write } = WriteBatcher.prototype;
+  const stored: Promise<unknown>[] = [];
+  const spy = vi.spyOn(WriteBatcher.prototype, 'write').mockImplementation(function (
+    this: WriteBatcher,
+    ...parameters
+  ) {
+    // The last line is never sent, and no response arrives.
+    if (stored.length < 2) stored.push(write.apply(this, parameters));
+    return new Promise(() => {});
+  });
+  await log({ ...options, flushTimeoutMs: 2000 });
+  spy.mockRestore();
+  expect(await Promise.all(stored)).toMatchObject([{ id: 1 }, { id: 2 }]);
+
+  await Promise.all([log(options, ['"d"']), log({ ...options, partition: 'other' }, ['"e"'])]);
+  expect(await cluster.contents('logs', 'ALL')).toEqual(['a', 'b', 'c', 'd']);
+  expect(await cluster.contents('other', 'ALL')).toEqual(['e']);
+  expect(await cluster.client('n1').partition('logs').read(1)).toMatchObject({ value: 'a' });
+  expect(readdirSync(folder.path, { recursive: true })).toHaveLength(1);
+});
+
+test('pino transport: lines wait for the same nodes and token', async () => {
+  await using cluster = await BareCluster.start(3);
+  using folder = temporaryFolder();
+  const [nodes, stateDir] = [Object.values(cluster.urls), folder.path];
+  const spy = vi.spyOn(WriteBatcher.prototype, 'write').mockReturnValue(new Promise(() => {}));
+  await log({ nodes, stateDir, token: `mendlog_${'a'.repeat(12)}_hidden`, flushTimeoutMs: 1 });
+  await log({ nodes: nodes.slice(1), stateDir, flushTimeoutMs: 1 });
+  spy.mockRestore();
+  await log({ nodes, stateDir }, ['"own"']);
+  expect(await cluster.contents('logs', 'ALL')).toEqual(['own']);
+  expect(readdirSync(stateDir, { recursive: true })).toHaveLength(3);
 });

@@ -7,9 +7,9 @@ import type { Transform, Writable } from 'node:stream';
 import { checkNames, checkPartitionName, LIMITS, MendlogError, namesOf } from '@mendlog/core';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import build from 'pino-abstract-transport';
-import { type ClientOptions, createClientWithRetries, poolOf } from '../client.js';
-import { bytesCodec } from '../codec.js';
-import { BACKOFF, LineShipper } from './line-shipper.js';
+import { type ClientOptions, createClientWithRetries, orderedAppendsOf, poolOf } from '../client.js';
+import { BACKOFF, LineShipper, type Target } from './line-shipper.js';
+import { Spool } from './spool.js';
 
 /** The `options` of the transport. */
 export interface PinoTransportOptions extends Pick<ClientOptions, 'secret' | 'consistency'> {
@@ -19,7 +19,12 @@ export interface PinoTransportOptions extends Pick<ClientOptions, 'secret' | 'co
   readonly partition?: string | undefined;
   /** The access token. Defaults to MENDLOG_TOKEN. */
   readonly token?: string | undefined;
-  /** Memory for lines that are not yet acknowledged. Further lines are dropped. Defaults to 64 MiB. */
+  /**
+   * Where lines wait until they are acknowledged, in a private subdirectory. Defaults to XDG_STATE_HOME or
+   * `~/.local/state`, or to the temporary directory if that is not writable.
+   */
+  readonly stateDir?: string | undefined;
+  /** Memory and disk space for lines that are not yet acknowledged. Further lines are dropped. Defaults to 64 MiB. */
   readonly bufferBytesMax?: number | undefined;
   /**
    * How long `logger.flush()` and process exit wait for buffered lines to be acknowledged, up to 8000 milliseconds. If
@@ -35,6 +40,7 @@ const OPTION_NAMES = new Set([
     token: true,
     secret: true,
     consistency: true,
+    stateDir: true,
     bufferBytesMax: true,
     flushTimeoutMs: true,
   }),
@@ -47,7 +53,7 @@ const UNPARSED = {};
 
 /**
  * The default export, which pino calls when you pass it `{ transport: { target: 'mendlog/pino', options } }`.
- * Throws BAD_CONFIG or BAD_REQUEST for invalid options. Later failures are reported on stderr.
+ * Throws BAD_CONFIG or BAD_REQUEST for invalid options, or without a writable directory. Later failures are reported on stderr.
  */
 export default function pinoTransport(options: PinoTransportOptions = {}): Writable {
   checkNames('mendlog/pino', options, OPTION_NAMES);
@@ -59,6 +65,7 @@ export default function pinoTransport(options: PinoTransportOptions = {}): Writa
     flushTimeoutMs = FLUSH_TIMEOUT_MS_MAX,
     secret,
     consistency,
+    stateDir,
   } = options;
   if (nodes === undefined)
     throw new MendlogError(
@@ -68,11 +75,21 @@ export default function pinoTransport(options: PinoTransportOptions = {}): Writa
   checkPartitionName(partition);
   checkRange('bufferBytesMax', bufferBytesMax, Number.MAX_SAFE_INTEGER);
   checkRange('flushTimeoutMs', flushTimeoutMs, FLUSH_TIMEOUT_MS_MAX);
+  // The token decides the tenant. Only its ID is used, which is not secret.
+  const destination = JSON.stringify([[nodes].flat().sort(), partition, String(token).split('_')[1]]);
+  const spool = new Spool({ stateDir, destination, warn });
   const client = createClientWithRetries(
     { nodes, token, secret, consistency },
     { backoff: BACKOFF, budgetAfter: (error) => shipper.budgetAfter(error) },
   );
-  const shipper: LineShipper = new LineShipper(client.partition(partition, { codec: bytesCodec }), {
+  const ordered = orderedAppendsOf(client);
+  const target: Target = {
+    name: partition,
+    append: ({ bytes, key }, isRetry) =>
+      ordered.append(partition, bytes, { level: consistency, order: undefined, key, isRetry }),
+  };
+  const shipper: LineShipper = new LineShipper(target, {
+    spool,
     runtime: systemRuntime,
     bufferBytesMax,
     flushTimeoutMs,
@@ -99,13 +116,18 @@ export default function pinoTransport(options: PinoTransportOptions = {}): Writa
 }
 
 function consume(lines: Transform, shipper: LineShipper): void {
-  lines.on('data', (line: string) => {
-    shipper.add(line);
+  function applyBackpressure(): void {
     // Once the stream has ended, pino's time limit for the exit is running.
     if (!shipper.shouldPause || lines.writableEnded) return;
     lines.pause();
     void shipper.waitForCapacity().then(() => lines.resume());
+  }
+  lines.on('data', (line: string) => {
+    shipper.add(line);
+    applyBackpressure();
   });
+  // The lines of an earlier process may have filled the buffer.
+  applyBackpressure();
 }
 
 function checkRange(name: keyof PinoTransportOptions, value: number, max: number): void {

@@ -1,20 +1,23 @@
 /**
  * Ships log lines in order, one batch at a time, from a bounded buffer. A rejected line stays in the buffer and is
  * appended again until the cluster accepts it. A line that may have been stored is retried only by the client, which
- * reuses the line's deduplication key for as long as `budgetAfter()` allows.
+ * reuses the line's deduplication key for as long as `budgetAfter()` allows. The spool has a copy of the buffer, from
+ * which the next process continues, however this one ends.
  *
  * Backpressure moves lines to pino's own queue, which has no limit. It is therefore applied only briefly, so
  * that a working cluster absorbs a burst. After that, lines that do not fit are dropped and counted.
  */
 
-import { type Backoff, backoffMs, LIMITS, type MendlogError } from '@mendlog/core';
+import { type Backoff, backoffMs, LIMITS, type MendlogError, messageOf, newAppendKey } from '@mendlog/core';
 import { type AppendBudget, isOutcomeUnknown } from '@mendlog/core/quorum';
-import type { Runtime } from '@mendlog/transport/runtime';
-import type { Partition } from '../partition.js';
-import { outcomesOf } from '../writes/settled-writes.js';
+import type { Runtime, Timer } from '@mendlog/transport/runtime';
+import { settled } from '../writes/settled-writes.js';
+import type { WriteResult } from '../writes/write-run.js';
+import { hexOf, type Line, RENEW_MS, type Spool } from './spool.js';
 
 export interface LineShipperOptions {
   readonly runtime: Runtime;
+  readonly spool: Spool;
   readonly bufferBytesMax: number;
   readonly flushTimeoutMs: number;
   /** Returns whether the cluster was shut down on purpose, in which case a flush does not wait for it. */
@@ -22,12 +25,21 @@ export interface LineShipperOptions {
   readonly warn: (message: string) => void;
 }
 
-interface Line {
-  readonly bytes: Uint8Array;
-  readonly sequence: number;
+/** Lines that share a file. The client sends them as one request, so that a rejected request reorders nothing. */
+interface Batch {
+  readonly id: string;
+  lines: Line[];
+  /** Whether the lines come from another process, which may have sent them. */
+  readonly isAdopted: boolean;
+  /** The lines that are not in the file yet. */
+  unsaved: Line[];
 }
 
-type Target = Pick<Partition<Uint8Array>, 'appendAll' | 'name'>;
+export interface Target {
+  readonly name: string;
+  /** Appends in call order, under the line's key. */
+  append(line: Line, mayBeStored: boolean): Promise<WriteResult>;
+}
 
 /** Approximate memory of a buffered line, besides its text. */
 const LINE_OVERHEAD_BYTES = 200;
@@ -56,10 +68,14 @@ const WARNING_INTERVAL_MS = 60_000;
 export class LineShipper {
   readonly #partition: Target;
   readonly #options: LineShipperOptions;
-  /** Lines that are not yet acknowledged, oldest first, including the batch in flight. */
-  readonly #buffer: Line[] = [];
+  /** Batches that are not yet acknowledged, oldest first, including the one in flight. */
+  readonly #buffer = new Set<Batch>();
   #bufferBytes = 0;
-  #sequence = 0;
+  /** The batch that takes further lines. */
+  #open: { readonly batch: Batch; bytes: number } | undefined;
+  readonly #unsaved = new Set<Batch>();
+  #isSaveDue = false;
+  #renewal: Timer | undefined;
   #isShipping = false;
   #isClosed = false;
   #failure: MendlogError | undefined;
@@ -73,6 +89,7 @@ export class LineShipper {
   constructor(partition: Target, options: LineShipperOptions) {
     this.#partition = partition;
     this.#options = options;
+    this.#renew();
   }
 
   add(line: string): void {
@@ -83,11 +100,54 @@ export class LineShipper {
     } else if (this.#bufferBytes + size + LINE_OVERHEAD_BYTES > bufferBytesMax) {
       this.#drop(`the buffer of ${bufferBytesMax} bytes (bufferBytesMax) is full`);
     } else {
-      this.#buffer.push({ bytes: Buffer.from(line), sequence: ++this.#sequence });
-      this.#bufferBytes += size + LINE_OVERHEAD_BYTES;
-      if (!this.#isShipping) runtime.setImmediate(() => void this.#ship());
-      this.#isShipping = true;
+      this.#enqueue({ bytes: Buffer.from(line), key: newAppendKey(runtime, this.#partition.name) });
     }
+  }
+
+  #enqueue(line: Line): void {
+    const bytes = bytesOf([line]);
+    if (this.#open === undefined || this.#open.bytes + bytes > LIMITS.batchBytesTarget)
+      this.#open = { batch: { id: hexOf(line.key), lines: [], isAdopted: false, unsaved: [] }, bytes: 0 };
+    const { batch } = this.#open;
+    batch.lines.push(line);
+    batch.unsaved.push(line);
+    this.#open.bytes += bytes;
+    this.#unsaved.add(batch);
+    if (!this.#isSaveDue) this.#options.runtime.setImmediate(() => this.#save());
+    this.#isSaveDue = true;
+    this.#schedule(batch, bytes);
+  }
+
+  #schedule(batch: Batch, bytes: number): void {
+    this.#buffer.add(batch);
+    this.#bufferBytes += bytes;
+    if (!this.#isShipping) this.#options.runtime.setImmediate(() => void this.#ship());
+    this.#isShipping = true;
+  }
+
+  /** Writes new lines to the spool. After a failure they are still sent, and the next call tries again. */
+  #save(): void {
+    const { spool, warn } = this.#options;
+    this.#isSaveDue = false;
+    try {
+      for (const batch of this.#unsaved) {
+        spool.append(batch.id, batch.unsaved);
+        batch.unsaved = [];
+        this.#unsaved.delete(batch);
+      }
+    } catch (thrown) {
+      if (this.#mayWarn('spool')) warn(`cannot keep lines in ${spool.directory}: ${messageOf(thrown)}`);
+    }
+  }
+
+  /** Keeps this process's files, and takes over those that others have left. */
+  #renew(): void {
+    const { spool, runtime, bufferBytesMax } = this.#options;
+    spool.renew();
+    this.#save();
+    for (const { id, lines } of spool.adopt(() => this.#bufferBytes < bufferBytesMax))
+      this.#schedule({ id, lines, isAdopted: true, unsaved: [] }, bytesOf(lines));
+    this.#renewal = runtime.setTimeout(() => this.#renew(), RENEW_MS).unref();
   }
 
   /** Reports a failed send of the batch in flight, and returns the budget within which the client may retry it. */
@@ -114,24 +174,30 @@ export class LineShipper {
 
   /** Resolves once the lines added so far have left the buffer, the cluster has stopped, or after `flushTimeoutMs`. */
   async flush(): Promise<void> {
-    const last = this.#sequence;
+    const last = [...this.#buffer].at(-1);
     await this.#until(
-      () => (this.#buffer[0]?.sequence ?? last + 1) > last || this.#isStopped,
+      () => last === undefined || !this.#buffer.has(last) || this.#isStopped,
       this.#options.flushTimeoutMs,
     );
   }
 
-  /** Flushes, and reports every line that was not acknowledged. */
+  /** Flushes, and leaves the lines that were not acknowledged to the next process. */
   async close(): Promise<void> {
-    const { warn, flushTimeoutMs } = this.#options;
+    const { warn, spool, runtime } = this.#options;
+    runtime.clearTimeout(this.#renewal);
+    spool.renew();
     await this.flush();
     this.#isClosed = true;
+    this.#save();
+    spool.release();
+    let kept = 0;
+    for (const { lines, unsaved } of this.#buffer) {
+      const lost = Math.min(unsaved.length, lines.length);
+      this.#dropped += lost;
+      kept += lines.length - lost;
+    }
     this.#reportDropped();
-    if (this.#buffer.length === 0) return;
-    const why = this.#isStopped
-      ? 'the cluster has shut down'
-      : (this.#failure?.message ?? `the flush timed out after ${flushTimeoutMs} ms`);
-    warn(`lines not acknowledged at exit: ${this.#buffer.length} (${why})`);
+    if (kept > 0) warn(`lines kept for the next start: ${kept}, in ${spool.directory}`);
   }
 
   get #isStopped(): boolean {
@@ -162,8 +228,10 @@ export class LineShipper {
 
   async #ship(): Promise<void> {
     const { runtime } = this.#options;
-    for (let failures = 0; this.#buffer.length > 0 && !this.#isClosed; ) {
-      await this.#sendBatch();
+    for (let failures = 0; !this.#isClosed; ) {
+      const [batch] = this.#buffer;
+      if (batch === undefined) break;
+      await this.#send(batch);
       for (const check of this.#waiters) check();
       failures = this.#failure === undefined ? 0 : failures + 1;
       if (failures > 0) await runtime.pause(backoffMs(BACKOFF, failures, runtime.random()));
@@ -173,28 +241,26 @@ export class LineShipper {
     this.#backpressureMs = 0;
   }
 
-  async #sendBatch(): Promise<void> {
-    const batch = firstBatch(this.#buffer);
-    const outcomes = await outcomesOf(
-      this.#partition.appendAll(
-        batch.map(({ bytes }) => bytes),
-        { pipeline: 'ordered' },
-      ),
-    );
+  async #send(batch: Batch): Promise<void> {
+    if (this.#open?.batch === batch) this.#open = undefined;
+    const appends = batch.lines.map((line) => this.#partition.append(line, batch.isAdopted));
+    const outcomes = await settled(appends, {});
     if (this.#isClosed) return;
-    const retried: Line[] = [];
     this.#failure = undefined;
-    for (const [i, line] of batch.entries()) {
-      const outcome = outcomes[i];
-      if (outcome?.ok === false && this.#mayAppendAgain(outcome.error)) retried.push(line);
-      else this.#bufferBytes -= line.bytes.length + LINE_OVERHEAD_BYTES;
-    }
-    this.#buffer.splice(0, batch.length, ...retried);
+    this.#bufferBytes -= bytesOf(batch.lines);
+    batch.lines = batch.lines.filter(
+      (_, i) => outcomes[i]?.ok === false && this.#mayAppendAgain(outcomes[i].error),
+    );
+    this.#bufferBytes += bytesOf(batch.lines);
+    if (batch.lines.length > 0) return;
+    this.#buffer.delete(batch);
+    this.#unsaved.delete(batch);
+    this.#options.spool.remove(batch.id);
   }
 
   /**
-   * Reports a failed line, and returns whether to append it again. A line with an unknown outcome is dropped instead: a
-   * new append has a new deduplication key, so it could store a duplicate.
+   * Reports a failed line, and returns whether to append it again. A line with an unknown outcome is dropped instead,
+   * because it has used up its budget.
    */
   #mayAppendAgain(error: MendlogError): boolean {
     if (isOutcomeUnknown(error)) {
@@ -230,12 +296,6 @@ export class LineShipper {
   }
 }
 
-/** The longest prefix that the client sends as one request, so that a rejected request reorders nothing. */
-function firstBatch(lines: readonly Line[]): Line[] {
-  let bytes = 0;
-  const end = lines.findIndex((line, i) => {
-    bytes += line.bytes.length + LINE_OVERHEAD_BYTES;
-    return i > 0 && bytes > LIMITS.batchBytesTarget;
-  });
-  return lines.slice(0, end === -1 ? undefined : end);
+function bytesOf(lines: readonly Line[]): number {
+  return lines.reduce((sum, { bytes }) => sum + bytes.length + LINE_OVERHEAD_BYTES, 0);
 }

@@ -38,6 +38,14 @@ interface PendingAppend {
  */
 const FIRST_ORDERED_SEND: AppendSend = { ...FIRST_SEND, retryAttempt: 2 };
 
+/** The initial state of an append that another process may have sent. If that stored a record, the record stays. */
+const RESUMED_SEND: AppendSend = { ...FIRST_SEND, attempt: 1, retryAttempt: 1 };
+
+export interface OrderedHow extends WriteHow {
+  /** The append key, if the caller keeps it. With `isRetry`, an earlier append may have used it. */
+  readonly key?: Uint8Array;
+}
+
 export class OrderedAppends {
   readonly #runtime: Runtime;
   readonly #batcher: Pick<WriteBatcher, 'write'>;
@@ -60,14 +68,15 @@ export class OrderedAppends {
   }
 
   /** Rejects like any append, or with OVERLOADED if the queue is full, in which case nothing was sent. */
-  append(partition: string, value: Uint8Array, how: WriteHow): Promise<WriteResult> {
+  append(partition: string, value: Uint8Array, how: OrderedHow): Promise<WriteResult> {
     return new Promise((resolve, reject) => {
-      const id = newAppendKey(this.#runtime, partition);
+      const id = how.key ?? newAppendKey(this.#runtime, partition);
       const bytes = draftBytes(draftFor({ value, id }, 0));
       if (this.#waitingBytes + bytes > LIMITS.writeQueueBytesMax)
         throw new MendlogError('OVERLOADED', 'too many writes are waiting; await some before you send more');
       this.#waitingBytes += bytes;
-      const append = { value, id, bytes, how, resolve, reject, send: FIRST_ORDERED_SEND };
+      const send = how.isRetry === true ? RESUMED_SEND : FIRST_ORDERED_SEND;
+      const append = { value, id, bytes, how, resolve, reject, send };
       const queue = this.#queues.get(partition);
       if (queue !== undefined) {
         queue.push(append);

@@ -1,0 +1,197 @@
+/**
+ * Keeps each batch of lines in a file until the cluster has acknowledged it, so that it outlives the process.
+ *
+ *   file name   v1.<destination>.<first append key>.<host>-<process ID>-<random>[.released]
+ *   line        <CRC-32 of the rest> <append key> <text>
+ *
+ * A process takes over an abandoned file by renaming it, which only one process can do. The lines keep their append
+ * keys, so the cluster stores them once even if the former owner has sent them, or is still alive.
+ */
+import { createHash, randomBytes } from 'node:crypto';
+import fs from 'node:fs';
+import { homedir, hostname, tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { crc32 } from 'node:zlib';
+import { codeOf, MendlogError, messageOf } from '@mendlog/core';
+
+export interface Line {
+  readonly bytes: Buffer;
+  readonly key: Uint8Array;
+}
+
+export interface SpoolOptions {
+  readonly stateDir: string | undefined;
+  /** Identifies where the lines go. Only a process with the same destination takes over a file. */
+  readonly destination: string;
+  readonly warn: (message: string) => void;
+}
+
+/** How often an owner touches its files. */
+export const RENEW_MS = 5000;
+/** A file that was not touched for this long is abandoned. A process ID tells sooner, but not across containers. */
+const LEASE_MS = 30_000;
+/** How long the files of a destination stay once no process uses it. */
+const UNUSED_DAYS_MAX = 30;
+const RELEASED = '.released';
+const FILE_NAME = /^v1\.(\w+)\.(\w+)\.((\w+)-(\d+)-\w+)(\.released)?$/;
+
+export class Spool {
+  readonly directory: string;
+  readonly #destination: string;
+  readonly #warn: (message: string) => void;
+  readonly #host = hashOf(hostname());
+  readonly #owner = `${this.#host}-${process.pid}-${randomBytes(4).toString('hex')}`;
+  /** The size of each file that this process owns, by its ID: the append key of its first line. */
+  readonly #sizes = new Map<string, number>();
+  #lastFailure: unknown;
+
+  /** Throws BAD_CONFIG if there is no private directory to write to. */
+  constructor({ stateDir, destination, warn }: SpoolOptions) {
+    this.directory = chooseDirectory(stateDir);
+    this.#destination = hashOf(destination);
+    this.#warn = warn;
+  }
+
+  /** Adds lines to a file. If it throws, the next call overwrites what was written. */
+  append(id: string, lines: readonly Line[]): void {
+    const size = this.#sizes.get(id) ?? 0;
+    const rows = lines.map(({ bytes, key }) => rowOf(`${hexOf(key)} ${bytes.toString()}`));
+    const bytes = Buffer.from(`\n${rows.join('\n')}`);
+    // A cleaner of temporary files may have removed the directory.
+    makePrivate(this.directory);
+    const file = fs.openSync(this.#pathOf(id), fs.constants.O_WRONLY | fs.constants.O_CREAT, 0o600);
+    this.#sizes.set(id, size);
+    try {
+      for (let at = 0; at < bytes.length; ) at += fs.writeSync(file, bytes, at, bytes.length - at, size + at);
+    } finally {
+      fs.closeSync(file);
+    }
+    this.#sizes.set(id, size + bytes.length);
+  }
+
+  remove(id: string): void {
+    if (this.#sizes.delete(id)) this.#try(() => fs.unlinkSync(this.#pathOf(id)));
+  }
+
+  /** Shows other processes that this one is alive. */
+  renew(): void {
+    for (const id of this.#sizes.keys()) this.#try(() => touch(this.#pathOf(id)));
+  }
+
+  /** Leaves the files to the next process. */
+  release(): void {
+    for (const id of this.#sizes.keys())
+      this.#try(() => fs.renameSync(this.#pathOf(id), this.#pathOf(id) + RELEASED));
+    this.#sizes.clear();
+  }
+
+  /** Takes over abandoned files, oldest first, for as long as `hasCapacity()`. */
+  *adopt(hasCapacity: () => boolean): Generator<{ readonly id: string; readonly lines: Line[] }> {
+    const names = this.#try(() => fs.readdirSync(makePrivate(this.directory))) ?? [];
+    for (const name of names.sort()) {
+      const [, destination, id, owner, host, pid, released] = FILE_NAME.exec(name) ?? [];
+      if (id === undefined || owner === this.#owner || this.#sizes.has(id)) continue;
+      const path = join(this.directory, name);
+      const idleMs = Date.now() - (this.#try(() => fs.statSync(path).mtimeMs) ?? Date.now());
+      if (destination !== this.#destination) {
+        if (idleMs > UNUSED_DAYS_MAX * 86_400_000) this.#try(() => this.#expire(path));
+        continue;
+      }
+      const isAbandoned =
+        released !== undefined || idleMs > LEASE_MS || (host === this.#host && !isRunning(Number(pid)));
+      const lines = isAbandoned && hasCapacity() ? this.#try(() => this.#take(id, path)) : undefined;
+      if (lines !== undefined) yield { id, lines };
+    }
+  }
+
+  #take(id: string, path: string): Line[] {
+    const rows = fs.readFileSync(path, 'utf8').split('\n');
+    touch(path);
+    fs.renameSync(path, this.#pathOf(id));
+    this.#sizes.set(id, 0);
+    const intact = rows.filter((row) => row === rowOf(row.slice(9)) && row.length > 41);
+    const corrupt = rows.filter((row) => row !== '').length - intact.length;
+    if (corrupt > 0) this.#warn(`dropping lines: ${corrupt} in ${path} are corrupt or incomplete`);
+    return intact.map((row) => ({
+      key: Buffer.from(row.slice(9, 41), 'hex'),
+      bytes: Buffer.from(row.slice(42)),
+    }));
+  }
+
+  #expire(path: string): void {
+    fs.unlinkSync(path);
+    this.#warn(
+      `deleted ${path}: no program has used its nodes, partition and token for ${UNUSED_DAYS_MAX} days`,
+    );
+  }
+
+  #pathOf(id: string): string {
+    return join(this.directory, `v1.${this.#destination}.${id}.${this.#owner}`);
+  }
+
+  /** Runs a step whose failure loses no line. A file is missing if another process has taken it. */
+  #try<Result>(step: () => Result): Result | undefined {
+    try {
+      return step();
+    } catch (thrown) {
+      const code = codeOf(thrown) ?? messageOf(thrown);
+      if (code !== 'ENOENT' && code !== this.#lastFailure) this.#warn(messageOf(thrown));
+      this.#lastFailure = code;
+      return undefined;
+    }
+  }
+}
+
+export function hexOf(key: Uint8Array): string {
+  return Buffer.from(key.buffer, key.byteOffset, key.length).toString('hex');
+}
+
+function rowOf(text: string): string {
+  return `${crc32(text).toString(16).padStart(8, '0')} ${text}`;
+}
+
+function chooseDirectory(stateDir: string | undefined): string {
+  const userState = (): string => process.env.XDG_STATE_HOME || join(homedir(), '.local', 'state');
+  const failures: string[] = [];
+  for (const parent of stateDir === undefined ? [userState, tmpdir] : [() => stateDir]) {
+    try {
+      const directory = makePrivate(resolve(parent(), `mendlog-pino-${process.geteuid?.() ?? 'user'}`));
+      fs.accessSync(directory, fs.constants.W_OK);
+      return directory;
+    } catch (thrown) {
+      failures.push(messageOf(thrown));
+    }
+  }
+  throw new MendlogError(
+    'BAD_CONFIG',
+    `mendlog/pino cannot keep lines on disk (${failures.join('; ')}): set the option stateDir to a writable directory`,
+  );
+}
+
+/** Creates a directory. Throws if it exists and another user could read or plant files in it. */
+function makePrivate(directory: string): string {
+  fs.mkdirSync(directory, { recursive: true, mode: 0o700 });
+  const stats = fs.lstatSync(directory);
+  // Windows has neither user IDs nor modes.
+  const uid = process.geteuid?.();
+  const isShared = uid !== undefined && (stats.uid !== uid || (stats.mode & 0o077) !== 0);
+  if (isShared || !stats.isDirectory())
+    throw new Error(`${directory} is not a private directory of this user`);
+  return directory;
+}
+
+function touch(path: string): void {
+  fs.utimesSync(path, new Date(), new Date());
+}
+
+function isRunning(pid: number): boolean {
+  try {
+    return process.kill(pid, 0);
+  } catch (thrown) {
+    return codeOf(thrown) !== 'ESRCH';
+  }
+}
+
+function hashOf(text: string): string {
+  return createHash('sha256').update(text).digest('hex').slice(0, 24);
+}

@@ -1,0 +1,129 @@
+// The files in which the pino transport keeps lines from one process to the next.
+import fs from 'node:fs';
+import { join } from 'node:path';
+import { MendlogError } from '@mendlog/core';
+import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
+import { systemRuntime } from '@mendlog/transport/system-runtime';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { LineShipper } from '../src/pino/line-shipper.js';
+import { type Line, Spool } from '../src/pino/spool.js';
+
+const LINES: Line[] = ['a', 'é \u2028', 'c'].map((text, i) => ({
+  bytes: Buffer.from(text),
+  key: Buffer.alloc(16, i),
+}));
+const adopted = (spool: Spool) => [...spool.adopt(() => true)].flatMap(({ lines }) => lines);
+
+function scene() {
+  const folder = temporaryFolder();
+  onTestFinished(() => {
+    vi.restoreAllMocks();
+    vi.unstubAllEnvs();
+    folder[Symbol.dispose]();
+  });
+  const warnings: string[] = [];
+  const warn = (message: string) => void warnings.push(message);
+  const open = (destination = 'logs') => new Spool({ stateDir: folder.path, destination, warn });
+  const { directory } = open();
+  const files = () => fs.readdirSync(directory).map((name) => join(directory, name));
+  function age(ms: number): void {
+    for (const file of files()) fs.utimesSync(file, new Date(), new Date(Date.now() - ms));
+  }
+  /** Runs a program during an outage. */
+  async function logUnsent(count: number, bufferBytesMax = 10_000): Promise<void> {
+    const shipper = new LineShipper(
+      { name: 'logs', append: () => Promise.reject(new MendlogError('UNREACHABLE', 'no node')) },
+      { runtime: systemRuntime, spool: open(), bufferBytesMax, flushTimeoutMs: 1, warn },
+    );
+    for (let i = 0; i < count; i++) shipper.add('x'.repeat(800));
+    await shipper.close();
+  }
+  return { root: folder.path, directory, warnings, open, files, age, logUnsent };
+}
+
+test('spool: one process takes over a file, once its owner has released it or stopped renewing it', () => {
+  const { open, age, files } = scene();
+  const [first, second, third] = [open(), open(), open()];
+  first.append('1', LINES.slice(0, 1));
+  first.append('1', LINES.slice(1));
+  age(31_000);
+  first.renew();
+  expect(adopted(second)).toEqual([]);
+  age(31_000);
+  expect([adopted(second), adopted(third)]).toEqual([LINES, []]);
+  second.release();
+  expect([adopted(open('other')), adopted(third)]).toEqual([[], LINES]);
+  third.remove('1');
+  expect(files()).toEqual([]);
+});
+
+test('spool: a corrupt or incomplete line is reported, and the others are kept', () => {
+  const { open, files, warnings } = scene();
+  const spool = open();
+  spool.append('1', LINES);
+  spool.release();
+  for (const file of files())
+    fs.writeFileSync(file, fs.readFileSync(file, 'utf8').replace(' a\n', ' b\n').slice(0, -1));
+  expect(adopted(open())).toEqual([LINES[1]]);
+  expect(warnings).toEqual([expect.stringMatching(/^dropping lines: 2 in .* are corrupt or incomplete$/)]);
+});
+
+test('spool: the limit applies to the lines of all earlier starts together', async () => {
+  const { open, logUnsent, warnings } = scene();
+  for (let i = 0; i < 5; i++) await logUnsent(4);
+  expect(adopted(open())).toHaveLength(10);
+  expect(warnings.at(-2)).toBe('lines dropped so far: 4');
+});
+
+test('spool: files beyond a lowered limit wait on disk', async () => {
+  const { open, logUnsent, warnings } = scene();
+  for (let i = 0; i < 3; i++) await logUnsent(3);
+  await logUnsent(0, 2000);
+  expect(warnings.at(-1)).toMatch(/^lines kept for the next start: 3,/);
+  expect(adopted(open())).toHaveLength(9);
+});
+
+test('spool: the files of another destination are deleted after 30 days', () => {
+  const { open, files, age, warnings } = scene();
+  open('other').append('1', LINES);
+  age(29 * 86_400_000);
+  expect([adopted(open()), files().length]).toEqual([[], 1]);
+  age(31 * 86_400_000);
+  expect([adopted(open()), files().length]).toEqual([[], 0]);
+  expect(warnings).toEqual([expect.stringContaining('for 30 days')]);
+});
+
+test('spool: with a full disk, the lines are reported as dropped, not as kept', async () => {
+  const { logUnsent, warnings } = scene();
+  vi.spyOn(fs, 'writeSync').mockImplementation(() => {
+    throw new Error('ENOSPC');
+  });
+  await logUnsent(3);
+  expect(warnings).toContainEqual(expect.stringMatching(/^cannot keep lines in .*ENOSPC$/));
+  expect(warnings.at(-1)).toBe('lines dropped so far: 3');
+});
+
+test('spool: its files are private, and it refuses a directory that is not', () => {
+  const { open, root, directory, files } = scene();
+  open().append('1', LINES);
+  expect([directory, ...files()].map((path) => fs.statSync(path).mode & 0o777)).toEqual([0o700, 0o600]);
+  fs.chmodSync(directory, 0o755);
+  expect(open).toThrow(/not a private directory.*stateDir/);
+  fs.chmodSync(directory, 0o700);
+  fs.renameSync(directory, join(root, 'target'));
+  fs.symlinkSync(join(root, 'target'), directory);
+  expect(open).toThrow(/not a private directory/);
+});
+
+test('spool: by default it uses the state directory, or else the temporary one, or else fails', () => {
+  const { root, directory } = scene();
+  const open = () => new Spool({ stateDir: undefined, destination: '', warn() {} }).directory;
+  const file = join(root, 'file');
+  fs.writeFileSync(file, '');
+  vi.stubEnv('XDG_STATE_HOME', root).stubEnv('TMPDIR', file);
+  expect(open()).toBe(directory);
+  vi.stubEnv('XDG_STATE_HOME', file);
+  expect(open).toThrow(expect.objectContaining({ code: 'BAD_CONFIG' }));
+  vi.stubEnv('TMPDIR', root);
+  expect(open()).toBe(directory);
+});

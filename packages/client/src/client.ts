@@ -181,7 +181,7 @@ export interface Client extends AsyncDisposable {
   flush(): Promise<void>;
   /**
    * Stops any consumers and lets them commit. Then rejects new writes, waits for pending ones, and disconnects. Each
-   * wait lasts up to `timeoutMs`.
+   * wait lasts up to `timeoutMs`. Writes that are still pending then reject, before this call resolves.
    */
   close(): Promise<void>;
 }

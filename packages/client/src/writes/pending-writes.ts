@@ -6,6 +6,9 @@ import { MendlogError } from '@mendlog/core';
 import type { Runtime, Timer } from '@mendlog/transport/runtime';
 import type { WriteBatcher } from './write-batcher.js';
 
+/** How long writes may take to fail once the client has disconnected. It exceeds any pause between two retries. */
+const FAILING_MS_MAX = 5000;
+
 export class PendingWrites {
   readonly #runtime: Runtime;
   readonly #batcher: Pick<WriteBatcher, 'isIdle' | 'settled'>;
@@ -28,27 +31,36 @@ export class PendingWrites {
     return tracked;
   }
 
-  /** Resolves once all writes called so far have settled. Never rejects: each write reports its own outcome. */
+  /**
+   * Resolves once all writes called so far have reported their outcome. Node.js has by then raised a failure that
+   * nothing handles, so a caller that exits next cannot hide it.
+   */
   async flush(): Promise<void> {
     // Wait for the batcher first, because a write that fails there may continue as a tracked retry.
     await this.#batcher.settled();
-    if (this.#tracked.size === 0) return;
     await Promise.allSettled(this.#tracked);
-    // The callers' own promises settle a few microtasks later.
+    // The callers' own promises settle a few microtasks later, and an unhandled rejection is raised after those.
     await this.#runtime.nextIteration();
   }
 
-  /** Rejects new writes, waits up to `timeoutMs` for the others, and then calls `disconnect`. */
+  /** Rejects new writes, waits up to `timeoutMs` for the others, calls `disconnect`, and lets the remaining ones fail. */
   async close(timeoutMs: number, disconnect: () => void): Promise<void> {
     this.#isClosed = true;
-    if (!this.#batcher.isIdle || this.#tracked.size > 0) {
-      let timer: Timer | undefined;
-      await new Promise<void>((resolve) => {
-        timer = this.#runtime.setTimeout(resolve, timeoutMs);
-        void this.flush().then(resolve);
-      });
-      this.#runtime.clearTimeout(timer);
-    }
+    if (!this.#isIdle) await this.#flushWithin(timeoutMs);
     disconnect();
+    await (this.#isIdle ? this.#runtime.nextIteration() : this.#flushWithin(FAILING_MS_MAX));
+  }
+
+  get #isIdle(): boolean {
+    return this.#batcher.isIdle && this.#tracked.size === 0;
+  }
+
+  async #flushWithin(timeoutMs: number): Promise<void> {
+    let timer: Timer | undefined;
+    await new Promise<void>((resolve) => {
+      timer = this.#runtime.setTimeout(resolve, timeoutMs);
+      void this.flush().then(resolve);
+    });
+    this.#runtime.clearTimeout(timer);
   }
 }

@@ -1,6 +1,6 @@
 /** An in-process cluster of real nodes for tests, with fault injection. */
 import { type Client, createClient } from '@mendlog/client';
-import { MendlogError, toMendlogError } from '@mendlog/core';
+import { checkNames, MendlogError, toMendlogError } from '@mendlog/core';
 import { ClusterFolder, removeAbandoned } from './cluster-folder.js';
 import { ClusterNode, type TestNode, type TestNodeOptions } from './cluster-node.js';
 import { differences, notNoticed, untilNothingIsMissing } from './healing.js';
@@ -12,6 +12,8 @@ export interface ClusterOptions extends TestNodeOptions {
   readonly nodes?: number | undefined;
 }
 
+/** The node options whose value the cluster would replace. */
+const REPLACED_OPTIONS = ['id', 'dataDir', 'listen', 'peers', 'join', 'advertise'];
 const NODES_MAX = 9;
 const NOTICE_MS = 4000;
 /**
@@ -40,6 +42,9 @@ export class TestCluster implements AsyncDisposable {
   static async start({ nodes = 3, ...options }: ClusterOptions): Promise<TestCluster> {
     if (!Number.isInteger(nodes) || nodes < 1 || nodes > NODES_MAX)
       throw new MendlogError('BAD_CONFIG', `nodes is ${nodes}: expected an integer from 1 to ${NODES_MAX}`);
+    const replaced = REPLACED_OPTIONS.find((name) => Reflect.get(options, name) !== undefined);
+    if (replaced !== undefined)
+      throw new MendlogError('BAD_CONFIG', `startCluster has no option ${replaced}: the cluster sets it`);
     const cluster = new TestCluster(nodes, options);
     try {
       await cluster.#network.open(cluster.#nodes.map(({ id }) => id));
@@ -93,7 +98,9 @@ export class TestCluster implements AsyncDisposable {
   }
 
   /** Starts another node and adds it to the cluster. Resolves once it holds its replicas. */
-  async addNode({ zone }: Pick<TestNodeOptions, 'zone'> = {}): Promise<TestNode> {
+  async addNode(options: Pick<TestNodeOptions, 'zone'> = {}): Promise<TestNode> {
+    checkNames('addNode', options, new Set(['zone']));
+    const { zone } = options;
     const place = { network: this.#network, folder: this.#folder.path, isAdded: true };
     const node = new ClusterNode(`node${++this.#lastNumber}`, place, {
       ...this.#options,
@@ -115,8 +122,10 @@ export class TestCluster implements AsyncDisposable {
   /** Removes a node from the cluster, even a killed one, and stops it. Rejects like `client.cluster.change`. */
   async removeNode(
     id: string,
-    { replicationFactor }: { readonly replicationFactor?: number | undefined } = {},
+    options: { readonly replicationFactor?: number | undefined } = {},
   ): Promise<void> {
+    checkNames('removeNode', options, new Set(['replicationFactor']));
+    const { replicationFactor } = options;
     const node = this.#expect(id, ['running', 'killed']);
     await this.client.cluster.change({
       [node.state === 'killed' ? 'gone' : 'remove']: [id],
@@ -164,11 +173,9 @@ export class TestCluster implements AsyncDisposable {
    * Triggers anti-entropy for partitions that differ, and resolves once all replicas are equal. On timeout,
    * rejects with READ_TIMEOUT and lists the differences.
    */
-  async untilHealed({
-    timeoutMs = HEALING_MS,
-  }: {
-    readonly timeoutMs?: number | undefined;
-  } = {}): Promise<void> {
+  async untilHealed(options: { readonly timeoutMs?: number | undefined } = {}): Promise<void> {
+    checkNames('untilHealed', options, new Set(['timeoutMs']));
+    const { timeoutMs = HEALING_MS } = options;
     for (const { id } of this.#nodes) this.#expect(id, ['running']);
     const nodes = this.#nodes.flatMap(({ node }) => node ?? []);
     await untilNothingIsMissing('the replicas still differ', timeoutMs, async () => {

@@ -147,6 +147,11 @@ describe('cluster', () => {
     const mistyped: object = { replicationfactor: 2 };
     await expect(startCluster(mistyped)).rejects.toThrow('did you mean replicationFactor?');
     await using cluster = await startCluster({ nodes: 1 });
+    const replaced: object = { dataDir: 'data' };
+    await expect(startCluster(replaced)).rejects.toThrow('startCluster has no option dataDir');
+    await expect(cluster.addNode(mistyped)).rejects.toThrow('addNode has no option');
+    await expect(cluster.removeNode('node1', mistyped)).rejects.toThrow('did you mean replicationFactor?');
+    await expect(cluster.untilHealed(mistyped)).rejects.toThrow('untilHealed has no option');
     await expect(cluster.kill('node2')).rejects.toThrow('unknown node node2: the nodes are node1');
     await expect(cluster.restart('node1')).rejects.toThrow('node1 is running');
     await cluster.kill('node1');

@@ -1,6 +1,6 @@
 /** `createNode`: runs a node in this thread or in a worker thread. */
 
-import { MendlogError } from '@mendlog/core';
+import { checkNames, MendlogError } from '@mendlog/core';
 import { lazyModule } from '@mendlog/transport/file-descriptors';
 import { ownAccessMode } from '../api/access/access-mode.js';
 import { handlerFactory } from '../api/http/mounted-handler.js';
@@ -33,9 +33,16 @@ export async function createNode(given: NodeOptions | LoneNodeOptions): Promise<
     close,
     [Symbol.asyncDispose]: close,
     handler: handlerFactory(API.rest, node.requests, ownAccessMode(options)),
-    ready: (readyOptions) => nodeReady(node, readyOptions),
-    health: (healthOptions) => nodeHealth(node, healthOptions),
+    async ready(readyOptions) {
+      checkNames('ready', readyOptions ?? {}, new Set(['timeoutMs', 'signal', 'synced']));
+      await nodeReady(node, readyOptions);
+    },
+    async health(healthOptions) {
+      checkNames('health', healthOptions ?? {}, new Set(['synced']));
+      return await nodeHealth(node, healthOptions);
+    },
     async backup(folder, backupOptions) {
+      checkNames('backup', backupOptions ?? {}, new Set(['signal', 'onProgress']));
       if (typeof folder === 'string') return await node.backup(folder, backupOptions);
       throw new MendlogError('BAD_CONFIG', 'the first argument of backup() must be the path of a directory');
     },

@@ -88,7 +88,7 @@ export function parsedBy(parse: (text: string) => unknown): z.ZodType<string> {
   });
 }
 
-export function isSetting(entry: Setting | SettingTable): entry is Setting {
+export function isSetting(entry: Setting | Readonly<Record<string, unknown>>): entry is Setting {
   return entry.schema instanceof z.ZodType;
 }
 

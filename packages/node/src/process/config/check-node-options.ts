@@ -3,6 +3,7 @@
  * node started with incomplete options would leave behind an unusable data directory.
  */
 import { adviceForName, MendlogError } from '@mendlog/core';
+import type { HttpTimeouts } from '../../api/http/server.js';
 import { checkNodeId, checkPeers } from '../../common/peer-list.js';
 import { NODE_SETTINGS } from '../../settings/node-settings.js';
 import { checkTimeoutOrder } from '../../settings/server-settings.js';
@@ -10,7 +11,9 @@ import { checkedOption, isSetting, type Setting, type SettingTable } from '../..
 import type { LoneNodeOptions, NodeOptions } from './node-options.js';
 
 /** How an option is validated. `other` stands for an option that is not a setting, and is checked separately. */
-type OptionRule = Setting | SettingTable | 'other';
+export type OptionRule = Setting | SettingTable | 'other' | { readonly [name: string]: 'other' };
+
+export const HTTP_TIMEOUTS: Record<keyof HttpTimeouts, 'other'> = { headersMs: 'other', requestMs: 'other' };
 
 const OPTIONS: Record<keyof NodeOptions, OptionRule> = {
   id: 'other',
@@ -24,7 +27,7 @@ const OPTIONS: Record<keyof NodeOptions, OptionRule> = {
   previousSecret: 'other',
   log: 'other',
   worker: 'other',
-  httpTimeouts: 'other',
+  httpTimeouts: HTTP_TIMEOUTS,
   ...NODE_SETTINGS,
 };
 
@@ -80,7 +83,11 @@ function checkStoreOptions(options: LoneNodeOptions | NodeOptions): void {
 }
 
 /** Rejects unknown option names and values that the corresponding setting does not allow. */
-function checkSection(prefix: string, options: object, table: Readonly<Record<string, OptionRule>>): void {
+export function checkSection(
+  prefix: string,
+  options: object,
+  table: Readonly<Record<string, OptionRule>>,
+): void {
   for (const [name, value] of Object.entries(options)) {
     const rule = Object.hasOwn(table, name) ? table[name] : undefined;
     if (rule === undefined) {

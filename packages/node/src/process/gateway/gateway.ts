@@ -55,6 +55,7 @@ import { checkedOption } from '../../settings/setting.js';
 import type { NodeCalls } from '../all-calls.js';
 import { createApiServer } from '../all-calls.js';
 import { authorizedHandlers, gatewayHandlers } from '../all-handlers.js';
+import { checkSection, HTTP_TIMEOUTS, type OptionRule } from '../config/check-node-options.js';
 import { binaryCalls as extensionBinaryCalls, recordsWithIngest } from '../extensions.js';
 import { chooseGatewaySecrets } from '../startup/choose-secret.js';
 import { followReplacement } from './follow-replacement.js';
@@ -91,12 +92,23 @@ export interface Gateway extends AsyncDisposable {
 /** A gateway is not a cluster member, so its ID matches no node. */
 const NO_NODE = '';
 
+const OPTIONS: Record<keyof GatewayOptions, OptionRule> = {
+  listen: 'other',
+  nodes: 'other',
+  secret: 'other',
+  previousSecret: 'other',
+  httpTimeouts: HTTP_TIMEOUTS,
+  log: 'other',
+  supervisor: 'other',
+  ...SERVER_SETTINGS,
+};
+
 export async function startGateway(options: GatewayOptions): Promise<Gateway> {
+  checkSection('', options, OPTIONS);
   checkPeers(options.nodes, 'nodes');
   const addresses = options.listen.map(parseListen);
   const [secrets] = addresses.map(({ host }) => clusterSecrets(options.secret, host));
   if (secrets === undefined) throw new TypeError('listen is empty: give at least one host:port');
-  checkedOption('access', options.access, SERVER_SETTINGS.access);
   ownAccessMode(options);
   const tokenLeaseMs = checkedOption('tokenLeaseMs', options.tokenLeaseMs, SERVER_SETTINGS.tokenLeaseMs);
   const suspectAfterMs = checkedOption(

@@ -35,7 +35,7 @@ export interface MendlogNode extends AsyncDisposable {
    * timeout with UNAVAILABLE and the reason.
    */
   ready(options?: ReadyOptions & ReadinessOptions): Promise<void>;
-  /** Returns whether this node is ready now, and the state of the cluster. Never rejects. */
+  /** Returns whether this node is ready now, and the state of the cluster. Rejects only for an unknown option. */
   health(options?: ReadinessOptions): Promise<HealthCheck>;
   /** Opens an in-process connection for `createClient({ nodes: [node] })`. Undefined after close(). */
   connect(): Duplex | undefined;

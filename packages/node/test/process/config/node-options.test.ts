@@ -78,3 +78,22 @@ test('gateway options: suspectAfterMs cannot exceed deadAfterMs', async () => {
   const options = { listen: ['127.0.0.1:0'], nodes: { n1: 'http://127.0.0.1:1' }, suspectAfterMs: 2000 };
   await expect(createGateway(options)).rejects.toThrow('raise timeouts.deadMs (deadAfterMs) to about 8000');
 });
+
+test.each([
+  [{ acess: 'tokens' }, 'unknown option acess: did you mean access?'],
+  [{ limits: { requestPerSecond: 1 } }, 'did you mean limits.requestsPerSecond?'],
+  [{ httpTimeouts: { headerMs: 1 } }, 'did you mean httpTimeouts.headersMs?'],
+])('gateway and node options: an unknown one is an error (%j)', async (mistyped: object, advice) => {
+  const options = { listen: ['127.0.0.1:0'], nodes: { n1: 'http://127.0.0.1:1' }, ...mistyped };
+  await expect(createGateway(options)).rejects.toThrow(advice);
+  await expect(createNode(mistyped)).rejects.toThrow(advice);
+});
+
+test('node methods: an unknown option is an error', async () => {
+  using folder = temporaryFolder();
+  await using node = await createNode({ dataDir: folder.path });
+  const mistyped: object = { sync: true };
+  await expect(node.ready(mistyped)).rejects.toThrow('ready has no option sync');
+  await expect(node.health(mistyped)).rejects.toThrow('health has no option sync');
+  await expect(node.backup('unused', mistyped)).rejects.toThrow('backup has no option sync');
+});

@@ -7,12 +7,13 @@
  * A process takes over an abandoned file by renaming it, which only one process can do. The lines keep their append
  * keys, so the cluster stores them once even if the former owner has sent them, or is still alive.
  */
-import { createHash, randomBytes } from 'node:crypto';
+import { createHash } from 'node:crypto';
 import fs from 'node:fs';
 import { homedir, hostname, tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { crc32 } from 'node:zlib';
 import { codeOf, MendlogError, messageOf } from '@mendlog/core';
+import { systemRuntime } from '@mendlog/transport/system-runtime';
 
 export interface Line {
   readonly bytes: Buffer;
@@ -40,7 +41,7 @@ export class Spool {
   readonly #destination: string;
   readonly #warn: (message: string) => void;
   readonly #host = hashOf(hostname());
-  readonly #owner = `${this.#host}-${process.pid}-${randomBytes(4).toString('hex')}`;
+  readonly #owner = `${this.#host}-${process.pid}-${hexOf(systemRuntime.randomBytes(4))}`;
   /** The size of each file that this process owns, by its ID: the append key of its first line. */
   readonly #sizes = new Map<string, number>();
   #lastFailure: unknown;
@@ -92,7 +93,8 @@ export class Spool {
       const [, destination, id, owner, host, pid, released] = FILE_NAME.exec(name) ?? [];
       if (id === undefined || owner === this.#owner || this.#sizes.has(id)) continue;
       const path = join(this.directory, name);
-      const idleMs = Date.now() - (this.#try(() => fs.statSync(path).mtimeMs) ?? Date.now());
+      const idleMs =
+        systemRuntime.wallMs() - (this.#try(() => fs.statSync(path).mtimeMs) ?? Number.POSITIVE_INFINITY);
       if (destination !== this.#destination) {
         if (idleMs > UNUSED_DAYS_MAX * 86_400_000) this.#try(() => this.#expire(path));
         continue;
@@ -181,7 +183,8 @@ function makePrivate(directory: string): string {
 }
 
 function touch(path: string): void {
-  fs.utimesSync(path, new Date(), new Date());
+  const seconds = systemRuntime.wallMs() / 1000;
+  fs.utimesSync(path, seconds, seconds);
 }
 
 function isRunning(pid: number): boolean {

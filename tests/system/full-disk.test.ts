@@ -6,6 +6,7 @@ import { bytesCodec, createClient } from '@mendlog/client';
 import { createNode } from '@mendlog/node';
 import { expectNothingRuns, expectOneSentence } from '@mendlog/test-support/account';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
+import { all } from '@mendlog/test-support/collect';
 import { type Command, mendlog, runMendlog } from '@mendlog/test-support/command';
 import { eventually } from '@mendlog/test-support/eventually';
 import { awkwardLog } from '@mendlog/test-support/logs';
@@ -51,7 +52,7 @@ describe('full disk', () => {
     expect(await cluster.recordsOn('n4')).toBe(300);
   });
 
-  test('full disk: a read whose repair no replica can store names the cause', async () => {
+  test('full disk: if no replica can store a repair, a get names the cause, and other reads answer', async () => {
     using disk = smallDisk(16 * MIB);
     await using cluster = await BareCluster.start(3, {}, (options) =>
       createNode(options.id === 'n1' ? options : { ...options, dataDir: join(disk.path, options.id) }),
@@ -65,16 +66,21 @@ describe('full disk', () => {
       (outcome) => outcome.code === 'WRITE_TIMEOUT',
     );
     expect(written.message).toContain('the disk is full');
-    const refusal = (start: string) => ({
+    await expect(blobs.get('key', { consistency: 'ALL' })).rejects.toMatchObject({
       code: 'READ_TIMEOUT',
       message: expect.stringMatching(
-        `^${start}3 replicas .* could not store a read repair: the disk is full$`,
+        '^get on partition blobs: 3 replicas .* could not store a read repair: the disk is full or failing$',
       ),
     });
-    await expect(blobs.get('key', { consistency: 'ALL' })).rejects.toMatchObject(
-      refusal('get on partition blobs: '),
-    );
-    await expect(blobs.scan({ consistency: 'ALL' }).next()).rejects.toMatchObject(refusal(''));
+    for (const consistency of ['QUORUM', 'ALL'] as const) {
+      const [, { version = '' } = {}] = await all(blobs.scan({ consistency }));
+      expect(await blobs.read(version, { consistency })).toMatchObject({ key: 'key' });
+      expect(await all(blobs.entries({ consistency }))).toHaveLength(1);
+    }
+    for (const id of cluster.ids) {
+      const response = await fetch(`${cluster.urlOf(id)}/api/query?partition=blobs&q=*|count()`);
+      expect(response.status, await response.text()).toBe(200);
+    }
   });
 
   test('full disk: the demo reports the error and cleans up (disk=3 MiB, data=kept)', async () => {

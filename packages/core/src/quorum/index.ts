@@ -30,7 +30,7 @@ export type { RangeQuery, RangeReadPorts } from './range-reads/range-read-ports.
 export type { RangeReadResult } from './range-reads/range-read-state.js';
 export type { RangeOutcome } from './range-reads/range-task.js';
 export { framesOf, PAGE_BYTES_MAX, serveRangeRequest } from './range-reads/serve-range-request.js';
-export { exclusionFor, type ReplicaPorts } from './replica-selection.js';
+export { exclusionFor, isRepairRefused, type ReplicaPorts } from './replica-selection.js';
 export { jointSet, type ReplicaSet } from './replica-set.js';
 export {
   type AppendBudget,

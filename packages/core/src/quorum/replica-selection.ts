@@ -3,7 +3,7 @@
  * are late or are excluded, and picks the next one.
  */
 
-import { MendlogError } from '../errors/mendlog-error.js';
+import { type ErrorShape, MendlogError } from '../errors/mendlog-error.js';
 import { codeOf } from '../errors/thrown.js';
 
 /**
@@ -13,14 +13,20 @@ import { codeOf } from '../errors/thrown.js';
  *   no vote     The replica is recovering, for example after a restore or on a new disk. It may lack writes that it
  *               once acknowledged, so its response must not count toward a quorum until it is in sync again. A node
  *               that is unsure whether the partition is placed on it says the same. No election is involved.
- *   disk full   The replica has no space for a read repair.
+ *   disk full   The replica cannot store a read repair, because its disk is full or failing.
  */
 export type Exclusion = 'failed' | 'no vote' | 'disk full';
 
 /** Maps the error of a failed request to the reason for excluding that replica. */
 export function exclusionFor(thrown: unknown): Exclusion {
   const code = codeOf(thrown);
-  return code === 'NO_VOTE' ? 'no vote' : code === 'DISK_FULL' ? 'disk full' : 'failed';
+  if (code === 'DISK_FULL' || code === 'DISK_FAILED') return 'disk full';
+  return code === 'NO_VOTE' ? 'no vote' : 'failed';
+}
+
+/** Whether a read failed after a disk had refused its repair, so that it may succeed without repairing. */
+export function isRepairRefused({ details }: Pick<ErrorShape, 'details'>): boolean {
+  return details?.isRepairRefused === true;
 }
 
 /** What a coordinator needs to know about the nodes in order to choose replicas. */
@@ -147,10 +153,13 @@ export class ReplicaSelection<Ask extends { readonly node: string }, Response> {
       : `cannot be reached${withoutVote.length > 0 ? ' or are still recovering' : ''}`;
     const causes = [
       ...(others.length > 0 ? [`${others.join(', ')} ${why}`] : []),
-      ...(full.length > 0 ? [`${full.join(', ')} could not store a read repair: the disk is full`] : []),
+      ...(full.length > 0
+        ? [`${full.join(', ')} could not store a read repair: the disk is full or failing`]
+        : []),
     ];
     const code = hasFailure || full.length > 0 ? 'READ_TIMEOUT' : 'UNAVAILABLE';
     const message = `${needed} replicas are needed and ${causes.join(', and ')}`;
-    return new MendlogError(code, message, { details: { needed, missing, withoutVote } });
+    const details = { needed, missing, withoutVote, ...(full.length > 0 && { isRepairRefused: true }) };
+    return new MendlogError(code, message, { details });
   }
 }

@@ -3,6 +3,7 @@
  * tombstones that they agree on (find-keys.ts), and a key read fetches those. A key that exists throughout the listing
  * appears exactly once, because some replica of every read quorum knows it, and pages follow the key order.
  */
+
 import {
   frameCounter,
   frameIsTombstone,
@@ -12,6 +13,7 @@ import {
   MendlogError,
   type RecordKey,
 } from '@mendlog/core';
+import { isRepairRefused } from '@mendlog/core/quorum';
 import { KEYS_BYTES_MAX } from '../protocol/packed-outcomes.js';
 import type { EntriesPage, EntriesRange, RequestedLevel } from '../protocol/record-service.js';
 import type { RequestCaller } from '../protocol/request-caller.js';
@@ -59,7 +61,11 @@ async function readPage(
   const rest = last && { next: textOf(last) };
   if (keys.length === 0) return { frames: [], ...rest };
   const queries = keys.map((key) => ({ partition, key }));
-  const outcomes = await coordinator.readKeys(queries, level, { caller, bytesMax: KEYS_BYTES_MAX });
+  const how = { caller, bytesMax: KEYS_BYTES_MAX };
+  let outcomes = await coordinator.readKeys(queries, level, how);
+  // Like a scan, a listing does without the repairs that disks refuse.
+  if (outcomes.some((outcome) => !outcome.ok && isRepairRefused(outcome.error)))
+    outcomes = await coordinator.readKeys(queries, level, { ...how, repair: 'off' });
   const frames: Uint8Array[] = [];
   let [read, bytes] = [0, 0];
   for (const outcome of outcomes) {

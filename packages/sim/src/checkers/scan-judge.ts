@@ -4,7 +4,8 @@
  *
  * - a scan returns every write in its range that was acknowledged before it began, and no record that was
  *   rejected or never written;
- * - an append returned by one scan is returned by later scans of any client (appends are never deleted here);
+ * - an append returned by one scan is returned by later scans of any client (appends are never deleted here),
+ *   unless a full disk refused its read repair;
  * - a scan is sorted by version, and returns two records for a key only if the newer one was unacknowledged
  *   when the scan began: it may have arrived between two pages.
  *
@@ -41,6 +42,8 @@ export interface ScanExtent {
   readonly isWhole: boolean;
   /** The scan is known to have come from a single response. */
   readonly isOnePage: boolean;
+  /** A full disk refused a read repair, so later scans need not return the same unacknowledged appends. */
+  readonly isUnrepaired?: boolean;
 }
 
 interface KeyWrite {
@@ -195,7 +198,7 @@ export class ScanJudge {
       const issued = state.issued.get(value);
       if (issued === undefined || issued.outcome === 'ok') continue;
       issued.shownTick ??= tick;
-      if (key === null) state.shown.add(value);
+      if (key === null && !extent.isUnrepaired) state.shown.add(value);
     }
   }
 

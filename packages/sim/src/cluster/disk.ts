@@ -76,6 +76,8 @@ export class Disk {
   volume: BlockVolume | undefined;
   hasFlippedBits = false;
   isFull = false;
+  /** How often a fault has filled the disk. */
+  fillings = 0;
   /** The maximum extra latency of a flush, while the disk is slow. */
   slowMsMax = 0;
   readonly #world: World;

@@ -38,6 +38,7 @@ export const diskFaults: Record<DiskFaultKind, Fault> = {
     const { disk } = context.machine;
     return lasting(context, () => {
       disk.isFull = true;
+      disk.fillings++;
       return () => void Object.assign(disk, { isFull: false });
     });
   },

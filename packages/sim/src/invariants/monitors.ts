@@ -42,6 +42,8 @@ export class Monitors implements NodeObserver {
   readonly serial = new Map<string, SerialMonitor>();
   /** How many pages of scans did not reach the end of their range. */
   partialPages = 0;
+  /** How many pages of scans had a record whose read repair a full disk refused. */
+  unrepairedPages = 0;
   readonly #peerHandlers = new Map<Machine, { readonly peer: NodeHandlers['peer']; readonly disk: Disk }>();
   readonly #cluster: Cluster;
   readonly #replicas: ReplicaMonitor;
@@ -125,7 +127,7 @@ export class Monitors implements NodeObserver {
       const onRead = this.catalog.reading(machine, input.partition);
       const range = { ...input.range, limit: Math.min(input.range.limit, pageRecordsMax) };
       const page = await scan({ ...input, range }, caller);
-      onPage(decodeItems(page.packed));
+      if (onPage(decodeItems(page.packed))) this.unrepairedPages++;
       onRead();
       if (page.next !== undefined) this.partialPages++;
       return page;

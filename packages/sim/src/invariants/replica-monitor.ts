@@ -2,7 +2,7 @@
  * Checks the invariants that no client can observe, by inspecting the disks at the moment when a node responds.
  *
  *   I1   when a write is acknowledged, enough replicas have flushed it or a record that supersedes it
- *   I4   when a scan with blocking repair responds, enough replicas have what it returns
+ *   I4   when a scan with blocking repair responds, enough replicas have what it returns, unless a disk was full
  *   I5   a key never goes back to an older record, and no scan returns what was trimmed before it began
  *   I10  a coordinator gives ascending versions to the writes that reach it one after another
  *   I13  a purge removes no live record, and the purge watermark rises only if the replica has every live record and
@@ -117,8 +117,9 @@ export class ReplicaMonitor {
 
   /**
    * Called when a scan reaches a node. Pass the page that the node returns to the returned function, which checks it.
+   * That function returns whether a full disk has left one of the records unrepaired.
    */
-  scanning(machine: Machine, partition: string, level: Level): (frames: readonly Uint8Array[]) => void {
+  scanning(machine: Machine, partition: string, level: Level): (frames: readonly Uint8Array[]) => boolean {
     const replicas = this.#replicasKnownTo(machine, partition);
     const needed = responsesNeeded(level, replicas.length);
     // Whichever replicas the scan reads, at least one of them has trimmed up to `trimmedTo`.
@@ -126,7 +127,10 @@ export class ReplicaMonitor {
     const trimmedTo = watermarks.sort((a, b) => a - b)[needed - 1] ?? 0;
     const { membership } = this.#cluster;
     const isBlocking = (this.#cluster.scenario.node.readRepair ?? 'blocking') === 'blocking';
+    const disks = replicas.map(({ disk }) => ({ disk, wasFull: disk.isFull, fillings: disk.fillings }));
     return (frames) => {
+      const wasAnyFull = disks.some(({ disk, wasFull, fillings }) => wasFull || disk.fillings > fillings);
+      let isUnrepaired = false;
       const isMoved =
         this.#cluster.membership !== membership ||
         this.#replicasKnownTo(machine, partition).length !== replicas.length;
@@ -139,13 +143,15 @@ export class ReplicaMonitor {
             `a scan returns ${recordName(stored)}, trimmed to ${trimmedTo} before it began`,
             partition,
           );
-        if (isBlocking && !isMoved && holders.length < needed)
+        if (wasAnyFull && holders.length < needed) isUnrepaired = true;
+        else if (isBlocking && !isMoved && holders.length < needed)
           this.#violated(
             'I4',
             `a scan returns ${recordName(stored)}, which ${needed} must have, and [${holders}] have`,
             partition,
           );
       }
+      return isUnrepaired;
     };
   }
 

@@ -125,7 +125,7 @@ export class RecordsWorkload implements Workload {
   /** Scans a partition and, if it is strict, checks the result. Resolves with whether the scan succeeded. */
   async #scan(partition: Partition<string>): Promise<boolean> {
     const { recorder, monitors } = this.#context;
-    const { partialPages } = monitors;
+    const { partialPages, unrepairedPages } = monitors;
     const random = this.#random;
     const from = random.chance(0.5)
       ? undefined
@@ -143,8 +143,13 @@ export class RecordsWorkload implements Workload {
         records.push({ version: versionOf(version), key, value });
     });
     const isOnePage = monitors.partialPages === partialPages;
+    const isUnrepaired = monitors.unrepairedPages > unrepairedPages;
     if (outcome === 'ok' && kindOfPartition(partition.name) === 'strict')
-      recorder.scans.judge(start, reverse ? records.reverse() : records, { isWhole: true, isOnePage });
+      recorder.scans.judge(start, reverse ? records.reverse() : records, {
+        isWhole: true,
+        isOnePage,
+        isUnrepaired,
+      });
     return outcome === 'ok';
   }
 

@@ -13,7 +13,8 @@
  *   keys       A record that some replica lacks may have been superseded there, so its key is read from a quorum.
  *   repair     The replicas are sent the records that they lack.
  *
- * Invariant: with blocking repair, every returned record is on a read quorum before the caller sees it.
+ * Invariant: with blocking repair, every returned record is on a read quorum before the caller sees it. The
+ * exception is a read that full or failing disks keep from repairing a quorum: it starts over without repair.
  *
  * Example, with R=2: A returns records 1 to 5, and B's digest of that range differs. B lists 1, 2, 4 and 5, so record 3
  * is sent to B, and the read returns all five once B has flushed it.
@@ -30,7 +31,7 @@ import { type Level, responsesNeeded } from '../consistency-levels.js';
 import type { KeyReadCoordinator } from '../key-reads/key-read-coordinator.js';
 import type { KeyOutcome, ReadRepairMode } from '../key-reads/key-read-request.js';
 import { recordRepairs } from '../read-repair/pack-range-repairs.js';
-import type { Exclusion } from '../replica-selection.js';
+import { type Exclusion, isRepairRefused } from '../replica-selection.js';
 import { checkRangeResponse } from './check-range-response.js';
 import { type Lacking, ListedRanges } from './listed-ranges.js';
 import type { RangePage, RangeRequest, RangeResponse } from './range-messages.js';
@@ -417,7 +418,9 @@ export class RangeReadCoordinator {
 
   #fail(read: RangeRead, error: MendlogError): void {
     this.#close(read);
-    read.end({ ok: false, error: error.toShape() });
+    if (read.repair === 'blocking' && isRepairRefused(error))
+      this.#place({ ...read.admitted, repair: 'off' });
+    else read.end({ ok: false, error: error.toShape() });
   }
 
   #close(read: RangeRead): void {

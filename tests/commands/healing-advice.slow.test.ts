@@ -23,3 +23,18 @@ test('healing commands: a misspelt partition, a pause and a shortened list are r
   expect((await run('jobs --limit 1')).stderr).toContain('There are older jobs');
   expect((await run('jobs')).stderr).toBe('');
 }, 60_000);
+
+test('repair: it covers the partitions that their leading replica lacks', async () => {
+  await using cluster = await BareCluster.start(3);
+  const run = (command: string) => mendlog([command, '--cluster', cluster.urlOf('n1')]).ended;
+  const names = Array.from({ length: 12 }, (_, i) => `p${i}`);
+  await cluster.storeOnlyOn(
+    'n2',
+    names.map((name) => groupOf(name, [frame(7)])),
+  );
+  expect(await run('repair')).toMatchObject({
+    status: 0,
+    stdout: expect.stringMatching(/^12 partitions compared/),
+  });
+  expect(await run('verify')).toMatchObject({ status: 0 });
+}, 60_000);

@@ -20,7 +20,7 @@ test('repair: a finished job that is no longer listed does not count as failed, 
     [job('c', 'RUNNING')],
     [job('c', 'COMPLETED'), job('of somebody else', 'PENDING')],
   ];
-  const { ended, unseen } = await waitForJobs(new Set(['a', 'b', 'c']), {
+  const ended = await waitForJobs(new Set(['a', 'b', 'c']), {
     allJobs: async () => answers.shift() ?? [],
     signal: new AbortController().signal,
   });
@@ -28,5 +28,4 @@ test('repair: a finished job that is no longer listed does not count as failed, 
     ['b', 'FAILED'],
     ['c', 'COMPLETED'],
   ]);
-  expect(unseen).toBe(1);
 });

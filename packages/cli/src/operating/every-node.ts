@@ -42,7 +42,7 @@ export async function onEveryNode<Body extends object>(
   return { responses, unreachable: [...down, ...alive.flatMap(({ id }, i) => (results[i] ? [] : id))] };
 }
 
-export function downIn({ nodes }: RunningCluster['health']): string[] {
+function downIn({ nodes }: RunningCluster['health']): string[] {
   return nodes.flatMap(({ id, status }) => (status === 'DOWN' ? id : []));
 }
 

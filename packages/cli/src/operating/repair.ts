@@ -1,10 +1,11 @@
-/** `mendlog repair`: runs anti-entropy and waits for it. */
+/** `mendlog repair`: runs anti-entropy, waits for it, and verifies the result. */
 import { cursorPages, MendlogError } from '@mendlog/core';
+import type { Verification } from '@mendlog/node';
 import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
 import { requirePartition } from '../connection/require-partition.js';
 import { restCall } from '../connection/rest-call.js';
 import { counted } from '../terminal/format-numbers.js';
-import { downIn, onEveryNode, warnUnreachable } from './every-node.js';
+import { onEveryNode } from './every-node.js';
 import type { ShownJob } from './jobs.js';
 import { waitForJobs } from './wait-for-jobs.js';
 
@@ -23,47 +24,52 @@ export async function runRepair(
   if (partition !== undefined) await requirePartition(client.partition(partition), signal);
   const call = { method: 'POST', body: { partitionId: partition }, signal };
   // For a single partition, any node forwards the request to the node that leads it.
-  const { responses, unreachable } =
+  const responses =
     partition === undefined
-      ? await onEveryNode<Triggered>(cluster, TRIGGER, call)
-      : {
-          responses: [await restCall<Triggered>(`${cluster.url}${TRIGGER}`, call)],
-          unreachable: downIn(cluster.health),
-        };
+      ? (await onEveryNode<Triggered>(cluster, TRIGGER, call)).responses
+      : [await restCall<Triggered>(`${cluster.url}${TRIGGER}`, call)];
   const jobIds = new Set(responses.flatMap((response) => response.jobIds));
-  const missing = new Set(unreachable);
   const allJobs = async (): Promise<ShownJob[]> => {
     const jobs: ShownJob[] = [];
     for await (const page of cursorPages((cursor) =>
       client.cluster.jobs({ limit: PAGE_JOBS, cursor, signal }),
-    )) {
+    ))
       jobs.push(...page.jobs);
-      for (const node of page.unreachable ?? []) missing.add(node);
-    }
     return jobs;
   };
-  const { ended, unseen } = await waitForJobs(jobIds, { allJobs, signal });
-  // Jobs on a node that has since become unreachable may not have finished.
-  const lost = missing.size > unreachable.length ? unseen : 0;
+  const ended = await waitForJobs(jobIds, { allJobs, signal });
   const records = ended.reduce((sum, { recordsRepaired }) => sum + recordsRepaired, 0);
-  const failures = ended.filter(({ status }) => status !== 'COMPLETED');
-  const failed = failures.length + lost;
+  // The jobs alone prove nothing: a node may have been unreachable, or have forgotten a job's outcome.
+  const verified = await client.cluster.verify({ partition, limit: PAGE_JOBS, signal });
+  const failures = new Map(unrepairedIn(verified));
+  for (const { partitionId, status, error } of ended)
+    if (status !== 'COMPLETED') failures.set(partitionId, error ?? status);
+  const failed = failures.size;
   if (options.json) process.stdout.write(`${JSON.stringify({ jobs: jobIds.size, failed, records })}\n`);
   else
     process.stdout.write(
-      `${counted(jobIds.size - lost, 'partition')} compared, ${counted(records, 'record')} repaired\n`,
+      `${counted(jobIds.size, 'partition')} compared, ${counted(records, 'record')} repaired\n`,
     );
-  if (unseen > lost)
-    process.stderr.write(
-      `The outcome of ${counted(unseen, 'job')} is no longer available: run mendlog verify to see what is missing\n`,
-    );
-  if (failed === 0) {
-    warnUnreachable('records', [...missing]);
-    return 0;
-  }
   const [first] = failures;
-  const why = first
-    ? `${first.partitionId}: ${first.error ?? first.status}`
-    : `${[...missing].sort().join(', ')} cannot be reached`;
-  throw new MendlogError('UNAVAILABLE', `${counted(failed, 'partition')} could not be repaired; ${why}`);
+  if (first !== undefined)
+    throw new MendlogError(
+      'UNAVAILABLE',
+      `${counted(failed, 'partition')} could not be repaired; ${first.join(': ')}`,
+    );
+  const absent = verified.nodes.find(({ problem }) => isObstacle(problem));
+  if (absent === undefined) return 0;
+  throw new MendlogError('UNAVAILABLE', `${absent.node} could not be repaired: ${absent.problem}`);
+}
+
+/** Yields each partition that still needs a repair, with the reason. */
+function* unrepairedIn({ partitions }: Verification): Generator<[partition: string, why: string]> {
+  for (const { partitionId, replicas } of partitions)
+    for (const { node, missing, problem } of replicas)
+      if (missing > 0) yield [partitionId, `${node} lacks ${counted(missing, 'record')}`];
+      else if (isObstacle(problem)) yield [partitionId, `${node} could not be verified: ${problem}`];
+}
+
+/** A recovery ends a moment after its repair, and constant writes do not undo one. */
+function isObstacle(problem: string | undefined): boolean {
+  return problem !== undefined && problem !== 'recovering' && problem !== 'too busy';
 }

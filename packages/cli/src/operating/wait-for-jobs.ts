@@ -8,17 +8,11 @@ const POLL_MS_MAX = 5000;
 /** How long the jobs may make no progress before the command prints what they are waiting for. */
 const SILENCE_MS = 2000;
 
-export interface EndedJobs {
-  /** The final state of each job. */
-  readonly ended: readonly ShownJob[];
-  /** Number of jobs evicted before they were seen to finish: a node keeps only the latest. */
-  readonly unseen: number;
-}
-
+/** Resolves to the final state of each job, except those that a node evicted before they were seen to finish. */
 export async function waitForJobs(
   jobIds: ReadonlySet<string>,
   { allJobs, signal }: { allJobs: () => Promise<readonly ShownJob[]>; signal: AbortSignal },
-): Promise<EndedJobs> {
+): Promise<ShownJob[]> {
   using progress = new Progress('partitions');
   const beganMs = performance.now();
   const ended = new Map<string, ShownJob>();
@@ -30,7 +24,7 @@ export async function waitForJobs(
     for (const job of jobs) if (job.finishedAt !== null) ended.set(job.id, job);
     const open = jobs.filter(({ finishedAt }) => finishedAt === null);
     const [first] = open;
-    if (first === undefined) return { ended: [...ended.values()], unseen: jobIds.size - ended.size };
+    if (first === undefined) return [...ended.values()];
     const done = jobIds.size - open.length;
     const copying = open.find((job) => job.progress?.timeLeftMs);
     if (copying === undefined) progress.show(done, done / jobIds.size);

@@ -160,18 +160,18 @@ export class AntiEntropy {
     return (await repair.mutate({ partition, reason, ...options })).jobId;
   }
 
-  /** Queues a job for one partition at its leader or, by default, for each partition that this node leads. */
-  async trigger(requested: string | undefined, { nodes, priority }: JobOptions): Promise<string[]> {
+  /** Queues a job for one partition at its leader, or for each of the listed and local partitions that this node leads. */
+  async trigger(requested: string | readonly string[], { nodes, priority }: JobOptions): Promise<string[]> {
     const { peers } = this.#options;
     const unknown = nodes?.find((nodeId) => !peers.nodeIds.includes(nodeId));
     if (unknown !== undefined) throw new MendlogError('NOT_FOUND', `there is no node ${unknown}`);
-    if (requested !== undefined) {
+    if (typeof requested === 'string') {
       const records = this.#options.store.summary(requested)?.records ?? 0;
       if (records === 0 && !(await this.#options.isKnown(requested)))
         throw new MendlogError('NOT_FOUND', `there is no partition ${requested}`);
       return [await this.queueAtLeader(requested, 'manual', { nodes, priority })];
     }
-    const concerned = this.#ownPartitions().filter(
+    const concerned = this.#ledAmong(requested).filter(
       (partition) =>
         nodes === undefined || this.#queue.othersOf(partition).some((nodeId) => nodes.includes(nodeId)),
     );
@@ -230,10 +230,8 @@ export class AntiEntropy {
     return coordinatorAmong(peers, placement.replicaSet(partition)) === peers.self;
   }
 
-  #ownPartitions(): string[] {
-    return this.#options.store
-      .partitions()
-      .map((summary) => summary.partition)
-      .filter((partition) => this.#leads(partition));
+  #ledAmong(listed: readonly string[]): string[] {
+    const held = this.#options.store.partitions().map(({ partition }) => partition);
+    return [...new Set([...held, ...listed])].filter((partition) => this.#leads(partition));
   }
 }

@@ -85,6 +85,12 @@ export class Verifier {
     }
   }
 
+  /** The partitions that a verification covers: those in the catalog, and those with records on any responding node. */
+  async partitions(caller: Caller): Promise<string[]> {
+    const checks = await this.#checksOf(new ReplicaReaders(this.#parts, caller), { includes: () => true });
+    return checks.map(({ partition }) => partition);
+  }
+
   /**
    * Counts, for each partition and responding peer, the records that only this node holds and those that only the peer
    * holds.

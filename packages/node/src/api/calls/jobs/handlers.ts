@@ -13,8 +13,8 @@ export function jobsOnNode({ antiEntropy, repairPause, verifier }: Replica): Han
   };
   return {
     jobs: (query) => jobsPage(antiEntropy.list(), query),
-    trigger: async ({ partitionId, ...options }) => ({
-      jobIds: await antiEntropy.trigger(partitionId, options),
+    trigger: async ({ partitionId, ...options }, caller) => ({
+      jobIds: await antiEntropy.trigger(partitionId ?? (await verifier.partitions(caller)), options),
     }),
     preview: async ({ partitionId }, caller) => ({ pairs: await verifier.pairs(partitionId, caller) }),
     async cancel({ jobId }) {

@@ -271,7 +271,11 @@ test.each([
 
     await follow(cluster, loss, 'restore');
     const [, path = '', node = ''] = /salvage" on (\S+) on (\w+),/.exec(loss.advice) ?? [];
-    await follow(cluster, loss, 'salvage', '--data', join(node, path), '--to', 'salvaged');
+    const salvage = ['salvage', '--data', join(node, path), '--to', 'salvaged'];
+    expect(await runMendlog(salvage, { cwd: cluster.dataDirOf('') })).toMatchObject({
+      status: 1,
+      stderr: expect.stringContaining('the exports are written, but'),
+    });
     const exports = readdirSync(cluster.dataDirOf('salvaged'), { recursive: true, encoding: 'utf8' });
     const salvaged = new Set<string>();
     for (const [i, file] of exports.filter((name) => name.endsWith('.jsonl')).entries()) {

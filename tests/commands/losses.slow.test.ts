@@ -46,7 +46,10 @@ test('losses: the samples of docs/recovery.md run after data.mdb was replaced, a
   const stderr = expect.stringContaining('At least 2,000 records of app');
   expect(await run('mendlog verify')).toMatchObject({ status: 1, stderr });
   expect(await run('mendlog status')).toMatchObject({ stderr });
-  expect((await salvage(cluster)).stdout).toMatch(/unassigned.*: 2000 records/);
+  expect(await salvage(cluster)).toMatchObject({
+    status: 1,
+    stdout: expect.stringMatching(/unassigned.*: 2000 records/),
+  });
 
   expect(await run(acknowledge, { LOSS: 'unknown' })).toMatchObject({ status: 2 });
   expect(await run(acknowledge, { LOSS: stdout.split(':')[0] })).toMatchObject({ status: 0 });
@@ -70,7 +73,11 @@ test('losses: check keeps failing after a damaged journal, and salvage has the c
 
   for (const _ of [1, 2])
     expect(await runMendlog(['check', '--data', cluster.dataDirOf('n1')])).toMatchObject({ status: 1 });
-  expect((await salvage(cluster)).stdout).toMatch(/app.jsonl: 2 records/);
+  expect(await salvage(cluster)).toMatchObject({
+    status: 1,
+    stdout: expect.stringMatching(/app.jsonl: 2 records/),
+    stderr: expect.stringContaining('some changes are unknown'),
+  });
   expect(readdirSync(cluster.dataDirOf('salvaged'))).toEqual(['app.jsonl']);
   const node = await cluster.start('n1');
   expect((await node.service.health()).losses).toMatchObject([

@@ -16,31 +16,40 @@ export async function runSalvage(
   signal: AbortSignal,
 ): Promise<number> {
   const { dataDir, nodeId, kernel, secret } = storeOptionsOf(options);
-  for (const place of damagedPlaces(dataDir))
-    warn(`this reads the current store; for the one that was set aside, give --data ${join(dataDir, place)}`);
   const { path: to } = new TargetDirectory(options.to);
   const scratch = join(to, 'unfinished');
   const target = LmdbStore.open({ dataDir: scratch, nodeId, kernel, secret });
   try {
     const report = await salvageStore({ dataDir, kernel, secret, target, signal });
     const files = await writeExports(target, report, { to, signal });
-    for (const [partition, records] of report.missing)
-      warn(`${partition} lacks ${counted(records, 'record')}`);
-    if (files === 0) throw new MendlogError('NOT_FOUND', `${dataDir} has no intact records`);
-    if (report.isUncertain)
-      warn('some changes are unknown: records may be missing, and deleted or erased ones may have returned');
-    if (report.unassigned.size > 0)
+    if (files > 0)
       warn(
-        `${join(to, 'unassigned')} has ${counted(report.unassigned.size, 'block')} of unknown partitions: their records are not verified, and may have been trimmed, replaced or erased; repeat your erasures by filter after importing them`,
+        'import each file with mendlog import FILE --into NAME, with --cluster URL if the node has peers; if its partition was written to since, choose a new name, because IDs may have been used again',
       );
-    warn(
-      'import each file with mendlog import FILE --into NAME, with --cluster URL if the node has peers; if its partition was written to since, choose a new name, because IDs may have been used again',
-    );
+    const flaws = [...flawsOf(report, { dataDir, to })];
+    if (files === 0)
+      throw new MendlogError('NOT_FOUND', [`${dataDir} has no intact records`, ...flaws].join('; '));
+    if (flaws.length > 0)
+      throw new MendlogError('LOG_DAMAGED', `the exports are written, but ${flaws.join('; ')}`);
     return 0;
   } finally {
     await target.close();
     await rm(scratch, { recursive: true, force: true });
   }
+}
+
+/** Yields each way in which the exports may differ from what the node had stored. */
+function* flawsOf(
+  { missing, isUncertain, unassigned }: SalvageReport,
+  { dataDir, to }: { dataDir: string; to: string },
+): Generator<string> {
+  for (const place of damagedPlaces(dataDir))
+    yield `the store that was set aside was not read: give --data ${join(dataDir, place)}`;
+  for (const [partition, records] of missing) yield `${partition} lacks ${counted(records, 'record')}`;
+  if (isUncertain)
+    yield 'some changes are unknown: records may be missing, and deleted or erased ones may have returned';
+  if (unassigned.size > 0)
+    yield `${join(to, 'unassigned')} has ${counted(unassigned.size, 'block')} of unknown partitions, whose records are not verified, and may have been trimmed, replaced or erased`;
 }
 
 /** Writes an export file for each salvaged partition that has records, and returns the number of files. */

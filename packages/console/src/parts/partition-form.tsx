@@ -21,16 +21,20 @@ export function PartitionForm({ details, onClose }: { details?: Details; onClose
   const [records, setRecords] = useState(`${retention.maxRecords ?? ''}`);
   const [level, setLevel] = useState<Consistency | ''>(details?.consistency ?? '');
   const save = async () => {
-    const limits = { ...retention, maxAgeMs: amount(days, DAY_MS), maxRecords: amount(records) };
-    const isLimited = Object.values(limits).some((limit) => limit !== undefined);
-    const options = {
-      partitionId: name,
-      ...(level === '' ? {} : { consistency: level }),
-      ...(isLimited ? { retention: limits } : {}),
-      ...(details?.waitFor === undefined ? {} : { waitFor: details.waitFor }),
-    };
-    const { create, configure } = api().partitions;
-    await (details === undefined ? create : configure).mutate(options);
+    const limits = { maxAgeMs: amount(days, DAY_MS), maxRecords: amount(records) };
+    const { maxAgeMs = null, maxRecords = null } = limits;
+    const { create, update } = api().partitions;
+    await (details === undefined
+      ? create.mutate({
+          partitionId: name,
+          ...(level === '' ? {} : { consistency: level }),
+          ...((maxAgeMs ?? maxRecords) === null ? {} : { retention: limits }),
+        })
+      : update.mutate({
+          partitionId: name,
+          consistency: level || null,
+          retention: { maxAgeMs, maxRecords },
+        }));
     onClose();
   };
   const limit = (label: string, value: string, change: (text: string) => void) => (

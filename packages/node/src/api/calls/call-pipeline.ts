@@ -68,6 +68,15 @@ export interface Declaration extends CallPolicy {
   readonly input: z.ZodType;
   /** Validates the response. Only JSON calls have one. */
   readonly output?: z.ZodType;
+  readonly guard?: Guard<unknown>['guard'];
+}
+
+export interface Guard<Input> {
+  /**
+   * May refuse a call over REST or tRPC before its handler runs. `ask` makes another call for the same caller. Binary
+   * connections are exempt: they carry forwarded calls, and those of Mendlog's own tools.
+   */
+  guard?(input: Input, ask: (path: string, input: unknown) => unknown): Promise<void>;
 }
 
 /**
@@ -163,6 +172,8 @@ export async function handleAdmitted(
       responses?.expectRoom(0);
     }
     expectStillAdmitted(ctx, declared);
+    if (declared.guard !== undefined && responses !== undefined)
+      await declared.guard(valid, (path, input) => invokeHandler(ctx, { path, input, audit: false }, caller));
     const whole = preconditions === undefined ? valid : Object.assign({ preconditions }, valid);
     const response = await invokeHandler(ctx, { path, input: whole, audit: declared.audit }, caller);
     if (responses !== undefined) {

@@ -13,14 +13,21 @@ import {
   type Route,
   type Scope,
 } from '../../protocol/call-policy.js';
-import { admitRequest, type CallContext, type Declaration, handleAdmitted, t } from './call-pipeline.js';
+import {
+  admitRequest,
+  type CallContext,
+  type Declaration,
+  type Guard,
+  handleAdmitted,
+  t,
+} from './call-pipeline.js';
 import { trpcCodeOf } from './error-shape.js';
 
 type Method = 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
 /** A REST route: an HTTP method and a path, in which `:name` stands for one path segment. */
 export type Place = `${Method} /${string}`;
 
-export interface JsonCall<Input extends z.ZodType, Output extends z.ZodType> {
+export interface JsonCall<Input extends z.ZodType, Output extends z.ZodType> extends Guard<z.output<Input>> {
   /** The REST route. Calls without one are available only over tRPC. */
   readonly at?: Place;
   readonly alsoAt?: Place;

@@ -1,6 +1,7 @@
 /** Calls that list and administer partitions. */
 
 import type { ErrorCode } from '@mendlog/core';
+import { MendlogError } from '@mendlog/core';
 import { BALLOTS_PARTITION, RULES_ENTRY } from '@mendlog/core/extensions';
 import { z } from 'zod';
 import { PartitionTotals } from '../../../protocol/partition-details.js';
@@ -52,6 +53,16 @@ const CHANGE = {
   refusedPartitions: [BALLOTS_PARTITION, RULES_ENTRY],
 } as const;
 
+/** The paths of the fields that have a value in `current`, and none in `given`. */
+function omittedFrom(given: object, current: object): string[] {
+  return Object.entries(current).flatMap(([name, value]: [string, unknown]) => {
+    const other: unknown = Reflect.get(given, name);
+    if (value === undefined) return [];
+    if (other === undefined) return [name];
+    return value instanceof Object ? omittedFrom(Object(other), value).map((path) => `${name}.${path}`) : [];
+  });
+}
+
 export const partitions = {
   list: query({
     at: 'GET /api/partitions',
@@ -90,9 +101,25 @@ export const partitions = {
 
   configure: mutation({
     at: 'PUT /api/partitions/:partitionId',
-    summary: 'Set the consistency and retention of a partition',
+    summary: 'Set the options of a partition; fails if that would remove one',
     ...CHANGE,
     input: z.strictObject({ partitionId: PartitionId, ...partitionSettings }),
+    async guard({ partitionId, ...given }, ask) {
+      const current = Details.parse(await ask('partitions.get', { partitionId }));
+      const { consistency, waitFor, retention, logFormat } = current;
+      // An omitted `timeZone` or `logFormat` is kept.
+      const lost = omittedFrom(given, {
+        consistency,
+        waitFor,
+        retention,
+        logFormat: given.logFormat && logFormat,
+      });
+      if (lost.length > 0)
+        throw new MendlogError(
+          'BAD_REQUEST',
+          `this would remove ${lost.join(', ')} from ${partitionId}: use PATCH (partitions.update), which changes only what it names, and removes an option that is null`,
+        );
+    },
     output: Details,
     errors: ['NOT_FOUND', 'TOO_FEW_NODES', ...CHANGE_ERRORS],
   }),

@@ -68,7 +68,7 @@ test('erase: the command changes nothing unless it is sure, and fails if anythin
   expect(await cluster.contents('app')).toHaveLength(1);
 }, 120_000);
 
-test('erase: an import into a node that missed the erasure warns, and applies the receipts in --backups', async () => {
+test('erase: an import into a node that missed the erasure fails, or applies the receipts in --backups', async () => {
   await using cluster = await BareCluster.start(3);
   await cluster.client('n1').partition('app').appendAll(['kept', 'secret'], { consistency: 'ALL' });
   await run(cluster, 'mendlog export --cluster $MENDLOG_CLUSTER --partition app > app.jsonl');
@@ -76,15 +76,13 @@ test('erase: an import into a node that missed the erasure warns, and applies th
   await run(cluster, 'mendlog erase app secret --backups backups --no-wipe --yes');
   const load = `env -u MENDLOG_CLUSTER '${process.execPath}' '${MAIN}' import app.jsonl --data '${cluster.dataDirOf('n3')}'`;
   expect(await run(cluster, `${load} --into unchecked`)).toMatchObject({
-    status: 0,
+    status: 1,
     stderr: expect.stringMatching(/may have missed erasures in app.*--backups/),
   });
   expect(await run(cluster, `${load} --into copy --backups backups`)).toMatchObject({
     status: 0,
     stdout: '2 records of copy read, 1 of them new\n',
-    stderr: expect.stringMatching(
-      /^erased records of app that were left out: 1\n.*without saving receipts.*\n$/,
-    ),
+    stderr: 'erased records of app that were left out: 1\n',
   });
 }, 120_000);
 

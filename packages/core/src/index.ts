@@ -175,6 +175,8 @@ export {
   type Eraser,
   eraserOf,
   keylessVictimOf,
+  type TimedErasedRecord,
+  timedVictimOf,
   versionKey,
   victimOf,
   withoutErasers,

@@ -130,7 +130,7 @@ test('backup: with a node down, it restores records, options, tokens and consume
   await expect(backupCluster(reader, { to: folder.path })).rejects.toMatchObject({ code: 'FORBIDDEN' });
   await expect(
     importIntoCluster(reader, [await exported(reader, 'keys')], { into: 'keys', overwrite: true }),
-  ).resolves.toMatchObject({ added: 0 });
+  ).rejects.toMatchObject({ code: 'FORBIDDEN' });
   await expect(
     importIntoCluster(reader, [await exported(client, 'orders')], { into: 'keys' }),
   ).rejects.toMatchObject({ code: 'FORBIDDEN' });

@@ -59,7 +59,7 @@ test.each([
   expect([await valuesOf(client, into), result.warnings]).toEqual([['kept', 'kept'], warnings]);
 });
 
-test('import: a copied archive lacks the erased records if its partition is named, and warns if not', async () => {
+test('import: a copied archive lacks the erased records whether or not its partition is named', async () => {
   using folder = temporaryFolder();
   await using cluster = await BareCluster.start(1);
   const client = cluster.client('n1');
@@ -68,9 +68,8 @@ test('import: a copied archive lacks the erased records if its partition is name
   await client.erase('app', 'secret');
   const { warnings } = await importArchive(client, { from, into: 'named', partition: 'app' });
   expect([await valuesOf(client, 'named'), warnings]).toEqual([['kept', 'kept'], LEFT_OUT]);
-  expect((await importArchive(client, { from, into: 'unnamed' })).warnings).toEqual([
-    expect.stringContaining('does not show which partition'),
-  ]);
+  await importArchive(client, { from, into: 'unnamed' });
+  expect(await valuesOf(client, 'unnamed')).toEqual(['kept', 'kept']);
 });
 
 test('import: an archive named by a relative path lacks the erased records', async () => {
@@ -128,7 +127,7 @@ test.each([
 );
 
 test.each(['a trim', 'a drop', 'a restore of fewer records', 'a restore of other partitions'])(
-  'import: after %s, a warning asks for the receipts, and they keep the erased records out',
+  'import: after %s, the cluster still keeps the erased records out',
   async (event) => {
     using folder = temporaryFolder();
     await using cluster = await BareCluster.start(1);
@@ -144,21 +143,12 @@ test.each(['a trim', 'a drop', 'a restore of fewer records', 'a restore of other
       await client.partition('app').trim((await client.partition('app').append('last')).id);
     else if (event === 'a drop') await client.partition('app').drop();
     else client = other.client('n1');
-    const { warnings } = await (event.startsWith('a restore')
-      ? restoreCluster(client, { from: backups })
-      : importArchive(client, { from, into: 'unchecked' }));
-    expect(warnings).toEqual([expect.stringContaining('--backups')]);
-
-    const receipts = savedReceipts({ backups });
-    const caveats = event.startsWith('a restore') ? [] : [expect.stringContaining('without saving receipts')];
+    if (event.startsWith('a restore')) await restoreCluster(client, { from: backups });
     for (const { partition, warnings } of [
-      await importArchive(client, { from, into: 'archived', receipts }),
-      await importIntoCluster(client, exported, { into: 'exported', receipts }),
+      await importArchive(client, { from, into: 'archived' }),
+      await importIntoCluster(client, exported, { into: 'exported' }),
     ])
-      expect([await valuesOf(client, partition), warnings]).toEqual([
-        ['kept', 'kept'],
-        [...LEFT_OUT, ...caveats],
-      ]);
+      expect([await valuesOf(client, partition), warnings]).toEqual([['kept', 'kept'], LEFT_OUT]);
   },
 );
 
@@ -221,4 +211,25 @@ test('import: it warns if the only replica of the source is down', async () => {
     added: 4,
     warnings: [expect.stringMatching(/^app could not be read .* erase them/)],
   });
+});
+
+test('import: another cluster leaves out what the given receipts name', async () => {
+  using folder = temporaryFolder();
+  await using cluster = await BareCluster.start(1);
+  await using other = await BareCluster.start(1);
+  const [client, backups] = [cluster.client('n1'), folder.path];
+  const exported = await fill(client);
+  await client.erase('app', 'secret', { onReceipt: (receipt) => saveReceipt(receipt, { backups }) });
+  await importIntoCluster(other.client('n1'), exported, { receipts: savedReceipts({ backups }) });
+  expect(await valuesOf(other.client('n1'), 'app')).toEqual(['kept', 'kept']);
+});
+
+test('import: a stopped member of a cluster takes no copy without receipts', async () => {
+  await using cluster = await BareCluster.start(3);
+  const exported = await cluster.withClient(fill);
+  await cluster.stop('n1');
+  const store = openStore(cluster.dataDirOf('n1'), { secret: clusterSecret(undefined, '127.0.0.1') });
+  await expect(
+    importPartition(store, exported, { into: 'copy' }).finally(() => store.close()),
+  ).rejects.toThrow('may have missed erasures');
 });

@@ -1,7 +1,9 @@
 // Erasure receipts in backup locations: restores and imports reapply them, so that erased records do not return.
+
 import { appendFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Client } from '@mendlog/client';
+import { CONSUMERS_PARTITION, RECEIPT_PREFIX } from '@mendlog/core/extensions';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { all, allValues } from '@mendlog/test-support/collect';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
@@ -132,3 +134,31 @@ test('receipts: a backup saves those that an earlier release has passed over, an
   await restoreCluster(restored, { from: to, id });
   expect(await valuesOf(restored)).toEqual(kept);
 });
+
+test.each(['nothing', 'a trim', 'a drop', 'the loss of the receipts'])(
+  'restore: it revives no record that was erased without saving a receipt, after %s',
+  async (event) => {
+    using folder = temporaryFolder();
+    await using source = await BareCluster.start(3);
+    await using target = await BareCluster.start(1);
+    const [client, from] = [source.client('n1'), folder.path];
+    const app = client.partition('app');
+    for (const idempotent of [true, false]) await app.appendAll(['kept', 'secret'], { idempotent });
+    const { id } = await backupCluster(client, { to: from });
+    await client.erase('app', 'secret');
+    if (event === 'a trim') await app.trim((await app.append('last')).id);
+    if (event === 'a drop') await app.drop();
+    if (event === 'the loss of the receipts') {
+      const internal = client.partition(CONSUMERS_PARTITION);
+      for (const { key } of await all(internal.entries({ prefix: RECEIPT_PREFIX })))
+        await internal.delete(key);
+    }
+    await restorePartition(client, { from, partition: 'app', into: 'copy' });
+    expect(await valuesOf(client, 'copy')).toEqual(['kept', 'kept']);
+
+    await backupCluster(client, { to: from });
+    await restoreCluster(target.client('n1'), { from, id });
+    expect(await valuesOf(target.client('n1'))).toEqual(['kept', 'kept']);
+  },
+  60_000,
+);

@@ -27,9 +27,7 @@ test.each(['drop', 'trim'])(
 
     const restore = (into: string | undefined, backup?: string) =>
       restorePartition(client, { from: folder.path, partition: 'orders', into, id: backup });
-    expect(await restore('latest').then(({ warnings }) => warnings.join(), String)).toContain(
-      `--backup ${id}`,
-    );
+    await expect(restore('latest')).rejects.toThrow(`--backup ${id}`);
     await expect(restore(undefined, id)).rejects.toThrow(
       accident === 'drop' ? /was dropped.*--into/ : /exists.*--into/,
     );

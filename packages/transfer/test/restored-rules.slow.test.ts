@@ -1,12 +1,20 @@
 // Retention rules in backups, and in the clusters that backups are restored into.
 
 import type { Client } from '@mendlog/client';
+import { all } from '@mendlog/test-support/collect';
 import { countOf } from '@mendlog/test-support/count';
 import { eventually } from '@mendlog/test-support/eventually';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { startCluster } from '@mendlog/testing';
 import { expect, test, vi } from 'vitest';
-import { backupCluster, restoreCluster, restorePartition, saveReceipt } from '../src/index.js';
+import {
+  backupCluster,
+  exportFromCluster,
+  importIntoCluster,
+  restoreCluster,
+  restorePartition,
+  saveReceipt,
+} from '../src/index.js';
 import { fill } from './records.js';
 
 const eager = () => startCluster({ nodes: 1, retention: { intervalMs: 100 } });
@@ -41,13 +49,16 @@ test('restore: it sets the rules last, most specific first, and resumes after th
     .mockImplementation((pattern, limits) =>
       set(pattern, limits).finally(() => pattern === 'app*' && stop.abort()),
     );
-  await expect(restoreCluster(client, { from, signal: stop.signal })).rejects.toThrow('aborted');
+  await expect(restoreCluster(client, { from })).rejects.toThrow(
+    /rule app\* may delete .* app-web .*--retention/,
+  );
+  expect(await all(client.partitions())).toEqual([]);
+  await expect(restoreCluster(client, { from, retention: true, signal: stop.signal })).rejects.toThrow(
+    'aborted',
+  );
   expect(spy.mock.calls.map(([pattern]) => pattern)).toEqual(['app', 'app-a*', 'app*']);
   await trimmed(client, 'app-web');
-  expect((await restoreCluster(client, { from })).warnings).toEqual([
-    expect.stringContaining('app-a* deletes the oldest restored records beyond 1000000000 bytes'),
-    expect.stringContaining('app* deletes up to 3 of its 3'),
-  ]);
+  expect((await restoreCluster(client, { from, retention: true })).warnings).toEqual([]);
   expect(await client.retention.list()).toEqual(rules);
   expect(await client.partition('app').details()).toMatchObject({ records: 3 });
 });
@@ -99,4 +110,38 @@ test('partition restore: loads no retention rules, and is exempt from the rules 
   expect(await client.partition('app').details()).toMatchObject({ records: 3 });
   await client.partition('app').update({ retention: { maxRecords: null } });
   await trimmed(client, 'app');
+});
+
+test('restore: a size limit needs a choice only if the records come near it', async () => {
+  await using source = await startCluster({ nodes: 1, retention: { intervalMs: 3_600_000 } });
+  await using target = await eager();
+  using folder = temporaryFolder();
+  await fill(source.client, 'app', 100);
+  const restoreUnder = async (maxTotalBytes: number) => {
+    await source.client.retention.set('*', { maxTotalBytes });
+    await backupCluster(source.client, { to: folder.path });
+    return await restoreCluster(target.client, { from: folder.path });
+  };
+  await expect(restoreUnder(100)).rejects.toThrow('--no-retention');
+  expect(await restoreUnder(1e9)).toMatchObject({ records: 100, warnings: [] });
+});
+
+test('import: it stores nothing that retention would delete at once, unless that is allowed', async () => {
+  await using cluster = await startCluster({ nodes: 1, retention: { intervalMs: 3_600_000 } });
+  const { client } = cluster;
+  await client.partition('app').appendAll([1, 2, 3]);
+  await client.partition('settings').put('key', 1);
+  await client.retention.set('aged*', { maxAgeMs: 1 });
+  await client.retention.set('sized', { maxTotalBytes: 1 });
+  await client.createPartition('counted', { retention: { maxRecords: 2 } });
+  await client.createPartition('aged-exempt', { retention: { maxRecords: 3 } });
+  const copy = (from: string, options: object) =>
+    importIntoCluster(client, exportFromCluster(client, from), options);
+  for (const into of ['aged', 'sized', 'counted']) {
+    await expect(copy('app', { into })).rejects.toThrow(/--allow-expired.*nothing was imported/);
+    expect(await copy('app', { into, allowExpired: true })).toMatchObject({ added: 3 });
+  }
+  expect(await copy('app', { into: 'aged-exempt' })).toMatchObject({ added: 3 });
+  // A rule deletes no live key.
+  expect(await copy('settings', { into: 'aged-keys' })).toMatchObject({ added: 1 });
 });

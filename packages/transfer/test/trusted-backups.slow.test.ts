@@ -131,7 +131,7 @@ describe.each([1, 3])('two records have no intact copy (nodes=%d)', (nodes) => {
 });
 
 test.each([{ maxAgeMs: 1 }, { maxRecords: 0 }, { maxBytes: 1 }])(
-  'restore: warns about records that retention will delete immediately (%o)',
+  'restore: needs a choice if retention would delete records at once (%o)',
   async (retention) => {
     using folder = temporaryFolder();
     await using cluster = await BareCluster.start(1, { retention: { intervalMs: 3_600_000 } });
@@ -140,18 +140,19 @@ test.each([{ maxAgeMs: 1 }, { maxRecords: 0 }, { maxBytes: 1 }])(
     await client.partition('api').appendAll([1, 2]);
     await backupCluster(client, { to: folder.path });
     await using limited = await single();
-    expect((await restoreCluster(limited.own, { from: folder.path })).warnings).toEqual([
-      expect.stringContaining('retention deletes 2 of the 2 restored records of api'),
-    ]);
+    await expect(restoreCluster(limited.own, { from: folder.path })).rejects.toThrow('--no-retention');
+    expect(await limited.own.partition('api').details()).toBeUndefined();
+    expect((await restoreCluster(limited.own, { from: folder.path, retention: true })).warnings).toEqual([]);
+    expect(await limited.own.partition('api').details()).toMatchObject({ retention });
     await using kept = await single();
     expect((await restoreCluster(kept.own, { from: folder.path, retention: false })).warnings).toEqual([
       expect.stringContaining('api has no retention'),
     ]);
     expect((await kept.own.partition('api').details())?.retention).toBeUndefined();
     expect(await allValues(kept.own.partition('api').scan())).toEqual([1, 2]);
-    expect(
-      (await restorePartition(kept.own, { from: folder.path, partition: 'api', into: 'a' })).warnings,
-    ).toEqual([expect.stringContaining('restore under another name with --no-retention')]);
+    await expect(
+      restorePartition(kept.own, { from: folder.path, partition: 'api', into: 'b' }),
+    ).rejects.toThrow('--no-retention');
     await restorePartition(kept.own, { from: folder.path, partition: 'api', into: 'b', retention: false });
     expect(await kept.own.partition('b').details()).toMatchObject({ records: 2 });
     expect((await kept.own.partition('b').details())?.retention).toBeUndefined();

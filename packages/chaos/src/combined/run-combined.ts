@@ -177,7 +177,7 @@ class Combined {
 
   async #restore(client: Client): Promise<void> {
     await this.#run.until('a restore', () =>
-      restoreCluster(client, { from: this.#backups, signal: this.#run.signal }),
+      restoreCluster(client, { from: this.#backups, retention: true, signal: this.#run.signal }),
     );
   }
 

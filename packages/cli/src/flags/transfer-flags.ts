@@ -112,6 +112,12 @@ export function addTransferCommands(program: Command): void {
     .option('--into <name>', 'restore the partition under another name, as is needed after a drop or trim')
     .addOption(
       new Option(
+        '--retention',
+        'apply the retention limits and rules, even if they delete restored records',
+      ).conflicts('to'),
+    )
+    .addOption(
+      new Option(
         '--no-retention',
         'leave out the retention limits and rules, so that expired records stay',
       ).conflicts('to'),
@@ -170,6 +176,7 @@ export function addTransferCommands(program: Command): void {
     )
     .option('--into <name>', 'import under another partition name')
     .option('--overwrite', 'overwrite existing keys with the exported values')
+    .option('--allow-expired', 'import records although retention may delete them at once')
     .option(
       '--backups <location>',
       "leave out the erased records that have receipts with the cluster's backups",

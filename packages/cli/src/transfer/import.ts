@@ -17,6 +17,7 @@ export interface ImportCommandOptions extends FolderOptions, Pick<ClusterOptions
   readonly partition?: string;
   readonly into?: string;
   readonly overwrite?: boolean;
+  readonly allowExpired?: boolean;
   readonly backups?: string;
 }
 
@@ -26,11 +27,12 @@ export async function runImport(
   signal: AbortSignal,
 ): Promise<number> {
   const printer = new MessagePrinter(process.stderr);
-  const { partition, into, overwrite, backups } = options;
+  const { partition, into, overwrite, allowExpired, backups } = options;
   const how = {
     partition,
     into,
     overwrite,
+    allowExpired,
     receipts: backups === undefined ? undefined : savedReceipts({ backups, signal }),
     onProgress: (count: number) => printer.progress(`${counted(count, 'record')} read`),
   };
@@ -51,11 +53,6 @@ export async function runImport(
   printer.clear();
   process.stdout.write(`${inWords(result)}\n`);
   for (const warning of result.warnings ?? []) warn(warning);
-  if (result.fencedTo > 0 || result.trimmedTo > 0)
-    throw new MendlogError(
-      'BAD_REQUEST',
-      `records were left out, because ${result.partition} no longer accepts their counters: import into a new partition, with --into`,
-    );
   return 0;
 }
 
@@ -64,14 +61,12 @@ function isArchive(path: string): boolean {
 }
 
 function inWords(result: ImportResult): string {
-  const { partition, records, added, kept, replaced, trimmedTo, fencedTo } = result;
+  const { partition, records, added, kept, replaced } = result;
   // Scripts parse this line: keep its wording.
   return [
     `${counted(records, 'record')} of ${partition} read, ${added} of them new`,
     replaced > 0 ? `; ${counted(replaced, 'key')} had another value before` : '',
     kept > 0 ? `; ${counted(kept, 'present value')} kept, which --overwrite replaces` : '',
-    trimmedTo > 0 ? `; what lies at or below ${trimmedTo} is trimmed here and was left out` : '',
-    fencedTo > 0 ? `; new records at or below ${fencedTo} come too late (FENCED) and were left out` : '',
   ].join('');
 }
 

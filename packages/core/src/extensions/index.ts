@@ -61,6 +61,7 @@ export {
   checkDeadLetter,
   deadLetterKey,
   importedUntilKey,
+  RECEIPT_PREFIX,
   RESTRICTION_PREFIX,
 } from './consumers/consumer-names.js';
 export { type Handled, handledRecords } from './consumers/handled-records.js';

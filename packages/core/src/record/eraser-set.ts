@@ -1,5 +1,5 @@
 /** A set of erasers (records that erase another record), which recognizes their victims outside their partition. */
-import { type ErasedRecord, eraserOf, victimOf } from './eraser.js';
+import { eraserOf, type TimedErasedRecord, victimOf } from './eraser.js';
 import { decodeFrame, frameHasKey, frameIsEraser } from './record.js';
 
 export class EraserSet {
@@ -17,15 +17,15 @@ export class EraserSet {
     this.#names.add(victimOf(eraser).appendKey).add(String.fromCharCode(...eraser.value));
   }
 
-  /** Adds a victim from a receipt. A receipt has no write times, so it must be for the partition of the tested frames. */
-  addVictim({ version, appendKey }: ErasedRecord): void {
-    this.#names.add(appendKey).add(version);
+  /** Adds a victim from a receipt. If it has no write time, the receipt must be for the partition of the tested frames. */
+  addVictim({ version, appendKey, timeMs }: TimedErasedRecord): void {
+    this.#names.add(appendKey).add(timeMs === undefined ? version : `${version} ${timeMs}`);
   }
 
   /**
    * Whether the set has the eraser of a record, by its append key or by its version and write time. A version alone can
    * recur in other partitions and clusters. A key alone would miss a victim that had lost its key in a mirror's archive.
-   * A victim from a receipt matches by its key or by its version alone.
+   * A victim without a write time matches by its key or by its version alone.
    */
   erases(frame: Uint8Array): boolean {
     const eraser = this.isEmpty ? undefined : eraserOf(frame);

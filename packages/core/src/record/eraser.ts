@@ -39,6 +39,16 @@ export function victimOf({ value, append }: Pick<LogRecord, 'value' | 'append'>)
   };
 }
 
+/** An erased record in a receipt. Its write time, if known, tells it from others with the same version. */
+export interface TimedErasedRecord extends ErasedRecord {
+  readonly timeMs?: number;
+}
+
+/** Like victimOf(), with the write time. */
+export function timedVictimOf(eraser: Pick<LogRecord, 'value' | 'append'>): TimedErasedRecord {
+  return { ...victimOf(eraser), timeMs: Number(String.fromCharCode(...eraser.value).split(' ')[1]) };
+}
+
 /** The key under which a record without an append key is erased. */
 export function versionKey(version: Version): Uint8Array {
   const key = new Uint8Array(VERSION_BYTES);

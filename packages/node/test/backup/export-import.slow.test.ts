@@ -405,19 +405,21 @@ describe('import', () => {
     });
   });
 
-  test('import: records already trimmed at the destination are skipped and reported', async () => {
+  test('import: records already trimmed at the destination fail it', async () => {
     await using opened = new TestStore();
     await opened.store.trim('p', 1);
-    expect(await importPartition(opened.store, [[HEADER, ONE, TWO, END].join('\n')])).toEqual({
-      ...{ partition: 'p', records: 2, added: 1, ...NOTHING_ELSE, trimmedTo: 1 },
+    await expect(importPartition(opened.store, [[HEADER, ONE, TWO, END].join('\n')])).rejects.toMatchObject({
+      code: 'BAD_REQUEST',
+      details: { partition: 'p', records: 2, added: 1, ...NOTHING_ELSE, trimmedTo: 1 },
     });
   });
 
-  test('import: records that arrive after a fence are skipped and reported', async () => {
+  test('import: records that arrive after a fence fail it', async () => {
     await using opened = new TestStore();
     await opened.store.fence('p', 1, 0);
-    expect(await importPartition(opened.store, [[HEADER, ONE, TWO, END].join('\n')])).toEqual({
-      ...{ partition: 'p', records: 2, added: 1, ...NOTHING_ELSE, fencedTo: 1 },
+    await expect(importPartition(opened.store, [[HEADER, ONE, TWO, END].join('\n')])).rejects.toMatchObject({
+      code: 'BAD_REQUEST',
+      details: { partition: 'p', records: 2, added: 1, ...NOTHING_ELSE, fencedTo: 1 },
     });
   });
 
@@ -425,7 +427,10 @@ describe('import', () => {
     const waiting: (() => void)[] = [];
     let applied = 0;
     await using opened = newStore('memory');
-    const slow: Pick<Store, 'apply' | 'head' | 'summary'> = {
+    const slow: Pick<Store, 'apply' | 'catalog' | 'head' | 'list' | 'readVersions' | 'summary'> = {
+      catalog: () => [],
+      list: (partition, range) => opened.store.list(partition, range),
+      readVersions: () => [],
       summary: (partition) => opened.store.summary(partition),
       head: (partition) => opened.store.head(partition),
       apply: async (groups, hints) => {

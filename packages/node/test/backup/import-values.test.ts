@@ -163,6 +163,8 @@ describe('import', () => {
     await prices.write({ ...TODAY, counter: 52 });
     expect(await importPartition(prices.store, [text])).toMatchObject({ added: 0, kept: 1 });
     await prices.store.trim('prices', 60);
-    expect(await importPartition(prices.store, [text])).toMatchObject({ added: 0, trimmedTo: 60 });
+    await expect(importPartition(prices.store, [text])).rejects.toMatchObject({
+      details: { added: 0, trimmedTo: 60 },
+    });
   });
 });

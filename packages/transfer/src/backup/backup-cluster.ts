@@ -1,7 +1,7 @@
 /** Backs up a running cluster: one copy of each record, with the partitions' options, the rules, the tokens and the consumers. */
 
 import type { Client, PartitionTotals } from '@mendlog/client';
-import { forEachConcurrently, MendlogError } from '@mendlog/core';
+import { checkNames, forEachConcurrently, MendlogError, namesOf } from '@mendlog/core';
 import type { TokenEntry } from '@mendlog/core/cluster';
 import { CONSUMERS_PARTITION, IDEMPOTENCY_PARTITION, importedUntilKey } from '@mendlog/core/extensions';
 import { FOUNDERS_MAX } from '@mendlog/core/repair';
@@ -19,7 +19,7 @@ import {
   summaryOf,
 } from './manifest.js';
 import { type BackupAttempt, type BackupContents, publishBackup } from './publish-backup.js';
-import { saveReceiptsOf } from './receipts.js';
+import { backUpReceipts, saveReceiptsOf } from './receipts.js';
 import { backupBeingRestored, RestoreMarkers } from './restore-markers.js';
 import { rulesOf } from './retention-rules.js';
 import { continues, foundersOf } from './same-cluster.js';
@@ -42,12 +42,22 @@ export interface ClusterBackup extends BackupSummary {
 
 const PARALLEL_PARTITIONS = 3;
 
+const OPTION_NAMES = namesOf<ClusterBackupOptions>({
+  to: true,
+  allowIncomplete: true,
+  newCluster: true,
+  s3: true,
+  signal: true,
+  onProgress: true,
+});
+
 /**
  * Backs up a running cluster to a directory or S3. The backup holds everything that was acknowledged before
  * the call. It needs a majority of each partition's replicas, and the cluster secret if tokens are required.
  * Rejects with UNAVAILABLE, FORBIDDEN, BAD_CONFIG or DISK_FULL; calling it again resumes.
  */
 export async function backupCluster(client: Client, options: ClusterBackupOptions): Promise<ClusterBackup> {
+  checkNames('backupCluster', options, OPTION_NAMES);
   const { to, s3, signal } = options;
   using store = await openStore(to, s3);
   if ((await store.get('meta.json', signal)) !== undefined)
@@ -110,6 +120,7 @@ async function saveCluster(
   });
   // Save the import markers again after the records, which may include those of an import that has begun since.
   const imports = await writer.write(internal.keys({ prefix: importedUntilKey('') }), () => {});
+  await backUpReceipts(internal, store, signal);
   const keys = new PartitionSource(calls, IDEMPOTENCY_PARTITION, { skipsLost });
   const consumers = [...cursors, ...imports, ...(await backupIdempotencyKeys(keys, writer))];
   const losses = [...sources, keys].filter(({ lostRecords }) => lostRecords > 0);

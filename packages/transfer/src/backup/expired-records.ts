@@ -1,32 +1,53 @@
-/** Counts the restored records that a partition's retention will not keep. */
-import { frameIsEraser, frameIsTombstone, frameTimeMs } from '@mendlog/core';
-import type { Retention } from '@mendlog/core/extensions';
+/** Finds out whether retention would delete records as soon as they are restored or imported. */
+import { frameIsEraser, frameIsTombstone, frameTimeMs, MendlogError, readFrame } from '@mendlog/core';
+import type { Retention, RetentionRule } from '@mendlog/core/extensions';
 
 export class ExpiredRecords {
-  readonly #retention: Retention;
-  readonly #oldestMs: number;
-  records = 0;
+  /** The option or rule that has the limits, for messages. */
+  readonly cause: string;
+  readonly #limits: Retention;
+  readonly #isRule: boolean;
+  readonly #nowMs = Date.now();
+  #records = 0;
   #bytes = 0;
-  #tooOld = 0;
+  /** A rule deletes nothing from the first live key on. */
+  #isHeldByKey = false;
 
-  constructor(retention: Retention, nowMs: number) {
-    this.#retention = retention;
-    this.#oldestMs = nowMs - (retention.maxAgeMs ?? nowMs);
+  /** `own` is the partition's retention, which replaces the rule. `usedBytes` count toward the rule's size limit. */
+  constructor(own: Retention | undefined, rule: RetentionRule | undefined, usedBytes = 0) {
+    const { maxAgeMs, maxTotalBytes = Number.POSITIVE_INFINITY } = rule ?? {};
+    this.#limits = own ?? { maxAgeMs, maxBytes: maxTotalBytes - usedBytes };
+    this.#isRule = own === undefined;
+    this.cause = this.#isRule
+      ? `the retention rule ${rule?.pattern}`
+      : `the retention ${JSON.stringify(own)}`;
   }
 
-  add(frames: readonly Uint8Array[]): void {
+  /** Whether later records no longer matter to an age limit. */
+  get isAgeKnown(): boolean {
+    return this.#records > 0 || this.#isHeldByKey;
+  }
+
+  /** Adds the next records, and returns whether retention would delete any so far. */
+  add(frames: readonly Uint8Array[]): boolean {
+    const { maxAgeMs = Number.POSITIVE_INFINITY, maxRecords, maxBytes } = this.#limits;
     for (const frame of frames) {
       if (frameIsTombstone(frame) || frameIsEraser(frame)) continue;
-      this.records++;
+      this.#isHeldByKey ||= this.#isRule && readFrame(frame).key !== undefined;
+      if (this.#isHeldByKey) return false;
+      this.#records++;
       this.#bytes += frame.length;
-      if (frameTimeMs(frame) < this.#oldestMs) this.#tooOld++;
+      if (frameTimeMs(frame) < this.#nowMs - maxAgeMs) return true;
     }
+    return this.#records > (maxRecords ?? this.#records) || this.#bytes > (maxBytes ?? this.#bytes);
   }
 
-  /** The number of records that retention will delete. For a size limit, it assumes records of equal size. */
-  get count(): number {
-    const { maxRecords = this.records, maxBytes = this.#bytes } = this.#retention;
-    const tooLarge = this.#bytes > maxBytes ? Math.ceil(this.records * (1 - maxBytes / this.#bytes)) : 0;
-    return Math.max(this.#tooOld, this.records - maxRecords, tooLarge);
+  /** Adds the records that an import is about to store. Throws BAD_CONFIG if retention would delete any. */
+  expectKept(partition: string, frames: readonly Uint8Array[]): void {
+    if (frames.length > 0 && this.add(frames))
+      throw new MendlogError(
+        'BAD_CONFIG',
+        `${this.cause} may delete imported records of ${partition} at once: give the partition a longer retention of its own, or accept that with --allow-expired (allowExpired)`,
+      );
   }
 }

@@ -1,5 +1,5 @@
 /** Lists the backups of a location, from their manifests and the sizes of their chunks. */
-import { MendlogError } from '@mendlog/core';
+import { checkNames, MendlogError, namesOf } from '@mendlog/core';
 import type { ObjectStore } from '../stores/object-store.js';
 import { openStore } from '../stores/open-store.js';
 import { CHUNKS } from './chunks.js';
@@ -28,11 +28,15 @@ export interface ListedBackup extends Partial<BackupSummary> {
   readonly warnings: readonly string[];
 }
 
+const OPTION_NAMES = namesOf<BackupListOptions>({ from: true, s3: true, signal: true });
+
 /**
  * Lists the backups in a location, oldest first. It does not read their data: use `verifyClusterBackup()` to
  * find corruption.
  */
-export async function listBackups({ from, s3, signal }: BackupListOptions): Promise<ListedBackup[]> {
+export async function listBackups(options: BackupListOptions): Promise<ListedBackup[]> {
+  checkNames('listBackups', options, OPTION_NAMES);
+  const { from, s3, signal } = options;
   using store = await openStore(from, s3);
   return await backupsIn(store, signal);
 }

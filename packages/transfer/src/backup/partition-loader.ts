@@ -2,12 +2,14 @@
 import { bytesCodec, type Client } from '@mendlog/client';
 import { encodeItems, forEachConcurrently, frameCounter, MendlogError, readFrame } from '@mendlog/core';
 import { checkPartitionOptions, type PartitionOptions } from '@mendlog/core/cluster';
+import { type RetentionRule, ruleFor } from '@mendlog/core/extensions';
 import type { Loaded } from '@mendlog/node';
 import type { ClusterCalls } from '../cluster/cluster-calls.js';
 import { loadFrames } from '../cluster/load-frames.js';
 import type { ObjectStore } from '../stores/object-store.js';
 import { CHUNKS, type Chunk, readChunk } from './chunks.js';
-import type { BackedUpPartition } from './manifest.js';
+import { ExpiredRecords } from './expired-records.js';
+import { type BackedUpPartition, chunksOf } from './manifest.js';
 
 export interface RestoreParts {
   readonly client: Client;
@@ -22,6 +24,8 @@ interface FittingOptions {
   readonly warnings: string[];
 }
 
+/** Nodes compress differently, so records may take this many times their size in a backup. */
+const GROWTH_MAX = 2;
 const PARALLEL_PUTS = 64;
 const QUORUM = { consistency: 'QUORUM' } as const;
 
@@ -42,6 +46,34 @@ export class PartitionLoader {
     for (const chunk of chunks)
       if (stored.get(CHUNKS + chunk.sha256) !== chunk.bytes)
         await readChunk(this.#store, chunk, this.#calls.signal);
+  }
+
+  /** Rejects with BAD_CONFIG if retention would delete any of the records at once. Reads no more than it has to. */
+  async expectNoneExpired(
+    partitions: readonly BackedUpPartition[],
+    rules: readonly RetentionRule[],
+  ): Promise<void> {
+    const sizes = new Map<RetentionRule, number>();
+    for (const partition of partitions) {
+      const { name, options: { retention: own } = {} } = partition;
+      const rule = own === undefined ? ruleFor(rules, name) : undefined;
+      if ((own ?? rule) === undefined) continue;
+      const expired = new ExpiredRecords(own, rule && { ...rule, maxTotalBytes: undefined });
+      const chunks = chunksOf(partition);
+      const sumOf = (field: 'bytes' | 'records') => chunks.reduce((sum, chunk) => sum + chunk[field], 0);
+      if (rule?.maxTotalBytes !== undefined) {
+        sizes.set(rule, (sizes.get(rule) ?? 0) + GROWTH_MAX * sumOf('bytes'));
+        if ((sizes.get(rule) ?? 0) > rule.maxTotalBytes) throw undecided(name, expired);
+      }
+      // Retention deletes from the start, so the first records decide about the age.
+      const needsAll =
+        own?.maxBytes !== undefined || sumOf('records') > (own?.maxRecords ?? Number.POSITIVE_INFINITY);
+      for (const chunk of chunks) {
+        if (expired.add(await readChunk(this.#store, chunk, this.#calls.signal)))
+          throw undecided(name, expired);
+        if (expired.isAgeKnown && !needsAll) break;
+      }
+    }
   }
 
   async clusterSize(): Promise<Pick<FittingOptions, 'nodes' | 'replicationFactor'>> {
@@ -93,6 +125,13 @@ export class PartitionLoader {
       }),
     );
   }
+}
+
+function undecided(partition: string, { cause }: ExpiredRecords): MendlogError {
+  return new MendlogError(
+    'BAD_CONFIG',
+    `${cause} may delete restored records of ${partition} at once: keep them with --no-retention, or accept that with --retention (retention: false or true)`,
+  );
 }
 
 /**

@@ -1,5 +1,5 @@
 /** Deletes old backups: plan, verify the newest, delete claims and manifests, and only then chunks. */
-import { forEachConcurrently, MendlogError } from '@mendlog/core';
+import { checkNames, forEachConcurrently, MendlogError, namesOf } from '@mendlog/core';
 import type { ObjectStore } from '../stores/object-store.js';
 import { openStore } from '../stores/open-store.js';
 import { CHUNKS } from './chunks.js';
@@ -31,12 +31,23 @@ const ATTEMPTS_MAX = 10;
 const NAMED_MAX = 10;
 const PARALLEL_DELETES = 16;
 
+const OPTION_NAMES = namesOf<PruneOptions>({
+  from: true,
+  s3: true,
+  signal: true,
+  onProgress: true,
+  keep: true,
+  dryRun: true,
+  onPlan: true,
+});
+
 /**
  * Deletes old backups, and the chunks of data that no remaining backup uses. It is safe to interrupt, and to
  * run during backups and other prunes. Rejects with BACKUP_INVALID or FORMAT_UNKNOWN, and deletes nothing, if
  * a manifest is unreadable or the newest complete backup is not intact.
  */
 export async function pruneBackups(options: PruneOptions): Promise<PruneSummary> {
+  checkNames('pruneBackups', options, OPTION_NAMES);
   if (!Number.isInteger(options.keep) || options.keep < 1)
     throw new TypeError(`keep must be an integer of at least 1, not ${options.keep}`);
   using store = await openStore(options.from, options.s3);

@@ -3,8 +3,9 @@
  *
  *   erased/HASH OF THE PARTITION'S NAME/SHA-256 OF THE CONTENT    {"format":1,"partition":"app","records":[...]}
  */
-import type { Client, EraseReceipt } from '@mendlog/client';
+import { bytesCodec, type Client, type EraseReceipt } from '@mendlog/client';
 import {
+  checkNames,
   decodeFrame,
   type ErasedRecord,
   type Eraser,
@@ -13,17 +14,21 @@ import {
   frameIsEraser,
   LIMITS,
   MendlogError,
+  namesOf,
   parseRecordId,
   readFrame,
   type Version,
   versionAfter,
   victimOf,
 } from '@mendlog/core';
+import { CONSUMERS_PARTITION, RECEIPT_PREFIX } from '@mendlog/core/extensions';
+import type { PartitionSource } from '../cluster/partition-source.js';
 import type { ObjectStore } from '../stores/object-store.js';
 import { openStore } from '../stores/open-store.js';
 import type { S3Options } from '../stores/s3-store.js';
 import { sha256Of } from './chunks.js';
 import { backupIds } from './manifest.js';
+import type { RestoreParts } from './partition-loader.js';
 
 /** Where receipts are kept. */
 export interface ReceiptLocation {
@@ -37,17 +42,17 @@ export interface ReceiptLocation {
 
 const RECEIPTS = 'erased/';
 const FORMAT = 1;
-const IMPORT_WITH_RECEIPTS = 'import exports and archives with --backups, or those records return';
 const RECEIPT_NAME = /\/([0-9a-f]{64})$/;
+
+const OPTION_NAMES = namesOf<ReceiptLocation>({ backups: true, s3: true, signal: true });
 
 /**
  * Saves the receipt of an erasure, so that no restore from these backups has its records. The receipt must have the
  * partition's full name, including any prefix that a token hides.
  */
-export async function saveReceipt(
-  receipt: EraseReceipt,
-  { backups, s3, signal }: ReceiptLocation,
-): Promise<void> {
+export async function saveReceipt(receipt: EraseReceipt, options: ReceiptLocation): Promise<void> {
+  checkNames('saveReceipt', options, OPTION_NAMES);
+  const { backups, s3, signal } = options;
   using store = await openStore(backups, s3);
   await putReceipt(store, receipt, signal);
 }
@@ -56,11 +61,9 @@ export async function saveReceipt(
  * Returns a reader of the saved receipts, for the `receipts` option of an import. The import then rejects with NOT_FOUND
  * if the location has neither backups nor receipts, and with BACKUP_INVALID if a receipt is corrupt.
  */
-export function savedReceipts({
-  backups,
-  s3,
-  signal,
-}: ReceiptLocation): (partition: string) => AsyncIterable<ErasedRecord> {
+export function savedReceipts(options: ReceiptLocation): (partition: string) => AsyncIterable<ErasedRecord> {
+  checkNames('savedReceipts', options, OPTION_NAMES);
+  const { backups, s3, signal } = options;
   return async function* (partition) {
     using store = await openStore(backups, s3);
     if ((await backupIds(store, signal)).length === 0 && (await store.list(RECEIPTS, signal)).size === 0)
@@ -76,8 +79,10 @@ export function savedReceipts({
  */
 export async function reapplyReceipts(
   client: Client,
-  { backups, s3, signal }: ReceiptLocation,
+  options: ReceiptLocation,
 ): Promise<{ erased: number; isComplete: boolean }> {
+  checkNames('reapplyReceipts', options, OPTION_NAMES);
+  const { backups, s3, signal } = options;
   using store = await openStore(backups, s3);
   let [receipts, erased, isComplete] = [0, 0, true];
   for await (const { partition, records } of receiptsIn(store, RECEIPTS, signal)) {
@@ -109,17 +114,29 @@ export async function saveReceiptsOf(
     await putReceipt(store, { partition, records: records.splice(0, LIMITS.erasedVersionsMax) }, signal);
 }
 
-/** Returns a warning if there are receipts for other partitions than these, which a restore does not apply. */
-export async function warningsOfOtherReceipts(
+/** Copies the receipts that the cluster keeps to its backups. `internal` reads the consumers' partition. */
+export async function backUpReceipts(
+  internal: PartitionSource,
   store: ObjectStore,
-  partitions: readonly string[],
   signal: AbortSignal | undefined,
-): Promise<string[]> {
-  const folders = new Set(partitions.map(folderOf));
-  const names = [...(await store.list(RECEIPTS, signal)).keys()];
-  return names.some((name) => RECEIPT_NAME.test(name) && !folders.has(name.replace(RECEIPT_NAME, '/')))
-    ? [`records were erased from partitions that the backup lacks: ${IMPORT_WITH_RECEIPTS}`]
-    : [];
+): Promise<void> {
+  const saved = await store.list(RECEIPTS, signal);
+  for await (const frames of internal.keys({ prefix: RECEIPT_PREFIX }))
+    for (const { key = '', value } of frames.map(readFrame)) {
+      const [, partition = '', checksum] = key.split('/');
+      const name = folderOf(partition) + checksum;
+      if (!saved.has(name)) await store.put(name, value, signal);
+    }
+}
+
+/** Copies all saved receipts into the cluster, so that they apply to later imports too. */
+export async function restoreReceipts({ client, calls, store }: RestoreParts): Promise<void> {
+  const internal = client.partition(CONSUMERS_PARTITION, { codec: bytesCodec });
+  for await (const receipt of receiptsIn(store, RECEIPTS, calls.signal)) {
+    const content = contentOf(receipt);
+    const key = `${RECEIPT_PREFIX}${receipt.partition}/${sha256Of(content)}`;
+    await calls.retried(() => internal.put(key, content, { consistency: 'QUORUM' }));
+  }
 }
 
 /** The erased records of one partition, during its restore. */
@@ -166,8 +183,9 @@ export class ErasedRecords {
    * Replaces each erased record with its eraser, under the next version with the same counter. Leaving it out instead
    * could leave the partition's head behind a consumer's position, and would let an import bring the record back.
    */
-  replaceIn(frames: readonly Uint8Array[]): Uint8Array[] {
+  replaceIn(frames: readonly Uint8Array[], isErased?: (frame: Uint8Array) => boolean): Uint8Array[] {
     const replaced = frames.map((frame) => {
+      if (isErased?.(frame)) return eraserFrameOf(frame, readFrame(frame).version);
       const eraser = this.isEmpty ? undefined : eraserOf(frame);
       if (eraser === undefined || !this.#versions.has(victimOf(eraser).appendKey)) return frame;
       return eraserFrameOf(frame, readFrame(frame).version);
@@ -177,12 +195,8 @@ export class ErasedRecords {
   }
 
   warningsFor(partition: string): string[] {
-    const warnings: string[] = [];
-    if (this.count > 0)
-      warnings.push(`erased records of ${partition} that are counted, but were not restored: ${this.count}`);
-    if (this.#versions.size > this.count)
-      warnings.push(`${partition} has erasures that are not in the backup: ${IMPORT_WITH_RECEIPTS}`);
-    return warnings;
+    const warning = `erased records of ${partition} that are counted, but were not restored: ${this.count}`;
+    return this.count > 0 ? [warning] : [];
   }
 }
 
@@ -200,13 +214,17 @@ function folderOf(partition: string): string {
   return `${RECEIPTS}${sha256Of(partition).slice(0, 32)}/`;
 }
 
+function contentOf({ partition, records }: EraseReceipt): Buffer {
+  return Buffer.from(JSON.stringify({ format: FORMAT, partition, records }));
+}
+
 async function putReceipt(
   store: ObjectStore,
-  { partition, records }: EraseReceipt,
+  receipt: EraseReceipt,
   signal: AbortSignal | undefined,
 ): Promise<void> {
-  const content = Buffer.from(JSON.stringify({ format: FORMAT, partition, records }));
-  await store.put(folderOf(partition) + sha256Of(content), content, signal);
+  const content = contentOf(receipt);
+  await store.put(folderOf(receipt.partition) + sha256Of(content), content, signal);
 }
 
 /** Yields the intact receipts in a folder. Then throws BACKUP_INVALID if there was any other. */

@@ -1,7 +1,7 @@
 /**
  * Restores a backup into an empty cluster of any size.
  *
- *   marker --> per partition: create, trim, records, options --> idempotency keys --> consumers
+ *   marker --> receipts --> per partition: create, trim, records, options --> idempotency keys --> consumers
  *          --> tokens --> rules --> marker removed
  *
  * Every step is safe to repeat. The marker names the backup, so an interrupted restore can be run again although the
@@ -9,7 +9,7 @@
  */
 
 import type { Client } from '@mendlog/client';
-import { forEachConcurrently, MendlogError } from '@mendlog/core';
+import { checkNames, forEachConcurrently, MendlogError, namesOf } from '@mendlog/core';
 import { type PartitionOptions, restoresTokens } from '@mendlog/core/cluster';
 import { ClusterCalls } from '../cluster/cluster-calls.js';
 import { PartitionSource } from '../cluster/partition-source.js';
@@ -17,7 +17,6 @@ import type { ObjectStore } from '../stores/object-store.js';
 import { openStore } from '../stores/open-store.js';
 import { allPartitions } from './backup-cluster.js';
 import { readChunk } from './chunks.js';
-import { ExpiredRecords } from './expired-records.js';
 import { restoreIdempotencyKeys } from './idempotency-keys.js';
 import {
   allChunksOf,
@@ -30,13 +29,16 @@ import {
   summaryOf,
 } from './manifest.js';
 import { fittedOptions, PartitionLoader } from './partition-loader.js';
-import { ErasedRecords, warningsOfOtherReceipts } from './receipts.js';
+import { ErasedRecords, restoreReceipts } from './receipts.js';
 import { restoreConsumers } from './restore-consumers.js';
 import { RestoreMarkers } from './restore-markers.js';
 import { RestoredRules } from './retention-rules.js';
 
 export interface ClusterRestoreOptions extends ClusterBackupLocation {
-  /** False restores the partitions without their retention limits and rules, so that expired records stay. */
+  /**
+   * Whether to restore the retention limits and rules. Required if they would delete restored records at once, and
+   * otherwise true by default.
+   */
   readonly retention?: boolean | undefined;
   /** Whether to restore the backup's access tokens, which may have been revoked since. Required if it has any. */
   readonly tokens?: boolean | undefined;
@@ -45,12 +47,23 @@ export interface ClusterRestoreOptions extends ClusterBackupLocation {
 const PARALLEL_PARTITIONS = 3;
 const QUORUM = { consistency: 'QUORUM' } as const;
 
+const OPTION_NAMES = namesOf<ClusterRestoreOptions>({
+  from: true,
+  id: true,
+  s3: true,
+  signal: true,
+  onProgress: true,
+  retention: true,
+  tokens: true,
+});
+
 /**
  * Restores a backup into an empty, running cluster. Records keep their versions and times. Needs the cluster
  * secret if tokens are required. Rejects with PARTITION_EXISTS if the cluster has data, with BAD_CONFIG if
- * `tokens` is missing, and with BACKUP_INVALID. After any other error, calling it again resumes.
+ * `tokens` or `retention` is missing, and with BACKUP_INVALID. After any other error, calling it again resumes.
  */
 export async function restoreCluster(client: Client, options: ClusterRestoreOptions): Promise<BackupSummary> {
+  checkNames('restoreCluster', options, OPTION_NAMES);
   using store = await openStore(options.from, options.s3);
   const manifest = await readManifest(store, options);
   return await new Restore(client, { store, manifest }, options).run();
@@ -100,7 +113,11 @@ class Restore {
     this.#isLoaded = unfinished === manifest.id && (await markers.isLoaded(manifest.id));
     await this.#rules.expectTarget({ mayBeSet: this.#isLoaded });
     const tokens = restoresTokens(manifest.tokens.length, this.#options.tokens) ? manifest.tokens : [];
+    if (this.#options.retention === undefined)
+      await this.#loader.expectNoneExpired(manifest.partitions, manifest.rules ?? []);
     if (unfinished !== manifest.id) await markers.begin(manifest.id);
+    const parts = { client: this.#client, calls, store: this.#store };
+    await restoreReceipts(parts);
 
     const fitting = {
       ...(await this.#loader.clusterSize()),
@@ -114,9 +131,6 @@ class Restore {
         this.#options.onProgress?.({ records, recordsInAll: summary.records });
       }),
     );
-    const names = manifest.partitions.map(({ name }) => name);
-    this.#warnings.push(...(await warningsOfOtherReceipts(this.#store, names, calls.signal)));
-    const parts = { client: this.#client, calls, store: this.#store };
     await restoreIdempotencyKeys(manifest, parts);
     this.#warnings.push(...(await restoreConsumers(manifest, parts)));
     for (const token of tokens)
@@ -167,15 +181,10 @@ class Restore {
     const { options: current } = await calls.call(partition, (call) =>
       call.transfer.describe.query({ partition, ...QUORUM }),
     );
-    const expired = new ExpiredRecords(settings.retention ?? {}, Date.now());
     const erased = await ErasedRecords.read(this.#store, partition, calls.signal);
     for (const chunk of chunksOf(backedUp)) {
       if (current?.retention === undefined) {
         const frames = erased.replaceIn(await readChunk(this.#store, chunk, this.#options.signal));
-        if (!backedUp.rewritten.includes(chunk)) {
-          expired.add(frames);
-          this.#rules.count(backedUp, frames);
-        }
         if (!this.#isLoaded && (await this.#loader.load(backedUp, chunk, frames)).trimmedTo > trimmedTo)
           throw usedBefore(partition);
       } else if (!erased.isEmpty) {
@@ -185,11 +194,6 @@ class Restore {
       onLoaded(chunk.records);
     }
     this.#warnings.push(...erased.warningsFor(partition));
-    const when = settings.waitFor === undefined ? 'now' : `once ${settings.waitFor} has handled them`;
-    if (expired.count > 0)
-      this.#warnings.push(
-        `retention deletes ${expired.count} of the ${expired.records} restored records of ${partition} ${when}: to keep them, restore into another empty cluster with --no-retention (retention: false)`,
-      );
     if (options !== undefined)
       await calls.call(partition, (call) =>
         call.partitions.configure.mutate({ partitionId: partition, ...settings }),

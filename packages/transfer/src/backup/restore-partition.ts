@@ -5,16 +5,25 @@
  */
 
 import type { Client } from '@mendlog/client';
-import { checkPartitionName, frameCounter, LIMITS, MendlogError, readFrame } from '@mendlog/core';
+import {
+  checkNames,
+  checkPartitionName,
+  frameCounter,
+  LIMITS,
+  MendlogError,
+  namesOf,
+  readFrame,
+} from '@mendlog/core';
 import type { PartitionOptions } from '@mendlog/core/cluster';
 import { type Retention, ruleFor } from '@mendlog/core/extensions';
 import type { Described } from '@mendlog/node';
 import { ClusterCalls } from '../cluster/cluster-calls.js';
+import { ClusterTarget } from '../cluster/cluster-target.js';
 import { batchesOf } from '../cluster/load-frames.js';
 import { PartitionSource } from '../cluster/partition-source.js';
+import { SourceErasures } from '../offline/source-erasures.js';
 import { openStore } from '../stores/open-store.js';
 import { readChunk } from './chunks.js';
-import { ExpiredRecords } from './expired-records.js';
 import {
   BACKUPS,
   type BackedUpPartition,
@@ -33,7 +42,7 @@ import { restoreConsumers } from './restore-consumers.js';
 import { backupBeingRestored, partitionMarker } from './restore-markers.js';
 import { rulesOf } from './retention-rules.js';
 
-export interface PartitionRestoreOptions extends ClusterRestoreOptions {
+export interface PartitionRestoreOptions extends Omit<ClusterRestoreOptions, 'tokens'> {
   /** The name of the partition in the backup. */
   readonly partition: string;
   /** A name that the cluster has never used. Defaults to `partition`. */
@@ -45,16 +54,29 @@ const UNLIMITED: Retention = { maxRecords: Number.MAX_SAFE_INTEGER };
 const SEARCHED_BACKUPS_MAX = 100;
 const ANOTHER_NAME = 'restore under another name with --into (into)';
 
+const OPTION_NAMES = namesOf<PartitionRestoreOptions>({
+  from: true,
+  id: true,
+  s3: true,
+  signal: true,
+  onProgress: true,
+  retention: true,
+  partition: true,
+  into: true,
+});
+
 /**
  * Restores one partition of a backup into a cluster that may be in use. Loads the partition's records,
  * options and consumers. Needs the cluster secret if tokens are required. Rejects with PARTITION_EXISTS if
- * the name is or was in use, with NOT_FOUND if the backup lacks the partition, and with BACKUP_INVALID. After
+ * the name is or was in use, with NOT_FOUND if the backup lacks the partition, with BAD_CONFIG if `retention` or
+ * `id` is needed, and with BACKUP_INVALID. After
  * any other error, calling it again resumes, from the same backup.
  */
 export async function restorePartition(
   client: Client,
   options: PartitionRestoreOptions,
 ): Promise<BackupSummary> {
+  checkNames('restorePartition', options, OPTION_NAMES);
   const { partition, into = partition, signal, retention } = options;
   if (typeof partition !== 'string') throw new TypeError('partition must be the name of a partition');
   checkPartitionName(into);
@@ -68,6 +90,11 @@ export async function restorePartition(
   const before = await target.describe();
   const manifest = await manifestFor(before.options, parts, { id: options.id, into });
   const { found, warnings } = await findPartition(manifest, partition, parts);
+  const isChosen = (options.id ?? backupBeingRestored(before.options)) !== undefined;
+  // An earlier backup always has older records of a partition under retention.
+  const isRoutine =
+    chunksOf(found).length > 0 &&
+    (found.options?.retention ?? ruleFor(manifest.rules ?? [], partition)) !== undefined;
   const backedUp = { ...found, name: into };
   const marker = partitionMarker(manifest.id, partition);
   const expectOwn = (current: Described): Described => {
@@ -75,9 +102,16 @@ export async function restorePartition(
     throw usedName(into, current);
   };
   if (before.options !== undefined || Math.max(before.head, before.trimmedTo) > 0) expectOwn(before);
+  if (warnings.length > 0 && !isChosen && !isRoutine)
+    throw new MendlogError('BAD_CONFIG', `${warnings[0]}, or this one with --backup ${manifest.id} (id)`);
   await loader.expectChunks([...manifest.consumers, ...chunksOf(backedUp)]);
+  if (retention === undefined) await loader.expectNoneExpired([found], []);
 
   const erased = await ErasedRecords.read(store, partition, signal);
+  const erasures = new SourceErasures(new ClusterTarget(client, into, { signal }), {
+    source: partition,
+    target: into,
+  });
   const { replicationFactor, ...settings } =
     fittedOptions(backedUp, { ...(await loader.clusterSize()), retention, warnings }) ?? {};
   await loader.create(into, { replicationFactor, waitFor: marker, retention: UNLIMITED });
@@ -86,10 +120,11 @@ export async function restorePartition(
     throw writtenMeanwhile(into);
   await loader.trim(backedUp);
   const summary = summaryOf({ ...manifest, partitions: [backedUp] });
-  const expired = new ExpiredRecords(settings.retention ?? {}, Date.now());
   let records = 0;
   for (const chunk of chunksOf(backedUp)) {
-    const frames = erased.replaceIn(await readChunk(store, chunk, signal));
+    const saved = await readChunk(store, chunk, signal);
+    const kept = new Set(await erasures.filter(saved));
+    const frames = erased.replaceIn(saved, (frame) => !kept.has(frame));
     const { head } = expectOwn(await target.describe());
     if (
       await hasOtherRecords(
@@ -99,7 +134,6 @@ export async function restorePartition(
     )
       throw writtenMeanwhile(into);
     await loader.load(backedUp, chunk, frames);
-    if (!backedUp.rewritten.includes(chunk)) expired.add(frames);
     records += chunk.records;
     options.onProgress?.({ records, recordsInAll: summary.records });
   }
@@ -109,11 +143,8 @@ export async function restorePartition(
     ...(await restoreConsumers(manifest, parts, { partition, into })),
   );
 
-  if (expired.count > 0)
-    warnings.push(
-      `retention deletes ${expired.count} of the ${expired.records} restored records of ${into}: to keep them, restore under another name with --no-retention (retention: false)`,
-    );
-  const rule = settings.retention === undefined ? ruleFor(await rulesOf(calls), into) : undefined;
+  const rule =
+    settings.retention === undefined && retention !== true ? ruleFor(await rulesOf(calls), into) : undefined;
   if (rule !== undefined)
     warnings.push(
       `${into} is exempt from the retention rule ${rule.pattern}, so that its records stay: to apply the rule, run mendlog partitions update ${into} --no-max-records`,

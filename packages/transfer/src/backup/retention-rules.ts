@@ -2,15 +2,12 @@
 import { MendlogError } from '@mendlog/core';
 import { type RetentionRule, ruleFor } from '@mendlog/core/extensions';
 import type { ClusterCalls } from '../cluster/cluster-calls.js';
-import { ExpiredRecords } from './expired-records.js';
-import { type BackedUpPartition, chunksOf, type Manifest } from './manifest.js';
+import type { Manifest } from './manifest.js';
 import type { RestoreParts } from './partition-loader.js';
 
 export async function rulesOf(calls: ClusterCalls): Promise<readonly RetentionRule[]> {
   return (await calls.call('', (call) => call.retention.list.query(undefined))).rules;
 }
-
-const REMEDY = 'to keep them, restore into another empty cluster with --no-retention (retention: false)';
 
 export class RestoredRules {
   readonly #manifest: Manifest;
@@ -21,7 +18,6 @@ export class RestoredRules {
    * yet to be set.
    */
   readonly #rules: readonly RetentionRule[];
-  readonly #expired: ReadonlyMap<RetentionRule | undefined, ExpiredRecords>;
 
   constructor(
     manifest: Manifest,
@@ -34,9 +30,6 @@ export class RestoredRules {
     const isPrefix = ({ pattern }: RetentionRule): number => Number(pattern.endsWith('*'));
     this.#rules = (retention ? (manifest.rules ?? []) : []).toSorted(
       (a, b) => isPrefix(a) - isPrefix(b) || b.pattern.length - a.pattern.length,
-    );
-    this.#expired = new Map(
-      this.#rules.map((rule) => [rule, new ExpiredRecords({ maxAgeMs: rule.maxAgeMs }, Date.now())]),
     );
   }
 
@@ -54,11 +47,6 @@ export class RestoredRules {
     }
   }
 
-  /** Counts the restored records that are too old for their rule. */
-  count(partition: BackedUpPartition, frames: readonly Uint8Array[]): void {
-    this.#expired.get(this.#ruleOf(partition))?.add(frames);
-  }
-
   /** Sets the backup's rules in the cluster, unless retention is turned off for the restore. Resolves to warnings. */
   async set(): Promise<string[]> {
     const { client, calls } = this.#parts;
@@ -68,34 +56,6 @@ export class RestoredRules {
       );
     for (const { pattern, ...limits } of this.#rules)
       await calls.retried(() => client.retention.set(pattern, limits));
-    return this.#warnings();
-  }
-
-  #warnings(): string[] {
-    const sizes = new Map<RetentionRule | undefined, number>();
-    for (const partition of this.#manifest.partitions) {
-      const rule = this.#ruleOf(partition);
-      sizes.set(
-        rule,
-        chunksOf(partition).reduce((sum, { bytes }) => sum + bytes, sizes.get(rule) ?? 0),
-      );
-    }
-    const warnings: string[] = [];
-    for (const rule of this.#rules) {
-      const { count = 0, records = 0 } = this.#expired.get(rule) ?? {};
-      const deletes = `the retention rule ${rule.pattern} deletes`;
-      if (count > 0)
-        warnings.push(`${deletes} up to ${count} of its ${records} restored records now: ${REMEDY}`);
-      // Nodes compress differently, so the size in the backup does not show whether the records will fit.
-      if (rule.maxTotalBytes !== undefined && records > 0)
-        warnings.push(
-          `${deletes} the oldest restored records beyond ${rule.maxTotalBytes} bytes, and its partitions have ${sizes.get(rule)} bytes in the backup`,
-        );
-    }
-    return warnings;
-  }
-
-  #ruleOf({ name, options }: BackedUpPartition): RetentionRule | undefined {
-    return options?.retention === undefined ? ruleFor(this.#rules, name) : undefined;
+    return [];
   }
 }

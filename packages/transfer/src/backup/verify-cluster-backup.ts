@@ -1,5 +1,5 @@
 /** Verifies a backup of a cluster, without a cluster. */
-import { forEachConcurrently } from '@mendlog/core';
+import { checkNames, forEachConcurrently, namesOf } from '@mendlog/core';
 import type { ObjectStore } from '../stores/object-store.js';
 import { openStore } from '../stores/open-store.js';
 import { readChunk } from './chunks.js';
@@ -15,8 +15,17 @@ import { ErasedRecords } from './receipts.js';
 
 const PARALLEL_CHUNKS = 3;
 
+const OPTION_NAMES = namesOf<ClusterBackupLocation>({
+  from: true,
+  id: true,
+  s3: true,
+  signal: true,
+  onProgress: true,
+});
+
 /** Checks the backup of a cluster by reading and decoding all its data and receipts. Rejects with BACKUP_INVALID. */
 export async function verifyClusterBackup(options: ClusterBackupLocation): Promise<BackupSummary> {
+  checkNames('verifyClusterBackup', options, OPTION_NAMES);
   using store = await openStore(options.from, options.s3);
   const manifest = await readManifest(store, options);
   await forEachConcurrently(manifest.partitions, PARALLEL_CHUNKS, async ({ name }) => {

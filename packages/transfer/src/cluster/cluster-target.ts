@@ -8,6 +8,7 @@ import {
   encodePacked,
   expectSameRecord,
   formatVersion,
+  frameCounter,
   ImportConflicts,
   type IndexRange,
   isSerialPartition,
@@ -21,7 +22,8 @@ import {
   putKey,
   sumOfLoads,
 } from '@mendlog/core';
-import { CONSUMERS_PARTITION, importedUntilKey } from '@mendlog/core/extensions';
+import { CONSUMERS_PARTITION, importedUntilKey, type Retention, ruleFor } from '@mendlog/core/extensions';
+import { ExpiredRecords } from '../backup/expired-records.js';
 import type { ImportOptions, ImportTarget } from '../offline/import-lines.js';
 import { ClusterCalls } from './cluster-calls.js';
 import { batchesOf, loadFrames } from './load-frames.js';
@@ -48,6 +50,9 @@ export class ClusterTarget implements ImportTarget {
   readonly #internal: Partition<unknown>;
   readonly #held: PartitionSource;
   readonly #conflicts: ImportConflicts;
+  readonly #client: Client;
+  readonly #allowsExpired: boolean;
+  #expired: ExpiredRecords | undefined;
   #toldUntilMs = 0;
   #loaded: Loaded = NOTHING_LOADED;
 
@@ -56,11 +61,16 @@ export class ClusterTarget implements ImportTarget {
     partition: string,
     {
       overwrite = false,
+      allowExpired = false,
       into,
       signal,
-    }: Pick<ImportOptions, 'overwrite' | 'into'> & { readonly signal?: AbortSignal | undefined },
+    }: Pick<ImportOptions, 'overwrite' | 'allowExpired' | 'into'> & {
+      readonly signal?: AbortSignal | undefined;
+    },
   ) {
     this.#calls = new ClusterCalls(client, signal);
+    this.#client = client;
+    this.#allowsExpired = allowExpired;
     this.#partition = partition;
     this.#keys = client.partition(partition, { codec: bytesCodec });
     this.#isRenamed = into !== undefined;
@@ -84,13 +94,18 @@ export class ClusterTarget implements ImportTarget {
     });
   }
 
+  async *internalKeys(prefix: string): AsyncIterable<readonly Uint8Array[]> {
+    await this.#calls.expectSecret();
+    yield* new PartitionSource(this.#calls, CONSUMERS_PARTITION).keys({ prefix });
+  }
+
   outcome(): ReturnType<ImportTarget['outcome']> {
     return { ...this.#loaded, kept: this.#conflicts.kept, replaced: this.#conflicts.replaced };
   }
 
   async #store(frames: readonly Uint8Array[], order: KeyOrder | undefined): Promise<void> {
     const records = frames.map(decodeFrame);
-    const { head, options, purgedTo, settledMs } = await this.#held.describe();
+    const { head, options, trimmedTo, purgedTo, settledMs } = await this.#held.describe();
     const known = await this.#alreadyHeld(records.filter(({ version }) => version.counter <= head));
     const present = await this.#present([...new Set(records.flatMap(({ key }) => key ?? []))]);
     const rewrites = new Map<string, LogRecord>();
@@ -111,10 +126,29 @@ export class ClusterTarget implements ImportTarget {
       else rewrites.delete(key);
       return action !== 'skip' && !rewrites.has(key) && !known.has(record);
     });
+    if (!this.#allowsExpired) {
+      this.#expired ??= await this.#limits(options?.retention);
+      this.#expired.expectKept(
+        this.#partition,
+        stored.filter((frame) => frameCounter(frame) > trimmedTo),
+      );
+    }
     if (stored.length > 0) await this.#tellConsumers(settledMs);
     const loaded = await loadFrames(this.#calls, this.#partition, stored);
     await this.#rewrite([...rewrites]);
     this.#loaded = sumOfLoads(this.#loaded, { ...loaded, added: loaded.added + rewrites.size });
+  }
+
+  async #limits(own: Retention | undefined): Promise<ExpiredRecords> {
+    const { retention } = this.#client;
+    const rule =
+      own === undefined
+        ? ruleFor(await this.#calls.retried(() => retention.list()), this.#partition)
+        : undefined;
+    if (rule?.maxTotalBytes === undefined) return new ExpiredRecords(own, rule);
+    const { pattern, ...limits } = rule;
+    const { total } = await this.#calls.retried(() => retention.preview(pattern, limits));
+    return new ExpiredRecords(own, rule, total.storedBytes);
   }
 
   /**

@@ -1,9 +1,14 @@
 /** Exports from and imports into a running cluster, in the same format as for a stopped node. */
 import type { Client } from '@mendlog/client';
-import { checkPartitionName, MendlogError, withoutErasers } from '@mendlog/core';
+import { checkNames, checkPartitionName, MendlogError, namesOf, withoutErasers } from '@mendlog/core';
 import type { Chunks } from '@mendlog/node/decoded-input';
 import { endLine, headerLine, recordLine } from '../offline/export-format.js';
-import { type ImportOptions, type ImportResult, importLines } from '../offline/import-lines.js';
+import {
+  IMPORT_OPTIONS,
+  type ImportOptions,
+  type ImportResult,
+  importLines,
+} from '../offline/import-lines.js';
 import { ClusterCalls } from './cluster-calls.js';
 import { ClusterTarget } from './cluster-target.js';
 import { PartitionSource } from './partition-source.js';
@@ -18,6 +23,8 @@ export interface ClusterExportOptions extends Cancellable, Pick<ImportOptions, '
   readonly onWarning?: ((warning: string) => void) | undefined;
 }
 
+const EXPORT_NAMES = namesOf<ClusterExportOptions>({ signal: true, onProgress: true, onWarning: true });
+
 /**
  * Exports a partition of a running cluster as JSON Lines. Yields chunks of complete lines, with everything
  * that was acknowledged before the call. A key that is written meanwhile may appear twice; its higher version
@@ -27,13 +34,15 @@ export interface ClusterExportOptions extends Cancellable, Pick<ImportOptions, '
 export async function* exportFromCluster(
   client: Client,
   partition: string,
-  { signal, onProgress, onWarning = (warning) => process.emitWarning(warning) }: ClusterExportOptions = {},
+  options: ClusterExportOptions = {},
 ): AsyncGenerator<string> {
+  checkNames('exportFromCluster', options, EXPORT_NAMES);
+  const { signal, onProgress, onWarning = (warning) => process.emitWarning(warning) } = options;
   checkPartitionName(partition);
   const source = new PartitionSource(new ClusterCalls(client, signal), partition, { skipsLost: true });
   const start = await source.begin();
-  const { head, trimmedTo, options } = start;
-  if (options === undefined && head <= trimmedTo)
+  const { head, trimmedTo } = start;
+  if (start.options === undefined && head <= trimmedTo)
     throw new MendlogError('NOT_FOUND', `there is no partition ${partition}`);
   yield headerLine({ partition, head, trimmedTo });
   let records = 0;
@@ -58,14 +67,17 @@ export async function* exportFromCluster(
   yield endLine(records);
 }
 
+const IMPORT_NAMES = namesOf<ImportOptions & Cancellable>({ ...IMPORT_OPTIONS, signal: true });
+
 /**
  * Imports an exported partition into a running cluster. Records keep their versions, so it is safe to repeat.
  * A token is refused. Rejects like `importPartition()`.
  */
-export function importIntoCluster(
+export async function importIntoCluster(
   client: Client,
   chunks: Chunks,
   options: ImportOptions & Cancellable = {},
 ): Promise<ImportResult> {
-  return importLines(chunks, (partition) => new ClusterTarget(client, partition, options), options);
+  checkNames('importIntoCluster', options, IMPORT_NAMES);
+  return await importLines(chunks, (partition) => new ClusterTarget(client, partition, options), options);
 }

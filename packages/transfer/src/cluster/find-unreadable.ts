@@ -1,6 +1,6 @@
 /** Finds the records of a partition that are corrupt on every replica. */
 import type { Client } from '@mendlog/client';
-import { formatVersion, MendlogError } from '@mendlog/core';
+import { checkNames, formatVersion, MendlogError, namesOf } from '@mendlog/core';
 import { ClusterCalls } from './cluster-calls.js';
 import { PartitionSource } from './partition-source.js';
 
@@ -12,6 +12,8 @@ export interface UnreadableRecords {
   readonly keys: readonly string[];
 }
 
+const OPTION_NAMES = namesOf<Parameters<typeof findUnreadable>[2] & object>({ signal: true, among: true });
+
 /**
  * Reads a whole partition to find the records of which no replica has an intact copy, for example to erase them. With
  * `among`, an earlier result, it finds those of them that are still unreadable. Rejects with UNAVAILABLE unless all
@@ -20,11 +22,10 @@ export interface UnreadableRecords {
 export async function findUnreadable(
   client: Client,
   partition: string,
-  {
-    signal,
-    among,
-  }: { readonly signal?: AbortSignal | undefined; readonly among?: UnreadableRecords | undefined } = {},
+  options: { readonly signal?: AbortSignal | undefined; readonly among?: UnreadableRecords | undefined } = {},
 ): Promise<UnreadableRecords> {
+  checkNames('findUnreadable', options, OPTION_NAMES);
+  const { signal, among } = options;
   const found = { versions: [] as string[], keys: [] as string[] };
   if (among?.versions.length === 0) return found;
   let isCertain = true;

@@ -2,10 +2,23 @@
 
 import { resolve } from 'node:path';
 import type { Client } from '@mendlog/client';
-import { checkPartitionName, isForeignFile, MendlogError, messageOf, readFrame } from '@mendlog/core';
+import {
+  checkNames,
+  checkPartitionName,
+  isForeignFile,
+  MendlogError,
+  messageOf,
+  namesOf,
+  readFrame,
+} from '@mendlog/core';
 import { decodedInput } from '@mendlog/node/decoded-input';
 import { ClusterTarget } from '../cluster/cluster-target.js';
-import type { ImportOptions, ImportResult } from '../offline/import-lines.js';
+import {
+  expectComplete,
+  IMPORT_OPTIONS,
+  type ImportOptions,
+  type ImportResult,
+} from '../offline/import-lines.js';
 import { SourceErasures } from '../offline/source-erasures.js';
 import { DirectoryStore } from '../stores/directory-store.js';
 import { OBJECT_BYTES_MAX, type ObjectStore } from '../stores/object-store.js';
@@ -23,12 +36,15 @@ export interface ArchiveImportOptions extends ImportOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
+const OPTION_NAMES = namesOf<ArchiveImportOptions>({ ...IMPORT_OPTIONS, from: true, s3: true, signal: true });
+
 /**
  * Imports the files that a mirror has written to S3. Records keep their versions and times, so repeats in the
  * archive are stored once, and the import is safe to repeat. Rejects with NOT_FOUND, MALFORMED, or
- * BAD_REQUEST if the files belong to several partitions.
+ * BAD_REQUEST if the files belong to several partitions, and like `importPartition()`.
  */
 export async function importArchive(client: Client, options: ArchiveImportOptions): Promise<ImportResult> {
+  checkNames('importArchive', options, OPTION_NAMES);
   const { from, into, s3, signal, receipts, onProgress } = options;
   if (into !== undefined) checkPartitionName(into);
   using store = await openStore(from, s3);
@@ -55,8 +71,12 @@ export async function importArchive(client: Client, options: ArchiveImportOption
       `name the folder of one partition or day, which ends in partition=${options.partition ?? source} or date=YYYY-MM-DD: ${from} has files of ${[source, ...others].slice(0, 3).join(', ')}`,
     );
   const target = new ClusterTarget(client, into ?? source, options);
-  const erasures = new SourceErasures(target, { source, target: into ?? source, receipts });
-  if (origins.includes(undefined)) erasures.warnOfUnknownSource(from);
+  const erasures = new SourceErasures(target, {
+    source,
+    isSourceUnknown: origins.includes(undefined),
+    target: into ?? source,
+    receipts,
+  });
   async function* allRecords() {
     for (const name of names) yield (await framesIn(store, name, signal)).map(readFrame);
   }
@@ -71,7 +91,7 @@ export async function importArchive(client: Client, options: ArchiveImportOption
     records += frames.length;
     onProgress?.(records);
   }
-  return { partition: into ?? source, records, ...target.outcome(), ...erasures.outcome() };
+  return expectComplete({ partition: into ?? source, records, ...target.outcome(), ...erasures.outcome() });
 }
 
 async function framesIn(

@@ -5,7 +5,7 @@ import { checkedPatterns, poolOf } from '@mendlog/client/internal';
 import { checkNames, MendlogError, namesOf, toMendlogError } from '@mendlog/core';
 import { checkConsumerName, checkDeadLetter, deadLetterKey } from '@mendlog/core/extensions';
 import { sha256Of } from '../backup/chunks.js';
-import { type S3Options, S3Store } from '../stores/s3-store.js';
+import { S3_NAMES, type S3Options, S3Store } from '../stores/s3-store.js';
 import { ArchiveSink } from './archive-sink.js';
 import { type KafkaOptions, KafkaSink } from './kafka-sink.js';
 import { isNeverAccepted, type Sink, type SinkRecord } from './sink.js';
@@ -39,6 +39,7 @@ export interface MirrorOptions {
     | undefined;
 }
 
+const KAFKA_NAMES = namesOf<KafkaOptions>({ tls: true, sasl: true });
 const OPTION_NAMES = namesOf<MirrorOptions>({
   to: true,
   name: true,
@@ -79,6 +80,8 @@ export async function mirror(
 }
 
 async function openSink({ to, kafka, s3 }: MirrorOptions): Promise<Sink> {
+  checkNames('kafka', kafka ?? {}, KAFKA_NAMES);
+  checkNames('s3', s3 ?? {}, S3_NAMES);
   if (String(to).startsWith('kafka://')) return await KafkaSink.open(to, kafka);
   if (String(to).startsWith('s3://')) return new ArchiveSink(await S3Store.open(to, s3));
   throw new MendlogError('BAD_CONFIG', 'the target must be kafka://host:port/topic or s3://bucket/prefix');

@@ -1,6 +1,6 @@
 /** Exports a partition as JSON lines, readable by any program and by importPartition(). */
 
-import { MendlogError, type Store, withoutErasers } from '@mendlog/core';
+import { checkNames, MendlogError, namesOf, type Store, withoutErasers } from '@mendlog/core';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { endLine, headerLine, recordLine } from './export-format.js';
 import { recordPages } from './record-pages.js';
@@ -10,6 +10,8 @@ export interface ExportOptions {
   readonly onProgress?: ((records: number) => void) | undefined;
 }
 
+const OPTION_NAMES = namesOf<ExportOptions>({ onProgress: true });
+
 /**
  * Exports a partition of a store as JSON Lines, in chunks of complete lines. The export is not a snapshot: a
  * partition that is being written to is read page by page. Throws NOT_FOUND. If records are corrupt, it
@@ -18,8 +20,10 @@ export interface ExportOptions {
 export async function* exportPartition(
   store: Store,
   partition: string,
-  { onProgress }: ExportOptions = {},
+  options: ExportOptions = {},
 ): AsyncGenerator<string> {
+  checkNames('exportPartition', options, OPTION_NAMES);
+  const { onProgress } = options;
   const summary = store.summary(partition);
   if (summary === undefined) throw new MendlogError('NOT_FOUND', `there is no partition ${partition}`);
   yield headerLine(summary);

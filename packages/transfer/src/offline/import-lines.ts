@@ -12,6 +12,8 @@ export interface ImportOptions {
   readonly into?: string | undefined;
   /** Overwrites keys with their exported values. By default, values unknown to the export are kept. */
   readonly overwrite?: boolean | undefined;
+  /** Imports records although the target's retention may delete them at once. By default, that is an error. */
+  readonly allowExpired?: boolean | undefined;
   /**
    * Yields further erased records of the exported partition, which are left out. Pass the result of `savedReceipts()`
    * from `mendlog/transfer`.
@@ -20,6 +22,15 @@ export interface ImportOptions {
   /** Called repeatedly with the number of records so far. */
   readonly onProgress?: ((records: number) => void) | undefined;
 }
+
+export const IMPORT_OPTIONS = {
+  partition: true,
+  into: true,
+  overwrite: true,
+  allowExpired: true,
+  receipts: true,
+  onProgress: true,
+} as const;
 
 export interface ImportResult {
   readonly partition: string;
@@ -31,12 +42,9 @@ export interface ImportResult {
   readonly kept: number;
   /** Keys whose current value was replaced by the exported one. */
   readonly replaced: number;
-  /** The store's trim watermark if records at or below it were skipped; otherwise 0. */
+  /** Always 0, except in the `details` of an error: the trim watermark up to which records were left out. */
   readonly trimmedTo: number;
-  /**
-   * The store's fence (the counter up to which it refuses new writes) if records at or below it were skipped; otherwise
-   * 0.
-   */
+  /** Always 0, except in the `details` of an error: the fence up to which new records were left out. */
   readonly fencedTo: number;
   /** Set if the import left out erased records, or could not check for them. */
   readonly warnings?: readonly string[];
@@ -47,6 +55,9 @@ export interface ImportTarget extends SourceReader {
   store(frames: readonly Uint8Array[]): Promise<void>;
   outcome(): Omit<ImportResult, 'partition' | 'records'>;
 }
+
+/** The name under which a salvage exports a block of an unknown partition. */
+const SALVAGED_BLOCK = /^unassigned-.+-\d+$/;
 
 /** Collects records until they fill a batch. */
 class ImportBatch {
@@ -106,7 +117,12 @@ export async function importLines(
         checkPartition(exported, expected);
         const partition = into ?? exported;
         const target = open(partition, head);
-        const erasures = new SourceErasures(target, { source: exported, target: partition, receipts });
+        const erasures = new SourceErasures(target, {
+          source: exported,
+          isSourceUnknown: SALVAGED_BLOCK.test(exported),
+          target: partition,
+          receipts,
+        });
         batch = new ImportBatch(partition, target, erasures);
         continue;
       }
@@ -134,12 +150,23 @@ export async function importLines(
     throw batch === undefined ? cause : unfinished(cause, batch.applied);
   }
   onProgress?.(batch.records);
-  return {
+  return expectComplete({
     partition: batch.partition,
     records: batch.records,
     ...batch.target.outcome(),
     ...batch.erasures.outcome(),
-  };
+  });
+}
+
+/** Returns the result. Throws BAD_REQUEST, with the result as its details, if the target has refused records. */
+export function expectComplete(result: ImportResult): ImportResult {
+  const { partition, records, added, trimmedTo, fencedTo } = result;
+  if (trimmedTo === 0 && fencedTo === 0) return result;
+  throw new MendlogError(
+    'BAD_REQUEST',
+    `records were left out, because ${partition} no longer accepts counters up to ${Math.max(trimmedTo, fencedTo)} (${records} read, ${added} new): import into a new partition, with --into (into)`,
+    { details: { ...result } },
+  );
 }
 
 function unfinished(cause: unknown, applied: number): unknown {

@@ -1,11 +1,28 @@
 /** Imports an exported partition into a store. */
 
-import { isSerialPartition, MendlogError, packItems, type Store } from '@mendlog/core';
+import {
+  checkNames,
+  frameCounter,
+  frameIsTombstone,
+  isSerialPartition,
+  MendlogError,
+  namesOf,
+  packItems,
+  readFrame,
+  type Store,
+} from '@mendlog/core';
 import type { KnownLayout } from '@mendlog/core/cluster';
-import { expectNotBallots } from '@mendlog/core/extensions';
+import { CONSUMERS_PARTITION, expectNotBallots, RULES_ENTRY, ruleFor } from '@mendlog/core/extensions';
 import type { Chunks } from '@mendlog/node/decoded-input';
+import { ExpiredRecords } from '../backup/expired-records.js';
 import { ImportConflictResolver } from './import-conflicts.js';
-import { type ImportOptions, type ImportResult, type ImportTarget, importLines } from './import-lines.js';
+import {
+  IMPORT_OPTIONS,
+  type ImportOptions,
+  type ImportResult,
+  type ImportTarget,
+  importLines,
+} from './import-lines.js';
 import { recordPages } from './record-pages.js';
 
 /**
@@ -17,17 +34,21 @@ export interface ImportingStore extends Store {
   readonly lineage?: { noteImport(partition: string): void };
 }
 
+const OPTION_NAMES = namesOf<ImportOptions>(IMPORT_OPTIONS);
+
 /**
  * Imports an exported partition into a store. Applies the export in batches, flushing each before reading
  * more. Rejects with MALFORMED and a line number for an invalid line, with BAD_REQUEST if the export contains
- * a different partition or another node may have newer values, and with the errors of Store.apply(). Batches
+ * a different partition, another node may have newer values, or records were left out, with BAD_CONFIG if
+ * retention would delete them, and with the errors of Store.apply(). Batches
  * applied before an error stay, as the message reports; importing them again adds nothing.
  */
-export function importPartition(
+export async function importPartition(
   store: ImportingStore,
   chunks: Chunks,
   options: ImportOptions = {},
 ): Promise<ImportResult> {
+  checkNames('importPartition', options, OPTION_NAMES);
   const open = (partition: string, head: number): ImportTarget => {
     expectNotBallots(partition);
     if (isSerialPartition(partition))
@@ -42,12 +63,25 @@ export function importPartition(
       nodes,
     });
     const totals = { added: 0, trimmedTo: 0, fencedTo: 0 };
+    const optionsOf = (name: string) =>
+      store.catalog().find((entry) => entry.partition === name)?.options ?? {};
+    const expired = new ExpiredRecords(
+      optionsOf(partition).retention,
+      ruleFor(optionsOf(RULES_ENTRY).rules ?? [], partition),
+    );
     store.lineage?.noteImport(partition);
     return {
-      isOneOfSeveralNodes: nodes.length > 1,
+      // With `overwrite`, the caller vouches that the node has caught up. An existing partition is being mended.
+      mayMissErasures: nodes.length > 1 && !options.overwrite && store.head(partition) === 0,
       async store(given) {
         const frames = values.framesToStore(given);
         if (frames.length === 0) return;
+        const watermark = store.summary(partition)?.trimmedTo ?? 0;
+        if (!options.allowExpired)
+          expired.expectKept(
+            partition,
+            frames.filter((frame) => frameCounter(frame) > watermark),
+          );
         const { added, trimmed, fenced } = await store.apply([packItems(partition, frames)], []);
         totals.added += added;
         for (const { trimmedTo } of trimmed) totals.trimmedTo = trimmedTo;
@@ -60,8 +94,14 @@ export function importPartition(
       async *pagesOf(source) {
         for (const { frames } of recordPages(store, source)) yield frames;
       },
+      async *internalKeys(prefix) {
+        for (const { frames } of recordPages(store, CONSUMERS_PARTITION))
+          yield frames.filter(
+            (frame) => !frameIsTombstone(frame) && readFrame(frame).key?.startsWith(prefix),
+          );
+      },
       outcome: () => ({ ...totals, kept: values.conflicts.kept, replaced: values.conflicts.replaced }),
     };
   };
-  return importLines(chunks, open, options);
+  return await importLines(chunks, open, options);
 }

@@ -1,6 +1,6 @@
 /** Restores a backup into a data directory on which a node can start. */
 import { randomUUID } from 'node:crypto';
-import { MendlogError } from '@mendlog/core';
+import { checkNames, MendlogError, namesOf } from '@mendlog/core';
 import { restoresTokens } from '@mendlog/core/cluster';
 import { checkNodeId } from '@mendlog/node/config';
 import { type BackupManifest, checkFiles, type FileWork, TargetDirectory } from '@mendlog/storage/backup';
@@ -29,12 +29,22 @@ export interface Restored {
   readonly manifest: BackupManifest;
 }
 
+const OPTION_NAMES = namesOf<RestoreOptions>({
+  from: true,
+  to: true,
+  nodeId: true,
+  tokens: true,
+  signal: true,
+  onProgress: true,
+});
+
 /**
  * Restores the backup of a node into a new data directory. Rejects with BACKUP_INVALID, FORMAT_UNKNOWN,
  * BAD_CONFIG or DISK_FULL, leaving no files behind. A crash during the restore leaves a directory that no
  * node will open.
  */
 export async function restoreBackup(options: RestoreOptions): Promise<Restored> {
+  checkNames('restoreBackup', options, OPTION_NAMES);
   const { from, to, signal } = options;
   if (options.nodeId !== undefined) checkNodeId(options.nodeId, 'the node id');
   const tokens = tokensInstead(options);

@@ -7,7 +7,16 @@ import { randomUUID } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join, resolve } from 'node:path';
-import { type DigestKernel, MendlogError, packItems, ROW_BYTES, type Store, TAG_BYTES } from '@mendlog/core';
+import {
+  checkNames,
+  type DigestKernel,
+  MendlogError,
+  namesOf,
+  packItems,
+  ROW_BYTES,
+  type Store,
+  TAG_BYTES,
+} from '@mendlog/core';
 import { partitionKey } from '@mendlog/merkle';
 import { openMigrated } from '@mendlog/storage';
 import type { BackedUpPartition, BackupManifest } from '@mendlog/storage/backup';
@@ -38,6 +47,8 @@ export type VerifyProgress =
   | { readonly step: 'copying'; readonly path: string }
   | { readonly step: 'reading'; readonly records: number; readonly recordsInAll: number };
 
+const OPTION_NAMES = namesOf<VerifyOptions>({ kernel: true, secret: true, signal: true, onProgress: true });
+
 /**
  * Reads the whole backup of a node and checks it. Resolves to the manifest if the backup is intact. Rejects
  * with BACKUP_INVALID (the details list the faults), FORMAT_UNKNOWN, or BAD_CONFIG for the wrong cluster
@@ -45,6 +56,7 @@ export type VerifyProgress =
  * temporary directory; less if the file system supports copy-on-write clones.
  */
 export async function verifyBackup(folder: string, options: VerifyOptions): Promise<BackupManifest> {
+  checkNames('verifyBackup', options, OPTION_NAMES);
   const { kernel, signal, onProgress } = options;
   const hashing: FileWork = {
     signal,

@@ -1,7 +1,7 @@
 /** An object store in S3 or a compatible service. The SDK finds the credentials, the region and the endpoint. */
 import { setTimeout as delay } from 'node:timers/promises';
 import type * as Sdk from '@aws-sdk/client-s3';
-import { type Backoff, backoffMs, codeOf, MendlogError, messageOf } from '@mendlog/core';
+import { type Backoff, backoffMs, codeOf, MendlogError, messageOf, namesOf } from '@mendlog/core';
 import { optionalPackage } from '../optional-package.js';
 import { OBJECT_BYTES_MAX, type ObjectStore } from './object-store.js';
 import { compatibleRegion } from './s3-region.js';
@@ -20,6 +20,13 @@ export interface S3Options {
   /** Puts the bucket name in the URL's path instead of its host name. Defaults to true with a custom endpoint. */
   readonly forcePathStyle?: boolean | undefined;
 }
+
+export const S3_NAMES = namesOf<S3Options>({
+  endpoint: true,
+  region: true,
+  credentials: true,
+  forcePathStyle: true,
+});
 
 const LOCATION = /^s3:\/\/([A-Za-z0-9][A-Za-z0-9._-]{1,254})(?:\/(.*))?$/;
 /** Without these, the SDK waits forever for a server that has gone silent. */

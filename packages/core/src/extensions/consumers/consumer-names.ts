@@ -10,6 +10,12 @@ export function importedUntilKey(partition: string): string {
 }
 
 /**
+ * The prefix of the keys that hold the receipts of erasures, which outlast a trim or drop. It is followed by
+ * `PARTITION/SHA-256 OF THE VALUE`. The value is the same JSON as in the receipt files beside backups.
+ */
+export const RECEIPT_PREFIX = 'erased/';
+
+/**
  * The prefix of the keys that restrict consumers to certain tokens. It is followed by `PARTITION/NAME`, and the value
  * lists the IDs of the tokens that may run that consumer, as JSON.
  */

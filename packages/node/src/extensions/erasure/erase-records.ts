@@ -2,12 +2,13 @@
  * Erases records of one partition, on its coordinator. An eraser is a record that replaces one appended record, its
  * victim, on every replica (see core/src/record/eraser.ts).
  *
- *   ask every live replica for the records' keys --> write their erasers at QUORUM
+ *   ask every live replica for the records' keys --> store a receipt --> write their erasers at QUORUM
  *
  * The lookup is not a quorum read, because that would hide a record whose eraser a failed call has left on only one
  * replica.
  */
 
+import { createHash } from 'node:crypto';
 import {
   chunksOf,
   compareVersions,
@@ -15,6 +16,7 @@ import {
   draftOf,
   ERASER_ATTEMPT,
   type Eraser,
+  encodeDraft,
   encodeDrafts,
   eraserOf,
   formatVersion,
@@ -22,12 +24,14 @@ import {
   frameVersion,
   MendlogError,
   type PackedGroup,
+  packItems,
   parseRecordId,
   readFrame,
+  timedVictimOf,
   type Version,
   victimOf,
 } from '@mendlog/core';
-import { expectNotBallots } from '@mendlog/core/extensions';
+import { CONSUMERS_PARTITION, expectNotBallots, RECEIPT_PREFIX } from '@mendlog/core/extensions';
 import { majorityOf } from '@mendlog/core/quorum';
 import type { RequestCaller } from '../../protocol/request-caller.js';
 import type { Uses } from '../../replica/extension-host.js';
@@ -37,7 +41,7 @@ import type { ErasurePeers } from './peer-calls.js';
 
 export interface ErasingParts
   extends Uses<'runtime' | 'store' | 'recovery' | 'placement' | 'catalog'>,
-    Uses<'survey' | 'recorder'> {
+    Uses<'survey' | 'recorder' | 'records'> {
   readonly peers: ErasurePeers;
   readonly conditions: Pick<ConditionalWrites, 'writeErasersHere'>;
 }
@@ -178,11 +182,19 @@ function lookUp(
 }
 
 async function write(
-  { peers, conditions, recorder }: ErasingParts,
+  { peers, conditions, recorder, records }: ErasingParts,
   { partitionId, by }: EraseRequest,
   { erasers, floor }: { readonly erasers: readonly Eraser[]; readonly floor: number },
   caller: RequestCaller,
 ): Promise<void> {
+  // Restores and imports need the receipt once the erasers are trimmed or dropped.
+  const value = Buffer.from(
+    JSON.stringify({ format: 1, partition: partitionId, records: erasers.map(timedVictimOf) }),
+  );
+  const key = `${RECEIPT_PREFIX}${partitionId}/${createHash('sha256').update(value).digest('hex')}`;
+  const receipts = packItems(CONSUMERS_PARTITION, [encodeDraft({ key, value })]);
+  const [stored] = await records.write([receipts], { level: 'QUORUM' }, caller);
+  if (stored?.ok === false) throw MendlogError.fromShape(stored.error);
   const [group] = decodePacked(
     encodeDrafts([{ partition: partitionId, drafts: erasers.map(draftOf), floor }]),
   );

@@ -18,11 +18,11 @@ export function startErasure(
   const { runtime, log, incarnation } = host.process;
   const { store, recovery, diskMonitor } = host.local;
   const { peers, placement, catalog } = host.cluster;
-  const { survey } = host.quorum;
+  const { survey, records } = host.quorum;
   const { antiEntropy, hints, verifier, recorder } = host.repair;
   const wipes = new LocalWipes({ self: peers.self, runtime, store });
   const shared = { runtime, store, peers, placement, catalog, conditions };
-  const erasing = { ...shared, recovery, survey, recorder };
+  const erasing = { ...shared, recovery, survey, recorder, records };
   const wiping = {
     ...shared,
     log,

@@ -22,6 +22,13 @@ async function run(cluster: BareCluster, script: string) {
   return { status, text: stdout + stderr };
 }
 
+/** Runs a salvage that writes its exports, and fails because they may be incomplete. */
+async function salvageInPart(cluster: BareCluster, script: string): Promise<string> {
+  const { status, text } = await run(cluster, script);
+  expect([status, text]).toEqual([1, expect.stringContaining('the exports are written, but')]);
+  return text;
+}
+
 async function succeed(cluster: BareCluster, script: string): Promise<string> {
   const { status, text } = await run(cluster, script);
   expect(status, `${script}\n${text}`).toBe(0);
@@ -221,7 +228,9 @@ test(
     expect((await run(cluster, 'mendlog check --data n1')).text).toMatch(
       /run mendlog salvage --data \S*n1 --to DIR/,
     );
-    expect(await succeed(cluster, 'mendlog salvage --data n1 --to direct')).toContain('app.jsonl: 1 record');
+    expect(await salvageInPart(cluster, 'mendlog salvage --data n1 --to direct')).toContain(
+      'app.jsonl: 1 record',
+    );
     await expect(cluster.start('n1')).rejects.toThrow('move them out of the data directory');
     renameSync(aside, cluster.dataDirOf('moved'));
     await cluster.start('n1');
@@ -237,7 +246,7 @@ test(
       'n1/set-aside/store-1',
     ];
     for (const [i, store] of stores.entries()) {
-      await succeed(cluster, `mendlog salvage --data ${store} --to out${i}`);
+      await salvageInPart(cluster, `mendlog salvage --data ${store} --to out${i}`);
       await succeed(cluster, `mendlog import out${i}/app.jsonl --into app${i} --cluster $MENDLOG_CLUSTER`);
       expect(await cluster.contents(`app${i}`)).toEqual([`${i + 1}`]);
     }
@@ -386,7 +395,9 @@ test(
     await cluster.start('n1');
     await cluster.stopAll();
     renameSync(join(dataDir, 'set-aside'), cluster.dataDirOf('later'));
-    expect(await succeed(cluster, 'mendlog salvage --data later/files-1 --to out')).toContain('1000 records');
+    expect(await salvageInPart(cluster, 'mendlog salvage --data later/files-1 --to out')).toContain(
+      '1000 records',
+    );
   },
   TIMEOUT_MS,
 );

@@ -43,8 +43,8 @@ function* flawsOf(
   { missing, isUncertain, unassigned }: SalvageReport,
   { dataDir, to }: { dataDir: string; to: string },
 ): Generator<string> {
-  for (const place of damagedPlaces(dataDir))
-    yield `the store that was set aside was not read: give --data ${join(dataDir, place)}`;
+  const places = damagedPlaces(dataDir).map((place) => `--data ${join(dataDir, place)}`);
+  if (places.length > 0) yield `what was set aside was not read: give ${places.join(', then ')}`;
   for (const [partition, records] of missing) yield `${partition} lacks ${counted(records, 'record')}`;
   if (isUncertain)
     yield 'some changes are unknown: records may be missing, and deleted or erased ones may have returned';

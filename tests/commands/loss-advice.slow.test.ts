@@ -1,7 +1,7 @@
 // Each test reaches a loss, runs the commands that its report quotes, and checks that the problem is gone and that no
 // intact record has gone with it.
 
-import { cpSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Loss } from '@mendlog/client';
 import { encodeFrame, originFromBits, packItems } from '@mendlog/core';
@@ -78,30 +78,37 @@ async function withThreeFiles(nodes: number): Promise<BareCluster> {
   return cluster;
 }
 
-test.each([1, 3])(
-  'advice: a missing file is named, and putting it back ends the loss (nodes=%i)',
-  async (nodes) => {
-    await using cluster = await withThreeFiles(nodes);
-    await restart(cluster, (dataDir) => renameSync(join(dataDir, SECOND), `${dataDir}.moved`));
-    const { summary, advice, missingFiles = [] } = await lossOn(cluster);
-    expect(summary).toContain(`A file is missing: ${SECOND} on ${nodes === 1 ? 'n1' : 'n1, n2 and n3'}.`);
-    expect(advice).toMatch(/^Put the missing files? back/);
-    expect(await run(cluster, 'losses')).toContain(`missing on n1: ${SECOND}`);
-    await append(cluster, 3001, 3010);
+test.each([
+  ['missing', 1],
+  ['missing', 3],
+  ['truncated', 1],
+])('advice: a %s file is named, and putting it back ends the loss (nodes=%i)', async (damage, nodes) => {
+  await using cluster = await withThreeFiles(nodes);
+  await restart(cluster, (dataDir) => {
+    const bytes = readFileSync(join(dataDir, SECOND));
+    renameSync(join(dataDir, SECOND), `${dataDir}.moved`);
+    if (damage === 'truncated') writeFileSync(join(dataDir, SECOND), bytes.subarray(0, bytes.length / 2));
+  });
+  const { summary, advice, missingFiles = [] } = await lossOn(cluster);
+  expect(summary).toContain(
+    `A file is missing or truncated: ${SECOND} on ${nodes === 1 ? 'n1' : 'n1, n2 and n3'}.`,
+  );
+  expect(advice).toMatch(/^Put the complete files? back/);
+  expect(await run(cluster, 'losses')).toContain(`missing or truncated on n1: ${SECOND}`);
+  await append(cluster, 3001, 3010);
 
-    await cluster.stop('n1');
-    const { stderr } = await runMendlog(['check', '--data', cluster.dataDirOf('n1')]);
-    expect(stderr).toContain(`${SECOND} is missing on n1`);
-    await cluster.start('n1');
-    for (const { node, path } of missingFiles)
-      renameSync(`${cluster.dataDirOf(node)}.moved`, join(cluster.dataDirOf(node), path));
-    // The advice to restart stays until it is followed.
-    expect((await lossOn(cluster)).missingFiles).toHaveLength(nodes);
-    await restart(cluster);
-    await expectHealthy(cluster);
-    expect(await cluster.contents('app', 'ALL')).toEqual(linesOf(1, 3010));
-  },
-);
+  await cluster.stop('n1');
+  const { stderr } = await runMendlog(['check', '--data', cluster.dataDirOf('n1')]);
+  expect(stderr).toContain(`${SECOND} is missing or truncated on n1`);
+  await cluster.start('n1');
+  for (const { node, path } of missingFiles)
+    renameSync(`${cluster.dataDirOf(node)}.moved`, join(cluster.dataDirOf(node), path));
+  // The advice to restart stays until it is followed.
+  expect((await lossOn(cluster)).missingFiles).toHaveLength(nodes);
+  await restart(cluster);
+  await expectHealthy(cluster);
+  expect(await cluster.contents('app', 'ALL')).toEqual(linesOf(1, 3010));
+});
 
 test.each([1, 3])(
   'advice: a backup replaces corrupt records, and later writes and erasures stay (nodes=%i)',
@@ -247,7 +254,7 @@ test('advice: acknowledging clears the report of corrupt records, erasing them m
     for await (const { value } of app.scan({ from, to: from + 999, ...ALL })) values.push(value);
     expect(values.sort()).toEqual(linesOf(from, from + 999));
   }
-  expect(await run(cluster, 'losses', '--all')).toContain(`missing on n2: ${SECOND}`);
+  expect(await run(cluster, 'losses', '--all')).toContain(`missing or truncated on n2: ${SECOND}`);
   await follow(cluster, loss, 'erase', '--yes');
   expect(await cluster.contents('app', 'ALL')).toEqual([...linesOf(1, 1000), ...linesOf(2001, 3000)].sort());
 });

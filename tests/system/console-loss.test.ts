@@ -105,7 +105,7 @@ describe('console after damage', { timeout: 120_000 }, () => {
     expect(page.url()).toMatch(/partition=api%2Cweb&column=took$/);
     await follow(page, 'Healing');
     await page.getByText('Partitions and ids').click();
-    await page.getByText('Missing on node2: log/0000000001.segment').waitFor();
+    await page.getByText('Missing or truncated on node2: log/0000000001.segment').waitFor();
   });
 
   test('a reader sees a loss of unknown extent, and can neither acknowledge it nor verify deeply', async () => {

@@ -55,7 +55,9 @@ export async function runCheck(
   const more = found > lines.length ? `  and ${found - lines.length} more\n` : '';
   process.stdout.write(`${checked}: ${counted(found, 'thing')} found\n${lines.join('')}${more}`);
   for (const path of node.store.integrity.missingFiles(damagedBlocks(node.store)))
-    process.stderr.write(`mendlog: ${path} is missing on ${node.nodeId}: put it back if you have it\n`);
+    process.stderr.write(
+      `mendlog: ${path} is missing or truncated on ${node.nodeId}: put it back if you have it\n`,
+    );
   if (counts.record > 0)
     process.stderr.write(
       'mendlog: if there is no other replica, restore a backup to another directory, and copy the partition from there with mendlog export and mendlog import\n',

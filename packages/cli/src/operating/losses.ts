@@ -55,7 +55,7 @@ function detailsOf(loss: Loss): string {
       const ids = fromId === null ? '' : `, with IDs from ${fromId}${toId === null ? ' on' : ` to ${toId}`}`;
       return `  ${partitionId}: ${count}${ids}`;
     }),
-    ...missingFiles.map(({ node, path }) => `  missing on ${node}: ${path}`),
+    ...missingFiles.map(({ node, path }) => `  missing or truncated on ${node}: ${path}`),
     ...setAside.map(({ node, path }) => `  set aside on ${node}: ${path}`),
     advice,
   ];

@@ -64,7 +64,7 @@ export interface StoreIntegrity {
   damaged(): CorruptVersions[];
   /** All records marked as corrupt, by block. An engine that has this method may truncate the lists of `damaged`. */
   damagedBlocks?(): DamagedBlock[];
-  /** The files of these blocks that the store has found to be missing, relative to the data directory. */
+  /** The files of these blocks that the store has found to be missing or truncated, relative to the data directory. */
   missingFiles?(blocks: readonly DamagedBlock[]): string[];
   /** The partitions with unchecked blocks in a file in which corruption was found. */
   suspectPartitions?(): string[];

@@ -45,8 +45,8 @@ export const LossShape = z.object({
    */
   setAside: z.array(z.object({ node: NodeId, path: z.string() })),
   /**
-   * The missing files that held lost records, up to 1,000 for each node. Each path is relative to the data directory of
-   * its node. Absent if there are none.
+   * The missing or truncated files that held lost records, up to 1,000 for each node. Each path is relative to the data
+   * directory of its node. Absent if there are none.
    */
   missingFiles: z.array(z.object({ node: NodeId, path: z.string() })).optional(),
 });

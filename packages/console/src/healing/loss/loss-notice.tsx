@@ -82,7 +82,7 @@ export function LossExtent({
       {partitions.length > 0 && hasMorePartitions && <p>Other partitions may be affected too.</p>}
       {missingFiles.map(({ node, path }) => (
         <p key={`${node} ${path}`}>
-          Missing on {node}: <code>{path}</code>
+          Missing or truncated on {node}: <code>{path}</code>
         </p>
       ))}
       {setAside.map(({ node, path }) => (

@@ -87,7 +87,7 @@ export interface NodeLoss {
    * Like `missingFiles`, this is not stored.
    */
   readonly unreadable?: readonly string[] | undefined;
-  /** The missing files that held those records, relative to the data directory. */
+  /** The missing or truncated files that held those records, relative to the data directory. */
   readonly missingFiles?: readonly string[] | undefined;
 }
 

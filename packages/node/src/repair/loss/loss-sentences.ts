@@ -49,8 +49,8 @@ export function lossAdvice({ id, cause, status, setAside, missingFiles = [] }: L
   const isCorrupt = cause === 'corrupt records';
   const putBack =
     missingFiles.length === 1
-      ? 'Put the missing file back, and restart its node.'
-      : 'Put the missing files back, each on its own node, and restart those nodes.';
+      ? 'Put the complete file back, and restart its node.'
+      : 'Put the complete files back, each on its own node, and restart those nodes.';
   return [
     missingFiles.length > 0 ? `${putBack} Otherwise, ${RESTORE}` : `To get the records back, ${RESTORE}`,
     isCorrupt && REPLACE_CORRUPT,
@@ -70,7 +70,7 @@ function causeOf({ cause, status, nodes, missingFiles = [] }: LossFacts): string
   const unreadable = `Records on ${listed(nodes)} were unreadable, and no replica had an intact copy.`;
   if (missingFiles.length === 0) return unreadable;
   const isOne = missingFiles.every(({ path }) => path === missingFiles[0]?.path);
-  return `${unreadable} ${isOne ? 'A file is' : 'Files are'} missing: ${pathsOf(missingFiles)}.`;
+  return `${unreadable} ${isOne ? 'A file is' : 'Files are'} missing or truncated: ${pathsOf(missingFiles)}.`;
 }
 
 /** Names the first few paths with their nodes, as in "log/1 on a and b; log/2 on c". */

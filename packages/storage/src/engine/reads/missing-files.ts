@@ -1,6 +1,6 @@
 /**
- * Tells which segment files with damaged blocks are missing. Each file is looked for once, so one that is put back
- * counts as missing until the store is reopened, just as its records stay marked as corrupt.
+ * Tells which segment files with damaged blocks are missing or truncated. Each file is looked for once, so one that is
+ * put back counts as missing until the store is reopened, just as its records stay marked as corrupt.
  */
 
 import type { DamagedBlock } from '@mendlog/core';
@@ -28,7 +28,9 @@ export class MissingFiles {
     const unknown = numbers.filter((number) => !this.#isMissing.has(number));
     const existing = unknown.length === 0 ? undefined : namesIn(files);
     if (existing !== undefined)
-      for (const number of unknown) this.#isMissing.set(number, !existing.has(segmentName(number)));
+      for (const { number, bytesMin } of storage.segments.all())
+        if (unknown.includes(number))
+          this.#isMissing.set(number, (existing.get(segmentName(number)) ?? -1) < bytesMin);
     return numbers
       .flatMap((number) => (this.#isMissing.get(number) ? `log/${segmentName(number)}` : []))
       .sort();

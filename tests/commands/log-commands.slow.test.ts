@@ -337,14 +337,16 @@ describe('query', () => {
   });
 
   test.for([
-    [String.raw`[\n {"a": 1}\n]\n`, 'indented JSON'],
-    [String.raw`a\rb\r`, 'carriage returns'],
-  ] as const)(
-    'append: warns when the input %s does not have one event per line',
-    async ([input, warning]) => {
-      expect((await runScript(`printf '${input}' | mendlog append misread`)).stderr).toContain(warning);
-    },
-  );
+    ['array', String.raw`[\n {"a": 1\n },\n {"a":2}\n]\n`],
+    ['returns', String.raw`{"a":1}\r{"a":2}\r`],
+    ['blanks', String.raw`\n{"a":1}\n \n\n{"a":2}\n\n`],
+  ] as const)('append: the input gives the records of a clean file (%s)', async ([name, input]) => {
+    await runScript(`printf '${input}' | mendlog append clean-${name}`);
+    expect((await storedIn(`clean-${name}`)).map((value) => JSON.parse(value))).toEqual([
+      '{"a":1}',
+      '{"a":2}',
+    ]);
+  });
 
   test('query -f: starts with at most 10,000 matches, and follows at most 256 partitions', async () => {
     await client.partition('long').appendAll(
@@ -377,7 +379,7 @@ describe('query', () => {
 
 test.each([
   ["echo 'a;03.04.26 9h15' | mendlog inspect - --pattern '<till>;<_time>'", '--time-layout'],
-  ["mendlog append split '  at a.B.c(B.java:1)'; mendlog inspect split", 'give append or ship --multiline'],
+  ["mendlog append split '  at a.B.c(B.java:1)'; mendlog inspect split", 'give append --multiline'],
   ["mendlog query split '* | count()' -C 1", '-C take a query that does not sort or aggregate'],
 ])('a hint names the flag to change: %s', async (script, hint) => {
   expect((await runScript(script)).stderr).toContain(hint);

@@ -244,3 +244,28 @@ test('ship: --once fails if there is no file', async () => {
     stderr: expect.stringContaining('no file to ship'),
   });
 });
+
+test("ship: times without a zone are the shipper's, and a partition with another zone gets none", async () => {
+  const shipIn = (TZ: string, line: string) => {
+    log('app-zones', [line]);
+    const env = { MENDLOG_CLUSTER: node.url, MENDLOG_TOKEN: token, TZ };
+    return runMendlog(['ship', ...filesOf('app-zones'), '--once'], { cwd: folder.path, env });
+  };
+  const zone = async () => (await client.partition('app-zones').details()).timeZone;
+  expect(await shipIn('Asia/Tokyo', '2026-01-01T12:00:00Z zoned')).toMatchObject({ status: 0 });
+  expect(await zone()).toBeUndefined();
+  expect(await shipIn('America/New_York', '2026-07-01 12:00:00 local')).toMatchObject({ status: 0 });
+  expect(await zone()).toBe('America/New_York');
+  expect(await shipIn('Asia/Tokyo', '2026-08-01T12:00:00Z zoned')).toMatchObject({ status: 0 });
+  expect(await shipIn('Asia/Tokyo', '2026-12-01 12:00:00 local')).toMatchObject({
+    status: 1,
+    stderr: expect.stringContaining('set TZ=America/New_York'),
+  });
+  expect(await shipIn('America/Toronto', '2026-12-02 12:00:00 local')).toMatchObject({ status: 0 });
+  const { rows } = await client.query('app-zones', 'local | sort by (_time)');
+  expect(rows.map(({ _time }) => _time)).toEqual([
+    '2026-07-01T16:00:00.000Z',
+    '2026-12-01T17:00:00.000Z',
+    '2026-12-02T17:00:00.000Z',
+  ]);
+});

@@ -1,7 +1,9 @@
 // Line splitting does not depend on how the stream is chunked.
 import { LIMITS } from '@mendlog/core';
+import { isBlank } from '@mendlog/node/split-input';
 import { expect, test } from 'vitest';
 import { inputLines } from '../src/records/input-lines.js';
+import { cutRecords } from '../src/ship/files/cut-records.js';
 
 async function linesOf(chunks: readonly Uint8Array[]): Promise<string[]> {
   const lines: string[] = [];
@@ -42,3 +44,51 @@ test('lines: an unterminated line is not buffered without limit', async () => {
   expect(lengths[0]).toBeGreaterThan(LIMITS.valueBytesMax);
   expect(taken).toBeLessThan(10);
 });
+
+const EVENTS = [{ msg: 'a ] }', list: [{ n: 1 }] }, { msg: 'ü' }, {}];
+const CLEAN = EVENTS.map((event) => JSON.stringify(event));
+const INDENTED = EVENTS.map((event) => JSON.stringify(event, null, 2)).join('\n');
+
+test.each([
+  ['an indented array', `\n${JSON.stringify(EVENTS, null, 2)}\n`],
+  ['an array on one line', `${JSON.stringify(EVENTS)}\n`],
+  ['an array with CR', JSON.stringify(EVENTS, null, '\t').replaceAll('\n', '\r')],
+  ['indented objects', INDENTED],
+  ['indented objects with CRLF', `\ufeff${INDENTED}\n`.replaceAll('\n', '\r\n')],
+  ['objects without line breaks', CLEAN.join('')],
+  ['CR', `${CLEAN.join('\r')}\r`],
+  ['CR and a final LF', `${CLEAN.join('\r')}\n`],
+  ['blank lines', `\n${CLEAN.join('\n \t\n\n')}\n\n`],
+])('lines: append and ship give the records of a clean file (%s)', async (_, text) => {
+  const bytes = Buffer.from(text);
+  for (let at = 0; at <= bytes.length; at++) {
+    const lines = await linesOf([bytes.subarray(0, at), bytes.subarray(at)]);
+    expect(
+      lines.filter((line) => !isBlank(Buffer.from(line))),
+      `append, cut at ${at}`,
+    ).toEqual(CLEAN);
+    const how = { encoding: 'utf-8', recordsMax: 100, hasMatched: false } as const;
+    const first = cutRecords(bytes.subarray(0, at), { ...how, flush: 'nothing' });
+    const layout = first.values.length > 0 ? first.layout : undefined;
+    const rest = cutRecords(bytes.subarray(first.bytes), { ...how, layout, flush: 'line' });
+    expect([...first.values, ...rest.values].map(String), `ship, cut at ${at}`).toEqual(CLEAN);
+  }
+});
+
+test.each(['[1,2]', '[{"a":1}]\n[{"a":2}]', '[error] failed\n{\n}', '{"cut\n{"a":1}', '{main}\n[\n]'])(
+  'lines: %j only looks like indented JSON',
+  async (text) => {
+    expect(await linesOf([Buffer.from(text)])).toEqual(text.split('\n'));
+  },
+);
+
+test('lines: the lines after an indented object keep their numbers', async () => {
+  expect(await linesOf([Buffer.from('{\n "a": 1\n}\nfourth\n')])).toEqual(['{"a":1}', '', '', 'fourth']);
+});
+
+test.each(['[\n{"a":1},\n{"a"', '[\n{"a":1}\n', '[\n{"a":1}\n{"a":2}\n]'])(
+  'lines: the malformed array %j is an error',
+  async (text) => {
+    await expect(linesOf([Buffer.from(text)])).rejects.toThrow('the JSON array is malformed');
+  },
+);

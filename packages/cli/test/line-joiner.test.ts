@@ -40,7 +40,7 @@ test('multiline: a match starts a record, and lines before the first match stay 
   expect(joined(/^\d/, ['a', 'b', '1 failed', '  at f', '', '2 ok'])).toEqual([
     'a',
     'b',
-    '1 failed\n  at f\n',
+    '1 failed\n  at f',
     '2 ok',
   ]);
 });

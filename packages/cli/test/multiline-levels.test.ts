@@ -174,7 +174,7 @@ test.each(['TypeError: no', 'Error: no', 'AssertionError [ERR_ASSERTION]: no'])(
       `${STARTED}\n`,
     ]) {
       const records = [line, report, report, '  <-- GET /cart'];
-      expect(joined(records)).toEqual(records);
+      expect(joined(records)).toEqual(records.map((record) => record.trimEnd()));
     }
   },
 );

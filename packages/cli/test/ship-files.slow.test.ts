@@ -331,23 +331,31 @@ test('ship: multiline records stay whole across batches and a restart', async ()
   expect(await drain({ multiline: /^\S/ })).toEqual(['last\n  at rest']);
 });
 
-test('ship: --multiline auto is suggested, and keeps a trace whole through a restart in its middle', async () => {
-  log(['failed', '\tat a.B.c(B.java:1)']);
-  start('*.log');
-  await drain();
-  expect(stderr).toContain('--multiline auto');
+test('ship: a trace stays whole through a restart in its middle', async () => {
   const begun = ['ERROR failed', 'Traceback (most recent call last):', '  File "a.py", line 1'];
   log(['INFO ok', ...begun]);
   utimesSync(at('app.log'), new Date(), new Date(Date.now() + 60_000));
-  start('*.log', stop());
-  expect(await drain({ multiline: 'auto' }, 1)).toEqual(['INFO ok']);
+  start('*.log');
+  expect(await drain({}, 1)).toEqual(['INFO ok']);
   start('*.log', stop());
   log(['shop.Declined: 17', 'INFO next']);
-  expect(await drain({ multiline: 'auto' })).toEqual([
-    [...begun, 'shop.Declined: 17'].join('\n'),
-    'INFO next',
-  ]);
+  expect(await drain()).toEqual([[...begun, 'shop.Declined: 17'].join('\n'), 'INFO next']);
 });
+
+test.each(['utf8', 'utf16le'] as const)(
+  'ship: a long JSON array continues after a restart, wherever it was cut (%s)',
+  async (encoding) => {
+    const events = lines('grüß 🙂', 30_000).map((msg) => ({ msg, tags: [{ a: 1 }] }));
+    const text = `\ufeff${JSON.stringify(events, null, 2)}\n`;
+    const cut = text.indexOf('20000');
+    appendFileSync(at('app.log'), text.slice(0, cut), encoding);
+    start('*.log');
+    const first = await drain({}, 1);
+    start('*.log', stop());
+    appendFileSync(at('app.log'), text.slice(cut), encoding);
+    expect([...first, ...(await drain())]).toEqual(events.map((event) => JSON.stringify(event)));
+  },
+);
 
 test('ship: unreadable files are reported, and do not block other files', async () => {
   writeFileSync(at('a.xz'), Buffer.from('fd377a585a00', 'hex'));
@@ -377,7 +385,7 @@ test('ship: the numbers of followed files and open files are bounded', async () 
   const before = readdirSync('/dev/fd').length;
   start('*.log');
   tracker.filesMax = 600;
-  expect(new Set(await drain({}, 1)).size).toBe(600);
+  expect(new Set(await drain({ once: true }, 1)).size).toBe(600);
   expect(readdirSync('/dev/fd').length - before).toBeLessThanOrEqual(256);
   expect(stderr).toContain('more than 600 files match');
 });
@@ -391,7 +399,7 @@ test.each(['running', 'stopped'])('ship: logs that begin alike are both shipped 
   expect(stderr).toMatch(/b.log only repeats .*a.log/);
   if (when === 'stopped') start('*.log', stop());
   for (const name of ['a', 'b']) log([name], `${name}.log`);
-  expect(await drain()).toEqual(['a', ...BANNER, 'b']);
+  expect(await drain({ once: true })).toEqual(['a', ...BANNER, 'b']);
 });
 
 test.each(['rename', 'rename and gzip'])(
@@ -441,7 +449,7 @@ test.each(['utf8', 'utf16le'] as const)(
       writeFileSync(at('app.log'), text, { encoding, flag: 'r+' });
       // A write through a memory map need not change the time.
       utimesSync(at('app.log'), 1, 1);
-      expect(await drain({}, 1)).toEqual([line]);
+      expect(await drain({ once: true }, 1)).toEqual([line]);
     }
     const saved = stop();
     Array.from(rotate('copy and gzip', 'app.log.1'));
@@ -472,7 +480,7 @@ test.each([
 test('ship: holes are not stored, and a bounded number is watched', async () => {
   log(BANNER.map((line) => `\0\0\0\0${line}`));
   start('*.log');
-  expect(await drain({}, 1)).toEqual(BANNER);
+  expect(await drain({ once: true }, 1)).toEqual(BANNER);
   expect(tracker.state.files[0]?.holes).toHaveLength(256);
   expect(stderr).toContain('over 256 runs of zero bytes');
 });

@@ -11,6 +11,9 @@ const FAILED = '2026-12-28 14:01:02 ERROR Checkout failed';
 const PYTHON = 'Traceback (most recent call last):\n  File "a.py", line 4, in pay\n    charge()\n';
 const TRACES = [
   `${FAILED}\n\njava.lang.IllegalStateException: no cart\nDetail: none\n\tat c.Cart.pay(Cart.java:41)\nCaused by: c.Timeout\n\t... 9 more`,
+  `${FAILED}\nc.ScriptException: ${PYTHON}KeyError: 'net'\n\n\tat c.Script.call(Script.java:41)`,
+  `${FAILED}\nc.PythonException:\n${PYTHON}ValueError: no\n\n\tat c.A.b(A.java:1)\nCaused by: c.PythonException: ${PYTHON}KeyError: 1\n\t... 9 more`,
+  `${FAILED}\njava.io.IOException: no\n\tat c.A.b(A.java:1)\nCaused by: c.ScriptException: ${PYTHON}KeyError: 'net'\n\n\tat c.Script.call(Script.java:41)`,
   'Exception in thread "main" java.lang.Error\n\tat c.Main.main(Main.java:1)',
   `${FAILED}\n${PYTHON}KeyError: 17\n\nDuring handling of the above exception, another exception occurred:\n\n${PYTHON}shop.Declined`,
   'Dec 28, 2026 2:01:02 PM c.Cart pay\nWARNING: failed\njava.io.IOException\n\tat c.Cart.pay(Cart.java:41)',

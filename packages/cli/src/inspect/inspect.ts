@@ -25,7 +25,7 @@ export interface InspectOptions extends ClusterOptions, LogFormat {
 type Source = Sample & ReadingOptions & { readonly kind: 'file' | 'partition' };
 
 const STORED_TRACES_HINT =
-  'the lines of stack traces are stored as separate records; read them with mendlog query -A 20, and give append or ship --multiline auto from now on';
+  'the lines of stack traces are stored as separate records; read them with mendlog query -A 20, and give append --multiline auto from now on';
 
 export async function runInspect(
   name: string,

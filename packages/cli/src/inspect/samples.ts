@@ -4,9 +4,9 @@ import { addAbortSignal } from 'node:stream';
 import { bytesCodec, type Client } from '@mendlog/client';
 import { LIMITS, MendlogError, messageOf } from '@mendlog/core';
 import { decodedInput } from '@mendlog/node/decoded-input';
+import { isBlank } from '@mendlog/node/split-input';
 import { inputLines } from '../records/input-lines.js';
 import { LineJoiner, type Multiline } from '../records/line-joiner.js';
-import { warnAboutLines } from '../records/line-warnings.js';
 
 const SAMPLE_BYTES_MAX = 16 * 1024 * 1024;
 
@@ -37,7 +37,7 @@ export async function sampleFile(path: string, { limit, multiline, signal }: Sam
   let [at, bytes] = [1, 0];
   const add = (value: Uint8Array, lineCount: number): void => {
     if (value.length > LIMITS.valueBytesMax) hints.add('lines over 1 MiB were left out');
-    else if (value.length > 0) records.push({ at, value, timeMs });
+    else if (!isBlank(value)) records.push({ at, value, timeMs });
     at += lineCount;
   };
   const joiner = multiline && new LineJoiner(multiline, add);
@@ -61,12 +61,13 @@ export async function sampleFile(path: string, { limit, multiline, signal }: Sam
     }
   } catch (cause) {
     signal.throwIfAborted();
-    throw new MendlogError('BAD_REQUEST', `cannot read ${path}: ${messageOf(cause)}`, { cause });
+    // A full sample ends wherever its last chunk does, perhaps inside an array.
+    if (!isFull())
+      throw new MendlogError('BAD_REQUEST', `cannot read ${path}: ${messageOf(cause)}`, { cause });
   } finally {
     input.destroy();
   }
   joiner?.flush();
-  if (records[0] !== undefined) warnAboutLines(records[0].value, (hint) => hints.add(hint));
   return { records: records.slice(0, limit), isComplete: !isFull(), hints: [...hints] };
 }
 

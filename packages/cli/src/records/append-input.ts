@@ -12,7 +12,6 @@ import { BadLines } from './bad-lines.js';
 import { inputLines } from './input-lines.js';
 import { type BatchTarget, LineAppender } from './line-appender.js';
 import { LineJoiner, type Multiline } from './line-joiner.js';
-import { warnAboutLines } from './line-warnings.js';
 import { isStackFrame, MULTILINE_HINT } from './stack-traces.js';
 import type { ValueFormat } from './value-format.js';
 
@@ -76,14 +75,17 @@ async function appendLines(
   if (stat.isDirectory()) throw new Error('it is a directory');
   const onZerosSkipped = (count: number) => say(`skipped ${count} zero bytes at the start of the input`);
   const decoded = format === 'bytes' ? process.stdin : decodedInput(process.stdin, onZerosSkipped);
-  const batches = inputLines(decoded, { keepGoing });
+  const batches = inputLines(decoded, {
+    keepGoing,
+    isBinary: format === 'bytes',
+    onArray: () => {
+      appender.unit = 'element';
+    },
+  });
   using progress = new Progress('records');
-  let isJudged = format === 'bytes' || joiner !== undefined;
-  let seeksTraces = !isJudged;
+  let seeksTraces = format !== 'bytes' && joiner === undefined;
   try {
     for await (const lines of joiner && !stat.isFile() ? joiner.flushingWhenIdle(batches) : batches) {
-      if (!isJudged && lines[0] !== undefined) warnAboutLines(lines[0], say);
-      isJudged ||= lines.length > 0;
       if (seeksTraces && lines.some(isStackFrame)) {
         seeksTraces = false;
         say(MULTILINE_HINT);
@@ -101,8 +103,8 @@ async function appendLines(
   }
 }
 
-function readFailure({ lines }: LineAppender, cause: unknown): MendlogError {
-  const where = lines > 0 ? ` after line ${lines}` : '';
+function readFailure({ lines, unit }: LineAppender, cause: unknown): MendlogError {
+  const where = lines > 0 ? ` after ${unit} ${lines}` : '';
   return new MendlogError('BAD_REQUEST', `cannot read standard input${where}: ${messageOf(cause)}`, {
     cause,
   });
@@ -128,12 +130,12 @@ function report(name: string, { written, failed, inDoubt }: LineAppender, { seco
   say(parts.join('; '));
 }
 
-function failureOf({ written, failed, inDoubt }: LineAppender): MendlogError | undefined {
+function failureOf({ written, failed, inDoubt, unit }: LineAppender): MendlogError | undefined {
   if (failed === undefined) return undefined;
   const { error, number, isInvalid } = failed;
   const parts = [
-    `line ${number}: ${error.message}`,
-    ...(number > 1 ? ['all earlier lines were written'] : []),
+    `${unit} ${number}: ${error.message}`,
+    ...(number > 1 ? [`all earlier ${unit}s were written`] : []),
     ...(isInvalid ? ['use --keep-going to continue past such lines'] : []),
   ];
   const details = { isPartlyWritten: written + inDoubt > 0 };

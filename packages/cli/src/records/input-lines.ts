@@ -1,50 +1,70 @@
-/**
- * Splits a stream into batches of lines: yielding them one by one would cost more than sending them. Lines
- * end with LF or CRLF, which is optional on the last line. A leading byte-order mark is dropped.
- */
+/** Splits a stream into batches of lines: yielding them one by one would cost more than sending them. */
 import { LIMITS } from '@mendlog/core';
+import { type Layout, layoutOf, Splitter } from '@mendlog/node/split-input';
 
 const LF = 10;
-const CR = 13;
 const MARK = Buffer.of(0xef, 0xbb, 0xbf);
+const BLANK = new Uint8Array(0);
+
+interface InputLinesOptions {
+  readonly keepGoing?: boolean | undefined;
+  /** Split only at LF and CRLF, whatever the input holds. */
+  readonly isBinary?: boolean;
+  /** Called if the input is a JSON array, whose elements take the place of lines. */
+  readonly onArray?: () => void;
+}
 
 /**
- * Yields the complete lines of each input chunk. A line over the record size limit is yielded as far as it was read,
- * and ends the input. With `keepGoing`, the rest of that line is discarded instead, and reading continues.
+ * Yields the complete lines of each input chunk. An indented JSON object is one line, followed by a blank for each of
+ * its others, so that lines keep their numbers. Throws if a JSON array is malformed.
+ *
+ * A line over the record size limit is yielded as far as it was read, and ends the input. With `keepGoing`, the rest of
+ * that line is discarded instead, and reading continues.
  */
 export async function* inputLines(
   input: AsyncIterable<Uint8Array>,
-  { keepGoing = false }: { readonly keepGoing?: boolean | undefined } = {},
+  { keepGoing = false, isBinary = false, onArray }: InputLinesOptions = {},
 ): AsyncGenerator<Uint8Array[], void, undefined> {
-  let rest: Uint8Array = new Uint8Array(0);
-  let isBegin = true;
+  let rest: Buffer = Buffer.alloc(0);
+  let layout: Layout | undefined;
+  let last: Splitter['last'];
+  function* split(isEnd: boolean): Generator<Uint8Array[]> {
+    if (layout === undefined) {
+      const head = rest.subarray(MARK.equals(rest.subarray(0, MARK.length)) ? MARK.length : 0);
+      if (!isBinary) layout = layoutOf(head, isEnd);
+      else if (isEnd || head.includes(LF)) layout = { kind: 'lines', endsWithCr: false };
+      if (layout === undefined) return;
+      if (layout.kind === 'array') onArray?.();
+      rest = head;
+    }
+    const splitter = new Splitter(rest, layout, isEnd);
+    const lines: Uint8Array[] = [];
+    for (let start = 0, line = splitter.next(); line !== undefined; line = splitter.next()) {
+      last = splitter.last ?? last;
+      if (last === 'line') break;
+      lines.push(line);
+      if (layout.kind === 'objects' && splitter.offset - start > line.length + 1)
+        for (const byte of rest.subarray(start, splitter.offset - 1)) if (byte === LF) lines.push(BLANK);
+      start = splitter.offset;
+    }
+    rest = rest.subarray(splitter.offset);
+    yield lines;
+    if (last === 'line' || (isEnd && last === 'element'))
+      throw new Error('the JSON array is malformed or cut off');
+  }
   let isDiscarding = false;
   for await (const chunk of input) {
-    let bytes: Uint8Array = rest.length === 0 ? chunk : Buffer.concat([rest, chunk]);
-    if (isDiscarding) {
-      const end = bytes.indexOf(LF);
-      if (end === -1) continue;
-      bytes = bytes.subarray(end + 1);
-      isDiscarding = false;
-    }
-    if (isBegin && bytes.length >= MARK.length) {
-      isBegin = false;
-      if (MARK.equals(bytes.subarray(0, MARK.length))) bytes = bytes.subarray(MARK.length);
-    }
-    const lines: Uint8Array[] = [];
-    let start = 0;
-    for (let end = bytes.indexOf(LF); end !== -1; end = bytes.indexOf(LF, start)) {
-      lines.push(bytes.subarray(start, end > start && bytes[end - 1] === CR ? end - 1 : end));
-      start = end + 1;
-    }
-    rest = bytes.subarray(start);
-    if (start > 0) isBegin = false;
-    yield lines;
+    const start: number = isDiscarding ? chunk.indexOf(LF) + 1 : 0;
+    isDiscarding &&= start === 0;
+    if (isDiscarding) continue;
+    rest = Buffer.concat([rest, chunk.subarray(start)]);
+    yield* split(false);
     if (rest.length <= LIMITS.valueBytesMax + 1) continue;
-    if (!keepGoing) break;
     yield [rest];
-    rest = new Uint8Array(0);
-    isDiscarding = true;
+    if (!keepGoing) return;
+    // Only a line shows where it ends, so the rest of a JSON value cannot be skipped.
+    if (layout?.kind === 'array' || rest.includes(LF)) throw new Error('it has a JSON value over 1 MiB');
+    [rest, isDiscarding] = [Buffer.alloc(0), true];
   }
-  if (rest.length > 0) yield [rest];
+  yield* split(true);
 }

@@ -6,6 +6,7 @@
  */
 import { type Backoff, backoffMs, LIMITS, type MendlogError, toMendlogError } from '@mendlog/core';
 import { type AppendBudget, decideRetry, FIRST_SEND, requestedDelayMs } from '@mendlog/core/quorum';
+import { isBlank } from '@mendlog/node/split-input';
 import type { SendBatch } from '../connection/batch-sender.js';
 import { storedValue, type ValueFormat } from './value-format.js';
 
@@ -48,6 +49,8 @@ export interface LineAppenderOptions {
 }
 
 export class LineAppender {
+  /** What messages call the parts of the input. */
+  unit: 'line' | 'element' = 'line';
   readonly #target: BatchTarget;
   readonly #format: ValueFormat;
   readonly #batches: Batch[] = [];
@@ -111,8 +114,7 @@ export class LineAppender {
     if (!this.mayProceed) return;
     const number = this.#lines + 1;
     this.#lines += lineCount;
-    // JSON Lines input often has blank lines at the end or as separators.
-    if (this.#format === 'json' && line.every(isBlank)) return;
+    if (this.#format !== 'bytes' && isBlank(line)) return;
     const value = this.#valueOf(line, number);
     if (value === undefined) return;
     const last = this.#batches.at(-1);
@@ -205,8 +207,4 @@ export class LineAppender {
       this.#waiting = { until, resolve };
     });
   }
-}
-
-function isBlank(byte: number): boolean {
-  return byte === 0x20 || byte === 0x09;
 }

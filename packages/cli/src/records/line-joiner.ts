@@ -12,11 +12,13 @@
 
 import { setFlagsFromString } from 'node:v8';
 import { LIMITS } from '@mendlog/core';
+import { isBlank } from '@mendlog/node/split-input';
 import { type ContainerLine, joinLines, plainLine, unwrapLine } from './container-lines.js';
-import { continueRecord, startRecord, type TraceState } from './stack-traces.js';
+import { continueRecord, isPlainEntry, startRecord, type TraceState } from './stack-traces.js';
 
 export type Multiline = RegExp | 'auto';
 
+const [OPENING_BRACE, CLOSING_BRACE] = [0x7b, 0x7d];
 const LINES_MAX = 10_000;
 /** The most lines that may begin while a split line of another stream is incomplete, in one run of such overlaps. */
 const OVERLAPS_MAX = 64;
@@ -35,6 +37,8 @@ export class LineJoiner {
   readonly #onRecord: (record: Uint8Array, lineCount: number) => void;
   /** The records that are not reported yet. There are several only if they overlap. */
   #pending: PendingRecord[] = [];
+  /** A plain entry that is the only line not reported yet. It is examined further only if another kind follows. */
+  #entry: Buffer | undefined;
   #lineCount = 0;
   #overlaps = 0;
   /** Size of the pending lines as JSON strings, which is their largest stored form. */
@@ -61,6 +65,23 @@ export class LineJoiner {
 
   add(line: Uint8Array): void {
     const bytes = Buffer.from(line.buffer, line.byteOffset, line.length);
+    const isEntry = this.#firstLine === 'auto' && isPlainEntry(bytes);
+    if (isEntry && this.#pending.length === 0) this.flush();
+    else {
+      const entry = this.#entry;
+      this.#entry = undefined;
+      if (entry !== undefined) this.#examine(entry);
+      this.#examine(bytes);
+      if (!isEntry || this.#lineCount !== 1) return;
+      this.#pending = [];
+      this.flush();
+    }
+    this.#entry = bytes;
+    // Nothing can continue a complete JSON object, so it need not wait.
+    if (bytes[0] === OPENING_BRACE && bytes[bytes.length - 1] === CLOSING_BRACE) this.flush();
+  }
+
+  #examine(bytes: Buffer): void {
     const text = bytes.toString();
     const inner = this.#firstLine === 'auto' ? unwrapLine(bytes, text) : plainLine(bytes, text);
     // The two quotes that JSON.stringify() adds are as long as the escaped line break between joined lines.
@@ -86,13 +107,19 @@ export class LineJoiner {
 
   /** Reports all lines that have been added. */
   flush(): void {
-    const pending = this.#pending;
-    this.#pending = [];
+    const [entry, pending] = [this.#entry, this.#pending];
+    this.#entry = undefined;
+    if (pending.length > 0) this.#pending = [];
     this.#lineCount = 0;
     this.#overlaps = 0;
     this.#storedBytes = 0;
     this.#waitedMs = 0;
-    for (const { lines } of pending) this.#onRecord(joinLines(lines), lines.length);
+    if (entry !== undefined) this.#onRecord(entry, 1);
+    for (const { lines } of pending) {
+      // Blank lines belong to a record only between its other lines.
+      const last = lines.findLastIndex(({ source, parts }) => source !== '' || !isBlank(parts[1]));
+      this.#onRecord(joinLines(lines.slice(0, last + 1)), lines.length);
+    }
   }
 
   /** Passes a live input through, and ends the current record when it has waited too long for that input. */

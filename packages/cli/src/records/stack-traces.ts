@@ -67,6 +67,8 @@ const LABELLED_EXCEPTION = / (?:[A-Z]\w*)?(?:Error|Exception)(?: \[\w+\])?: /;
 /** Matches an exception as Koa prints it, after an empty line. */
 const KOA_EXCEPTION = /^ {2}(?:[A-Z]\w*)?(?:Error|Exception)(?: \[\w+\])?(?::|$)/;
 const TRACEBACK = /^Traceback \(most recent call last\):/;
+/** The end of a line after which Python's frames follow, also in the message of another language's exception. */
+const ANNOUNCED_TRACEBACK = '(most recent call last):';
 /** Matches the start of Python's report of an exception group or a syntax error. */
 const INDENTED_TRACEBACK = /^ {2}(?:\+ Exception Group Traceback |File ".+", line \d+$)/;
 /** Matches the line that Python prints before the traceback of a thread, a child process or a finalizer. */
@@ -97,16 +99,29 @@ const SLOW_HEADERS: readonly { line: RegExp; phase: Phase }[] = [
 /** Matches the line that the server writes to its slow log when it opens the file. */
 const SLOW_BANNER = /, Version: .* started with:$/;
 
+/**
+ * Matches most lines of most logs: JSON, and those with a time of day that no stack trace starts like. The envelopes of
+ * containers and PHP's frames are left out.
+ */
+const PLAIN_ENTRY =
+  /^(?!\S+ std(?:out|err) |\[[^\]]*\] PHP )(?:\{"(?!log":")|(?:[[<]?\d|[A-Z][a-z]{2} [ \d]\d |(?:time|ts|level)=|\[?(?:DEBUG|INFO|WARN|ERROR)[ \]]).{0,50}?\d:\d\d:\d\d)/;
+
+/** Whether a line certainly starts a record if it follows another such line. This is much faster than the full rules. */
+export function isPlainEntry(line: Buffer): boolean {
+  if (line[0] === 0x7b && line[1] === 0x22 && (line[2] !== 0x6c || line[3] !== 0x6f)) return true;
+  return PLAIN_ENTRY.test(line.toString('latin1', 0, 100));
+}
+
 /** The state of a record that starts with this line. */
 export function startRecord(line: string): TraceState {
   const first = startOf(line);
   // An empty line or a complete JSON object takes no further lines, which would make the JSON invalid.
-  if (first === '' || (first.startsWith('{') && line.trimEnd().endsWith('}')))
+  if (first.trim() === '' || (first.startsWith('{') && line.trimEnd().endsWith('}')))
     return { first, phase: 'closed' };
   const header = slowHeader(first);
   if (header !== undefined) return { first, phase: header.phase };
   if (JAVA_HEADING.test(first)) return { first, phase: 'heading' };
-  if (line.endsWith('(most recent call last):') || INDENTED_TRACEBACK.test(first))
+  if (line.endsWith(ANNOUNCED_TRACEBACK) || INDENTED_TRACEBACK.test(first))
     return { first, phase: 'traceback' };
   return {
     first,
@@ -120,7 +135,8 @@ export function continueRecord(state: TraceState, line: string): TraceState | un
   const phase = nextPhase(state, start, line);
   if (phase === undefined || (mayHaveOwnLevel(state, start) && !mayJoinByLevel(state, line)))
     return undefined;
-  return { first: state.first, phase, endsInGap: start === '' };
+  const isAnnounced = line.endsWith(ANNOUNCED_TRACEBACK) && !isSlowEntry(phase) && !/^ *\+ /.test(start);
+  return { first: state.first, phase: isAnnounced ? 'traceback' : phase, endsInGap: start === '' };
 }
 
 /** Whether a line could be an event with a level, rather than a part that the record's syntax calls for. */
@@ -177,6 +193,8 @@ function nextPhase(state: TraceState, line: string, whole: string): Phase | unde
   if (CHAIN.test(line)) return 'chained';
   if (GOROUTINE.test(line)) return 'goroutines';
   if (phase === 'source') return line.startsWith('^') ? phase : 'exception';
+  // An exception that has no frames yet can wrap the traceback of a script.
+  if (phase === 'exception' && TRACEBACK.test(line)) return 'traceback';
   const opened = openedBy(line);
   if (opened !== undefined)
     return phase === 'chained' || (phase === 'text' && opened.follows(first)) ? opened.phase : undefined;

@@ -11,10 +11,12 @@ import { unlessAborted } from '../common/signals.js';
 import { BatchSender, type SendBatch } from '../connection/batch-sender.js';
 import { type ClusterOptions, connectCluster, type RunningCluster } from '../connection/connect-cluster.js';
 import { warn } from '../terminal/standard-error.js';
+import { localZone, PartitionZones } from './partition-zones.js';
 
 export interface WriterOptions extends ClusterOptions {
   readonly partition: string;
   readonly consistency?: WriteLevel;
+  readonly syslog?: readonly string[];
 }
 
 /**
@@ -43,6 +45,7 @@ export class BatchWriter implements AsyncDisposable {
   readonly #ended = new AbortController();
   #cluster: RunningCluster | undefined;
   #sender: BatchSender | undefined;
+  #zones: PartitionZones | undefined;
   /** When the current outage was last reported. */
   #reportedMs: number | undefined;
 
@@ -73,6 +76,8 @@ export class BatchWriter implements AsyncDisposable {
       try {
         signal.throwIfAborted();
         this.#sender ??= await unlessAborted(signal, this.#connect());
+        if (this.#zones !== undefined && inDoubt === 0)
+          await unlessAborted(signal, this.#zones.settle(partition, values));
         if (values.length > 0) {
           sendBatch ??= this.#sender.prepare(partition, values);
           setInDoubt(values.length);
@@ -101,6 +106,11 @@ export class BatchWriter implements AsyncDisposable {
     return false;
   }
 
+  /** The partitions that still wait for this machine's time zone. An empty write to one tries again. */
+  get unsettled(): string[] {
+    return [...(this.#zones?.unsettled.keys() ?? [])];
+  }
+
   async [Symbol.asyncDispose](): Promise<void> {
     this.#ended.abort();
     await this.#cluster?.client.close();
@@ -111,6 +121,9 @@ export class BatchWriter implements AsyncDisposable {
     const { client } = this.#cluster;
     try {
       await poolOf(client).ready();
+      const zone = localZone();
+      if (zone !== undefined)
+        this.#zones = new PartitionZones(poolOf(client), zone, !this.#options.syslog?.length);
       return new BatchSender(poolOf(client), this.#options.consistency);
     } catch (thrown) {
       // Discard the client, so that the next attempt tries all addresses again. Without --cluster, a client that is not

@@ -134,7 +134,7 @@ export function start(host: HostWith<PeerCalls>, ports: ExtensionPorts): Running
 /** Returns the handlers of `records` on a record service: that of a node, a gateway or a token. */
 export function recordsWithIngest(runtime: Runtime, service: RecordService): ReplicaHandlers['records'] {
   const writer = new GroupWriter(runtime, service);
-  return { ...recordHandlers(runtime, service, writer), ...ingestHandlers(runtime, writer) };
+  return { ...recordHandlers(runtime, service, writer), ...ingestHandlers(runtime, service, writer) };
 }
 
 /** Returns a gateway's handlers for the calls that it does not simply forward. */

@@ -21,6 +21,8 @@ export interface BatchOptions extends ReadOptions {
   readonly partition: string;
 }
 
+type Turn = [generation: Generation, file: LogFile, hasSuccessor: boolean];
+
 export class BatchReader {
   readonly #options: BatchOptions;
   readonly #readers = new WeakMap<Generation, RecordReader>();
@@ -37,10 +39,10 @@ export class BatchReader {
   async read(generations: readonly Generation[]): Promise<BatchPart[]> {
     const parts = new Map<string, BatchPart>();
     let [bytes, records] = [0, 0];
-    for (const [generation, file] of this.#turns(generations)) {
+    for (const [generation, file, hasSuccessor] of this.#turns(generations)) {
       const reader = this.#readers.get(generation) ?? new RecordReader(generation, this.#options);
       this.#readers.set(generation, reader);
-      const read = await reader.read(file, BATCH.records - records);
+      const read = await reader.read(file, BATCH.records - records, hasSuccessor);
       if (read === undefined) continue;
       const partition = partitionFor(this.#options.partition, generation.name, generation.origin);
       const part: BatchPart = parts.get(partition) ?? { partition, values: [], ends: new Map() };
@@ -55,13 +57,13 @@ export class BatchReader {
   }
 
   /** Yields the files to read: those left in the current round-robin pass, and then those of one more pass. */
-  *#turns(generations: readonly Generation[]): Generator<[Generation, LogFile]> {
+  *#turns(generations: readonly Generation[]): Generator<Turn> {
     yield* this.#restOfRound();
     this.#round = unreadLogs(generations).reverse();
     yield* this.#restOfRound();
   }
 
-  *#restOfRound(): Generator<[Generation, LogFile]> {
+  *#restOfRound(): Generator<Turn> {
     for (let log = this.#round.pop(); log !== undefined; log = this.#round.pop())
       for (const generation of log) {
         const { source } = generation;
@@ -70,7 +72,7 @@ export class BatchReader {
         const busy = this.#lastGzip;
         if (source.isGzip && busy?.source?.isDecompressing && !log.includes(busy)) break;
         if (source.isGzip) this.#lastGzip = generation;
-        yield [generation, source];
+        yield [generation, source, generation !== log.at(-1)];
         if (generation.isSearching) break;
       }
   }

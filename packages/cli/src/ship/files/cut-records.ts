@@ -3,17 +3,10 @@
  * offset is all that has to be saved.
  */
 import { encodingOf, LIMITS, type TextEncoding } from '@mendlog/core';
+import { characterStart, isBlank, type Layout, layoutOf, partsOf, Splitter } from '@mendlog/node/split-input';
 import { LineJoiner, type Multiline } from '../../records/line-joiner.js';
-import { characterStart } from '../character-start.js';
 import { SHORTEST_HOLE } from './reserved-space.js';
 
-const NEWLINES = {
-  'utf-8': Buffer.of(10),
-  'utf-16le': Buffer.of(10, 0),
-  'utf-16be': Buffer.of(0, 10),
-} as const;
-
-const [LF, CR] = [10, 13];
 const { valueBytesMax } = LIMITS;
 
 export interface CutOptions {
@@ -22,6 +15,8 @@ export interface CutOptions {
   readonly flush: 'nothing' | 'record' | 'line';
   readonly recordsMax: number;
   readonly multiline?: Multiline | undefined;
+  /** The file's layout. It may be omitted if the window is at the start of the file. */
+  readonly layout?: Layout | undefined;
   /** Whether an earlier line of the file has matched `multiline`. */
   readonly hasMatched: boolean;
 }
@@ -32,6 +27,7 @@ export interface Cut {
   bytes: number;
   hasMatched: boolean;
   hasSplit: boolean;
+  layout?: Layout | undefined;
 }
 
 export function fileEncodingOf(head: Buffer): TextEncoding {
@@ -45,49 +41,62 @@ export function fileEncodingOf(head: Buffer): TextEncoding {
  * CRLF, so reading always makes progress.
  */
 export function windowBytes(encoding: TextEncoding): number {
-  return (valueBytesMax + 5) * NEWLINES[encoding].length;
+  return (valueBytesMax + 5) * unitBytes(encoding);
+}
+
+function unitBytes(encoding: TextEncoding): number {
+  return encoding === 'utf-8' ? 1 : 2;
 }
 
 export function cutRecords(window: Buffer, options: CutOptions): Cut {
-  const { encoding, flush, recordsMax, multiline, hasMatched } = options;
-  const unit = NEWLINES[encoding].length;
-  const cut: Cut = { values: [], bytes: leadingZeros(window, unit), hasMatched, hasSplit: false };
-  const isStuck = (): boolean => cut.bytes === 0 && window.length >= windowBytes(encoding);
+  const { encoding, flush, recordsMax, multiline = 'auto', hasMatched } = options;
+  const unit = unitBytes(encoding);
+  const skipped = leadingZeros(window, unit);
+  const decoded = utf8Of(window.subarray(skipped), encoding);
+  const text = decoded.subarray(markLength(decoded));
+  const isFull = window.length >= windowBytes(encoding);
+  const layout = options.layout ?? layoutOf(text, flush !== 'nothing' || (isFull && skipped === 0));
+  const cut: Cut = { values: [], bytes: skipped, hasMatched, hasSplit: false, layout };
+  if (layout === undefined) return cut;
+
   const lineEnds: number[] = [];
   let lines = 0;
   const onRecord = (record: Uint8Array, lineCount: number): void => {
     lines += lineCount;
-    cut.bytes = lineEnds[lines - 1] ?? cut.bytes;
-    addValue(cut, record);
+    if (record.length <= valueBytesMax) {
+      if (!isBlank(record)) cut.values.push(record);
+      return;
+    }
+    cut.values.push(...partsOf(record));
+    cut.hasSplit = true;
   };
-  const joiner = multiline && new LineJoiner(multiline, onRecord, hasMatched);
-  let start = cut.bytes;
-  const addLine = (end: number, next: number): void => {
-    const raw = window.subarray(start, end);
-    const zeros = leadingZeros(raw, unit);
-    const line = decodedLine(zeros < SHORTEST_HOLE.length ? raw : raw.subarray(zeros), encoding);
-    start = next;
-    lineEnds.push(next);
-    if (joiner === undefined) onRecord(line, 1);
-    else joiner.add(line);
+  const joiner = new LineJoiner(multiline, onRecord, hasMatched);
+  const addLine = (line: Uint8Array, end: number): void => {
+    lineEnds.push(end);
+    const zeros = leadingZeros(line, 1);
+    const content = zeros * unit < SHORTEST_HOLE.length ? line : line.subarray(zeros);
+    joiner.add(markLength(content) > 0 ? content.subarray(markLength(content)) : content);
   };
-
+  const splitter = new Splitter(text, layout, flush === 'line');
   while (cut.values.length < recordsMax) {
-    const end = newlineAt(window, start, encoding);
-    if (end !== -1) {
-      addLine(end, end + unit);
+    const line = splitter.next();
+    if (line !== undefined) {
+      addLine(line, splitter.offset);
       continue;
     }
-    if (flush === 'line' && start < window.length) addLine(window.length, window.length);
-    else if (start === 0 && isStuck()) {
-      const split = splitPoint(window, encoding);
-      addLine(split, split);
+    const isStuck = isFull && skipped + lines === 0;
+    if (isStuck && lineEnds.length === 0) {
+      const split = characterStart(text, valueBytesMax);
+      addLine(text.subarray(0, split), split);
       cut.hasSplit = true;
     }
-    if (flush !== 'nothing' || isStuck()) joiner?.flush();
+    if (flush !== 'nothing' || isStuck) joiner.flush();
     break;
   }
-  cut.hasMatched = joiner?.hasMatched ?? false;
+  cut.hasMatched = joiner.hasMatched;
+  const covered = decoded.length - text.length + (lineEnds[lines - 1] ?? 0);
+  if (flush === 'line' && covered === decoded.length) cut.bytes = window.length;
+  else if (lines > 0) cut.bytes += unit === 1 ? covered : unit * decoded.toString('utf8', 0, covered).length;
   return cut;
 }
 
@@ -95,42 +104,19 @@ export function cutRecords(window: Buffer, options: CutOptions): Cut {
  * Counts the zero bytes at the start of a buffer, in whole code units. A writer that keeps its offset when its file is
  * truncated leaves such zeros before its next line.
  */
-function leadingZeros(window: Buffer, unit: number): number {
+function leadingZeros(window: Uint8Array, unit: number): number {
   let count = 0;
   while (count < window.length && window[count] === 0) count++;
   return count - (count % unit);
 }
 
-function newlineAt(window: Buffer, start: number, encoding: TextEncoding): number {
-  if (encoding === 'utf-8') return window.indexOf(LF, start);
-  let at = window.indexOf(NEWLINES[encoding], start);
-  while (at % 2 === 1) at = window.indexOf(NEWLINES[encoding], at + 1);
-  return at;
+/** Converts text to UTF-8, with one code unit of the result's string for each of UTF-16, so that offsets convert back. */
+function utf8Of(raw: Buffer, encoding: TextEncoding): Buffer {
+  if (encoding === 'utf-8') return raw;
+  return Buffer.from(new TextDecoder(encoding, { ignoreBOM: true }).decode(raw, { stream: true }));
 }
 
-function splitPoint(window: Buffer, encoding: TextEncoding): number {
-  if (encoding === 'utf-8') return characterStart(window, valueBytesMax);
-  const at = 2 * valueBytesMax;
-  const isLowSurrogate = (window.readUInt8(encoding === 'utf-16le' ? at + 1 : at) & 0xfc) === 0xdc;
-  return isLowSurrogate ? at - 2 : at;
-}
-
-/** Returns the line in UTF-8, without a byte-order mark or a final CR. */
-function decodedLine(raw: Buffer, encoding: TextEncoding): Buffer {
-  let line = raw;
-  if (encoding === 'utf-16be') line = Buffer.from(raw.subarray(0, raw.length - (raw.length % 2))).swap16();
-  if (encoding !== 'utf-8') line = Buffer.from(line.toString('utf16le'));
-  if (line[0] === 0xef && line[1] === 0xbb && line[2] === 0xbf) line = line.subarray(3);
-  return line[line.length - 1] === CR ? line.subarray(0, -1) : line;
-}
-
-function addValue(cut: Cut, record: Uint8Array): void {
-  let rest = record;
-  while (rest.length > valueBytesMax) {
-    const split = characterStart(rest, valueBytesMax);
-    cut.values.push(rest.subarray(0, split));
-    cut.hasSplit = true;
-    rest = rest.subarray(split);
-  }
-  if (rest.length > 0) cut.values.push(rest);
+/** The length of the byte-order mark at the start of a text. Files that were concatenated have one on any line. */
+function markLength(text: Uint8Array): number {
+  return text[0] === 0xef && text[1] === 0xbb && text[2] === 0xbf ? 3 : 0;
 }

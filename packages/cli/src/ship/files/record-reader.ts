@@ -1,8 +1,7 @@
 /** Reads the records of one generation, and decides when its last line or record is complete. */
 
+import type { Layout } from '@mendlog/node/split-input';
 import type { Multiline } from '../../records/line-joiner.js';
-import { warnAboutLines } from '../../records/line-warnings.js';
-import { isStackFrame, MULTILINE_HINT } from '../../records/stack-traces.js';
 import { warnRarely } from '../messages.js';
 import { type CutOptions, cutRecords } from './cut-records.js';
 import { type Generation, WRITER_IDLE_MS } from './generation.js';
@@ -20,7 +19,7 @@ export class RecordReader {
   readonly #generation: Generation;
   readonly #options: ReadOptions;
   #hasMatched = false;
-  #hasSeenTrace = false;
+  #layout: Layout | undefined;
   /** The file size and flush mode of the last read, if it found no complete record. That read is not repeated. */
   #incomplete = '';
 
@@ -33,37 +32,44 @@ export class RecordReader {
   async read(
     file: LogFile,
     recordsMax: number,
+    hasSuccessor: boolean,
   ): Promise<{ values: Uint8Array[]; bytes: number } | undefined> {
     const generation = this.#generation;
     const { offset } = generation;
     const { path, size } = file;
     const { multiline } = this.#options;
-    const flushAtEnd = this.#flushMode(file);
+    const flushAtEnd = this.#flushMode(file, hasSuccessor);
     const attempt = `${size} ${flushAtEnd}`;
     if (this.#incomplete === attempt) {
       if (file.idleMs >= WRITER_IDLE_MS)
         warnRarely(`the last line of ${path} has no newline yet; waiting for it`);
       return undefined;
     }
+    if (offset > 0 && this.#layout === undefined) {
+      const head = await file.readWindow(0);
+      if (head === undefined) return undefined;
+      this.#layout = cutRecords(head.window, {
+        ...head,
+        flush: 'record',
+        recordsMax: 0,
+        hasMatched: false,
+      }).layout;
+    }
     const found = await file.readWindow(offset);
     if (found === undefined) return undefined;
     const { window, encoding } = found;
-    const { values, bytes, hasMatched, hasSplit } = cutRecords(window, {
+    const { values, bytes, hasMatched, hasSplit, layout } = cutRecords(window, {
       encoding,
       flush: offset + window.length === size ? flushAtEnd : 'nothing',
       recordsMax,
       multiline,
+      layout: this.#layout,
       hasMatched: this.#hasMatched,
     });
     if (hasSplit) warnRarely(`${path} has a line over 1 MiB, which is stored as several records`);
-    if (offset === 0 && values[0] !== undefined) {
-      warnAboutLines(values[0], (message) => warnRarely(`${path}: ${message}`));
-      if (multiline && !hasMatched) warnRarely(`no line of ${path} has matched --multiline so far`);
-    }
-    if (!multiline && !this.#hasSeenTrace && values.some(isStackFrame)) {
-      this.#hasSeenTrace = true;
-      warnRarely(`${path}: ${MULTILINE_HINT}`);
-    }
+    if (offset === 0 && values.length > 0 && !hasMatched)
+      warnRarely(`no line of ${path} has matched --multiline so far`);
+    if (values.length > 0) this.#layout = layout;
     this.#hasMatched = hasMatched;
     this.#incomplete = bytes === 0 ? attempt : '';
     if (!file.isGzip) generation.holes.note(window.subarray(0, bytes), offset, path);
@@ -77,10 +83,11 @@ export class RecordReader {
    * Decides whether a record or partial line at the end of the file counts as complete. A buffered writer can pause in
    * the middle of a line for hours, so a live log's partial line has no timeout.
    */
-  #flushMode({ isGzip, idleMs, status }: LogFile): CutOptions['flush'] {
+  #flushMode({ isGzip, idleMs, status }: LogFile, hasSuccessor: boolean): CutOptions['flush'] {
     const { isRotated, phase } = this.#generation;
     if (isGzip || phase !== 'followed') return 'line';
-    if (idleMs < RECORD_IDLE_MS) return 'nothing';
+    // The last record of a rotated file must not wait while the lines of the next file overtake it.
+    if (idleMs < RECORD_IDLE_MS) return this.#options.once || hasSuccessor ? 'record' : 'nothing';
     const isAbandoned = (isRotated || status !== 'listed') && idleMs >= WRITER_IDLE_MS;
     return this.#options.once || isAbandoned ? 'line' : 'record';
   }

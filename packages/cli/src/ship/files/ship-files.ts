@@ -82,7 +82,7 @@ export async function shipFiles(
     checkpoints.acknowledge(batch.filter((_, i) => isStored[i]));
     for (const outcome of outcomes) if (outcome.status === 'rejected') throw outcome.reason;
     if (isLast || isStored.includes(false)) break;
-    batch = next.length > 0 ? next : [nothing];
+    batch = next.length > 0 ? next : [{ ...nothing, partition: writer.unsettled[0] ?? options.partition }];
     if (next.length === 0) await delay(SCAN_MS);
     await scanIfDue();
   }
@@ -93,7 +93,7 @@ export async function shipFiles(
     warn(
       `stopped before ${counted(writer.inDoubt, 'record')} could be acknowledged; the next start may repeat them`,
     );
-  const isIncomplete = signal.aborted || tracker.isIncomplete;
+  const isIncomplete = signal.aborted || tracker.isIncomplete || writer.unsettled.length > 0;
   return { isClean: writer.inDoubt === 0 && !(options.once && isIncomplete), possibleLosses };
 }
 

@@ -1,6 +1,6 @@
 /** Decompresses a body of logs, up to a limit. */
 
-import { createGunzip, createInflate, createInflateRaw, gunzipSync } from 'node:zlib';
+import { constants, createGunzip, createInflate, createInflateRaw, gunzipSync } from 'node:zlib';
 import { compressionOf, MendlogError, messageOf } from '@mendlog/core';
 import { lazyModule } from '@mendlog/transport/file-descriptors';
 import type { BodyAccount } from '../overload/body-budget.js';
@@ -22,6 +22,8 @@ interface DecompressOptions {
  * shared thread pool.
  */
 const INLINE_BYTES_MAX = 1024 * 1024;
+
+const FLUSH_MARK = Buffer.of(0, 0, 0xff, 0xff);
 
 export const ENCODINGS_HINT = 'use gzip, deflate, zstd or none';
 
@@ -71,9 +73,12 @@ async function inflate(
   const small = encoding === 'gzip' ? await gunzipIfSmall(sent, { bytesMax, account }) : undefined;
   if (small !== undefined) return small;
   const create = encoding === 'gzip' ? createGunzip : hasZlibHeader(sent) ? createInflate : createInflateRaw;
-  const stream = create({ chunkSize: 64 * 1024 });
+  // Logstash flushes the parts of a large batch after a whole line, and sends them without gzip's trailer.
+  const isFlushed = encoding === 'gzip' && FLUSH_MARK.equals(sent.subarray(-FLUSH_MARK.length));
+  const stream = create({ chunkSize: 64 * 1024, ...(isFlushed && { finishFlush: constants.Z_SYNC_FLUSH }) });
   try {
     const body = await collect(stream.end(sent), bytesMax, account);
+    if (isFlushed && body.at(-1) !== 0x0a) throw new Error('unexpected end of file');
     // zlib ignores data after the end of a deflate stream, so any records in it would be lost silently.
     if (encoding === 'deflate' && stream.bytesWritten < sent.length)
       throw new Error('more data follows the end of the stream');

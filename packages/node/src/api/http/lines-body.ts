@@ -2,9 +2,10 @@
 
 import { isUtf8 } from 'node:buffer';
 import { LIMITS } from '@mendlog/core';
+import { asBuffer } from '@mendlog/transport/as-buffer';
+import { linesOf } from '../../common/split-input.js';
 import { RECORD_OVERHEAD_BYTES } from '../calls/value-sizes.js';
 import type { BodyAccount } from '../overload/body-budget.js';
-import { linesOf } from './lines.js';
 import { asText, type Exchange, readLogBody } from './log-body.js';
 
 type Line = string | { readonly messageBase64: string };
@@ -15,15 +16,14 @@ type Line = string | { readonly messageBase64: string };
  */
 export async function readLines(exchange: Exchange, account: BodyAccount): Promise<Line[]> {
   const body = asText(await readLogBody(exchange, { bytesMax: LIMITS.jsonBodyBytesMax, account }));
+  const splitter = linesOf(body);
+  const lines: Buffer[] = [];
+  for (let line = splitter.next(); line && lines.length <= LIMITS.batchRecordsMax; line = splitter.next())
+    lines.push(asBuffer(line));
   // Reserve the memory before creating the strings, because the request may have to wait for it.
-  let count = 0;
-  for (const _ of linesOf(body)) if (++count > LIMITS.batchRecordsMax) break;
-  await account.take(2 * body.length + count * RECORD_OVERHEAD_BYTES);
+  await account.take(2 * body.length + lines.length * RECORD_OVERHEAD_BYTES);
   const isText = isUtf8(body);
-  const lines: Line[] = [];
-  for (const line of linesOf(body)) {
-    lines.push(isText || isUtf8(line) ? line.toString() : { messageBase64: line.toString('base64') });
-    if (lines.length > LIMITS.batchRecordsMax) break;
-  }
-  return lines;
+  return lines.map((line) =>
+    isText || isUtf8(line) ? line.toString() : { messageBase64: line.toString('base64') },
+  );
 }

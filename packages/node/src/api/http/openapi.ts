@@ -112,7 +112,7 @@ function operation(route: Route): JsonSchema {
     operationId: `${route.method.toLowerCase()}${route.path.replace(/[^A-Za-z]+(.)?/g, (_, next) => (next ?? '').toUpperCase())}`,
     summary: route.summary,
     ...(route.declared.takesIdempotencyKey && {
-      description: 'The header `Idempotency-Key` can be sent in place of `idempotencyKey`.',
+      description: 'A request that is repeated with the same `Idempotency-Key` header takes effect once.',
     }),
     // The token is optional, because the process may run in open mode.
     ...(route.declared.needs === 'nothing' ? {} : { security: [{}, { token: [] }, { password: [] }] }),

@@ -1,11 +1,12 @@
 /** Parses the body of Elasticsearch's `_bulk`: each action is a line, and all but `delete` have a document on the next. */
 
-import { type ErrorShape, LIMITS, MendlogError } from '@mendlog/core';
+import { type ErrorShape, MendlogError } from '@mendlog/core';
+import { asBuffer } from '@mendlog/transport/as-buffer';
 import { RECORD_OVERHEAD_BYTES } from '../../api/calls/value-sizes.js';
-import { lineEndBefore, lineEndingOf, nextLineStart } from '../../api/http/lines.js';
 import type { BodyAccount } from '../../api/overload/body-budget.js';
+import { skipSpace } from '../../common/json-values.js';
+import { linesOf } from '../../common/split-input.js';
 import { malformedBody, partitionFrom } from './events.js';
-import { skipSpace } from './json-spans.js';
 import { fieldOf } from './json-text.js';
 import { INGEST_LIMITS } from './limits.js';
 
@@ -45,10 +46,6 @@ const REFUSALS = {
       'if_seq_no is not supported; for a conditional write, use /api/keys in a partition whose name ends in @serial',
   },
   empty: { code: 'BAD_REQUEST', message: 'the line after the action has no document' },
-  long: {
-    code: 'TOO_LARGE',
-    message: `the document exceeds the limit of ${LIMITS.valueBytesMax} bytes per record`,
-  },
 } as const satisfies Record<string, ErrorShape>;
 
 /**
@@ -60,16 +57,12 @@ export async function parseBulk(
   { index, account, nextSlice }: BulkOptions,
 ): Promise<BulkItem[]> {
   const { bulkItemsMax, batchBytesTarget } = INGEST_LIMITS;
-  const ending = lineEndingOf(body);
+  const lines = linesOf(body);
   const items: BulkItem[] = [];
-  let at = skipSpace(body, 0);
-  const nextLine = (): Buffer => {
-    const start = at;
-    at = nextLineStart(body, start, ending);
-    return body.subarray(start, lineEndBefore(body, start, at));
-  };
+  const nextLine = (): Buffer => asBuffer(lines.next() ?? NO_DOCUMENT);
   let last: { readonly line: Buffer; readonly target: Target } | undefined;
-  for (let sliceStart = 0; at < body.length; at = skipSpace(body, at)) {
+  for (let sliceStart = 0; skipSpace(body, lines.offset) < body.length; ) {
+    lines.offset = skipSpace(body, lines.offset);
     if (items.length === bulkItemsMax)
       throw new MendlogError(
         'TOO_LARGE',
@@ -82,11 +75,15 @@ export async function parseBulk(
     const value = action === 'delete' ? NO_DOCUMENT : nextLine();
     items.push({ action, partition, value, refusal: refusalOf(last.target, value) });
     const waiting = account.take(RECORD_OVERHEAD_BYTES + partition.length);
-    if (waiting === undefined && items.length % SLICE_ITEMS > 0 && at - sliceStart < batchBytesTarget)
+    if (
+      waiting === undefined &&
+      items.length % SLICE_ITEMS > 0 &&
+      lines.offset - sliceStart < batchBytesTarget
+    )
       continue;
     await waiting;
     await nextSlice();
-    sliceStart = at;
+    sliceStart = lines.offset;
   }
   return items;
 }
@@ -119,6 +116,5 @@ function jsonIn(line: Buffer): unknown {
 function refusalOf({ action, hasCondition }: Target, document: Buffer): ErrorShape | undefined {
   if (action !== 'index' && action !== 'create') return REFUSALS.action;
   if (hasCondition) return REFUSALS.condition;
-  if (document.length === 0) return REFUSALS.empty;
-  return document.length > LIMITS.valueBytesMax ? REFUSALS.long : undefined;
+  return document.length === 0 ? REFUSALS.empty : undefined;
 }

@@ -1,5 +1,6 @@
 /** Tracks what became of each item of a bulk request, whose documents are appended in batches per partition. */
 import type { ErrorShape } from '@mendlog/core';
+import { partsOf } from '../../common/split-input.js';
 import type { BulkItem } from './bulk-items.js';
 import type { EventSource, Events } from './events.js';
 
@@ -16,7 +17,7 @@ const NOT_ATTEMPTED: ErrorShape = {
 
 export class BulkWrite {
   readonly #items: readonly BulkItem[];
-  /** By partition, the result for each document whose append has ended, in order. */
+  /** By partition, the result for each record whose append has ended, in order. */
   readonly #results = new Map<string, (ErrorShape | undefined)[]>();
 
   constructor(items: readonly BulkItem[]) {
@@ -45,8 +46,11 @@ export class BulkWrite {
     const pending = new Map([...this.#results].map(([partition, results]) => [partition, results.values()]));
     return this.#items.map((item) => {
       if (item.refusal !== undefined) return { item, error: item.refusal };
-      const result = pending.get(item.partition)?.next();
-      return { item, error: result === undefined || result.done ? NOT_ATTEMPTED : result.value };
+      const results = partsOf(item.value).map(() => pending.get(item.partition)?.next());
+      const errors = results.map((result) =>
+        result === undefined || result.done ? NOT_ATTEMPTED : result.value,
+      );
+      return { item, error: errors.find((error) => error !== undefined) };
     });
   }
 

@@ -25,6 +25,7 @@ export function responseBytesOf(items: readonly BulkItem[]): number {
 
 /** Whether a retry may succeed, because the cause of the error is in the cluster rather than in the request. */
 export function isTemporary({ code }: ErrorShape): boolean {
+  if (code === 'IDEMPOTENCY_CONFLICT') return false;
   const { retryable, httpStatus } = ERROR_CODES[code];
   return retryable || httpStatus >= 500 || httpStatus === 409 || code === 'NOT_REPLICA';
 }

@@ -37,8 +37,23 @@ export interface EventSource {
   readonly onAppended?: (partition: string, count: number, error?: MendlogError) => void;
 }
 
-export const TOO_LONG: Rejection = {
-  reason: `it exceeds the limit of ${LIMITS.valueBytesMax} bytes per record`,
+/** The bytes of which each further value needs one: `,[{` in JSON, and the tags of repeated fields in protobuf. */
+const VALUE_MARKS = [0x2c, 0x5b, 0x7b, 0x0a, 0x1a, 0x32];
+
+/** Whether an event can be parsed in bounded memory. A long text takes little, unlike a long list of tiny values. */
+function mayParse(bytes: Buffer): boolean {
+  const { eventBytesMax, eventValuesMax } = INGEST_LIMITS;
+  if (bytes.length <= 2 * eventValuesMax || bytes.length > eventBytesMax)
+    return bytes.length <= eventBytesMax;
+  let values = 0;
+  for (const mark of VALUE_MARKS)
+    for (let at = bytes.indexOf(mark); at !== -1; at = bytes.indexOf(mark, at + 1))
+      if (++values > eventValuesMax) return false;
+  return true;
+}
+
+const TOO_LONG: Rejection = {
+  reason: `it exceeds the limit of ${INGEST_LIMITS.eventBytesMax} bytes or ${INGEST_LIMITS.eventValuesMax} values`,
 };
 
 /**
@@ -46,7 +61,7 @@ export const TOO_LONG: Rejection = {
  * long or `decode` throws.
  */
 export function decodeOne<Result>(bytes: Buffer, decode: (bytes: Buffer) => Result): Result | Rejection {
-  if (bytes.length > INGEST_LIMITS.eventBytesMax) return TOO_LONG;
+  if (!mayParse(bytes)) return TOO_LONG;
   try {
     return decode(bytes);
   } catch (thrown) {

@@ -1,7 +1,7 @@
 /** The HTTP side of each log protocol: its path, media types and responses. */
 
 import type { ServerResponse } from 'node:http';
-import { ERROR_CODES, type ErrorShape } from '@mendlog/core';
+import { ERROR_CODES, type ErrorShape, MendlogError } from '@mendlog/core';
 import type { WriteLevel as Level } from '@mendlog/core/quorum';
 import { z } from 'zod';
 import { asText } from '../../api/http/log-body.js';
@@ -105,7 +105,15 @@ const loki: IngestProtocol = {
     return lokiProtobufEvents(await uncompress(body, account), partition);
   },
   sendReport(response, report) {
-    if (report.rejected === 0 && report.warnings === undefined) response.writeHead(204).end();
+    const { records, rejected, errors = [] } = report;
+    // A sender reads only the status. Like Loki, keep the valid entries, and fail in a way that is not retried.
+    if (rejected > 0)
+      throw new MendlogError(
+        'BAD_REQUEST',
+        `${rejected} entries were rejected, and the others stored: ${errors.join('; ')}`,
+        { details: { records, rejected } },
+      );
+    if (report.warnings === undefined) response.writeHead(204).end();
     else sendJson(response, 200, report);
   },
 };

@@ -5,6 +5,7 @@ import type { WriteLevel } from '@mendlog/core/quorum';
 import { z } from 'zod';
 import { admitRequest, handleAdmitted } from '../../api/calls/call-pipeline.js';
 import { valid } from '../../api/calls/error-shape.js';
+import { withIdempotencyHeader } from '../../api/http/call-context.js';
 import { type Exchange, readLogBody, withBodyAccount } from '../../api/http/log-body.js';
 import { mediaTypeOf } from '../../api/http/request-body.js';
 import { refuse } from '../../api/http/rest-responses.js';
@@ -29,6 +30,7 @@ export const INGEST: Pick<Route, 'call' | 'declared' | 'refusedPartitions'> = {
   refusedPartitions: [BALLOTS_PARTITION],
   declared: {
     ...policyOf('mutation', { needs: 'append', route: 'local', scope: 'custom' }),
+    takesIdempotencyKey: true,
     input: z.custom(),
   },
 };
@@ -74,7 +76,8 @@ export async function ingestBody(
   exchange: Exchange,
   { consistency, ownEncoding, decode }: BodyOptions,
 ): Promise<IngestReport> {
-  const { context, intake } = exchange;
+  const { request, intake } = exchange;
+  const context = withIdempotencyHeader(exchange.context, request);
   const { call, declared } = INGEST;
   const result = await withBodyAccount(exchange, (account) => {
     const readInput = async (): Promise<IngestInput> => {
@@ -87,7 +90,7 @@ export async function ingestBody(
       if (bytes.length > SMALL_BODY_BYTES) await nextSlice();
       const source = await decode(bytes, account);
       const onDecoded = (recordBytes: number) => intake.charge(context, recordBytes - bytes.length);
-      return { consistency, body: { ...source, account, nextSlice, onDecoded } };
+      return { consistency, body: { ...source, bytes, account, nextSlice, onDecoded } };
     };
     // Pass 0 bytes to admission control, because the body's account already bounds its memory. A Content-Length that is
     // declared but not yet sent must not take capacity from other calls.

@@ -7,8 +7,9 @@ export const INGEST_LIMITS = {
   bodyBytesMax: 32 * MIB,
   /** Total bytes of the records built from one body. Each record repeats its OTLP resource or Loki labels. */
   recordBytesMax: 256 * MIB,
-  /** Bytes of one event, resource or label set as sent. A larger one is rejected without being parsed. */
-  eventBytesMax: 2 * MIB,
+  /** Bytes and values of one OTLP or Loki event, resource or label set. A larger one is rejected without being parsed. */
+  eventBytesMax: 8 * MIB,
+  eventValuesMax: MIB,
   /** Levels of arrays and maps in an OTLP value. */
   depthMax: 32,
   /** Size at which the pending records of a body are written. */

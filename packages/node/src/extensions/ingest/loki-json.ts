@@ -1,6 +1,8 @@
 /** Decodes a Loki push request in JSON: `{"streams": [{"stream": labels, "values": [[ns, line, metadata]]}]}`. */
+
+import { ARRAY } from '../../common/json-values.js';
 import { decodeOne, type EventSource, type Events, type LogEvent, malformedBody } from './events.js';
-import { ARRAY, bytesOf, childrenOf, membersOf, rootOf } from './json-spans.js';
+import { bytesOf, childrenOf, membersOf, rootOf } from './json-spans.js';
 import { parseExactly } from './json-text.js';
 import { lokiEvent, type Stream, streamOf } from './loki-record.js';
 

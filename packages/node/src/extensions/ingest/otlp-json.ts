@@ -1,6 +1,8 @@
 /** Decodes an `ExportLogsServiceRequest` in OTLP/JSON. */
+
+import { ARRAY } from '../../common/json-values.js';
 import type { EventSource, Events, LogEvent } from './events.js';
-import { ARRAY, bytesOf, childrenOf, membersOf, rootOf, type Span } from './json-spans.js';
+import { bytesOf, childrenOf, membersOf, rootOf, type Span } from './json-spans.js';
 import { parseExactly } from './json-text.js';
 import { otlpEvent, resourceOrigin, scopeOrigin } from './otlp-record.js';
 

@@ -1,6 +1,6 @@
 /**
- * Stores the events of one body in order, a batch at a time. An event that cannot be stored is counted and
- * skipped. A body is not atomic: if a batch fails, the error says how many records precede it.
+ * Stores the events of one body in order, a batch at a time. A long event becomes several records, and a malformed
+ * one is counted and skipped. A body is not atomic: if a batch fails, the error says how many records precede it.
  */
 
 import { isSerialPartition, LIMITS, MendlogError, toMendlogError } from '@mendlog/core';
@@ -9,12 +9,13 @@ import type { Runtime } from '@mendlog/transport/runtime';
 import { z } from 'zod';
 import { RECORD_OVERHEAD_BYTES } from '../../api/calls/value-sizes.js';
 import type { BodyAccount } from '../../api/overload/body-budget.js';
+import { partsOf } from '../../common/split-input.js';
 import type { RequestCaller } from '../../protocol/request-caller.js';
-import { type EventSource, type Events, type LogEvent, TOO_LONG } from './events.js';
+import type { EventSource, Events, LogEvent } from './events.js';
 import { INGEST_LIMITS } from './limits.js';
 
 export const IngestReport = z.object({
-  /** Events that were stored. */
+  /** Records that were stored. */
   records: z.int(),
   rejected: z.int(),
   /** The reasons for the first rejections. */
@@ -25,6 +26,8 @@ export const IngestReport = z.object({
 export type IngestReport = z.infer<typeof IngestReport>;
 
 interface Body extends EventSource {
+  /** The decompressed body. */
+  readonly bytes: Buffer;
   readonly account: Pick<BodyAccount, 'take'>;
   /** Resolves when decoding may continue. */
   readonly nextSlice: () => Promise<void>;
@@ -35,6 +38,7 @@ interface Body extends EventSource {
 export interface IngestInput {
   readonly consistency: WriteLevel | undefined;
   readonly body: Body;
+  readonly idempotencyKey?: string;
 }
 
 interface Ports {
@@ -57,16 +61,6 @@ const STORED_OVERHEAD_BYTES = 128;
 
 export function storeEvents(body: Body, ports: Ports): Promise<IngestReport> {
   return new BodyWriter(body, ports).run();
-}
-
-/**
- * Returns a value as bytes, or undefined if it exceeds the record size limit. Text whose length alone exceeds the limit
- * is not encoded.
- */
-function valueBytesOf(value: Uint8Array | string): Uint8Array | undefined {
-  if (value.length > LIMITS.valueBytesMax) return undefined;
-  const bytes = typeof value === 'string' ? Buffer.from(value) : value;
-  return bytes.length > LIMITS.valueBytesMax ? undefined : bytes;
 }
 
 class BodyWriter {
@@ -98,7 +92,7 @@ class BodyWriter {
     } catch (thrown) {
       if (this.#stored === 0) throw thrown;
       const { code, message, details } = toMendlogError(thrown);
-      const partly = `${this.#stored} records of this body are stored, and sending it again repeats them`;
+      const partly = `${this.#stored} records of this body are stored, and sending it again repeats them unless it has an Idempotency-Key`;
       throw new MendlogError(code, `${partly}; the next batch failed: ${message}`, {
         details: { ...details, records: this.#stored },
         cause: thrown,
@@ -119,14 +113,14 @@ class BodyWriter {
     let kept: LogEvent[] | undefined = [];
     let [bytes, count] = [0, 0];
     await this.#forEach(this.#body.events(), (event) => {
-      if ('value' in event && event.value.length <= LIMITS.valueBytesMax) bytes += event.value.length;
+      if ('value' in event) bytes += event.value.length;
       const cost = bytes + ++count * STORED_OVERHEAD_BYTES;
       if (cost > recordBytesMax) {
         const why = `with their resources or labels, the records exceed the limit of ${recordBytesMax} bytes`;
         throw new MendlogError('TOO_LARGE', `${why}; send smaller batches`);
       }
       if (cost > 2 * batchBytesTarget) kept = undefined;
-      kept?.push('value' in event && event.value.length > LIMITS.valueBytesMax ? TOO_LONG : event);
+      kept?.push(event);
       return kept && this.#reserve(bytes, count);
     });
     this.#body.onDecoded(bytes);
@@ -161,10 +155,19 @@ class BodyWriter {
       this.#warnings.add(event.warning);
     if (!('value' in event)) return undefined;
     this.#position++;
-    const value = valueBytesOf(event.value);
-    if (value === undefined) return this.#reject(1, `event ${this.#position}: ${TOO_LONG.reason}`);
-    const values = this.#batch.get(event.partition);
-    if (values === undefined) this.#batch.set(event.partition, [value]);
+    const value = typeof event.value === 'string' ? Buffer.from(event.value) : event.value;
+    return value.length > LIMITS.valueBytesMax
+      ? this.#addParts(event.partition, value)
+      : this.#addRecord(event.partition, value);
+  }
+
+  async #addParts(partition: string, value: Uint8Array): Promise<void> {
+    for (const part of partsOf(value)) await this.#addRecord(partition, part);
+  }
+
+  #addRecord(partition: string, value: Uint8Array): Promise<void> | undefined {
+    const values = this.#batch.get(partition);
+    if (values === undefined) this.#batch.set(partition, [value]);
     else values.push(value);
     this.#batchBytes += value.length;
     const isFull =

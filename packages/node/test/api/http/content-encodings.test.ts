@@ -1,5 +1,5 @@
 // Deflate and zstd bodies. tests/system/zstd.test.ts has the output of the zstd command.
-import { deflateRawSync, deflateSync } from 'node:zlib';
+import { constants, deflateRawSync, deflateSync, gzipSync } from 'node:zlib';
 import { createNode } from '@mendlog/node';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { afterAll, expect, test } from 'vitest';
@@ -33,7 +33,18 @@ test.each([
   expect(await storedIn(url, partition)).toEqual(Array(5).fill(expect.stringContaining('ready')));
 });
 
+const flushed = (text: string) => gzipSync(text, { finishFlush: constants.Z_SYNC_FLUSH });
+
+test('encodings: gzip that is flushed after a line needs no trailer, as Logstash sends it', async () => {
+  await post(`${url}/elasticsearch/flushed/_bulk`, flushed('{"index":{}}\n{"n":1}\n'), {
+    'content-encoding': 'gzip',
+  });
+  expect(await storedIn(url, 'flushed')).toEqual(['{"n":1}']);
+});
+
 test.each([
+  ['gzip', 'flushed inside a line', flushed('one\ntw'), 400],
+  ['gzip', 'cut short', gzipSync('one\n').subarray(0, -8), 400],
   ['deflate', 'cut short', deflateSync('one\ntwo').subarray(0, -5), 400],
   ['deflate', 'two streams', Buffer.concat([deflateSync('one\n'), deflateSync('two\n')]), 400],
   ['deflate', 'too large', deflateSync(Buffer.alloc(32 * MIB + 1, 'a')), 413],

@@ -64,14 +64,14 @@ describe.each([
       'index other 403',
       'delete app 400',
       'update app 400',
-      'index app 400',
+      'index app 201',
       'index app 400',
       'create app_2 201',
       'create app 201',
       'index app 400',
     ]);
     expect(await Promise.all(['app', 'app_2', 'other'].map(stored))).toEqual([
-      [exact, '{"n":3}'],
+      [exact, 'x'.repeat(MIB), 'x', '{"n":3}'],
       ['{"n":2}'],
       [],
     ]);

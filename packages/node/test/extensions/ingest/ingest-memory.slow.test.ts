@@ -63,13 +63,13 @@ test.each(['/api/ingest/p', '/v1/logs', '/loki/api/v1/push', '/elasticsearch/_bu
 
 test('ingest limits: 32 MiB is accepted, and one more byte is rejected', async () => {
   const body = Buffer.alloc(32 * MIB, 'x').fill('\na', 32 * MIB - 2);
-  expect((await post(`${url}/api/ingest/edge`, body)).answer).toMatchObject({ records: 1, rejected: 1 });
+  expect((await post(`${url}/api/ingest/edge`, body)).answer).toMatchObject({ records: 33, rejected: 0 });
   const sent = request(`${url}/api/ingest/edge`, { method: 'POST' }).on('error', () => {});
   sent.write(body);
   sent.write('a');
   expect((await once(sent, 'response'))[0].statusCode).toBe(413);
   sent.destroy();
-  expect(await countIn(url, 'edge')).toBe(1);
+  expect(await countIn(url, 'edge')).toBe(33);
 });
 
 test('ingest limits: 16 concurrent gzip bodies that each expand to 1 GiB are rejected', async () => {
@@ -96,8 +96,8 @@ test('ingest limits: a bulk request is limited to 100,000 actions', async () => 
 test('ingest limits: an oversized Snappy body is refused based on its declared length', async () => {
   const push = (body: Uint8Array) => post(`${url}/loki/api/v1/push`, body, PROTOBUF_TYPE);
   expect((await push(Uint8Array.of(0xff, 0xff, 0xff, 0xff, 0x0f, 0))).status).toBe(413);
-  expect((await push(snappy(field(1, field(2, field(2, 'x'.repeat(5 * MIB))))))).answer).toMatchObject({
-    rejected: 1,
+  expect((await push(snappy(field(1, field(2, field(2, 'x'.repeat(9 * MIB))))))).answer).toMatchObject({
+    detail: expect.stringContaining('exceeds the limit'),
   });
 });
 
@@ -115,4 +115,13 @@ test('ingest limits: millions of tiny values are not held in memory at once', as
   const body = `{"resourceLogs":[{"scopeLogs":[{"logRecords":[{"attributes":${values}},{}]}]}]}`;
   const { answer } = await post(`${url}/v1/logs`, body, { ...JSON_TYPE, 'x-mendlog-partition': 'tiny' });
   expect(answer).toMatchObject({ partialSuccess: { rejectedLogRecords: '1' } });
+});
+
+test('ingest limits: 4 concurrent events of 7 MiB are stored', async () => {
+  const body = `{"streams":[{"values":[["1","${'x'.repeat(7 * MIB)}"]]}]}`;
+  const headers = { ...JSON_TYPE, 'x-mendlog-partition': 'long' };
+  const responses = await Promise.all(
+    Array.from({ length: 4 }, () => post(`${url}/loki/api/v1/push`, body, headers)),
+  );
+  expect(responses).toMatchObject(Array(4).fill({ answer: { records: 8 } }));
 });

@@ -110,6 +110,8 @@ describe('ingest: /api/ingest', () => {
     ],
     ['indented objects with CR', '{\r "a": 1\r}\r{\r "a": 2\r}\r', ['{"a":1}', '{"a":2}']],
     ['lines that end with CR', 'a\rb\r\rc\r', ['a', 'b', 'c']],
+    ['CR and a final LF', 'a\rb\n', ['a', 'b']],
+    ['blank lines', 'a\n \t\nb', ['a', 'b']],
     ['CR inside a line', 'a\rb\nc', ['a\rb', 'c']],
     ['a file that was truncated in place', `${'\0'.repeat(2 * MIB)}a\nb`, ['a', 'b']],
     ['an empty array', '[]', []],
@@ -140,14 +142,35 @@ describe('ingest: /api/ingest', () => {
     expect(events.filter((event) => event !== undefined).length).toBe(300_000);
   });
 
-  test('ingest: an overlong line is counted, reported and logged, and the rest is stored', async () => {
-    for (let i = 0; i < 2; i++)
-      expect(await ingest(`a\n${'x'.repeat(MIB + 1)}\nb`)).toMatchObject({
-        status: 200,
-        answer: { records: 2, rejected: 1, errors: [expect.stringMatching(/^event 2: .* 1048576 bytes/)] },
-        stored: ['a', 'b'],
-      });
-    expect(warnings.filter((message) => message === 'rejected log events')).toHaveLength(1);
+  test('ingest: a long line is stored as several records, each of whole characters', async () => {
+    expect(await ingest(`a\n${'x'.repeat(MIB - 1)}üy\nb`)).toMatchObject({
+      status: 200,
+      answer: { records: 4, rejected: 0 },
+      stored: ['a', 'x'.repeat(MIB - 1), 'üy', 'b'],
+    });
+  });
+
+  test.each([
+    ['/api/ingest/once', 'once', 9000, (line: string) => `${line}\n`.repeat(9000)],
+    ['/api/ingest/once@serial', 'once@serial', 3, (line: string) => `${line.repeat(100_000)}\n`.repeat(3)],
+    [
+      '/elasticsearch/once-bulk/_bulk',
+      'once-bulk',
+      2,
+      (line: string) => `{"index":{}}\n"${line}"\n`.repeat(2),
+    ],
+    [LOKI, 'once-loki', 1, (line: string) => `{"streams":[{"values":[["${NS}","${line}"]]}]}`],
+  ])('ingest: a body with an Idempotency-Key is stored once (%s)', async (path, partition, count, bodyOf) => {
+    const statusOf = async (key: string, line: string) => {
+      const headers = { ...JSON_TYPE, 'idempotency-key': key, 'x-mendlog-partition': partition };
+      return (await post(url + path, bodyOf(line), headers)).status;
+    };
+    for (const status of await Promise.all([statusOf('a', 'paid'), statusOf('a', 'paid')]))
+      expect(status).toBeLessThan(300);
+    expect(await statusOf('a', 'sent')).toBe(path.endsWith('_bulk') ? 200 : 409);
+    expect(await countIn(url, partition)).toBe(count);
+    await statusOf('b', 'paid');
+    expect(await countIn(url, partition)).toBe(2 * count);
   });
 
   test('ingest: a body of several batches keeps its order', async () => {
@@ -160,6 +183,7 @@ describe('ingest: /api/ingest', () => {
 
   test.each<[string, string, object, number, string]>([
     ['a broken array', '[{"a":1},{"a":', JSON_TYPE, 400, 'a complete value at byte 9'],
+    ['a broken indented array', '[\n{"a":1},\n{"a":', { 'content-type': '' }, 400, 'a complete value'],
     ['invalid gzip', 'a', { 'content-encoding': 'gzip' }, 400, 'not valid gzip'],
     ['an unsupported encoding', 'a', { 'content-encoding': 'br' }, 415, 'use gzip'],
     ['a form upload', 'a', { 'content-type': 'multipart/form-data; boundary=b' }, 415, '--data-binary'],
@@ -269,35 +293,33 @@ describe('ingest: OTLP', () => {
   test('otlp: records that cannot be stored are a partial success', async () => {
     const deep = `{"body":${'{"arrayValue":{"values":['.repeat(40)}${']}}'.repeat(40)}}`;
     const long = (bytes: number) => `{"body":{"stringValue":"${'x'.repeat(bytes)}"}}`;
-    const records = [
-      long(1),
-      long(MIB),
-      long(3 * MIB),
-      deep,
-      '{"attributes":1}',
-      '{"body":"\x01"}',
-      '7',
-      long(1),
-    ];
+    const records = [long(1), long(9 * MIB), deep, '{"attributes":1}', '{"body":"\x01"}', '7', long(1)];
     expect(await send(OTLP, request(records.join()), JSON_TYPE)).toMatchObject({
       status: 200,
       answer: {
         partialSuccess: {
-          rejectedLogRecords: '6',
-          errorMessage: expect.stringContaining('event 4: a value is nested'),
+          rejectedLogRecords: '5',
+          errorMessage: expect.stringContaining('event 3: a value is nested'),
         },
       },
       stored: ['{"body":"x"}', '{"body":"x"}'],
     });
     const { answer, stored } = await send(
       OTLP,
-      resourceLogs(['a', 'b'], logRecord('x'.repeat(MIB)), logRecord('y')),
+      resourceLogs(['a', 'b'], logRecord('x'.repeat(9 * MIB)), logRecord('y')),
       PROTOBUF_TYPE,
     );
     expect(answer).toEqual(
-      field(1, varint(1, '1'), field(2, 'event 1: it exceeds the limit of 1048576 bytes per record')),
+      field(1, varint(1, '1'), field(2, 'event 1: it exceeds the limit of 8388608 bytes or 1048576 values')),
     );
     expect(stored).toHaveLength(1);
+    expect(warnings.filter((message) => message === 'rejected log events')).toHaveLength(1);
+  });
+
+  test('otlp: a long record is stored as several', async () => {
+    const body = 'x'.repeat(3 * MIB);
+    const { answer, partition } = await send(OTLP, request(`{"body":{"stringValue":"${body}"}}`), JSON_TYPE);
+    expect([answer, await countIn(url, partition)]).toEqual([{}, 4]);
   });
 
   test('otlp: a malformed request stores nothing, and gets a Status in its own encoding', async () => {
@@ -367,9 +389,9 @@ describe('ingest: Loki', () => {
   });
 
   test('loki: an invalid entry does not affect the others, and an entry with an invalid timestamp is still stored', async () => {
-    expect(await send(LOKI, push({}, [NS, 'x'.repeat(MIB)], [], ['NaN', 'a']), JSON_TYPE)).toMatchObject({
-      status: 200,
-      answer: { records: 1, rejected: 2 },
+    expect(await send(LOKI, push({}, [NS, 1], [], ['NaN', 'a']), JSON_TYPE)).toMatchObject({
+      status: 400,
+      answer: { detail: expect.stringContaining('2 entries were rejected') },
       stored: ['{"message":"a"}'],
     });
   });
@@ -422,7 +444,10 @@ describe('ingest: access', () => {
       const streams = apps.map((app) => ({ stream: { app }, values: [[NS, 'a']] }));
       return post(at + LOKI, JSON.stringify({ streams }), { ...JSON_TYPE, ...basic(token) });
     };
-    expect(await push('other', 'mine')).toMatchObject({ status: 200, answer: { records: 1, rejected: 1 } });
+    expect(await push('other', 'mine')).toMatchObject({
+      status: 400,
+      answer: { detail: expect.stringContaining('other') },
+    });
     expect((await push('other')).status).toBe(403);
     expect([await countIn(url, 'tenant.mine'), await countIn(url, 'tenant.other')]).toEqual([2, 0]);
   });

@@ -1,11 +1,13 @@
 /** Handlers for partition calls. A node uses its catalog; a gateway merges the nodes' lists. */
 
+import { toMendlogError } from '@mendlog/core';
 import { mergePartitions } from '@mendlog/core/cluster';
 import { INTERNAL_PARTITIONS } from '@mendlog/core/extensions';
 import type { Catalog } from '../../../cluster/catalog/catalog.js';
 import type { PartitionChanges } from '../../../cluster/catalog/partition-changes.js';
 import { partitionTotals } from '../../../cluster/catalog/partition-totals.js';
 import { heldPartitions } from '../../../common/held-partitions.js';
+import { KeyedMutex } from '../../../common/keyed-mutex.js';
 import { coordinatorOf } from '../../../peers/choose-coordinator.js';
 import type { CommonParts } from '../../../peers/common-parts.js';
 import type { Peers } from '../../../peers/peers.js';
@@ -24,6 +26,7 @@ export interface PartitionParts extends CommonParts<'store' | 'placement'> {
 
 export function partitionsOnNode(parts: PartitionParts): Handlers<typeof partitions> {
   const { store, peers, catalog, changes } = parts;
+  const adoptions = new KeyedMutex();
 
   /** Executes a change on the partition's coordinator. */
   const change = (input: PartitionChange): Promise<PartitionDetails> => {
@@ -33,6 +36,13 @@ export function partitionsOnNode(parts: PartitionParts): Handlers<typeof partiti
       return await peers.connectionTo(coordinator).call.peer.changePartition.mutate(input);
     });
   };
+
+  const details = (partition: string): Promise<PartitionDetails> =>
+    rerouted(async () => {
+      const coordinator = coordinatorOf(parts, partition);
+      if (coordinator === peers.self) return await changes.details(partition);
+      return await peers.connectionTo(coordinator).call.peer.partition.query({ partition });
+    });
 
   return {
     list({ cursor = '', limit }) {
@@ -44,16 +54,19 @@ export function partitionsOnNode(parts: PartitionParts): Handlers<typeof partiti
       const last = page.at(-1);
       return { partitions: page, ...(left.length > limit && last ? { next: last.partitionId } : {}) };
     },
-    get: ({ partitionId: partition }) =>
-      rerouted(async () => {
-        const coordinator = coordinatorOf(parts, partition);
-        if (coordinator === peers.self) return await changes.details(partition);
-        return await peers.connectionTo(coordinator).call.peer.partition.query({ partition });
-      }),
+    get: ({ partitionId }) => details(partitionId),
     create: ({ partitionId, ...options }) => change({ change: 'create', partition: partitionId, options }),
     configure: ({ partitionId, ...options }) =>
       change({ change: 'configure', partition: partitionId, options }),
     update: ({ partitionId, ...patch }) => change({ change: 'update', partition: partitionId, patch }),
+    adoptTimeZone: ({ partitionId: partition, timeZone }) =>
+      adoptions.run(partition, async () => {
+        const found = await details(partition).catch((thrown: unknown) => {
+          if (toMendlogError(thrown).code !== 'NOT_FOUND') throw thrown;
+        });
+        if (found === undefined) return await change({ change: 'create', partition, options: { timeZone } });
+        return found.timeZone ? found : await change({ change: 'update', partition, patch: { timeZone } });
+      }),
     trim: ({ partitionId, to }) => change({ change: 'trim', partition: partitionId, to }),
     drop: ({ partitionId }) => change({ change: 'drop', partition: partitionId }),
   };

@@ -16,6 +16,7 @@ import {
   ReplicationFactor,
   RetentionShape,
   SettingsPatchShape,
+  TimeZoneName,
   Unreachable,
 } from '../../../protocol/schemas.js';
 import { mutation, query } from '../json-call.js';
@@ -131,6 +132,16 @@ export const partitions = {
     input: z.strictObject({ partitionId: PartitionId, ...SettingsPatchShape.shape }),
     output: Details,
     errors: ['NOT_FOUND', 'TOO_FEW_NODES', ...CHANGE_ERRORS],
+  }),
+
+  adoptTimeZone: mutation({
+    at: 'POST /api/partitions/:partitionId/adopt-time-zone',
+    summary: "Give a partition a sender's time zone, unless it has one",
+    ...CHANGE,
+    needs: 'append',
+    input: z.strictObject({ partitionId: PartitionId, timeZone: TimeZoneName }),
+    output: Details,
+    errors: ['NOT_FOUND', 'PARTITION_EXISTS', 'TOO_FEW_NODES', ...CHANGE_ERRORS],
   }),
 
   drop: mutation({

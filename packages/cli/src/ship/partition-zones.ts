@@ -1,0 +1,126 @@
+/**
+ * Makes queries read times without a zone as this machine's. Records keep their bytes, so the zone is that of their
+ * partition: the shipper gives its own to a partition that has none, and writes no such time to one that has another.
+ */
+import type { NodePool } from '@mendlog/client/internal';
+import {
+  encodeFrame,
+  lruCache,
+  MendlogError,
+  packItems,
+  toMendlogError,
+  VERSION_LOWEST,
+} from '@mendlog/core';
+import { planQuery, readingOf } from '@mendlog/query';
+import { loadMatcher } from '@mendlog/query/matcher';
+import { warnRarely } from './messages.js';
+
+type Options = Parameters<typeof readingOf>[0];
+
+/** How long a partition's options, or a refusal to change them, are remembered. */
+const KNOWN_MS = 60_000;
+const PARTITIONS_MAX = 10_000;
+const VERSION = { ...VERSION_LOWEST, counter: 1 };
+
+/** The zone of this process. UTC is undefined, because it is also what a container without a zone reports. */
+export function localZone(): string | undefined {
+  const { timeZone } = new Intl.DateTimeFormat().resolvedOptions();
+  return /^(?:UTC|Etc\/Unknown)$/.test(timeZone) ? undefined : timeZone;
+}
+
+export class PartitionZones {
+  /** The partitions that need the zone but could not be given it yet, each with the values that showed the need. */
+  readonly unsettled = new Map<string, readonly Uint8Array[]>();
+  readonly #pool: NodePool;
+  readonly #timeZone: string;
+  readonly #mayRefuse: boolean;
+  readonly #known = lruCache<string, { options: Options | undefined; untilMs: number }>(PARTITIONS_MAX);
+
+  /** Without `mayRefuse`, the lines are from other machines, and so a partition's own zone is taken to be right. */
+  constructor(pool: NodePool, timeZone: string, mayRefuse: boolean) {
+    this.#pool = pool;
+    this.#timeZone = timeZone;
+    this.#mayRefuse = mayRefuse;
+  }
+
+  /**
+   * Prepares a partition for these values. Rejects with BAD_CONFIG if it would misread their times. Other failures do
+   * not hold the values back, because a zone also applies to the records before it.
+   */
+  async settle(partition: string, given: readonly Uint8Array[]): Promise<void> {
+    const timeZone = this.#timeZone;
+    const values = [...(this.unsettled.get(partition) ?? []), ...given];
+    if (values.length === 0) return;
+    let options: Options | undefined;
+    try {
+      options = await this.#optionsOf(partition);
+      if (options?.timeZone === undefined && differ(values, options, timeZone))
+        options = await this.#adopt(partition);
+      this.unsettled.delete(partition);
+    } catch (thrown) {
+      const { code, message } = toMendlogError(thrown);
+      const local = values.find((value) => differ([value], options, timeZone));
+      if (local === undefined) return;
+      warnRarely(`cannot give ${partition} the time zone ${timeZone} yet: ${message}`, `zone ${partition}`);
+      // Until its nodes are upgraded, a cluster lets only an administrator do this.
+      if (code === 'FORBIDDEN') this.#remember(partition, { timeZone });
+      else this.unsettled.set(partition, [local]);
+      return;
+    }
+    if (!this.#mayRefuse || options?.timeZone === undefined || !differ(values, options, timeZone)) return;
+    this.#known.delete(partition);
+    throw new MendlogError(
+      'BAD_CONFIG',
+      `${partition} reads times without a zone as ${options.timeZone}, but this machine is in ${timeZone}; ` +
+        `ship to another partition, or set TZ=${options.timeZone} if the lines are in that zone`,
+    );
+  }
+
+  /** Resolves to undefined if the partition does not exist. */
+  async #optionsOf(partitionId: string): Promise<Options | undefined> {
+    const known = this.#known.get(partitionId);
+    if (known !== undefined && performance.now() < known.untilMs) return known.options;
+    const options = await this.#pool
+      .request(partitionId, ({ call }) => call.partitions.get.query({ partitionId }))
+      .catch(unlessNotFound);
+    return this.#remember(partitionId, options);
+  }
+
+  async #adopt(partitionId: string): Promise<Options | undefined> {
+    const input = { partitionId, timeZone: this.#timeZone };
+    this.#known.delete(partitionId);
+    const options = await this.#pool.request(
+      partitionId,
+      async ({ call: { partitions } }) =>
+        // The previous release lacks the first call.
+        (await partitions.adoptTimeZone.mutate(input).catch(unlessNotFound)) ??
+        (await partitions.update.mutate(input).catch(unlessNotFound)) ??
+        (await partitions.create.mutate(input)),
+    );
+    return this.#remember(partitionId, options);
+  }
+
+  #remember(partition: string, options: Options | undefined): Options | undefined {
+    this.#known.set(partition, { options, untilMs: performance.now() + KNOWN_MS });
+    return options;
+  }
+}
+
+function unlessNotFound(thrown: unknown): undefined {
+  if (toMendlogError(thrown).code !== 'NOT_FOUND') throw thrown;
+}
+
+/** Whether any of the values would have another time if its partition had this zone. */
+function differ(values: readonly Uint8Array[], options: Options = {}, timeZone: string): boolean {
+  if (options.timeZone === timeZone) return false;
+  const timeMs = Date.now();
+  const frames = packItems(
+    '',
+    values.map((value) => encodeFrame({ version: VERSION, timeMs, value })),
+  );
+  const plan = loadMatcher().compilePlan(planQuery('*'));
+  const [now, then] = [options, { ...options, timeZone }].map(
+    (one) => plan.on('', readingOf(one)).match(frames).timesMs,
+  );
+  return now?.some((time, i) => time !== then?.[i]) === true;
+}

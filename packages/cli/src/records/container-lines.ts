@@ -27,6 +27,9 @@ const COMPOSE = new RegExp(
 );
 const DOCKER_HEAD = '{"log":"';
 const DOCKER_TAIL = '","stream":"';
+const DOCKER_LINE_END = Buffer.from(`\\n${DOCKER_TAIL}`);
+/** How much of a line holds its envelope and its time. */
+const HEAD_LENGTH = 160;
 const [LF, NOTHING] = [Buffer.from('\n'), Buffer.alloc(0)];
 
 /**
@@ -46,6 +49,18 @@ export function unwrapLine(line: Buffer, text: string): ContainerLine {
     parts: [line.subarray(0, head.length), line.subarray(head.length), NOTHING],
     separator: tag === 'P' ? NOTHING : LF,
   };
+}
+
+/** Returns the start of the text inside a line's envelope, quickly. Returns undefined for a part of a split line. */
+export function headOf(line: Buffer): string | undefined {
+  const head = line.toString('latin1', 0, HEAD_LENGTH);
+  if (head.startsWith(DOCKER_HEAD)) {
+    const end = line.indexOf(DOCKER_LINE_END);
+    return end === -1 ? undefined : head.slice(DOCKER_HEAD.length, end);
+  }
+  const envelope = CRI.exec(head) ?? COMPOSE.exec(head);
+  if (envelope === null) return head;
+  return envelope[2] === 'P' ? undefined : head.slice(envelope[0].length);
 }
 
 export function plainLine(line: Buffer, text: string): ContainerLine {

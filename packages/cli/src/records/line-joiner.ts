@@ -13,12 +13,12 @@
 import { setFlagsFromString } from 'node:v8';
 import { LIMITS } from '@mendlog/core';
 import { isBlank } from '@mendlog/node/split-input';
-import { type ContainerLine, joinLines, plainLine, unwrapLine } from './container-lines.js';
-import { continueRecord, isPlainEntry, startRecord, type TraceState } from './stack-traces.js';
+import { type ContainerLine, headOf, joinLines, plainLine, unwrapLine } from './container-lines.js';
+import { continueRecord, type PlainKind, plainKindOf, startRecord, type TraceState } from './stack-traces.js';
 
 export type Multiline = RegExp | 'auto';
 
-const [OPENING_BRACE, CLOSING_BRACE] = [0x7b, 0x7d];
+const [OPENING_BRACE, CLOSING_BRACE, QUOTE, LETTER_L, LETTER_G] = [0x7b, 0x7d, 0x22, 0x6c, 0x67];
 const LINES_MAX = 10_000;
 /** The most lines that may begin while a split line of another stream is incomplete, in one run of such overlaps. */
 const OVERLAPS_MAX = 64;
@@ -37,8 +37,9 @@ export class LineJoiner {
   readonly #onRecord: (record: Uint8Array, lineCount: number) => void;
   /** The records that are not reported yet. There are several only if they overlap. */
   #pending: PendingRecord[] = [];
-  /** A plain entry that is the only line not reported yet. It is examined further only if another kind follows. */
-  #entry: Buffer | undefined;
+  /** A plain line that is the only one not reported yet. It is examined only if the next line may continue it. */
+  #plain: Buffer | undefined;
+  #plainKind: PlainKind | undefined;
   #lineCount = 0;
   #overlaps = 0;
   /** Size of the pending lines as JSON strings, which is their largest stored form. */
@@ -65,20 +66,29 @@ export class LineJoiner {
 
   add(line: Uint8Array): void {
     const bytes = Buffer.from(line.buffer, line.byteOffset, line.length);
-    const isEntry = this.#firstLine === 'auto' && isPlainEntry(bytes);
-    if (isEntry && this.#pending.length === 0) this.flush();
-    else {
-      const entry = this.#entry;
-      this.#entry = undefined;
-      if (entry !== undefined) this.#examine(entry);
+    if (this.#firstLine !== 'auto') {
       this.#examine(bytes);
-      if (!isEntry || this.#lineCount !== 1) return;
+      return;
+    }
+    // JSON needs no decoding at all, unless it starts like Docker's `{"log":`.
+    const isJson =
+      bytes[0] === OPENING_BRACE && bytes[1] === QUOTE && (bytes[2] !== LETTER_L || bytes[4] !== LETTER_G);
+    const kind = isJson ? 'json' : plainKindOf(headOf(bytes) ?? '');
+    const plain = this.#plain;
+    const isFirst = kind !== 'untimed' || plain === undefined || this.#plainKind === 'untimed';
+    if (kind !== undefined && isFirst && this.#pending.length === 0) this.flush();
+    else {
+      this.#plain = undefined;
+      if (plain !== undefined) this.#examine(plain);
+      this.#examine(bytes);
+      if (kind === undefined || this.#lineCount !== 1) return;
       this.#pending = [];
       this.flush();
     }
-    this.#entry = bytes;
+    this.#plain = bytes;
+    this.#plainKind = kind;
     // Nothing can continue a complete JSON object, so it need not wait.
-    if (bytes[0] === OPENING_BRACE && bytes[bytes.length - 1] === CLOSING_BRACE) this.flush();
+    if (isJson && bytes[bytes.length - 1] === CLOSING_BRACE) this.flush();
   }
 
   #examine(bytes: Buffer): void {
@@ -107,14 +117,15 @@ export class LineJoiner {
 
   /** Reports all lines that have been added. */
   flush(): void {
-    const [entry, pending] = [this.#entry, this.#pending];
-    this.#entry = undefined;
+    const plain = this.#plain;
+    const pending = this.#pending;
+    this.#plain = undefined;
     if (pending.length > 0) this.#pending = [];
     this.#lineCount = 0;
     this.#overlaps = 0;
     this.#storedBytes = 0;
     this.#waitedMs = 0;
-    if (entry !== undefined) this.#onRecord(entry, 1);
+    if (plain !== undefined) this.#onRecord(plain, 1);
     for (const { lines } of pending) {
       // Blank lines belong to a record only between its other lines.
       const last = lines.findLastIndex(({ source, parts }) => source !== '' || !isBlank(parts[1]));

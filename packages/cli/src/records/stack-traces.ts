@@ -24,6 +24,8 @@ type Phase =
   | 'slow-user'
   | 'slow-statement';
 
+export type PlainKind = 'json' | 'timed' | 'untimed';
+
 export interface TraceState {
   /** The start of the record's first line. */
   readonly first: string;
@@ -99,17 +101,17 @@ const SLOW_HEADERS: readonly { line: RegExp; phase: Phase }[] = [
 /** Matches the line that the server writes to its slow log when it opens the file. */
 const SLOW_BANNER = /, Version: .* started with:$/;
 
-/**
- * Matches most lines of most logs: JSON, and those with a time of day that no stack trace starts like. The envelopes of
- * containers and PHP's frames are left out.
- */
-const PLAIN_ENTRY =
-  /^(?!\S+ std(?:out|err) |\[[^\]]*\] PHP )(?:\{"(?!log":")|(?:[[<]?\d|[A-Z][a-z]{2} [ \d]\d |(?:time|ts|level)=|\[?(?:DEBUG|INFO|WARN|ERROR)[ \]]).{0,50}?\d:\d\d:\d\d)/;
+/** Matches the starts that no line of a stack trace has: JSON, a number, or a word that is not among those of traces. */
+const PLAIN_START =
+  /^(?:\{\\?"|(?!\[[^\]]*\] PHP )[[<]?\d[\d.:/,>-]|(?!Caused|Wrapped|Suppressed|Next|During|The |goroutine|runtime|Traceback|Process|Stack|Un[hc]|panic|fatal|PHP|\w*(?:Error|Exception)|\w+ \d\d, )(?:\[[A-Z]|[A-Za-z])[A-Za-z]*(?:[=\]]|:? ))/;
 
-/** Whether a line certainly starts a record if it follows another such line. This is much faster than the full rules. */
-export function isPlainEntry(line: Buffer): boolean {
-  if (line[0] === 0x7b && line[1] === 0x22 && (line[2] !== 0x6c || line[3] !== 0x6f)) return true;
-  return PLAIN_ENTRY.test(line.toString('latin1', 0, 100));
+/**
+ * Classifies most lines of most logs much faster than the full rules do. After a plain line, a `timed` or `json` one
+ * certainly starts a record, and so does an `untimed` one, if it follows another such.
+ */
+export function plainKindOf(text: string): PlainKind | undefined {
+  if (!PLAIN_START.test(text)) return undefined;
+  return text[0] === '{' ? 'json' : STAMPED.test(text) ? 'timed' : 'untimed';
 }
 
 /** The state of a record that starts with this line. */

@@ -101,7 +101,9 @@ export class Splitter {
   }
 
   #line(): Uint8Array | undefined {
-    const [bytes, start, ending] = [this.#bytes, this.offset, this.#ending()];
+    const bytes = this.#bytes;
+    const start = this.offset;
+    const ending = this.#ending();
     if (ending === bytes.length && !this.#isEnd) return undefined;
     this.offset = Math.min(ending + 1, bytes.length);
     const end = ending > start && bytes[ending - 1] === CR ? ending - 1 : ending;

@@ -19,6 +19,7 @@ type Options = Parameters<typeof readingOf>[0];
 
 /** How long a partition's options, or a refusal to change them, are remembered. */
 const KNOWN_MS = 60_000;
+const SAMPLE_RECORDS = 64;
 const PARTITIONS_MAX = 10_000;
 const VERSION = { ...VERSION_LOWEST, counter: 1 };
 
@@ -49,7 +50,7 @@ export class PartitionZones {
    */
   async settle(partition: string, given: readonly Uint8Array[]): Promise<void> {
     const timeZone = this.#timeZone;
-    const values = [...(this.unsettled.get(partition) ?? []), ...given];
+    const values = [...(this.unsettled.get(partition) ?? []), ...sampleOf(given)];
     if (values.length === 0) return;
     let options: Options | undefined;
     try {
@@ -104,6 +105,16 @@ export class PartitionZones {
     this.#known.set(partition, { options, untilMs: performance.now() + KNOWN_MS });
     return options;
   }
+}
+
+/**
+ * Reading every time would halve the shipper's speed. So this takes values at even distances, and the first with each
+ * first byte, which finds a line of text among JSON.
+ */
+function sampleOf(values: readonly Uint8Array[]): Uint8Array[] {
+  const step = Math.ceil(values.length / SAMPLE_RECORDS);
+  const seen = new Set<number | undefined>();
+  return values.filter((value, i) => i % step === 0 || (!seen.has(value[0]) && seen.add(value[0])));
 }
 
 function unlessNotFound(thrown: unknown): undefined {

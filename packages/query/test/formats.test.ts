@@ -181,6 +181,25 @@ describe.each(MATCHERS)('formats ($kind)', ({ matcher }) => {
       }
   });
 
+  test.each(['John Doe', 'CN=Ann B. Lee,O=Shop Ltd', 'ann [admin]', 'Zoë  Ng', 'ann'])(
+    'the user %s of an access log is one field',
+    (user) => {
+      const request = '"GET /cart HTTP/1.1" 200 12';
+      const rest = `- ${user} [28/Dec/2026:14:01:02 +0000] ${request}`;
+      for (const line of [
+        `192.0.2.10 ${rest}`,
+        `192.0.2.10 ${rest} "-" "curl/8"`,
+        `shop.example:443 192.0.2.10 ${rest}`,
+        `192.0.2.10, 10.0.0.1 ${rest}`,
+        `Dec 28 14:01:02 web1 nginx: 192.0.2.10 ${rest}`,
+        `192.0.2.10 - ${user} 28/Dec/2026:14:01:02 +0000 "GET /cart" 200`,
+      ])
+        expect(run('* | fields client, user, path, status', [line]).rows, line).toEqual([
+          { client: '192.0.2.10', user, path: '/cart', status: 200 },
+        ]);
+    },
+  );
+
   test.each(['werkzeug:', 'werkzeug:INFO:', 'INFO:werkzeug:', 'INFO:'])(
     '%s is no part of a client',
     (header) => {

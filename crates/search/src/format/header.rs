@@ -6,8 +6,8 @@ use super::pairs::Syntax;
 use super::precedence::Holder;
 use super::stated_time::StatedTime;
 use super::words::{
-    after_gap, after_origin, has_shape, later_duration, later_level, leading_level, value_length,
-    without_port,
+    after_gap, after_origin, has_shape, later_duration, later_level, leading_level, user_length,
+    value_length, without_port,
 };
 use super::{Event, durations, pairs, structured_data, timestamp};
 use crate::fields::{Fields, Source};
@@ -116,7 +116,11 @@ impl<'a> Reader<'a> {
             }
             Step::Part(part) => self.part(*part, text),
             Step::Field { name, shape, stops } => {
-                let (value, rest) = text.split_at(value_length(text, *shape, stops));
+                let is_name = *shape == Shape::User
+                    && self.line.bytes[..self.line.bytes.len() - text.len()].ends_with(b" - ");
+                let length = if is_name { user_length(text) } else { None };
+                let (value, rest) =
+                    text.split_at(length.unwrap_or_else(|| value_length(text, *shape, stops)));
                 if !has_shape(value, *shape, rest) {
                     return None;
                 }

@@ -57,6 +57,8 @@ pub enum Shape {
     /// Syslog's priority number, which encodes the facility and the level.
     Priority,
     Capitals,
+    /// The user of an access log: a word, or after a hyphen for the identity, all the words before the time.
+    User,
     Host,
     /// The name before the bar in the output of Compose.
     Container,
@@ -146,6 +148,7 @@ fn field(notation: &str) -> Step {
         "code" => Shape::Code,
         "priority" => Shape::Priority,
         "capitals" => Shape::Capitals,
+        "user" => Shape::User,
         "host" => Shape::Host,
         "thread" => Shape::Thread,
         "container" => Shape::Container,

@@ -35,12 +35,27 @@ pub fn value_length(text: &[u8], shape: Shape, stops: &[u8]) -> usize {
     at
 }
 
+/// Returns the length of the words before the time of an access log. A hyphen among them shows that they are
+/// the line's own columns after some prefix, and not a name.
+pub fn user_length(text: &[u8]) -> Option<usize> {
+    const BYTES_MAX: usize = 256;
+    let mut length = 0_usize;
+    for word in text[..text.len().min(BYTES_MAX)].split(|&byte| byte == b' ') {
+        match word {
+            b"-" => break,
+            [b'[', b'0'..=b'9', ..] | [b'0'..=b'9', b'0'..=b'9', b'/', ..] => return length.checked_sub(1),
+            _ => length += word.len() + 1,
+        }
+    }
+    None
+}
+
 pub fn has_shape(value: &[u8], shape: Shape, rest: &[u8]) -> bool {
     let (Some(first), Some(last)) = (value.first(), value.last()) else { return shape == Shape::Text };
     let consists_of =
         |others: &[u8]| value.iter().all(|byte| byte.is_ascii_alphanumeric() || others.contains(byte));
     match shape {
-        Shape::Word | Shape::Text => true,
+        Shape::Word | Shape::Text | Shape::User => true,
         Shape::Size | Shape::Code if value == b"-" => true,
         Shape::Int | Shape::Size | Shape::Code | Shape::Priority => value.iter().all(u8::is_ascii_digit),
         Shape::Capitals => value.iter().all(u8::is_ascii_uppercase),

@@ -15,9 +15,9 @@ const RARE_SEEDS = [1235, 1347];
 const SEEDS = [...RARE_SEEDS, ...Array.from({ length: scaled(25) }, (_, i) => SEED + i)];
 const generationOf = (line: string): string => line.split(' ', 2).join(' ');
 
-test.each(SEEDS)(
-  'ship: each line is stored once, or its file is named in a report (seed=%i)',
-  async (seed) => {
+test.each(SEEDS.flatMap((seed) => [true, false].map((once) => [seed, once] as const)))(
+  'ship: each line is stored once, or its file is named in a report (seed=%i, once=%s)',
+  async (seed, once) => {
     using folder = temporaryFolder();
     let [stderr, nowMs] = ['', 0];
     vi.spyOn(performance, 'now').mockImplementation(() => nowMs);
@@ -28,7 +28,7 @@ test.each(SEEDS)(
     const random = new Seeded(seed);
     const logs = new RandomLogs(folder.path, random);
     const pattern = join(folder.path, random.of(['*.log', '*']));
-    const start = () => new SteppedShipper('{name}', [pattern], join(folder.path, 'state'));
+    const start = () => new SteppedShipper('{name}', [pattern], join(folder.path, 'state'), { once });
     let shipper = start();
     const [stored, killed]: [Stored[], Stored[]] = [[], []];
     /** The names under which each line existed at a scan. Nothing can know of a line that never did. */
@@ -79,11 +79,19 @@ test.each(SEEDS)(
     const incomplete = new Set(missing.filter((line) => line !== BANNER).map(generationOf));
     const own = lines.filter((line) => line !== BANNER);
     const numberOf = (line: string): number => Number(line.split(' ')[2]);
+    // Without `once`, a file's last line waits for a stack trace, so other files' lines may come between it and its banner.
+    const lacksBanner = (i: number): boolean => {
+      if (once) return lines[i - 1] !== BANNER;
+      const before = lines.slice(0, i);
+      return (
+        before.filter((one) => one === BANNER).length <= before.filter((one) => one.endsWith('below')).length
+      );
+    };
     const faults = {
       repeated: own.filter((line, i) => own.indexOf(line) !== i),
       lost: missing.filter((line) => remaining.has(line) || !isReported(line)),
       'without a report of its own': [...incomplete].slice(stderr.split('possible loss:').length - 1),
-      'without its banner': lines.filter((line, i) => line.endsWith('below') && lines[i - 1] !== BANNER),
+      'without its banner': lines.filter((line, i) => line.endsWith('below') && lacksBanner(i)),
       reordered: own.filter((line, i) =>
         own
           .slice(i)

@@ -2,6 +2,7 @@
 import { BatchReader } from '../../src/ship/files/batch-reader.js';
 import { Checkpoints } from '../../src/ship/files/checkpoints.js';
 import { FileTracker } from '../../src/ship/files/file-tracker.js';
+import type { ReadOptions } from '../../src/ship/files/record-reader.js';
 import { StateDirectory } from '../../src/ship/files/state-directory.js';
 
 export interface Stored {
@@ -15,13 +16,13 @@ export class SteppedShipper implements Disposable {
   readonly #checkpoints: Checkpoints;
   readonly #reader: BatchReader;
 
-  constructor(partition: string, patterns: string[], state: string) {
+  constructor(partition: string, patterns: string[], state: string, options: ReadOptions = {}) {
     this.#directory = new StateDirectory(state, partition);
     // File times lag behind the clock by a tick.
     const saved = { ...this.#directory.load(), sinceMs: 0 };
     this.tracker = new FileTracker(patterns, saved, new AbortController().signal);
     this.#checkpoints = new Checkpoints(this.#directory, this.tracker);
-    this.#reader = new BatchReader({ partition });
+    this.#reader = new BatchReader({ partition, ...options });
   }
 
   async scan(): Promise<void> {

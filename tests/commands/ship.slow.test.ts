@@ -251,7 +251,7 @@ test("ship: times without a zone are the shipper's, and a partition with another
     const env = { MENDLOG_CLUSTER: node.url, MENDLOG_TOKEN: token, TZ };
     return runMendlog(['ship', ...filesOf('app-zones'), '--once'], { cwd: folder.path, env });
   };
-  const zone = async () => (await client.partition('app-zones').details()).timeZone;
+  const zone = async () => (await client.partition('app-zones').details())?.timeZone;
   expect(await shipIn('Asia/Tokyo', '2026-01-01T12:00:00Z zoned')).toMatchObject({ status: 0 });
   expect(await zone()).toBeUndefined();
   expect(await shipIn('America/New_York', '2026-07-01 12:00:00 local')).toMatchObject({ status: 0 });

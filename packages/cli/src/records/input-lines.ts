@@ -2,7 +2,7 @@
 import { LIMITS } from '@mendlog/core';
 import { type Layout, layoutOf, Splitter } from '@mendlog/node/split-input';
 
-const LF = 10;
+const [LF, CR] = [10, 13];
 const MARK = Buffer.of(0xef, 0xbb, 0xbf);
 const BLANK = new Uint8Array(0);
 
@@ -54,7 +54,7 @@ export async function* inputLines(
   }
   let isDiscarding = false;
   for await (const chunk of input) {
-    const start: number = isDiscarding ? chunk.indexOf(LF) + 1 : 0;
+    const start: number = isDiscarding ? chunk.indexOf(layout?.endsWithCr ? CR : LF) + 1 : 0;
     isDiscarding &&= start === 0;
     if (isDiscarding) continue;
     rest = Buffer.concat([rest, chunk.subarray(start)]);

@@ -19,11 +19,11 @@ export function ingestHandlers(
 } {
   /** A body always falls into the same batches, so each can have a key of its own, made of the body's and its number. */
   const appendingOnce = (
-    { idempotencyKey, consistency, body }: IngestInput,
+    { idempotencyKey, consistency, bytes }: IngestInput,
     caller: RequestCaller,
   ): Append => {
     checkIdempotencyKey(idempotencyKey);
-    const [prefix, batchHash] = [hashOf(idempotencyKey), hashOf(body.bytes)];
+    const [prefix, batchHash] = [hashOf(idempotencyKey), hashOf(bytes)];
     const batches = new Map<string, number>();
     return (partition, values) => {
       const number = (batches.get(partition) ?? 0) + 1;

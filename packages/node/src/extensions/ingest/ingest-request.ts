@@ -90,7 +90,7 @@ export async function ingestBody(
       if (bytes.length > SMALL_BODY_BYTES) await nextSlice();
       const source = await decode(bytes, account);
       const onDecoded = (recordBytes: number) => intake.charge(context, recordBytes - bytes.length);
-      return { consistency, body: { ...source, bytes, account, nextSlice, onDecoded } };
+      return { consistency, bytes, body: { ...source, account, nextSlice, onDecoded } };
     };
     // Pass 0 bytes to admission control, because the body's account already bounds its memory. A Content-Length that is
     // declared but not yet sent must not take capacity from other calls.

@@ -26,8 +26,6 @@ export const IngestReport = z.object({
 export type IngestReport = z.infer<typeof IngestReport>;
 
 interface Body extends EventSource {
-  /** The decompressed body. */
-  readonly bytes: Buffer;
   readonly account: Pick<BodyAccount, 'take'>;
   /** Resolves when decoding may continue. */
   readonly nextSlice: () => Promise<void>;
@@ -38,6 +36,8 @@ interface Body extends EventSource {
 export interface IngestInput {
   readonly consistency: WriteLevel | undefined;
   readonly body: Body;
+  /** The decompressed body, to which an idempotency key is bound. */
+  readonly bytes: Buffer;
   readonly idempotencyKey?: string;
 }
 

@@ -1,6 +1,7 @@
 // Commands that could silently drop a setting or a record warn or fail: `partitions update`, `import`
 // and `consumers restrict`.
 
+import { setTimeout as delay } from 'node:timers/promises';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { allValues } from '@mendlog/test-support/collect';
 import { runMendlog } from '@mendlog/test-support/command';
@@ -32,6 +33,38 @@ test('partitions: update changes only the given options', async () => {
     code: 'NOT_FOUND',
   });
 });
+
+test('partitions: update asks before it deletes records, or makes a rule start or stop applying', async () => {
+  await using cluster = await BareCluster.start(1);
+  const update = (line: string) =>
+    runMendlog(['partitions', 'update', ...line.split(' '), '--cluster', cluster.urlOf('n1')]);
+  const client = cluster.client('n1');
+  await client.retention.set('api*', { maxAgeMs: 86_400_000 });
+  await client.createPartition('api-audit', { retention: { maxAgeMs: 1e10 } });
+  for (const name of ['api-audit', 'api', 'ledger']) await client.partition(name).appendAll([1, 2, 3, 4]);
+  await delay(1100);
+  for (const [line, effect] of [
+    ['api-audit --no-max-age', 'follows the rule for api*'],
+    ['api --no-max-age', 'follows the rule for api*'],
+    ['api --max-bytes 10G', 'will no longer delete records older than 1d'],
+    ['ledger --max-age 1s', 'about 4 will be permanently deleted'],
+    ['ledger --max-records 3', 'about 1 will be'],
+    ['ledger --max-bytes 1', 'about 4 will be'],
+  ] as const) {
+    const { status, stderr } = await update(line);
+    expect([status, stderr], line).toEqual([1, expect.stringContaining(effect)]);
+    expect(stderr).toContain('nothing was changed: pass --yes');
+  }
+  expect(await update('ledger --max-age 1h --dry-run')).toMatchObject({ status: 0, stdout: '' });
+  expect((await client.partition('ledger').details())?.retention).toBeUndefined();
+  for (const line of [
+    'ledger --max-age 1h',
+    'api-audit --max-bytes 1G',
+    'api --consistency ALL',
+    'api --max-bytes 10G --yes',
+  ])
+    expect(await update(line), line).toMatchObject({ status: 0 });
+}, 120_000);
 
 test('import: fails if a purge fence excludes records, but not if it excludes only a purged tombstone', async () => {
   await using cluster = await BareCluster.start(1);

@@ -44,6 +44,8 @@ export function addPartitionCommands(program: Command): void {
     .option('--no-level-scale', 'detect what levels mean')
     .option('--no-text-fields', 'take fields from the messages of text lines only')
     .option('--no-wait-for', 'stop waiting for a consumer')
+    .option('--dry-run', 'only show what would be deleted')
+    .option('--yes', 'do not ask before records are deleted, or a retention rule starts or stops applying')
     .addHelpText('after', examples('mendlog partitions update audit --max-bytes 10G --no-max-age'))
     .action((name, options) => exec(async (signal) => (await commands()).runUpdate(name, options, signal)));
 

@@ -11,6 +11,7 @@ import { promptForLine } from '../terminal/confirm-prompt.js';
 import { counted } from '../terminal/format-numbers.js';
 import { printRows } from '../terminal/table.js';
 import { warnIfUnknown } from './consumers.js';
+import { isLimitChangeConfirmed, type RuleCommandOptions } from './retention.js';
 
 export interface SettingsCommandOptions extends ClusterOptions, LogFormat {
   readonly replicas?: number;
@@ -32,9 +33,10 @@ type Setting =
   | keyof LogFormat;
 
 /** The options of `partitions update`. A flag given in its `--no-` form has the value false. */
-export type UpdateCommandOptions = ClusterOptions & { readonly logFormat?: boolean } & {
-  readonly [Name in Setting]?: SettingsCommandOptions[Name] | false;
-};
+export type UpdateCommandOptions = ClusterOptions &
+  Pick<RuleCommandOptions, 'dryRun' | 'yes'> & { readonly logFormat?: boolean } & {
+    readonly [Name in Setting]?: SettingsCommandOptions[Name] | false;
+  };
 
 export interface DropCommandOptions extends ClusterOptions {
   readonly yes?: boolean;
@@ -82,12 +84,20 @@ export async function runUpdate(
     throw new MendlogError('BAD_REQUEST', 'name an option to change, such as --max-age 3d or --no-wait-for');
   const patched = <Value>(value: Value | false): Value | null => (value === false ? null : value);
   await using cluster = await connectCluster(options, signal);
-  const details = await cluster.client.partition(name).update({
+  const partition = cluster.client.partition(name);
+  const retention = {
+    maxAgeMs: patched(maxAge),
+    maxRecords: patched(maxRecords),
+    maxBytes: patched(maxBytes),
+  };
+  const before = await requirePartition(partition, signal);
+  if (!(await isLimitChangeConfirmed(cluster.client, [before, retention], options, signal))) return 0;
+  const details = await partition.update({
     consistency: patched(consistency),
     waitFor: patched(waitFor),
     ...(timeZone !== undefined && { timeZone: patched(timeZone) }),
     ...(logFormat !== undefined && { logFormat }),
-    retention: { maxAgeMs: patched(maxAge), maxRecords: patched(maxRecords), maxBytes: patched(maxBytes) },
+    retention,
     signal,
   });
   printDetails(details, options);

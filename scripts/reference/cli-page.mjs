@@ -18,7 +18,8 @@ A \`<duration>\` is a whole number followed by \`ms\`, \`s\`, \`m\`, \`h\`, \`d\
 const VARIABLES = {
   MENDLOG_CLUSTER:
     'Comma-separated node or gateway URLs. `backup`, `restore`, `export` and `import` ignore it, and need `--cluster`.',
-  MENDLOG_TOKEN: 'An [access token](../access.md). It takes precedence over the cluster secret.',
+  MENDLOG_TOKEN:
+    'An [access token](../access.md). It takes precedence over the cluster secret, except with `--secret-file`.',
   MENDLOG_CLUSTER_SECRET: 'The cluster secret, if no secret file is given.',
   MENDLOG_PREVIOUS_SECRET: 'The secret that is being rotated out, if no file is given for it.',
   MENDLOG_LOG_LEVEL: 'How much a node or gateway logs. Defaults to `info`.',

@@ -34,9 +34,10 @@ test('authentication: a missing or unknown token gives an error that explains th
       /needs a token: set MENDLOG_TOKEN, or give its secret with --secret-file$/,
     );
   const unknown = { MENDLOG_TOKEN: `mendlog_0123456789ab_${'0'.repeat(40)}` };
+  expect(await run(['status', '--secret-file', secretFile], unknown)).toMatchObject({ status: 0 });
   expectOneSentence(
-    await run(['status', '--secret-file', secretFile], unknown),
-    /is not known to this cluster; .* mendlog token create \(the token is from MENDLOG_TOKEN, which takes precedence/,
+    await run(['status'], { ...unknown, MENDLOG_SECRET_FILE: secretFile }),
+    /is not known to this cluster; .* mendlog token create \(the token is from MENDLOG_TOKEN\)/,
   );
   expectOneSentence(
     await run(['status'], { MENDLOG_TOKEN: 'hello' }),

@@ -9,8 +9,9 @@ import type { Health } from '@mendlog/node';
 import { readConfig } from '../common/config.js';
 import { readSecret } from '../common/secret.js';
 import { listed } from '../flags/value-parsers.js';
-import { authorizationFor, credentialsWith, needsToken } from './credentials.js';
+import { authorizationFor, needsToken } from './credentials.js';
 import { notMendlog, restCall, useCredentials } from './rest-call.js';
+import { environmentToken } from './token-variable.js';
 
 export interface ClusterOptions {
   readonly cluster?: readonly string[];
@@ -58,26 +59,36 @@ export async function connectCluster(
       ? given.map(urlOf)
       : (config.peers && Object.values(config.peers)) || localUrls(config['ports.base']);
   return await connectTo(
-    { urls, isNamed: given.length > 0, secretFile: config.secretFile },
+    {
+      urls,
+      isNamed: given.length > 0,
+      secretFile: config.secretFile,
+      isSecretFlag: secretFile !== undefined,
+    },
     signal,
     clientOptions,
   );
 }
 
-/** Like connectCluster(), for addresses that are already chosen. `isNamed` says that the user gave them. */
+interface Target {
+  readonly urls: readonly string[];
+  /** The user gave the addresses. */
+  readonly isNamed: boolean;
+  readonly secretFile: string | undefined;
+  /** The user gave `--secret-file`. Otherwise MENDLOG_TOKEN takes precedence, because it grants less than the secret. */
+  readonly isSecretFlag: boolean;
+}
+
+/** Like connectCluster(), for addresses that are already chosen. */
 export async function connectTo(
-  {
-    urls,
-    isNamed,
-    secretFile,
-  }: { urls: readonly string[]; isNamed: boolean; secretFile: string | undefined },
+  { urls, isNamed, secretFile, isSecretFlag }: Target,
   signal: AbortSignal,
   clientOptions: Tuning,
 ): Promise<RunningCluster> {
-  const credentials = credentialsWith(readSecret(secretFile));
+  const [secret, token] = [readSecret(secretFile), isSecretFlag ? undefined : environmentToken()];
+  const credentials = token === undefined ? { secret } : { token, secret };
   useCredentials({ ...credentials, isNamed });
   const { url, health } = await firstToRespond(urls, signal);
-  const { token, secret } = credentials;
   const isAnonymous = secret === undefined && authorizationFor(url, { token, isNamed }) === undefined;
   if (isAnonymous && health.nodes.length === 0)
     throw token === undefined

@@ -4,22 +4,13 @@
  */
 import { decodeSecret, MendlogError } from '@mendlog/core';
 import { isLoopback, ownerProof } from '@mendlog/node/config';
-import { environmentToken, TOKEN_VARIABLE } from './token-variable.js';
+import { TOKEN_VARIABLE } from './token-variable.js';
 
 export interface Credentials {
   readonly token?: string | undefined;
   readonly secret?: string | Uint8Array | undefined;
   /** The user gave the address explicitly. Only then is the token sent to a remote host without TLS. */
   readonly isNamed?: boolean;
-}
-
-/**
- * Returns the secret together with the token from the environment, if there is one. The token takes precedence when
- * both are set, because it grants less than the secret.
- */
-export function credentialsWith(secret: Credentials['secret']): Credentials {
-  const token = environmentToken();
-  return token ? { token, secret } : { secret };
 }
 
 /** Returns the Authorization header for a request, if one may be sent. */

@@ -33,7 +33,12 @@ export async function runLoadTest(options: LoadTestOptions, signal: AbortSignal)
   const { seconds, writers, valueBytes, partitions, consistency, readShare } = options;
   // Only the local cluster, whatever MENDLOG_CLUSTER and `peers` say: the test leaves its records behind.
   const urls = localUrls(config['ports.base']);
-  const target = { urls, isNamed: false, secretFile: config.secretFile };
+  const target = {
+    urls,
+    isNamed: false,
+    secretFile: config.secretFile,
+    isSecretFlag: secretFile !== undefined,
+  };
   await using cluster = await connectTo(target, signal, { consistency }).catch((cause: unknown) => {
     if (codeOf(cause) !== 'UNREACHABLE') throw cause;
     const hint = 'start one with npm start, or specify its first port with --base-port';

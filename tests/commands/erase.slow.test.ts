@@ -14,6 +14,7 @@ test('erase: the samples of docs/erase.md run', async () => {
   await using cluster = await BareCluster.start(3);
   const page = readFileSync(new URL('../../docs/erase.md', import.meta.url), 'utf8');
   const [secret, program = '', tenant] = [...page.matchAll(/```\w+\n([^`]+)```/g)].map(([, text]) => text);
+  expect(await run(cluster, 'mendlog backup --to ./backups', folder.path)).toMatchObject({ status: 0 });
   expect(await run(cluster, secret, folder.path)).toMatchObject({
     status: 0,
     stdout: expect.stringContaining('1 record erased, and all nodes wiped.'),
@@ -43,7 +44,9 @@ test('erase: the command changes nothing unless it is sure, and fails if anythin
     ['app --yes', 'either a filter or --record'],
     ['app,ap one --yes', 'no partition ap'],
     ["app $'one\\ntwo' --yes", 'several lines'],
-    ['app tw', 'Not matched: 2 other records'],
+    ['app tw --yes', 'nothing was erased. Not matched: 2 other records'],
+    ['app one --backups mistyped --yes', 'mistyped has no backups'],
+    ['app --record 1-0000000000001 --yes', 'app has no record 1-0000000000001'],
     [
       "app '*k -x9*'",
       'read as: a word ending with "k" AND NOT a word beginning with "x9"; to find it as one piece of text, write *"k -x9"*',
@@ -68,10 +71,21 @@ test('erase: the command changes nothing unless it is sure, and fails if anythin
   expect(await cluster.contents('app')).toHaveLength(1);
 }, 120_000);
 
+test('erase: a version can be erased again, and a named field keeps longer words', async () => {
+  await using cluster = await BareCluster.start(1);
+  const lines = ['first', 'ann left', 'joanna left'];
+  const [first] = await cluster.client('n1').partition('app').appendAll(lines);
+  const byVersion = `mendlog erase app --record ${first?.version} --yes`;
+  for (const script of [`${byVersion} --no-wipe`, byVersion, 'mendlog erase app _message:ann --yes'])
+    expect(await run(cluster, script), script).toMatchObject({ status: 0 });
+  expect(await cluster.contents('app')).toHaveLength(1);
+}, 120_000);
+
 test('erase: an import into a node that missed the erasure fails, or applies the receipts in --backups', async () => {
   await using cluster = await BareCluster.start(3);
   await cluster.client('n1').partition('app').appendAll(['kept', 'secret'], { consistency: 'ALL' });
   await run(cluster, 'mendlog export --cluster $MENDLOG_CLUSTER --partition app > app.jsonl');
+  await run(cluster, 'mendlog backup --to backups');
   await cluster.stop('n3');
   await run(cluster, 'mendlog erase app secret --backups backups --no-wipe --yes');
   const load = `env -u MENDLOG_CLUSTER '${process.execPath}' '${MAIN}' import app.jsonl --data '${cluster.dataDirOf('n3')}'`;

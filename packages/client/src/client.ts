@@ -132,9 +132,10 @@ export interface Client extends AsyncDisposable {
     options?: SearchOptions<T>,
   ): AsyncGenerator<SearchHit<T>, void, undefined>;
   /**
-   * Erases the appended records that match a filter of the query language, as `partition.erase()` does. Check the
-   * result's `isComplete` to see whether matches may remain. Safe to repeat. Rejects with BAD_REQUEST if the filter is
-   * empty or has pipes.
+   * Erases the appended records that match a filter of the query language, as `partition.erase()` does. Safe to
+   * repeat. Rejects with BAD_REQUEST if the filter is empty or has pipes, with NOT_FOUND if a name or pattern matches no
+   * partition, and with CONFLICT if keys match, after erasing the other matches. That error's `details.keys` lists them,
+   * and `details.partitions` the partition of each.
    */
   erase(
     partitions: string | readonly string[],

@@ -38,7 +38,7 @@ import type { Level } from '@mendlog/core/quorum';
 import type { Erasure } from '@mendlog/node';
 import { checkSignal, untilAborted } from '@mendlog/transport/abort-signals';
 import type { TailCursor, TailedFrame } from '@mendlog/transport/tail';
-import { type EraseOptions, eraseVersions } from './admin/erase.js';
+import { type EraseOptions, eraseVersions, expectNoKeys } from './admin/erase.js';
 import type { PartitionAdmin } from './admin/partition-admin.js';
 import type { UpdateOptions } from './admin/partition-options.js';
 import { CHANGE_OPTION_NAMES, type ChangeOptions, type PartitionDetails } from './admin/partition-options.js';
@@ -582,10 +582,13 @@ export class Partition<T, Input = never> {
   /**
    * Erases up to 1,000 appended records by their versions. No quorum read returns them afterwards, and no repair brings
    * them back. Their bytes stay on disk until `client.cluster.wipe()`. Needs the permissions `administer` and `read`.
-   * Safe to repeat.
+   * Safe to repeat. Rejects with CONFLICT if some are puts, after erasing the others.
    */
-  erase(versions: readonly string[], options: EraseOptions = {}): Promise<Erasure> {
-    return eraseVersions(this.#options.pool, this.name, versions, options);
+  async erase(versions: readonly string[], options: EraseOptions = {}): Promise<Erasure> {
+    const result = await eraseVersions(this.#options.pool, this.name, versions, options);
+    const keys = result.keys.map((key) => ({ partition: this.name, key }));
+    if (!options.dryRun) expectNoKeys(result.erased.length, keys);
+    return result;
   }
 
   /** Removes all records and options. A later write recreates the partition. Rejects like `update()`. */

@@ -1,9 +1,21 @@
 /** The ways to tell `mendlog erase` what to erase: a filter, versions, unreadable records, and saved receipts. */
 
 import { bytesCodec, type Client, type ErasedMatches, type EraseMatchesOptions } from '@mendlog/client';
-import { checkEraseFilter, noMatchWarning } from '@mendlog/client/internal';
-import { chunksOf, LIMITS, MendlogError } from '@mendlog/core';
+import { checkEraseFilter, noMatchWarning, poolOf } from '@mendlog/client/internal';
+import {
+  chunksOf,
+  decodeFrame,
+  decodeItems,
+  frameIsEraser,
+  LIMITS,
+  MendlogError,
+  rangeOfCounters,
+  toMendlogError,
+  type Version,
+  victimOf,
+} from '@mendlog/core';
 import { covers } from '@mendlog/core/cluster';
+import type { NodeCalls } from '@mendlog/node';
 import { parsePipeline, quote } from '@mendlog/query';
 import { findUnreadable, reapplyReceipts, type UnreadableRecords } from '@mendlog/transfer';
 import { expectPartitions, patternsOf } from '../search/partition-argument.js';
@@ -54,20 +66,27 @@ export function matchesOf(names: string, filter: string): EraseTarget {
       );
       for (const { _partition, _version, _raw = '' } of samples.rows)
         printSample(`${_partition} ${_version}`, _raw);
-      const wider = substringFilterOf(filter);
+      const { wider, isPlainText } = substringFilterOf(filter) ?? {};
       const others =
         wider &&
-        (await client.query<{ records: number }>(patterns, `${wider} | stats count() as records`, {
-          signal,
-        }));
-      const missed = others ? Number(others.rows[0]?.records ?? 0) - records : 0;
-      if (missed > 0)
-        warn(
-          `Not matched: ${counted(missed, 'other record')} with this text in a longer word or another field. To see whether they should go too, run this with ${wider} and --dry-run.`,
+        (await client.query<{ records: number }>(
+          patterns,
+          `${wider} NOT (${filter}\n) | stats count() as records`,
+          {
+            signal,
+          },
+        ));
+      const missed = others ? Number(others.rows[0]?.records ?? 0) : 0;
+      const notMatched = `Not matched: ${counted(missed, 'other record')} with this text in a longer word or another field`;
+      if (missed > 0 && isPlainText)
+        throw new MendlogError(
+          'BAD_REQUEST',
+          `nothing was erased. ${notMatched}. To erase them too, write ${wider}. To keep them, name the field, as in _message:WORD`,
         );
+      if (missed > 0) warn(`${notMatched}. To see them, run this with ${wider} and --dry-run.`);
       return records;
     },
-    erase: (client, options) => client.erase(patterns, filter, options),
+    erase: (client, options) => client.erase(patterns, filter, options).catch(keysLeft),
   };
 }
 
@@ -78,8 +97,7 @@ export function versionsOf(name: string, versions: readonly string[]): EraseTarg
       if ((await partition.details({ signal })) === undefined)
         throw new MendlogError('NOT_FOUND', `there is no partition ${name}`);
       const { erased, notFound } = await partition.erase(versions, { dryRun: true, signal });
-      for (const version of notFound)
-        warn(`${name} has no record ${version}: it was erased or trimmed, or the version is wrong`);
+      await expectErased(client, [name, notFound], signal);
       warn(`Found ${counted(erased.length, 'appended record')}.`);
       for (const { version } of erased.slice(0, SAMPLES)) {
         const record = await partition.read(version, { signal }).catch(() => undefined);
@@ -90,12 +108,11 @@ export function versionsOf(name: string, versions: readonly string[]): EraseTarg
       }
       return erased.length;
     },
-    async erase(client, { signal, onReceipt }) {
-      const { erased, keys, isComplete } = await client
+    erase: (client, { signal, onReceipt }) =>
+      client
         .partition(name)
-        .erase(versions, { signal, onReceipt });
-      return { erased: erased.length, keys: keys.map((key) => ({ partition: name, key })), isComplete };
-    },
+        .erase(versions, { signal, onReceipt })
+        .then(({ erased, isComplete }) => ({ erased: erased.length, keys: [], isComplete }), keysLeft),
   };
 }
 
@@ -147,11 +164,48 @@ export function receiptsIn(backups: string): EraseTarget {
   };
 }
 
+/** Returns the result of an erasure that has left keys, which the command lists after the wipe. Throws other errors. */
+function keysLeft(thrown: unknown): Erased {
+  const { erased, keys, partitions } = toMendlogError(thrown).details;
+  if (typeof erased !== 'number' || !Array.isArray(keys) || !Array.isArray(partitions)) throw thrown;
+  return { erased, keys: keys.map((key, i) => ({ partition: partitions[i], key })), isComplete: false };
+}
+
+/** Rejects with NOT_FOUND unless the partition has an eraser for each version, as after an interrupted run. */
+async function expectErased(
+  client: Client,
+  [partition, versions]: readonly [string, readonly string[]],
+  signal: AbortSignal,
+): Promise<void> {
+  const left = new Set(versions);
+  // An eraser's counter exceeds that of its victim.
+  const all = rangeOfCounters({ from: Number.parseInt(versions[0] ?? '1', 10), to: Number.MAX_SAFE_INTEGER });
+  for (let from: Version | undefined = all.from; from !== undefined && left.size > 0; ) {
+    const input: Parameters<NodeCalls['batches']['scan']['query']>[0] = {
+      partition,
+      range: { ...all, from },
+      withErasers: true,
+      consistency: 'QUORUM',
+    };
+    const page = await poolOf(client).read(partition, ({ call }) => call.batches.scan.query(input), signal);
+    for (const frame of decodeItems(page.packed))
+      if (frameIsEraser(frame)) left.delete(victimOf(decodeFrame(frame)).version);
+    from = page.next;
+  }
+  if (left.size > 0)
+    throw new MendlogError(
+      'NOT_FOUND',
+      `${partition} has no record ${[...left].join(', ')}, so nothing was erased: if it was trimmed or replaced, run mendlog wipe`,
+    );
+}
+
 /** If a filter searches for a single text or field value, returns a wider filter that finds it anywhere in a record. */
-function substringFilterOf(text: string): string | undefined {
+function substringFilterOf(text: string): { wider: string; isPlainText: boolean } | undefined {
   const { filter } = parsePipeline(text);
-  if (filter.kind === 'text') return `*${quote(filter.text)}*`;
-  return filter.kind === 'compare' && filter.operator === '=' ? `*${quote(filter.value)}*` : undefined;
+  if (filter.kind === 'text')
+    return { wider: `*${quote(filter.text)}*`, isPlainText: filter.field === undefined };
+  if (filter.kind !== 'compare' || filter.operator !== '=') return undefined;
+  return { wider: `*${quote(filter.value)}*`, isPlainText: false };
 }
 
 function printSample(name: string, value: string): void {

@@ -50,7 +50,7 @@ export async function runErase(
   const { backups, json } = options;
   const target = await targetOf(given, options, signal);
   await using cluster = await connectCluster(options, signal, { timeoutMs: QUERY_TIMEOUT_MS });
-  if (backups !== undefined) await checkBackups(cluster.client, backups, signal);
+  if (backups !== undefined) await checkBackups(cluster.client, { ...options, backups }, signal);
   const matches = await target.preview(cluster.client, signal);
   if (options.dryRun) {
     if (json) process.stdout.write(`${JSON.stringify({ matches })}\n`);
@@ -101,18 +101,24 @@ async function readFilter(signal: AbortSignal): Promise<string> {
 
 /**
  * Checks that erase receipts saved in `from` would take effect on a restore. Rejects if the client uses a token,
- * because a token with a prefix would put the wrong partition names in them. Warns if the location has no backups, as
- * it may be mistyped.
+ * because a token with a prefix would put the wrong partition names in them. Rejects with NOT_FOUND if the location
+ * has no backups, as it may be mistyped. `--reapply` needs only receipts.
  */
-async function checkBackups(client: Client, from: string, signal: AbortSignal): Promise<void> {
+async function checkBackups(
+  client: Client,
+  { backups: from, reapply }: EraseCommandOptions & { readonly backups: string },
+  signal: AbortSignal,
+): Promise<void> {
   await poolOf(client).read('', ({ call }) => call.transfer.founders.query({}), signal);
+  if (reapply) return;
   const found = await listBackups({ from, signal }).catch((thrown: unknown) => {
     if (toMendlogError(thrown).code !== 'BACKUP_INVALID') throw thrown;
     return [];
   });
   if (found.length === 0)
-    warn(
-      `${from} has no backups of a cluster: its receipts apply only to later backups there, and to --reapply`,
+    throw new MendlogError(
+      'NOT_FOUND',
+      `${from} has no backups of a cluster, so nothing was erased: correct --backups, or omit it if you have none`,
     );
 }
 

@@ -9,6 +9,7 @@ import {
   namesOf,
   toMendlogError,
 } from '@mendlog/core';
+import { covers } from '@mendlog/core/cluster';
 import type { Erasure } from '@mendlog/node';
 import { describeFilter, parsePipeline, quote } from '@mendlog/query';
 import { untilAborted } from '@mendlog/transport/abort-signals';
@@ -50,7 +51,7 @@ export interface ErasedMatches {
   readonly erased: number;
   /**
    * The first 1,000 keys whose values match. Keys are not erased, because that could remove a newer value. Remove them
-   * with `delete()`.
+   * with `delete()`. Only a dry run resolves with keys: otherwise they are in the `details` of a CONFLICT error.
    */
   readonly keys: readonly { readonly partition: string; readonly key: string }[];
   /**
@@ -107,6 +108,18 @@ export async function eraseVersions(
   const reported = new Set(planned.map(({ version }) => version));
   await report(result.erased.filter(({ version }) => !reported.has(version)));
   return result;
+}
+
+/** Throws CONFLICT if an erasure has left keys. In its details, `partitions` has the partition of each of `keys`. */
+export function expectNoKeys(erased: number, left: ErasedMatches['keys']): void {
+  if (left.length === 0) return;
+  const why = 'the appended records are erased, but those in details.keys are not: remove them with delete()';
+  const details = {
+    erased,
+    keys: left.map(({ key }) => key),
+    partitions: left.map(({ partition }) => partition),
+  };
+  throw new MendlogError('CONFLICT', why, { details });
 }
 
 /** Throws BAD_REQUEST for a filter that has pipes, or is empty and so would match every record. */
@@ -191,6 +204,9 @@ export async function eraseMatches(
   };
   let page = await pageAt(undefined);
   const { partitions } = page;
+  for (const pattern of [patterns].flat())
+    if (!partitions.some((name) => covers(pattern, name)))
+      throw new MendlogError('NOT_FOUND', `there is no partition ${pattern}`);
   // After a timeout, a write to a serial partition may be decided, and invisible until its owner is asked.
   const serial = partitions.filter(isSerialPartition);
   for (const partition of serial)
@@ -212,8 +228,10 @@ export async function eraseMatches(
       keys.push(...result.keys.slice(0, KEYS_MAX - keys.length).map((key) => ({ partition, key })));
       onProgress?.(erased);
     }
-    if (next === undefined)
+    if (next === undefined) {
+      if (!how.dryRun) expectNoKeys(erased, keys);
       return { erased, keys, isComplete: isComplete && consistency === 'ALL', partitions, warnings };
+    }
     page = await next;
   }
 }

@@ -124,16 +124,21 @@ test('erase: it refuses a filter for everything, and reports keys and unknown ve
   const client = cluster.client('n1');
   const app = client.partition('app');
   await app.append('kept');
-  await app.put('ann', SECRET);
+  const put = await app.put('ann', SECRET);
   for (const filter of ['', ' ', '*', '(*)', '""', 'a OR *', 'kept | limit 1', undefined as never])
     await expect(client.erase('app', filter), filter).rejects.toMatchObject({ code: 'BAD_REQUEST' });
   for (const versions of [['1'], '1-0000000000001' as never, Array(1001).fill('1-0000000000001')])
     await expect(app.erase(versions)).rejects.toMatchObject({ code: 'BAD_REQUEST' });
-  expect(await client.erase('app', SECRET)).toMatchObject({
-    erased: 0,
-    keys: [{ partition: 'app', key: 'ann' }],
-    isComplete: false,
+  const found = { erased: 0, keys: [{ partition: 'app', key: 'ann' }], isComplete: false };
+  expect(await client.erase('app', SECRET, { dryRun: true })).toMatchObject(found);
+  const details = { erased: 0, keys: ['ann'], partitions: ['app'] };
+  await expect(client.erase('app', SECRET)).rejects.toMatchObject({ code: 'CONFLICT', details });
+  await expect(app.erase([put.version])).rejects.toMatchObject({
+    code: 'CONFLICT',
+    details,
   });
+  for (const names of ['ap', 'b*', ['app', 'ap']])
+    await expect(client.erase(names, 'kept')).rejects.toMatchObject({ code: 'NOT_FOUND' });
   expect(await app.erase(['1-0000000000001'])).toMatchObject({ erased: [], notFound: ['1-0000000000001'] });
   await expect(client.partition('ap').erase(['1-0000000000001'])).rejects.toMatchObject({
     code: 'NOT_FOUND',

@@ -208,6 +208,7 @@ export function addTransferCommands(program: Command): void {
       durationMs,
     )
     .option('--dead-letter <partition>', 'where to set aside records that the target can never accept')
+    .option('--skip-missing', 'continue past records that were removed or corrupted before they were copied')
     .option('--tls', 'connect to Kafka over TLS')
     .addOption(
       new Option('--sasl <mechanism>', 'log in to Kafka with KAFKA_USERNAME and KAFKA_PASSWORD').choices([

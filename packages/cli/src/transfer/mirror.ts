@@ -15,6 +15,7 @@ export interface MirrorCommandOptions extends ClusterOptions {
   readonly name?: string;
   readonly batchWait?: number;
   readonly deadLetter?: string;
+  readonly skipMissing?: boolean;
   readonly tls?: boolean;
   readonly sasl?: NonNullable<KafkaOptions['sasl']>['mechanism'];
 }
@@ -59,16 +60,22 @@ export async function runMirror(
       );
     },
     onError: ({ message }) => warn(message),
-    onGap: (gap) =>
-      warn(
-        `a ${gap.cause} of ${gap.partition} may have removed records ${gap.from} to ${gap.to} before they were mirrored`,
-      ),
-    onLost: ({ partition, version }) =>
-      warn(`record ${version} of ${partition} is corrupt on all replicas, and was not mirrored`),
+    ...(options.skipMissing && {
+      onGap: (gap) =>
+        warn(
+          `a ${gap.cause} of ${gap.partition} may have removed records ${gap.from} to ${gap.to} before they were mirrored`,
+        ),
+      onLost: ({ partition, version }) =>
+        warn(`record ${version} of ${partition} is corrupt on all replicas, and was not mirrored`),
+    }),
     onWritten({ records }) {
       total += records;
       printer.progress(`${counted(total, 'record')} mirrored`);
     },
+  }).catch((cause: unknown) => {
+    if (!(cause instanceof MendlogError) || cause.code !== 'RECORDS_MISSED') throw cause;
+    const message = cause.message.replace(/pass on(Gap|Lost)/, 'pass --skip-missing');
+    throw new MendlogError(cause.code, message, { cause, details: cause.details });
   });
   printer.say(`${counted(total, 'record')} mirrored`);
   return 0;

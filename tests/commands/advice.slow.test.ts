@@ -190,7 +190,12 @@ test(
     await app.put('key', 'secret');
     await cluster.client('n1').partition('whole').append('unwanted');
     await succeed(cluster, 'mendlog backup --cluster $MENDLOG_CLUSTER --to backups');
-    expect(await succeed(cluster, `mendlog delete app ${version}`)).toContain('mendlog erase --record');
+    expect(await run(cluster, `mendlog delete app ${version}`)).toMatchObject({
+      status: 1,
+      text: expect.stringContaining('mendlog erase --record'),
+    });
+    await app.put(version, 'a key that is named after a record');
+    await succeed(cluster, `mendlog delete app ${version}`);
     await succeed(cluster, `mendlog erase app --record ${version} --yes`);
     expect((await run(cluster, 'mendlog erase app secret --yes')).text).toContain(
       'Remove them with mendlog delete',

@@ -1,7 +1,14 @@
 /** `mendlog put` and `mendlog delete`: one write of a key. */
 import { addAbortSignal } from 'node:stream';
-import { bytesCodec, type KeyConditions, type PutOptions, type WriteResult } from '@mendlog/client';
-import { LIMITS } from '@mendlog/core';
+import {
+  bytesCodec,
+  type KeyConditions,
+  type Partition,
+  type PutOptions,
+  type WriteResult,
+} from '@mendlog/client';
+import { codeOf, LIMITS, MendlogError } from '@mendlog/core';
+import { isExpectedVersion } from '@mendlog/core/extensions';
 import type { WriteLevel } from '@mendlog/core/quorum';
 import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
 import { storedValue, type ValueFormat } from './value-format.js';
@@ -55,12 +62,29 @@ export async function runDelete(
   signal: AbortSignal,
 ): Promise<number> {
   await using cluster = await connectCluster(options, signal);
-  printWritten(await cluster.client.partition(name).delete(key, writeOptions(options, signal)), options);
-  if (/^\d+-[0-9a-z]{13}$/.test(key))
-    process.stderr.write(
-      `${key} was taken as a key. A record with this version stays: to remove it, use mendlog erase --record\n`,
-    );
+  const partition = cluster.client.partition(name, { codec: bytesCodec });
+  if (isExpectedVersion(key)) await expectNotRecord(partition, key, signal);
+  printWritten(await partition.delete(key, writeOptions(options, signal)), options);
   return 0;
+}
+
+/** Rejects with BAD_REQUEST if the text is the version of a record, and not a key. A token may be unable to check. */
+async function expectNotRecord(
+  partition: Partition<Uint8Array>,
+  text: string,
+  signal: AbortSignal,
+): Promise<void> {
+  const [record, entry] = await Promise.all([
+    partition.read(text, { signal }),
+    partition.get(text, { signal }),
+  ]).catch((thrown: unknown) => (codeOf(thrown) === 'FORBIDDEN' ? [] : Promise.reject(thrown)));
+  if (record === undefined || entry !== undefined) return;
+  const remedy =
+    record.key === undefined ? 'use mendlog erase --record' : `delete its key, ${JSON.stringify(record.key)}`;
+  throw new MendlogError(
+    'BAD_REQUEST',
+    `${text} is a record's version, not a key: to remove the record, ${remedy}`,
+  );
 }
 
 /** Prints the version, which identifies the record permanently, for use in scripts. */

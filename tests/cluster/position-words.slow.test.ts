@@ -118,7 +118,10 @@ const CLIENT_CALLS: Record<string, Call> = {
   reset: resetting(({ client, partition }, to) => client.consumers.reset(partition, 'c', { to })),
   'command reset': resetting(async ({ url, partition }, to) => {
     const env = { MENDLOG_CLUSTER: url };
-    const { status, stderr } = await runMendlog(['consumers', 'reset', partition, 'c', '--to', to], { env });
+    const { status, stderr } = await runMendlog(
+      ['consumers', 'reset', partition, 'c', '--to', to, '--create'],
+      { env },
+    );
     if (status !== 0) throw new Error(stderr);
   }),
 };

@@ -82,6 +82,23 @@ test('import: fails if a purge fence excludes records, but not if it excludes on
   });
 });
 
+test('consumers: reset creates a consumer only with --create', async () => {
+  await using cluster = await BareCluster.start(1);
+  const client = cluster.client('n1');
+  await client.partition('orders').append(1);
+  const { token } = await client.createToken('admin', { administer: ['*'] });
+  const env = { MENDLOG_CLUSTER: cluster.urlOf('n1'), MENDLOG_TOKEN: token };
+  const reset = (line: string) => runMendlog(['consumers', 'reset', ...line.split(' ')], { env });
+  expect(await reset('orders billing --to end --create')).toMatchObject({ status: 0 });
+  for (const names of ['orders biling', 'ordres billing'])
+    expect(await reset(`${names} --to start`)).toMatchObject({
+      status: 2,
+      stderr: expect.stringContaining('has no consumer'),
+    });
+  expect(await reset('orders billing --to start')).toMatchObject({ status: 0 });
+  expect(await client.consumers.list()).toMatchObject([{ name: 'billing', position: 0 }]);
+}, 60_000);
+
 test('consumers: restrict accepts a token name, and warns about unknown token IDs and consumers', async () => {
   await using cluster = await BareCluster.start(1);
   const restrict = (...tokens: string[]) =>

@@ -17,13 +17,20 @@ export function addConsumerCommands(program: Command): void {
   clusterCommand(consumers, 'reset')
     .argument('<partition>', 'name of the partition')
     .argument('<consumer>', 'name of the consumer')
-    .description('move a consumer to the start, the end or a time, or create it there')
+    .description('move a consumer to the start, the end or a time')
     .addOption(
       new Option('--to <place>', 'where it continues: start, end (or now), a time, or an age such as 2h')
         .argParser(consumerPlace)
         .makeOptionMandatory(),
     )
-    .addHelpText('after', examples('mendlog consumers reset logs billing --to end'))
+    .option('--create', 'create the consumer if it does not exist')
+    .addHelpText(
+      'after',
+      examples(
+        'mendlog consumers reset logs billing --to end --create',
+        'mendlog consumers reset logs billing --to 2h',
+      ),
+    )
     .action((partition, name, options) =>
       exec(async (signal) => (await commands()).runReset([partition, name], options, signal)),
     );

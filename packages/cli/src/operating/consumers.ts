@@ -30,10 +30,13 @@ export async function runList(
 
 export async function runReset(
   [partition, name]: Named,
-  options: ClusterOptions & { readonly to: 'start' | 'end' | Date },
+  options: ClusterOptions & { readonly to: 'start' | 'end' | Date; readonly create?: boolean },
   signal: AbortSignal,
 ): Promise<number> {
   await using cluster = await connectCluster(options, signal);
+  const known = options.create ? undefined : await cluster.client.consumers.list({ partition, signal });
+  if (known?.some((consumer) => consumer.name === name) === false)
+    throw new MendlogError('NOT_FOUND', `${partition} has no consumer ${name}: to create it, pass --create`);
   printRows(
     [await cluster.client.consumers.reset(partition, name, { to: options.to, signal })],
     COLUMNS,

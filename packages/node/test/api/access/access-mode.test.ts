@@ -65,6 +65,20 @@ test.each([
   expect(JSON.stringify(logged).split('set access to open')).toHaveLength(count ? 3 : 1);
 });
 
+test("access: a new prefix cannot overlap another tenant's, but a tenant can divide its own", async () => {
+  await using cluster = await BareCluster.start(1, { secret });
+  await using owner = ownerOf(cluster);
+  const create = (prefix: string, client = owner) => client.createToken('t', { prefix, read: ['*'] });
+  const first = await create('acme-corp-');
+  for (const prefix of ['acme-', 'acme-corp-eu-'])
+    await expect(create(prefix)).rejects.toThrow('overlaps acme-corp-');
+  const tenant = cluster.client('n1', { token: first.token });
+  await create('eu-', tenant);
+  await expect(create('eu-west-', tenant)).rejects.toThrow('overlaps eu-');
+  for (const { id } of [await create('acme-corp-'), first]) await owner.revokeToken(id);
+  await create('acme-');
+});
+
 test('access: a new prefix ends in a separator, and a missing one does not mean all tenants', async () => {
   await using cluster = await BareCluster.start(1, { secret });
   await using owner = ownerOf(cluster);

@@ -6,6 +6,7 @@ import { ISSUERS_MAX, PREFIX_CHARS_MAX } from '@mendlog/storage/formats';
 import { addToken, revokeToken, type TokenChangesOptions } from '../../../cluster/tokens/create-revoke.js';
 import { newToken } from '../../../cluster/tokens/token-format.js';
 import { expiryOf } from '../../../cluster/tokens/token-lifetime.js';
+import type { TokenStore } from '../../../cluster/tokens/token-store.js';
 import type { TokenSync } from '../../../cluster/tokens/token-sync.js';
 import type { Handlers } from '../../../protocol/handler-types.js';
 import type { Identity } from '../../../protocol/identity.js';
@@ -50,6 +51,7 @@ export function tokenHandlers(
       identity.expectServed?.();
       const createdMs = store.nowMs();
       checkGrants(identity, grants, prefix);
+      expectOwnNames(store, identity.prefix, prefix);
       const expiresMs = expiryOf(createdMs, expiresAt, identity.token?.expiresMs);
       const issuers = issuersOf(identity);
       const { text, ...generated } = newToken(runtime);
@@ -106,6 +108,24 @@ function checkGrants(identity: Identity, grants: Grants, prefix: string): void {
     throw new MendlogError(
       'FORBIDDEN',
       `the token ${identity.name} cannot grant a permission that it lacks: ${beyond}`,
+    );
+}
+
+/**
+ * Throws BAD_REQUEST if a new prefix would give one tenant the partitions of another, as `acme-` covers `acme-corp-`.
+ * Tenants are the prefixes that were added to the same `issuerPrefix`, so a tenant can still divide its own names.
+ */
+function expectOwnNames(store: TokenStore, issuerPrefix: string, prefix: string): void {
+  const tenants = store.listed
+    .filter((token) => store.stateOf(token) === 'valid')
+    .filter(({ issuers }) => (store.entryOf(issuers.at(-1) ?? '')?.prefix ?? '') === issuerPrefix)
+    .map((token) => token.prefix.slice(issuerPrefix.length));
+  if (prefix === '' || tenants.includes(prefix)) return;
+  const other = tenants.find((one) => one !== '' && (one.startsWith(prefix) || prefix.startsWith(one)));
+  if (other !== undefined)
+    throw new MendlogError(
+      'BAD_REQUEST',
+      `the prefix ${prefix} overlaps ${other} of a valid token, so one tenant could use the other's partitions: choose another, or let the token with the shorter prefix create the other`,
     );
 }
 

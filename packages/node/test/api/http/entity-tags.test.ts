@@ -172,6 +172,21 @@ test('conditions: an Idempotency-Key header makes a conditional write safe to re
   expect(await headOf('once@serial')).toBe(3);
 });
 
+test('keys: a put or delete that is repeated with its Idempotency-Key does not undo a later write', async () => {
+  for (const [method, body] of [
+    ['PUT', message],
+    ['DELETE', undefined],
+  ] as const) {
+    const write = (partition: string) =>
+      send(`${method} /api/keys/${partition}/k`, { 'idempotency-key': method }, body);
+    const { text } = await write('repeats@serial');
+    await send('PUT /api/keys/repeats@serial/k', {}, { message: 'later' });
+    expect(await write('repeats@serial')).toMatchObject({ status: 200, text });
+    expect((await send('GET /api/keys/repeats@serial/k')).text).toContain('later');
+    expect(await write('repeats')).toMatchObject({ status: 400, text: expect.stringContaining('@serial') });
+  }
+});
+
 test('entity tags: a page of an allowed origin can send the headers and read the tag', async () => {
   const path = '/api/keys/cors@serial/k';
   const preflight = {

@@ -15,7 +15,12 @@ import {
   VERSION_HIGHEST,
   VERSION_LOWEST,
 } from '@mendlog/core';
-import { type AtomicWrite, checkIdempotencyKey, type KeyConditions } from '@mendlog/core/extensions';
+import {
+  type AtomicWrite,
+  checkIdempotencyKey,
+  expectSerialPartition,
+  type KeyConditions,
+} from '@mendlog/core/extensions';
 import { type Level, levelText, type WriteLevel } from '@mendlog/core/quorum';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { Scan, TailNode } from '@mendlog/transport/tail';
@@ -125,14 +130,14 @@ export function recordHandlers(
     },
 
     put(input, caller) {
-      if (!hasCondition(input))
+      if (!needsOwner(input))
         return write(input, draftOf({ key: input.key, value: valueBytes(input) }), caller);
       const { key, message, messageBase64 } = input;
       return writeIf(input, { put: key, message, messageBase64, ...keyConditionsOf(input) }, caller);
     },
 
     delete: (input, caller) =>
-      hasCondition(input)
+      needsOwner(input)
         ? writeIf(input, { delete: input.key, ...keyConditionsOf(input) }, caller)
         : write(input, draftOf({ key: input.key, tombstone: true, value: new Uint8Array(0) }), caller),
 
@@ -196,7 +201,18 @@ export function recordHandlers(
   };
 }
 
-function hasCondition({ ifAbsent, ifVersion, preconditions }: WriteInput & KeyConditions): boolean {
+/** Whether a put or delete has a condition or an idempotency key, which only a serial partition's owner can honor. */
+function needsOwner({
+  partitionId,
+  idempotencyKey,
+  ifAbsent,
+  ifVersion,
+  preconditions,
+}: WriteInput & KeyConditions): boolean {
+  if (idempotencyKey !== undefined) {
+    expectSerialPartition(partitionId, 'a put or delete with an idempotency key');
+    return true;
+  }
   return ifAbsent === true || ifVersion !== undefined || preconditions !== undefined;
 }
 

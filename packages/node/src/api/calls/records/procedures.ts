@@ -130,7 +130,7 @@ const APPEND_ERRORS: readonly ErrorCode[] = [
   'READ_TIMEOUT',
 ];
 
-/** Makes an append safe to retry: calls with the same idempotency key store their records only once. */
+/** Makes a write safe to retry: calls with the same idempotency key store their records only once. */
 const idempotencyKey = IdempotencyKey.optional();
 
 export const records = {
@@ -202,10 +202,12 @@ export const records = {
         consistency: WriteLevel.optional(),
         ...keyConditions,
         bounds,
+        idempotencyKey,
       }),
     ),
     output: Written,
-    errors: [...WRITE_ERRORS, 'CONFLICT'],
+    errors: APPEND_ERRORS,
+    takesIdempotencyKey: true,
   }),
 
   get: query({
@@ -230,9 +232,10 @@ export const records = {
     route: 'local',
     scope: 'custom',
     audit: false,
-    input: KeyInput.extend({ consistency: WriteLevel.optional(), ...keyConditions, bounds }),
+    input: KeyInput.extend({ consistency: WriteLevel.optional(), ...keyConditions, bounds, idempotencyKey }),
     output: Written,
-    errors: [...WRITE_ERRORS, 'CONFLICT'],
+    errors: APPEND_ERRORS,
+    takesIdempotencyKey: true,
   }),
 
   writeAll: mutation({

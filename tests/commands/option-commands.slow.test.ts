@@ -55,6 +55,12 @@ test('partitions: update asks before it deletes records, or makes a rule start o
     expect([status, stderr], line).toEqual([1, expect.stringContaining(effect)]);
     expect(stderr).toContain('nothing was changed: pass --yes');
   }
+  const { token } = await client.createToken('tenant', { prefix: 'api-', administer: ['*'] });
+  const env = { MENDLOG_CLUSTER: cluster.urlOf('n1'), MENDLOG_TOKEN: token };
+  expect(await runMendlog(['partitions', 'update', 'audit', '--no-max-age'], { env })).toMatchObject({
+    status: 1,
+    stderr: expect.stringContaining('follows any rule'),
+  });
   expect(await update('ledger --max-age 1h --dry-run')).toMatchObject({ status: 0, stdout: '' });
   expect((await client.partition('ledger').details())?.retention).toBeUndefined();
   for (const line of [

@@ -131,12 +131,17 @@ export async function isLimitChangeConfirmed(
         ? `A partition with limits of its own follows no rule, so the rule for ${rule.pattern} will no longer delete ${limitsInWords(rule)} from ${name}.`
         : `Without limits of its own, ${name} follows the rule for ${rule.pattern}, which deletes ${limitsInWords(rule)}. To keep its records, use --max-age 100y instead.`,
     );
+  // A token with a prefix is not shown the broader rules outside it, and lists only tokens with a prefix.
+  const isLastRemoved = rule === undefined && before !== undefined && !hasOwn;
+  const tokens = isLastRemoved ? await client.tokens({ signal }) : [];
+  const mayHaveRule = tokens.length > 0 && tokens.every(({ prefix }) => prefix !== undefined);
+  if (mayHaveRule) say(`Without limits of its own, ${name} follows any rule that covers its whole tenant.`);
   const deleted = await recordsBeyond(client, details, hasOwn ? patch : { maxAgeMs: rule?.maxAgeMs }, signal);
   if (deleted > 0)
     say(
       `Of ${counted(records, 'record')} in ${name}, up to about ${deleted} will be permanently deleted now.`,
     );
-  return await isConfirmed({ yes: !switches && deleted === 0, ...options }, signal);
+  return await isConfirmed({ yes: !switches && !mayHaveRule && deleted === 0, ...options }, signal);
 }
 
 /** Estimates how many of a partition's records exceed these limits. */

@@ -81,7 +81,12 @@ test(
     for (const example of examples.flat().filter((line) => !line.includes(' -f '))) {
       const jobId = example.includes('jobs cancel') ? await queueJob(nodes.urls.node1) : '';
       const lossId = example.includes('losses acknowledge') ? await causeLoss(nodes, folder.path) : '';
+      const prepare = async (script: string) =>
+        (await runBash(script, { env, cwd: folder.path })).stdout.trim();
+      const version = example.includes('--record') ? await prepare('mendlog append logs mistake') : '';
+      if (example.includes('--backups')) await prepare('mendlog backup --to ./backups');
       const line = example
+        .replace(/(?<=--record )\S+/, version)
         .replace(/(?<=losses acknowledge ).*/, lossId)
         .replace('http://127.0.0.1:8080', nodes.urls.node1)
         .replace(/(?<=jobs cancel ).*/, jobId);

@@ -1,5 +1,6 @@
 // `mendlog alert` as a process, with real nodes and a local webhook.
-import { readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { createHash } from 'node:crypto';
+import { readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { mendlog, runMendlog, untilPrinted } from '@mendlog/test-support/command';
 import { eventually } from '@mendlog/test-support/eventually';
@@ -231,6 +232,56 @@ test(
     expect((await webhook.until(1))[0]).toMatch(/late.*jammed/is);
     await tills.appendAll([`9;${Date.now()};declined`]);
     expect((await webhook.until(2))[1]).toMatch(/Firing.*1 match.*declined/s);
+  },
+  TIMEOUT_MS,
+);
+
+test(
+  'alert: with a mistaken filter or partition, it can fire but is never ok',
+  async () => {
+    await using cluster = await startCluster({ nodes: 1 });
+    using webhook = await startWebhook();
+    await cluster.client.partition('api').append({ level: 50, status: 500 });
+    const check = async (...args: string[]) => {
+      const { status, stdout } = await runMendlog(
+        ['alert', ...args, '--once', '--json', '--webhook', webhook.url],
+        {
+          env: { MENDLOG_CLUSTER: cluster.urls[0] },
+        },
+      );
+      return [status, JSON.parse(stdout).state];
+    };
+    expect(await check('api', 'level:error')).toEqual([1, 'unknown']);
+    expect(await check('api,apj', '_level:fatal')).toEqual([1, 'unknown']);
+    expect(await check('api,apj', '_level:error')).toEqual([0, 'firing']);
+    expect(await check('api', 'err.code:ECONNRESET')).toEqual([0, 'ok']);
+    expect(await webhook.until(3)).toEqual([
+      expect.stringMatching(/Cannot check.*write _level:error/s),
+      expect.stringMatching(/Cannot check.*there is no partition apj/s),
+      expect.stringContaining('Firing'),
+    ]);
+  },
+  TIMEOUT_MS,
+);
+
+test(
+  'alert: each webhook has its own state, and the first takes over that of the previous release',
+  async () => {
+    await using cluster = await startCluster({ nodes: 1 });
+    using chat = await startWebhook();
+    using pager = await startWebhook();
+    using folder = temporaryFolder();
+    await cluster.client.partition('api').append('failed');
+    const run = ({ url }: { url: string }) =>
+      runMendlog(['alert', 'api', 'failed', '--once', '--state', folder.path, '--webhook', url], {
+        env: { MENDLOG_CLUSTER: cluster.urls[0] },
+      });
+    await run(chat);
+    const [saved = ''] = readdirSync(folder.path).filter((name) => name.endsWith('.state'));
+    const hash = createHash('sha256').update('[["api"],"failed",300000,0,null,null,true]').digest('hex');
+    renameSync(join(folder.path, saved), join(folder.path, `alert-${hash.slice(0, 16)}.state`));
+    for (const webhook of [chat, pager, chat, pager]) await run(webhook);
+    expect([chat.posts.length, pager.posts.length]).toEqual([1, 1]);
   },
   TIMEOUT_MS,
 );

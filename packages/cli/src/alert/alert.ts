@@ -20,8 +20,7 @@ export async function runAlert(
   const webhookUrl = webhookUrlOf(options);
   const { once, json, timeout: timeoutMs, late: findsLateLines } = options;
 
-  using stateFile =
-    options.state === undefined ? undefined : new StateFile(options.state, rule, webhookUrl !== undefined);
+  using stateFile = options.state === undefined ? undefined : new StateFile(options.state, rule, webhookUrl);
   const saved = stateFile?.load() ?? { progress: NO_PROGRESS, unsent: [] };
   let { progress } = saved;
   const save = (unsent: readonly string[]) => stateFile?.save({ progress, unsent });
@@ -35,7 +34,9 @@ export async function runAlert(
     const { finding, news } = await checker.check();
     const error = finding.state === 'unknown' ? finding.error : undefined;
     // BAD_CONFIG and BAD_REQUEST on the first check mean a mistake in the command, which no later check can correct.
-    if (isFirst && (error?.code === 'BAD_CONFIG' || error?.code === 'BAD_REQUEST')) throw error;
+    // Mistakes that only the records reveal are posted instead, as they may first show at an unattended restart.
+    const isInvalid = error?.code === 'BAD_CONFIG' || error?.code === 'BAD_REQUEST';
+    if (isFirst && isInvalid && error.details.mistakes === undefined) throw error;
     for (const { subject, samples } of news)
       webhook?.enqueue(webhookBody(rule, subject, { samples, consoleUrl: consoleUrl ?? calls.url }));
     ({ progress } = checker);

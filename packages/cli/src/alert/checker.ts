@@ -107,7 +107,11 @@ export class Checker {
     const missed = await missedReadings(gap, (window, widthMs) =>
       this.#queries.countBuckets(window, widthMs),
     );
-    const { finding, news } = await this.#judge(missed, { timeMs, count: counted.count });
+    const { finding, news } = await this.#judge(missed, {
+      timeMs,
+      count: counted.count,
+      doubt: counted.doubt,
+    });
     const countedFromMs = (missed[0]?.timeMs ?? timeMs) - overMs;
     const coverage = { overMs, intervalMs, timeMs, previousMs, countedFromMs };
     const late = heads === undefined ? [] : await this.#lateNews(heads, counted.partitions, coverage);

@@ -15,7 +15,7 @@ export interface Judgement {
 export const FIRST_JUDGEMENT: Judgement = { announced: 'ok', isFiring: false };
 
 export function judge(
-  { above = Infinity, below = 0, forMs = 0 }: AlertRule,
+  { above = Infinity, below = 0, forMs = 0 }: Pick<AlertRule, 'above' | 'below' | 'forMs'>,
   before: Judgement,
   reading: Reading,
 ): { readonly after: Judgement; readonly finding: Finding; readonly isNews: boolean } {
@@ -27,6 +27,12 @@ export function judge(
     };
   const { count, timeMs, missed } = reading;
   const isBeyond = count > above || count < below;
+  if (!isBeyond && reading.doubt !== undefined)
+    return judge(
+      { above, below, forMs },
+      { announced: before.announced, isFiring: false },
+      { timeMs, error: reading.doubt },
+    );
   // The clock may have been set back.
   const sinceMs = Math.min(before.beyondSinceMs ?? timeMs, timeMs);
   const isFiring = isBeyond && (before.isFiring || timeMs - sinceMs >= forMs);

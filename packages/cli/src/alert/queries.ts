@@ -5,6 +5,12 @@ import { warn } from '../terminal/standard-error.js';
 import type { ClusterCalls } from './cluster-calls.js';
 import { type AlertRule, periodOf, SAMPLES_MAX } from './rule.js';
 
+interface Counted {
+  readonly count: number;
+  readonly partitions: readonly string[];
+  readonly doubt: MendlogError | undefined;
+}
+
 export class AlertQueries {
   readonly #rule: AlertRule;
   readonly #calls: ClusterCalls;
@@ -15,7 +21,7 @@ export class AlertQueries {
     this.#calls = calls;
   }
 
-  count(timeMs: number): Promise<{ readonly count: number; readonly partitions: readonly string[] }> {
+  count(timeMs: number): Promise<Counted> {
     const { patterns, query } = this.#rule;
     const range = rangeOf(periodOf(this.#rule, timeMs));
     return this.#calls.sendWithRetry(async (client, how) => {
@@ -23,14 +29,14 @@ export class AlertQueries {
         ...range,
         ...how,
       });
-      const { rows, partitions, warnings = [] } = result;
+      const { rows, partitions, warnings = [], mistakes } = result;
       if (partitions.length === 0)
         throw new MendlogError('NOT_FOUND', `there is no partition ${patterns.join(' or ')}`);
-      const missing = patterns.filter((name) => !name.endsWith('*') && !partitions.includes(name));
-      const current = [...warnings, ...missing.map((name) => `there is no partition ${name}`)];
-      for (const warning of current) if (!this.#warnings.includes(kindOf(warning))) warn(warning);
-      this.#warnings = current.map(kindOf);
-      return { count: Number(rows[0]?.matches ?? 0), partitions };
+      for (const warning of warnings) if (!this.#warnings.includes(kindOf(warning))) warn(warning);
+      this.#warnings = warnings.map(kindOf);
+      const doubt =
+        mistakes && new MendlogError('BAD_REQUEST', mistakes.join('; '), { details: { mistakes } });
+      return { count: Number(rows[0]?.matches ?? 0), partitions, doubt };
     });
   }
 

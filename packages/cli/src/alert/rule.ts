@@ -18,7 +18,12 @@ interface Checked {
   readonly missed?: true;
 }
 
-type Count = Checked & { readonly count: number };
+interface Count extends Checked {
+  readonly count: number;
+  /** Why the count may leave out matches. It can then raise the alert, but not show that all is well. */
+  readonly doubt?: MendlogError | undefined;
+}
+
 type Failure = Checked & { readonly error: MendlogError };
 
 export type Reading = Count | Failure;

@@ -1,7 +1,9 @@
 /**
  * The file in which `mendlog alert --state` saves its progress and unsent messages. The file is named after a hash of
- * the rule, so alerts can share a directory, and an edited alert does not inherit a state that would keep it silent.
+ * the rule and the webhook, so alerts can share a directory, and an edited alert does not inherit a state that would
+ * keep it silent.
  */
+import { existsSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { MendlogError, messageOf } from '@mendlog/core';
 import { expandPath } from '../common/expand-path.js';
@@ -25,19 +27,26 @@ export class StateFile implements Disposable {
   constructor(
     given: string,
     { patterns, query, overMs, above, below, forMs }: AlertRule,
-    hasWebhook: boolean,
+    webhook: URL | undefined,
   ) {
     if (given === '') throw new MendlogError('BAD_CONFIG', '--state is empty: expected a directory');
     const directory = expandPath(given);
-    // `hasWebhook` is part of the name, so that notifications that a run without a webhook has only printed are still
-    // posted by a run with one.
-    const identity = [patterns, query, overMs, above, below, forMs, hasWebhook];
-    const name = `alert-${sha256(JSON.stringify(identity)).slice(0, 16)}`;
-    this.#file = new LockedState(join(directory, `${name}.state`), {
+    const pathOf = (target: string | boolean): string => {
+      const identity = [patterns, query, overMs, above, below, forMs, target];
+      return join(directory, `alert-${sha256(JSON.stringify(identity)).slice(0, 16)}.state`);
+    };
+    const options = {
       format: FORMAT,
       lockedMessage: `the same alert is already using ${directory}; stop it, or use another --state`,
       remedy: 'delete it to start the alert without its state',
-    });
+    };
+    const [path, shared] = [pathOf(webhook?.href ?? false), pathOf(true)];
+    // Earlier releases kept one state for all webhooks. The first alert takes it over.
+    if (webhook !== undefined && !existsSync(path) && existsSync(shared)) {
+      using _lock = new LockedState(shared, options);
+      if (existsSync(shared)) renameSync(shared, path);
+    }
+    this.#file = new LockedState(path, options);
   }
 
   load(): SavedState | undefined {

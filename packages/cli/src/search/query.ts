@@ -77,7 +77,8 @@ export async function runQuery(
         cursor,
         limit: size,
       });
-      if (cursor === undefined && !options.follow) expectPartitions(patterns, page.partitions);
+      if (cursor === undefined && !options.follow && page.partitions.length === 0)
+        expectPartitions(patterns, []);
       warnings.add(page);
       yield page.rows;
       if (page.next === undefined) break;

@@ -25,6 +25,8 @@ export interface FilterHint {
   readonly unless?: string;
   /** Used with `where` or `unless`: the hint is given only if a record matches this filter. */
   readonly provided?: string;
+  /** If a recent record matches this filter, the query may well be right. Otherwise the hint names a mistake. */
+  readonly excuse?: string;
 }
 
 interface Context {
@@ -63,6 +65,7 @@ const UNKNOWN_SCALE: FilterHint = {
   message:
     'levels from 0 to 7 on an unknown scale give no _level; set the scale, as in mendlog partitions update --level-scale syslog',
   where: `NOT _level:* (${['level', 'Level', 'lvl', 'log.level', 'logLevel', 'LogLevel', 'loglevel', 'log_level', 'severity', 'Severity'].map((name) => `${name}:[0 TO 7]`).join(' OR ')})`,
+  excuse: '_level:*',
 };
 const ASSIGNMENT = /^([a-z_@][\w.@-]*)(==?|!=|<>|[<>]=?)(?!~)(.*)$/i;
 const NUMBER = /^[-+]?(?:\d+(?:\.\d*)?|\.\d+)(?:e[-+]?\d+)?$/i;
@@ -100,6 +103,7 @@ function addressListHint(name: string): FilterHint {
   return {
     message: `${name} has lists of addresses, which a range skips; take one with extract`,
     where: String.raw`${name}:/[.:][\da-f]+, ?[\da-f]+[.:]/`,
+    excuse: '*',
   };
 }
 
@@ -142,6 +146,7 @@ function textHints(term: TextTerm, context: Context): FilterHint[] {
       {
         message: String.raw`in quotes, \n, \r and \t are control characters; write \\ for a backslash`,
         unless,
+        excuse: '*',
       },
     ];
   const [, name, operator = '', value = ''] = (field === undefined && ASSIGNMENT.exec(text)) || [];
@@ -160,7 +165,10 @@ function textHints(term: TextTerm, context: Context): FilterHint[] {
     return [{ message, unless: spelled({ ...term, text: `${text}(` }) }];
   }
   const habit = [...(field === undefined ? [] : FIELD_HABITS), ...HABITS].find(([form]) => form.test(text));
-  return habit === undefined ? [] : [{ message: `${text} was searched as text; ${habit[1]}`, unless }];
+  if (habit === undefined) return [];
+  // Messages have words such as 'admin' too, and may not have been logged yet.
+  const isProse = field === undefined && /^'|\?$/.test(text);
+  return [{ message: `${text} was searched as text; ${habit[1]}`, unless, ...(isProse && { excuse: '*' }) }];
 }
 
 /**
@@ -189,12 +197,16 @@ function operatorHints(text: string, neighbours: readonly (Query | undefined)[])
   const words = neighbours.map((term) =>
     term?.kind === 'text' && term.field === undefined ? term.text : '',
   );
-  const [, word = ''] = words;
+  const [before = '', word = '', after = ''] = words;
   const remedy = OPERATOR_WORDS.find(([form]) => form.test(word))?.[1];
   if (remedy === undefined || text.includes(quote(word))) return [];
-  return [
-    { message: `${word} was searched as text; ${remedy}`, unless: `*${quote(words.join(' ').trim())}*` },
-  ];
+  const hint = {
+    message: `${word} was searched as text; ${remedy}`,
+    unless: `*${quote(words.join(' ').trim())}*`,
+  };
+  // `file or directory` may be a message that was not logged yet, unlike `error or fatal`.
+  const isProse = /^[a-z]+$/i.test(word) && after !== '' && !(LEVEL.test(before) && LEVEL.test(after));
+  return [isProse ? { ...hint, excuse: '*' } : hint];
 }
 
 function comparisonHints({ field, operator, value, isQuoted }: Comparison, { text }: Context): FilterHint[] {
@@ -228,6 +240,7 @@ function rangeHints(name: string, value: string): FilterHint[] {
       {
         message: `${name} has values that are not plain numbers, which a comparison with ${value} skips; ${remedy}`,
         where: `${name}:(* ${others})`,
+        excuse: `${name}:(>=0 OR <0)`,
       },
     ];
   }
@@ -239,7 +252,14 @@ function rangeHints(name: string, value: string): FilterHint[] {
       },
     ];
   const message = `${name} has text or numbers of an unknown unit, which a comparison with ${value} skips; compare such numbers with a plain number`;
-  return [{ message, where: `${name}:(* NOT (>=${quote(value)} OR <${quote(value)} OR =0 OR ="-" OR =""))` }];
+  const comparable = `>=${quote(value)} OR <${quote(value)}`;
+  return [
+    {
+      message,
+      where: `${name}:(* NOT (${comparable} OR =0 OR ="-" OR =""))`,
+      excuse: `${name}:((${comparable}) NOT =0)`,
+    },
+  ];
 }
 
 function spelled({ field, text, isOpenStart, isOpenEnd }: TextTerm): string {

@@ -27,6 +27,7 @@ export function numberHints(pipe: Pipe): FilterHint[] {
         message: `${field} has values that are not numbers, which sort ranks above every number`,
         where: notNumbers(field),
         provided: `${quotedName(field)}:(>=0 OR <0 OR >=0s OR >=0KB)`,
+        excuse: '*',
       }));
   if (pipe.kind !== 'math') return [];
   return pipe.results
@@ -36,5 +37,6 @@ export function numberHints(pipe: Pipe): FilterHint[] {
     .map((field) => ({
       message: `${field} has values that are not numbers, which math treats as missing`,
       where: notNumbers(field),
+      excuse: `${quotedName(field)}:(${USABLE})`,
     }));
 }

@@ -30,11 +30,12 @@ function pipeHints(text: string, pipe: Pipe, earlier: Pipeline): FilterHint[] {
   const hints = [...filterHints(terms, { text, made }), ...numberHints(pipe)];
   if (made.length === 0) return hints;
   const source = sourceOf(text, earlier);
-  return [...hints, ...unpackHints(pipe, earlier)].map(({ message, where, unless, provided }) => ({
+  return [...hints, ...unpackHints(pipe, earlier)].map(({ message, where, unless, provided, excuse }) => ({
     message,
     ...(where && { where: `${source} | filter ${where}` }),
     ...(unless && { unless: `${source} | filter ${unless}` }),
     ...(provided && { provided: `${source} | filter ${provided}` }),
+    ...(excuse && { excuse: excuse === '*' ? excuse : `${source} | filter ${excuse}` }),
   }));
 }
 
@@ -66,5 +67,6 @@ function unpackHints(pipe: Pipe, { pipes }: Pipeline): FilterHint[] {
       message: `no matching record has a field ${field}, even after unpacking`,
       unless: `${quotedName(field)}:*`,
       provided: '*',
+      excuse: '*',
     }));
 }

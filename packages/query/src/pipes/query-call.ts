@@ -24,6 +24,8 @@ export interface QueryResult<Row = Record<string, unknown>> {
   readonly next?: string | undefined;
   /** Approximations in the result, and likely mistakes in the query. */
   readonly warnings?: readonly string[] | undefined;
+  /** Those warnings that show that the result is not what was meant, such as a named partition that does not exist. */
+  readonly mistakes?: readonly string[] | undefined;
   /** The partitions that match and exist. */
   readonly partitions: readonly string[];
   /** The replica counts of the partition with the fewest confirmations. Absent if no partition matches. */

@@ -108,6 +108,8 @@ export const QueryOutput = z.object({
   /** The `cursor` of the next page; absent on the last. */
   next: z.string().optional(),
   warnings,
+  /** Those warnings that show that the result is not what was meant. */
+  mistakes: warnings,
   partitions,
   /** How many replicas were compared, for the partition with the fewest. Absent if no partition matches. */
   replicas: z.object({ confirmed: z.int(), total: z.int() }).optional(),

@@ -52,14 +52,15 @@ export function gaugeLayoutOf(query: string): GaugeLayout {
   return { labels, gauges };
 }
 
-/** Renders a query result in the Prometheus text format. Throws NOT_FOUND if no partition matched, and TOO_LARGE. */
+/** Renders a query result in the Prometheus text format. Throws NOT_FOUND, BAD_REQUEST and TOO_LARGE. */
 export function gaugeText(
   { labels, gauges }: GaugeLayout,
-  { rows, partitions, warnings = [] }: QueryResult,
+  { rows, partitions, warnings = [], mistakes = [] }: QueryResult,
 ): string {
   // A mistyped name must not look like a log without errors.
   if (partitions.length === 0)
     throw new MendlogError('NOT_FOUND', 'no partition matches; check its name and the token');
+  if (mistakes.length > 0) throw unfit(`would report a wrong result: ${mistakes.join('; ')}`);
   if (rows.length * gauges.length > SERIES_MAX)
     throw new MendlogError(
       'TOO_LARGE',
@@ -77,8 +78,13 @@ export function gaugeText(
     const samples = new Map<string, number>();
     for (const { row, labelSet } of series) {
       const value = row[field] ?? undefined;
-      if (value !== undefined)
-        samples.set(labelSet, merged(kind, samples.get(labelSet), Number(textOf(value))));
+      if (value === undefined) continue;
+      const number = Number(textOf(value));
+      if (Number.isNaN(number))
+        throw unfit(
+          `needs a number as ${field}; for the longest duration, write quantile(1, FIELD) instead of max`,
+        );
+      samples.set(labelSet, merged(kind, samples.get(labelSet), number));
     }
     lines.push(`# HELP ${name} A result of a log query.`, `# TYPE ${name} gauge`);
     for (const [labelSet, value] of samples) lines.push(`${name}${labelSet} ${valueText(value)}`);

@@ -16,11 +16,10 @@ import {
 } from '@mendlog/query';
 import { contextRows } from './context-rows.js';
 import { type Answered, diagnose } from './diagnosis/diagnose.js';
-import type { QueryResult } from './procedures.js';
+import type { QueryResult, Searched } from './procedures.js';
 import type { QueryScope } from './query-scope.js';
 
-interface QueryInput extends PlanOptions {
-  readonly q: string;
+interface QueryInput extends PlanOptions, Pick<Searched, 'q' | 'partition'> {
   readonly cursor?: string | undefined;
 }
 
@@ -65,13 +64,16 @@ export async function runQuery(called: QueryScope, input: QueryInput): Promise<Q
     result = { rows, warnings, partitions, records: { tallies } };
   }
   const { warnings: own = [], records, ...rest } = result;
-  const warnings = [...new Set([...own, ...(await diagnose(scope, input, { ...rest, records }))])];
+  const diagnosis = await diagnose(scope, input, { ...rest, records });
+  const warnings = [...new Set([...own, ...diagnosis.warnings])];
+  const mistakes = [...new Set(diagnosis.mistakes)];
   const [replicas] = result.partitions
     .map((partition) => scope.confirmations(partition))
     .sort((a, b) => a.confirmed - b.confirmed || b.total - a.total);
   return {
     ...rest,
     ...(warnings.length > 0 && { warnings }),
+    ...(mistakes.length > 0 && { mistakes }),
     partitions: result.partitions.map(scope.shownName),
     ...(replicas && { replicas }),
   };

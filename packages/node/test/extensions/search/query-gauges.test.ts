@@ -45,7 +45,7 @@ test.each([
   ['nothing | stats count() as n, avg(took)', ['n 0']],
   ['nothing | stats by (took) count()', []],
   ['* | stats by (req.method) sum(took) as ms | sort by (ms)', ['ms 20', 'ms{req_method="GET"} 1500']],
-  ['* | stats max(took), quantile(1, took)', ['max_took NaN', 'quantile_1_took 1500']],
+  ['* | stats quantile(1, took)', ['quantile_1_took 1500']],
   ['msg:* | top by (msg)', [String.raw`hits{msg="a\"} 1\nup 0\\"} 1`]],
   ['__name__:* | top by (__name__, constructor)', ['hits{_name="up"} 1']],
   ['* | patterns from took | filter pattern:nothing', []],
@@ -76,6 +76,8 @@ test.each<[Record<string, string>, number, string]>([
   [{ toTime: '1h' }, 400, 'relative time range'],
   [{ format: 'xml' }, 400, 'json or prometheus'],
   [{ partition: 'apj' }, 404, 'no partition matches'],
+  [{ partition: 'api,apj' }, 400, 'there is no partition apj'],
+  [{ q: '* | stats max(took)' }, 400, 'quantile(1, FIELD)'],
 ])('gauges: an invalid request returns an error instead of zero (%j)', async (parameters, status, text) => {
   expect(await scrape(parameters)).toMatchObject({ status, text: expect.stringContaining(text) });
 });
@@ -88,4 +90,35 @@ test('gauges: the series and their text are bounded', async () => {
   await ingest('many', JSON.stringify({ long: 'x'.repeat(500_000) }));
   const counts = Array.from({ length: 17 }, (_, i) => `count() as c${i}`);
   expect((await many(`* | stats by (long) ${counts}`)).text).toContain('8000000 characters');
+});
+
+await ingest('pino', '{"level":30,"status":200,"took":"1.5s"}\n{"level":30,"status":"none","took":"2s"}');
+
+test.each([
+  'level:error',
+  '_level:eror',
+  'status=500',
+  'status:!200',
+  'took:>500',
+  'status:>500ms',
+  'error or fatal',
+])('gauges: a filter that cannot find what it means fails the scrape (%s)', async (filter) => {
+  expect(await scrape({ partition: 'pino', q: `${filter} | stats count()` })).toMatchObject({
+    status: 400,
+    text: expect.stringContaining('wrong result'),
+  });
+});
+
+test.each([
+  '_level:>=error',
+  'level:>=50',
+  'status:>=500',
+  'took:>5s',
+  'err.code:ECONNRESET',
+  'code=500',
+  'no such file or directory',
+  "user 'root' not found",
+])('gauges: a log without such errors yet counts zero (%s)', async (filter) => {
+  const q = `${filter} | stats count()`;
+  expect(await scrape({ partition: 'pino,later*', q })).toMatchObject({ status: 200, samples: ['count 0'] });
 });

@@ -15,10 +15,10 @@ import {
   type TimeTally,
   timeZoneNamed,
 } from '@mendlog/query';
-import type { QueryResult } from '../procedures.js';
+import { patternsIn, type QueryResult, type Searched } from '../procedures.js';
 import type { QueryScope } from '../query-scope.js';
 import type { Answer } from './answer.js';
-import { Evidence } from './evidence.js';
+import { Evidence, without } from './evidence.js';
 import { fieldWarnings } from './field-warnings.js';
 import { missedWarnings, talliesOf, untimedWarnings, zoneWarnings } from './time-warnings.js';
 
@@ -27,15 +27,26 @@ export interface Answered extends Pick<QueryResult, 'rows' | 'partitions' | 'nex
   readonly records: { readonly hits: readonly Hit[] } | { readonly tallies: readonly TimeTally[] };
 }
 
+export interface Diagnosis {
+  readonly warnings: string[];
+  /** Those of the warnings that show that the result is not what was meant. */
+  readonly mistakes: string[];
+}
+
 /** The maximum number of hints about a query's filter that are checked, since each check may need a search. */
 const HINTS_MAX = 8;
 
 export async function diagnose(
   scope: QueryScope,
-  { q: text, cursor }: { readonly q: string; readonly cursor?: string | undefined },
+  {
+    q: text,
+    partition,
+    cursor,
+  }: Pick<Searched, 'q' | 'partition'> & { readonly cursor?: string | undefined },
   { rows, partitions, next, records }: Answered,
-): Promise<string[]> {
-  if (partitions.length === 0) return ['no partition matches'];
+): Promise<Diagnosis> {
+  if (partitions.length === 0)
+    return { warnings: ['no partition matches'], mistakes: ['no partition matches'] };
   const evidence = new Evidence(scope, partitions);
   const tallies = 'hits' in records ? talliesOf(evidence, records.hits) : records.tallies;
   const answer = {
@@ -45,9 +56,16 @@ export async function diagnose(
     tallies,
     isPartial: (cursor ?? next) !== undefined,
   };
-  if (cursor === undefined) return await allWarnings(evidence, answer, timeChecks);
+  if (cursor === undefined) {
+    const { warnings, mistakes } = await allWarnings(evidence, answer, timeChecks);
+    const names = patternsIn(partition).filter((name) => !name.endsWith('*'));
+    const missing = without(names, partitions).map(
+      (name) => `there is no partition ${scope.shownName(name)}`,
+    );
+    return { warnings: [...missing, ...warnings], mistakes: [...missing, ...mistakes] };
+  }
   if (tallies.every(({ missing }) => missing > 0)) await evidence.takeSamples();
-  return await untimedWarnings(evidence, answer);
+  return { warnings: await untimedWarnings(evidence, answer), mistakes: [] };
 }
 
 /** Returns only the warnings about the terms and fields of a filter, whose first page has these hits. */
@@ -62,7 +80,7 @@ export function diagnoseFilter(
     evidence,
     { text, pipeline, rows: [], tallies, isPartial: next !== undefined },
     () => [],
-  );
+  ).then(({ warnings }) => warnings);
 }
 
 function timeChecks(evidence: Evidence, answer: Answer, partitions: readonly string[]): Promise<string[]>[] {
@@ -77,7 +95,7 @@ async function allWarnings(
   evidence: Evidence,
   answer: Answer,
   furtherChecks: typeof timeChecks,
-): Promise<string[]> {
+): Promise<Diagnosis> {
   await evidence.takeSamples();
   const partitions = selectedPartitions(evidence, answer);
   const hints = new Map(
@@ -86,15 +104,22 @@ async function allWarnings(
       hint,
     ]),
   );
+  const pipeWarnings = fieldUse(answer.pipeline).warnings;
+  const mistakes = new Set(pipeWarnings);
+  const checkHint = async (hint: FilterHint): Promise<string[]> => {
+    const found = await hintWarnings(evidence, hint, partitions);
+    for (const warning of found) if (!(await isExcused(evidence, hint, partitions))) mistakes.add(warning);
+    return found;
+  };
   // The query's result is already complete, so a check that fails on the replicas must not fail the query.
   const checks = await Promise.allSettled([
-    ...[...hints.values()].slice(0, HINTS_MAX).map((hint) => hintWarnings(evidence, hint, partitions)),
+    ...[...hints.values()].slice(0, HINTS_MAX).map(checkHint),
     fieldWarnings(evidence, answer, partitions),
     ...furtherChecks(evidence, answer, partitions),
   ]);
   const failed = checks.find((check) => check.status === 'rejected');
-  return [
-    ...fieldUse(answer.pipeline).warnings,
+  const warnings = [
+    ...pipeWarnings,
     ...checks.flatMap((check) => (check.status === 'fulfilled' ? check.value : [])),
     ...(failed === undefined
       ? []
@@ -102,6 +127,16 @@ async function allWarnings(
           `the result is complete, but warnings about it may be missing: ${toMendlogError(failed.reason).message}`,
         ]),
   ];
+  return { warnings, mistakes: warnings.filter((warning) => mistakes.has(warning)) };
+}
+
+async function isExcused(
+  evidence: Evidence,
+  { excuse }: FilterHint,
+  partitions: readonly string[],
+): Promise<boolean> {
+  if (excuse === undefined) return false;
+  return excuse === '*' || (await evidence.find(excuse, partitions, { isRecent: true })).length > 0;
 }
 
 /** The partitions that the filter does not exclude by name. */

@@ -9,6 +9,7 @@ import { listenLocally } from '@mendlog/test-support/listen';
 import { startCluster } from '@mendlog/testing';
 import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { z } from 'zod';
 
 let cluster: Awaited<ReturnType<typeof startCluster>>;
 let client: Client;
@@ -165,6 +166,38 @@ describe.each([
     await expect(modifying).rejects.toMatchObject({ code: 'MALFORMED' });
     expect((await texts.get('m'))?.value).toBe(text);
   });
+});
+
+test('values: modify() does not delete the fields that its schema does not know', async () => {
+  const stored = { visits: 1, homes: [{ city: 'Oslo', zip: '0150' }] };
+  await client.partition('users@serial').put('ann', stored);
+  const visit = (home: z.ZodType) =>
+    client
+      .partition('users@serial', { schema: z.object({ visits: z.number(), homes: z.array(home) }) })
+      .modify('ann', (user) => ({ homes: [], ...user, visits: (user?.visits ?? 0) + 1 }));
+  await expect(visit(z.object({ city: z.string() }))).rejects.toMatchObject({
+    code: 'MALFORMED',
+    message: expect.stringContaining('homes.0.zip'),
+  });
+  await visit(z.looseObject({ city: z.string() }));
+  expect((await client.partition('users@serial').get('ann'))?.value).toEqual({ ...stored, visits: 2 });
+});
+
+test('browser: a tail delivers deletes', async () => {
+  const keys = browser.partition('copied');
+  await keys.put('a', 1);
+  const tail = keys.tail({ from: 'start' });
+  expect((await tail.next()).value).toMatchObject({ key: 'a', value: 1 });
+  const { version, id } = await keys.delete('a');
+  await keys.put('b', 2);
+  expect((await tail.next()).value).toEqual({
+    version,
+    id,
+    timeMs: expect.any(Number),
+    key: 'a',
+    deleted: true,
+  });
+  await tail.return();
 });
 
 test('values: text with half of a character is refused', async () => {

@@ -272,8 +272,8 @@ export class BrowserPartition {
   }
 
   /**
-   * Yields records in arrival order until the signal aborts. It reconnects automatically, and skips records that it has
-   * recently yielded.
+   * Yields records in arrival order until the signal aborts, and deletes with `deleted: true`. It reconnects
+   * automatically, and skips records that it has recently yielded.
    */
   async *tail(options: TailOptions = {}): AsyncGenerator<BrowserRecord, void, undefined> {
     checkNames('tail', options, OPTION_NAMES.tail);
@@ -299,7 +299,7 @@ export class BrowserPartition {
           for (const record of lost) onLost(record);
           for (const record of records) {
             reachedTo = Math.max(reachedTo, record.id);
-            if (record.deleted !== true && !isOver() && yielded.add(record.version)) yield recordOf(record);
+            if (!isOver() && yielded.add(record.version)) yield recordOf(record);
           }
         }
       } catch (thrown) {

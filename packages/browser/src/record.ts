@@ -12,20 +12,34 @@ export interface BrowserRecord {
   /** Present if the record was written with `put()`. */
   readonly key?: string;
   readonly value: unknown;
+  /** Set if a tail delivers the deletion of `key`. The value is then undefined. */
+  readonly deleted?: true;
 }
 
-type Entry = Omit<SearchPage['records'][number], 'partitionId' | 'eventTimeMs'>;
+type Entry = Omit<SearchPage['records'][number], 'partitionId' | 'eventTimeMs'> & {
+  readonly deleted?: boolean | undefined;
+};
 
 /**
  * Converts a record from the server, parsing its value as JSON. Other values, which other programs may store, are
  * returned as text, or as Base64 if they are not UTF-8.
  */
-export function recordOf({ version, id, timeMs, key, message, messageBase64 }: Entry): BrowserRecord {
+export function recordOf({
+  version,
+  id,
+  timeMs,
+  key,
+  message,
+  messageBase64,
+  deleted,
+}: Entry): BrowserRecord {
+  const record = { version, id, timeMs, ...(key === undefined ? {} : { key }) };
+  if (deleted) return { ...record, value: undefined, deleted };
   let value: unknown = message ?? messageBase64;
   try {
     if (message !== undefined) value = JSON.parse(message);
   } catch {
     // Not JSON: keep the text.
   }
-  return { version, id, timeMs, ...(key === undefined ? {} : { key }), value };
+  return { ...record, value };
 }

@@ -81,14 +81,30 @@ export function jsonCodec<T>(schema?: Schema<T>): Codec<T> {
   return { encode, decode };
 }
 
-/** Returns a codec for values that are written back. Its `decode` throws if that would round a number in JSON. */
+/** Returns a codec for values that are written back. Its `decode` throws if that would round a number or drop a field. */
 export function forRewriting<T, Input>(codec: Codec<T, Input>): Codec<T, Input> {
   if (!jsonDecoders.has(codec.decode)) return codec;
   const decode = (bytes: Uint8Array): T => {
-    parseExactJson(decoder.decode(bytes));
-    return codec.decode(bytes);
+    const stored = parseExactJson(decoder.decode(bytes));
+    const value = codec.decode(bytes);
+    const field = droppedField(stored, value);
+    if (field === undefined) return value;
+    throw new TypeError(
+      `the schema drops the stored field ${field}; keep unknown fields, as z.looseObject() does, or replace the value with put()`,
+    );
   };
   return { ...codec, decode };
+}
+
+/** Returns the path of a field of stored JSON that the schema's result lacks. */
+function droppedField(stored: unknown, parsed: unknown): string | undefined {
+  if (typeof stored !== 'object' || typeof parsed !== 'object' || !stored || !parsed) return undefined;
+  for (const [name, value] of Object.entries(stored)) {
+    if (!Object.hasOwn(parsed, name)) return name;
+    const below = droppedField(value, Reflect.get(parsed, name));
+    if (below !== undefined) return `${name}.${below}`;
+  }
+  return undefined;
 }
 
 /** Returns the codec that a partition's options ask for. Throws BAD_REQUEST if the codec or the schema is unusable. */

@@ -328,7 +328,8 @@ export class Partition<T, Input = never> {
    * Replaces a key's value with the function's result, in a partition whose name ends in `@serial`. The function gets
    * undefined for an absent key. If another writer changes the key meanwhile, it is called again, up to 256 times,
    * so it should have no side effects. This client's calls for one key run in turn. Rejects with the function's error,
-   * or like `get()` and `put()`, and with MALFORMED if the stored JSON has a number that would be rounded. It is never repeated after an unknown outcome.
+   * or like `get()` and `put()`, and with MALFORMED if the stored JSON has a number that would be rounded, or a field that
+   * the schema drops. It is never repeated after an unknown outcome.
    */
   async modify<Result extends T | Input>(
     key: string,

@@ -491,7 +491,12 @@ test.each(
     }[removal];
     const gaps: TailGap[] = [];
     let attempts = 0;
-    const settings = { ...options, deadLetter: 'dead', onGap: (gap: TailGap) => void gaps.push(gap) };
+    const settings = {
+      ...options,
+      deadLetter: 'dead',
+      attemptsMax: 5,
+      onGap: (gap: TailGap) => void gaps.push(gap),
+    };
     const consumer = collect(orders, 'billing', settings, async (records) => {
       const values = records.map(({ value }) => value);
       if (values.includes('secret') && attempts++ === 0) await remove();

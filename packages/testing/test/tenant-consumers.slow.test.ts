@@ -209,3 +209,39 @@ test('consume: each mark restarts the timeout of the handler', async () => {
   );
   expect(calls).toBe(1);
 });
+
+test('client.consume: it is not caught up without a partition that it may read', async () => {
+  await using cluster = await startCluster({ nodes: 1 });
+  const seen: unknown[] = [];
+  const run = async (name: string) => {
+    const { token } = await cluster.client.createToken(name, { read: ['e.a', 'e.b'], append: ['e.*'] });
+    await using client = createClient({ nodes: cluster.urls, token });
+    await client.consume(
+      'e.*',
+      'job',
+      (records) => seen.push(...records.map(({ value }) => value)),
+      job().options,
+    );
+  };
+  for (const name of ['e.a', 'e.hidden']) await cluster.client.partition(name).append(1);
+  await run('old');
+  await cluster.client.partition('e.a').append(2);
+  await cluster.client.partition('e.b').append(3);
+  await expect(run('new')).rejects.toMatchObject({
+    code: 'FORBIDDEN',
+    message: expect.stringContaining('e.a is left out'),
+  });
+  expect(seen).toEqual([1, 3]);
+});
+
+test('consume: by default, a short outage of the handler sets nothing aside', async () => {
+  await using cluster = await startCluster({ nodes: 1 });
+  const log = cluster.client.partition('log');
+  await log.appendAll(numbers(3));
+  let calls = 0;
+  const handle = () => {
+    if (++calls <= 6) throw new Error('the database is down');
+  };
+  await log.consume('c', handle, { ...job().options, deadLetter: 'dead' });
+  expect(await all(cluster.client.partition('dead').scan())).toEqual([]);
+});

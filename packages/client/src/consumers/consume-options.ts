@@ -27,7 +27,7 @@ export interface ConsumeOptions {
   readonly batchWaitMs?: number | undefined;
   /**
    * The maximum number of attempts at a batch. After the last, `consume` rejects with the handler's error, unless there
-   * is a `deadLetter` partition. Defaults to 5 with one, and to Infinity without.
+   * is a `deadLetter` partition. Defaults to 30 (about eight minutes) with one, and to Infinity without.
    */
   readonly attemptsMax?: number | undefined;
   /**
@@ -119,7 +119,7 @@ export function consumeSettings(
     batchRecordsMax = 1000,
     batchBytesMax = MIB,
     batchWaitMs = 0,
-    attemptsMax = deadLetter === undefined ? Number.POSITIVE_INFINITY : 5,
+    attemptsMax = deadLetter === undefined ? Number.POSITIVE_INFINITY : 30,
     onError = (error) =>
       process.emitWarning(`consumer ${consumer} of ${partition}: ${error}`, { code: 'MENDLOG_CONSUMER' }),
   } = options;

@@ -212,7 +212,13 @@ export class ConsumerGroup<Item extends { readonly version: string }> implements
   #checkBacklog(): void {
     if (this.#backlog === undefined) return;
     for (const [partition, head] of this.#backlog) {
-      if (partition.seenTo < head && partition.head !== undefined && !partition.isRefused) return;
+      const { refusal } = partition;
+      if (partition.seenTo < head && partition.head !== undefined) {
+        if (refusal === undefined) return;
+        // As in a query, a pattern covers only the partitions that the token may read.
+        if (this.#onCaughtUp && refusal.details.operation !== 'read')
+          this.#onCaughtUp = () => this.#end(refusal);
+      }
       // A partition that was dropped or refused has no position yet, and must not skip what is written from now on.
       if (partition.seenTo < head) partition.markNew();
       this.#backlog.delete(partition);

@@ -25,7 +25,10 @@ export interface ConsumePatternOptions<T = unknown>
    * the error concerns one partition. By default, Node.js prints a warning.
    */
   readonly onError?: ((error: unknown, partition?: string) => void) | undefined;
-  /** Called once, when the processes together have handled what the partitions held at the start of this call. */
+  /**
+   * Called once, when the processes together have handled what the partitions held at the start of this call. If the
+   * cluster has refused the consumer on a partition that the token may read, `consume()` rejects at that point instead.
+   */
   readonly onCaughtUp?: (() => void) | undefined;
 }
 

@@ -45,8 +45,8 @@ export class PartitionTurns<Item extends { readonly version: string }> {
   isFree = false;
   /** Whether the partition gets its next turn even if it shows no lag. */
   isForced = false;
-  /** Whether the cluster has refused to run the consumer on this partition. The refusal has then been reported. */
-  isRefused = false;
+  /** Set if the cluster has refused to run the consumer on this partition. The refusal has then been reported. */
+  refusal: MendlogError | undefined;
   /** When the last turn ended, or the running one last handled records. */
   visitedMs: number;
   readonly #host: TurnHost;
@@ -147,7 +147,7 @@ export class PartitionTurns<Item extends { readonly version: string }> {
     const onCaughtUp = (): void => {
       turn.stage = 'caught up';
       this.seenTo = Math.max(this.seenTo, head);
-      [this.isForced, this.isRefused] = [false, false];
+      [this.isForced, this.refusal] = [false, undefined];
       // A turn delivers its last batch without waiting for `batchWaitMs`, so wait between turns to let records collect.
       this.#notBeforeMs = runtime.now() + Math.min(this.#settings.batchWaitMs, TURN_MS.working);
       this.#host.review();
@@ -160,7 +160,9 @@ export class PartitionTurns<Item extends { readonly version: string }> {
       // Only the release failed. Yielding to another partition does not depend on its commit, so report it and
       // continue.
       expectTransient(this.#pool, thrown);
-      this.#report(`the last batch of ${this.name} may be delivered again`, thrown);
+      const { code, message } = toMendlogError(thrown);
+      const problem = `the last batch of ${this.name} may be delivered again: ${message}`;
+      this.#settings.onError(new MendlogError(code, problem, { cause: thrown }));
     });
     this.visitedMs = runtime.now();
   }
@@ -170,16 +172,15 @@ export class PartitionTurns<Item extends { readonly version: string }> {
    * a pattern, not by name. Otherwise rethrows the error.
    */
   #leaveOut(thrown: unknown): void {
-    const { code } = toMendlogError(thrown);
+    const { code, message, details } = toMendlogError(thrown);
     if ((code !== 'FORBIDDEN' && code !== 'TOO_LARGE') || this.#host.settings.patterns.includes(this.name))
       throw thrown;
-    if (!this.isRefused) this.#report(`${this.name} is left out`, thrown);
-    this.isRefused = true;
+    const refusal = new MendlogError(code, `${this.name} is left out: ${message}`, {
+      cause: thrown,
+      details,
+    });
+    if (this.refusal === undefined) this.#settings.onError(refusal);
+    this.refusal = refusal;
     this.#notBeforeMs = this.#pool.runtime.now() + PATIENCE_MS;
-  }
-
-  #report(what: string, cause: unknown): void {
-    const { code, message } = toMendlogError(cause);
-    this.#settings.onError(new MendlogError(code, `${what}: ${message}`, { cause }));
   }
 }

@@ -406,11 +406,16 @@ test('query: prints columns, safe CSV and every page, and follows a filter', asy
   await client.partition('asked').appendAll(lines);
   const { stdout } = await runScript(`mendlog query asked _level:error
     mendlog query asked '_level:error | fields _message, n' --csv
+    mendlog query asked '* | fields n*, id' --csv | sed -n '1p;$p'
+    mendlog query asked '_time:2026-01-02' --time-zone +13:00 --raw
     mendlog query asked 'id:*' --raw | sort -u | wc -l | tr -d ' '`);
   expect(stdout.split('\n')).toEqual([
     '2026-01-01T12:00:00.000Z\terror\tasked\t=cmd(), "x" n=-5',
     '_message,n',
     `"'=cmd(), ""x"" n=-5",-5`,
+    'n,id',
+    '-5,',
+    lines[0],
     '1500',
     '',
   ]);

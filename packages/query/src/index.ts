@@ -18,6 +18,7 @@ export type {
 export type { Matches } from './matcher/matches.js';
 export { type FieldNeed, fieldNeeds, partitionFilter } from './pipes/field-needs.js';
 export type { FilterHint } from './pipes/filter-hints.js';
+export { withTimesIn } from './pipes/local-times.js';
 export { logsql, type QueryValue } from './pipes/logsql.js';
 export { type PipeName, parseFilter, parsePipeline, splitPipeline } from './pipes/parse-pipeline.js';
 export { FUNCTIONS as STATS_FUNCTIONS } from './pipes/parse-stats.js';

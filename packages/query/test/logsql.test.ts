@@ -1,7 +1,7 @@
 // The `logsql` template tag, which inserts values into a query without letting them change its syntax.
 import fc from 'fast-check';
-import { expect, test } from 'vitest';
-import { logsql } from '../src/pipes/logsql.js';
+import { expect, expectTypeOf, test } from 'vitest';
+import { logsql, type QueryValue } from '../src/pipes/logsql.js';
 import { parsePipeline } from '../src/pipes/parse-pipeline.js';
 
 const syntax = fc.constantFrom(
@@ -76,4 +76,12 @@ test.for([
   () => logsql`a:${JSON.parse('null')}`,
 ])('logsql: a value that cannot stay one is a bad request (%#)', (build) => {
   expect(build).toThrow(expect.objectContaining({ code: 'BAD_REQUEST' }));
+});
+
+test('logsql: the types refuse a nested template, which would be only text', () => {
+  const filter = logsql`actor:=${'ann'}`;
+  expectTypeOf(filter).not.toExtend<QueryValue>();
+  expectTypeOf<string>().toExtend<QueryValue>();
+  expectTypeOf<string>().toExtend<typeof filter>();
+  expect(`NOT ${filter}`).toBe('NOT actor:="ann"');
 });

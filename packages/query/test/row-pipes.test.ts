@@ -95,6 +95,9 @@ describe.each(MATCHERS)('row pipes ($kind)', ({ matcher }) => {
     ['_time:100s | rate(), rate_sum(status) s, rate() if (_time:1s) r', { 'rate()': 0.02, s: 7.02, r: 0.01 }],
     ['_time:[2026-03-01T11:58:20Z TO 2026-03-01T12:00:00Z} | rate() r', { r: 0.01 }],
     ['n:0 | stats by (_time:10s) rate() r | fields r', { r: 0.1 }],
+    ['_time:100s n:1 | stats by (_time:1h) rate() r | fields r', { r: 0.01 }],
+    ['_time:100s n:1 | stats by (_time:1m) rate() r | fields r', { r: 1 / 60 }],
+    ['_time:>2026-03-01T11:58:20Z n:0 | stats by (_time:10s) rate() r | fields r', { r: 0.1 }],
     ['* | uniq by (_partition) with hits limit 1', { _partition: 'p', hits: 7 }],
     [
       'n:0 | rename req as r, r.id status, absent ip | uniq (r.url, status, req.url, ip)',

@@ -40,7 +40,10 @@ function addQuery(program: Command): void {
     .addOption(lines('-A, --after-context <n>', 'after'))
     .addOption(lines('-B, --before-context <n>', 'before'))
     .addOption(lines('-C, --context <n>', 'before and after'))
-    .option('--time-zone <zone>', 'zone in which time buckets start, such as Europe/Berlin (default: UTC)')
+    .option(
+      '--time-zone <zone>',
+      'zone of time buckets and of dates in the query, such as Europe/Berlin (default: UTC)',
+    )
     .addOption(new Option('--csv', 'print CSV with a header').conflicts(['json', 'raw']))
     .addOption(new Option('--raw', 'print only the original lines').conflicts('json'))
     .addOption(

@@ -13,6 +13,7 @@ import {
   parsePipeline,
   planQuery,
   type QueryRow,
+  withTimesIn,
 } from '@mendlog/query';
 import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
 import { RecordPrinter } from '../records/print-records.js';
@@ -39,7 +40,7 @@ export async function runQuery(
   signal: AbortSignal,
 ): Promise<number> {
   const { fromTime: fromTimeMs, toTime: toTimeMs, timeZone, consistency } = options;
-  const { query, limit } = withContext(typed, options);
+  const { query, limit } = withContext(withTimesIn(timeZone, typed), options);
   // Plan the query before connecting, so that a mistake is reported even without a cluster.
   const { paging } = planQuery(query, { timeZone });
   const pipeline = parsePipeline(query);
@@ -106,7 +107,8 @@ export async function runQuery(
   const batches = options.follow
     ? followRows(client, search, (total) => pages(client, total))
     : pages(client, limit);
-  for await (const rows of batches) await lines.print(rows);
+  if (options.csv && !options.follow) await lines.printWhole(batches);
+  else for await (const rows of batches) await lines.print(rows);
   await lines.end();
   return 0;
 }

@@ -1,5 +1,7 @@
 /** Prints the rows of a query: as a table on a terminal, tab-separated in a pipe, or as JSON, CSV or the records' text. */
 
+import { deflateSync, inflateSync } from 'node:zlib';
+import { MendlogError } from '@mendlog/core';
 import { coversField, type QueryRow, SPREADSHEET_CSV } from '@mendlog/query';
 import { stringify } from 'csv-stringify/sync';
 import { OutputLines } from '../terminal/output-lines.js';
@@ -34,8 +36,9 @@ export class RowLines {
   readonly #table = new Table(
     Math.max(CELL_WIDTH_MIN, Math.floor((process.stdout.columns ?? 0) * CELL_WIDTH_SHARE)),
   );
-  /** The output columns, which are chosen from the first batch of rows and then stay fixed. */
+  /** The output columns, which are chosen before the first line is printed and then stay fixed. */
   #columns: string[] | undefined;
+  #hasHeader = false;
   #hasWarned = false;
   #group: unknown;
 
@@ -49,6 +52,23 @@ export class RowLines {
     const lines = this.#linesOf(rows);
     for (const line of hasContext && !json && !csv ? this.#separated(lines, rows) : lines)
       await this.#lines.add(line);
+  }
+
+  /** Reads all rows before it prints any, so that every field has a column. Throws TOO_LARGE if they are too many. */
+  async printWhole(batches: AsyncIterable<readonly QueryRow[]>): Promise<void> {
+    const [names, held] = [new Set<string>(), [] as Buffer[]];
+    for await (const rows of batches) {
+      for (const name of rows.flatMap(Object.keys)) names.add(name);
+      if (this.#wanted([...names]).length > COLUMNS_MAX)
+        throw new MendlogError(
+          'TOO_LARGE',
+          `the rows have more than ${COLUMNS_MAX} fields; name some with | fields, or use --json`,
+        );
+      // A copy, because the result may be a small part of a large buffer.
+      held.push(Buffer.from(deflateSync(JSON.stringify(rows), { level: 1 })));
+    }
+    this.#columns = this.#wanted([...names]);
+    for (const rows of held) await this.print(JSON.parse(inflateSync(rows).toString()));
   }
 
   async end(): Promise<void> {
@@ -70,19 +90,20 @@ export class RowLines {
     const shown = (text: string): string => (isTTY ? text.split('\n').map(safeText).join('\n') : text);
     if (json) return rows.map((row) => safeJson(JSON.stringify(row)));
     if (raw) return rows.map((row) => shown(textOf(row._raw)));
-    const isFirst = this.#columns === undefined;
     const columns = this.#columnsFor(rows);
     const cells = (isTTY && !csv ? rows.map(withTimeMarked) : rows).map((row) =>
       columns.map((name) => (Object.hasOwn(row, name) ? row[name] : undefined)),
     );
-    const headed = isFirst ? [columns, ...cells] : cells;
+    const headed = this.#hasHeader ? cells : [columns, ...cells];
+    this.#hasHeader = true;
     if (csv) return headed.map((row) => shown(stringify([row], { ...SPREADSHEET_CSV, eof: false })));
     return isTTY
       ? this.#table.lines(headed.map((row) => row.map(roundedCell)))
       : cells.map((row) => tabSeparated(row.map(textOf)));
   }
 
-  #columnsFor(rows: readonly QueryRow[]): string[] {
+  /** The columns for rows with these fields. */
+  #wanted(names: readonly string[]): string[] {
     const {
       csv,
       extracted,
@@ -90,13 +111,18 @@ export class RowLines {
       hasContext,
       columns = ['_time', '_level', '_partition', ...extracted, '_message', ...(csv ? ['*'] : [])],
     } = this.#layout;
-    const names = [...new Set(rows.flatMap(Object.keys))];
     const marks = hasContext ? [...(csv ? ['_group'] : []), '_match'] : [];
     const wanted = [...marks, ...columns].flatMap((pattern) => {
       const found = names.filter((name) => coversField(pattern, name));
       return found.length > 0 || pattern.endsWith('*') || removed.includes(pattern) ? found : pattern;
     });
-    this.#columns ??= [...new Set(wanted)].slice(0, COLUMNS_MAX);
+    return [...new Set(wanted)];
+  }
+
+  #columnsFor(rows: readonly QueryRow[]): string[] {
+    const names = [...new Set(rows.flatMap(Object.keys))];
+    const wanted = this.#wanted(names);
+    this.#columns ??= wanted.slice(0, COLUMNS_MAX);
     const fixed = new Set(this.#columns);
     const omitted = wanted.find((name) => !fixed.has(name) && names.includes(name));
     if (omitted !== undefined && !this.#hasWarned)

@@ -9,7 +9,7 @@
 
 import { parseRange } from './parse-range.js';
 import { type Operator, QUERY_LIMITS, type Query, queryError } from './query.js';
-import { FIELD, QueryReader } from './query-reader.js';
+import { FIELD, type OnTimeTerm, QueryReader } from './query-reader.js';
 import { withPeriods } from './time-periods.js';
 
 const OR = /(?:OR(?=[\s("]|$)|\|\|)/y;
@@ -24,9 +24,9 @@ export const ALL_RECORDS: Query = { kind: 'and', operands: [] };
 /**
  * Parses a filter. An empty query matches every record. Throws BAD_REQUEST, with the position in `details.position`.
  */
-export function parseQuery(text: string): Query {
+export function parseQuery(text: string, onTimeTerm?: OnTimeTerm): Query {
   if (text.trim() === '') return ALL_RECORDS;
-  const reader = new QueryReader(text);
+  const reader = new QueryReader(text, onTimeTerm);
   const query = new Parser(reader).or(undefined, 0);
   if (reader.next() < text.length) throw queryError(reader.next(), 'this parenthesis was not opened');
   return query;
@@ -92,7 +92,9 @@ class Parser {
     const range = parseRange(reader, field);
     if (range !== undefined) return range;
     const term = this.#term(field, start);
-    return field === '_time' ? withPeriods(term) : term;
+    if (field !== '_time') return term;
+    reader.onTimeTerm?.(term, start, reader.next());
+    return withPeriods(term);
   }
 
   #term(field: string | undefined, start: number): Query {

@@ -2,7 +2,7 @@
  * A cursor over the text of a query, which reads its smallest parts: field names, words, quoted text and
  * regular expressions.
  */
-import { queryError, type RegexTerm, type TextTerm } from './query.js';
+import { type Query, queryError, type RegexTerm, type TextTerm } from './query.js';
 
 const NAME = String.raw`[\p{L}_@$](?:[\p{L}\p{N}_@$./-]|\\.)*(?<!-)|"(?:[^"\\]|\\.)+"`;
 /**
@@ -22,12 +22,17 @@ const REGEX = new RegExp(String.raw`/(${REGEX_BODY})/(i?)(?=[\s)]|$)`, 'sy');
 const PATH = /\/[\p{L}\p{N}_./~%@:?=&-]*\*?(?=[\s)]|$)/uy;
 const CONTROLS: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t' };
 
+/** Receives each term on `_time` as it is written, and its place in the text. */
+export type OnTimeTerm = (term: Query, start: number, end: number) => void;
+
 export class QueryReader {
   readonly text: string;
+  readonly onTimeTerm: OnTimeTerm | undefined;
   #at = 0;
 
-  constructor(text: string) {
+  constructor(text: string, onTimeTerm?: OnTimeTerm) {
     this.text = text;
+    this.onTimeTerm = onTimeTerm;
   }
 
   /** Skips white space and returns the offset of what follows. */

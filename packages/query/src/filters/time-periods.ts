@@ -11,11 +11,21 @@ interface Period {
   readonly hasClock: boolean;
 }
 
+/** Converts a time without an offset, parsed as UTC, to the instant that it means. */
+type ToInstant = (localMs: number) => number;
+
 /** Replaces the periods in a term or range on `_time` by their bounds. In a comparison, a time of day stays an instant. */
-export function withPeriods(query: Query): Query {
-  if (query.kind === 'and') return { ...query, operands: query.operands.map(withPeriods) };
+export function withPeriods(query: Query, toInstant?: ToInstant): Query {
+  if (query.kind === 'and')
+    return { ...query, operands: query.operands.map((one) => withPeriods(one, toInstant)) };
   if (query.kind !== 'compare' && (query.kind !== 'text' || query.isOpenStart)) return query;
-  const period = periodOf(query.kind === 'text' ? query.text : query.value);
+  if (toInstant && query.kind === 'compare') {
+    const [, time = '', fraction = ''] = /^([^:]+(?::\d\d){1,2})(\.\d+)?$/.exec(query.value) ?? [];
+    const timeMs = periodOf(time, toInstant)?.fromMs;
+    if (timeMs !== undefined)
+      return { ...query, value: new Date(timeMs).toISOString().replace('.000', fraction) };
+  }
+  const period = periodOf(query.kind === 'text' ? query.text : query.value, toInstant);
   if (period === undefined || (query.kind === 'compare' && period.hasClock)) return query;
   const bound = (operator: Operator, ms: number): Query => ({
     kind: 'compare',
@@ -37,16 +47,17 @@ export function withPeriods(query: Query): Query {
   }
 }
 
-function periodOf(text: string): Period | undefined {
+function periodOf(text: string, toInstant: ToInstant = (ms) => ms): Period | undefined {
   const [, ...parts] = PERIOD.exec(text) ?? [];
-  const offsetMs = -Date.parse(`1970-01-01T00:00${parts.pop() ?? 'Z'}`);
+  const offset = parts.pop();
+  const inZone: ToInstant = offset ? (ms) => ms + Date.parse(`1970-01-01T00:00${offset}`) : toInstant;
   const numbers = parts.filter(Boolean).map(Number);
   const startOf = ([year = 0, month = 1, ...rest]: number[]): number => Date.UTC(year, month - 1, ...rest);
   const stated = text.slice(0, 3 * numbers.length + 1).replace(/[t ]/, 'T');
-  const fromMs = startOf(numbers) - offsetMs;
+  const fromMs = inZone(startOf(numbers));
   // Date.UTC() would turn 30 February into a day of March.
   if (!(fromMs >= 0) || text >= '9999' || !new Date(startOf(numbers)).toISOString().startsWith(stated))
     return undefined;
-  const endMs = startOf(numbers.with(-1, (numbers.at(-1) ?? 0) + 1)) - offsetMs;
+  const endMs = inZone(startOf(numbers.with(-1, (numbers.at(-1) ?? 0) + 1)));
   return { fromMs, endMs, hasClock: numbers.length > 3 };
 }

@@ -5,8 +5,8 @@
 import { MendlogError } from '@mendlog/core';
 import { quote, REGEX_BODY } from '../filters/query-reader.js';
 
-/** What `logsql` can put into a query. A `Date` becomes its ISO time. */
-export type QueryValue = string | number | bigint | boolean | Date;
+/** What `logsql` can put into a query. A `Date` becomes its ISO time. A result of `logsql` is no value. */
+export type QueryValue = (string & { readonly isQuery?: never }) | number | bigint | boolean | Date;
 
 /** Stands for a value in the template's text. */
 const HOLE = '\0';
@@ -24,7 +24,10 @@ const MATH = /^\s*(?:math|eval)[\s(]/i;
  * `` logsql`actor:=${name} | limit ${count}` ``. Throws BAD_REQUEST for a value that cannot stand in its place, and
  * a `TypeError` if the template puts one inside quotes, a word or a regular expression.
  */
-export function logsql(template: TemplateStringsArray, ...values: readonly QueryValue[]): string {
+export function logsql(
+  template: TemplateStringsArray,
+  ...values: readonly QueryValue[]
+): string & { readonly isQuery?: true } {
   if (!Array.isArray(template?.raw))
     throw new TypeError('logsql is a template tag: call it without parentheses');
   const [start = '', ...rest] = template.raw;

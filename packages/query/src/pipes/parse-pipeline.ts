@@ -1,6 +1,7 @@
 /** Parses a filter and the pipes after it. The pipes have the syntax of VictoriaLogs' LogsQL. */
 
 import { QUERY_LIMITS, type Query, queryError } from '../filters/query.js';
+import type { OnTimeTerm } from '../filters/query-reader.js';
 import { parseExtract, parseRegexp, parseUnpack } from './parse-extract.js';
 import { parseMath } from './parse-math.js';
 import { FUNCTIONS, parseFieldNames, parsePatterns, parseStats, parseTop, parseUniq } from './parse-stats.js';
@@ -52,8 +53,8 @@ const ALIASES = [
 ] as const;
 
 /** Parses a query into its filter and its pipes. Throws like parseQuery(). */
-export function parsePipeline(text: string): Pipeline {
-  return parse(text).pipeline;
+export function parsePipeline(text: string, onTimeTerm?: OnTimeTerm): Pipeline {
+  return parse(text, onTimeTerm).pipeline;
 }
 
 /** Parses a query that may have no pipes, because it selects whole records. Throws like parseQuery(). */
@@ -69,10 +70,10 @@ export function splitPipeline(text: string): string[] {
   return ends.map((end, i) => text.slice((ends[i - 1] ?? -1) + 1, end));
 }
 
-function parse(text: string): { pipeline: Pipeline; ends: number[] } {
+function parse(text: string, onTimeTerm?: OnTimeTerm): { pipeline: Pipeline; ends: number[] } {
   const { lengthMax, pipesMax, regexesMax, termsMax } = QUERY_LIMITS;
   if (text.length > lengthMax) throw queryError(lengthMax, `a query is limited to ${lengthMax} characters`);
-  const reader = new PipeReader(text);
+  const reader = new PipeReader(text, onTimeTerm);
   const filter = reader.filter();
   const pipes: Pipe[] = [];
   const ends = [reader.next()];

@@ -96,7 +96,7 @@ export class PipeReader extends QueryReader {
         throw queryError(this.next(), 'a pipe cannot be inside parentheses; for alternatives, write OR');
     }
     // Pad with spaces, so that the positions in errors refer to the whole query.
-    return parseQuery(' '.repeat(start) + this.text.slice(start, this.next()));
+    return parseQuery(' '.repeat(start) + this.text.slice(start, this.next()), this.onTimeTerm);
   }
 
   /** Reads an optional `if (filter)`. Without one, returns a filter that matches every record. */

@@ -6,7 +6,7 @@ import { type TimeZone, timeZoneNamed } from '../search/time-zone.js';
 import { parsePipeline } from './parse-pipeline.js';
 import { type ContextPipe, isAggregate, NO_LIMIT, type Pipe, type Pipeline, type SortPipe } from './pipe.js';
 import { addedFields, hasField, removedFields } from './pipeline-fields.js';
-import { hasAges, periodMsOf, windowOfAges, withRates, withTimes } from './query-time.js';
+import { hasAges, periodOf, windowOfAges, withRates, withTimes } from './query-time.js';
 
 /** The options that, with the query's text, are all that a replica needs to make the same plan as the coordinator. */
 export interface PlanOptions {
@@ -57,7 +57,7 @@ export function planOnCoordinator(
 ): CoordinatorPlan {
   const { filter, pipes } = withFiltersJoined(parsePipeline(text));
   const window = windowOfAges(filter, options.window, options.nowMs);
-  const pipeline = { filter, pipes: withRates(pipes, periodMsOf(filter, window, options.nowMs)) };
+  const pipeline = { filter, pipes: withRates(pipes, periodOf(filter, window, options.nowMs)) };
   const nowMs = hasAges(pipeline) ? options.nowMs : undefined;
   return { ...planPipeline(pipeline, { ...options, nowMs }), window, nowMs };
 }

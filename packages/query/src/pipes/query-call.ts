@@ -5,7 +5,7 @@ export interface QueryPageOptions {
   readonly limit?: number | undefined;
   /** The `next` of the previous page. */
   readonly cursor?: string | undefined;
-  /** The zone in which time buckets start, such as `Europe/Berlin`. Defaults to UTC. */
+  /** The zone of time buckets and of the query's dates, such as `Europe/Berlin`. Defaults to UTC. */
   readonly timeZone?: string | undefined;
 }
 

@@ -2,7 +2,7 @@
 
 import { MendlogError, type TimeWindow } from '@mendlog/core';
 import type { Query } from '../filters/query.js';
-import type { Pipe, Pipeline } from './pipe.js';
+import type { MathStep, Pipe, Pipeline } from './pipe.js';
 import { termsIn } from './pipeline-fields.js';
 
 export function hasAges(pipeline: Pipeline): boolean {
@@ -50,10 +50,12 @@ export function windowOfAges(filter: Query, window: TimeWindow, nowMs: number): 
     .reduce(overlap, window);
 }
 
-/** How long the time range is that both the window and the filter's dates allow. Undefined if it has no start. */
-export function periodMsOf(filter: Query, window: TimeWindow, nowMs: number): number | undefined {
+/** The time range that both the window and the filter's dates allow. One that has only a start ends now. */
+export function periodOf(filter: Query, window: TimeWindow, nowMs: number): TimeWindow {
   const { fromMs, toMs } = requiredTerms(filter).flatMap(statedWindow).reduce(overlap, window);
-  return fromMs <= 0 ? undefined : Math.max(1, (toMs < Number.MAX_SAFE_INTEGER ? toMs : nowMs) - fromMs);
+  if (toMs >= Number.MAX_SAFE_INTEGER) return { fromMs, toMs: fromMs > 0 ? nowMs : toMs };
+  // An inclusive end such as 23:59:59.999 completes its second.
+  return { fromMs, toMs: (toMs - fromMs) % 1000 === 999 && toMs % 1000 === 999 ? toMs + 1 : toMs };
 }
 
 function statedWindow(term: Query): TimeWindow[] {
@@ -75,21 +77,37 @@ function overlap(a: TimeWindow, b: TimeWindow): TimeWindow {
 }
 
 /**
- * After each `stats` pipe that has rates, inserts a `math` pipe that divides them by the seconds in the time bucket, or
- * else in `periodMs`. Throws BAD_REQUEST if there is neither.
+ * After each `stats` pipe that has rates, inserts a `math` pipe that divides them by the seconds that the period has in
+ * the time bucket, or else in all. Throws BAD_REQUEST if there is neither a bucket nor a start.
  */
-export function withRates(pipes: readonly Pipe[], periodMs: number | undefined): Pipe[] {
+export function withRates(pipes: readonly Pipe[], period: TimeWindow): Pipe[] {
   return pipes.flatMap((pipe): Pipe[] => {
     if (pipe.kind !== 'stats' || !pipe.functions.some(({ isRate }) => isRate)) return [pipe];
-    const [stepMs = periodMs] = pipe.keys.flatMap((key) => (key.kind === 'time' ? key.step : []));
-    if (stepMs === undefined)
+    const [bucket] = pipe.keys.flatMap((key) => (key.kind === 'time' ? key : []));
+    if (bucket === undefined && period.fromMs <= 0)
       throw new MendlogError(
         'BAD_REQUEST',
         'a rate needs a period: add a filter such as _time:5m, set a start time, or group by (_time:1m)',
       );
+    const seconds = bucket ? secondsIn(bucket, period) : [Math.max(1, period.toMs - period.fromMs) / 1000];
     const results = pipe.functions
       .filter(({ isRate }) => isRate)
-      .map(({ name }) => ({ name, steps: [{ field: name }, { number: stepMs / 1000 }, { operation: '/' }] }));
+      .map(({ name }) => ({ name, steps: [{ field: name }, ...seconds, '/'].map(stepOf) }));
     return [pipe, { kind: 'math', results }];
   });
+}
+
+type Step = MathStep | number | string;
+
+/** Computes the seconds that a bucket shares with the period, or its whole size if it lies outside. */
+function secondsIn({ name, step }: { name: string; step: number }, { fromMs, toMs }: TimeWindow): Step[] {
+  const end = [{ field: name }, step, '+', toMs, 'min'];
+  const shared = [...end, { field: name }, fromMs, 'max', '-', 0, 'max'];
+  // Dividing the length by itself gives null if it is zero.
+  return [...shared, ...shared, ...shared, '/', '*', step, 'default', 1000, '/'];
+}
+
+function stepOf(step: Step): MathStep {
+  if (typeof step === 'object') return step;
+  return typeof step === 'number' ? { number: step } : { operation: step };
 }

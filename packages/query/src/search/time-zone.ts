@@ -43,6 +43,15 @@ export function instantsOf({ changes }: TimeZone, local: TimeWindow): TimeWindow
   return { fromMs: local.fromMs - Math.max(...offsets), toMs: local.toMs - Math.min(...offsets) };
 }
 
+/** The first instant at which the zone's clocks show this time, or have skipped it. */
+export function instantOf({ changes }: TimeZone, localMs: number): number {
+  for (let i = 0; i < changes.length; i += 2) {
+    const timeMs = localMs - (changes[i + 1] as number);
+    if (timeMs < (changes[i + 2] ?? Number.POSITIVE_INFINITY)) return i === 0 ? timeMs : Math.max(timeMs, changes[i] as number);
+  }
+  return localMs;
+}
+
 function formatIn(timeZone: string): Intl.DateTimeFormat | undefined {
   if (!NAMED.test(timeZone)) return undefined;
   try {

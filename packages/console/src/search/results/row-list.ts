@@ -1,5 +1,5 @@
 /** The rows on screen: consecutive pages of one result. */
-import type { QueryRow } from '@mendlog/query';
+import { type QueryRow, withTimesIn } from '@mendlog/query';
 import { timeZone } from '../../format-numbers-and-times.ts';
 import { sorted } from '../cells.ts';
 import type { Search } from '../query.ts';
@@ -20,7 +20,9 @@ const CHARS_MAX = 32_000_000;
 export async function firstPage(search: Search, run: RunQuery): Promise<RowList> {
   const { scope, text: q, isPaged, pipes, columns } = search;
   if (isPaged) return await run({ ...scope, q, limit: FIRST_PAGE_ROWS });
-  if (pipes.some(({ kind }) => kind === 'stats')) return await run({ ...scope, q, timeZone: timeZone() });
+  // Only the buckets are local. A date means the same as in the other views.
+  if (pipes.some(({ kind }) => kind === 'stats'))
+    return await run({ ...scope, q: withTimesIn('UTC', q), timeZone: timeZone() });
   const result = await run({ ...scope, q, limit: PAGE_ROWS + 1 });
   const rows = result.rows.slice(0, PAGE_ROWS);
   const [key, ...others] = pipes.flatMap((pipe) => (pipe.kind === 'sort' ? pipe.keys : []));

@@ -93,7 +93,7 @@ export const QueryInput = z.strictObject({
     )
     .optional(),
   cursor: z.string().max(500).optional(),
-  /** The zone in which time buckets start. Defaults to UTC. */
+  /** The zone of time buckets, and of the query's dates without an offset. Defaults to UTC. */
   timeZone: TimeZoneName.optional(),
   /** Sent by the previous release, and ignored. */
   syntaxVersion: z.literal('2').optional(),

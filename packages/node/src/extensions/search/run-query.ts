@@ -13,6 +13,7 @@ import {
   planOnCoordinator,
   type QueryRow,
   TopHits,
+  withTimesIn,
 } from '@mendlog/query';
 import { contextRows } from './context-rows.js';
 import { type Answered, diagnose } from './diagnosis/diagnose.js';
@@ -32,7 +33,8 @@ const PAGE_ROWS = 100;
  */
 const CURSOR = /^(\d{1,10})(?:\.(\d{1,14}))?~(.*)$/;
 
-export async function runQuery(called: QueryScope, input: QueryInput): Promise<QueryResult> {
+export async function runQuery(called: QueryScope, given: QueryInput): Promise<QueryResult> {
+  const input = { ...given, q: withTimesIn(given.timeZone, given.q) };
   const { q, cursor, timeZone, limit } = input;
   const firstPageMs = Number(CURSOR.exec(cursor ?? '')?.[2] ?? called.nowMs);
   const { window, nowMs, ...plan } = planOnCoordinator(q, {

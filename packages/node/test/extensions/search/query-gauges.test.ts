@@ -122,3 +122,20 @@ test.each([
   const q = `${filter} | stats count()`;
   expect(await scrape({ partition: 'pino,later*', q })).toMatchObject({ status: 200, samples: ['count 0'] });
 });
+
+test("query: a date is a day in the query's time zone", async () => {
+  await ingest(
+    'days',
+    '{"time":"2026-03-03T00:30:00+01:00","n":3}\n{"time":"2026-03-04T00:30:00+01:00","n":4}',
+  );
+  const call = {
+    partition: 'days',
+    format: 'json',
+    fromTime: '2026-01-01T00:00:00Z',
+    timeZone: 'Europe/Berlin',
+  };
+  for (const pipe of ['fields n', 'uniq (n)'])
+    expect(JSON.parse((await scrape({ ...call, q: `_time:2026-03-03 | ${pipe}` })).text).rows).toEqual([
+      { n: 3 },
+    ]);
+});

@@ -1,0 +1,26 @@
+/** Reads the dates of a query in a time zone. It rewrites the text, which is what replicas of any release receive. */
+
+import type { Query } from '../filters/query.js';
+import { quote } from '../filters/query-reader.js';
+import { withPeriods } from '../filters/time-periods.js';
+import { instantOf, timeZoneNamed } from '../search/time-zone.js';
+import { parsePipeline } from './parse-pipeline.js';
+
+/** Replaces the dates and times in filters on `_time` by the instants that they mean in the zone. Throws BAD_REQUEST. */
+export function withTimesIn(timeZone: string | undefined, text: string): string {
+  if (timeZone === undefined) return text;
+  const zone = timeZoneNamed(timeZone);
+  let [rewritten, at] = ['', 0];
+  parsePipeline(text, (term, start, end) => {
+    const bounds = withPeriods(term, (ms) => instantOf(zone, ms));
+    if (bounds === term || start < at) return;
+    rewritten += `${text.slice(at, start)}(${textOf(bounds)}) `;
+    at = end;
+  });
+  return rewritten + text.slice(at);
+}
+
+function textOf(bounds: Query): string {
+  if (bounds.kind === 'compare') return bounds.operator + quote(bounds.value);
+  return 'operands' in bounds ? bounds.operands.map(textOf).join(' ') : '';
+}

@@ -1,0 +1,21 @@
+// Dates and times without an offset, in a query that has a time zone.
+import { expect, test } from 'vitest';
+import { withTimesIn } from '../src/pipes/local-times.js';
+import { parsePipeline } from '../src/pipes/parse-pipeline.js';
+
+const meaningOf = (text: string) =>
+  JSON.stringify(parsePipeline(text), (name, value) => (name === 'isQuoted' ? undefined : value));
+
+test.each([
+  ['_time:2026-03-03 a', '_time:[2026-03-02T23:00:00.000Z TO 2026-03-03T23:00:00.000Z} a'],
+  ['-_time:2026-03-29', '-_time:[2026-03-28T23:00:00.000Z TO 2026-03-29T22:00:00.000Z}'],
+  ['_time:[2026-03 TO 2026-07]', '_time:[2026-02-28T23:00:00.000Z TO 2026-07-31T22:00:00.000Z}'],
+  ['_time:>2026-03-03T10:00:00.5|limit 1', '_time:>2026-03-03T09:00:00.5Z | limit 1'],
+  ['* | count() if (_time:<2026-03-03) n', '* | count() if (_time:<2026-03-02T23:00:00.000Z) n'],
+  ['_time:2026-03-03Z _time:>2026-03-03T10:00+02:00', undefined],
+  ['_time:5m "_time:2026-03-03" day:2026-03-03', undefined],
+])('time zone: in Berlin, %s has the right bounds', (text, expected = text) => {
+  const local = withTimesIn('Europe/Berlin', text);
+  expect(meaningOf(local)).toBe(meaningOf(expected));
+  expect(meaningOf(withTimesIn('Asia/Tokyo', local))).toBe(meaningOf(expected));
+});

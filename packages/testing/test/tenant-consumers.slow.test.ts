@@ -245,3 +245,23 @@ test('consume: by default, a short outage of the handler sets nothing aside', as
   await log.consume('c', handle, { ...job().options, deadLetter: 'dead' });
   expect(await all(cluster.client.partition('dead').scan())).toEqual([]);
 });
+
+test('client.consume: from the end, a process that joins the first run delivers no old records', async () => {
+  await using cluster = await startCluster({ nodes: 1 });
+  await Promise.all(numbers(40).map((i) => cluster.client.partition(`e.${i}`).append('old')));
+  await using other = createClient({ nodes: cluster.urls });
+  const seen: unknown[] = [];
+  const run = (client: typeof other, more: object) =>
+    client.consume('e.*', 'c', (records) => seen.push(...records), {
+      ...job().options,
+      from: 'end',
+      ...more,
+    });
+  let second: Promise<void> | undefined;
+  const onActive = () => {
+    second ??= run(other, {});
+  };
+  await run(cluster.client, { concurrency: 1, onActive });
+  await second;
+  expect(seen).toHaveLength(0);
+});

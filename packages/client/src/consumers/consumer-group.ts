@@ -15,7 +15,7 @@ import type { NodePool } from '../connections/node-pool.js';
 import type { DeliveryParts } from './batch-delivery.js';
 import { expectTransient } from './consumer-lease.js';
 import { covers, type GroupSettings } from './group-options.js';
-import { hasPosition, storePosition } from './group-position.js';
+import { awaitFirstRun, hasPosition, storePosition } from './group-position.js';
 import { leasePollsOf } from './lease-polls.js';
 import { PartitionTurns, type TurnHost } from './partition-turns.js';
 
@@ -141,8 +141,11 @@ export class ConsumerGroup<Item extends { readonly version: string }> implements
       if (covers(this.settings, name)) heads.set(name, head);
     // Check again, because a partition that is newer than the consumer may have appeared during the listing.
     const skipsListed = isFirstRun && !(await hasPosition(this.#pool, this.settings, this.signal));
-    if (skipsListed && ![...heads.values()].some((head) => head > 0))
+    const partitions = [...heads.keys()].filter((name) => heads.get(name));
+    if (skipsListed && partitions.length === 0)
       await storePosition(this.#pool, this.settings, [...heads.keys()]);
+    if (isFirst && this.settings.startsAtEnd && !skipsListed)
+      await awaitFirstRun(this.#pool, this.settings, { partitions, signal: this.signal });
     const added = this.#follow(heads);
     for (const one of added) if (!skipsListed || !one.head) one.markNew();
     if (isFirstRun) this.#mustListAgain = true;

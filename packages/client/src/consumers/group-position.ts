@@ -10,6 +10,8 @@ import { ConsumerLease } from './consumer-lease.js';
 import { covers, type GroupSettings } from './group-options.js';
 
 const REFUSED: ReadonlySet<ErrorCode> = new Set(['FORBIDDEN', 'TOO_LARGE', 'BAD_REQUEST']);
+/** How long a first run may store no position before it is taken to have ended. */
+const QUIET_MS = 2000;
 
 /** Whether the consumer has a position in any of its partitions, which means that it has run before. */
 export async function hasPosition(
@@ -17,8 +19,35 @@ export async function hasPosition(
   settings: GroupSettings,
   signal: AbortSignal,
 ): Promise<boolean> {
+  return (await positioned(pool, settings, signal)).size > 0;
+}
+
+/**
+ * Waits while a first run in another process is still storing positions for these partitions. Otherwise this process
+ * would take them for newer than the consumer, and deliver their old records.
+ */
+export async function awaitFirstRun(
+  pool: NodePool,
+  settings: GroupSettings,
+  { partitions, signal }: { readonly partitions: readonly string[]; readonly signal: AbortSignal },
+): Promise<void> {
+  for (let before = Number.POSITIVE_INFINITY; !signal.aborted; ) {
+    const known = await positioned(pool, settings, signal);
+    const left = partitions.filter((name) => !known.has(name)).length;
+    if (left === 0 || left >= before) return;
+    before = left;
+    await pool.runtime.pause(QUIET_MS, signal);
+  }
+}
+
+async function positioned(
+  pool: NodePool,
+  settings: GroupSettings,
+  signal: AbortSignal,
+): Promise<Set<string>> {
   const all = await new ConsumerAdmin(pool).list({ signal });
-  return all.some(({ name, partition }) => name === settings.consumer && covers(settings, partition));
+  const own = all.filter(({ name, partition }) => name === settings.consumer && covers(settings, partition));
+  return new Set(own.map(({ partition }) => partition));
 }
 
 /**

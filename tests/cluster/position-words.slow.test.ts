@@ -366,7 +366,7 @@ test('position words: a tenant that may only read can consume from the end', asy
   expect(await backlog(reader, 'p', 'end')).toEqual(['new']);
 });
 
-test('position words: a pattern from the end works for a tenant, and leaves out what it may not consume', async () => {
+test('position words: a pattern from the end works for a tenant, and leaves out only what it may not read', async () => {
   await using cluster = await BareCluster.start(3, CLOSED);
   await using owner = ownerOf(cluster);
   await using gateway = await gatewayOf(cluster);
@@ -382,8 +382,8 @@ test('position words: a pattern from the end works for a tenant, and leaves out 
   for (const name of names) await owner.partition(name).append('old');
   const refused: unknown[] = [];
   const onError = (_: unknown, partition?: string): void => void refused.push(partition);
-  expect(await backlogs(reader, ['p.*'], { onError })).toEqual([]);
+  await expect(backlogs(reader, ['p.*'], { onError })).rejects.toThrow('p.b is left out');
   expect(refused.sort()).toEqual(['p.b', 'p.c']);
   for (const name of names) await owner.partition(name).append(name);
-  expect(await backlogs(reader, ['p.*'], { onError })).toEqual(['tenant.p.a']);
+  expect(await backlogs(reader, ['p.*'], { onError, except: ['p.b'] })).toEqual(['tenant.p.a']);
 });

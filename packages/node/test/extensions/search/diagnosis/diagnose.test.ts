@@ -24,6 +24,13 @@ test('a result says so when the replicas fail before its warnings are found', as
     search: fail,
   };
   expect(
-    await diagnose(scope, { q: 'staus:500' }, { rows: [], partitions: ['web'], records: { hits: [] } }),
-  ).toEqual(['the result is complete, but warnings about it may be missing: no quorum']);
+    await diagnose(
+      scope,
+      { q: 'staus:500', partition: 'web' },
+      { rows: [], partitions: ['web'], records: { hits: [] } },
+    ),
+  ).toEqual({
+    warnings: ['the result is complete, but warnings about it may be missing: no quorum'],
+    mistakes: [],
+  });
 });

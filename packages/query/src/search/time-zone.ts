@@ -47,7 +47,8 @@ export function instantsOf({ changes }: TimeZone, local: TimeWindow): TimeWindow
 export function instantOf({ changes }: TimeZone, localMs: number): number {
   for (let i = 0; i < changes.length; i += 2) {
     const timeMs = localMs - (changes[i + 1] as number);
-    if (timeMs < (changes[i + 2] ?? Number.POSITIVE_INFINITY)) return i === 0 ? timeMs : Math.max(timeMs, changes[i] as number);
+    if (timeMs < (changes[i + 2] ?? Number.POSITIVE_INFINITY))
+      return i === 0 ? timeMs : Math.max(timeMs, changes[i] as number);
   }
   return localMs;
 }

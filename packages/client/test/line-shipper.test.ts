@@ -72,15 +72,25 @@ test('pino buffer: a full buffer drops new lines, counts them, and accepts lines
   ]);
 });
 
-test('pino buffer: an overlong line, or one whose outcome stays unknown, does not block the others', async () => {
+test('pino buffer: a line whose outcome stays unknown, does not block the others', async () => {
   const { shipper, seen } = shipperOf((line) => (line === 'lost' ? 'WRITE_TIMEOUT' : undefined));
-  for (const line of ['a', 'x'.repeat(LIMITS.valueBytesMax + 1), 'lost', 'b']) shipper.add(line);
+  for (const line of ['a', 'lost', 'b']) shipper.add(line);
   await shipper.close();
   expect(seen).toMatchObject({ stored: ['a', 'b'], requests: 1 });
   expect(seen.warnings).toContain(
     'dropping lines: their outcome is still unknown (WRITE_TIMEOUT), so they may be stored',
   );
-  expect(seen.warnings.at(-1)).toBe('lines dropped so far: 2');
+  expect(seen.warnings.at(-1)).toBe('lines dropped so far: 1');
+});
+
+test('pino buffer: a line over the size limit is stored as several records', async () => {
+  const { shipper, seen } = shipperOf(() => undefined);
+  const long = `x${'é'.repeat(LIMITS.valueBytesMax)}`;
+  for (const line of ['a', long, 'b']) shipper.add(line);
+  await shipper.close();
+  expect(seen.stored).toHaveLength(5);
+  expect(seen.stored.join('') === `a${long}b`).toBe(true);
+  expect(seen.warnings).toEqual([]);
 });
 
 test('pino buffer: the client retries through an outage, which is reported, until the transport closes', async () => {

@@ -21,6 +21,7 @@ export { encodingOf, type TextEncoding, textOf } from './common/read-text.js';
 export { RELEASE_VERSION } from './common/release-version.js';
 export { RetryBudget } from './common/retry-budget.js';
 export { type DecodedSecret, decodeSecret } from './common/secret-decoding.js';
+export { characterStart, partsOf } from './common/split-value.js';
 export { UNITS_MS } from './common/time-units.js';
 export { isSameRow, packIndexedRows, tooManyRows, unpackIndexedRows } from './digest/indexed-rows.js';
 export {

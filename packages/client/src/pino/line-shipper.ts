@@ -8,8 +8,17 @@
  * that a working cluster absorbs a burst. After that, lines that do not fit are dropped and counted.
  */
 
-import { type Backoff, backoffMs, LIMITS, type MendlogError, messageOf, newAppendKey } from '@mendlog/core';
+import {
+  type Backoff,
+  backoffMs,
+  LIMITS,
+  type MendlogError,
+  messageOf,
+  newAppendKey,
+  partsOf,
+} from '@mendlog/core';
 import { type AppendBudget, isOutcomeUnknown } from '@mendlog/core/quorum';
+import { asBuffer } from '@mendlog/transport/as-buffer';
 import type { Runtime, Timer } from '@mendlog/transport/runtime';
 import { settled } from '../writes/settled-writes.js';
 import type { WriteResult } from '../writes/write-run.js';
@@ -94,14 +103,11 @@ export class LineShipper {
 
   add(line: string): void {
     const { bufferBytesMax, runtime } = this.#options;
-    const size = Buffer.byteLength(line);
-    if (size > LIMITS.valueBytesMax) {
-      this.#drop(`a line is longer than ${LIMITS.valueBytesMax} bytes`);
-    } else if (this.#bufferBytes + size + LINE_OVERHEAD_BYTES > bufferBytesMax) {
+    if (this.#bufferBytes + Buffer.byteLength(line) + LINE_OVERHEAD_BYTES > bufferBytesMax)
       this.#drop(`the buffer of ${bufferBytesMax} bytes (bufferBytesMax) is full`);
-    } else {
-      this.#enqueue({ bytes: Buffer.from(line), key: newAppendKey(runtime, this.#partition.name) });
-    }
+    else
+      for (const part of partsOf(Buffer.from(line)))
+        this.#enqueue({ bytes: asBuffer(part), key: newAppendKey(runtime, this.#partition.name) });
   }
 
   #enqueue(line: Line): void {

@@ -2,8 +2,8 @@
  * Cuts a window of a file into records. An incomplete line or record is not buffered but left in the file, so an
  * offset is all that has to be saved.
  */
-import { encodingOf, LIMITS, type TextEncoding } from '@mendlog/core';
-import { characterStart, isBlank, type Layout, layoutOf, partsOf, Splitter } from '@mendlog/node/split-input';
+import { characterStart, encodingOf, LIMITS, partsOf, type TextEncoding } from '@mendlog/core';
+import { isBlank, type Layout, layoutOf, Splitter } from '@mendlog/node/split-input';
 import { LineJoiner, type Multiline } from '../../records/line-joiner.js';
 import { SHORTEST_HOLE } from './reserved-space.js';
 

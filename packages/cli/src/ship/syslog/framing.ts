@@ -6,7 +6,7 @@
  * messages. If the bytes so far are ambiguous, it waits for more, or for `settle()`. The result never depends on where
  * a chunk ends.
  */
-import { characterStart } from '@mendlog/node/split-input';
+import { characterStart } from '@mendlog/core';
 
 /** A longer message is split, which bounds the memory of a connection. */
 export const MESSAGE_BYTES_MAX = 64 * 1024;

@@ -1,6 +1,7 @@
 /** Tracks what became of each item of a bulk request, whose documents are appended in batches per partition. */
+
 import type { ErrorShape } from '@mendlog/core';
-import { partsOf } from '../../common/split-input.js';
+import { partsOf } from '@mendlog/core';
 import type { BulkItem } from './bulk-items.js';
 import type { EventSource, Events } from './events.js';
 

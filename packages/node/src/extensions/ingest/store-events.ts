@@ -3,13 +3,12 @@
  * one is counted and skipped. A body is not atomic: if a batch fails, the error says how many records precede it.
  */
 
-import { isSerialPartition, LIMITS, MendlogError, toMendlogError } from '@mendlog/core';
+import { isSerialPartition, LIMITS, MendlogError, partsOf, toMendlogError } from '@mendlog/core';
 import { requestAbandoned, type WriteLevel } from '@mendlog/core/quorum';
 import type { Runtime } from '@mendlog/transport/runtime';
 import { z } from 'zod';
 import { RECORD_OVERHEAD_BYTES } from '../../api/calls/value-sizes.js';
 import type { BodyAccount } from '../../api/overload/body-budget.js';
-import { partsOf } from '../../common/split-input.js';
 import type { RequestCaller } from '../../protocol/request-caller.js';
 import type { EventSource, Events, LogEvent } from './events.js';
 import { INGEST_LIMITS } from './limits.js';

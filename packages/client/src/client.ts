@@ -316,12 +316,14 @@ export function createClientOn(
 
   const tokens = (options: ChangeOptions = {}) => tokenChanges.list(options);
   const revokeToken = (id: string, options: ChangeOptions = {}) => tokenChanges.revoke(id, options);
-  const close = async (): Promise<void> => {
+  const closeOnce = async (): Promise<void> => {
     // Handlers may write through this client, so writes are accepted until they have returned.
     const stopping = running.stop(timeoutMs);
     if (stopping !== undefined) await stopping;
     await pending.close(timeoutMs, () => pool.close());
   };
+  let closing: Promise<void> | undefined;
+  const close = (): Promise<void> => (closing ??= closeOnce());
   const client: Client = {
     partition,
     partitions,

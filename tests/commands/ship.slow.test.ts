@@ -269,3 +269,19 @@ test("ship: times without a zone are the shipper's, and a partition with another
     '2026-12-02T17:00:00.000Z',
   ]);
 });
+
+test('ship: a state whose partition the cluster lacks is refused, with two ways on', async () => {
+  const once = (state: string) => ship('app.gone', 'gone.log', '--state', state, '--once', '--json').ended;
+  const env = { MENDLOG_CLUSTER: node.url, MENDLOG_CLUSTER_SECRET: secret };
+  log('gone', ['']);
+  for (let run = 0; run < 2; run++) expect(await once('gone.state')).toMatchObject({ status: 0 });
+  log('gone', ['first']);
+  await once('gone.state');
+  await client.partition('app.gone').drop();
+  log('gone', ['second']);
+  const refusal = expect.stringContaining('which this cluster does not have');
+  expect(await once('gone.state')).toMatchObject({ status: 1, stderr: refusal });
+  expect(await runMendlog(['partitions', 'create', 'app.gone'], { env })).toMatchObject({ status: 0 });
+  expect(JSON.parse((await once('gone.state')).stdout)).toMatchObject({ written: 1 });
+  expect(JSON.parse((await once('gone.other')).stdout)).toMatchObject({ written: 2 });
+}, 60_000);

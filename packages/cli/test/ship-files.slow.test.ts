@@ -402,6 +402,16 @@ test.each(['running', 'stopped'])('ship: logs that begin alike are both shipped 
   expect(await drain({ once: true })).toEqual(['a', ...BANNER, 'b']);
 });
 
+test.each([
+  ['one', 1],
+  ['two', 2],
+])('ship: a file with another name is a copy only if all its bytes match (%s)', async (middle, logs) => {
+  log([...BANNER, 'one', ...BANNER], 'a.log');
+  log([...BANNER, middle, ...BANNER], 'b.log');
+  start('*.log');
+  expect(await drain()).toHaveLength(logs * (2 * BANNER.length + 1));
+});
+
 test.each(['rename', 'rename and gzip'])(
   'ship: a job that logs the same line each night loses none (%s)',
   async (how) => {

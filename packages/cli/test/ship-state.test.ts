@@ -25,7 +25,7 @@ beforeEach(() => {
 afterEach(() => folder[Symbol.dispose]());
 
 async function run(): Promise<string[]> {
-  using shipper = new SteppedShipper('app', [at('*.log')], at('state'));
+  using shipper = new SteppedShipper('app', [at('*.log')], at('state'), { once: true });
   await shipper.scan();
   const stored = await shipper.send();
   expect(shipper.tracker).toMatchObject({ isCaughtUp: true, isIncomplete: false });
@@ -45,7 +45,7 @@ function restoreReleased(release: string, hasSameInodes: boolean): void {
     const { dev, ino } = statSync(at(name));
     json = json.replace(`<id of ${name}>`, `${hasSameInodes ? dev : dev + 1}:${ino}`);
   }
-  mkdirSync(at('state'));
+  mkdirSync(at('state'), { once: true });
   writeFileSync(at('state/ship.positions'), `${json}\n${createHash('sha256').update(json).digest('hex')}\n`);
 }
 
@@ -74,7 +74,7 @@ test.each([true, false])(
     const stored: Stored[] = [];
     for (const line of ['', 'after a restart\n']) {
       appendFileSync(at('2026-12-28-error.log'), line);
-      using shipper = new SteppedShipper('app.{name}', [at('*.log')], at('state'));
+      using shipper = new SteppedShipper('app.{name}', [at('*.log')], at('state'), { once: true });
       await shipper.scan();
       stored.push(...(await shipper.send()));
     }

@@ -106,6 +106,14 @@ export class BatchWriter implements AsyncDisposable {
     return false;
   }
 
+  /** Whether there are partitions, and the connected cluster says of each that it does not exist. */
+  async lacksAll(partitions: readonly string[]): Promise<boolean> {
+    const answers = await Promise.allSettled(
+      partitions.map((name) => this.#cluster?.client.partition(name).details({ signal: this.#ended.signal })),
+    );
+    return answers.length > 0 && answers.every((one) => one.status === 'fulfilled' && !one.value);
+  }
+
   /** The partitions that still wait for this machine's time zone. An empty write to one tries again. */
   get unsettled(): string[] {
     return [...(this.#zones?.unsettled.keys() ?? [])];

@@ -21,6 +21,9 @@ export class Checkpoints {
   }
 
   acknowledge(parts: readonly BatchPart[]): void {
+    this.#directory.noteWritten(
+      parts.flatMap(({ partition, values }) => (values.length > 0 ? partition : [])),
+    );
     const ends = parts.flatMap((part) => [...part.ends]);
     // If an offset has passed a hole (a run of zeros that may be filled later), save the full state, which lists it.
     const hasPassedHole = ends.some(([{ holes, acknowledged }]) =>

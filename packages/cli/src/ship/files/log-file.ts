@@ -3,6 +3,7 @@
  * the content are never taken for its continuation.
  */
 import { closeSync, fstatSync } from 'node:fs';
+import { crc32 } from 'node:zlib';
 import type { TextEncoding } from '@mendlog/core';
 import { fileEncodingOf, windowBytes } from './cut-records.js';
 import {
@@ -23,6 +24,7 @@ import type { Unreadable } from './unreadable.js';
 
 /** How often all the preallocated space (trailing zeros) of a changing file is searched for new content. */
 const RESERVE_SEARCH_MS = 10_000;
+const CHECKSUM_BYTES = 1024 * 1024;
 
 /** What the files of one shipper share. */
 export interface FileContext {
@@ -167,6 +169,20 @@ export class LogFile {
         ? isSame(start, await gzipFingerprint(fd, start.size, this.#context.signal))
         : holds(fd, start),
     );
+  }
+
+  /** The checksum of the first `size` bytes of the content. Resolves to undefined if the read fails. */
+  checksum(size: number): Promise<number | undefined> {
+    return this.#read(async (fd) => {
+      using gzip = this.isGzip ? new GzipReader(fd) : undefined;
+      let sum = 0;
+      for (let offset = 0; offset < size; offset += CHECKSUM_BYTES) {
+        this.#context.signal.throwIfAborted();
+        const length = Math.min(size - offset, CHECKSUM_BYTES);
+        sum = crc32((await gzip?.read(offset, length)) ?? readAt(fd, offset, length), sum);
+      }
+      return sum;
+    });
   }
 
   /**

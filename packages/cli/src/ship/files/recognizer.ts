@@ -78,8 +78,14 @@ export class Recognizer {
       if (!isCopy && original?.isGone) return 'in doubt';
       const wasCompared = (original?.size ?? 0) >= content.size;
       if (!isCopy && (wasCompared || !isEarlyCopy(candidate, generation))) continue;
-      if (!isNamedAsCopy(candidate, generation))
+      if (!isNamedAsCopy(candidate, generation)) {
+        // Files of a fixed layout can differ only in the middle, which a fingerprint does not cover.
+        if (wasCompared && (await original?.checksum(content.size)) !== (await file.checksum(content.size))) {
+          if (original?.isGone || file.isGone) return 'in doubt';
+          continue;
+        }
         warnRarely(`${path} only repeats ${main.path}, and is skipped unless it gets other lines`);
+      }
       generation.addCopy(file);
       return 'copy';
     }

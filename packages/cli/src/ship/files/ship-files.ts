@@ -81,6 +81,12 @@ export async function shipFiles(
     const isStored = outcomes.map((outcome) => outcome.status === 'fulfilled' && outcome.value);
     checkpoints.acknowledge(batch.filter((_, i) => isStored[i]));
     for (const outcome of outcomes) if (outcome.status === 'rejected') throw outcome.reason;
+    if (batch[0] === nothing && isStored[0] && (await writer.lacksAll(directory.recent)))
+      throw new MendlogError(
+        'BAD_CONFIG',
+        `${options.state} records lines that went to ${directory.recent[0]}, which this cluster does not have; ` +
+          'use another --state to ship the files again, or create that partition to ship only new lines',
+      );
     if (isLast || isStored.includes(false)) break;
     batch = next.length > 0 ? next : [{ ...nothing, partition: writer.unsettled[0] ?? options.partition }];
     if (next.length === 0) await delay(SCAN_MS);

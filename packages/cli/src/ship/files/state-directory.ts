@@ -9,6 +9,7 @@ import type { Fingerprint } from './fingerprint.js';
 import type { Range } from './reserved-space.js';
 
 const FORMAT = 1;
+const RECENT_MAX = 8;
 
 export interface SavedFile {
   path: string;
@@ -53,7 +54,9 @@ export interface ShipState {
 export type Offsets = readonly (readonly [number, number])[];
 
 export class StateDirectory implements Disposable {
-  readonly #file: LockedState<ShipState & { readonly partition: string }, Offsets>;
+  /** The partitions that were written to last, newest first. A cluster without any of them lacks what was shipped. */
+  recent: readonly string[] = [];
+  readonly #file: LockedState<ShipState & { partition: string; recent?: readonly string[] }, Offsets>;
   readonly #partition: string;
 
   constructor(path: string, partition: string) {
@@ -68,12 +71,13 @@ export class StateDirectory implements Disposable {
   load(): ShipState {
     const saved = this.#file.load();
     if (saved === undefined) return { sinceMs: Date.now(), patterns: [], files: [], absent: [] };
-    const { partition, ...state } = saved.state;
+    const { partition, recent = [], ...state } = saved.state;
     if (partition !== this.#partition)
       throw new MendlogError(
         'BAD_CONFIG',
         `${this.#file.path} belongs to partition ${partition}; use another --state for ${this.#partition}`,
       );
+    this.recent = recent;
     const offsets = new Map(saved.updates.flat());
     for (const [index, file] of state.files.entries())
       file.acknowledged = offsets.get(index) ?? file.acknowledged;
@@ -81,7 +85,13 @@ export class StateDirectory implements Disposable {
   }
 
   save(state: ShipState): void {
-    this.#file.save({ partition: this.#partition, ...state });
+    this.#file.save({ partition: this.#partition, recent: this.recent, ...state });
+  }
+
+  /** Notes partitions that have stored records, for the next full save. */
+  noteWritten(partitions: readonly string[]): void {
+    if (partitions.every((partition) => this.recent.includes(partition))) return;
+    this.recent = [...new Set([...partitions, ...this.recent])].slice(0, RECENT_MAX);
   }
 
   /** Appends newly acknowledged offsets. Their indexes refer to the state that this object saved last. */

@@ -309,14 +309,12 @@ describe('membership after a disk loss', { timeout: 180_000 }, () => {
 
   test('two wiped founding nodes that formed a new cluster stop serving when the members contact them', async () => {
     await using cluster = BareCluster.empty();
-    const { peers, start } = await startFounders(cluster);
+    const { peers, start, foundAgain } = await startFounders(cluster);
     for (const id of ['d', 'e']) await cluster.start(id, { join: peers.c });
     await cluster.client('c').cluster.change({ add: ['d', 'e'] });
     for (const id of ['a', 'b', 'c', 'd', 'e']) await cluster.stop(id);
     for (const id of ['a', 'b']) wipe(cluster, id);
-    const founders = await Promise.all(['a', 'b'].map(start));
-    const write = () => fill(cluster.client('a'), 'other').catch(() => undefined);
-    await soon('a new cluster', write, (written) => written !== undefined);
+    const founders = await foundAgain();
     await Promise.all([start('c'), ...['d', 'e'].map((id) => cluster.start(id, { join: peers.c }))]);
     await soon(
       'both to stop serving',
@@ -361,13 +359,11 @@ describe('membership after a disk loss', { timeout: 180_000 }, () => {
 
   test('a cluster formed by two wiped former members does not prevent a member from starting', async () => {
     await using cluster = BareCluster.empty();
-    const { start } = await startFounders(cluster);
+    const { start, foundAgain } = await startFounders(cluster);
     await cluster.client('c').cluster.change({ remove: ['a', 'b'], replicationFactor: 1 });
     for (const id of ['a', 'b', 'c']) await cluster.stop(id);
     for (const id of ['a', 'b']) wipe(cluster, id);
-    await Promise.all(['a', 'b'].map(start));
-    const write = () => fill(cluster.client('a'), 'other').catch(() => undefined);
-    await soon('a new cluster', write, (written) => written !== undefined);
+    await foundAgain();
     await start('c');
     await expectFilled(cluster.client('c'));
   });
@@ -427,7 +423,21 @@ async function startFounders(cluster: BareCluster) {
   await Promise.all(['a', 'b', 'c'].map(start));
   await allUp(cluster, 'c');
   await fill(cluster.client('c'));
-  return { peers, start };
+  /** The wiped a and b found another cluster. That takes all peers, so c runs for a while with an empty directory. */
+  const foundAgain = async () => {
+    const empty = {
+      peers,
+      listen: `127.0.0.1:${ports[2]}`,
+      join: undefined,
+      dataDir: cluster.dataDirOf('empty'),
+    };
+    const [, ...founders] = await Promise.all([cluster.start('c', empty), start('a'), start('b')]);
+    const write = () => fill(cluster.client('a'), 'other').catch(() => undefined);
+    await soon('a new cluster', write, (written) => written !== undefined);
+    await cluster.stop('c');
+    return founders;
+  };
+  return { peers, start, foundAgain };
 }
 
 function allUp(cluster: BareCluster, id: string) {

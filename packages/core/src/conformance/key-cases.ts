@@ -1,4 +1,5 @@
 /** Cases for keyed records: the highest claim (attempt, then version) on a key wins, regardless of arrival order. */
+import { equalBytes } from '../common/bytes.js';
 import { LIMITS } from '../common/limits.js';
 import { packKeyStates } from '../protocol/key-claims.js';
 import { packListingEntries } from '../protocol/listing.js';
@@ -272,14 +273,10 @@ function expectKeys(
     return { attempt, version: held, tag };
   });
   const expected = keys.map((key) => {
-    const held = frames.find((one) => isSameKey(frameKey(one)?.key, key));
+    const held = frames.find((one) => equalBytes(frameKey(one)?.key, key));
     if (held === undefined) return 'absent';
     const attempt = frameKey(held)?.attempt ?? 0;
     return { attempt, version: frameVersion(held), tag: opened.tagOf(partition, held) };
   });
   expectEqual(states, expected, `states of ${keys.length} keys`);
-}
-
-function isSameKey(a: RecordKey | undefined, b: RecordKey): boolean {
-  return a?.length === b.length && a.every((byte, i) => byte === b[i]);
 }

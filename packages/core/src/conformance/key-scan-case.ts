@@ -1,6 +1,7 @@
 /** The case for scanKeys(): between random writes, every page describes exactly the keys that it covers. */
+import { compareBytes } from '../common/bytes.js';
 import { LIMITS } from '../common/limits.js';
-import { compareKeys, isInKeyRange, keyRangeOf } from '../record/key-pages.js';
+import { isInKeyRange, keyRangeOf } from '../record/key-pages.js';
 import { endsRun, joinDigests, type KeyScan, type KeySpan, RUN_BITS } from '../record/key-scan.js';
 import { putKey, type RecordKey } from '../record/record-key.js';
 import { expectEqual, expectTrue, show, within } from './expect.js';
@@ -51,7 +52,7 @@ export function keyScanCase(seed: number): StoreCase {
           purgedTo = to;
         }
         if (step === 15) await opened.reopen();
-        const sorted = [...held.values()].sort((a, b) => compareKeys(a.key, b.key));
+        const sorted = [...held.values()].sort((a, b) => compareBytes(a.key, b.key));
         const all = { ...keyRangeOf({ prefix: '', limit: LIMITS.rangesMax }), runBits: RUN_BITS.long };
         for (const scan of [randomScan(random, anyName), all])
           await within(`step ${step}, ${show(scan)}`, () => expectPage(opened, scan, sorted));
@@ -78,7 +79,7 @@ function expectPage({ store }: OpenedStore, scan: KeyScan, all: readonly Held[])
     ({ key }) =>
       isInKeyRange(key, scan) &&
       (scan.spans?.some((span) => isInSpan(key, span)) ?? true) &&
-      (last === undefined || compareKeys(key, last) <= 0),
+      (last === undefined || compareBytes(key, last) <= 0),
   );
   expectTrue(keys.length <= scan.limit && runs.length <= LIMITS.rangesMax, 'the page keeps to its limits');
   if (last !== undefined) expectEqual(last, covered.at(-1)?.key, 'the last key');
@@ -98,5 +99,5 @@ function expectPage({ store }: OpenedStore, scan: KeyScan, all: readonly Held[])
 }
 
 function isInSpan(key: RecordKey, { first, last }: KeySpan): boolean {
-  return compareKeys(first, key) <= 0 && compareKeys(key, last) <= 0;
+  return compareBytes(first, key) <= 0 && compareBytes(key, last) <= 0;
 }

@@ -5,6 +5,7 @@
  * Digests are recomputed from the records on every request. Writes and trims take effect immediately.
  */
 
+import { compareBytes } from '../common/bytes.js';
 import { packIndexedRows } from '../digest/indexed-rows.js';
 import { type DigestKernel, ROW_BYTES, TAG_BYTES } from '../digest/kernel.js';
 import { type IndexRange, joinedRanges, rowIndexOf, segmentCounters } from '../digest/layout.js';
@@ -40,7 +41,7 @@ import { compareTags, type Listing, packListingEntries, type VersionRange } from
 import { itemsOf, type PackedGroup } from '../protocol/packed.js';
 import { checkCounterJump } from '../record/counter-jump.js';
 import { keylessVictimOf, versionKey } from '../record/eraser.js';
-import { compareKeys, isInKeyRange, type KeyRange } from '../record/key-pages.js';
+import { isInKeyRange, type KeyRange } from '../record/key-pages.js';
 import type { KeyScan, KeyScanPage } from '../record/key-scan.js';
 import { decodeFrame, ERASER_ATTEMPT, frameKey, frameVersion } from '../record/record.js';
 import { APPEND_NAMESPACE, appendKey, compareClaims, type RecordKey } from '../record/record-key.js';
@@ -390,7 +391,7 @@ export class MemoryStore implements Store {
     return [...(this.#disk.partitions.get(partition)?.records.values() ?? [])]
       .flatMap(({ frame }) => frameKey(frame)?.key ?? [])
       .filter((key) => isInKeyRange(key, range))
-      .sort(compareKeys)
+      .sort(compareBytes)
       .slice(0, range.limit);
   }
 

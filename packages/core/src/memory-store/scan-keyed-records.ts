@@ -1,7 +1,8 @@
 /** The reference implementation of Store.scanKeys(). It puts every tombstone in a run, and ends a page only when it is full. */
 
+import { compareBytes } from '../common/bytes.js';
 import { LIMITS } from '../common/limits.js';
-import { compareKeys, isInKeyRange } from '../record/key-pages.js';
+import { isInKeyRange } from '../record/key-pages.js';
 import {
   endsRun,
   joinDigests,
@@ -20,15 +21,16 @@ interface ScannedRecord {
 
 export function scanKeyedRecords(records: readonly ScannedRecord[], scan: KeyScan): KeyScanPage {
   const spanOf = (key: RecordKey): number =>
-    scan.spans?.findIndex(({ first, last }) => compareKeys(key, last) <= 0 && compareKeys(first, key) <= 0) ??
-    0;
+    scan.spans?.findIndex(
+      ({ first, last }) => compareBytes(key, last) <= 0 && compareBytes(first, key) <= 0,
+    ) ?? 0;
   const rows = records
     .flatMap(({ frame, tag, isTombstone }) => {
       const key = frameKey(frame)?.key;
       return key !== undefined && isInKeyRange(key, scan) ? { key, tag, isTombstone, span: spanOf(key) } : [];
     })
     .filter(({ span }) => span >= 0)
-    .sort((a, b) => compareKeys(a.key, b.key));
+    .sort((a, b) => compareBytes(a.key, b.key));
   const keys: RecordKey[] = [];
   const runs: TombstoneRun[] = [];
   for (const [i, { key, tag, isTombstone, span }] of rows.entries()) {

@@ -5,6 +5,7 @@
  *   per claim 33 bytes, ascending by key, each key once: append key 16 | attempt u8 | version 16
  */
 
+import { compareBytes, equalBytes } from '../common/bytes.js';
 import { LIMITS } from '../common/limits.js';
 import { MendlogError } from '../errors/mendlog-error.js';
 import { APPEND_KEY_BYTES, compareClaims, type KeyClaim } from '../record/record-key.js';
@@ -20,8 +21,8 @@ const CLAIM_BYTES = VERSION_AT + VERSION_BYTES;
 
 /** Encodes claims. Keeps each key's highest claim, for the LIMITS.retriedAppendsMax highest (usually latest) keys. */
 export function packAppendClaims(claims: readonly AppendClaim[]): Uint8Array {
-  const sorted = [...claims].sort((a, b) => compareIds(a.id, b.id) || compareClaims(a, b));
-  const last = sorted.filter((claim, i) => compareIds(claim.id, sorted[i + 1]?.id) !== 0);
+  const sorted = [...claims].sort((a, b) => compareBytes(a.id, b.id) || compareClaims(a, b));
+  const last = sorted.filter((claim, i) => !equalBytes(claim.id, sorted[i + 1]?.id));
   const kept = last.slice(-LIMITS.retriedAppendsMax);
   const packed = new Uint8Array(kept.length * CLAIM_BYTES);
   const view = new DataView(packed.buffer);
@@ -52,7 +53,7 @@ export function findAppendClaim(packed: Uint8Array, id: Uint8Array): AppendClaim
   for (let to = packed.length / CLAIM_BYTES; from < to; ) {
     const middle = Math.floor((from + to) / 2);
     const claim = claimAt(packed, middle);
-    const order = compareIds(claim.id, id);
+    const order = compareBytes(claim.id, id);
     if (order === 0) return claim;
     if (order < 0) from = middle + 1;
     else to = middle;
@@ -68,14 +69,4 @@ function claimAt(packed: Uint8Array, place: number): AppendClaim {
     attempt: packed[at + APPEND_KEY_BYTES] as number,
     version: readVersion(view, at + VERSION_AT),
   };
-}
-
-/** Compares bytewise. `undefined` sorts last. */
-function compareIds(a: Uint8Array, b: Uint8Array | undefined): number {
-  if (b === undefined) return -1;
-  for (let i = 0; i < APPEND_KEY_BYTES; i++) {
-    const difference = (a[i] as number) - (b[i] as number);
-    if (difference !== 0) return difference;
-  }
-  return 0;
 }

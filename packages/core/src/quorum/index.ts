@@ -15,6 +15,7 @@ export {
 export { Coordinator } from './coordinator.js';
 export { type FoundKeys, findKeys, type ScanRequest } from './key-reads/find-keys.js';
 export type { KeyQuery, KeyReadPorts, KeyRequest, KeyResponses } from './key-reads/key-read-ports.js';
+export { failureOf } from './key-reads/key-read-queue.js';
 export type { KeyOutcome, KeyReadRequest, ReadRepairMode } from './key-reads/key-read-request.js';
 export { packKeyQueries } from './key-reads/pack-key-queries.js';
 export { mergeListings } from './range-reads/merge-listings.js';

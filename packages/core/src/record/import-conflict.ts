@@ -6,7 +6,7 @@
  * the writer of the current value (this or an earlier line has the same origin), or if the record has a later
  * timestamp. Otherwise the current value is kept.
  */
-import { equalBytes } from '../digest/oracle/bytes.js';
+import { equalBytes } from '../common/bytes.js';
 import { MendlogError } from '../errors/mendlog-error.js';
 import type { LogRecord } from './record.js';
 import { compareVersions, formatVersion, type Version } from './version.js';

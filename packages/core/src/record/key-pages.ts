@@ -1,4 +1,5 @@
 /** Pages of a partition's put keys, in bytewise order. */
+import { compareBytes } from '../common/bytes.js';
 import { PUT_NAMESPACE, putKey, type RecordKey } from './record-key.js';
 
 export interface KeyRange {
@@ -19,12 +20,6 @@ export function keyRangeOf(given: { prefix: string; after?: string | undefined; 
   };
 }
 
-export function compareKeys(a: RecordKey, b: RecordKey): number {
-  const shared = Math.min(a.length, b.length);
-  for (let i = 0; i < shared; i++) if (a[i] !== b[i]) return (a[i] as number) - (b[i] as number);
-  return a.length - b.length;
-}
-
 export function isInKeyRange(key: RecordKey, { prefix, after }: KeyRange): boolean {
-  return prefix.every((byte, i) => key[i] === byte) && (after === undefined || compareKeys(key, after) > 0);
+  return prefix.every((byte, i) => key[i] === byte) && (after === undefined || compareBytes(key, after) > 0);
 }

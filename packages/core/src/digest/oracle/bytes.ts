@@ -23,10 +23,6 @@ export function concat(...parts: Uint8Array[]): Uint8Array {
   return whole;
 }
 
-export function equalBytes(left: Uint8Array, right: Uint8Array): boolean {
-  return left.length === right.length && left.every((byte, i) => byte === right[i]);
-}
-
 export function checkLength(buffer: string, actual: number, expected: number): void {
   if (actual !== expected) throw new TypeError(`${buffer} has length ${actual}: expected ${expected}`);
 }

@@ -6,8 +6,9 @@
  * that the core has no dependencies.
  */
 
+import { equalBytes } from '../../common/bytes.js';
 import { type DigestKernel, INDEXED_ROW_BYTES, KEY_BYTES, ROW_BYTES, TAG_BYTES } from '../kernel.js';
-import { bytesView, checkLength, checkPacked, equalBytes, readU64, unitsOf } from './bytes.js';
+import { bytesView, checkLength, checkPacked, readU64, unitsOf } from './bytes.js';
 import { oracleSketch } from './sketch.js';
 import { createOracleTree, type OracleBlake3 } from './tree.js';
 

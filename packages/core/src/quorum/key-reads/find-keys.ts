@@ -5,9 +5,9 @@
  * nothing. Any other run is scanned again in shorter runs, down to single tombstones. Those that still differ are read
  * like live keys, which repairs them, so that no later read brings back a key that the listing has shown as deleted.
  */
+import { compareBytes } from '../../common/bytes.js';
 import { LIMITS } from '../../common/limits.js';
 import { compareTags } from '../../protocol/listing.js';
-import { compareKeys } from '../../record/key-pages.js';
 import { type KeyScan, type KeyScanPage, type KeySpan, RUN_BITS } from '../../record/key-scan.js';
 import type { RecordKey } from '../../record/record-key.js';
 
@@ -50,7 +50,7 @@ function withPages(
   const bounds = [listed[limit - 1], keys[LIMITS.rangesMax - 1], spans[LIMITS.rangesMax - 1]?.last];
   const [last] = sortedSet([known.last, ...ends, ...bounds].filter((key) => key !== undefined));
   if (last === undefined) return { keys, last, disputed: spans };
-  const isCovered = (key: RecordKey): boolean => compareKeys(key, last) <= 0;
+  const isCovered = (key: RecordKey): boolean => compareBytes(key, last) <= 0;
   const disputed = spans
     .filter(({ first }) => isCovered(first))
     .map((span) => (isCovered(span.last) ? span : { first: span.first, last }));
@@ -61,7 +61,7 @@ function withPages(
 function unsharedRuns(pages: readonly KeyScanPage[]): KeySpan[] {
   const runs = pages
     .flatMap((page) => page.runs)
-    .sort((a, b) => compareKeys(a.first, b.first) || compareTags(a.digest, b.digest));
+    .sort((a, b) => compareBytes(a.first, b.first) || compareTags(a.digest, b.digest));
   const unshared: KeySpan[] = [];
   let copies = 0;
   for (const [i, run] of runs.entries()) {
@@ -80,18 +80,18 @@ function joinedSpans(spans: readonly KeySpan[]): KeySpan[] {
   const joined: { first: RecordKey; last: RecordKey }[] = [];
   for (const { first, last } of spans) {
     const previous = joined.at(-1);
-    if (previous === undefined || compareKeys(first, previous.last) > 0) joined.push({ first, last });
-    else if (compareKeys(last, previous.last) > 0) previous.last = last;
+    if (previous === undefined || compareBytes(first, previous.last) > 0) joined.push({ first, last });
+    else if (compareBytes(last, previous.last) > 0) previous.last = last;
   }
   return joined;
 }
 
 function isSingle({ first, last }: KeySpan): boolean {
-  return compareKeys(first, last) === 0;
+  return compareBytes(first, last) === 0;
 }
 
 function sortedSet(keys: RecordKey[]): RecordKey[] {
   return keys
-    .sort(compareKeys)
-    .filter((key, i) => i === 0 || compareKeys(key, keys[i - 1] as RecordKey) !== 0);
+    .sort(compareBytes)
+    .filter((key, i) => i === 0 || compareBytes(key, keys[i - 1] as RecordKey) !== 0);
 }

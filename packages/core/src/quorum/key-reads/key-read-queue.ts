@@ -156,6 +156,6 @@ const TOO_MUCH: KeyOutcome = failureOf(
 /** The outcome of an abandoned read. */
 export const GONE: KeyOutcome = failureOf(requestAbandoned());
 
-function failureOf(thrown: unknown): KeyOutcome {
+export function failureOf(thrown: unknown): KeyOutcome {
   return { ok: false, error: toMendlogError(thrown).toShape() };
 }

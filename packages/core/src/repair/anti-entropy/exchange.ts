@@ -21,6 +21,7 @@
  * a million. The summaries settle the first, one pull settles the second, and the third is left to a session.
  */
 
+import { equalBytes } from '../../common/bytes.js';
 import { LIMITS } from '../../common/limits.js';
 import { ROW_BYTES } from '../../digest/kernel.js';
 import { assert } from '../../errors/assert.js';
@@ -236,6 +237,6 @@ function isMovedWhole(here: number, there: number): boolean {
 
 /** Estimates the records gained. At least 1 if the root changed, since records may replace others. */
 function gained(before: ReplicaSummary, after: ReplicaSummary): number {
-  if (after.root.every((byte, i) => byte === before.root[i])) return 0;
+  if (equalBytes(after.root, before.root)) return 0;
   return Math.max(1, recordsOf(after) - recordsOf(before));
 }

@@ -34,6 +34,7 @@
  * remainder. A root, row or listing outside the request ends the session with MALFORMED.
  */
 
+import { equalBytes } from '../../common/bytes.js';
 import { LIMITS } from '../../common/limits.js';
 import { type DigestKernel, ROW_BYTES } from '../../digest/kernel.js';
 import { allRows, childRanges, DIGEST_LAYOUT, type IndexRange } from '../../digest/layout.js';
@@ -61,8 +62,7 @@ export function summariesAreEqual(a: ReplicaSummary, b: ReplicaSummary): boolean
   return (
     a.trimmedTo === b.trimmedTo &&
     a.purgedTo === b.purgedTo &&
-    a.root.length === b.root.length &&
-    a.root.every((byte, i) => byte === b.root[i]) &&
+    equalBytes(a.root, b.root) &&
     rememberTheSame(a, b)
   );
 }
@@ -75,7 +75,7 @@ export function rememberTheSame(
   { retried: a }: Pick<ReplicaSummary, 'retried'>,
   { retried: b }: Pick<ReplicaSummary, 'retried'>,
 ): boolean {
-  return a.length === b.length && a.every((byte, i) => byte === b[i]);
+  return equalBytes(a, b);
 }
 
 /** The session's next step. It applies to both replicas unless noted. */
@@ -179,7 +179,7 @@ export class AntiEntropySession {
     }
     this.#trimmedTo = Math.max(here.trimmedTo, there.trimmedTo);
     this.#purgedTo = Math.min(here.purgedTo, there.purgedTo);
-    if (here.root.every((byte, i) => byte === there.root[i])) return this.#end(true);
+    if (equalBytes(here.root, there.root)) return this.#end(true);
     if (this.#rounds >= LIMITS.sessionRoundsMax) return this.#end(false);
     this.#rounds++;
     this.#isRoundComplete = true;

@@ -24,6 +24,7 @@
  *
  * Every replica must take part. One that has purged less than the others catches up first.
  */
+import { equalBytes } from '../../common/bytes.js';
 import { MendlogError } from '../../errors/mendlog-error.js';
 
 /**
@@ -117,7 +118,7 @@ export class TombstonePurge {
     if (!this.#ofAll(digests).every(isSame)) return end('unproven');
     const own = digests.get(this.#self)?.digest;
     // @mutation one-replica-not-asked
-    const differing = this.#replicas.filter((node) => !isEqual(own, digests.get(node)?.digest));
+    const differing = this.#replicas.filter((node) => !equalBytes(own, digests.get(node)?.digest));
     // @mutation purged-without-proof
     if (differing.length === 0) {
       this.#isProven = true;
@@ -151,8 +152,4 @@ export class TombstonePurge {
 
 function end(outcome: PurgeOutcome): PurgeStep {
   return { need: 'nothing', outcome };
-}
-
-function isEqual(a: Uint8Array | undefined, b: Uint8Array | undefined): boolean {
-  return a !== undefined && b !== undefined && a.length === b.length && a.every((byte, i) => byte === b[i]);
 }

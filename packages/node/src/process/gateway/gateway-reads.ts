@@ -7,9 +7,8 @@ import {
   LIMITS,
   MendlogError,
   type PackedGroup,
-  toMendlogError,
 } from '@mendlog/core';
-import { type KeyOutcome, levelText, packKeyQueries } from '@mendlog/core/quorum';
+import { failureOf, type KeyOutcome, levelText, packKeyQueries } from '@mendlog/core/quorum';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { IdReads, ReadRecords } from '../../api/calls/batches/procedures.js';
 import type { Nodes } from '../../api/calls/cluster-nodes.js';
@@ -78,10 +77,6 @@ const NO_OUTCOME: KeyOutcome = {
   ok: false,
   error: new MendlogError('INTERNAL', 'the response has no outcome for this key').toShape(),
 };
-
-function failureOf(thrown: unknown): KeyOutcome {
-  return { ok: false, error: toMendlogError(thrown).toShape() };
-}
 
 function keyCalls({ batches }: ReplicaCalls, consistency: RequestedLevel): ReadCalls<Keys, KeyOutcome[]> {
   const alone = async (keys: Keys, caller: RequestCaller): Promise<KeyOutcome[]> => {

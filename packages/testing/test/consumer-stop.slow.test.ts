@@ -154,3 +154,45 @@ test.each(Object.entries(FORMS))(
     expect(handled).toEqual([1, 2, 3]);
   },
 );
+
+test('markHandled: a record that fails among parallel ones is retried alone, and not committed before', async () => {
+  await using cluster = await startCluster({ nodes: 1 });
+  const events = cluster.client.partition<number>('events');
+  await events.appendAll([0, 1, 2, 3, 4]);
+  const calls: unknown[][] = [];
+  const failing: Handler = async (records, { markHandled }) => {
+    calls.push(records.map(({ value }) => value));
+    for (const record of records.toReversed()) if (record.value !== 2) markHandled(record);
+    throw new Error('2 has failed');
+  };
+  await expect(events.consume('hooks', failing, { attemptsMax: 2, onError() {} })).rejects.toThrow(
+    '2 has failed',
+  );
+  expect(calls).toEqual([[0, 1, 2, 3, 4], [2]]);
+  const stopping = new AbortController();
+  const again: unknown[] = [];
+  await events.consume('hooks', (records) => again.push(...records.map(({ value }) => value)), {
+    signal: stopping.signal,
+    onCaughtUp: () => stopping.abort(),
+  });
+  expect(again).toContain(2);
+});
+
+test('stop: a handler that returns between its marks is committed only up to them', async () => {
+  await using cluster = await startCluster({ nodes: 1 });
+  const events = cluster.client.partition<number>('events');
+  await events.appendAll([0, 1, 2, 3]);
+  const handled: unknown[] = [];
+  for (const last of [1, 3]) {
+    const stopping = new AbortController();
+    const handle: Handler = async (records, { markHandled }) => {
+      for (const record of records) {
+        handled.push(record.value);
+        markHandled(record);
+        if (record.value === last) return stopping.abort();
+      }
+    };
+    await events.consume('hooks', handle, { signal: stopping.signal });
+  }
+  expect(handled).toEqual([0, 1, 2, 3]);
+});

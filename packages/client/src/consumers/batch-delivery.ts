@@ -40,9 +40,9 @@ export interface ConsumeContext {
   /** The partition of the records. */
   readonly partition: string;
   /**
-   * Marks a record, and those before it in the batch, as handled. A retry leaves them out, and they are committed
-   * within a second. If the consumer is stopping, it then throws, to end the handler. Throws BAD_REQUEST for a record of
-   * another batch.
+   * Marks a record as handled, so that a retry leaves it out. Marks are committed within a second, up to the first
+   * record without one. If the consumer is stopping and all marks can be committed, it then throws, to end the handler.
+   * Throws BAD_REQUEST for a record of another batch.
    */
   readonly markHandled: (record: { readonly version: string }) => void;
 }
@@ -220,9 +220,10 @@ export class BatchDelivery<Item extends { readonly version: string }> {
   async #attempt(batch: PendingBatch, left: Waiting<Item>[]): Promise<void> {
     const { runtime } = this.#parts.pool;
     const { attemptsMax, deadLetter } = this.#settings;
+    const before = left.length;
     const thrown = await this.#handle(batch, left);
     if (left[0] === undefined) return;
-    const count = this.#hasFailedAt(left[0]) ? (this.#failures?.count ?? 0) + 1 : 1;
+    const count = left.length === before && this.#hasFailedAt(left[0]) ? (this.#failures?.count ?? 0) + 1 : 1;
     if (count >= attemptsMax && deadLetter === undefined) throw thrown;
     const retryAtMs = count >= attemptsMax ? 0 : runtime.now() + backoffMs(BACKOFF, count, runtime.random());
     this.#failures = { frame: left[0].frame, countedAtMs: runtime.now(), count, retryAtMs };
@@ -253,24 +254,32 @@ export class BatchDelivery<Item extends { readonly version: string }> {
       ({ record, frame }) => record ?? (this.#parts.decode(Buffer.from(frame)) as Item),
     );
     const versions = records.map(({ version }) => version);
+    let places: Map<string, number> | undefined;
     for (const waiting of left) waiting.record = undefined;
+    // Records that are handled in parallel finish in any order. `done` counts those before the first unmarked one.
+    const marked = new Set<number>();
     let [done, isOver] = [0, false];
     using attempt = new HandlerAttempt(this.#parts.pool.runtime, batch, this.#settings);
     const markHandled = (record: Versioned): void => {
-      const at = versions.indexOf(record?.version, done);
-      if (at < 0 && !versions.includes(record?.version))
+      places ??= new Map(versions.map((version, at) => [version, at]));
+      const at = places.get(record?.version);
+      if (at === undefined)
         throw new MendlogError('BAD_REQUEST', 'markHandled takes a record of the current batch');
-      if (at < 0 || isOver || attempt.signal.aborted) return;
-      done = at + 1;
+      if (marked.has(at) || isOver || attempt.signal.aborted) return;
+      marked.add(at);
       this.#hasMarked = true;
-      onProgress((left[at] as Waiting<Item>).index + 1);
       attempt.progressed();
-      if (done < versions.length) signal.throwIfAborted();
+      if (at > done) return;
+      while (marked.has(done)) done++;
+      onProgress((left[done - 1] as Waiting<Item>).index + 1);
+      if (done === marked.size && done < versions.length) signal.throwIfAborted();
     };
     try {
       const context = { signal: attempt.signal, partition: this.#settings.partition, markHandled };
       await attempt.run(() => this.#parts.handler(records, context));
-      done = left.length;
+      // A handler that marks its progress may have returned early because of the stop.
+      if (marked.size > 0 && done === marked.size && done < left.length) signal.throwIfAborted();
+      left.length = 0;
       return undefined;
     } catch (thrown) {
       if (!signal.aborted || attempt.hasExpired) this.#settings.onError(thrown);
@@ -279,7 +288,7 @@ export class BatchDelivery<Item extends { readonly version: string }> {
     } finally {
       isOver = true;
       this.#hasFailedAlone = left.length === 1 && done === 0;
-      left.splice(0, done);
+      for (const [at, waiting] of left.splice(0).entries()) if (!marked.has(at)) left.push(waiting);
     }
   }
 

@@ -111,8 +111,10 @@ class Mirror {
       this.#name,
       async (records, context) => {
         for (let done = 0; done < records.length; ) {
-          done += await this.#write(context.partition, records.slice(done), context.signal);
-          context.markHandled(records[done - 1] as SinkRecord);
+          const count = await this.#write(context.partition, records.slice(done), context.signal);
+          // Backwards, so that a stop takes effect only when all that were written are marked.
+          for (const record of records.slice(done, done + count).reverse()) context.markHandled(record);
+          done += count;
         }
       },
       {

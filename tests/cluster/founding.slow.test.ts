@@ -2,6 +2,7 @@
 import { createNode } from '@mendlog/node';
 import { freePort } from '@mendlog/node/free-ports';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
+import { runMendlog } from '@mendlog/test-support/command';
 import { expect, test } from 'vitest';
 
 async function withTwoEmptyNodes() {
@@ -21,7 +22,12 @@ test('founding: two empty nodes wait for the third, say so, and recover from it'
   const accounts = cluster.client('n1', { timeoutMs: 500 }).partition('accounts');
   for (const consistency of ['ONE', 'QUORUM'] as const)
     await expect(accounts.get('ann', { consistency })).rejects.toThrow('n3');
-  await expect(accounts.put('bob', 5)).rejects.toThrow();
+  for (const consistency of ['ANY', 'ONE', 'QUORUM'] as const)
+    await expect(accounts.put('ann', 5, { consistency })).rejects.toThrow('remove from peers');
+  expect((await fetch(`${cluster.urlOf('n1')}/api/partitions`)).status).toBe(503);
+  expect((await runMendlog(['status', '--cluster', cluster.urlOf('n1')])).stdout).toContain(
+    'remove from peers',
+  );
   await cluster.start('n3');
   await cluster.node('n1').ready({ synced: true });
   expect(await cluster.client('n1').partition('accounts').get('ann')).toMatchObject({ value: 100 });

@@ -167,6 +167,15 @@ export class BareCluster implements AsyncDisposable {
     for (const start of starts) if (start.status === 'rejected') throw start.reason;
   }
 
+  /** Founds a cluster without the data of `absent`. That takes all peers, so an empty node briefly stands in for it. */
+  async foundWithout(absent: string): Promise<void> {
+    await Promise.all(
+      this.ids.map((id) => this.start(id, id === absent ? { dataDir: this.dataDirOf('stand-in') } : {})),
+    );
+    await this.allSeen();
+    await this.stop(absent);
+  }
+
   async stopAll(): Promise<void> {
     await Promise.all(this.running.map((node) => node.close()));
     this.#nodes.clear();

@@ -143,7 +143,9 @@ function problems({
       ? []
       : [`its zone ${unappliedZone} is not in effect: run mendlog cluster set-factor`]),
     ...(isOpen ? ['asks nobody for a token'] : []),
-    ...(withoutVote === undefined ? [] : [`catches up with ${counted(withoutVote.partitions, 'partition')}`]),
+    ...(withoutVote === undefined || withoutVote.isFounding
+      ? []
+      : [`catches up with ${counted(withoutVote.partitions, 'partition')}`]),
   ];
 }
 
@@ -154,8 +156,10 @@ function repairProblems(
   const awaited = (withoutVote?.waitsFor ?? []).map((nodeId) =>
     nodes.some(({ id, status }) => id === nodeId && status === 'DOWN') ? `${nodeId} (down)` : nodeId,
   );
+  const work = withoutVote?.isFounding ? 'new cluster' : 'recovery';
   return [
-    ...(awaited.length > 0 ? [`its recovery waits for ${awaited.join(', ')}`] : []),
+    ...(awaited.length > 0 ? [`its ${work} waits for ${awaited.join(', ')}`] : []),
+    ...(withoutVote?.isFounding ? ['start all peers, or remove from peers any that is gone for good'] : []),
     ...(isRepairPaused ? ['repair is paused'] : []),
     ...(pausedJobs === undefined ? [] : [`${counted(pausedJobs.count, 'repair job')} paused`]),
   ];

@@ -35,6 +35,8 @@ export const NodeTotalsShape = z.object({
       first: z.array(PartitionId),
       /** The nodes that the recovering node still has to contact or catch up with. */
       waitsFor: z.array(NodeId),
+      /** Present while the node is empty, and needs all its peers to found a cluster. */
+      isFounding: z.literal(true).optional(),
     })
     .optional(),
   /** Present while the node runs no repair jobs, including those of its recovery. */

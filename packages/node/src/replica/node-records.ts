@@ -35,6 +35,7 @@ import { writeHere } from './serial-partitions.js';
 import { createTails, type Tails, type TailsOptions } from './tails/tails.js';
 
 export interface NodeRecordsOptions extends TailsOptions {
+  readonly recovery: TailsOptions['recovery'] & { expectFounded(): void };
   readonly catalog: Catalog;
   readonly coordinator: NodeCoordinator;
   readonly serial: () => SerialPartitions;
@@ -123,6 +124,7 @@ function coordinatorOfWrite(
 ): string {
   const { peers, placement } = options;
   peers.view.expectMember();
+  options.recovery.expectFounded();
   // A second coordinator would end the ballot of a serial partition's owner.
   if (isSerialPartition(partition)) return coordinatorOf(options, partition);
   // At ANY, this node stores the write as a hint if no replica is alive.

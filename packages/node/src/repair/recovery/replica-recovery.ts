@@ -46,6 +46,8 @@ const BEAT_MS = 250;
 const SESSIONS_MAX = 2048;
 const NAMES_SHOWN_MAX = 10;
 
+const FOUNDING_ADVICE = 'start all its peers, or remove from peers any that is gone for good';
+
 export class ReplicaRecovery {
   readonly #runtime: Runtime;
   readonly #options: ReplicaRecoveryOptions;
@@ -185,6 +187,19 @@ export class ReplicaRecovery {
     return this.#state.awaitedFounders.filter((nodeId) => !this.#options.peers.isAlive(nodeId));
   }
 
+  /**
+   * Throws UNAVAILABLE while there are `absentFounders`. They may hold a whole cluster, whose records and trims would
+   * hide what is written here at any level.
+   */
+  expectFounded(): void {
+    const { absentFounders } = this;
+    if (absentFounders.length > 0)
+      throw new MendlogError(
+        'UNAVAILABLE',
+        `${this.#options.peers.self} is empty, and waits to found a cluster with ${absentFounders.join(', ')}: ${FOUNDING_ADVICE}`,
+      );
+  }
+
   /** This node's handshake request. `votes` means that it is in sync on all partitions. */
   get greeting(): HandshakeRequest {
     return { storeId: this.#options.store.storeId, votes: this.#state.isInSync };
@@ -253,6 +268,7 @@ export class ReplicaRecovery {
       first: names.slice(0, NAMES_SHOWN_MAX),
       // A store that has caught up still needs every peer's catalog ballots and access tokens.
       waitsFor: missing.length > 0 ? [...missing] : this.#others.filter((nodeId) => !peers.canStore(nodeId)),
+      ...(this.absentFounders.length > 0 && { isFounding: true }),
     };
   }
 
@@ -411,10 +427,9 @@ export class ReplicaRecovery {
     const { log } = this.#options;
     if (this.#state.isInSync) log.info('recovery finished: the new store is in sync on all partitions');
     else if (absentFounders.length > 0)
-      log.info(
-        'this node is empty, and a new cluster needs all its peers: start them, or remove from peers any that is gone for good',
-        { waitsFor: absentFounders },
-      );
+      log.info(`this node is empty, and waits to found a cluster: ${FOUNDING_ADVICE}`, {
+        waitsFor: absentFounders,
+      });
     else
       log.info('recovering a new store; it counts towards the quorums of a partition once it has caught up', {
         waitsFor: [...missing],

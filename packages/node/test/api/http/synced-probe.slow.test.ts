@@ -38,15 +38,15 @@ test('synced probe: a node with a lost disk fails it until the next node can be 
   expect(await cluster.contents('a')).toEqual(['before', 'later']);
 });
 
-test('synced probe: at a first start, a majority passes it without the last founder', async () => {
+test('synced probe: at a first start, it waits for the last founder', async () => {
   await using cluster = await BareCluster.start(3);
   await cluster.stopAll();
   for (const id of cluster.ids) cluster.wipe(id);
   await cluster.startAll({}, ['n1', 'n2']);
+  for (const { url } of cluster.running)
+    await expect.poll(() => probe(url + SYNCED)).toBe('503 waiting to found a cluster with n3');
+  await cluster.start('n3');
   for (const { url } of cluster.running) await untilOk(url + SYNCED);
-  await append(cluster, 'early');
-  await untilOk((await cluster.start('n3')).url + SYNCED);
-  expect(await cluster.recordsOn('n3')).toBe(1);
 });
 
 test('synced probe: nodes that were all restored pass it once all are up', async () => {

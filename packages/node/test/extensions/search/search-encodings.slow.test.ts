@@ -44,7 +44,7 @@ test('search: finds coloured and wrapped words, and orders timestamps within a m
   await cluster.withClient(expectAnswers);
   await cluster.withClient(async (client) => {
     const [first, ...rest] = await hitsOf(client, {});
-    expect(await hitsOf(client, { after: first?.cursor.replace(/\.\d+/, '') })).toEqual(rest);
+    expect(await hitsOf(client, { after: first?.cursor })).toEqual(rest);
     await client.partition('b').trim(1);
     expect(await hitsOf(client, { after: first?.cursor })).toEqual(rest);
   });

@@ -16,15 +16,14 @@ import { clusterSecret } from '../../../src/common/cluster-secret.js';
 const append = (cluster: BareCluster, ...values: string[]) =>
   cluster.withClient((client) => client.partition('queue').appendAll(values));
 
-/** n1 and n2 lose their disks, and start before n3. */
+/** n1 and n2 lose their disks, and found another cluster. */
 async function refound(cluster: BareCluster): Promise<void> {
   await append(cluster, 'old 1', 'old 2', 'old 3');
   await cluster.withClient((client) => client.partition('queue').trim(2));
   await cluster.converged();
   await cluster.stopAll();
   for (const id of ['n1', 'n2']) cluster.wipe(id);
-  await cluster.startAll({}, ['n1', 'n2']);
-  await cluster.allSeen();
+  await cluster.foundWithout('n3');
 }
 
 test.concurrent('cluster identity: a node of another cluster is refused with its data unchanged, and its records can be imported', async () => {
@@ -53,7 +52,7 @@ test.concurrent('cluster identity: a node of another cluster is refused with its
   await expect(importPartition(store, [], { into: 'no name' })).rejects.toMatchObject({
     code: 'BAD_REQUEST',
   });
-  await importPartition(store, exportPartition(aside, 'queue'), { into: 'old.queue' });
+  await importPartition(store, exportPartition(aside, 'queue'), { into: 'old.queue', overwrite: true });
   await Promise.all([aside.close(), store.close()]);
   await cluster.start('n3');
   await cluster.converged();
@@ -96,8 +95,7 @@ test.concurrent('cluster identity: a node refuses to join a different cluster ev
   await cluster.stopAll();
   const identity = readMeta(cluster.dataDirOf(idle)).cluster;
   for (const id of [holder, second]) cluster.wipe(id);
-  await cluster.startAll({}, [holder, second]);
-  await cluster.allSeen();
+  await cluster.foundWithout(idle);
   await append(cluster, 'new');
   await soon('a heartbeat', () => readMeta(cluster.dataDirOf(second)).hasData, Boolean);
   await expect(cluster.start(idle)).rejects.toThrow(/different clusters/);
@@ -123,7 +121,6 @@ test.concurrent.each(['backups', 'snapshots', 'empty nodes first'])(
       else cluster.wipe(id);
     }
     await cluster.startAll({ recover: how === 'snapshots' }, ['n2', 'n3']);
-    if (how === 'empty nodes first') await cluster.allSeen();
     await cluster.start('n1', { recover: how === 'snapshots' });
     await cluster.allSeen();
     await append(cluster, 'wednesday');

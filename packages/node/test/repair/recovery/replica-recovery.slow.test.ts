@@ -138,18 +138,16 @@ describe('replica recovery', () => {
     for (let i = 1; i < 20; i++) expect(await get(cluster, 'n3', `p${i}`)).toBe(`${i}`);
   });
 
-  test('replica recovery: in-sync state survives a restart, and two of three new nodes do not wait for the third', async () => {
+  test('replica recovery: in-sync state survives a restart, and an empty node waits for both others', async () => {
     await using cluster = await BareCluster.start(3);
-    for (const id of cluster.ids) await cluster.stop(id);
-    for (const id of cluster.ids) rmSync(cluster.dataDirOf(id), { recursive: true });
-    await Promise.all(['n1', 'n2'].map((id) => cluster.start(id)));
-    for (const id of ['n1', 'n2']) await untilVotes(cluster, id);
+    await cluster.stop('n3');
+    cluster.wipe('n3');
     expect(await put(cluster, 'n1', 'x')).toMatchObject({ ok: true });
     for (const id of ['n1', 'n2']) await cluster.stop(id);
     await cluster.start('n2');
     expect(await cluster.metric('n2', 'mendlog_store_votes')).toBe(1);
     await cluster.start('n3');
-    // It was not there when the cluster began, and cannot know what has been written since.
+    // It cannot know what it had acknowledged.
     await soon(
       'n3 to wait for n1',
       () => withoutVote(cluster, 'n2', 'n3'),

@@ -174,9 +174,7 @@ describe('tail: one node', () => {
     await lines.append('line 1');
     const tail = lines.tail({ from: 'start' });
     await tail.next();
-    const waiting = tail.next();
-    await client.close();
-    await expect(waiting).rejects.toMatchObject({ code: 'CLOSED' });
+    await Promise.all([expect(tail.next()).rejects.toMatchObject({ code: 'CLOSED' }), client.close()]);
   });
 
   test('tail: fails with UNAVAILABLE when no node is reachable within patienceMs', async () => {

@@ -20,6 +20,7 @@ import type { partitions } from './procedures.js';
 
 export interface PartitionParts extends CommonParts<'store' | 'placement'> {
   readonly peers: Peers<ReplicaCalls>;
+  readonly recovery: { expectFounded(): void };
   readonly catalog: Catalog;
   readonly changes: PartitionChanges;
 }
@@ -46,6 +47,7 @@ export function partitionsOnNode(parts: PartitionParts): Handlers<typeof partiti
 
   return {
     list({ cursor = '', limit }) {
+      parts.recovery.expectFounded();
       const names = new Set(catalog.existing().map(({ partition }) => partition));
       for (const { partition } of heldPartitions(store)) names.add(partition);
       for (const name of INTERNAL_PARTITIONS) names.delete(name);

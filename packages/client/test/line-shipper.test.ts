@@ -11,7 +11,7 @@ import { type Line, RENEW_MS, Spool } from '../src/pino/spool.js';
 function newSpool(): Spool {
   const folder = temporaryFolder();
   onTestFinished(() => folder[Symbol.dispose]());
-  return new Spool({ stateDir: folder.path, destination: 'logs', warn() {} });
+  return new Spool({ stateDir: folder.path, partition: 'app', destination: 'logs', warn() {} });
 }
 
 /** `rejection` gives the error code for a line in the request with that number, from 1. */

@@ -23,7 +23,8 @@ function scene() {
   });
   const warnings: string[] = [];
   const warn = (message: string) => void warnings.push(message);
-  const open = (destination = 'logs') => new Spool({ stateDir: folder.path, destination, warn });
+  const open = (destination = 'logs') =>
+    new Spool({ stateDir: folder.path, partition: 'app', destination, warn });
   const { directory } = open();
   const files = () => fs.readdirSync(directory).map((name) => join(directory, name));
   function age(ms: number): void {
@@ -90,7 +91,10 @@ test('spool: the files of another destination are deleted after 30 days', () => 
   expect([adopted(open()), files().length]).toEqual([[], 1]);
   age(31 * 86_400_000);
   expect([adopted(open()), files().length]).toEqual([[], 0]);
-  expect(warnings).toEqual([expect.stringContaining('for 30 days')]);
+  expect(warnings).toEqual([
+    expect.stringContaining('into mendlog append'),
+    expect.stringContaining('for 30 days'),
+  ]);
 });
 
 test('spool: with a full disk, the lines are reported as dropped, not as kept', async () => {
@@ -109,7 +113,9 @@ test('spool: its files are private, and it refuses a directory that is not', () 
   expect([directory, ...files()].map((path) => fs.statSync(path).mode & 0o777)).toEqual([0o700, 0o600]);
   fs.chmodSync(directory, 0o755);
   expect(open).toThrow(/not a private directory.*stateDir/);
-  fs.chmodSync(directory, 0o700);
+  fs.chmodSync(directory, 0o2770);
+  open();
+  expect(fs.statSync(directory).mode & 0o777).toBe(0o700);
   fs.renameSync(directory, join(root, 'target'));
   fs.symlinkSync(join(root, 'target'), directory);
   expect(open).toThrow(/not a private directory/);
@@ -117,7 +123,8 @@ test('spool: its files are private, and it refuses a directory that is not', () 
 
 test('spool: by default it uses the state directory, or else the temporary one, or else fails', () => {
   const { root, directory } = scene();
-  const open = () => new Spool({ stateDir: undefined, destination: '', warn() {} }).directory;
+  const open = () =>
+    new Spool({ stateDir: undefined, partition: 'app', destination: '', warn() {} }).directory;
   const file = join(root, 'file');
   fs.writeFileSync(file, '');
   vi.stubEnv('XDG_STATE_HOME', root).stubEnv('TMPDIR', file);

@@ -75,9 +75,9 @@ export default function pinoTransport(options: PinoTransportOptions = {}): Writa
   checkPartitionName(partition);
   checkRange('bufferBytesMax', bufferBytesMax, Number.MAX_SAFE_INTEGER);
   checkRange('flushTimeoutMs', flushTimeoutMs, FLUSH_TIMEOUT_MS_MAX);
-  // The token decides the tenant. Only its ID is used, which is not secret.
-  const destination = JSON.stringify([[nodes].flat().sort(), partition, String(token).split('_')[1]]);
-  const spool = new Spool({ stateDir, destination, warn });
+  // A token decides the cluster and the tenant. Only its ID is used, which is not secret.
+  const destination = String(token).split('_')[1] ?? [nodes].flat().sort().join();
+  const spool = new Spool({ stateDir, partition, destination, warn });
   const client = createClientWithRetries(
     { nodes, token, secret, consistency },
     { backoff: BACKOFF, budgetAfter: (error) => shipper.budgetAfter(error) },

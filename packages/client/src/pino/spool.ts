@@ -1,7 +1,7 @@
 /**
  * Keeps each batch of lines in a file until the cluster has acknowledged it, so that it outlives the process.
  *
- *   file name   v1.<destination>.<first append key>.<host>-<process ID>-<random>[.released]
+ *   file name   v1.<partition and destination>.<first append key>.<host>-<process ID>-<random>[.released]
  *   line        <CRC-32 of the rest> <append key> <text>
  *
  * A process takes over an abandoned file by renaming it, which only one process can do. The lines keep their append
@@ -22,7 +22,8 @@ export interface Line {
 
 export interface SpoolOptions {
   readonly stateDir: string | undefined;
-  /** Identifies where the lines go. Only a process with the same destination takes over a file. */
+  readonly partition: string;
+  /** Identifies the cluster and tenant. Only a process with the same destination and partition takes over a file. */
   readonly destination: string;
   readonly warn: (message: string) => void;
 }
@@ -38,6 +39,7 @@ const FILE_NAME = /^v1\.(\w+)\.(\w+)\.((\w+)-(\d+)-\w+)(\.released)?$/;
 
 export class Spool {
   readonly directory: string;
+  readonly #partition: string;
   readonly #destination: string;
   readonly #warn: (message: string) => void;
   readonly #host = hashOf(hostname());
@@ -45,11 +47,13 @@ export class Spool {
   /** The size of each file that this process owns, by its ID: the append key of its first line. */
   readonly #sizes = new Map<string, number>();
   #lastFailure: unknown;
+  #hasNamedOthers = false;
 
   /** Throws BAD_CONFIG if there is no private directory to write to. */
-  constructor({ stateDir, destination, warn }: SpoolOptions) {
+  constructor({ stateDir, partition, destination, warn }: SpoolOptions) {
     this.directory = chooseDirectory(stateDir);
-    this.#destination = hashOf(destination);
+    this.#partition = hashOf(partition);
+    this.#destination = this.#partition + hashOf(destination);
     this.#warn = warn;
   }
 
@@ -97,6 +101,7 @@ export class Spool {
         systemRuntime.wallMs() - (this.#try(() => fs.statSync(path).mtimeMs) ?? Number.POSITIVE_INFINITY);
       if (destination !== this.#destination) {
         if (idleMs > UNUSED_DAYS_MAX * 86_400_000) this.#try(() => this.#expire(path));
+        else if (idleMs > LEASE_MS || released) this.#nameOnce(destination ?? '');
         continue;
       }
       const isAbandoned =
@@ -118,6 +123,16 @@ export class Spool {
       key: Buffer.from(row.slice(9, 41), 'hex'),
       bytes: Buffer.from(row.slice(42)),
     }));
+  }
+
+  /** Reports lines that a replaced token may have left. They are not sent, because they may be another tenant's. */
+  #nameOnce(destination: string): void {
+    if (this.#hasNamedOthers || !destination.startsWith(this.#partition)) return;
+    this.#hasNamedOthers = true;
+    const files = join(this.directory, `v1.${destination}.*`);
+    this.#warn(
+      `lines for this partition wait under another token or cluster; if they are yours, pipe cut -c43- ${files} into mendlog append --format json, and delete those files`,
+    );
   }
 
   #expire(path: string): void {
@@ -170,15 +185,17 @@ function chooseDirectory(stateDir: string | undefined): string {
   );
 }
 
-/** Creates a directory. Throws if it exists and another user could read or plant files in it. */
+/** Creates a directory. Throws if it is another user's, or if anyone could have read or planted files in it. */
 function makePrivate(directory: string): string {
   fs.mkdirSync(directory, { recursive: true, mode: 0o700 });
   const stats = fs.lstatSync(directory);
   // Windows has neither user IDs nor modes.
   const uid = process.geteuid?.();
-  const isShared = uid !== undefined && (stats.uid !== uid || (stats.mode & 0o077) !== 0);
+  const isShared = uid !== undefined && (stats.uid !== uid || (stats.mode & 0o007) !== 0);
   if (isShared || !stats.isDirectory())
     throw new Error(`${directory} is not a private directory of this user`);
+  // Kubernetes opens all that a volume holds to the pod's `fsGroup`, at each start.
+  if (uid !== undefined && (stats.mode & 0o070) !== 0) fs.chmodSync(directory, 0o700);
   return directory;
 }
 

@@ -1,11 +1,12 @@
 /** The steps that the restore of a cluster and that of a single partition share. Each is safe to repeat. */
 import { bytesCodec, type Client } from '@mendlog/client';
-import { encodeItems, forEachConcurrently, frameCounter, MendlogError, readFrame } from '@mendlog/core';
+import { compareVersions, encodeItems, forEachConcurrently, frameCounter, frameIsTombstone, LIMITS, MendlogError, readFrame } from '@mendlog/core';
 import { checkPartitionOptions, type PartitionOptions } from '@mendlog/core/cluster';
 import { type RetentionRule, ruleFor } from '@mendlog/core/extensions';
 import type { Loaded } from '@mendlog/node';
 import type { ClusterCalls } from '../cluster/cluster-calls.js';
-import { loadFrames } from '../cluster/load-frames.js';
+import { batchesOf, loadFrames } from '../cluster/load-frames.js';
+import { PartitionSource } from '../cluster/partition-source.js';
 import type { ObjectStore } from '../stores/object-store.js';
 import { CHUNKS, type Chunk, readChunk } from './chunks.js';
 import { ExpiredRecords } from './expired-records.js';
@@ -97,21 +98,56 @@ export class PartitionLoader {
     if (trimmedTo > 0) await this.#calls.call(partition, (call) => call.transfer.load.mutate(trim));
   }
 
-  async load(
-    { name, rewritten, trimmedTo, head }: BackedUpPartition,
-    chunk: Chunk,
-    frames: readonly Uint8Array[],
-  ): Promise<Loaded> {
+  /** Resolves once a majority of the replicas has the records, or has trimmed them as the result reports. */
+  async load(backedUp: BackedUpPartition, chunk: Chunk, frames: readonly Uint8Array[]): Promise<Loaded> {
+    const { name, rewritten, trimmedTo, head } = backedUp;
     const loaded = await loadFrames(this.#calls, name, frames);
-    // A tombstone purge during the restore makes the replicas refuse versions up to those loaded so far. Ranges are
-    // loaded in ascending order, so only the rewritten keys, which come last, can be refused. Put those again.
-    // A serial partition's backup, which has a head, is in ascending order throughout.
-    if (rewritten.includes(chunk) && head === undefined && loaded.trimmedTo <= trimmedTo)
-      await this.#putAgain(
-        name,
-        frames.filter((frame) => frameCounter(frame) <= loaded.fencedTo),
-      );
+    if (loaded.fencedTo === 0 || loaded.trimmedTo > trimmedTo) return loaded;
+    // A tombstone purge during the restore makes the replicas refuse versions up to the highest that any of them had.
+    // The rewritten keys come last and in no order, except in a serial partition, whose backup has a head.
+    const fenced = frames.filter((frame) => frameCounter(frame) <= loaded.fencedTo);
+    if (rewritten.includes(chunk) && head === undefined) await this.#putAgain(name, fenced);
+    else await this.#repair(backedUp, fenced);
     return loaded;
+  }
+
+  /**
+   * Copies fenced records from the replicas that an earlier attempt has reached. Rejects with UNAVAILABLE if a replica
+   * still refuses one, unless it is a purged tombstone or the backup has a later record of its key.
+   */
+  async #repair(backedUp: BackedUpPartition, fenced: readonly Uint8Array[]): Promise<void> {
+    const { name } = backedUp;
+    const target = new PartitionSource(this.#calls, name);
+    const { purgedTo } = await target.describe();
+    const needed = await this.#withoutReplaced(
+      backedUp,
+      fenced.filter((frame) => !frameIsTombstone(frame) || frameCounter(frame) > purgedTo),
+    );
+    // A read repair passes the fence, and a replica never refuses a record that it has.
+    for (const batch of batchesOf(needed, LIMITS.rangesMax))
+      await target.frames(batch.map((frame) => readFrame(frame).version));
+    const { fencedTo } = await loadFrames(this.#calls, name, needed);
+    if (fencedTo > 0)
+      throw new MendlogError(
+        'UNAVAILABLE',
+        `${name} no longer accepts counters up to ${fencedTo}, and lacks records of the backup there: run the restore again with all nodes up, or else restore into a new cluster or partition`,
+      );
+  }
+
+  /** Leaves out the puts whose keys were written again during the backup. */
+  async #withoutReplaced(backedUp: BackedUpPartition, frames: readonly Uint8Array[]): Promise<Uint8Array[]> {
+    const records = frames.map(readFrame);
+    const latest = new Map(records.flatMap(({ key, version }) => (key === undefined ? [] : [[key, version]])));
+    if (latest.size === 0) return [...frames];
+    // Such writes have the highest counters, so they are in the last range or after it.
+    for (const chunk of [...(backedUp.ranges.at(-1)?.chunks ?? []), ...backedUp.rewritten])
+      for (const { key, version } of (await readChunk(this.#store, chunk, this.#calls.signal)).map(readFrame))
+        if (key !== undefined && compareVersions(version, latest.get(key) ?? version) > 0)
+          latest.set(key, version);
+    return frames.filter((frame) => {
+      const { key, version } = readFrame(frame);
+      return key === undefined || compareVersions(version, latest.get(key) ?? version) >= 0;
+    });
   }
 
   /** Puts each frame's value under a new version, unless its key already has that value. */

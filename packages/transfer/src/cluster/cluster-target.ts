@@ -23,6 +23,7 @@ import {
   sumOfLoads,
 } from '@mendlog/core';
 import { CONSUMERS_PARTITION, importedUntilKey, type Retention, ruleFor } from '@mendlog/core/extensions';
+import type { Segment } from '@mendlog/node';
 import { ExpiredRecords } from '../backup/expired-records.js';
 import type { ImportOptions, ImportTarget } from '../offline/import-lines.js';
 import { ClusterCalls } from './cluster-calls.js';
@@ -105,8 +106,9 @@ export class ClusterTarget implements ImportTarget {
 
   async #store(frames: readonly Uint8Array[], order: KeyOrder | undefined): Promise<void> {
     const records = frames.map(decodeFrame);
-    const { head, options, trimmedTo, purgedTo, settledMs } = await this.#held.describe();
+    const { head, options, trimmedTo, purgedTo, settledMs, digest } = await this.#held.describe();
     const known = await this.#alreadyHeld(records.filter(({ version }) => version.counter <= head));
+    const unconfirmed = digest === undefined ? await this.#unconfirmed(known) : new Set();
     const present = await this.#present([...new Set(records.flatMap(({ key }) => key ?? []))]);
     const rewrites = new Map<string, LogRecord>();
     const stored = frames.filter((_, i) => {
@@ -124,7 +126,7 @@ export class ClusterTarget implements ImportTarget {
       const keepsVersion = record.version.counter > head && options?.retention?.maxAgeMs === undefined;
       if (action === 'rewrite' && !keepsVersion) rewrites.set(key, record);
       else rewrites.delete(key);
-      return action !== 'skip' && !rewrites.has(key) && !known.has(record);
+      return !rewrites.has(key) && (known.has(record) ? unconfirmed.has(record) : action !== 'skip');
     });
     if (!this.#allowsExpired) {
       this.#expired ??= await this.#limits(options?.retention);
@@ -206,6 +208,22 @@ export class ClusterTarget implements ImportTarget {
     for (const [i, frame] of held.entries())
       if (frame !== undefined) expectSameRecord(this.#partition, records[i] as LogRecord, decodeFrame(frame));
     return new Set(records.filter((_, i) => held[i] !== undefined));
+  }
+
+  /**
+   * Returns the held records that may be on a minority of the replicas, because those differ in their segments. A read
+   * finds such a record even if the other disks refuse its repair.
+   */
+  async #unconfirmed(held: ReadonlySet<LogRecord>): Promise<Set<LogRecord>> {
+    const unconfirmed = new Set<LogRecord>();
+    let segments: readonly Segment[] = [];
+    for (const record of [...held].sort((a, b) => a.version.counter - b.version.counter)) {
+      const { counter } = record.version;
+      if (counter > (segments.at(-1)?.to ?? 0)) ({ segments } = await this.#held.segments(counter));
+      const segment = segments.find(({ from, to }) => from <= counter && counter <= to);
+      if (segment?.digest === undefined) unconfirmed.add(record);
+    }
+    return unconfirmed;
   }
 
   /** The current records of these keys, including tombstones. */

@@ -440,6 +440,10 @@ describe('export', () => {
       status: 0,
       stderr,
     });
+    expectRefusal(
+      await run('export', '--data', 'damaged', '--partition', 'events'),
+      /set aside.*--allow-incomplete/,
+    );
     remove('damaged', 'of-damaged');
   });
 

@@ -83,8 +83,8 @@ test('restore: resumes after the purge of a key that was deleted during the back
   let [records, flushes] = [0, 0];
   {
     using _flush = await onFlush(async () => {
- if (records > 0 && flushes++ === 0) await client.partition('app').delete('key');
-});
+      if (records > 0 && flushes++ === 0) await client.partition('app').delete('key');
+    });
     await backupCluster(client, { to: folder.path, onProgress: (done) => ({ records } = done) });
   }
   await using cluster = await BareCluster.start(1);

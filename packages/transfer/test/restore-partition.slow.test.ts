@@ -97,6 +97,7 @@ test('partition restore: it resumes from the same backup, unless the partition o
   expect((await backupCluster(client, { to: from })).warnings.join()).toContain(
     'restore of copy had not ended',
   );
+  await expect(restore('half', { partition: 'copy' })).rejects.toThrow('has only part of copy');
   await expect(restore('copy', { partition: 'other' })).rejects.toThrow('cannot continue');
   expect(await restore('copy')).toMatchObject({ id, records: 3000 });
   expect(await exported(client, 'copy')).toBe(lines.replace('"logs"', '"copy"'));

@@ -125,6 +125,7 @@ describe.each([1, 3])('two records have no intact copy (nodes=%d)', (nodes) => {
       warnings: [expect.stringContaining(id)],
     });
     await using restored = await single();
+    await expect(restoreCluster(restored.own, { from, id: id.slice(0, 6) })).rejects.toThrow('its full ID');
     await restoreCluster(restored.own, { from, id });
     expect(await restored.contents('visits')).toEqual(['b=third', 'first', 'second']);
   });

@@ -151,6 +151,12 @@ export function addTransferCommands(program: Command): void {
     .hook('preAction', clusterFromEnvironment('data'))
     .requiredOption('--partition <name>', 'partition to export')
     .option('--to <file>', 'file to create (default: - for stdout)')
+    .addOption(
+      new Option(
+        '--allow-incomplete',
+        "export a stopped node's copy, although it may lack records or have deleted ones",
+      ).conflicts('cluster'),
+    )
     .option(...SECRET_FILE)
     .option(...CONFIG)
     .action((options, command: Command) => {
@@ -177,6 +183,7 @@ export function addTransferCommands(program: Command): void {
     .option('--into <name>', 'import under another partition name')
     .option('--overwrite', 'overwrite existing keys with the exported values')
     .option('--allow-expired', 'import records although retention may delete them at once')
+    .option('--keep-options', "keep the target's time zone and log format, instead of those in the export")
     .option(
       '--backups <location>',
       "leave out the erased records that have receipts with the cluster's backups",

@@ -1,5 +1,8 @@
 /** `mendlog export`: writes a partition as JSON Lines to stdout or a file. */
 
+import { join } from 'node:path';
+import { MendlogError } from '@mendlog/core';
+import { damagedPlaces } from '@mendlog/storage';
 import { exportFromCluster } from '@mendlog/transfer';
 import { exportPartition } from '@mendlog/transfer/offline';
 import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
@@ -12,6 +15,7 @@ import { ifInterrupted, TRANSFER_CLIENT } from './cluster-backup.js';
 export interface ExportCommandOptions extends FolderOptions, Pick<ClusterOptions, 'cluster'> {
   readonly partition: string;
   readonly to?: string;
+  readonly allowIncomplete?: boolean;
 }
 
 type Lines = (
@@ -20,7 +24,7 @@ type Lines = (
 ) => AsyncIterable<string>;
 
 export async function runExport(options: ExportCommandOptions, signal: AbortSignal): Promise<number> {
-  const { partition, to = '-' } = options;
+  const { partition, to = '-', allowIncomplete } = options;
   if (options.cluster !== undefined) {
     await using cluster = await connectCluster(options, signal, TRANSFER_CLIENT);
     const writing = writeAll(
@@ -33,9 +37,15 @@ export async function runExport(options: ExportCommandOptions, signal: AbortSign
     return await writing.catch(ifInterrupted(signal, `${to} is incomplete: delete it and export again`));
   }
   await using node = await openInsteadOfCluster({ ...options, signal });
+  const [damaged] = damagedPlaces(node.dataDir);
+  if (damaged !== undefined && !allowIncomplete)
+    throw new MendlogError(
+      'BAD_CONFIG',
+      `records of ${partition} may be in ${join(node.dataDir, damaged)}, which was set aside as damaged: run mendlog salvage on it, and export the rest with --allow-incomplete`,
+    );
   warnOfSetAsideStores(node);
   return await writeAll(
-    (onProgress) => exportPartition(node.store, partition, { onProgress }),
+    (onProgress) => exportPartition(node.store, partition, { allowIncomplete, onProgress }),
     options,
     signal,
   );

@@ -18,6 +18,7 @@ export interface ImportCommandOptions extends FolderOptions, Pick<ClusterOptions
   readonly into?: string;
   readonly overwrite?: boolean;
   readonly allowExpired?: boolean;
+  readonly keepOptions?: boolean;
   readonly backups?: string;
 }
 
@@ -27,12 +28,13 @@ export async function runImport(
   signal: AbortSignal,
 ): Promise<number> {
   const printer = new MessagePrinter(process.stderr);
-  const { partition, into, overwrite, allowExpired, backups } = options;
+  const { partition, into, overwrite, allowExpired, keepOptions, backups } = options;
   const how = {
     partition,
     into,
     overwrite,
     allowExpired,
+    keepOptions,
     receipts: backups === undefined ? undefined : savedReceipts({ backups, signal }),
     onProgress: (count: number) => printer.progress(`${counted(count, 'record')} read`),
   };

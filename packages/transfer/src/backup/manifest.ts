@@ -15,7 +15,7 @@ import { type Chunk, sha256Of } from './chunks.js';
 export interface ClusterBackupLocation {
   /** A directory or `s3://bucket/prefix`. */
   readonly from: string;
-  /** Which of its backups to use: an ID, or the number that it begins with. Defaults to the latest complete one. */
+  /** Which of its backups to use: an ID, or the number that a complete one begins with. Defaults to the latest complete one. */
   readonly id?: string | undefined;
   /** How to connect to S3. */
   readonly s3?: S3Options | undefined;
@@ -173,6 +173,11 @@ export async function readManifest(
     given === undefined
       ? ids.findLast((one) => !one.endsWith(INCOMPLETE))
       : (ids.findLast((one) => numberOf(one) === Number(given)) ?? given);
+  if (id !== given && id?.endsWith(INCOMPLETE))
+    throw new MendlogError(
+      'BACKUP_INVALID',
+      `the backup ${given} lacks records: to use it anyway, give its full ID ${id}`,
+    );
   const manifest =
     id !== undefined && ids.includes(id) ? await manifestAt(store, BACKUPS + id, signal) : undefined;
   if (manifest === undefined) {

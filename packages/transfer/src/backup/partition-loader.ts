@@ -1,6 +1,15 @@
 /** The steps that the restore of a cluster and that of a single partition share. Each is safe to repeat. */
 import { bytesCodec, type Client } from '@mendlog/client';
-import { compareVersions, encodeItems, forEachConcurrently, frameCounter, frameIsTombstone, LIMITS, MendlogError, readFrame } from '@mendlog/core';
+import {
+  compareVersions,
+  encodeItems,
+  forEachConcurrently,
+  frameCounter,
+  frameIsTombstone,
+  LIMITS,
+  MendlogError,
+  readFrame,
+} from '@mendlog/core';
 import { checkPartitionOptions, type PartitionOptions } from '@mendlog/core/cluster';
 import { type RetentionRule, ruleFor } from '@mendlog/core/extensions';
 import type { Loaded } from '@mendlog/node';
@@ -137,7 +146,9 @@ export class PartitionLoader {
   /** Leaves out the puts whose keys were written again during the backup. */
   async #withoutReplaced(backedUp: BackedUpPartition, frames: readonly Uint8Array[]): Promise<Uint8Array[]> {
     const records = frames.map(readFrame);
-    const latest = new Map(records.flatMap(({ key, version }) => (key === undefined ? [] : [[key, version]])));
+    const latest = new Map(
+      records.flatMap(({ key, version }) => (key === undefined ? [] : [[key, version]])),
+    );
     if (latest.size === 0) return [...frames];
     // Such writes have the highest counters, so they are in the last range or after it.
     for (const chunk of [...(backedUp.ranges.at(-1)?.chunks ?? []), ...backedUp.rewritten])

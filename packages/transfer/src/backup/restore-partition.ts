@@ -90,6 +90,11 @@ export async function restorePartition(
   const before = await target.describe();
   const manifest = await manifestFor(before.options, parts, { id: options.id, into });
   const { found, warnings } = await findPartition(manifest, partition, parts);
+  if (backupBeingRestored(found.options) !== undefined)
+    throw new MendlogError(
+      'BACKUP_INVALID',
+      `the backup ${manifest.id} has only part of ${partition}, which was being restored from the backup ${backupBeingRestored(found.options)}: select another with --backup (id)`,
+    );
   const isChosen = (options.id ?? backupBeingRestored(before.options)) !== undefined;
   // An earlier backup always has older records of a partition under retention.
   const isRoutine =

@@ -26,6 +26,7 @@ import { CONSUMERS_PARTITION, importedUntilKey, type Retention, ruleFor } from '
 import type { Segment } from '@mendlog/node';
 import { ExpiredRecords } from '../backup/expired-records.js';
 import type { ImportOptions, ImportTarget } from '../offline/import-lines.js';
+import { lacksOptions, type ReadingOptions } from '../offline/reading-options.js';
 import { ClusterCalls } from './cluster-calls.js';
 import { batchesOf, loadFrames } from './load-frames.js';
 import { PartitionSource } from './partition-source.js';
@@ -78,6 +79,18 @@ export class ClusterTarget implements ImportTarget {
     this.#internal = client.partition(CONSUMERS_PARTITION, { codec: jsonCodec() });
     this.#held = new PartitionSource(this.#calls, partition);
     this.#conflicts = new ImportConflicts(overwrite);
+  }
+
+  async adoptOptions(source: ReadingOptions): Promise<void> {
+    const partition = this.#partition;
+    await this.#calls.expectSecret();
+    await this.#calls.retried(async () => {
+      const { options, head, trimmedTo } = await this.#held.describe();
+      if (!lacksOptions({ partition, options, hasRecords: head > trimmedTo }, source)) return;
+      await (options === undefined
+        ? this.#client.createPartition(partition, source)
+        : this.#keys.update(source));
+    });
   }
 
   async store(frames: readonly Uint8Array[], order?: KeyOrder): Promise<void> {

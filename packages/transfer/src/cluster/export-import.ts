@@ -44,7 +44,7 @@ export async function* exportFromCluster(
   const { head, trimmedTo } = start;
   if (start.options === undefined && head <= trimmedTo)
     throw new MendlogError('NOT_FOUND', `there is no partition ${partition}`);
-  yield headerLine({ partition, head, trimmedTo });
+  yield headerLine({ partition, head, trimmedTo, options: start.options });
   let records = 0;
   for (const pages of [source.pages({ from: trimmedTo + 1, to: head }), source.rewrittenKeys(start)])
     for await (const page of pages) {

@@ -8,6 +8,9 @@
  *   {"version":"10-0k3v9x2m7q1ab","timeMs":1764115200003,"append":{"id":"00..0f","attempt":0},"value":""}
  *   {"end":true,"records":4}
  *
+ * The header of a partition with a time zone or log format has `"format":2` and `options`. Other exports keep format 1,
+ * which earlier releases read.
+ *
  * Values are base64-encoded. A file without the end marker (the last line) is truncated.
  */
 import {
@@ -19,11 +22,30 @@ import {
   MendlogError,
   parseRecordId,
 } from '@mendlog/core';
+import { LOG_FORMAT_LENGTHS_MAX, type PartitionOptions } from '@mendlog/core/cluster';
 import { asBuffer } from '@mendlog/transport/as-buffer';
 import { z } from 'zod';
+import { readingOptionsOf } from './reading-options.js';
 
-const FORMAT = 1;
+const FORMAT = 2;
 const Count = z.int().min(0);
+
+const formatPart = (name: keyof typeof LOG_FORMAT_LENGTHS_MAX) =>
+  z.string().min(1).max(LOG_FORMAT_LENGTHS_MAX[name]).optional();
+
+const Options = z.strictObject({
+  timeZone: z.string().min(1).max(64).optional(),
+  logFormat: z
+    .strictObject({
+      pattern: formatPart('pattern'),
+      timeField: formatPart('timeField'),
+      timeLayout: formatPart('timeLayout'),
+      levelField: formatPart('levelField'),
+      levelScale: formatPart('levelScale'),
+      textFields: z.enum(['on', 'off']).optional(),
+    })
+    .optional(),
+});
 
 const Header = z.strictObject({
   mendlog: z.literal('partition'),
@@ -31,6 +53,7 @@ const Header = z.strictObject({
   partition: z.string(),
   head: Count,
   trimmedTo: Count,
+  options: Options.optional(),
 });
 
 const Line = z.strictObject({
@@ -50,10 +73,13 @@ export interface PartitionHeader {
   readonly partition: string;
   readonly head: number;
   readonly trimmedTo: number;
+  /** Only the time zone and the log format are exported. */
+  readonly options?: PartitionOptions | undefined;
 }
 
-export function headerLine({ partition, head, trimmedTo }: PartitionHeader): string {
-  return lineOf({ mendlog: 'partition', format: FORMAT, partition, head, trimmedTo });
+export function headerLine({ partition, head, trimmedTo, options: all }: PartitionHeader): string {
+  const options = readingOptionsOf(all);
+  return lineOf({ mendlog: 'partition', format: options ? FORMAT : 1, partition, head, trimmedTo, options });
 }
 
 export function recordLine(frame: Uint8Array): string {
@@ -79,15 +105,15 @@ export function readHeader(line: string): PartitionHeader {
       'MALFORMED',
       'an export has one record per line and begins with {"mendlog":"partition"',
     );
-  const { format, partition, head, trimmedTo } = checked(Header, parsed(line));
-  if (format !== FORMAT) {
+  const { format, partition, head, trimmedTo, options } = checked(Header, parsed(line));
+  if (format !== 1 && format !== FORMAT) {
     throw new MendlogError(
       'FORMAT_UNKNOWN',
-      `the export has format ${format}, but this version of Mendlog supports format ${FORMAT}`,
+      `the export has format ${format}, but this version of Mendlog supports formats 1 to ${FORMAT}`,
     );
   }
   checkPartitionName(partition);
-  return { partition, head, trimmedTo };
+  return { partition, head, trimmedTo, options };
 }
 
 /** Parses a record into its frame, or the end marker into its record count. Throws MALFORMED. */

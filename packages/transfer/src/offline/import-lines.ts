@@ -3,6 +3,7 @@ import { checkPartitionName, type ErasedRecord, LIMITS, MendlogError } from '@me
 import { type Chunks, decodedInput } from '@mendlog/node/decoded-input';
 import { readHeader, readLine } from './export-format.js';
 import { malformed, type NumberedLine, numberedLines } from './line-splitter.js';
+import { type ReadingOptions, readingOptionsOf } from './reading-options.js';
 import { SourceErasures, type SourceReader } from './source-erasures.js';
 
 export interface ImportOptions {
@@ -14,6 +15,8 @@ export interface ImportOptions {
   readonly overwrite?: boolean | undefined;
   /** Imports records although the target's retention may delete them at once. By default, that is an error. */
   readonly allowExpired?: boolean | undefined;
+  /** Leaves the target's `timeZone` and `logFormat` as they are. By default, it must end up with those of the source. */
+  readonly keepOptions?: boolean | undefined;
   /**
    * Yields further erased records of the exported partition, which are left out. Pass the result of `savedReceipts()`
    * from `mendlog/transfer`.
@@ -28,6 +31,7 @@ export const IMPORT_OPTIONS = {
   into: true,
   overwrite: true,
   allowExpired: true,
+  keepOptions: true,
   receipts: true,
   onProgress: true,
 } as const;
@@ -51,6 +55,8 @@ export interface ImportResult {
 }
 
 export interface ImportTarget extends SourceReader {
+  /** Gives the partition the source's options. Rejects like `lacksOptions()`. */
+  adoptOptions(source: ReadingOptions): Promise<void>;
   /** Resolves once the records that need storing are flushed. */
   store(frames: readonly Uint8Array[]): Promise<void>;
   outcome(): Omit<ImportResult, 'partition' | 'records'>;
@@ -100,7 +106,7 @@ class ImportBatch {
 export async function importLines(
   chunks: Chunks,
   open: (partition: string, head: number) => ImportTarget,
-  { partition: expected, into, receipts, onProgress }: ImportOptions,
+  { partition: expected, into, keepOptions, receipts, onProgress }: ImportOptions,
 ): Promise<ImportResult> {
   if (into !== undefined) checkPartitionName(into);
   let batch: ImportBatch | undefined;
@@ -113,7 +119,7 @@ export async function importLines(
       if (end !== undefined)
         throw malformed(line.number, `unexpected content after the end marker on line ${end.number}`);
       if (batch === undefined) {
-        const { partition: exported, head } = read(line, readHeader);
+        const { partition: exported, head, options } = read(line, readHeader);
         checkPartition(exported, expected);
         const partition = into ?? exported;
         const target = open(partition, head);
@@ -124,6 +130,8 @@ export async function importLines(
           receipts,
         });
         batch = new ImportBatch(partition, target, erasures);
+        const reading = keepOptions ? undefined : readingOptionsOf(options);
+        if (reading !== undefined) await target.adoptOptions(reading);
         continue;
       }
       const content = read(line, readLine);

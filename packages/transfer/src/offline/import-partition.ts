@@ -1,5 +1,6 @@
 /** Imports an exported partition into a store. */
 
+import { randomBytes } from 'node:crypto';
 import {
   checkNames,
   frameCounter,
@@ -7,11 +8,11 @@ import {
   isSerialPartition,
   MendlogError,
   namesOf,
+  originFromBits,
   packItems,
   readFrame,
-  type Store,
 } from '@mendlog/core';
-import type { KnownLayout } from '@mendlog/core/cluster';
+import { updatedEntry } from '@mendlog/core/cluster';
 import { CONSUMERS_PARTITION, expectNotBallots, RULES_ENTRY, ruleFor } from '@mendlog/core/extensions';
 import type { Chunks } from '@mendlog/node/decoded-input';
 import { ExpiredRecords } from '../backup/expired-records.js';
@@ -23,14 +24,15 @@ import {
   type ImportTarget,
   importLines,
 } from './import-lines.js';
+import { hasOtherNodes, type MemberStore } from './other-nodes.js';
+import { lacksOptions, type ReadingOptions } from './reading-options.js';
 import { recordPages } from './record-pages.js';
 
 /**
  * A store to import into. If it has a cluster layout, the import checks it for other nodes, which may hold newer values
  * of the keys.
  */
-export interface ImportingStore extends Store {
-  layout?(): KnownLayout | undefined;
+export interface ImportingStore extends MemberStore {
   readonly lineage?: { noteImport(partition: string): void };
 }
 
@@ -40,7 +42,7 @@ const OPTION_NAMES = namesOf<ImportOptions>(IMPORT_OPTIONS);
  * Imports an exported partition into a store. Applies the export in batches, flushing each before reading
  * more. Rejects with MALFORMED and a line number for an invalid line, with BAD_REQUEST if the export contains
  * a different partition, another node may have newer values, or records were left out, with BAD_CONFIG if
- * retention would delete them, and with the errors of Store.apply(). Batches
+ * retention would delete them or the target cannot take the export's options, and with the errors of Store.apply(). Batches
  * applied before an error stay, as the message reports; importing them again adds nothing.
  */
 export async function importPartition(
@@ -73,6 +75,7 @@ export async function importPartition(
     return {
       // With `overwrite`, the caller vouches that the node has caught up. An existing partition is being mended.
       mayMissErasures: nodes.length > 1 && !options.overwrite && store.head(partition) === 0,
+      adoptOptions: (source) => adoptOptions(store, partition, source),
       async store(given) {
         const frames = values.framesToStore(given);
         if (frames.length === 0) return;
@@ -104,4 +107,23 @@ export async function importPartition(
     };
   };
   return await importLines(chunks, open, options);
+}
+
+/** Commits the options to the catalog, which a node may do alone only if it is the whole cluster. */
+async function adoptOptions(store: ImportingStore, partition: string, source: ReadingOptions): Promise<void> {
+  const slots = store.catalog();
+  const slot = slots.find((entry) => entry.partition === partition);
+  const hasRecords = store.head(partition) > (store.summary(partition)?.trimmedTo ?? 0);
+  if (!lacksOptions({ partition, options: slot?.options, hasRecords }, source)) return;
+  if (hasOtherNodes(store) || slot?.accepted !== undefined)
+    throw new MendlogError(
+      'BAD_CONFIG',
+      `only the running cluster can give ${partition} the options ${JSON.stringify(source)}: import with --cluster (importIntoCluster), or leave them out with --keep-options (keepOptions)`,
+    );
+  const clock = slots.reduce(
+    (highest, { version, promised }) => Math.max(highest, version.counter, promised?.counter ?? 0),
+    0,
+  );
+  const version = { counter: clock + 1, origin: originFromBits(randomBytes(8).readBigUInt64BE()) };
+  await store.putCatalogEntries([{ partition, version, ...updatedEntry(slot, source), chosen: true }]);
 }

@@ -52,7 +52,10 @@ test.concurrent('cluster identity: a node of another cluster is refused with its
   await expect(importPartition(store, [], { into: 'no name' })).rejects.toMatchObject({
     code: 'BAD_REQUEST',
   });
-  await importPartition(store, exportPartition(aside, 'queue'), { into: 'old.queue', overwrite: true });
+  await importPartition(store, exportPartition(aside, 'queue', { allowIncomplete: true }), {
+    into: 'old.queue',
+    overwrite: true,
+  });
   await Promise.all([aside.close(), store.close()]);
   await cluster.start('n3');
   await cluster.converged();

@@ -142,6 +142,9 @@ test('import: it stores nothing that retention would delete at once, unless that
     expect(await copy('app', { into, allowExpired: true })).toMatchObject({ added: 3 });
   }
   expect(await copy('app', { into: 'aged-exempt' })).toMatchObject({ added: 3 });
+  await client.createPartition('half-full', { retention: { maxRecords: 4 } });
+  await client.partition('half-full').appendAll([4, 5]);
+  await expect(copy('app', { into: 'half-full' })).rejects.toThrow('--allow-expired');
   // A rule deletes no live key.
   expect(await copy('settings', { into: 'aged-keys' })).toMatchObject({ added: 1 });
 });

@@ -6,6 +6,7 @@ export class ExpiredRecords {
   /** The option or rule that has the limits, for messages. */
   readonly cause: string;
   readonly #limits: Retention;
+  readonly #used: { readonly records: number; readonly bytes: number };
   readonly #isRule: boolean;
   readonly #nowMs = Date.now();
   #records = 0;
@@ -13,10 +14,11 @@ export class ExpiredRecords {
   /** A rule deletes nothing from the first live key on. */
   #isHeldByKey = false;
 
-  /** `own` is the partition's retention, which replaces the rule. `usedBytes` count toward the rule's size limit. */
-  constructor(own: Retention | undefined, rule: RetentionRule | undefined, usedBytes = 0) {
-    const { maxAgeMs, maxTotalBytes = Number.POSITIVE_INFINITY } = rule ?? {};
-    this.#limits = own ?? { maxAgeMs, maxBytes: maxTotalBytes - usedBytes };
+  /** `own` is the partition's retention, which replaces the rule. What is `used` already counts toward the limits. */
+  constructor(own: Retention | undefined, rule: RetentionRule | undefined, used = { records: 0, bytes: 0 }) {
+    const { maxAgeMs, maxTotalBytes } = rule ?? {};
+    this.#used = used;
+    this.#limits = own ?? { maxAgeMs, maxBytes: maxTotalBytes };
     this.#isRule = own === undefined;
     this.cause = this.#isRule
       ? `the retention rule ${rule?.pattern}`
@@ -39,7 +41,8 @@ export class ExpiredRecords {
       this.#bytes += frame.length;
       if (frameTimeMs(frame) < this.#nowMs - maxAgeMs) return true;
     }
-    return this.#records > (maxRecords ?? this.#records) || this.#bytes > (maxBytes ?? this.#bytes);
+    const [records, bytes] = [this.#used.records + this.#records, this.#used.bytes + this.#bytes];
+    return records > (maxRecords ?? records) || bytes > (maxBytes ?? bytes);
   }
 
   /** Adds the records that an import is about to store. Throws BAD_CONFIG if retention would delete any. */

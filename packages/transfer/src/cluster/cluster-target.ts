@@ -156,14 +156,16 @@ export class ClusterTarget implements ImportTarget {
 
   async #limits(own: Retention | undefined): Promise<ExpiredRecords> {
     const { retention } = this.#client;
-    const rule =
-      own === undefined
-        ? ruleFor(await this.#calls.retried(() => retention.list()), this.#partition)
-        : undefined;
+    if (own !== undefined) {
+      const { records = 0, bytes = 0 } =
+        (await this.#calls.retried(() => this.#client.partition(this.#partition).details())) ?? {};
+      return new ExpiredRecords(own, undefined, { records, bytes });
+    }
+    const rule = ruleFor(await this.#calls.retried(() => retention.list()), this.#partition);
     if (rule?.maxTotalBytes === undefined) return new ExpiredRecords(own, rule);
     const { pattern, ...limits } = rule;
     const { total } = await this.#calls.retried(() => retention.preview(pattern, limits));
-    return new ExpiredRecords(own, rule, total.storedBytes);
+    return new ExpiredRecords(own, rule, { records: 0, bytes: total.storedBytes });
   }
 
   /**

@@ -45,7 +45,7 @@ function restoreReleased(release: string, hasSameInodes: boolean): void {
     const { dev, ino } = statSync(at(name));
     json = json.replace(`<id of ${name}>`, `${hasSameInodes ? dev : dev + 1}:${ino}`);
   }
-  mkdirSync(at('state'), { once: true });
+  mkdirSync(at('state'));
   writeFileSync(at('state/ship.positions'), `${json}\n${createHash('sha256').update(json).digest('hex')}\n`);
 }
 

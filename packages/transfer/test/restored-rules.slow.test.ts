@@ -144,7 +144,9 @@ test('import: it stores nothing that retention would delete at once, unless that
   expect(await copy('app', { into: 'aged-exempt' })).toMatchObject({ added: 3 });
   await client.createPartition('half-full', { retention: { maxRecords: 4 } });
   await client.partition('half-full').appendAll([4, 5]);
-  await expect(copy('app', { into: 'half-full' })).rejects.toThrow('--allow-expired');
+  await client.partition('later').appendAll([1, 2, 3, 4, 5]);
+  await client.partition('later').trim(2);
+  await expect(copy('later', { into: 'half-full' })).rejects.toThrow('--allow-expired');
   // A rule deletes no live key.
   expect(await copy('settings', { into: 'aged-keys' })).toMatchObject({ added: 1 });
 });

@@ -6,10 +6,11 @@ import { runBash } from '@mendlog/test-support/command';
 import { Nodes } from '@mendlog/test-support/nodes';
 import { freeBasePort } from '@mendlog/test-support/ports';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
-import { Command } from 'commander';
+import { Command, type Option } from 'commander';
 import { expect, test } from 'vitest';
 import { addClusterCommands } from '../src/flags/cluster-commands.js';
 import { addShipCommand } from '../src/flags/ship-flags.js';
+import { addTransferCommands } from '../src/flags/transfer-flags.js';
 
 const TIMEOUT_MS = 240_000;
 
@@ -55,6 +56,15 @@ test('help: a group lists the options of its default command, and its other comm
   expect(jobs?.helpInformation()).toContain('--status');
   const listing = jobs?.commands.filter((command) => command.helpInformation().includes('--status'));
   expect(listing?.map((command) => command.name())).toEqual(['list']);
+});
+
+test('help: every command with --yes takes -y', () => {
+  const program = new Command('mendlog');
+  addClusterCommands(program);
+  addTransferCommands(program);
+  const below = (command: Command): Option[] => [...command.options, ...command.commands.flatMap(below)];
+  const flags = below(program).flatMap(({ long, flags }) => (long === '--yes' ? flags : []));
+  expect(new Set(flags)).toEqual(new Set(['-y, --yes']));
 });
 
 test(

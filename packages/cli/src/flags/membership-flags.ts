@@ -17,7 +17,7 @@ export function addMembershipCommands(program: Command): void {
         'bytes per second that each node copies, such as 50M (default: no limit)',
         byteCount,
       )
-      .option('--yes', 'skip the confirmation prompt');
+      .option('-y, --yes', 'skip the confirmation prompt');
 
   clusterCommand(cluster, 'status', { isDefault: true })
     .description('list the members, the nodes that wait to be added, and the change in progress (default)')

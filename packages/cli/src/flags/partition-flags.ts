@@ -45,7 +45,10 @@ export function addPartitionCommands(program: Command): void {
     .option('--no-text-fields', 'take fields from the messages of text lines only')
     .option('--no-wait-for', 'stop waiting for a consumer')
     .option('--dry-run', 'only show what would be deleted')
-    .option('--yes', 'do not ask before records are deleted, or a retention rule starts or stops applying')
+    .option(
+      '-y, --yes',
+      'do not ask before records are deleted, or a retention rule starts or stops applying',
+    )
     .addHelpText('after', examples('mendlog partitions update audit --max-bytes 10G --no-max-age'))
     .action((name, options) => exec(async (signal) => (await commands()).runUpdate(name, options, signal)));
 
@@ -61,7 +64,7 @@ export function addPartitionCommands(program: Command): void {
   clusterCommand(partitions, 'drop')
     .argument('<partition>', 'name of the partition')
     .description('delete a partition, with its records and options, on all nodes')
-    .option('--yes', 'skip the confirmation prompt')
+    .option('-y, --yes', 'skip the confirmation prompt')
     .addHelpText('after', examples('mendlog partitions drop audit --yes'))
     .action((name, options) => exec(async (signal) => (await commands()).runDrop(name, options, signal)));
 }

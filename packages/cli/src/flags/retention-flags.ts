@@ -11,7 +11,7 @@ export function addRetentionCommands(program: Command): void {
     clusterCommand(retention, name)
       .argument('<pattern>', "a partition name, or a prefix in quotes, such as 'app*'")
       .option('--dry-run', 'only show what would be deleted')
-      .option('--yes', 'skip the confirmation prompt');
+      .option('-y, --yes', 'skip the confirmation prompt');
 
   clusterCommand(retention, 'list', { isDefault: true })
     .description('list the retention rules (default)')

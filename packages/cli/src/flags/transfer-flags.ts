@@ -72,7 +72,7 @@ export function addTransferCommands(program: Command): void {
     .requiredOption(...FROM)
     .requiredOption('--keep <n>', 'number of complete backups to keep', integerFrom(1, 999_999))
     .option('--dry-run', 'show what would be deleted, and delete nothing')
-    .option('--yes', 'do not ask for confirmation')
+    .option('-y, --yes', 'do not ask for confirmation')
     .action((options) =>
       run(async (signal) => (await import('../transfer/backups.js')).runPruneBackups(options, signal)),
     );

@@ -118,6 +118,7 @@ describe.each(['rows.', 'columns.'])('warnings (%s)', (prefix) => {
     ['java,web', '* | count()', '1 of 4001 (in java)'],
     ['java', '* | fields _message', '1 of 100 on this page (in java)'],
     ['java', 'Caused', '1 of 1 (in java)'],
+    ['java', 'disk', 'from mendlog append, give it --multiline auto'],
     ['odd', '* | sort by (_time) | limit 3 | fields _time', '3 of 3'],
     ['odd', '* | stats by (_time:1h) count()', '2000 of 2000 (in odd)'],
     ['odd', `_time:[${THEN.fromTime} TO ${THEN.toTime}]`, 'may miss records of odd'],

@@ -70,7 +70,7 @@ export async function untimedWarnings(
   const remedy =
     unreadable > 0
       ? 'to see the times that were not understood, run mendlog inspect'
-      : `${UNTIMED} finds them, and --multiline auto keeps a stack trace with its error`;
+      : `${UNTIMED} finds them; if they are stack traces from mendlog append, give it --multiline auto`;
   return [`records without a time of their own have their write time: ${count}${place}; ${remedy}`];
 }
 

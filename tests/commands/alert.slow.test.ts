@@ -76,7 +76,7 @@ test(
     expect(await once('api', '--timeout', '200ms')).toMatchObject({ status: 4 });
     expect(await webhook.until(3)).toEqual([
       expect.stringMatching(/Firing.*<https:\/\/logs.example.com\/m\/#\/search\?\S+query=failed\|/s),
-      expect.stringMatching(/Cannot check.*there is no partition apj/s),
+      expect.stringMatching(/Cannot check.*there is no partition apj.*mendlog partitions create/s),
       expect.stringMatching(/Cannot check.*did not respond within 0.2 s/s),
     ]);
   },

@@ -37,6 +37,7 @@ export {
   coversField,
   fieldUse,
   hasField,
+  nearestField,
   provenFields,
   termsIn,
   unknownField,

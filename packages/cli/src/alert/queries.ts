@@ -31,7 +31,10 @@ export class AlertQueries {
       });
       const { rows, partitions, warnings = [], mistakes } = result;
       if (partitions.length === 0)
-        throw new MendlogError('NOT_FOUND', `there is no partition ${patterns.join(' or ')}`);
+        throw new MendlogError(
+          'NOT_FOUND',
+          `there is no partition ${patterns.join(' or ')}: correct the name, or run mendlog partitions create NAME if nothing has been logged yet`,
+        );
       for (const warning of warnings) if (!this.#warnings.includes(kindOf(warning))) warn(warning);
       this.#warnings = warnings.map(kindOf);
       const doubt =

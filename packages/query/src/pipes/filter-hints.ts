@@ -27,6 +27,8 @@ export interface FilterHint {
   readonly provided?: string;
   /** If a recent record matches this filter, the query may well be right. Otherwise the hint names a mistake. */
   readonly excuse?: string;
+  /** If a recent record matches this filter, the hint names a mistake despite its excuse. */
+  readonly proof?: string;
 }
 
 interface Context {
@@ -58,7 +60,10 @@ const HABITS: readonly (readonly [RegExp, string])[] = [
   [/\?$|~\d?$/, '? and ~ are not wildcards: use prefix* or a /regular expression/'],
 ];
 const OPERATOR_WORDS: readonly (readonly [RegExp, string])[] = [
-  [/^(?:and|or|not)$/, 'the operators AND, OR and NOT are written in capitals'],
+  [
+    /^(?:and|or|not)$/,
+    'the operators AND, OR and NOT are written in capitals, and a phrase in "double quotes"',
+  ],
   [/^(?:[=!]?=|<>|IN|LIKE|BETWEEN|IS)$/, 'compare a field as in field:=value or field:(a OR b)'],
 ];
 const UNKNOWN_SCALE: FilterHint = {
@@ -74,7 +79,7 @@ const ISO_DATE = /^\d{4}-\d\d/;
 export function filterHints(terms: readonly Query[], context: Context): FilterHint[] {
   return terms.flatMap((term, at) => [
     ...termHints(term, context),
-    ...operatorHints(context.text, [terms[at - 1], term, terms[at + 1]]),
+    ...operatorHints(context.text, [terms[at - 1], term, terms[at + 1]], terms[at - 2]),
   ]);
 }
 
@@ -193,10 +198,12 @@ function assignmentHint(
  * The hint for a word that looks like an operator, such as the `not` in `file not found`. It is not given if some line
  * contains the word with its neighbours.
  */
-function operatorHints(text: string, neighbours: readonly (Query | undefined)[]): FilterHint[] {
-  const words = neighbours.map((term) =>
-    term?.kind === 'text' && term.field === undefined ? term.text : '',
-  );
+function operatorHints(
+  text: string,
+  neighbours: readonly (Query | undefined)[],
+  earlier: Query | undefined,
+): FilterHint[] {
+  const words = neighbours.map(wordOf);
   const [before = '', word = '', after = ''] = words;
   const remedy = OPERATOR_WORDS.find(([form]) => form.test(word))?.[1];
   if (remedy === undefined || text.includes(quote(word))) return [];
@@ -206,7 +213,19 @@ function operatorHints(text: string, neighbours: readonly (Query | undefined)[])
   };
   // `file or directory` may be a message that was not logged yet, unlike `error or fatal`.
   const isProse = /^[a-z]+$/i.test(word) && after !== '' && !(LEVEL.test(before) && LEVEL.test(after));
-  return [isProse ? { ...hint, excuse: '*' } : hint];
+  if (!isProse) return [hint];
+  // A record that the operator would find shows that it was meant. For `no such file or directory` and
+  // `user not found`, ordinary lines would pass for such records.
+  const isTelling =
+    word === 'and' ||
+    (word === 'or' && ['', 'or'].includes(wordOf(earlier))) ||
+    (word === 'not' && LEVEL.test(before) && wordOf(earlier) === '');
+  const proof = `${before && `${quote(before)} ${word.toUpperCase()} `}${quote(after)}`;
+  return [{ ...hint, excuse: '*', ...(isTelling && { proof }) }];
+}
+
+function wordOf(term: Query | undefined): string {
+  return term?.kind === 'text' && term.field === undefined ? term.text : '';
 }
 
 function comparisonHints({ field, operator, value, isQuoted }: Comparison, { text }: Context): FilterHint[] {

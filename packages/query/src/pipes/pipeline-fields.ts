@@ -101,11 +101,16 @@ export function coversField(pattern: string, name: string): boolean {
 }
 
 export function unknownField(field: string, known: readonly string[], subject: string): string {
-  const nearest =
+  const nearest = nearestField(field, known);
+  return `${subject} field ${field}${nearest === undefined ? '' : `; did you mean ${nearest}?`}`;
+}
+
+export function nearestField(field: string, known: readonly string[]): string | undefined {
+  return (
     known.find((name) => name === BUILT_IN_ALIASES.get(field)) ??
     known.find((name) => name.toLowerCase().endsWith(`.${field.toLowerCase()}`)) ??
-    similarName(field, known);
-  return `${subject} field ${field}${nearest === undefined ? '' : `; did you mean ${nearest}?`}`;
+    similarName(field, known)
+  );
 }
 
 /** Fields that some record must have for the query to return these rows. */

@@ -30,13 +30,16 @@ function pipeHints(text: string, pipe: Pipe, earlier: Pipeline): FilterHint[] {
   const hints = [...filterHints(terms, { text, made }), ...numberHints(pipe)];
   if (made.length === 0) return hints;
   const source = sourceOf(text, earlier);
-  return [...hints, ...unpackHints(pipe, earlier)].map(({ message, where, unless, provided, excuse }) => ({
-    message,
-    ...(where && { where: `${source} | filter ${where}` }),
-    ...(unless && { unless: `${source} | filter ${unless}` }),
-    ...(provided && { provided: `${source} | filter ${provided}` }),
-    ...(excuse && { excuse: excuse === '*' ? excuse : `${source} | filter ${excuse}` }),
-  }));
+  return [...hints, ...unpackHints(pipe, earlier)].map(
+    ({ message, where, unless, provided, excuse, proof }) => ({
+      message,
+      ...(where && { where: `${source} | filter ${where}` }),
+      ...(unless && { unless: `${source} | filter ${unless}` }),
+      ...(provided && { provided: `${source} | filter ${provided}` }),
+      ...(proof && { proof: `${source} | filter ${proof}` }),
+      ...(excuse && { excuse: excuse === '*' ? excuse : `${source} | filter ${excuse}` }),
+    }),
+  );
 }
 
 /**

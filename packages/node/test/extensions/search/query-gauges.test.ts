@@ -93,6 +93,8 @@ test('gauges: the series and their text are bounded', async () => {
 });
 
 await ingest('pino', '{"level":30,"status":200,"took":"1.5s"}\n{"level":30,"status":"none","took":"2s"}');
+await ingest('pino', '{"level":30,"message":"error: timeout for user in directory"}');
+await ingest('pino', JSON.stringify({ level: 30, time: minutesAgo(60), statuses: 2 }));
 
 test.each([
   'level:error',
@@ -102,6 +104,12 @@ test.each([
   'took:>500',
   'status:>500ms',
   'error or fatal',
+  'stauts:>=500',
+  'Status:500',
+  'error and timeout',
+  'level:30 and timeout',
+  'refused or timeout',
+  'error not refused',
 ])('gauges: a filter that cannot find what it means fails the scrape (%s)', async (filter) => {
   expect(await scrape({ partition: 'pino', q: `${filter} | stats count()` })).toMatchObject({
     status: 400,
@@ -116,6 +124,12 @@ test.each([
   'took:>5s',
   'err.code:ECONNRESET',
   'code=500',
+  'error.message:refused',
+  'errorMessage:refused',
+  'statuses:>0',
+  '"stauts":>=500',
+  'drag and drop',
+  'user not found',
   'no such file or directory',
   "user 'root' not found",
 ])('gauges: a log without such errors yet counts zero (%s)', async (filter) => {

@@ -114,7 +114,7 @@ async function allWarnings(
   // The query's result is already complete, so a check that fails on the replicas must not fail the query.
   const checks = await Promise.allSettled([
     ...[...hints.values()].slice(0, HINTS_MAX).map(checkHint),
-    fieldWarnings(evidence, answer, partitions),
+    fieldWarnings(evidence, answer, partitions, mistakes),
     ...furtherChecks(evidence, answer, partitions),
   ]);
   const failed = checks.find((check) => check.status === 'rejected');
@@ -132,11 +132,13 @@ async function allWarnings(
 
 async function isExcused(
   evidence: Evidence,
-  { excuse }: FilterHint,
+  { excuse, proof }: FilterHint,
   partitions: readonly string[],
 ): Promise<boolean> {
-  if (excuse === undefined) return false;
-  return excuse === '*' || (await evidence.find(excuse, partitions, { isRecent: true })).length > 0;
+  const occurs = async (filter: string): Promise<boolean> =>
+    (await evidence.find(filter, partitions, { isRecent: true })).length > 0;
+  if (excuse === undefined || (proof !== undefined && (await occurs(proof)))) return false;
+  return excuse === '*' || (await occurs(excuse));
 }
 
 /** The partitions that the filter does not exclude by name. */

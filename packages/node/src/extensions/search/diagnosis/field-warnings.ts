@@ -4,7 +4,9 @@ import {
   coversField,
   type FieldNeed,
   fieldNeeds,
+  nearestField,
   provenFields,
+  quote,
   quotedName,
   TopHits,
   unknownField,
@@ -26,10 +28,12 @@ const NAMING_RECORDS = 1000;
 const NAMING = '* | field_names | limit 1000';
 const COLON_HINT = ' To find text with a colon, put it in "double quotes"';
 
+/** Also adds the warnings about misspelled fields to `mistakes`. */
 export async function fieldWarnings(
   evidence: Evidence,
   answer: Answer,
   partitions: readonly string[],
+  mistakes: Set<string>,
 ): Promise<string[]> {
   const { window } = evidence.scope;
   const unseen = await unseenFields(evidence, answer, partitions);
@@ -48,6 +52,7 @@ export async function fieldWarnings(
       evidence,
       lacks.filter(({ isUnknown }) => isUnknown),
       answer.text,
+      mistakes,
     ),
     ...lacks.filter(({ isUnknown }) => !isUnknown).map((lack) => lackWarnings(evidence, lack)),
   ]);
@@ -100,21 +105,39 @@ async function unknownWarnings(
   evidence: Evidence,
   unknown: readonly Lack[],
   text: string,
+  mistakes: Set<string>,
 ): Promise<string[]> {
   if (unknown.length === 0) return [];
   const { scope } = evidence;
   const page = new TopHits({ kind: 'hits', window: scope.window, limit: NAMING_RECORDS });
-  await scope.search('*', page, {}, unknown[0]?.lacking);
+  const [earlier] = await Promise.all([
+    Promise.all(
+      unknown.map(({ field, lacking }) => evidence.find(anyOf([field]), lacking, { isRecent: true })),
+    ),
+    scope.search('*', page, {}, unknown[0]?.lacking),
+  ]);
+  const absent = unknown.filter((_, i) => earlier[i]?.length === 0).map(({ field }) => field);
   if (page.hits.length === 0) return [];
   const names = evidence.aggregate(NAMING, page.hits).rows.map(({ name }) => String(name));
   return unknown
     .filter(({ field }) => !names.some((name) => coversField(field, name)))
     .map(({ field }) => {
       const problem = unknownField(field, names, 'no record in this time range has a');
-      return text.includes(`${field}:`)
+      const warning = text.includes(`${field}:`)
         ? `${problem}${problem.endsWith('?') ? '' : '.'}${COLON_HINT}`
         : problem;
+      // Quotes say that the name is meant, and so does a record from before the time range.
+      if (absent.includes(field) && !text.includes(quote(field)) && isMisspelled(field, names))
+        mistakes.add(warning);
+      return warning;
     });
+}
+
+/** A name that adds a part to a known one, as `error.message` does to `message`, may appear only in incidents. */
+function isMisspelled(field: string, names: readonly string[]): boolean {
+  const parts = field.split(/[._]|(?=[A-Z])/).map((part) => part.toLowerCase());
+  const others = names.filter((name) => parts.length === 1 || !parts.includes(name));
+  return nearestField(field, others) !== undefined;
 }
 
 function among(some: readonly string[], others: readonly string[]): string[] {

@@ -114,3 +114,43 @@ test('erase: a salvage brings no record back', async () => {
   const count = (value: string) => stdout.split(btoa(JSON.stringify(value))).length - 1;
   expect([count('line 8'), count('secret')]).toEqual([2, 0]);
 }, 60_000);
+
+test('erase: the advice to keep longer words erases the matches in every field', async () => {
+  await using cluster = await BareCluster.start(1);
+  const records = [{ msg: 'in', ip: '10.0.0.1' }, { msg: 'from\n10.0.0.1' }, { msg: 'in', ip: '10.0.0.12' }];
+  await cluster.client('n1').partition('app').appendAll(records);
+  const { stderr } = await run(cluster, 'mendlog erase app 10.0.0.1 --yes');
+  const advised = /To keep them, write (.*)/.exec(stderr)?.[1];
+  expect(await run(cluster, `mendlog erase app ${advised} --yes`)).toMatchObject({ status: 0 });
+  expect((await cluster.client('n1').query('app', '* | fields ip')).rows).toEqual([{ ip: '10.0.0.12' }]);
+}, 120_000);
+
+test('erase: a filter with a warning fails without a match too, but an erasure can be repeated', async () => {
+  await using cluster = await BareCluster.start(3);
+  const client = cluster.client('n1');
+  await client
+    .partition('app')
+    .appendAll(
+      [
+        { msg: 'login', email: 'ann@example.com', emails: 1 },
+        { msg: 'reset for ann@example.com with pin:1234', users: 1 },
+        { tenant: 'example' },
+        { user: 'bob' },
+      ],
+      { consistency: 'ALL' },
+    );
+  const refused = (filter: string) =>
+    expect(client.erase('app', filter), filter).rejects.toThrow('nothing was erased');
+  const erase = async (filter: string) => (await run(cluster, `mendlog erase app '${filter}' --yes`)).status;
+  await refused('address:=ann@example.com');
+  for (const filter of ['tenant:=example', 'user:=bob']) {
+    expect([await erase(filter), await erase(filter)], filter).toEqual([0, 0]);
+    expect(await client.erase('app', filter)).toMatchObject({ erased: 0, isComplete: true });
+  }
+  for (const filter of ['emial:=ann@example.com', 'login and ann@example.com', 'pin:1234']) {
+    await refused(filter);
+    expect(await erase(filter), filter).toBe(1);
+  }
+  expect(await erase('email:=ann@example.com')).toBe(0);
+  expect(await cluster.contents('app')).toHaveLength(1);
+}, 120_000);

@@ -133,9 +133,9 @@ export interface Client extends AsyncDisposable {
   ): AsyncGenerator<SearchHit<T>, void, undefined>;
   /**
    * Erases the appended records that match a filter of the query language, as `partition.erase()` does. Safe to
-   * repeat. Rejects with BAD_REQUEST if the filter is empty or has pipes, with NOT_FOUND if a name or pattern matches no
-   * partition, and with CONFLICT if keys match, after erasing the other matches. That error's `details.keys` lists them,
-   * and `details.partitions` the partition of each.
+   * repeat. Rejects with BAD_REQUEST if the filter is empty, has pipes or draws a warning,
+   * with NOT_FOUND if a name or pattern matches no partition, and with CONFLICT if keys match, after erasing the other
+   * matches. That error's `details.keys` lists them, and `details.partitions` the partition of each.
    */
   erase(
     partitions: string | readonly string[],

@@ -1,6 +1,6 @@
 /** For the other packages of Mendlog. Not a public API. */
 
-export { checkEraseFilter, noMatchWarning } from './admin/erase.js';
+export { checkEraseFilter, noMatchWarning, substringFilterOf } from './admin/erase.js';
 export { createClientOn, createClientWithRetries, poolOf, stopConsumers } from './client.js';
 export type { NodePool } from './connections/node-pool.js';
 export { checkedPatterns } from './consumers/group-options.js';

@@ -1,7 +1,7 @@
 /** The ways to tell `mendlog erase` what to erase: a filter, versions, unreadable records, and saved receipts. */
 
 import { bytesCodec, type Client, type ErasedMatches, type EraseMatchesOptions } from '@mendlog/client';
-import { checkEraseFilter, noMatchWarning, poolOf } from '@mendlog/client/internal';
+import { checkEraseFilter, noMatchWarning, poolOf, substringFilterOf } from '@mendlog/client/internal';
 import {
   chunksOf,
   decodeFrame,
@@ -16,7 +16,6 @@ import {
 } from '@mendlog/core';
 import { covers } from '@mendlog/core/cluster';
 import type { NodeCalls } from '@mendlog/node';
-import { parsePipeline, quote } from '@mendlog/query';
 import { findUnreadable, reapplyReceipts, type UnreadableRecords } from '@mendlog/transfer';
 import { expectPartitions, patternsOf } from '../search/partition-argument.js';
 import { counted } from '../terminal/format-numbers.js';
@@ -41,6 +40,7 @@ export function matchesOf(names: string, filter: string): EraseTarget {
       'the filter has several lines, all of which would have to match: join them with OR or AND',
     );
   const patterns = patternsOf(names, filter);
+  let passes = 0;
   return {
     async preview(client, signal) {
       const query = <Row>(pipes: string) =>
@@ -81,12 +81,17 @@ export function matchesOf(names: string, filter: string): EraseTarget {
       if (missed > 0 && isPlainText)
         throw new MendlogError(
           'BAD_REQUEST',
-          `nothing was erased. ${notMatched}. To erase them too, write ${wider}. To keep them, name the field, as in _message:WORD`,
+          `nothing was erased. ${notMatched}. To erase them too, write ${wider}. To keep them, write _raw:${filter.trim()}`,
         );
       if (missed > 0) warn(`${notMatched}. To see them, run this with ${wider} and --dry-run.`);
       return records;
     },
-    erase: (client, options) => client.erase(patterns, filter, options).catch(keysLeft),
+    async erase(client, options) {
+      // The first pass may have removed a field. The warning about that must not fail the search after the wipe.
+      const left =
+        passes++ === 0 ? undefined : await client.erase(patterns, filter, { ...options, dryRun: true });
+      return left?.erased === 0 ? left : await client.erase(patterns, filter, options).catch(keysLeft);
+    },
   };
 }
 
@@ -197,15 +202,6 @@ async function expectErased(
       'NOT_FOUND',
       `${partition} has no record ${[...left].join(', ')}, so nothing was erased: if it was trimmed or replaced, run mendlog wipe`,
     );
-}
-
-/** If a filter searches for a single text or field value, returns a wider filter that finds it anywhere in a record. */
-function substringFilterOf(text: string): { wider: string; isPlainText: boolean } | undefined {
-  const { filter } = parsePipeline(text);
-  if (filter.kind === 'text')
-    return { wider: `*${quote(filter.text)}*`, isPlainText: filter.field === undefined };
-  if (filter.kind !== 'compare' || filter.operator !== '=') return undefined;
-  return { wider: `*${quote(filter.value)}*`, isPlainText: false };
 }
 
 function printSample(name: string, value: string): void {

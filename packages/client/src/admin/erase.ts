@@ -11,7 +11,7 @@ import {
 } from '@mendlog/core';
 import { covers } from '@mendlog/core/cluster';
 import type { Erasure } from '@mendlog/node';
-import { describeFilter, parsePipeline, quote } from '@mendlog/query';
+import { describeFilter, parsePipeline, type QueryResult, quote } from '@mendlog/query';
 import { untilAborted } from '@mendlog/transport/abort-signals';
 import type { NodePool } from '../connections/node-pool.js';
 import type { Searches } from '../reads/search.js';
@@ -62,12 +62,13 @@ export interface ErasedMatches {
   /** The partitions that were searched. */
   readonly partitions: readonly string[];
   /**
-   * Why the filter may miss records, or may not mean what was intended. If it may match wrong records, it is refused,
-   * except in a dry run.
+   * Why the filter may miss records, or may not mean what was intended. Outside a dry run, only those remain that do not
+   * stop an erasure, such as that a repeated one finds nothing.
    */
   readonly warnings: readonly string[];
 }
 
+type Parts = { readonly pool: NodePool; readonly searches: Searches };
 type Match = Readonly<Record<'_partition' | '_version', string>>;
 
 const OPTIONS = { signal: true, dryRun: true, onReceipt: true } as const;
@@ -134,19 +135,19 @@ export function checkEraseFilter(text: string): void {
 }
 
 /**
- * Throws BAD_REQUEST if a filter draws warnings in the partitions in which it matches, since it may then match other
- * records than were meant. Warnings about times count only if the filter tests the time.
+ * Returns the warnings of a filter in the partitions in which it matches, or in all if it matches nothing. Warnings about
+ * times count only if the filter tests the time.
  */
-async function expectNoWarning(
+async function warningsOf(
   searches: Searches,
   patterns: string | readonly string[],
   filter: string,
   signal: AbortSignal | undefined,
-): Promise<void> {
+): Promise<string[]> {
   const counting = `${filter}\n| stats by (_partition) count() | limit ${MATCHING_PARTITIONS_MAX}`;
   const { rows } = await searches.query<Match>(patterns, counting, { signal });
-  const matching = rows.length < MATCHING_PARTITIONS_MAX ? rows.map((row) => row._partition) : patterns;
-  if (matching.length === 0) return;
+  const matching =
+    rows.length > 0 && rows.length < MATCHING_PARTITIONS_MAX ? rows.map((row) => row._partition) : patterns;
   const warnings: string[] = [];
   const options = { limit: 1, signal };
   if (filter.includes('_time'))
@@ -156,19 +157,65 @@ async function expectNoWarning(
       ...options,
       onWarning: (one) => warnings.push(one),
     }));
-  if (warnings.length === 0) return;
+  return warnings;
+}
+
+function refusal(warnings: readonly string[], remedy: string): MendlogError {
   const why = `nothing was erased, because the filter may not mean what you intend: ${warnings.join('; ')}`;
-  throw new MendlogError('BAD_REQUEST', `${why}. Correct it, name fewer partitions, or erase by version`, {
+  return new MendlogError('BAD_REQUEST', `${why}. Correct it, name fewer partitions, or ${remedy}`, {
     details: { warnings },
   });
+}
+
+/**
+ * Throws BAD_REQUEST if a filter that matches nothing was probably misread. An erasure can itself cause warnings, as when
+ * it removes a field. So a partition that had one is excused, unless the filter has a mistake and its text may be left.
+ */
+async function expectNothingMissed(
+  { pool, searches }: Parts,
+  patterns: string | readonly string[],
+  filter: string,
+  {
+    partitions,
+    warnings: all,
+    mistakes,
+    signal,
+  }: Pick<QueryResult, 'partitions' | 'warnings' | 'mistakes'> & ChangeOptions,
+): Promise<void> {
+  const occurs = async (other: string): Promise<boolean> =>
+    (await searches.query(patterns, other, { limit: 1, signal })).rows.length > 0;
+  const [literal, wider] = [literalFilterOf(filter), substringFilterOf(filter)?.wider];
+  const remedy = 'run mendlog wipe if the records are already erased';
+  if (literal !== undefined && (await occurs(literal))) throw refusal([noMatchWarning(filter)], remedy);
+  const warnings = all === undefined ? [] : await warningsOf(searches, patterns, filter, signal);
+  if (warnings.length === 0) return;
+  if (mistakes === undefined || (wider !== undefined && !(await occurs(wider))))
+    for (const partition of partitions)
+      if ((await eraseVersions(pool, partition, [], { dryRun: true, signal })).hasReceipts !== false) return;
+  throw refusal(warnings, remedy);
+}
+
+/** If a filter searches for a single text or field value, returns a wider filter that finds it anywhere in a record. */
+export function substringFilterOf(text: string): { wider: string; isPlainText: boolean } | undefined {
+  const { filter } = parsePipeline(text);
+  if (filter.kind === 'text')
+    return { wider: `*${quote(filter.text)}*`, isPlainText: filter.field === undefined };
+  if (filter.kind !== 'compare' || filter.operator !== '=') return undefined;
+  return { wider: `*${quote(filter.value)}*`, isPlainText: false };
+}
+
+/** Returns a filter that finds the text of a filter as it is, unless that is how it was read or it has quotes. */
+function literalFilterOf(text: string): string | undefined {
+  if (substringFilterOf(text)?.isPlainText || text.includes('"')) return undefined;
+  return `*${quote(text.trim().replace(/^\*|\*$/g, ''))}*`;
 }
 
 /** Says how a filter that matches nothing was read. If that was not as plain text, also says how to find its text. */
 export function noMatchWarning(text: string): string {
   const { filter } = parsePipeline(text);
   const reading = `nothing matches the filter, which was read as: ${describeFilter(filter)}`;
-  if ((filter.kind === 'text' && filter.field === undefined) || text.includes('"')) return reading;
-  return `${reading}; to find it as one piece of text, write *${quote(text.trim().replace(/^\*|\*$/g, ''))}*`;
+  const literal = literalFilterOf(text);
+  return literal === undefined ? reading : `${reading}; to find it as one piece of text, write ${literal}`;
 }
 
 function matchesAll(filter: ReturnType<typeof parsePipeline>['filter']): boolean {
@@ -178,7 +225,7 @@ function matchesAll(filter: ReturnType<typeof parsePipeline>['filter']): boolean
 }
 
 export async function eraseMatches(
-  { pool, searches }: { readonly pool: NodePool; readonly searches: Searches },
+  { pool, searches }: Parts,
   patterns: string | readonly string[],
   filter: string,
   options: EraseMatchesOptions = {},
@@ -213,8 +260,14 @@ export async function eraseMatches(
     await pool.read(partition, ({ call }) => call.batches.head.query({ partition }), how.signal);
   if (serial.length > 0) page = await pageAt(undefined);
   const warnings = [...(page.warnings ?? [])];
-  if (page.rows.length === 0 && page.next === undefined) warnings.push(noMatchWarning(filter));
-  else if (!how.dryRun && warnings.length > 0) await expectNoWarning(searches, patterns, filter, how.signal);
+  if (page.rows.length === 0 && page.next === undefined) {
+    if (!how.dryRun)
+      await expectNothingMissed({ pool, searches }, patterns, filter, { ...page, signal: how.signal });
+    warnings.push(noMatchWarning(filter));
+  } else if (!how.dryRun && warnings.length > 0) {
+    const doubts = await warningsOf(searches, patterns, filter, how.signal);
+    if (doubts.length > 0) throw refusal(doubts, 'erase by version');
+  }
   const keys: ErasedMatches['keys'][number][] = [];
   for (let [erased, isComplete] = [0, true]; ; ) {
     // Search for the next page while this one is erased. If the erasure fails first, the search's error is irrelevant.

@@ -22,6 +22,7 @@ import {
   formatVersion,
   frameIsTombstone,
   frameVersion,
+  keyRangeOf,
   MendlogError,
   type PackedGroup,
   packItems,
@@ -82,6 +83,15 @@ export async function eraseRecords(
   )
     throw new MendlogError('NOT_FOUND', `there is no partition ${partitionId}`);
   const result: Erasure = { erased: [], keys: [], notFound: [], isComplete: true };
+  if (request.versions.length === 0 && parts.store.supports.listKeys) {
+    const range = keyRangeOf({ prefix: `${RECEIPT_PREFIX}${partitionId}/`, limit: 1 });
+    const { keys } = await parts.survey.keys(CONSUMERS_PARTITION, range, {
+      level: 'QUORUM',
+      caller,
+      scans: false,
+    });
+    result.hasReceipts = keys.length > 0;
+  }
   for (const versions of batchesOf(request.versions)) {
     const { victims, isOfAll } = await lookUp(parts, partitionId, versions);
     const erasers: Eraser[] = [];

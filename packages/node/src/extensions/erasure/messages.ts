@@ -37,6 +37,8 @@ export const ErasureShape = z.object({
    * version in `notFound`.
    */
   isComplete: z.boolean(),
+  /** Whether records of this partition have ever been erased. Only present if no versions were requested. */
+  hasReceipts: z.boolean().optional(),
 });
 /** The result of erasing records of one partition by their versions. */
 export type Erasure = z.infer<typeof ErasureShape>;

@@ -147,7 +147,8 @@ test('erase: it refuses a filter for everything, and reports keys and unknown ve
 
   for (const text of ['k -x9', 'w !x9 y', 'v NOT w', 'q -r (s OR t) u']) {
     await app.append(`pa${text}zz`);
-    const { erased, warnings } = await client.erase('app', `*${text}*`);
+    const { erased, warnings } = await client.erase('app', `*${text}*`, { dryRun: true });
+    await expect(client.erase('app', `*${text}*`)).rejects.toThrow('as one piece of text');
     const advised = /read as: .*; to find it as one piece of text, write (.*)$/.exec(
       warnings.at(-1) ?? '',
     )?.[1];

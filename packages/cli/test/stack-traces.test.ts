@@ -3,7 +3,7 @@
 import { Seeded } from '@mendlog/core/conformance';
 import { replay, SEED } from '@mendlog/test-support/seed';
 import { describe, expect, test } from 'vitest';
-import { LineJoiner } from '../src/records/line-joiner.js';
+import { LineJoiner, type Multiline } from '../src/records/line-joiner.js';
 import { isStackFrame } from '../src/records/stack-traces.js';
 import { type CutOptions, cutRecords } from '../src/ship/files/cut-records.js';
 
@@ -35,12 +35,12 @@ const ORDINARY = [
   '{"level":50}',
 ];
 
-function cut(window: Buffer, flush: CutOptions['flush'] = 'line') {
+function cut(window: Buffer, flush: CutOptions['flush'] = 'line', multiline: Multiline = 'auto') {
   const { values, bytes } = cutRecords(window, {
     encoding: 'utf-8',
     flush,
     recordsMax: 1000,
-    multiline: 'auto',
+    multiline,
     hasMatched: false,
   });
   return { records: values.map(String), bytes };
@@ -48,10 +48,33 @@ function cut(window: Buffer, flush: CutOptions['flush'] = 'line') {
 
 test.each(TRACES)('multiline auto: a trace is one record, and is noticed (%#)', (trace) => {
   const records = [...ORDINARY, trace, ...ORDINARY.slice(0, 1), trace, trace, ...ORDINARY];
-  expect(cut(Buffer.from(records.join('\n'))).records).toEqual(records);
+  for (const multiline of ['auto', 'traces'] as const)
+    expect(cut(Buffer.from(records.join('\n')), 'line', multiline).records).toEqual(records);
   const hasFrame = (lines: string[]) => lines.some((line) => isStackFrame(Buffer.from(line)));
   expect([trace.split('\n'), ORDINARY].map(hasFrame)).toEqual([true, false]);
 });
+
+test.each([
+  ['20260301-0:59:58:12|pump|on', '20260301-1:0:7:581|pump|off', '20260301-1:1:0:9|pump|on'],
+  ['2026-3-1T0:59:58 ERROR pump', '2026-3-1T1:0:7 pump', 'pump [1:10:7] off'],
+  ['23:59:59 pump on', ' 0:00:01 pump off', ' 0:00:02 pump on'],
+  ['  pump:valve open +0ms', '  pump:valve closed +2ms'],
+  [`${FAILED}\njava.net.ConnectException: no\ntried db/0:0:0:0:0:0:0:1\n\tat c.A.b(A.java:1)`],
+])('multiline: padding, or its lack, does not make a line a continuation (%s)', (...records) => {
+  for (const multiline of ['auto', 'traces'] as const)
+    expect(cut(Buffer.from(records.join('\n')), 'line', multiline).records).toEqual(records);
+});
+
+test.each(['2026-12-28 14:01:03 INFO ok', FAILED, `${FAILED}\nError: no\n    at pay (/a.js:4:1)`])(
+  'ship: text without a time is a record of its own, unless --multiline is auto (after %j)',
+  (first) => {
+    const records = [first, 'user ann logged in', 'Listening on port 3000'];
+    const input = Buffer.from(records.join('\n'));
+    const how = { encoding: 'utf-8', flush: 'line', recordsMax: 10, hasMatched: false } as const;
+    expect(cutRecords(input, how).values.map(String)).toEqual(records);
+    expect(cut(input).records).toEqual([records.join('\n')]);
+  },
+);
 
 test('multiline auto: a restart at any byte gives the same records, with each line once', () => {
   const pieces = [...TRACES, ...ORDINARY, ...TRACES.flatMap((trace) => trace.split('\n'))];

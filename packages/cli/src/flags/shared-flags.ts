@@ -64,7 +64,7 @@ export function outputFormat(): Option {
 export function multiline(): Option {
   return new Option(
     '--multiline <pattern>',
-    'auto to join stack traces, or a regular expression for the first line of each record',
+    'auto to join stack traces and lines without a time, or a regular expression for the first line of each record',
   ).argParser((text) => (text === 'auto' ? text : regularExpression(text)));
 }
 

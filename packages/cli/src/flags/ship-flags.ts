@@ -13,7 +13,7 @@ export function addShipCommand(program: Command): void {
     .helpGroup('Read and write a running cluster:')
     .description('follow log files through rotations and restarts, or receive syslog')
     .option('--state <dir>', 'directory for the positions in the files (created if missing)')
-    .addOption(multiline().default('auto'))
+    .addOption(multiline().default('traces', 'join only stack traces and indented lines'))
     .option('--once', 'exit at the end of the files instead of following them')
     .addOption(
       new Option(

@@ -1,7 +1,7 @@
 /**
  * Joins the lines of one event, such as a stack trace, into one record. A line that matches the pattern
  * starts a record, and the others continue it. Lines before the first match are records of their own.
- * With `auto`, stack-traces.ts decides, by the text inside a container's envelope.
+ * With `traces` or `auto`, stack-traces.ts decides, by the text inside a container's envelope.
  *
  * Lines of another stream may come between the parts of a split line, and may be split too. The records that overlap in
  * this way are reported together, in the order of their first lines. So the reported records always cover a prefix of
@@ -16,7 +16,8 @@ import { isBlank } from '@mendlog/node/split-input';
 import { type ContainerLine, headOf, joinLines, plainLine, unwrapLine } from './container-lines.js';
 import { continueRecord, type PlainKind, plainKindOf, startRecord, type TraceState } from './stack-traces.js';
 
-export type Multiline = RegExp | 'auto';
+/** `traces` joins only lines that show themselves to be continuations. `auto` also joins any text without a time. */
+export type Multiline = RegExp | 'traces' | 'auto';
 
 const [OPENING_BRACE, CLOSING_BRACE, QUOTE, LETTER_L, LETTER_G] = [0x7b, 0x7d, 0x22, 0x6c, 0x67];
 const LINES_MAX = 10_000;
@@ -57,7 +58,7 @@ export class LineJoiner {
     setFlagsFromString('--enable-experimental-regexp-engine-on-excessive-backtracks');
     this.#firstLine = firstLine;
     this.#onRecord = onRecord;
-    this.#hasMatched = hasMatched || firstLine === 'auto';
+    this.#hasMatched = hasMatched || typeof firstLine === 'string';
   }
 
   get hasMatched(): boolean {
@@ -66,7 +67,7 @@ export class LineJoiner {
 
   add(line: Uint8Array): void {
     const bytes = Buffer.from(line.buffer, line.byteOffset, line.length);
-    if (this.#firstLine !== 'auto') {
+    if (typeof this.#firstLine !== 'string') {
       this.#examine(bytes);
       return;
     }
@@ -93,12 +94,15 @@ export class LineJoiner {
 
   #examine(bytes: Buffer): void {
     const text = bytes.toString();
-    const inner = this.#firstLine === 'auto' ? unwrapLine(bytes, text) : plainLine(bytes, text);
+    const rule = this.#firstLine;
+    const inner = typeof rule === 'string' ? unwrapLine(bytes, text) : plainLine(bytes, text);
     // The two quotes that JSON.stringify() adds are as long as the escaped line break between joined lines.
     const storedBytes = Buffer.byteLength(JSON.stringify(text));
     const own = this.#pending.findLast(({ last }) => last.source === inner.source);
     const isFirst =
-      this.#firstLine === 'auto' ? own === undefined || !continues(own, inner) : this.#firstLine.test(text);
+      typeof rule === 'string'
+        ? own === undefined || !continues(own, inner, rule === 'auto')
+        : rule.test(text);
     this.#hasMatched ||= isFirst;
     const overlaps =
       inner.source !== '' && !own?.last.isPartial && this.#pending.some(({ last }) => last.isPartial);
@@ -162,10 +166,14 @@ export class LineJoiner {
 }
 
 /** Whether a line continues the latest record of its stream. Advances that record's `trace`. */
-function continues(record: PendingRecord, { text, time = '' }: ContainerLine): boolean {
+function continues(record: PendingRecord, { text, time = '' }: ContainerLine, joinsText: boolean): boolean {
   const { lines, last } = record;
   if (last.isPartial) return true;
-  record.trace = continueRecord(record.trace ?? startRecord(lines.map((part) => part.text).join('')), text);
+  record.trace = continueRecord(
+    record.trace ?? startRecord(lines.map((part) => part.text).join('')),
+    text,
+    joinsText,
+  );
   // Also end the record at a long gap between the envelopes' timestamps, as a pause in a live input would.
   return record.trace !== undefined && !(Date.parse(time) - Date.parse(last.time ?? '') > WAIT_MS_MAX);
 }

@@ -1,6 +1,6 @@
 /**
- * Recognizes the stack traces of Java, Python, Node.js, .NET, Go and PHP, the entries of a slow log, and the untimed
- * lines after a timestamped one. A line with a level of its own starts a record, because a record has only one level.
+ * Recognizes the stack traces of Java, Python, Node.js, .NET, Go and PHP, the entries of a slow log, and with `joinsText`
+ * the untimed lines after a timestamped one. A line with a level starts a record, because a record has only one level.
  *
  * Whether a line continues a record depends only on that record. So a shipper that resumes at the start of any record
  * cuts the file as if it had never stopped.
@@ -37,7 +37,8 @@ export interface TraceState {
 /** How many characters at the start of a line are examined. This bounds the work of the regular expressions. */
 const EXAMINED_LENGTH = 300;
 
-const STAMPED = /^.{0,60}?\d:\d\d:\d\d/;
+/** Matches a line up to the first digit of its seconds. Some loggers do not pad their times: `0:59:7`. */
+const STAMPED = /^.{0,60}?\d:(?:\d\d:\d|(?<![:/.\da-z]\d\d:|[:/.a-z]\d:)\d:\d)/;
 const ENTRY =
   /^ {0,4}\[?(?:(?:TRACE|DEBUG|INFO|WARN|WARNING|ERROR|FATAL|CRITICAL)\b|[\d/.-]{6,10}[T ]\d\d?:\d\d)/;
 /** Matches a line of koa-logger, which indents all of them. */
@@ -82,6 +83,8 @@ const LOCATION = /^(?:node:[\w/]+|(?:file:|\/|[A-Z]:\\)\S*\.[cm]?[jt]s|\[eval\])
 const PANIC = /^(?:panic|fatal error): /;
 const GOROUTINE = /^goroutine \d+ (?:gp=.* )?\[|^runtime stack:|^\[signal SIG/;
 const GO_CALL = /^[\w./%~-]+\.\S+\(|^panic\(|^created by |^exit status \d|^\.\.\..*frames elided/;
+/** Matches a line of a trace that has no fixed form: one that names an exception, or a function as Go's zap prints it. */
+const TRACE_TEXT = /(?:Error|Exception)(?: ?[([][^)\]]*[)\]])?:|^[\w./%~-]+\.[\w.(*)[\]]+$/;
 const INDENTED = /^(?:\s|$)/;
 /**
  * Matches a line that is a part of another even if it reads like a level: one that is indented further than a level is
@@ -132,9 +135,9 @@ export function startRecord(line: string): TraceState {
 }
 
 /** Returns a record's state after adding this line, or undefined if the line starts the next record. */
-export function continueRecord(state: TraceState, line: string): TraceState | undefined {
+export function continueRecord(state: TraceState, line: string, joinsText: boolean): TraceState | undefined {
   const start = startOf(line);
-  const phase = nextPhase(state, start, line);
+  const phase = nextPhase(state, start, line, joinsText);
   if (phase === undefined || (mayHaveOwnLevel(state, start) && !mayJoinByLevel(state, line)))
     return undefined;
   const isAnnounced = line.endsWith(ANNOUNCED_TRACEBACK) && !isSlowEntry(phase) && !/^ *\+ /.test(start);
@@ -171,7 +174,7 @@ function startOf(line: string): string {
 }
 
 /** `line` is the start of `whole`, without colours. */
-function nextPhase(state: TraceState, line: string, whole: string): Phase | undefined {
+function nextPhase(state: TraceState, line: string, whole: string, joinsText = false): Phase | undefined {
   const { first, phase } = state;
   if (phase === 'traceback' && line.startsWith('  ')) return phase;
   if (phase === 'heading' && JAVA_LEVEL.test(line)) return 'text';
@@ -189,7 +192,9 @@ function nextPhase(state: TraceState, line: string, whole: string): Phase | unde
   if (FRAME.test(line) || FRAMES_TITLE.test(line)) return 'frames';
   // Next.js indents its requests by one space.
   if (INDENTED.test(line))
-    return (/^ \S/.test(line) && isRequest(whole)) || isIndentedCrash(state, line) ? undefined : phase;
+    return (/^ \S/.test(line) && isRequest(whole)) || isIndentedCrash(state, line) || isPadded(state, line)
+      ? undefined
+      : phase;
   if (line === '}' && first.endsWith('{')) return first === '{' ? 'closed' : phase;
   if (CAUSE.test(line)) return 'exception';
   if (CHAIN.test(line)) return 'chained';
@@ -202,12 +207,21 @@ function nextPhase(state: TraceState, line: string, whole: string): Phase | unde
     return phase === 'chained' || (phase === 'text' && opened.follows(first)) ? opened.phase : undefined;
   // The further lines of a message differ from log lines in having no time.
   const isFurther = STAMPED.test(first) && !STAMPED.test(line) && !JSON_OBJECT.test(line);
-  if (
-    isFurther &&
-    (phase === 'exception' || phase === 'raised' || !(OTHER_ENTRY.test(line) || isRequest(whole)))
-  )
+  if (isFurther && (phase === 'exception' || phase === 'raised')) return phase;
+  const mayJoin = isFurther && (joinsText || (TRACE_TEXT.test(line) && !isRoutine(first)));
+  if (mayJoin && !(OTHER_ENTRY.test(line) || isRequest(whole)))
     return phase === 'text' && LABELLED_EXCEPTION.test(line) && isRoutine(first) ? undefined : phase;
   return phase === 'exception' && /^Require stack:|^[-+] /.test(line) ? phase : undefined;
+}
+
+/** Whether a line is indented only as the log's entries are: as far as the first line, or to align their times. */
+function isPadded({ first, phase }: TraceState, line: string): boolean {
+  const indent = line.search(/\S/);
+  if (phase !== 'text' || indent === -1) return false;
+  return (
+    indent === first.search(/\S/) ||
+    STAMPED.exec(line)?.[0].length === (STAMPED.exec(first)?.[0].length ?? -1)
+  );
 }
 
 /** Whether an indented line begins the report of an error that the record did not announce. */

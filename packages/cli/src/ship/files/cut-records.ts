@@ -49,7 +49,7 @@ function unitBytes(encoding: TextEncoding): number {
 }
 
 export function cutRecords(window: Buffer, options: CutOptions): Cut {
-  const { encoding, flush, recordsMax, multiline = 'auto', hasMatched } = options;
+  const { encoding, flush, recordsMax, multiline = 'traces', hasMatched } = options;
   const unit = unitBytes(encoding);
   const skipped = leadingZeros(window, unit);
   const decoded = utf8Of(window.subarray(skipped), encoding);

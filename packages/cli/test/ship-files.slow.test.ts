@@ -357,6 +357,30 @@ test.each(['utf8', 'utf16le'] as const)(
   },
 );
 
+test('ship --once: an open JSON array gives exactly its elements, wherever it was cut', async () => {
+  const elements = ['{"a":1}', '{"a":[2]}', '"b,"', '345', 'true'];
+  const text = `[\n${elements.join(',\n')}\n]\n`;
+  let state: ShipState | undefined;
+  const records: string[] = [];
+  for (const [i, character] of [...text].entries()) {
+    appendFileSync(at('app.log'), character);
+    start('*.log', state);
+    records.push(...(await drain({ once: true }, 3)));
+    expect(tracker.isCaughtUp).toBe(true);
+    const isCutOff = !`[${records}`.startsWith(text.slice(0, i + 1).replace(/\n|[\n,\]]+$/g, ''));
+    expect(tracker.isIncomplete, text.slice(0, i + 1)).toBe(isCutOff);
+    state = stop();
+  }
+  expect(records).toEqual(elements);
+});
+
+test('ship: a JSON array that will never be completed leaves no comma, and loses no text', async () => {
+  writeFileSync(at('a.gz'), gzipSync('[\n{"a":1},\n'));
+  writeFileSync(at('b.gz'), gzipSync('[\n{"b":1},\n{"b":'));
+  start('*.gz');
+  expect((await drain()).sort()).toEqual(['{"a":1}', '{"b":', '{"b":1}']);
+});
+
 test('ship: unreadable files are reported, and do not block other files', async () => {
   writeFileSync(at('a.xz'), Buffer.from('fd377a585a00', 'hex'));
   writeFileSync(at('b.gz'), gzipSync('cut off\n').subarray(0, 15));

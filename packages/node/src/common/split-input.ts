@@ -55,6 +55,13 @@ export function layoutOf(head: Buffer, isEnd: boolean): Layout | undefined {
   return { kind: end === -1 || skipSpace(head, end) === head.length ? 'array' : 'lines', endsWithCr };
 }
 
+/** Whether a text is too short to tell an array from a line that starts with a bracket. */
+export function mayStartArray(text: Buffer): boolean {
+  return (
+    text[skipSpace(text, 0)] === ARRAY && text.length <= 1000 && UNDECIDED_START.test(text.toString().trim())
+  );
+}
+
 /** Splits a part of an input that begins where a record does. With `isEnd`, its last line needs no line ending. */
 export class Splitter {
   /** The number of bytes that the records so far cover. */
@@ -174,9 +181,17 @@ export class Splitter {
       return EMPTY;
     }
     const end = start === mark ? -1 : valueEnd(bytes, start);
-    if (start > mark && (end === -1 || end === bytes.length) && !this.#isEnd) return undefined;
+    // A number or a word may go on, unless something follows it.
+    const isDelimited = bytes[start] === OBJECT || bytes[start] === ARRAY || bytes[start] === QUOTE;
+    const mayGrow = isDelimited
+      ? end === -1
+      : end === bytes.length || (end === -1 && !bytes.includes(LF, start));
+    if (start > mark && mayGrow && !this.#isEnd) return undefined;
     this.last = end === -1 ? 'line' : 'element';
-    if (end === -1) return this.#line();
+    if (end === -1) {
+      if (bytes[mark] === COMMA) this.offset = start;
+      return this.#line();
+    }
     this.offset = end;
     return onOneLine(bytes.subarray(start, end));
   }

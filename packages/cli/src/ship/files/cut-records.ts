@@ -3,7 +3,7 @@
  * offset is all that has to be saved.
  */
 import { characterStart, encodingOf, LIMITS, partsOf, type TextEncoding } from '@mendlog/core';
-import { isBlank, type Layout, layoutOf, Splitter } from '@mendlog/node/split-input';
+import { isBlank, type Layout, layoutOf, mayStartArray, Splitter } from '@mendlog/node/split-input';
 import { LineJoiner, type Multiline } from '../../records/line-joiner.js';
 import { SHORTEST_HOLE } from './reserved-space.js';
 
@@ -11,8 +11,11 @@ const { valueBytesMax } = LIMITS;
 
 export interface CutOptions {
   readonly encoding: TextEncoding;
-  /** What counts as complete at the end of the window: nothing, the last record, or also a partial line. */
-  readonly flush: 'nothing' | 'record' | 'line';
+  /**
+   * What counts as complete at the end of the window: nothing, the last record, also a partial line of `text`, or any
+   * partial `line`, even in a JSON array, whose further elements could then not be read.
+   */
+  readonly flush: 'nothing' | 'record' | 'text' | 'line';
   readonly recordsMax: number;
   readonly multiline?: Multiline | undefined;
   /** The file's layout. It may be omitted if the window is at the start of the file. */
@@ -55,7 +58,8 @@ export function cutRecords(window: Buffer, options: CutOptions): Cut {
   const decoded = utf8Of(window.subarray(skipped), encoding);
   const text = decoded.subarray(markLength(decoded));
   const isFull = window.length >= windowBytes(encoding);
-  const layout = options.layout ?? layoutOf(text, flush !== 'nothing' || (isFull && skipped === 0));
+  const isWhole = flush === 'line' || (flush !== 'nothing' && !mayStartArray(text));
+  const layout = options.layout ?? layoutOf(text, isWhole || (isFull && skipped === 0));
   const cut: Cut = { values: [], bytes: skipped, hasMatched, hasSplit: false, layout };
   if (layout === undefined) return cut;
 
@@ -77,7 +81,8 @@ export function cutRecords(window: Buffer, options: CutOptions): Cut {
     const content = zeros * unit < SHORTEST_HOLE.length ? line : line.subarray(zeros);
     joiner.add(markLength(content) > 0 ? content.subarray(markLength(content)) : content);
   };
-  const splitter = new Splitter(text, layout, flush === 'line');
+  const isEnd = flush === 'line' || (flush === 'text' && layout.kind !== 'array');
+  const splitter = new Splitter(text, layout, isEnd);
   while (cut.values.length < recordsMax) {
     const line = splitter.next();
     if (line !== undefined) {
@@ -95,7 +100,7 @@ export function cutRecords(window: Buffer, options: CutOptions): Cut {
   }
   cut.hasMatched = joiner.hasMatched;
   const covered = decoded.length - text.length + (lineEnds[lines - 1] ?? 0);
-  if (flush === 'line' && covered === decoded.length) cut.bytes = window.length;
+  if (isEnd && covered === decoded.length) cut.bytes = window.length;
   else if (lines > 0) cut.bytes += unit === 1 ? covered : unit * decoded.toString('utf8', 0, covered).length;
   return cut;
 }

@@ -79,14 +79,15 @@ export class FileTracker implements Disposable {
   /** Whether all that can be read has been read. */
   get isCaughtUp(): boolean {
     const { paths } = this.#context.unreadable;
-    const isDone = ({ isSearching, hasUnread, source }: Generation): boolean =>
-      !isSearching && (!hasUnread || paths.has(source?.path ?? ''));
+    const isDone = ({ isSearching, hasUnread, leftOver, source }: Generation): boolean =>
+      !isSearching && (!hasUnread || leftOver !== undefined || paths.has(source?.path ?? ''));
     return !this.#hasPostponed && this.generations.every(isDone);
   }
 
-  /** Whether any lines were reported as possibly lost, or any file as unreadable since the last scan began. */
+  /** Whether any lines were reported as possibly lost, or any file as cut off or, in the last scan, as unreadable. */
   get isIncomplete(): boolean {
-    return this.possibleLosses + this.#context.unreadable.paths.size > 0;
+    const isCutOff = this.generations.some(({ leftOver }) => leftOver === 'element');
+    return isCutOff || this.possibleLosses + this.#context.unreadable.paths.size > 0;
   }
 
   async scan(): Promise<void> {

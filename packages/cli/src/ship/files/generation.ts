@@ -38,6 +38,8 @@ export class Generation {
   offset: number;
   /** The number of scans that have found no replacement for the main file since it vanished. */
   searches = 0;
+  /** What `--once` leaves for the next run at the end of an open JSON array: only punctuation, or a partial element. */
+  leftOver: 'punctuation' | 'element' | undefined;
 
   constructor(position: Position, context: FileContext) {
     const {

@@ -41,7 +41,7 @@ export class RecordReader {
     const flushAtEnd = this.#flushMode(file, hasSuccessor);
     const attempt = `${size} ${flushAtEnd}`;
     if (this.#incomplete === attempt) {
-      if (file.idleMs >= WRITER_IDLE_MS)
+      if (file.idleMs >= WRITER_IDLE_MS && flushAtEnd !== 'text')
         warnRarely(`the last line of ${path} has no newline yet; waiting for it`);
       return undefined;
     }
@@ -72,6 +72,15 @@ export class RecordReader {
     if (values.length > 0) this.#layout = layout;
     this.#hasMatched = hasMatched;
     this.#incomplete = bytes === 0 ? attempt : '';
+    generation.leftOver = undefined;
+    if (bytes === 0 && flushAtEnd === 'text')
+      generation.leftOver = /^[\s,[]*$/.test(new TextDecoder(encoding).decode(window))
+        ? 'punctuation'
+        : 'element';
+    if (generation.leftOver === 'element')
+      warnRarely(
+        `${path} ends inside an element of its JSON array, which is not shipped until it is complete`,
+      );
     if (!file.isGzip) generation.holes.note(window.subarray(0, bytes), offset, path);
     generation.offset += bytes;
     if (file.isGzip && !generation.hasUnread) file.close();
@@ -88,7 +97,8 @@ export class RecordReader {
     if (isGzip || phase !== 'followed') return 'line';
     // The last record of a rotated file must not wait while the lines of the next file overtake it.
     if (idleMs < RECORD_IDLE_MS) return this.#options.once || hasSuccessor ? 'record' : 'nothing';
-    const isAbandoned = (isRotated || status !== 'listed') && idleMs >= WRITER_IDLE_MS;
-    return this.#options.once || isAbandoned ? 'line' : 'record';
+    const isRetired = isRotated || status !== 'listed';
+    if (this.#options.once) return isRetired ? 'line' : 'text';
+    return isRetired && idleMs >= WRITER_IDLE_MS ? 'line' : 'record';
   }
 }

@@ -1,4 +1,5 @@
 // `mendlog ship` against real nodes: stops, kills, outages, tokens and mistakes.
+import { randomUUID } from 'node:crypto';
 import {
   appendFileSync,
   mkdirSync,
@@ -268,6 +269,37 @@ test("ship: times without a zone are the shipper's, and a partition with another
     '2026-12-01T17:00:00.000Z',
     '2026-12-02T17:00:00.000Z',
   ]);
+});
+
+const [NEW_YORK, TOKYO] = ['America/New_York', 'Asia/Tokyo'];
+
+test.each([
+  { stored: ['UTC'], TZ: NEW_YORK, status: 1 },
+  { stored: ['UTC'], TZ: TOKYO, status: 1 },
+  { stored: [TOKYO], TZ: NEW_YORK, status: 1 },
+  { stored: [NEW_YORK, 'UTC'], TZ: NEW_YORK, status: 1 },
+  { stored: [NEW_YORK], TZ: NEW_YORK, status: 0, after: NEW_YORK },
+  // The first line looks like one of nine hours ago.
+  { stored: ['UTC', TOKYO], TZ: TOKYO, status: 0, after: TOKYO },
+  { line: 'UTC', TZ: NEW_YORK, status: 1 },
+  { before: NEW_YORK, TZ: 'UTC', status: 1 },
+  { before: NEW_YORK, line: NEW_YORK, TZ: 'UTC', status: 0 },
+])('ship: a zone that the write times contradict is refused (%j)', async (one) => {
+  const { stored = [], before, TZ, line = TZ, status, after = before } = one;
+  const name = `app-${randomUUID()}`;
+  const nowIn = (timeZone: string) => `${new Date().toLocaleString('sv-SE', { timeZone })} ERROR failed`;
+  const partition = client.partition(name);
+  const admin = { MENDLOG_CLUSTER: node.url, MENDLOG_CLUSTER_SECRET: secret };
+  if (before) await runMendlog(['partitions', 'create', name, '--time-zone', before], { env: admin });
+  for (const zone of stored) await partition.append(nowIn(zone));
+  log(name, [nowIn(line)]);
+  const env = { MENDLOG_CLUSTER: node.url, MENDLOG_TOKEN: token, TZ };
+  expect(await runMendlog(['ship', ...filesOf(name), '--once'], { cwd: folder.path, env })).toMatchObject({
+    status,
+    stderr: expect.stringContaining(status === 0 ? '1 record shipped' : 'reads times without a zone'),
+  });
+  const { timeZone, records = 0 } = (await partition.details()) ?? {};
+  expect([timeZone, records]).toEqual([after, stored.length + 1 - status]);
 });
 
 test('ship: a state whose partition the cluster lacks is refused, with two ways on', async () => {

@@ -93,4 +93,5 @@ export {
 export { onAnyNode, SEARCH_TIMEOUT_MS } from './search/search-failover.js';
 export { timeZoneNamed } from './search/time-zone.js';
 export { firstPositionOf, TopHits } from './search/top-hits.js';
+export { compareZones, type ZoneComparison } from './search/zone-change.js';
 export { zoneWarning } from './search/zone-warning.js';

@@ -129,9 +129,8 @@ export class BatchWriter implements AsyncDisposable {
     const { client } = this.#cluster;
     try {
       await poolOf(client).ready();
-      const zone = localZone();
-      if (zone !== undefined)
-        this.#zones = new PartitionZones(poolOf(client), zone, !this.#options.syslog?.length);
+      const [zone, mayRefuse] = [localZone(), !this.#options.syslog?.length];
+      if (mayRefuse || zone !== 'UTC') this.#zones = new PartitionZones(poolOf(client), zone, mayRefuse);
       return new BatchSender(poolOf(client), this.#options.consistency);
     } catch (thrown) {
       // Discard the client, so that the next attempt tries all addresses again. Without --cluster, a client that is not

@@ -1,6 +1,7 @@
 /**
  * Makes queries read times without a zone as this machine's. Records keep their bytes, so the zone is that of their
  * partition: the shipper gives its own to a partition that has none, and writes no such time to one that has another.
+ * A zone also moves the stored records, so the node refuses one that their write times contradict.
  */
 import type { NodePool } from '@mendlog/client/internal';
 import {
@@ -11,7 +12,7 @@ import {
   toMendlogError,
   VERSION_LOWEST,
 } from '@mendlog/core';
-import { planQuery, readingOf } from '@mendlog/query';
+import { compareZones, type readingOf, type ZoneComparison } from '@mendlog/query';
 import { loadMatcher } from '@mendlog/query/matcher';
 import { warnRarely } from './messages.js';
 
@@ -19,14 +20,15 @@ type Options = Parameters<typeof readingOf>[0];
 
 /** How long a partition's options, or a refusal to change them, are remembered. */
 const KNOWN_MS = 60_000;
+const UTC = 'UTC';
 const SAMPLE_RECORDS = 64;
 const PARTITIONS_MAX = 10_000;
 const VERSION = { ...VERSION_LOWEST, counter: 1 };
 
-/** The zone of this process. UTC is undefined, because it is also what a container without a zone reports. */
-export function localZone(): string | undefined {
+/** The zone of this process. A container without a zone reports UTC. */
+export function localZone(): string {
   const { timeZone } = new Intl.DateTimeFormat().resolvedOptions();
-  return /^(?:UTC|Etc\/Unknown)$/.test(timeZone) ? undefined : timeZone;
+  return timeZone === undefined || timeZone === 'Etc/Unknown' ? UTC : timeZone;
 }
 
 export class PartitionZones {
@@ -53,27 +55,38 @@ export class PartitionZones {
     const values = [...(this.unsettled.get(partition) ?? []), ...sampleOf(given)];
     if (values.length === 0) return;
     let options: Options | undefined;
+    let zones: ZoneComparison | undefined;
     try {
       options = await this.#optionsOf(partition);
-      if (options?.timeZone === undefined && differ(values, options, timeZone))
-        options = await this.#adopt(partition);
+      zones = compare(values, options, timeZone);
+      if (options?.timeZone === undefined && zones !== undefined && !zones.other.isAhead) {
+        options = await this.#adopt(partition, options);
+        zones = compare(values, options, timeZone);
+      }
       this.unsettled.delete(partition);
     } catch (thrown) {
       const { code, message } = toMendlogError(thrown);
-      const local = values.find((value) => differ([value], options, timeZone));
+      const local = values.find((value) => compare([value], options, timeZone));
       if (local === undefined) return;
       warnRarely(`cannot give ${partition} the time zone ${timeZone} yet: ${message}`, `zone ${partition}`);
-      // Until its nodes are upgraded, a cluster lets only an administrator do this.
-      if (code === 'FORBIDDEN') this.#remember(partition, { timeZone });
+      // Until its nodes are upgraded, a cluster can give a zone only to a new partition, and only for an administrator.
+      if (code === 'FORBIDDEN' || code === 'PARTITION_EXISTS') this.#remember(partition, { timeZone });
       else this.unsettled.set(partition, [local]);
       return;
     }
-    if (!this.#mayRefuse || options?.timeZone === undefined || !differ(values, options, timeZone)) return;
+    if (!this.#mayRefuse || zones === undefined) return;
+    // A container in UTC often ships the logs of a host that is not.
+    if (timeZone === UTC && (!zones.own.isAhead || zones.other.isAhead)) return;
     this.#known.delete(partition);
+    const own = options?.timeZone ?? UTC;
+    const remedy = zones.other.isAhead
+      ? `, where these lines would be in the future; set TZ to their zone, such as TZ=${own}`
+      : timeZone === UTC
+        ? `; in ${own}, these lines would be in the future, so ship them to another partition`
+        : `; ship to another partition, set TZ=${own} if the lines are in that zone, or change the zone of all its records with mendlog partitions update --time-zone`;
     throw new MendlogError(
       'BAD_CONFIG',
-      `${partition} reads times without a zone as ${options.timeZone}, but this machine is in ${timeZone}; ` +
-        `ship to another partition, or set TZ=${options.timeZone} if the lines are in that zone`,
+      `${partition} reads times without a zone as ${own}, but this machine is in ${timeZone}${remedy}`,
     );
   }
 
@@ -87,17 +100,21 @@ export class PartitionZones {
     return this.#remember(partitionId, options);
   }
 
-  async #adopt(partitionId: string): Promise<Options | undefined> {
+  async #adopt(partitionId: string, before: Options | undefined): Promise<Options | undefined> {
     const input = { partitionId, timeZone: this.#timeZone };
     this.#known.delete(partitionId);
-    const options = await this.#pool.request(
-      partitionId,
-      async ({ call: { partitions } }) =>
-        // The previous release lacks the first call.
-        (await partitions.adoptTimeZone.mutate(input).catch(unlessNotFound)) ??
-        (await partitions.update.mutate(input).catch(unlessNotFound)) ??
-        (await partitions.create.mutate(input)),
-    );
+    const options = await this.#pool
+      .request(
+        partitionId,
+        async ({ call: { partitions } }) =>
+          // The previous release lacks the first call.
+          (await partitions.adoptTimeZone.mutate(input).catch(unlessNotFound)) ??
+          (await partitions.create.mutate(input)),
+      )
+      .catch((thrown: unknown) => {
+        if (toMendlogError(thrown).code !== 'CONFLICT') throw thrown;
+        return { ...before, timeZone: UTC };
+      });
     return this.#remember(partitionId, options);
   }
 
@@ -121,17 +138,14 @@ function unlessNotFound(thrown: unknown): undefined {
   if (toMendlogError(thrown).code !== 'NOT_FOUND') throw thrown;
 }
 
-/** Whether any of the values would have another time if its partition had this zone. */
-function differ(values: readonly Uint8Array[], options: Options = {}, timeZone: string): boolean {
-  if (options.timeZone === timeZone) return false;
+/** Compares a partition's zone with another, for values that are written now. Undefined if both give the same times. */
+function compare(
+  values: readonly Uint8Array[],
+  options: Options = {},
+  timeZone: string,
+): ZoneComparison | undefined {
+  if ((options.timeZone ?? UTC) === timeZone) return undefined;
   const timeMs = Date.now();
-  const frames = packItems(
-    '',
-    values.map((value) => encodeFrame({ version: VERSION, timeMs, value })),
-  );
-  const plan = loadMatcher().compilePlan(planQuery('*'));
-  const [now, then] = [options, { ...options, timeZone }].map(
-    (one) => plan.on('', readingOf(one)).match(frames).timesMs,
-  );
-  return now?.some((time, i) => time !== then?.[i]) === true;
+  const frames = values.map((value) => encodeFrame({ version: VERSION, timeMs, value }));
+  return compareZones(loadMatcher(), packItems('', frames), options, timeZone);
 }

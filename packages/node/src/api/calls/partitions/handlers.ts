@@ -1,8 +1,10 @@
 /** Handlers for partition calls. A node uses its catalog; a gateway merges the nodes' lists. */
 
-import { toMendlogError } from '@mendlog/core';
+import { MendlogError, packItems, toMendlogError, VERSION_HIGHEST, VERSION_LOWEST } from '@mendlog/core';
 import { mergePartitions } from '@mendlog/core/cluster';
 import { INTERNAL_PARTITIONS } from '@mendlog/core/extensions';
+import { compareZones } from '@mendlog/query';
+import { loadMatcher } from '@mendlog/query/matcher';
 import type { Catalog } from '../../../cluster/catalog/catalog.js';
 import type { PartitionChanges } from '../../../cluster/catalog/partition-changes.js';
 import { partitionTotals } from '../../../cluster/catalog/partition-totals.js';
@@ -13,6 +15,7 @@ import type { CommonParts } from '../../../peers/common-parts.js';
 import type { Peers } from '../../../peers/peers.js';
 import type { Handlers, LocalHandlers } from '../../../protocol/handler-types.js';
 import type { PartitionChange, PartitionDetails } from '../../../protocol/partition-details.js';
+import type { RecordService } from '../../../protocol/record-service.js';
 import { rerouted } from '../../../quorum/reroute.js';
 import type { Nodes } from '../cluster-nodes.js';
 import type { ReplicaCalls } from '../replica-calls.js';
@@ -23,10 +26,14 @@ export interface PartitionParts extends CommonParts<'store' | 'placement'> {
   readonly recovery: { expectFounded(): void };
   readonly catalog: Catalog;
   readonly changes: PartitionChanges;
+  readonly records: RecordService;
 }
 
+/** The records by which a sender's time zone is judged. */
+const NEWEST = { from: VERSION_LOWEST, to: VERSION_HIGHEST, limit: 1000, descending: true };
+
 export function partitionsOnNode(parts: PartitionParts): Handlers<typeof partitions> {
-  const { store, peers, catalog, changes } = parts;
+  const { store, peers, catalog, changes, records } = parts;
   const adoptions = new KeyedMutex();
 
   /** Executes a change on the partition's coordinator. */
@@ -67,7 +74,16 @@ export function partitionsOnNode(parts: PartitionParts): Handlers<typeof partiti
           if (toMendlogError(thrown).code !== 'NOT_FOUND') throw thrown;
         });
         if (found === undefined) return await change({ change: 'create', partition, options: { timeZone } });
-        return found.timeZone ? found : await change({ change: 'update', partition, patch: { timeZone } });
+        if (found.timeZone) return found;
+        const { frames } = await records.scan(partition, NEWEST, 'QUORUM');
+        const zones = compareZones(loadMatcher(), packItems(partition, frames), found, timeZone);
+        // A late line from east of UTC can look current in UTC, but then the prompt ones are ahead.
+        if (zones?.other.isAhead || (zones?.own.isClose && !zones.own.isAhead))
+          throw new MendlogError(
+            'CONFLICT',
+            `the stored times without a zone do not fit ${timeZone}; to move them anyway, use partitions.update`,
+          );
+        return await change({ change: 'update', partition, patch: { timeZone } });
       }),
     trim: ({ partitionId, to }) => change({ change: 'trim', partition: partitionId, to }),
     drop: ({ partitionId }) => change({ change: 'drop', partition: partitionId }),

@@ -136,12 +136,12 @@ export const partitions = {
 
   adoptTimeZone: mutation({
     at: 'POST /api/partitions/:partitionId/adopt-time-zone',
-    summary: "Give a partition a sender's time zone, unless it has one",
+    summary: "Give a partition a sender's time zone, unless it has one or its records contradict it",
     ...CHANGE,
     needs: 'append',
     input: z.strictObject({ partitionId: PartitionId, timeZone: TimeZoneName }),
     output: Details,
-    errors: ['NOT_FOUND', 'PARTITION_EXISTS', 'TOO_FEW_NODES', ...CHANGE_ERRORS],
+    errors: ['NOT_FOUND', 'PARTITION_EXISTS', 'CONFLICT', 'TOO_FEW_NODES', ...CHANGE_ERRORS],
   }),
 
   drop: mutation({

@@ -374,6 +374,18 @@ test('ship --once: an open JSON array gives exactly its elements, wherever it wa
   expect(records).toEqual(elements);
 });
 
+test.each(['[{"a":1}]', '[\n  {"a":1}\n]'])(
+  'ship: lines in brackets after the array %j are lines',
+  async (array) => {
+    log([array]);
+    start('*.log');
+    expect(await drain()).toEqual(['{"a":1}']);
+    const later = ['[2027-01-06 05:00:00] ERROR failed', '[error] disk full', 'plain', '[1234] started'];
+    log(later);
+    expect(await drain()).toEqual(later);
+  },
+);
+
 test('ship: a JSON array that will never be completed leaves no comma, and loses no text', async () => {
   writeFileSync(at('a.gz'), gzipSync('[\n{"a":1},\n'));
   writeFileSync(at('b.gz'), gzipSync('[\n{"b":1},\n{"b":'));

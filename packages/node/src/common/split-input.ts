@@ -20,6 +20,8 @@ export interface Layout {
   readonly kind: 'lines' | 'objects' | 'array';
   /** Whether CR alone ends a line, as LF and CRLF always do. */
   readonly endsWithCr: boolean;
+  /** Whether the input is known to be one valid array, however it starts. */
+  readonly isChecked?: boolean;
 }
 
 const [LF, CR] = [0x0a, 0x0d];
@@ -30,6 +32,7 @@ const JOINTS = ['}{', '} ', '}\t'];
 const OBJECT_BYTES_MAX = 2 * valueBytesMax;
 /** Matches the start of an array of objects or of an indented array, unlike that of a line such as `[error] failed`. */
 const ARRAY_START = /^\[(?:\s*\{\s*["}]|[ \t]*[\r\n]\s*["[\]\dtfn-])/;
+const EMPTY_ARRAY = /^\[\s*\]\s*(?:\n|$)/;
 const UNDECIDED_START = /^(?:\[\s*(?:\{\s*)?)?$/;
 /** Matches the start of a line that cannot be a further line of an indented object. */
 const OUTSIDE_OBJECT = /[\r\n][^\s",\]}]/;
@@ -170,12 +173,21 @@ export class Splitter {
     return offset;
   }
 
+  /** Lines such as `[error] failed` can follow an array. */
+  #opensArray(at: number): boolean {
+    if (this.#bytes[at] !== ARRAY) return false;
+    const text = this.#bytes.toString('latin1', at, at + 1000);
+    return (
+      this.#layout.isChecked || [ARRAY_START, UNDECIDED_START, EMPTY_ARRAY].some((one) => one.test(text))
+    );
+  }
+
   /** Reads an element with the bracket or comma before it, or a closing bracket, for which it returns a blank. */
   #element(): Uint8Array | undefined {
     const bytes = this.#bytes;
     const mark = skipSpace(bytes, this.offset);
     if (mark === bytes.length) return this.#line();
-    const start = bytes[mark] === ARRAY || bytes[mark] === COMMA ? skipSpace(bytes, mark + 1) : mark;
+    const start = bytes[mark] === COMMA || this.#opensArray(mark) ? skipSpace(bytes, mark + 1) : mark;
     if (bytes[start] === ARRAY + TO_CLOSING) {
       [this.offset, this.last] = [start + 1, 'end'];
       return EMPTY;

@@ -31,7 +31,7 @@ function* checkedLayout(body: Buffer, mediaType: string): Generator<undefined, L
   if (isLines && !body.subarray(root.start, root.end).includes('\n')) return { ...layout, kind: 'lines' };
   try {
     for (const _ of childrenOf(body, root, ARRAY)) yield;
-    return { ...layout, kind: 'array' };
+    return { ...layout, kind: 'array', isChecked: true };
   } catch (thrown) {
     if (layout.kind === 'array' && !isLines && mediaType !== 'text/plain') throw thrown;
     return { ...layout, kind: 'lines' };

@@ -105,7 +105,11 @@ export async function joinCluster(replica: Replica): Promise<void> {
     log.info('this node waits to be added with "mendlog cluster add"');
     return;
   }
-  await peers.untilAlive(majority, JOIN_TIMEOUT_MS);
+  // A new cluster needs all its nodes, which have often been started at the same moment.
+  await peers.untilAlive(
+    recovery.absentFounders.length > 0 ? peers.voters.length : majority,
+    JOIN_TIMEOUT_MS,
+  );
   await awaitAdmission(replica);
   await recovery.untilInSync(majority, peers.nodeIds.length === 1 ? ALONE_TIMEOUT_MS : IN_SYNC_TIMEOUT_MS);
   const absent = peers.nodeIds.filter((nodeId) => !peers.isAlive(nodeId));

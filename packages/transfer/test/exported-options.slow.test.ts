@@ -57,6 +57,8 @@ test.each(['peers', 'join'])(
     await using cluster = kind === 'peers' ? await BareCluster.start(3) : BareCluster.empty();
     if (kind === 'join') await cluster.form(['n1', 'n2', 'n3']);
     await withLogs(cluster);
+    await cluster.converged();
+    await cluster.backUp('n1', 'backup');
     await cluster.stopAll();
     const [data, file] = [cluster.dataDirOf('n1'), cluster.dataDirOf('export')];
     const exporting = ['export', '--data', data, '--partition', 'app', '--to', file];
@@ -66,6 +68,8 @@ test.each(['peers', 'join'])(
     const importing = ['import', file, '--data', data, '--into', 'copy', '--overwrite'];
     expect(await runMendlog(importing)).toMatchObject(refusal('only the running cluster'));
     expect(await runMendlog([...importing, '--keep-options'])).toMatchObject({ status: 0 });
+    await cluster.restore('backup', 'n1');
+    expect(await runMendlog(exporting.slice(0, -2))).toMatchObject({ status: 0 });
   },
   60_000,
 );

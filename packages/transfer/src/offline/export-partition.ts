@@ -28,7 +28,8 @@ export async function* exportPartition(
 ): AsyncGenerator<string> {
   checkNames('exportPartition', options, OPTION_NAMES);
   const { onProgress } = options;
-  if (hasOtherNodes(store) && options.allowIncomplete !== true)
+  // Whoever exports from a restored backup has chosen that copy.
+  if (hasOtherNodes(store) && store.lineage?.backupMs === undefined && options.allowIncomplete !== true)
     throw new MendlogError(
       'BAD_CONFIG',
       `this data is from one node of a cluster (${nodesOf(store).join(', ')}), so it may lack records of ${partition} and have deleted ones: export with --cluster (exportFromCluster), or take this node's copy with --allow-incomplete (allowIncomplete)`,

@@ -33,7 +33,7 @@ import { recordPages } from './record-pages.js';
  * of the keys.
  */
 export interface ImportingStore extends MemberStore {
-  readonly lineage?: { noteImport(partition: string): void };
+  readonly lineage?: { readonly backupMs: number | undefined; noteImport(partition: string): void };
 }
 
 const OPTION_NAMES = namesOf<ImportOptions>(IMPORT_OPTIONS);

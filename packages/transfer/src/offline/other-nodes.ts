@@ -1,8 +1,9 @@
-import type { MembershipNote, Store } from '@mendlog/core';
+import type { Lineage, MembershipNote, Store } from '@mendlog/core';
 import type { KnownLayout } from '@mendlog/core/cluster';
 
 /** A store that may know the cluster that it belongs to. */
 export interface MemberStore extends Store {
+  readonly lineage?: Pick<Lineage, 'backupMs'> | undefined;
   layout?(): KnownLayout | undefined;
   membership?(): MembershipNote | undefined;
 }

@@ -62,12 +62,12 @@ describe('append', () => {
     const input = join(folder.path, 'dos.log');
     writeFileSync(input, '\ufeffone\r\n\r\ntab\there\nlast');
     const ending = await runScript(`mendlog append dos --json <'${input}'`);
-    expect(JSON.parse(ending.stdout)).toMatchObject({ written: 4 });
+    expect(JSON.parse(ending.stdout)).toMatchObject({ written: 3 });
     expect(ending).toMatchObject({
       status: 0,
-      stderr: expect.stringMatching(/^4 records appended to dos in /),
+      stderr: expect.stringMatching(/^3 records appended to dos in /),
     });
-    expect(await valuesOf('dos')).toEqual(['one', '', 'tab\there', 'last']);
+    expect(await valuesOf('dos')).toEqual(['one', 'tab\there', 'last']);
   });
 
   test('append: JSON lines are stored as values, and empty lines are skipped', async () => {

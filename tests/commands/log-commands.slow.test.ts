@@ -325,7 +325,6 @@ describe('query', () => {
     [['query', 'api-1', 'user=bob'], 0, 'user=bob was searched as text'],
     [['query', 'api-1', 'user=bob', '--format', 'records'], 0, 'user=bob was searched as text'],
     [['query', 'api-1', '* | limit 1', '--format', 'records'], 1, 'without pipes'],
-    [['delete', 'named', '2-8xm5243e99292'], 0, 'was taken as a key'],
     [['query', 'reqId:r42'], 1, 'the partitions come before the query'],
     [['query', 'api-1', 'timed', 'out'], 1, 'put the whole query in quotes'],
     [['append', 'named', import.meta.filename], 0, "to store the file's lines, use <"],

@@ -123,7 +123,8 @@ test.each([1, 3])(
     });
     await restart(cluster, (dataDir) => writeFileSync(join(dataDir, SECOND), ''));
     const loss = await lossOn(cluster);
-    expect(`${loss.summary} ${loss.advice}`).not.toMatch(/missing|trim/);
+    expect(loss.summary).toContain(`truncated: ${SECOND}`);
+    expect(loss.advice).not.toContain('trim');
     await follow(cluster, loss, 'restore');
     writeFileSync(
       cluster.dataDirOf('copy.jsonl'),

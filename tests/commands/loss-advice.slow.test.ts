@@ -322,8 +322,10 @@ test('advice: after two of three disks are replaced, restoring and acknowledging
   await cluster.startAll({}, ['n2', 'n3']);
   await cluster.allSeen();
   const loss = await lossOn(cluster, ['n2', 'n3']);
+  await expect(run(cluster, 'repair')).rejects.toThrow('what mendlog losses lists');
   await follow(cluster, loss, 'restore');
   await follow(cluster, loss, 'losses acknowledge');
+  await run(cluster, 'repair');
   await expectHealthy(cluster);
   expect([await cluster.contents('copy'), await cluster.contents('app', 'ALL')]).toEqual([
     linesOf(1, 100),

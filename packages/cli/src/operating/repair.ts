@@ -50,6 +50,11 @@ export async function runRepair(
     process.stdout.write(
       `${counted(jobIds.size, 'partition')} compared, ${counted(records, 'record')} repaired\n`,
     );
+  if (failed > 0 && verified.losses !== undefined)
+    throw new MendlogError(
+      'UNAVAILABLE',
+      'no repair brings back lost data: restore or acknowledge what mendlog losses lists, and run this again',
+    );
   const [first] = failures;
   if (first !== undefined)
     throw new MendlogError(

@@ -267,6 +267,9 @@ test('real loggers: queries return what the script did, from a file and through 
     for (const one of runs) {
       // rsyslog's own time reveals the zone, but a file needs the setting.
       if (route === 'file') await client.partition(`file.${one.name}`).update({ timeZone });
+      // These programs put the request into the text of their message, which in JSON gives fields only if asked.
+      if (one.format === 'json')
+        await client.partition(`${route}.${one.name}`).update({ logFormat: { textFields: 'on' } });
       // pino-pretty gives each field a line, and as separate syslog messages these are no longer one event.
       if (route === 'file' || one.format !== 'pretty') await check(client, route, one);
     }

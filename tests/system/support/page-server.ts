@@ -47,7 +47,11 @@ export async function startPageServer(): Promise<PageServer> {
 }
 
 function htmlOf(page: string): string {
-  const imports = Object.fromEntries(['core', 'merkle'].map((name) => [`@mendlog/${name}`, entryOf(name)]));
+  const imports = {
+    ...Object.fromEntries(['core', 'merkle'].map((name) => [`@mendlog/${name}`, entryOf(name)])),
+    'lru-cache': '/packages/core/node_modules/lru-cache/dist/esm/browser/index.js',
+    'fastest-levenshtein': '/packages/core/node_modules/fastest-levenshtein/esm/mod.js',
+  };
   return `<!doctype html><meta charset="utf-8"><link rel="icon" href="data:,">
     <script type="importmap">${JSON.stringify({ imports })}</script>
     <script type="module" src="${page}"></script>`;

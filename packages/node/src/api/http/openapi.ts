@@ -73,7 +73,10 @@ function operation(route: Route): JsonSchema {
   const hasBody = carriesBody(route);
   const { linesAs, format } = route;
   const isBodyOnly = hasBody && linesAs === undefined && format === undefined;
-  const inQuery = isBodyOnly ? [] : names.filter((name) => !inPath.includes(name) && name !== linesAs);
+  // A query string cannot carry an object, so only tRPC takes one where a route has no body.
+  const fitsQuery = (name: string): boolean =>
+    name !== linesAs && input.properties?.[name]?.type !== 'object';
+  const inQuery = isBodyOnly ? [] : names.filter((name) => !inPath.includes(name) && fitsQuery(name));
   const parameters: JsonSchema[] = [...inPath, ...inQuery].map((name) => ({
     name,
     in: inPath.includes(name) ? 'path' : 'query',

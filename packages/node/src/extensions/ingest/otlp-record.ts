@@ -66,9 +66,11 @@ export function otlpEvent(bytes: Buffer, parse: Parse, origin: Origin): LogEvent
       idMember(record, 'spanId') +
       (flags ? member('flags', numberJson(flags)) : '') +
       (observedTime === time ? '' : member('observedTime', JSON.stringify(observedTime)));
+    // Without any of these, queries would take the record for an application's JSON, and not read the line in its body.
+    const isBare = time === undefined && origin.members === '' && attributesMember(record) === '';
     return {
       partition: origin.partition,
-      value: objectJson(own, origin.members),
+      value: objectJson(own, isBare ? ',"resource":null' : origin.members),
       warning: recordWarning(record) ?? origin.warning,
     };
   });

@@ -27,7 +27,7 @@ test.each(['REST', 'tRPC'])('partition options: %s removes none that a call omit
   })) {
     const response = await put(change);
     expect([response.status, await response.text()]).toEqual([
-      400,
+      409,
       expect.stringContaining(`remove ${lost} from app`),
     ]);
   }

@@ -274,7 +274,10 @@ describe('ingest: OTLP', () => {
       request('{"timeUnixNano":"0","observedTimeUnixNano":"1798019020000000000"},{}'),
       JSON_TYPE,
     );
-    expect(stored).toEqual(['{"time":"2026-12-23T09:43:40.000Z","body":null}', '{"body":null}']);
+    expect(stored).toEqual([
+      '{"time":"2026-12-23T09:43:40.000Z","body":null}',
+      '{"body":null,"resource":null}',
+    ]);
   });
 
   test('otlp: without a header, the partition comes from service.name and defaults to "logs"', async () => {
@@ -302,7 +305,7 @@ describe('ingest: OTLP', () => {
           errorMessage: expect.stringContaining('event 3: a value is nested'),
         },
       },
-      stored: ['{"body":"x"}', '{"body":"x"}'],
+      stored: ['{"body":"x","resource":null}', '{"body":"x","resource":null}'],
     });
     const { answer, stored } = await send(
       OTLP,

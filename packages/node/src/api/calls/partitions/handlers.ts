@@ -3,7 +3,7 @@
 import { MendlogError, packItems, toMendlogError, VERSION_HIGHEST, VERSION_LOWEST } from '@mendlog/core';
 import { mergePartitions } from '@mendlog/core/cluster';
 import { INTERNAL_PARTITIONS } from '@mendlog/core/extensions';
-import { compareZones } from '@mendlog/query';
+import { compareZones, timeZoneNamed } from '@mendlog/query';
 import { loadMatcher } from '@mendlog/query/matcher';
 import type { Catalog } from '../../../cluster/catalog/catalog.js';
 import type { PartitionChanges } from '../../../cluster/catalog/partition-changes.js';
@@ -70,6 +70,8 @@ export function partitionsOnNode(parts: PartitionParts): Handlers<typeof partiti
     update: ({ partitionId, ...patch }) => change({ change: 'update', partition: partitionId, patch }),
     adoptTimeZone: ({ partitionId: partition, timeZone }) =>
       adoptions.run(partition, async () => {
+        // An unknown name is refused even if it would not be used.
+        timeZoneNamed(timeZone);
         const found = await details(partition).catch((thrown: unknown) => {
           if (toMendlogError(thrown).code !== 'NOT_FOUND') throw thrown;
         });

@@ -117,12 +117,12 @@ export const partitions = {
       });
       if (lost.length > 0)
         throw new MendlogError(
-          'BAD_REQUEST',
+          'PARTITION_EXISTS',
           `this would remove ${lost.join(', ')} from ${partitionId}: use PATCH (partitions.update), which changes only what it names, and removes an option that is null`,
         );
     },
     output: Details,
-    errors: ['NOT_FOUND', 'TOO_FEW_NODES', ...CHANGE_ERRORS],
+    errors: ['NOT_FOUND', 'PARTITION_EXISTS', 'TOO_FEW_NODES', ...CHANGE_ERRORS],
   }),
 
   update: mutation({

@@ -86,8 +86,9 @@ test('metrics: closed connections are counted by reason', async () => {
 });
 
 test('metrics: a hint counts for its target until the target has the record', async () => {
-  using folder = temporaryFolder();
-  await using node = await loneNode(folder.path);
+  await using cluster = await BareCluster.start(3);
+  for (const id of ['n2', 'n3']) await cluster.stop(id);
+  const node = cluster.node('n1');
   const body = '{"partitionId":"p","message":"m","consistency":"ONE"}';
   expect((await fetch(`${node.url}/api/write`, { method: 'POST', body })).status).toBe(201);
   expect(await sample(node, 'mendlog_hints_pending_by_target{target="n2",node="n1"}')).toBe(1);

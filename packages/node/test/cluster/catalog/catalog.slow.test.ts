@@ -219,3 +219,18 @@ test('details: include a change that the coordinator has missed', async () => {
     expect(await cluster.node(primaries[0] ?? '').service.partition(P)).toMatchObject(options);
   }
 });
+
+test('details: a drop that the coordinator has missed leaves no partition', async () => {
+  await using cluster = await BareCluster.start(3);
+  const { primaries } = await cluster.client('n1').createPartition(P, { consistency: 'ALL' });
+  await cluster.client('n1').partition(P).append('a');
+  const entries = [
+    { partition: P, version: version(1000), exists: false, options: {}, floor: 1, chosen: true },
+  ];
+  await Promise.all(
+    primaries.slice(1).map((id) => cluster.ask(id, ({ peer }) => peer.mergeCatalog.mutate({ entries }))),
+  );
+  await expect(cluster.node(primaries[0] ?? '').service.partition(P)).rejects.toMatchObject({
+    code: 'NOT_FOUND',
+  });
+});

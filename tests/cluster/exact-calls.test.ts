@@ -8,7 +8,8 @@ import { deferred } from '@mendlog/test-support/deferred';
 import { listenLocally } from '@mendlog/test-support/listen';
 import { startCluster } from '@mendlog/testing';
 import fc from 'fast-check';
-import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { WebSocket } from 'ws';
 import { z } from 'zod';
 
 let cluster: Awaited<ReturnType<typeof startCluster>>;
@@ -231,8 +232,10 @@ test.each(['late', 'late@serial'].flatMap((name) => ['put', 'delete'].map((later
         reply.pipe(response.writeHead(reply.statusCode ?? 502, reply.headers));
       }).end(body);
     }).on('upgrade', (_, socket) => socket.destroy());
+    vi.stubGlobal('WebSocket', WebSocket);
     const page = createBrowserClient({ url: await listenLocally(proxy) });
     onTestFinished(() => {
+      vi.unstubAllGlobals();
       page.close();
       proxy.close().closeAllConnections();
     });

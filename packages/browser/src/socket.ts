@@ -161,6 +161,8 @@ export class SocketCaller {
         resolve(socket);
       };
       socket.onmessage = ({ data }) => this.#receive(String(data));
+      // A close follows each error, but the `ws` package throws one that has no handler.
+      socket.onerror = () => {};
       socket.onclose = () => {
         socket.onclose = null;
         socket.onmessage = null;

@@ -9,7 +9,7 @@ import {
   type TRPCClient,
   wsLink,
 } from '@trpc/client';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { WebSocket } from 'ws';
 
 /** What any of the links must be able to do. */
@@ -62,7 +62,8 @@ describe('stock tRPC', () => {
     await using cluster = await BareCluster.start();
     const url = `${cluster.urlOf('n3').replace('http', 'ws')}/trpc`;
     // What browsers and newer versions of Node.js have by themselves.
-    Object.assign(globalThis, { WebSocket });
+    vi.stubGlobal('WebSocket', WebSocket);
+    onTestFinished(() => void vi.unstubAllGlobals());
     const socket = createWSClient({ url });
     try {
       await expectToWork(createTRPCClient<AppRouter>({ links: [wsLink({ client: socket })] }));

@@ -234,7 +234,13 @@ test.concurrent('recovery: a put acknowledged by an isolated new store is not mi
   await cluster.stopAll();
   cluster.wipe('n1');
   await cluster.start('n1');
-  await cluster.withClient((client) => client.partition('kv').put('new', 2, { consistency: 'ONE' }));
+  const put = () => cluster.client('n1').partition('kv').put('new', 2, { consistency: 'ONE' });
+  await expect(put()).rejects.toThrow('waits to found a cluster');
+  // It learns that the cluster exists, but cannot recover without n3.
+  await cluster.start('n2');
+  await cluster.node('n1').ready();
+  await cluster.stop('n2');
+  await put();
   await cluster.stopAll();
   await cluster.startAll();
   await cluster.allSeen();

@@ -238,7 +238,11 @@ test.concurrent('recovery: a put acknowledged by an isolated new store is not mi
   await expect(put()).rejects.toThrow('waits to found a cluster');
   // It learns that the cluster exists, but cannot recover without n3.
   await cluster.start('n2');
-  await cluster.node('n1').ready();
+  await soon(
+    'n1 to recover instead',
+    () => fetch(`${cluster.urlOf('n1')}/readyz`),
+    ({ ok }) => ok,
+  );
   await cluster.stop('n2');
   await put();
   await cluster.stopAll();

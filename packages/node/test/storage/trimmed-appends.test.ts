@@ -71,7 +71,7 @@ describe('trimmed appends: on three nodes', () => {
   });
 
   test('trimmed appends: an attempt stored only on a dead node does not reappear when the node returns', async () => {
-    await using cluster = await BareCluster.start(3, { reconciliation: { intervalMs: 100 } });
+    await using cluster = await BareCluster.start(3);
     const early = frameOf(9, 'once', { append: { id, attempt: 0 } });
     const others = [7, 8, 10].map((counter) => frameOf(counter, 'other', {}));
     await cluster.storeOnlyOn('n3', [groupOf('jobs', [early, ...others])]);
@@ -79,10 +79,12 @@ describe('trimmed appends: on three nodes', () => {
     const { service } = cluster.node('n1');
     expect(await write(service, 1)).toMatchObject({ ok: true, firstCounter: 1 });
     await service.trimPartition('jobs', 1);
-    await cluster.start('n3');
+    // Repair begins only now, since it could have copied the attempt before n3 stopped.
+    await cluster.stopAll();
+    await cluster.startAll({ reconciliation: { intervalMs: 100 } });
     await cluster.allSeen();
     await cluster.converged();
-    expect(await recordsAt(service)).toBe(3);
+    expect(await recordsAt(cluster.node('n1').service)).toBe(3);
     // Also where one replica alone is asked, and after a restart.
     const counted = async () =>
       (await cluster.node('n3').service.scan('jobs', EVERYTHING, 'ONE')).frames.length;

@@ -1,4 +1,5 @@
 /** Cuts a line that is too long for one record, without cutting a character. */
+import { concat } from './bytes.js';
 import { LIMITS } from './limits.js';
 
 const { valueBytesMax } = LIMITS;
@@ -21,17 +22,9 @@ export function partsOf(value: Uint8Array): Uint8Array[] {
     end = start + room >= to ? to : characterStart(value, start + room);
     if (isJson && end < to) end = escapeStart(value, start, end);
     const piece = value.subarray(start, end);
-    parts.push(isJson ? between(value.subarray(0, from), piece, value.subarray(to)) : piece);
+    parts.push(isJson ? concat(value.subarray(0, from), piece, value.subarray(to)) : piece);
   }
   return parts;
-}
-
-function between(before: Uint8Array, piece: Uint8Array, after: Uint8Array): Uint8Array {
-  const part = new Uint8Array(before.length + piece.length + after.length);
-  part.set(before);
-  part.set(piece, before.length);
-  part.set(after, before.length + piece.length);
-  return part;
 }
 
 /** The range between the quotes of the longest JSON string. */

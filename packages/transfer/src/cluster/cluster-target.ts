@@ -157,8 +157,7 @@ export class ClusterTarget implements ImportTarget {
   async #limits(own: Retention | undefined): Promise<ExpiredRecords> {
     const { retention } = this.#client;
     if (own !== undefined) {
-      const { records = 0, bytes = 0 } =
-        (await this.#calls.retried(() => this.#client.partition(this.#partition).details())) ?? {};
+      const { records = 0, bytes = 0 } = (await this.#calls.retried(() => this.#keys.details())) ?? {};
       return new ExpiredRecords(own, undefined, { records, bytes });
     }
     const rule = ruleFor(await this.#calls.retried(() => retention.list()), this.#partition);

@@ -28,7 +28,7 @@ export async function* exportPartition(
 ): AsyncGenerator<string> {
   checkNames('exportPartition', options, OPTION_NAMES);
   const { onProgress } = options;
-  // Whoever exports from a restored backup has chosen that copy.
+  // A store that was restored from a backup is exempt, because the export is meant to be that backup's contents.
   if (hasOtherNodes(store) && store.lineage?.backupMs === undefined && options.allowIncomplete !== true)
     throw new MendlogError(
       'BAD_CONFIG',

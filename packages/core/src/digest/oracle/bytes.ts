@@ -13,16 +13,6 @@ export function unitsOf(bytes: Uint8Array, unit: number): Uint8Array[] {
   return Array.from({ length: bytes.length / unit }, (_, i) => bytes.subarray(i * unit, (i + 1) * unit));
 }
 
-export function concat(...parts: Uint8Array[]): Uint8Array {
-  const whole = new Uint8Array(parts.reduce((length, part) => length + part.length, 0));
-  let end = 0;
-  for (const part of parts) {
-    whole.set(part, end);
-    end += part.length;
-  }
-  return whole;
-}
-
 export function checkLength(buffer: string, actual: number, expected: number): void {
   if (actual !== expected) throw new TypeError(`${buffer} has length ${actual}: expected ${expected}`);
 }

@@ -1,7 +1,6 @@
 /** Tracks what became of each item of a bulk request, whose documents are appended in batches per partition. */
 
-import type { ErrorShape } from '@mendlog/core';
-import { partsOf } from '@mendlog/core';
+import { type ErrorShape, partsOf } from '@mendlog/core';
 import type { BulkItem } from './bulk-items.js';
 import type { EventSource, Events } from './events.js';
 

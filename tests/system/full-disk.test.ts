@@ -72,15 +72,19 @@ describe('full disk', () => {
         '^get on partition blobs: 3 replicas .* could not store a read repair: the disk is full or failing$',
       ),
     });
-    for (const consistency of ['QUORUM', 'ALL'] as const) {
+    const expectReads = async (consistency: 'QUORUM' | 'ALL') => {
       const [, { version = '' } = {}] = await all(blobs.scan({ consistency }));
       expect(await blobs.read(version, { consistency })).toMatchObject({ key: 'key' });
       expect(await all(blobs.entries({ consistency }))).toHaveLength(1);
-    }
+    };
+    await expectReads('ALL');
     for (const id of cluster.ids) {
       const response = await fetch(`${cluster.urlOf(id)}/api/query?partition=blobs&q=*|count()`);
       expect(response.status, await response.text()).toBe(200);
     }
+    // A quorum of n2 and n3 would rightly lack the unacknowledged put.
+    await cluster.stop('n3');
+    await expectReads('QUORUM');
   });
 
   test('full disk: the demo reports the error and cleans up (disk=3 MiB, data=kept)', async () => {

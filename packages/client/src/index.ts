@@ -60,8 +60,9 @@ export type { ConsumeContext, ConsumeHandler } from './consumers/batch-delivery.
 export type { ConsumeOptions } from './consumers/consume-options.js';
 export type { Consumer, ConsumerAdmin } from './consumers/consumer-admin.js';
 export type { ConsumePatternOptions } from './consumers/group-options.js';
-export type { ConsumedRecord, Entry, Partition, TailedRecord } from './partition.js';
+export type { ConsumedRecord, Partition, TailedRecord } from './partition.js';
 export type { ReadRecord } from './reads/record-decoder.js';
+export type { Entry } from './reads/record-listings.js';
 export type { QueryOptions, SearchHit, SearchOptions } from './reads/search.js';
 export type { TailOptions } from './reads/tail-options.js';
 export { AppendAllError, type WriteSettled } from './writes/settled-writes.js';

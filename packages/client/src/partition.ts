@@ -5,7 +5,6 @@ import {
   checkPartitionName,
   type Draft,
   decodeFrame,
-  decodeItems,
   draftOf,
   errorOfCall,
   formatVersion,
@@ -14,14 +13,9 @@ import {
   MendlogError,
   messageOf,
   newAppendDraft,
-  ORIGIN_HIGHEST,
-  ORIGIN_LOWEST,
   parseRecordId,
   putKey,
-  type RecordId,
   toMendlogError,
-  VERSION_HIGHEST,
-  VERSION_LOWEST,
 } from '@mendlog/core';
 import {
   type AtomicWrite,
@@ -32,7 +26,6 @@ import {
   expectedOf,
   expectSerialPartition,
   type KeyModifier,
-  modifiedValue,
 } from '@mendlog/core/extensions';
 import type { Level } from '@mendlog/core/quorum';
 import type { Erasure } from '@mendlog/node';
@@ -46,7 +39,6 @@ import {
   type AppendOptions,
   type CallOptions,
   checkAppend,
-  checkScan,
   type EntriesOptions,
   OPTION_NAMES,
   optionsAt,
@@ -57,19 +49,19 @@ import {
 } from './call-options.js';
 import { bytesCodec, type Codec, encodeBorrowed, forRewriting } from './codec.js';
 import type { ConditionalWrites } from './conditions/conditional-writes.js';
-import type { NodeConnection, NodePool } from './connections/node-pool.js';
+import { modifyOnce } from './conditions/modify-once.js';
+import type { NodePool } from './connections/node-pool.js';
 import type { ConsumeContext, ConsumeHandler, DeliveryParts } from './consumers/batch-delivery.js';
 import { consume } from './consumers/consume.js';
 import { CONSUME_OPTION_NAMES, type ConsumeOptions, consumeSettings } from './consumers/consume-options.js';
 import { runningConsumersOf } from './consumers/running-consumers.js';
 import { copyOptions } from './copy-options.js';
 import { abortableIterator } from './reads/abortable-iterator.js';
-import { entryPages } from './reads/entry-pages.js';
 import { flattenPages } from './reads/flatten-pages.js';
 import type { ReadById } from './reads/id-read-batcher.js';
 import type { KeyReadBatcher } from './reads/key-read-batcher.js';
 import { type ReadRecord, RecordDecoder } from './reads/record-decoder.js';
-import { scanPages } from './reads/scan-pages.js';
+import { type Entry, listEntries, type RecordSource, scanRecords } from './reads/record-listings.js';
 import { TAIL_OPTION_NAMES, type TailOptions, tailPages } from './reads/tail-options.js';
 import { schemaIssues } from './schema-issues.js';
 import type { KeyedAppends } from './writes/keyed-appends.js';
@@ -80,9 +72,6 @@ import { allStored, expectAllStored, settled, type WriteSettled } from './writes
 import type { WriteBatcher } from './writes/write-batcher.js';
 import { callOf, failAs, NO_RETRIES } from './writes/write-errors.js';
 import type { Retrier, WriteHow, WriteResult } from './writes/write-run.js';
-
-/** A live key with its record. */
-export type Entry<T> = ReadRecord<T> & { readonly key: string };
 
 /** A record delivered by `consume()`. If `deleted` is true, it is the deletion of a key and has no value. */
 export type ConsumedRecord<T> = (ReadRecord<T> & { readonly deleted?: never }) | DeletedKey;
@@ -133,6 +122,7 @@ export class Partition<T, Input = never> {
   readonly #defaultHow: WriteHow;
   readonly #retriedHow: WriteHow;
   readonly #reader: RecordDecoder<T>;
+  readonly #source: RecordSource<T>;
 
   /** @internal */
   constructor(name: string, options: PartitionOptions<T, Input>) {
@@ -147,6 +137,8 @@ export class Partition<T, Input = never> {
     };
     this.#retriedHow = { ...this.#defaultHow, retrier: options.retrier };
     this.#reader = new RecordDecoder({ partition: name, codec: options.codec, seen: options.seen });
+    const { pool, consistency } = options;
+    this.#source = { partition: name, pool, consistency, reader: this.#reader };
   }
 
   /**
@@ -349,19 +341,17 @@ export class Partition<T, Input = never> {
       throw errorOfCall(thrown, 'modify', this.name);
     }
     const source = new Partition(this.name, { ...this.#options, codec: forRewriting(this.#options.codec) });
-    const attempt = async () => {
-      const record = await source.get(key, { consistency: 'QUORUM', signal });
-      // An abort ends the key's turn even if the function never settles.
-      const value = modifiedValue(await untilAborted(signal, async () => await change(record?.value)));
-      const write = { put: key, value, ifAbsent: record === undefined, ifVersion: record?.version };
-      try {
-        return { ...only(await this.#send([write], { consistency, signal })), value };
-      } catch (thrown) {
-        const error = thrown === signal?.reason ? thrown : errorOfCall(thrown, 'modify', this.name);
-        if (error instanceof MendlogError && error.code === 'CONFLICT') return error;
-        throw error;
-      }
-    };
+    const attempt = () =>
+      modifyOnce({
+        partition: this.name,
+        key,
+        change,
+        signal,
+        runtime: this.#options.pool.runtime,
+        get: () => source.get(key, { consistency: 'QUORUM', signal }),
+        write: (write, idempotencyKey) =>
+          this.#send([write], { consistency, signal, idempotencyKey }).then(only),
+      });
     return await untilAborted(signal, () => pending.track(modifier.run(`${this.name}/${key}`, attempt)));
   }
 
@@ -435,29 +425,7 @@ export class Partition<T, Input = never> {
 
   /** Iterates over a range of records in order of version, or in reverse. Fetches one page at a time. */
   scan(options: ScanOptions = {}): AsyncGenerator<ReadRecord<T>, void, undefined> {
-    return flattenPages(this.#scanned(copyOptions(options)));
-  }
-
-  async *#scanned(options: ScanOptions): AsyncGenerator<Generator<ReadRecord<T>, void, undefined>> {
-    checkNames('scan', options, OPTION_NAMES.scan);
-    checkScan(options);
-    const { consistency = this.#options.consistency, signal } = options;
-    const range = {
-      from: options.from === undefined ? VERSION_LOWEST : { origin: ORIGIN_LOWEST, ...idOf(options.from) },
-      to: options.to === undefined ? VERSION_HIGHEST : { origin: ORIGIN_HIGHEST, ...idOf(options.to) },
-      limit: options.limit ?? Number.POSITIVE_INFINITY,
-      descending: options.reverse ?? false,
-    };
-    const time = { fromMs: options.fromTimeMs, toMs: options.toTimeMs };
-    const pages = scanPages(this.#options.pool.runtime, range, async (pageRange) => {
-      const input = { partition: this.name, range: pageRange, time, consistency };
-      const send = ({ call }: NodeConnection) => call.batches.scan.query(input, { signal });
-      const { packed, next } = await untilAborted(signal, () =>
-        this.#options.pool.read(this.name, send, signal),
-      );
-      return { frames: decodeItems(packed), next };
-    });
-    for await (const frames of pages) yield this.#recordsOf(frames, options);
+    return scanRecords(this.#source, copyOptions(options));
   }
 
   /**
@@ -465,28 +433,7 @@ export class Partition<T, Input = never> {
    * throughout appears exactly once, even if it is rewritten meanwhile. Throws like `get()`.
    */
   entries(options: EntriesOptions = {}): AsyncGenerator<Entry<T>, void, undefined> {
-    return flattenPages(this.#listed(copyOptions(options)));
-  }
-
-  async *#listed(options: EntriesOptions): AsyncGenerator<Generator<Entry<T>, void, undefined>> {
-    if (typeof options !== 'object')
-      throw new MendlogError('BAD_REQUEST', 'entries takes options, such as { prefix }');
-    checkNames('entries', options, OPTION_NAMES.entries);
-    const { prefix, after, limit, consistency = this.#options.consistency, signal } = options;
-    checkScan({ limit });
-    const query = { prefix, after, limit, consistency, signal };
-    for await (const frames of entryPages(this.#options.pool, this.name, query))
-      yield this.#recordsOf(frames, options) as Generator<Entry<T>, void, undefined>;
-  }
-
-  *#recordsOf(
-    frames: readonly Uint8Array[],
-    { onUnreadable }: Pick<ScanOptions, 'onUnreadable'>,
-  ): Generator<ReadRecord<T>, void, undefined> {
-    for (const frame of frames) {
-      const record = this.#reader.readOr(frame, onUnreadable);
-      if (record !== undefined) yield record;
-    }
+    return listEntries(this.#source, copyOptions(options));
   }
 
   /**
@@ -498,12 +445,16 @@ export class Partition<T, Input = never> {
   tail(options: TailOptions = {}): AsyncGenerator<TailedRecord<T>, void, undefined> {
     checkNames('tail', options, TAIL_OPTION_NAMES);
     const given = copyOptions(options);
-    return abortableIterator(options.signal, (signal) => flattenPages(this.#tailed({ ...given, signal })));
+    return abortableIterator(options.signal, (signal) =>
+      flattenPages(this.#tailed(tailPages(this.name, this.#options, { ...given, signal }), given)),
+    );
   }
 
-  async *#tailed(options: TailOptions): AsyncGenerator<Generator<TailedRecord<T>, void, undefined>> {
-    for await (const page of tailPages(this.name, this.#options.pool, options))
-      yield this.#tailedOf(page, options);
+  async *#tailed(
+    pages: AsyncIterable<Iterable<TailedFrame>>,
+    options: TailOptions,
+  ): AsyncGenerator<Generator<TailedRecord<T>, void, undefined>> {
+    for await (const page of pages) yield this.#tailedOf(page, options);
   }
 
   *#tailedOf(page: Iterable<TailedFrame>, options: TailOptions): Generator<TailedRecord<T>, void, undefined> {
@@ -577,7 +528,7 @@ export class Partition<T, Input = never> {
   /** Removes all records up to and including this version or counter. Rejects like `update()`. */
   async trim(to: string | number, options: ChangeOptions = {}): Promise<PartitionDetails> {
     checkNames('trim', options, CHANGE_OPTION_NAMES.change);
-    return await this.#options.changes.trim(this.name, idOf(to).counter, options);
+    return await this.#options.changes.trim(this.name, parseRecordId(String(to)).counter, options);
   }
 
   /**
@@ -711,10 +662,6 @@ function recordIdText(id: string | number): string {
   const text = String(id);
   parseRecordId(text);
   return text;
-}
-
-function idOf(id: string | number): RecordId {
-  return parseRecordId(String(id));
 }
 
 function notPairs(): MendlogError {

@@ -16,6 +16,7 @@ import {
 } from '@mendlog/transport/tail';
 import { timeOf } from '../call-options.js';
 import type { NodePool } from '../connections/node-pool.js';
+import type { SeenCounters } from '../writes/seen-counters.js';
 import { tailNodesOf } from './tail-nodes.js';
 
 /** The options of `partition.tail()`. */
@@ -59,7 +60,7 @@ export const TAIL_OPTION_NAMES = namesOf<TailOptions>({
 /** Yields the pages of `partition.tail()`. The caller must consume each page fully before requesting the next. */
 export async function* tailPages(
   partition: string,
-  pool: NodePool,
+  { pool }: { readonly pool: NodePool; readonly seen: SeenCounters },
   options: TailOptions,
 ): AsyncGenerator<Iterable<TailedFrame>, void, undefined> {
   const { from: given = 'end', signal } = options;

@@ -164,10 +164,7 @@ describe('read', () => {
   });
 
   test('read: a closed pipe ends the command silently', async () => {
-    await client.partition('long').appendAll(
-      Array.from({ length: 20_000 }, (_, i) => i),
-      { pipeline: 'ordered' },
-    );
+    await client.partition('long').appendAll(Array.from({ length: 20_000 }, (_, i) => i));
     const ending = await runScript('mendlog scan long --raw | head -n 2');
     expect(ending).toMatchObject({ status: 0, stdout: '0\n1\n', stderr: '' });
   });
@@ -183,7 +180,7 @@ describe('read', () => {
 
   test('tail: prints the latest records, then follows new records until Ctrl-C', async () => {
     const partition = client.partition('followed');
-    await partition.appendAll([1, 2, 3], { pipeline: 'ordered' });
+    await partition.appendAll([1, 2, 3]);
     await using command = startScript('mendlog tail -f -n 2 followed --raw');
     const said = (text: string) =>
       eventually(
@@ -234,9 +231,7 @@ describe('administration', () => {
   });
 
   test('partitions: a trim prints the number of records that remain', async () => {
-    const outcomes = await client
-      .partition('trimmed')
-      .appendAll(Array(5000).fill(0), { pipeline: 'ordered' });
+    const outcomes = await client.partition('trimmed').appendAll(Array(5000).fill(0));
     const last = outcomes.at(-6);
     const { stdout, stderr } = await runScript(`mendlog partitions trim trimmed ${last?.id} --json`);
     expect({ ...JSON.parse(stdout), stderr }).toMatchObject({ records: 5, stderr: '' });

@@ -348,10 +348,7 @@ describe('query', () => {
   });
 
   test('query -f: starts with at most 10,000 matches, and follows at most 256 partitions', async () => {
-    await client.partition('long').appendAll(
-      Array.from({ length: 10_005 }, (_, i) => i),
-      { pipeline: 'ordered' },
-    );
+    await client.partition('long').appendAll(Array.from({ length: 10_005 }, (_, i) => i));
     await using follower = startScript('mendlog query long -f --format bytes');
     await expect.poll(() => follower.stdout.endsWith('\n10004\n'), { timeout: 30_000 }).toBe(true);
     expect(follower.stdout.trimEnd().split('\n')).toHaveLength(10_000);

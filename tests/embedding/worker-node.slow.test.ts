@@ -41,7 +41,7 @@ test('worker: a client, the service and the log work across threads', async () =
 
   await using client = createClient({ nodes: [node] });
   const values = ['small', ...Array.from({ length: 8 }, (_, i) => `${i}`.repeat(900_000))];
-  await Promise.all(values.map((value) => client.partition('orders').append(value, { pipeline: 'ordered' })));
+  await Promise.all(values.map((value) => client.partition('orders').append(value)));
   const read = await allValues(client.partition('orders').scan());
   expect(read).toEqual(values);
 

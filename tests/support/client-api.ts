@@ -52,7 +52,7 @@ const CASES: Record<string, (scene: Scene) => Promise<void>> = {
   async 'log.append log.appendAll log.read log.scan'({ log }) {
     const { version } = await log.append('a', { idempotencyKey: 'once' });
     expect(await log.append('a', { idempotencyKey: 'once' })).toMatchObject({ version });
-    await log.appendAll(['b', 'c'], { pipeline: 'ordered' });
+    await log.appendAll(['b', 'c']);
     await log.appendAll(['d']);
     expect(await log.read(version)).toMatchObject({ value: 'a' });
     expect(await allValues(log.scan())).toEqual(['a', 'b', 'c', 'd']);

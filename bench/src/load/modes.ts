@@ -33,23 +33,13 @@ export const MODES: ReadonlyMap<string, Mode> = new Map<string, Mode>([
     },
   ],
   [
-    'append-bulk',
-    {
-      what: 'partition.append(value, { idempotent: false })',
-      begin:
-        async ({ partitions, value }) =>
-        () =>
-          anyOf(partitions).append(value, { idempotent: false }),
-    },
-  ],
-  [
     'append-causal',
     {
-      what: "partition.append(value, { idempotent: false, order: 'causal' })",
+      what: "partition.append(value, { order: 'causal' })",
       begin:
         async ({ partitions, value }) =>
         () =>
-          anyOf(partitions).append(value, { idempotent: false, order: 'causal' }),
+          anyOf(partitions).append(value, { order: 'causal' }),
     },
   ],
   [

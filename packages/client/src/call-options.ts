@@ -4,7 +4,6 @@ import { createHash } from 'node:crypto';
 import { types } from 'node:util';
 import { MendlogError, namesOf } from '@mendlog/core';
 import {
-  checkIdempotencyKey,
   type HeadCondition,
   IDEMPOTENCY_KEY_LENGTH_MAX,
   isIdempotencyKey,
@@ -55,19 +54,9 @@ export interface AppendOptions extends WriteOptions, HeadCondition {
    * A key of up to 255 characters that makes the append safe to repeat, such as a request ID. For 24 hours by default,
    * calls with the same key, partition and token store one record and return its version. Reusing a key with a
    * different value rejects with IDEMPOTENCY_CONFLICT. In a call with several values, each value's key is this key
-   * followed by `#` and the value's index, unless it has `ifHead`.
+   * followed by `#` and the value's index, except in a serial partition, which stores them all or none under this key.
    */
   readonly idempotencyKey?: string | undefined;
-  /**
-   * Whether the client tags the record so that it can retry the append without creating a duplicate. Defaults to true.
-   * If false, the record is smaller and is not retried, which suits bulk loads.
-   */
-  readonly idempotent?: boolean | undefined;
-  /**
-   * With `ordered`, concurrent appends get versions in call order, even across retries. Only one batch per
-   * partition is in flight at a time, which lowers throughput.
-   */
-  readonly pipeline?: 'ordered' | undefined;
 }
 
 /** The options of `partition.scan()`. */
@@ -113,8 +102,6 @@ export const OPTION_NAMES = {
   append: namesOf<AppendOptions>({
     ...WRITE_OPTIONS,
     idempotencyKey: true,
-    idempotent: true,
-    pipeline: true,
     ifHead: true,
   }),
   write: namesOf<PutOptions>({ ...WRITE_OPTIONS, ifAbsent: true, ifVersion: true }),
@@ -140,28 +127,9 @@ export const OPTION_NAMES = {
   }),
 };
 
-/** Throws BAD_REQUEST if an append's options are invalid or cannot be combined. */
-export function checkAppend({ pipeline, idempotent, idempotencyKey, ifHead }: AppendOptions): void {
-  if (ifHead !== undefined && (pipeline !== undefined || idempotent === false))
-    throw new MendlogError('BAD_REQUEST', 'ifHead cannot be combined with pipeline or idempotent: false');
-  if (idempotencyKey !== undefined) {
-    checkIdempotencyKey(idempotencyKey);
-    if (pipeline !== undefined || idempotent === false)
-      throw new MendlogError(
-        'BAD_REQUEST',
-        'idempotencyKey cannot be combined with pipeline or idempotent: false',
-      );
-  }
-  if (pipeline === undefined) return;
-  if (pipeline !== 'ordered')
-    throw new MendlogError('BAD_REQUEST', `pipeline is ${String(pipeline)}: expected 'ordered' or undefined`);
-  if (idempotent === false)
-    throw new MendlogError('BAD_REQUEST', "pipeline: 'ordered' needs retries; remove idempotent: false");
-}
-
 /**
  * Returns the options for the value at `index` of a multi-value append, with an idempotency key of its own. An invalid
- * key is left for checkAppend() to reject.
+ * key is left for checkIdempotencyKey() to reject.
  */
 export function optionsAt(options: AppendOptions, index: number): AppendOptions {
   const { idempotencyKey: key } = options;

@@ -37,7 +37,6 @@ import { type Codec, codecOf, type Schema, type SchemaWithInput } from './codec.
 import { ConditionalWrites } from './conditions/conditional-writes.js';
 import type { CircuitEvent } from './connections/circuit-breaker.js';
 import { type LocalNode, NodePool } from './connections/node-pool.js';
-import { newRetryBudget } from './connections/retry-budget.js';
 import type { ConsumeContext, ConsumeHandler } from './consumers/batch-delivery.js';
 import { ConsumerAdmin } from './consumers/consumer-admin.js';
 import { ConsumerGroup } from './consumers/consumer-group.js';
@@ -48,13 +47,11 @@ import { type ConsumedRecord, Partition } from './partition.js';
 import { batchingIdReads } from './reads/id-read-batcher.js';
 import { KeyReadBatcher } from './reads/key-read-batcher.js';
 import { type QueryOptions, Searches, type SearchHit, type SearchOptions } from './reads/search.js';
+import { type AppendRetries, DEFAULT_RETRIES } from './writes/append-retries.js';
 import { KeyedAppends } from './writes/keyed-appends.js';
-import { OrderedAppends } from './writes/ordered-appends.js';
 import { PendingWrites } from './writes/pending-writes.js';
-import { type AppendRetries, appendRetrier, DEFAULT_RETRIES } from './writes/resend-append.js';
 import { SeenCounters } from './writes/seen-counters.js';
 import { WriteBatcher } from './writes/write-batcher.js';
-import { withNamedErrors } from './writes/write-errors.js';
 
 /** The options of `createClient()`. */
 export interface ClientOptions {
@@ -198,7 +195,7 @@ const CLIENT_OPTION_NAMES = namesOf<ClientOptions>({
 });
 const VALUE_OPTION_NAMES = new Set(['codec', 'schema']);
 const POOL = Symbol('pool');
-const ORDERED = Symbol('ordered');
+const BATCHER = Symbol('batcher');
 const TIMEOUT_MS_DEFAULT = 5000;
 /** 100 years: stands in for Infinity in deadline arithmetic. */
 const TIMEOUT_MS_MAX = 100 * 365 * 24 * 3600 * 1000;
@@ -240,30 +237,18 @@ export function createClientOn(
   });
   const consistency = copyOptions(options.consistency);
   const seen = new SeenCounters();
-  const batcher = new WriteBatcher(pool, seen, timeoutMs);
+  const batcher = new WriteBatcher(pool, seen, retries);
   const gets = new KeyReadBatcher(pool, timeoutMs);
   const reads = batchingIdReads(pool);
-  const ordered = new OrderedAppends(network.runtime, batcher, { ready: () => pool.ready(), retries });
   const changes = new PartitionAdmin(pool);
   const pending = new PendingWrites(network.runtime, batcher);
-  const retrier = withNamedErrors(
-    appendRetrier({
-      runtime: network.runtime,
-      batcher,
-      budget: newRetryBudget(),
-      timeoutMs,
-      pending,
-      retries,
-    }),
-  );
   const keyed = new KeyedAppends(pool, seen, retries);
-  const conditional = new ConditionalWrites(pool, { seen, retries, limits: batcher.limits });
+  const conditional = new ConditionalWrites(pool, batcher, retries);
   const modifier = new KeyModifier(network.runtime);
   const shared = {
     consistency,
     pool,
     batcher,
-    ordered,
     keyed,
     conditional,
     modifier,
@@ -271,7 +256,6 @@ export function createClientOn(
     gets,
     reads,
     seen,
-    retrier,
     changes,
   };
 
@@ -345,12 +329,12 @@ export function createClientOn(
     close,
     [Symbol.asyncDispose]: close,
   };
-  return Object.assign(client, { [POOL]: pool, [ORDERED]: ordered });
+  return Object.assign(client, { [POOL]: pool, [BATCHER]: batcher });
 }
 
-/** Returns the ordered appends of a client, for a writer that keeps its own append keys. */
-export function orderedAppendsOf(client: Client): OrderedAppends {
-  return Reflect.get(client, ORDERED);
+/** Returns the batcher of a client, for a writer with append keys or a retry budget of its own. */
+export function batcherOf(client: Client): WriteBatcher {
+  return Reflect.get(client, BATCHER);
 }
 
 /** Returns the connection pool of a client, or of a shallow copy of one. Throws BAD_REQUEST for any other value. */

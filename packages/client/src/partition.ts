@@ -10,6 +10,7 @@ import {
   formatVersion,
   frameIsTombstone,
   frameVersion,
+  isSerialPartition,
   MendlogError,
   messageOf,
   newAppendDraft,
@@ -38,7 +39,6 @@ import { CHANGE_OPTION_NAMES, type ChangeOptions, type PartitionDetails } from '
 import {
   type AppendOptions,
   type CallOptions,
-  checkAppend,
   type EntriesOptions,
   OPTION_NAMES,
   optionsAt,
@@ -65,13 +65,12 @@ import { type Entry, listEntries, type RecordSource, scanRecords } from './reads
 import { TAIL_OPTION_NAMES, type TailOptions, tailPages } from './reads/tail-options.js';
 import { schemaIssues } from './schema-issues.js';
 import type { KeyedAppends } from './writes/keyed-appends.js';
-import type { OrderedAppends } from './writes/ordered-appends.js';
 import type { PendingWrites } from './writes/pending-writes.js';
 import type { SeenCounters } from './writes/seen-counters.js';
 import { allStored, expectAllStored, settled, type WriteSettled } from './writes/settled-writes.js';
 import type { WriteBatcher } from './writes/write-batcher.js';
-import { callOf, failAs, NO_RETRIES } from './writes/write-errors.js';
-import type { Retrier, WriteHow, WriteResult } from './writes/write-run.js';
+import { failAs } from './writes/write-errors.js';
+import type { WriteHow, WriteResult } from './writes/write-run.js';
 
 /** A record delivered by `consume()`. If `deleted` is true, it is the deletion of a key and has no value. */
 export type ConsumedRecord<T> = (ReadRecord<T> & { readonly deleted?: never }) | DeletedKey;
@@ -99,7 +98,6 @@ export interface PartitionOptions<T, Input = never> {
   readonly consistency: Level | undefined;
   readonly pool: NodePool;
   readonly batcher: WriteBatcher;
-  readonly ordered: OrderedAppends;
   readonly keyed: KeyedAppends;
   readonly conditional: ConditionalWrites;
   readonly modifier: KeyModifier;
@@ -107,7 +105,6 @@ export interface PartitionOptions<T, Input = never> {
   readonly gets: KeyReadBatcher;
   readonly reads: ReadById;
   readonly seen: SeenCounters;
-  readonly retrier: Retrier;
   readonly changes: PartitionAdmin;
 }
 
@@ -120,7 +117,6 @@ export class Partition<T, Input = never> {
   readonly name: string;
   readonly #options: PartitionOptions<T, Input>;
   readonly #defaultHow: WriteHow;
-  readonly #retriedHow: WriteHow;
   readonly #reader: RecordDecoder<T>;
   readonly #source: RecordSource<T>;
 
@@ -129,20 +125,15 @@ export class Partition<T, Input = never> {
     checkPartitionName(name);
     this.name = name;
     this.#options = options;
-    this.#defaultHow = {
-      level: options.consistency,
-      order: undefined,
-      signal: undefined,
-      retrier: NO_RETRIES,
-    };
-    this.#retriedHow = { ...this.#defaultHow, retrier: options.retrier };
+    this.#defaultHow = { level: options.consistency, order: undefined, isSerial: isSerialPartition(name) };
     this.#reader = new RecordDecoder({ partition: name, codec: options.codec, seen: options.seen });
     const { pool, consistency } = options;
     this.#source = { partition: name, pool, consistency, reader: this.#reader };
   }
 
   /**
-   * Appends a record. Resolves once as many replicas as the consistency level requires have flushed it. Retries without
+   * Appends a record. Resolves once as many replicas as the consistency level requires have flushed it. Appends without an
+   * `idempotencyKey` get their versions in the order of the calls. Retries without
    * creating duplicates after an unknown outcome, an overloaded node, or a concurrent trim or fence (the version cutoff
    * that replicas set before they purge deleted keys).
    *
@@ -155,69 +146,76 @@ export class Partition<T, Input = never> {
     return this.#promised('append', options, () => {
       checkNames('append', options, OPTION_NAMES.append);
       const ifHead = expectedHeadOf(this.name, options);
-      if (ifHead !== undefined) {
-        checkAppend(options);
+      const { idempotencyKey: key } = options;
+      if (key !== undefined) checkIdempotencyKey(key);
+      if (ifHead !== undefined || (key !== undefined && this.#defaultHow.isSerial))
         return this.#writeAll('append', [{ append: value, ifHead }], options).then(only);
-      }
-      const { batcher, codec, ordered, pending, pool } = this.#options;
+      const { batcher, codec, keyed, pending, pool } = this.#options;
       try {
-        if (pool.isReady) batcher.checkCapacity(this.name);
+        batcher.checkCapacity(this.name);
       } catch (thrown) {
         return pool.rejectLater(thrown).catch(failAs('append', this.name));
       }
       const bytes = encoded(codec, value);
-      checkAppend(options);
-      const { idempotencyKey: key } = options;
-      if (key !== undefined) {
-        pending.expectOpen();
-        const { value } = draftOf({ value: Buffer.from(bytes) });
-        return pending.track(
-          this.#options.keyed
-            .append({ ...this.#how(options), partition: this.name, key, value })
-            .catch(failAs('append', this.name)),
-        );
-      }
-      if (options.idempotent === false) return this.#write(draftOf({ value: bytes }), this.#how(options));
-      if (options.pipeline === 'ordered') {
-        pending.expectOpen();
-        const how = { ...this.#how(options), retrier: undefined };
-        return pending.track(
-          ordered
-            .append(this.name, Buffer.from(bytes), how)
-            .catch((thrown) => pool.rejectLater(thrown).catch(failAs('append', this.name))),
-        );
-      }
-      const how = this.#how(options, this.#retriedHow);
-      return this.#whenReady('append', bytes, (value) =>
-        batcher.write(this.name, newAppendDraft(pool.runtime, this.name, value), how),
-      );
+      if (key === undefined) return this.#write(newAppendDraft(pool.runtime, this.name, bytes), options);
+      pending.expectOpen();
+      const append = {
+        ...this.#how(options),
+        partition: this.name,
+        key,
+        value: draftOf({ value: Buffer.from(bytes) }).value,
+      };
+      return pending.track(keyed.append(append).catch(failAs('append', this.name)));
     });
   }
 
   /**
-   * Appends several records, and resolves once all are stored. They keep their order unless one is retried or they
-   * have idempotency keys, and always with `pipeline: 'ordered'`. It is not atomic: if any fails, it waits for the
-   * others, and rejects with an `AppendAllError` whose `results` say which are stored. If its `idempotencyKey` was
-   * used with other values, it stores nothing. With `ifHead` it is atomic, and rejects like `writeAll()`.
+   * Appends several records, and resolves once all are stored. They keep their order unless they have idempotency keys.
+   * It is not atomic: if any fails, it waits for the others, and rejects with an `AppendAllError` whose `results` say
+   * which are stored. If its `idempotencyKey` was used with other values, it stores nothing. With `ifHead` it is atomic,
+   * and rejects like `writeAll()`.
    */
   async appendAll(values: Iterable<T | Input>, options: AppendOptions = {}): Promise<WriteResult[]> {
     if (typeof values !== 'object' || typeof values?.[Symbol.iterator] !== 'function')
       throw new MendlogError('BAD_REQUEST', 'appendAll takes an array of values; for one value, use append');
     checkNames('appendAll', options, OPTION_NAMES.append);
     const ifHead = expectedHeadOf(this.name, options);
-    if (ifHead !== undefined) {
-      const writes = Array.from(values, (append) => ({ append, ifHead }));
-      return await this.#promised('appendAll', options, () => {
-        checkAppend(options);
-        if (writes.length === 0) throw new MendlogError('BAD_REQUEST', 'ifHead needs at least one value');
-        return this.#writeAll('appendAll', writes, options);
+    const { idempotencyKey: key } = options;
+    if (ifHead === undefined && key === undefined)
+      return allStored(
+        await settled(
+          Array.from(values, (value) => this.append(value, options)),
+          options,
+        ),
+      );
+    const all = [...values];
+    const appendWhole = () =>
+      this.#promised('appendAll', options, () => {
+        if (key !== undefined) checkIdempotencyKey(key);
+        if (all.length === 0) throw new MendlogError('BAD_REQUEST', 'ifHead needs at least one value');
+        return this.#writeAll(
+          'appendAll',
+          all.map((append) => ({ append, ifHead })),
+          options,
+        );
       });
+    if (ifHead !== undefined) return await appendWhole();
+    // A key means the same with and without `ifHead`. Values that are too many for one write cannot have had one.
+    if (this.#defaultHow.isSerial && all.length > 0) {
+      const whole = appendWhole();
+      const isTooLarge = await whole.then(
+        () => false,
+        (error) => error?.code === 'TOO_LARGE',
+      );
+      if (!isTooLarge)
+        return allStored(
+          await settled(
+            all.map(async (_, i) => (await whole)[i] as WriteResult),
+            options,
+          ),
+        );
     }
-    const appends =
-      options.idempotencyKey === undefined
-        ? Array.from(values, (value) => this.append(value, options))
-        : this.#appendKeyed([...values], options);
-    return allStored(await settled(appends, options));
+    return allStored(await settled(this.#appendKeyed(all, options), options));
   }
 
   /**
@@ -228,7 +226,7 @@ export class Partition<T, Input = never> {
     const { codec, keyed, pending } = this.#options;
     const appends = values.map((given, index) => {
       try {
-        checkAppend(options);
+        checkIdempotencyKey(options.idempotencyKey);
         checkSignal(options.signal);
         pending.expectOpen();
         const { value } = draftOf({ value: Buffer.from(encoded(codec, given)) });
@@ -281,7 +279,7 @@ export class Partition<T, Input = never> {
           only,
         );
       }
-      return this.#write(draftOf({ key, value: encoded(this.#options.codec, value) }), this.#how(options));
+      return this.#write(draftOf({ key, value: encoded(this.#options.codec, value) }), options);
     });
   }
 
@@ -296,7 +294,7 @@ export class Partition<T, Input = never> {
           only,
         );
       }
-      return this.#write(draftOf({ key, tombstone: true, value: NO_VALUE }), this.#how(options));
+      return this.#write(draftOf({ key, tombstone: true, value: NO_VALUE }), options);
     });
   }
 
@@ -592,34 +590,17 @@ export class Partition<T, Input = never> {
     });
   }
 
-  #write(draft: Draft, how: WriteHow): Promise<WriteResult> {
-    const { batcher } = this.#options;
-    const { flags, keyPart, value } = draft;
-    return this.#whenReady(callOf(draft), value, (bytes) =>
-      batcher.write(this.name, { flags, keyPart, value: bytes }, how),
-    );
-  }
-
-  /**
-   * Runs a write once the cluster layout is known. A write that has to wait gets a copy of the value, which the
-   * application may change meanwhile.
-   */
-  #whenReady(
-    call: string,
-    value: Uint8Array,
-    write: (value: Uint8Array) => Promise<WriteResult>,
-  ): Promise<WriteResult> {
-    const { pool, pending } = this.#options;
+  #write(draft: Draft, options: WriteOptions): Promise<WriteResult> {
+    const { batcher, pending } = this.#options;
     pending.expectOpen();
-    if (pool.isReady) return write(value);
-    const copy = Buffer.from(value);
-    return pending.track(pool.ready().then(() => write(copy), failAs(call, this.name)));
+    return batcher.write(this.name, draft, this.#how(options));
   }
 
-  #how({ consistency, order, signal }: WriteOptions, defaults = this.#defaultHow): WriteHow {
+  #how({ consistency, order, signal }: WriteOptions): WriteHow {
+    const defaults = this.#defaultHow;
     // Calls without options share one object, so the batcher can compare them by identity.
     if (consistency === undefined && order === undefined && signal === undefined) return defaults;
-    return { level: copyOptions(consistency) ?? defaults.level, order, signal, retrier: defaults.retrier };
+    return { level: copyOptions(consistency) ?? defaults.level, order, isSerial: defaults.isSerial, signal };
   }
 }
 

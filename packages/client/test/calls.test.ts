@@ -37,7 +37,7 @@ describe('signals', () => {
     const gone = AbortSignal.abort(REASON);
     const calls = [
       lines.append('x', { signal: gone }),
-      lines.append('x', { signal: gone, pipeline: 'ordered' }),
+      lines.append('x', { signal: gone }),
       lines.put('key', 'x', { signal: gone }),
       lines.delete('key', { signal: gone }),
       lines.get('key', { signal: gone }),

@@ -39,7 +39,7 @@ test.each(STOPS)(
   async ({ consume, stop, handlerTimeoutMs }) => {
     await using cluster = await startCluster({ nodes: 1 });
     await using client = createClient({ nodes: cluster.urls });
-    await client.partition('events').appendAll([1, 2, 3], { pipeline: 'ordered' });
+    await client.partition('events').appendAll([1, 2, 3]);
     const sent: unknown[] = [];
     const stopping = new AbortController();
     const stopped = deferred<void>();
@@ -96,7 +96,7 @@ test('consume: after a stop, losing the lease ends a request', async () => {
 test('consume: after a stop, a failed commit does not end a request, and is tried again', async () => {
   await using cluster = await startCluster({ nodes: 1 });
   const { client } = cluster;
-  await client.partition('events').appendAll([1, 2], { pipeline: 'ordered' });
+  await client.partition('events').appendAll([1, 2]);
   const stopping = new AbortController();
   const pool = poolOf(client);
   const read = pool.read.bind(pool);
@@ -132,7 +132,7 @@ test.each(Object.entries(FORMS))(
   async (_, consume) => {
     await using cluster = await startCluster({ nodes: 1 });
     const { client } = cluster;
-    await client.partition('events').appendAll([1, 2, 3], { pipeline: 'ordered' });
+    await client.partition('events').appendAll([1, 2, 3]);
     const [stopping, handled] = [new AbortController(), [] as unknown[]];
     let calls = 0;
     const handle: Handler = async (records, { signal, markHandled }) => {

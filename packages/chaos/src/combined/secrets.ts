@@ -6,7 +6,7 @@
 import { readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type Client, jsonCodec } from '@mendlog/client';
-import { outcomesOf } from '@mendlog/client/internal';
+import { appendUnkeyed } from '@mendlog/client/internal';
 import { markerOf, markersIn } from '@mendlog/sim';
 import type { Run } from './run.js';
 
@@ -39,15 +39,18 @@ export class Secrets {
       marker: markerOf(++this.#serial),
       isSecret: i % 10 === 0,
     }));
-    const results = await outcomesOf(
-      partition.appendAll(values, {
-        idempotent: this.#serial % (2 * BATCH_RECORDS) === 0,
-      }),
+    const isKeyed = this.#serial % (2 * BATCH_RECORDS) === 0;
+    const results = await Promise.allSettled(
+      values.map((value) =>
+        isKeyed
+          ? partition.append(value)
+          : appendUnkeyed(this.#client, { partition: PARTITION, value: JSON.stringify(value) }),
+      ),
     );
     for (const [i, { marker, isSecret }] of values.entries()) {
       const result = results[i];
-      if (result?.ok && isSecret) this.#unerased.set(marker, result.version);
-      else if (result?.ok) this.#kept.add(marker);
+      if (result?.status === 'fulfilled' && isSecret) this.#unerased.set(marker, result.value.version);
+      else if (result?.status === 'fulfilled') this.#kept.add(marker);
     }
     const erasure = await partition
       .erase(

@@ -1,12 +1,12 @@
 /** `mendlog append`: appends the values on the command line, or one record per line of stdin. */
 import { existsSync } from 'node:fs';
 import { bytesCodec, type HeadCondition } from '@mendlog/client';
-import { outcomesOf, poolOf } from '@mendlog/client/internal';
+import { appendBatch, outcomesOf } from '@mendlog/client/internal';
 import { MendlogError } from '@mendlog/core';
 import { isOutcomeUnknown } from '@mendlog/core/quorum';
-import { BatchSender } from '../connection/batch-sender.js';
 import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
 import { appendInput, type InputOptions } from './append-input.js';
+import type { BatchTarget } from './line-appender.js';
 import { printWritten } from './put-delete.js';
 import { storedValue } from './value-format.js';
 
@@ -36,8 +36,9 @@ export async function runAppend(
   await using cluster = await connectCluster(options, signal, { timeoutMs: TIMEOUT_MS });
   const partition = cluster.client.partition(name, { codec: bytesCodec });
   if (given.length === 0) {
-    const sender = new BatchSender(poolOf(cluster.client), consistency);
-    return await appendInput({ name, prepare: (batch) => sender.prepare(name, batch) }, options, signal);
+    const append: BatchTarget['append'] = (batch, retries) =>
+      appendBatch(cluster.client, { partition: name, values: batch, level: consistency, retries });
+    return await appendInput({ name, append }, options, signal);
   }
   const path = values.find((value) => /\w\.\w+$/.test(value) && existsSync(value));
   if (path !== undefined && !options.json)
@@ -49,8 +50,7 @@ export async function runAppend(
       printWritten(written, options);
     return 0;
   }
-  const how = { consistency, pipeline: 'ordered', signal } as const;
-  const outcomes = await outcomesOf(partition.appendAll(given, how));
+  const outcomes = await outcomesOf(partition.appendAll(given, { consistency, signal }));
   for (const outcome of outcomes) if (outcome.ok) printWritten(outcome, options);
   const errors = outcomes.map((outcome) => (outcome.ok ? undefined : outcome.error));
   const error = errors.find((found) => found !== undefined);

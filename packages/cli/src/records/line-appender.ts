@@ -4,14 +4,15 @@
  * If the cluster is busy or unavailable, the batch is retried for a while. The first permanent failure stops the
  * input, and no later line is sent.
  */
-import { type Backoff, backoffMs, LIMITS, type MendlogError, toMendlogError } from '@mendlog/core';
-import { type AppendBudget, decideRetry, FIRST_SEND, requestedDelayMs } from '@mendlog/core/quorum';
+import type { AppendRetries } from '@mendlog/client/internal';
+import { type Backoff, LIMITS, type MendlogError, toMendlogError } from '@mendlog/core';
+import { type AppendBudget, isOutcomeUnknown } from '@mendlog/core/quorum';
 import { isBlank } from '@mendlog/node/split-input';
-import type { SendBatch } from '../connection/batch-sender.js';
 import { storedValue, type ValueFormat } from './value-format.js';
 
 export interface BatchTarget {
-  prepare(values: readonly Uint8Array[]): SendBatch;
+  /** Appends all values or none. */
+  append(values: readonly Uint8Array[], retries: AppendRetries): Promise<void>;
 }
 
 interface Batch {
@@ -168,20 +169,17 @@ export class LineAppender {
   }
 
   async #send(values: readonly Uint8Array[]): Promise<void> {
-    const sendBatch = this.#target.prepare(values);
     let failedMs: number | undefined;
-    for (let send = FIRST_SEND; ; ) {
-      this.#inDoubt = values.length;
-      const refusal = await sendBatch(send.attempt).then(() => undefined, toMendlogError);
-      if (refusal === undefined) break;
+    const budgetAfter = (): AppendBudget => {
       failedMs ??= performance.now();
-      const isExpired = this.#isStopped || performance.now() - failedMs >= RETRY_WINDOW_MS;
-      const { action, error, next } = decideRetry(refusal, send, { ...BUDGET, isExpired });
-      if (next.unknown === undefined) this.#inDoubt = 0;
-      if (action !== 'retry') throw error;
-      const pauseMs = Math.max(backoffMs(PAUSE, send.sends, Math.random()), requestedDelayMs(refusal));
-      await new Promise((resolve) => setTimeout(resolve, pauseMs));
-      send = next;
+      return { ...BUDGET, isExpired: this.#isStopped || performance.now() - failedMs >= RETRY_WINDOW_MS };
+    };
+    this.#inDoubt = values.length;
+    try {
+      await this.#target.append(values, { backoff: PAUSE, budgetAfter });
+    } catch (thrown) {
+      if (!isOutcomeUnknown(toMendlogError(thrown))) this.#inDoubt = 0;
+      throw thrown;
     }
     this.#inDoubt = 0;
     this.#written += values.length;

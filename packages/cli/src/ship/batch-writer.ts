@@ -1,14 +1,13 @@
 /**
- * Writes a shipper's batches, one at a time for each partition, and retries for as long as an outage lasts. It does not
- * use the client's append(), which would stop after four attempts and discard the idempotency keys.
+ * Writes a shipper's batches, one at a time for each partition, and retries for as long as an outage lasts.
  */
 import { setMaxListeners } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
-import { poolOf } from '@mendlog/client/internal';
-import { type Backoff, backoffMs, toMendlogError } from '@mendlog/core';
-import { type AppendBudget, decideRetry, FIRST_SEND, type WriteLevel } from '@mendlog/core/quorum';
+import type { Client } from '@mendlog/client';
+import { appendBatch, poolOf } from '@mendlog/client/internal';
+import { type Backoff, backoffMs, type MendlogError, toMendlogError } from '@mendlog/core';
+import { type AppendBudget, isOutcomeUnknown, type WriteLevel } from '@mendlog/core/quorum';
 import { unlessAborted } from '../common/signals.js';
-import { BatchSender, type SendBatch } from '../connection/batch-sender.js';
 import { type ClusterOptions, connectCluster, type RunningCluster } from '../connection/connect-cluster.js';
 import { warn } from '../terminal/standard-error.js';
 import { localZone, PartitionZones } from './partition-zones.js';
@@ -30,9 +29,10 @@ const TIMEOUT_MS = 20_000;
 const DRAIN_MS = 7000;
 const REPORT_MS = 60_000;
 const PAUSE: Backoff = { firstMs: 50, maxMs: 2000 };
+/** The client retries a batch that may be stored. One that was refused comes back, because it may be given up. */
 const BUDGET: AppendBudget = {
   sendsMax: Number.POSITIVE_INFINITY,
-  waitsOut: ({ retryable }) => retryable,
+  waitsOut: () => false,
   maySkipLookup: true,
 };
 
@@ -44,7 +44,7 @@ export class BatchWriter implements AsyncDisposable {
   readonly #options: WriterOptions;
   readonly #ended = new AbortController();
   #cluster: RunningCluster | undefined;
-  #sender: BatchSender | undefined;
+  #client: Client | undefined;
   #zones: PartitionZones | undefined;
   /** When the current outage was last reported. */
   #reportedMs: number | undefined;
@@ -66,44 +66,51 @@ export class BatchWriter implements AsyncDisposable {
     partition = this.#options.partition,
   ): Promise<boolean> {
     const { signal } = this.#ended;
-    let sendBatch: SendBatch | undefined;
-    let inDoubt = 0;
-    const setInDoubt = (count: number): void => {
-      this.inDoubt += count - inDoubt;
-      inDoubt = count;
+    let failures = 0;
+    let latest: MendlogError | undefined;
+    const budgetAfter = (error: MendlogError): AppendBudget => {
+      latest = error;
+      if (++failures > 1) this.#report(error);
+      return { ...BUDGET, isExpired: signal.aborted };
     };
-    for (let send = FIRST_SEND; inDoubt > 0 || !mayGiveUp(); ) {
+    const batch = {
+      partition,
+      values,
+      level: this.#options.consistency,
+      retries: { backoff: PAUSE, budgetAfter },
+    };
+    while (!mayGiveUp()) {
+      let sent = 0;
       try {
         signal.throwIfAborted();
-        this.#sender ??= await unlessAborted(signal, this.#connect());
-        if (this.#zones !== undefined && inDoubt === 0)
-          await unlessAborted(signal, this.#zones.settle(partition, values));
-        if (values.length > 0) {
-          sendBatch ??= this.#sender.prepare(partition, values);
-          setInDoubt(values.length);
-          await unlessAborted(signal, sendBatch(send.attempt));
-        }
-        setInDoubt(0);
-        this.written += values.length;
+        this.#client ??= await unlessAborted(signal, this.#connect());
+        if (this.#zones !== undefined) await unlessAborted(signal, this.#zones.settle(partition, values));
+        sent = values.length;
+        this.inDoubt += sent;
+        if (sent > 0) await unlessAborted(signal, appendBatch(this.#client, batch));
+        this.inDoubt -= sent;
+        this.written += sent;
         if (this.#reportedMs !== undefined) warn('the cluster is available again');
         this.#reportedMs = undefined;
         return true;
       } catch (thrown) {
         if (signal.aborted) break;
         const error = toMendlogError(thrown);
-        const { action, next } = decideRetry(error, send, BUDGET);
-        if (next.unknown === undefined) setInDoubt(0);
-        // Throw the latest error, which says what to correct. An earlier unknown outcome is reported through `inDoubt`.
-        if (action !== 'retry') throw error;
-        if (send.sends > 1 && performance.now() - (this.#reportedMs ?? -REPORT_MS) >= REPORT_MS) {
-          this.#reportedMs = performance.now();
-          warn(`waiting for the cluster: ${error.message}`);
-        }
-        await delay(backoffMs(PAUSE, send.sends, Math.random()));
-        send = next;
+        // Throw the latest error, which says what to correct. The unknown outcome is reported through `inDoubt`.
+        if (sent > 0 && isOutcomeUnknown(error)) throw latest ?? error;
+        this.inDoubt -= sent;
+        if (!error.retryable && !isOutcomeUnknown(error)) throw error;
+        if (error !== latest) budgetAfter(error);
+        await delay(backoffMs(PAUSE, failures, Math.random()));
       }
     }
     return false;
+  }
+
+  #report({ message }: MendlogError): void {
+    if (performance.now() - (this.#reportedMs ?? -REPORT_MS) < REPORT_MS) return;
+    this.#reportedMs = performance.now();
+    warn(`waiting for the cluster: ${message}`);
   }
 
   /** Whether there are partitions, and the connected cluster says of each that it does not exist. */
@@ -124,14 +131,14 @@ export class BatchWriter implements AsyncDisposable {
     await this.#cluster?.client.close();
   }
 
-  async #connect(): Promise<BatchSender> {
+  async #connect(): Promise<Client> {
     this.#cluster = await connectCluster(this.#options, this.#ended.signal, { timeoutMs: TIMEOUT_MS });
     const { client } = this.#cluster;
     try {
       await poolOf(client).ready();
       const [zone, mayRefuse] = [localZone(), !this.#options.syslog?.length];
       if (mayRefuse || zone !== 'UTC') this.#zones = new PartitionZones(poolOf(client), zone, mayRefuse);
-      return new BatchSender(poolOf(client), this.#options.consistency);
+      return client;
     } catch (thrown) {
       // Discard the client, so that the next attempt tries all addresses again. Without --cluster, a client that is not
       // ready yet knows only the address that responded first.

@@ -3,76 +3,38 @@
  * the owner can recognize it: by its idempotency key, or because it consists of appends.
  */
 import {
+  type Draft,
+  draftBytes,
   draftHasPutKey,
   draftsOfAttempt,
   formatVersion,
   LIMITS,
   MendlogError,
+  parseRecordId,
   toMendlogError,
 } from '@mendlog/core';
 import type { AtomicDrafts } from '@mendlog/core/extensions';
 import { decideRetry, FIRST_SEND, isOutcomeUnknown, type RetryPolicy } from '@mendlog/core/quorum';
-import { mayWorkElsewhere, type NodeConnection, type NodePool } from '../connections/node-pool.js';
-import type { HeadLimits } from '../writes/head-limits.js';
-import { type AppendRetries, retryPolicyOf } from '../writes/resend-append.js';
-import type { SeenCounters } from '../writes/seen-counters.js';
+import type { NodeConnection, NodePool } from '../connections/node-pool.js';
+import { type AppendRetries, retryPolicyOf } from '../writes/append-retries.js';
 import { withRepeat } from '../writes/settled-writes.js';
+import type { WriteBatcher } from '../writes/write-batcher.js';
 import type { WriteHow, WriteResult } from '../writes/write-run.js';
-import { bytesOf, ConditionalCalls, type WireWrite } from './conditional-calls.js';
-import { WriteBounds } from './write-bounds.js';
 
 export interface ConditionalRequest extends AtomicDrafts, Pick<WriteHow, 'level' | 'signal'> {
   readonly partition: string;
   readonly idempotencyKey?: string | undefined;
 }
 
-interface SharedParts {
-  readonly seen: SeenCounters;
-  readonly retries: AppendRetries;
-  readonly limits: HeadLimits;
-}
-
-/** The bytes that a write counts toward the queue limit, in addition to its records. */
-const WRITE_BYTES = 1024;
-
 export class ConditionalWrites {
   readonly #pool: NodePool;
-  readonly #seen: SeenCounters;
+  readonly #batcher: WriteBatcher;
   readonly #retries: RetryPolicy;
-  readonly #limits: HeadLimits;
-  readonly #calls: ConditionalCalls;
-  #bytes = 0;
 
-  constructor(pool: NodePool, { seen, retries, limits }: SharedParts) {
-    this.#limits = limits;
+  constructor(pool: NodePool, batcher: WriteBatcher, retries: AppendRetries) {
     this.#pool = pool;
-    this.#seen = seen;
+    this.#batcher = batcher;
     this.#retries = retryPolicyOf(pool.runtime, retries);
-    this.#calls = new ConditionalCalls(pool.runtime);
-  }
-
-  /** Resolves to the result of each draft. */
-  async write(request: ConditionalRequest): Promise<WriteResult[]> {
-    checkSize(request);
-    const bytes = WRITE_BYTES + bytesOf(request);
-    if (this.#bytes + bytes > LIMITS.writeQueueBytesMax)
-      return await this.#pool.rejectLater(
-        new MendlogError('OVERLOADED', 'too many writes are waiting; await some before you send more'),
-      );
-    this.#bytes += bytes;
-    const bounds = new WriteBounds(request, this.#limits, this.#seen);
-    const abandon = (): void => bounds.abandon();
-    request.signal?.addEventListener('abort', abandon);
-    try {
-      return await this.#retried(request, bounds);
-    } catch (thrown) {
-      const error = toMendlogError(thrown);
-      if (isOutcomeUnknown(error) || error.code === 'CLOSED') abandon();
-      throw thrown;
-    } finally {
-      request.signal?.removeEventListener('abort', abandon);
-      this.#bytes -= bytes;
-    }
   }
 
   head(partition: string, signal: AbortSignal | undefined): Promise<number> {
@@ -80,8 +42,10 @@ export class ConditionalWrites {
     return this.#pool.read(partition, send, signal);
   }
 
-  async #retried(request: ConditionalRequest, bounds: WriteBounds): Promise<WriteResult[]> {
-    const { partition, drafts, idempotencyKey, signal } = request;
+  /** Queues the write before it returns, so that it keeps its place among the partition's writes. Resolves to the result of each draft. */
+  async write(request: ConditionalRequest): Promise<WriteResult[]> {
+    checkSize(request);
+    const { drafts, idempotencyKey, signal } = request;
     const areAppends = !drafts.some(draftHasPutKey);
     const attemptsMax = areAppends || idempotencyKey !== undefined ? Number.POSITIVE_INFINITY : 1;
     const { runtime, timeoutMs } = this.#pool;
@@ -89,14 +53,11 @@ export class ConditionalWrites {
     let expiryMs = Number.NEGATIVE_INFINITY;
     for (let send = FIRST_SEND; ; ) {
       signal?.throwIfAborted();
-      const { floor, headMax } = bounds.next();
-      const group = { partition, drafts: areAppends ? draftsOfAttempt(drafts, send.attempt) : drafts, floor };
       const isLastSend = runtime.now() >= expiryMs;
       try {
-        return await this.#sendOnce({ group, how: wireOptions(request, headMax) }, signal);
+        return await this.#sendOnce(request, areAppends ? draftsOfAttempt(drafts, send.attempt) : drafts);
       } catch (thrown) {
         const error = toMendlogError(thrown);
-        if (bounds.isOutdatedBy(error)) continue;
         if (error.code === 'CONFLICT') {
           // No earlier send is stored, but one that is still on its way could find the condition true again.
           // @mutation conflict-hides-late-send
@@ -115,34 +76,23 @@ export class ConditionalWrites {
     }
   }
 
-  async #sendOnce(write: WireWrite, signal: AbortSignal | undefined): Promise<WriteResult[]> {
-    const { partition, drafts } = write.group;
-    const sendTo = async (connection: NodeConnection) => {
-      const outcome = await this.#calls.send(connection, write, signal);
-      if (outcome.ok) return outcome;
-      throw MendlogError.fromShape(outcome.error);
+  async #sendOnce(request: ConditionalRequest, drafts: readonly Draft[]): Promise<WriteResult[]> {
+    const { partition, conditions, ifHead, idempotencyKey, level, signal } = request;
+    // Options that are not set would be sent too, and both sides would pay for their names.
+    const atomic = {
+      ...(conditions !== undefined && { conditions }),
+      ...(ifHead !== undefined && { ifHead }),
+      ...(idempotencyKey !== undefined && { idempotencyKey }),
     };
-    const written = await this.#pool.request(partition, sendTo, mayWorkElsewhere);
-    const { firstCounter, origin, acks } = written;
-    this.#seen.note(partition, firstCounter + drafts.length - 1);
-    const repeat = write.how.idempotencyKey === undefined ? {} : written;
+    const how = { level, order: undefined, isSerial: true, signal, atomic };
+    const first = await this.#batcher.writeWhole(partition, drafts, how);
+    const { origin = '' } = parseRecordId(first.version);
+    const repeat = idempotencyKey === undefined ? {} : first;
     return drafts.map((_, i) => {
-      const id = firstCounter + i;
-      return withRepeat({ version: formatVersion({ counter: id, origin }), id, acks }, repeat);
+      const id = first.id + i;
+      return withRepeat({ version: formatVersion({ counter: id, origin }), id, acks: first.acks }, repeat);
     });
   }
-}
-
-/** The options that are set. Unset ones would be sent too, and both sides would pay for their names. */
-function wireOptions(request: ConditionalRequest, headMax: number | undefined): WireWrite['how'] {
-  const { conditions, ifHead, idempotencyKey, level } = request;
-  const how: { -readonly [Name in keyof WireWrite['how']]: WireWrite['how'][Name] } = {};
-  if (conditions !== undefined) how.conditions = conditions;
-  if (ifHead !== undefined) how.ifHead = ifHead;
-  if (headMax !== undefined) how.headMax = headMax;
-  if (idempotencyKey !== undefined) how.idempotencyKey = idempotencyKey;
-  if (level !== undefined) how.consistency = level;
-  return how;
 }
 
 /** Whether the condition that a conflict names can never hold again, because heads and versions only rise. */
@@ -159,7 +109,7 @@ function checkSize(request: ConditionalRequest): void {
   if (
     drafts.length <= batchRecordsMax &&
     conditions.length <= conditionsMax &&
-    bytesOf(request) <= valueBytesMax
+    drafts.reduce((sum, draft) => sum + draftBytes(draft), 0) <= valueBytesMax
   )
     return;
   throw new MendlogError(

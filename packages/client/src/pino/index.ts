@@ -4,10 +4,18 @@
  */
 import { writeSync } from 'node:fs';
 import type { Transform, Writable } from 'node:stream';
-import { checkNames, checkPartitionName, LIMITS, MendlogError, namesOf } from '@mendlog/core';
+import {
+  checkNames,
+  checkPartitionName,
+  draftOf,
+  isSerialPartition,
+  LIMITS,
+  MendlogError,
+  namesOf,
+} from '@mendlog/core';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import build from 'pino-abstract-transport';
-import { type ClientOptions, createClientWithRetries, orderedAppendsOf, poolOf } from '../client.js';
+import { batcherOf, type ClientOptions, createClientWithRetries, poolOf } from '../client.js';
 import { BACKOFF, LineShipper, type Target } from './line-shipper.js';
 import { Spool } from './spool.js';
 
@@ -82,11 +90,17 @@ export default function pinoTransport(options: PinoTransportOptions = {}): Writa
     { nodes, token, secret, consistency },
     { backoff: BACKOFF, budgetAfter: (error) => shipper.budgetAfter(error) },
   );
-  const ordered = orderedAppendsOf(client);
+  const batcher = batcherOf(client);
+  const first = { level: consistency, order: undefined, isSerial: isSerialPartition(partition) };
+  const resumed = { ...first, isRetry: true };
   const target: Target = {
     name: partition,
     append: ({ bytes, key }, isRetry) =>
-      ordered.append(partition, bytes, { level: consistency, order: undefined, key, isRetry }),
+      batcher.write(
+        partition,
+        draftOf({ value: bytes, append: { id: key, attempt: 0 } }),
+        isRetry ? resumed : first,
+      ),
   };
   const shipper: LineShipper = new LineShipper(target, {
     spool,

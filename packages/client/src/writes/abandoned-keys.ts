@@ -11,9 +11,6 @@ import type { WriteRun } from './write-run.js';
  */
 export const ABANDONED_KEYS_MAX = 16_384;
 
-/** Writes to one partition. */
-export type KeyedWrites = Pick<WriteRun, 'partition' | 'hasPutKeys' | 'putKeys'>;
-
 export class AbandonedKeys {
   readonly #seen: SeenCounters;
   readonly #partitions = new Map<string, { counterMax: number; readonly keys: Set<string> }>();
@@ -23,13 +20,13 @@ export class AbandonedKeys {
     this.#seen = seen;
   }
 
-  add(run: KeyedWrites, counterMax: number): void {
+  add(run: WriteRun, counterMax: number): void {
     if (!run.hasPutKeys) return;
     const abandoned = this.#partitions.get(run.partition) ?? { counterMax, keys: new Set<string>() };
     this.#partitions.set(run.partition, abandoned);
     abandoned.counterMax = Math.max(abandoned.counterMax, counterMax);
     const { size } = abandoned.keys;
-    for (const key of run.putKeys()) abandoned.keys.add(key);
+    for (const key of run.exposedKeys()) abandoned.keys.add(key);
     this.#keys += abandoned.keys.size - size;
     if (this.#keys <= ABANDONED_KEYS_MAX) return;
     for (const [partition, { counterMax: floor }] of this.#partitions) this.#seen.note(partition, floor);
@@ -38,7 +35,7 @@ export class AbandonedKeys {
   }
 
   /** The counter that a group of writes must exceed. */
-  floorFor(partition: string, runs: readonly KeyedWrites[]): number {
+  floorFor(partition: string, runs: readonly WriteRun[]): number {
     const seen = this.#seen.of(partition);
     const abandoned = this.#partitions.get(partition);
     if (abandoned === undefined) return seen;

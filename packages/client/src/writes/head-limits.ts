@@ -10,7 +10,7 @@
 import { LIMITS, type MendlogError } from '@mendlog/core';
 import { headInRefusal, isOutcomeUnknown } from '@mendlog/core/quorum';
 import type { NodeConnection } from '../connections/node-pool.js';
-import { AbandonedKeys, type KeyedWrites } from './abandoned-keys.js';
+import { AbandonedKeys } from './abandoned-keys.js';
 import type { SeenCounters } from './seen-counters.js';
 import { mayBeStuck, type Sent } from './silent-peers.js';
 import type { WriteRun } from './write-run.js';
@@ -24,7 +24,7 @@ export interface SentGroup extends Sent {
   readonly headMax: number;
 }
 
-export const LIMIT_REFUSALS_MAX = 8;
+const LIMIT_REFUSALS_MAX = 8;
 /**
  * The margin between a group's floor and its head limit doubles with each refusal, up to this factor. That suits a
  * partition that other clients fill quickly.
@@ -61,47 +61,38 @@ export class HeadLimits {
     const { partition, how, limitRefusals } = runs[0] as WriteRun;
     const others = this.#inFlight.get(partition);
     const previous = how.isRetry ? undefined : others?.find((other) => holdsUp(other, connection));
+    // @mutation conditional-write-unbounded
     if (previous === undefined && !runs.some(({ hasPutKeys }) => hasPutKeys))
       return { connection, sentMs, partition, runs, floor: this.#seen.of(partition), headMax: 0 };
-    const { floor, headMax } = this.boundsOf(partition, runs, limitRefusals);
-    const group = { connection, sentMs, partition, runs, floor, headMax: previous?.headMax ?? headMax };
+    for (const other of others ?? []) this.#abandon(other, other.runs.filter(isAborted));
+    const floor = this.#abandoned.floorFor(partition, runs);
+    const isFarAhead = floor - this.#seen.of(partition) > ABANDONED.marginsMax * LIMITS.headMargin;
+    const factor = isFarAhead ? ABANDONED.marginFactor : Math.min(2 ** limitRefusals, MARGIN_FACTOR_MAX);
+    const headMax = previous?.headMax ?? floor + Math.ceil(LIMITS.headMargin * factor);
+    const group = { connection, sentMs, partition, runs, floor, headMax };
     this.#inFlight.set(partition, [...(others ?? []), group]);
     return group;
   }
 
-  /** The floor and the head limit for writes whose limit has been refused this often. */
-  boundsOf(
-    partition: string,
-    writes: readonly KeyedWrites[],
-    limitRefusals: number,
-  ): Pick<SentGroup, 'floor' | 'headMax'> {
-    for (const other of this.#inFlight.get(partition) ?? [])
-      this.#abandon(other, other.runs.filter(isAborted));
-    const floor = this.#abandoned.floorFor(partition, writes);
-    const isFarAhead = floor - this.#seen.of(partition) > ABANDONED.marginsMax * LIMITS.headMargin;
-    const factor = isFarAhead ? ABANDONED.marginFactor : Math.min(2 ** limitRefusals, MARGIN_FACTOR_MAX);
-    return { floor, headMax: floor + Math.ceil(LIMITS.headMargin * factor) };
-  }
-
-  /** Records writes outside any group whose outcome is unknown, with the highest counter that they can have. */
-  abandon(writes: KeyedWrites, counterMax: number): void {
-    this.#abandoned.add(writes, counterMax);
-  }
-
-  /** Records a group's outcome. Returns true if only its limit was refused, and its runs should be queued again. */
-  end(group: SentGroup, error?: MendlogError): boolean {
-    const { connection, partition, runs, headMax } = group;
-    if (headMax === 0) return false;
-    const others = this.#inFlight.get(partition)?.filter((other) => other !== group) ?? [];
-    if (others.length === 0) this.#inFlight.delete(partition);
-    else this.#inFlight.set(partition, others);
+  /** Records that a group's request has ended. */
+  end(group: SentGroup): void {
+    if (group.headMax === 0) return;
+    const others = this.#inFlight.get(group.partition)?.filter((other) => other !== group) ?? [];
+    if (others.length === 0) this.#inFlight.delete(group.partition);
+    else this.#inFlight.set(group.partition, others);
     this.#outdated.delete(group);
-    if (error === undefined) return false;
+  }
+
+  /** Records a failure of runs of an ended group. Returns true if only its limit was refused, and they should be queued again. */
+  failed(group: SentGroup, runs: readonly WriteRun[], error: MendlogError): boolean {
+    const { connection, partition, headMax } = group;
+    if (headMax === 0) return false;
     if (isOutcomeUnknown(error) || error.code === 'CLOSED') this.#abandon(group, runs);
     const head = headInRefusal(error);
     if (head === undefined) return false;
     this.#seen.note(partition, head);
-    for (const other of others) if (holdsUp(other, connection)) this.#outdated.add(other);
+    for (const other of this.#inFlight.get(partition) ?? [])
+      if (holdsUp(other, connection)) this.#outdated.add(other);
     for (const run of runs) run.limitRefusals++;
     return runs.every(({ limitRefusals }) => limitRefusals < LIMIT_REFUSALS_MAX);
   }

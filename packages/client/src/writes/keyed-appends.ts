@@ -6,7 +6,7 @@ import { isOutcomeUnknown, type RetryPolicy, sendWithRetries } from '@mendlog/co
 import { untilAborted } from '@mendlog/transport/abort-signals';
 import { atIterationEnd, type Batch, type Results, SharedCalls } from '@mendlog/transport/shared-calls';
 import { mayWorkElsewhere, type NodeConnection, type NodePool } from '../connections/node-pool.js';
-import { type AppendRetries, retryPolicyOf } from './resend-append.js';
+import { type AppendRetries, retryPolicyOf } from './append-retries.js';
 import type { SeenCounters } from './seen-counters.js';
 import { withRepeat } from './settled-writes.js';
 import type { WriteHow, WriteResult } from './write-run.js';

@@ -36,7 +36,6 @@ export class PendingWrites {
    * nothing handles, so a caller that exits next cannot hide it.
    */
   async flush(): Promise<void> {
-    // Wait for the batcher first, because a write that fails there may continue as a tracked retry.
     await this.#batcher.settled();
     await Promise.allSettled(this.#tracked);
     // The callers' own promises settle a few microtasks later, and an unhandled rejection is raised after those.

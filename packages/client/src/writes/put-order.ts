@@ -59,9 +59,8 @@ export class PutOrder {
     );
   }
 
-  /** Tracks a run until it has its outcome. Call it after adding a write to the partition's latest run. */
+  /** Tracks a run of puts until it has its outcome. */
   track(run: WriteRun): void {
-    if (!run.hasPutKeys || run.onSettled !== undefined) return;
     run.onSettled = this.#settled;
     const runs = this.#unsettled.get(run.partition) ?? new Map();
     this.#unsettled.set(run.partition, runs.set(run, undefined));

@@ -16,6 +16,8 @@ import { isAlike, type WriteResult, type WriteRun } from './write-run.js';
 /** Size at which a request is closed. A single large value may exceed it. Nodes accept 8 MiB. */
 export const BATCH_BYTES_TARGET = 1024 * 1024;
 
+const SERIAL_BYTES_MAX = 0.9 * LIMITS.valueBytesMax;
+
 /** How many queued runs a batch examines, past one with different settings, for further runs that it can take. */
 const LOOKAHEAD_RUNS = 256;
 
@@ -45,6 +47,7 @@ export class RunQueue {
 
   /** Whether the queue is long enough that a larger batch would gain little. */
   get hasFullBatch(): boolean {
+    if (this.oldest?.how.isSerial && this.#runs.length >= LIMITS.conditionalWritesMax) return true;
     return this.#bytes >= BATCH_BYTES_TARGET / 2 || this.#records >= LIMITS.batchRecordsMax;
   }
 
@@ -77,9 +80,9 @@ export class RunQueue {
   }
 
   /**
-   * Takes a batch of runs with equal settings, and fails expired runs. A run may overtake those of other partitions.
+   * Takes a batch of runs with equal settings, and passes expired runs to `fail`. A run may overtake those of other partitions.
    */
-  takeBatch(nowMs: number): WriteRun[] {
+  takeBatch(nowMs: number, fail: (run: WriteRun, error: MendlogError) => void): WriteRun[] {
     const batch: WriteRun[] = [];
     const late: WriteRun[] = [];
     // Two halves keep client and nodes busy in parallel; a full batch and a small rest would not.
@@ -87,9 +90,12 @@ export class RunQueue {
     const bytesMax = this.#bytes > target ? Math.min(target, this.#bytes / 2) : target;
     let bytes = 0;
     let records = 0;
+    let serialLoad = 0;
     const take = (run: WriteRun): boolean => {
       const isLate = run.deadlineMs <= nowMs || run.how.signal?.aborted === true;
-      const fits = bytes + run.bytes <= bytesMax && records + run.records <= LIMITS.batchRecordsMax;
+      const load = run.how.isSerial ? serialLoad + serialLoadOf(run) : 0;
+      const fits =
+        bytes + run.bytes <= bytesMax && records + run.records <= LIMITS.batchRecordsMax && load <= 1;
       const first = batch[0];
       if (!isLate && first !== undefined && !(fits && isAlike(run.how, first.how))) return false;
       this.#records -= run.records;
@@ -98,6 +104,7 @@ export class RunQueue {
       else {
         bytes += run.bytes;
         records += run.records;
+        serialLoad = load;
         batch.push(run);
       }
       return true;
@@ -111,7 +118,7 @@ export class RunQueue {
         return false;
       });
     }
-    for (const run of late) run.fail(queueTimeout());
+    for (const run of late) fail(run, queueTimeout());
     return batch;
   }
 
@@ -132,4 +139,14 @@ export class RunQueue {
     this.#isStalled = this.#runs.waitMs(nowMs) > waitMsMax;
     this.#runs.turned(nowMs);
   }
+}
+
+/** The share of a request to a serial partition that a run takes. Its plain runs must fit in one batch of the owner. */
+function serialLoadOf({ atomic, bytes }: WriteRun): number {
+  const conditions = atomic?.conditions?.length ?? 0;
+  return Math.max(
+    1 / LIMITS.conditionalWritesMax,
+    conditions / LIMITS.conditionsMax,
+    bytes / SERIAL_BYTES_MAX,
+  );
 }

@@ -11,10 +11,11 @@ export const REQUESTS_MAX = 8;
 
 /**
  * Returns the requests in the order in which they must be sent. `mayReorder` says whether a partition's appends may
- * overtake its puts.
+ * overtake its puts. A serial partition has one request with appends in flight, so its writes stay together.
  */
 export function splitBatch(batch: WriteRun[], mayReorder: (partition: string) => boolean): WriteRun[][] {
-  if (batch.every(({ isRepeatable }) => isRepeatable === batch[0]?.isRepeatable)) return [batch];
+  if (batch[0]?.how.isSerial || batch.every(({ isRepeatable }) => isRepeatable === batch[0]?.isRepeatable))
+    return [batch];
   // Requests with an even index have the appends.
   const indexes = new Map<WriteRun, number>();
   for (const [partition, runs] of groupValues(batch, (run) => [run.partition, run])) {

@@ -5,25 +5,15 @@
  * Bounded: total queued bytes and, per node, queued records, queueing time and requests in flight. Writes
  * accumulate while a node has requests in flight and briefly afterwards, so batches grow with load
  * (request-pacer.ts). Under overload, new writes are rejected rather than sent after their callers have timed
- * out. A partition's writes are sent in call order. Each retry forms its own group, because its result may be
- * a record stored by an earlier attempt.
+ * out. A partition's writes are sent in call order, and its appends keep that order through retries (append-order.ts).
  *
  * A write that a node did not store, for a reason that others may not share, moves to another node's queue. It keeps
  * its deadline and its position in call order. So do the writes queued for a node that is bypassed. Of those in flight
  * there, only appends move (split-batch.ts), and later puts of a key wait for earlier ones (put-order.ts).
  */
 
-import {
-  type Draft,
-  draftBytes,
-  groupValues,
-  LIMITS,
-  MendlogError,
-  packedRunsBytes,
-  packRuns,
-  toMendlogError,
-  writeDraft,
-} from '@mendlog/core';
+import { type Draft, draftBytes, groupValues, LIMITS, MendlogError, toMendlogError } from '@mendlog/core';
+import { FIRST_SEND, isOutOfTurn } from '@mendlog/core/quorum';
 import { Abandonment } from '@mendlog/transport/abandonment';
 import { NodeSilence } from '@mendlog/transport/abort-signals';
 import type { Timer } from '@mendlog/transport/runtime';
@@ -32,8 +22,10 @@ import { queueBounds, timeLeftMs } from '../connections/backpressure.js';
 import type { NodeConnection, NodePool } from '../connections/node-pool.js';
 import { RequestPacer } from '../connections/request-pacer.js';
 import { traced, traceOf } from '../tracing.js';
-import { acquireBuffer, releaseBuffer } from './buffer-pool.js';
-import { HeadLimits, type SentGroup } from './head-limits.js';
+import { AppendOrder } from './append-order.js';
+import { AppendRecovery } from './append-recovery.js';
+import type { AppendRetries } from './append-retries.js';
+import { HeadLimits } from './head-limits.js';
 import { PutOrder, type SentRequest } from './put-order.js';
 import { RejectedWrites } from './rejected-writes.js';
 import { RunQueue } from './run-queue.js';
@@ -41,7 +33,8 @@ import type { SeenCounters } from './seen-counters.js';
 import { mayBeLost, type Sent } from './silent-peers.js';
 import { splitBatch } from './split-batch.js';
 import { callOf, failAs } from './write-errors.js';
-import { type WriteHow, type WriteResult, WriteRun } from './write-run.js';
+import { type Outcome, sendUnits, unitsOf, type WriteUnit } from './write-request.js';
+import { type Atomic, type Stored, type WriteHow, type WriteResult, WriteRun } from './write-run.js';
 
 interface Lane {
   readonly connection: NodeConnection;
@@ -49,24 +42,28 @@ interface Lane {
   readonly pacer: RequestPacer;
 }
 
-type WriteResponse = Awaited<ReturnType<NodeConnection['call']['batches']['write']['mutate']>>;
+/** Where a run waits. Until the nodes are known, it has no connection. */
+type Target = Pick<Lane, 'queue'> & Partial<Lane>;
 
 /** Fraction of its timeout that a write may lose by sharing the deadline of its run. */
 const DEADLINE_SLACK_SHARE = 0.001;
 const HELD_REVIEW_MS = 100;
 
 export class WriteBatcher {
-  /** Shared with conditional writes, which follow the same abandoned puts. */
-  readonly limits: HeadLimits;
+  readonly #limits: HeadLimits;
   readonly #pool: NodePool;
   readonly #seen: SeenCounters;
   readonly #order: PutOrder;
+  readonly #appends: AppendOrder;
+  readonly #recovery: AppendRecovery;
+  /** The writes that were called before the nodes were known. */
+  #early: Target | undefined;
   /** Set while writes are held for earlier puts. */
   #holdTimer: Timer | undefined;
   readonly #timeoutMs: number;
   readonly #lanes = new Map<NodeConnection, Lane>();
   /** The last run of each partition, until the end of the event-loop iteration. */
-  #open = new Map<string, { readonly run: WriteRun; readonly lane: Lane }>();
+  #open = new Map<string, { readonly run: WriteRun; readonly target: Target }>();
   readonly #inFlight = new Set<readonly WriteRun[]>();
   readonly #rejected: RejectedWrites<WriteRun>;
   #waiters: { readonly sequence: number; readonly resolve: () => void }[] = [];
@@ -74,88 +71,126 @@ export class WriteBatcher {
   #waitingBytes = 0;
   #scheduled = false;
 
-  /** `timeoutMs` includes the time that a write spends queued. */
-  constructor(pool: NodePool, seen: SeenCounters, timeoutMs: number) {
+  /** The pool's `timeoutMs` includes the time that a write spends queued. */
+  constructor(pool: NodePool, seen: SeenCounters, retries: AppendRetries) {
     this.#pool = pool;
     this.#seen = seen;
-    this.limits = new HeadLimits(seen);
+    this.#limits = new HeadLimits(seen);
     this.#order = new PutOrder(pool.runtime);
-    this.#timeoutMs = timeoutMs;
+    this.#timeoutMs = pool.timeoutMs;
+    this.#appends = new AppendOrder(pool.runtime, pool.timeoutMs, this.#fail);
+    this.#recovery = new AppendRecovery(pool, retries);
     this.#rejected = new RejectedWrites(pool.runtime, () => this.#schedule());
   }
 
   /**
-   * Copies the draft before it returns. Rejects with the node's error or, if unsent, with OVERLOADED,
-   * REQUEST_TIMEOUT, UNREACHABLE or CLOSED.
+   * Copies the draft before it returns. An append must have an append key. Rejects with the node's error or, if unsent,
+   * with OVERLOADED, REQUEST_TIMEOUT, UNREACHABLE or CLOSED.
    */
   write(partition: string, draft: Draft, how: WriteHow): Promise<WriteResult> {
-    return isTracing() ? this.#writeTraced(partition, draft, how) : this.#write(partition, draft, how);
+    if (!isTracing()) return this.#write(partition, draft, how);
+    return traced('write', partition, (span) => this.#write(partition, draft, how, span));
   }
 
   /**
-   * Writes within a tracing span. Retries start from a promise chain, which keeps the caller's asynchronous context and
-   * so its trace.
+   * Like `write()`, for drafts that are stored all or none. Resolves to the result of the first. They are appends, unless
+   * they have `atomic`: then they are sent once, and the caller decides about a retry.
    */
-  #writeTraced(partition: string, draft: Draft, { retrier, ...how }: WriteHow): Promise<WriteResult> {
-    const written = traced('write', partition, (span) => this.#write(partition, draft, how, span));
-    if (retrier === undefined) return written;
-    const frame = Buffer.allocUnsafe(draftBytes(draft));
-    writeDraft(frame, 0, draft);
-    return written.then(
-      (result) => {
-        retrier.acknowledged(1);
-        return result;
-      },
-      (thrown) => retrier.retry({ partition, frame, how, error: toMendlogError(thrown) }),
-    );
+  writeWhole(
+    partition: string,
+    drafts: readonly Draft[],
+    { atomic, ...how }: WriteHow & { readonly atomic?: Atomic },
+  ): Promise<WriteResult> {
+    return traced('write', partition, (span) => {
+      try {
+        const bytes = drafts.reduce((sum, draft) => sum + draftBytes(draft), 0);
+        return this.#begin({ partition, how, span }, bytes, (run) => run.addWhole(drafts, atomic));
+      } catch (thrown) {
+        return this.#pool.rejectLater(thrown);
+      }
+    });
   }
 
   #write(partition: string, draft: Draft, how: WriteHow, span?: Span): Promise<WriteResult> {
     try {
       const bytes = draftBytes(draft);
       const nowMs = this.#pool.runtime.now();
-      const deadlineMs = nowMs + this.#timeoutMs;
       const open = span === undefined ? this.#open.get(partition) : undefined;
       if (
-        open?.lane.connection.isResponsive &&
-        open.run.accepts(bytes, how) &&
-        deadlineMs - open.run.deadlineMs <= this.#timeoutMs * DEADLINE_SLACK_SHARE
+        open !== undefined &&
+        open.target.connection?.isResponsive !== false &&
+        open.run.accepts(draft, bytes, how) &&
+        nowMs + this.#timeoutMs - open.run.deadlineMs <= this.#timeoutMs * DEADLINE_SLACK_SHARE
       ) {
-        this.#admit(open.lane, bytes, nowMs);
-        const result = open.lane.queue.extend(open.run, draft);
-        this.#order.track(open.run);
-        return result;
+        this.#admit(open.target, bytes, nowMs);
+        return open.target.queue.extend(open.run, draft);
       }
-      const lane = this.#laneOf(this.#pool.pick(partition));
-      this.#admit(lane, bytes, nowMs);
-      const run = new WriteRun({ sequence: ++this.#sequence, partition, how, deadlineMs, span }, bytes);
-      const result = run.add(draft);
-      this.#order.track(run);
-      lane.queue.add(run, nowMs);
-      // Keep further writes out of this run if it is a circuit breaker's trial request, which should risk only one
-      // write.
-      if (this.#pool.isTripped(lane.connection)) this.#open.delete(partition);
-      else this.#open.set(partition, { run, lane });
-      this.#schedule();
-      return result;
+      return this.#begin({ partition, how, span }, bytes, (run) => run.add(draft));
     } catch (thrown) {
-      const rejection = this.#pool.rejectLater(thrown);
-      // A write without a retrier is one attempt of a call, and its error does not reach the application directly.
-      return how.retrier === undefined ? rejection : rejection.catch(failAs(callOf(draft), partition));
+      return this.#pool.rejectLater(thrown).catch(failAs(callOf(draft), partition));
     }
   }
 
-  #admit({ queue }: Lane, bytes: number, nowMs: number): void {
+  /** Queues a new run, and returns the result of filling it. */
+  #begin(
+    { partition, how, span }: Pick<WriteRun, 'partition' | 'how' | 'span'>,
+    bytes: number,
+    fill: (run: WriteRun) => Promise<WriteResult>,
+  ): Promise<WriteResult> {
+    const nowMs = this.#pool.runtime.now();
+    const target =
+      this.#early ?? (this.#pool.isReady ? this.#laneOf(this.#pool.pick(partition)) : this.#awaitNodes());
+    this.#admit(target, bytes, nowMs);
+    const run = new WriteRun(
+      { sequence: ++this.#sequence, partition, how, deadlineMs: nowMs + this.#timeoutMs, span },
+      bytes,
+    );
+    const result = fill(run);
+    if (run.hasPutKeys) this.#order.track(run);
+    else if (run.atomic === undefined) this.#appends.add(run);
+    // Another process may have sent these appends. If that has stored them, the first retry keeps their records.
+    if (how.isRetry) {
+      [run.send, run.needsLookup] = [{ ...FIRST_SEND, attempt: 1, retryAttempt: 1 }, true];
+      run.renew();
+    }
+    target.queue.add(run, nowMs);
+    // Keep further writes out of this run if it is a circuit breaker's trial request, which should risk only one
+    // write.
+    if (target.connection !== undefined && this.#pool.isTripped(target.connection))
+      this.#open.delete(partition);
+    else this.#open.set(partition, { run, target });
+    this.#schedule();
+    return result;
+  }
+
+  #awaitNodes(): Target {
+    const early = { queue: new RunQueue(queueBounds('writes', this.#timeoutMs)) };
+    const end = (error: MendlogError | undefined): void => {
+      [this.#early, this.#open] = [undefined, new Map()];
+      const runs = early.queue.takeAll();
+      for (const run of runs) run.deadlineMs = this.#pool.runtime.now() + this.#timeoutMs;
+      this.#route(runs, error);
+      this.#schedule();
+    };
+    void this.#pool
+      .ready()
+      .then(() => undefined, toMendlogError)
+      .then(end);
+    this.#early = early;
+    return early;
+  }
+
+  #admit({ queue }: Target, bytes: number, nowMs: number): void {
     const isFull =
       this.#waitingBytes + bytes > LIMITS.writeQueueBytesMax ||
-      this.#order.heldRecords >= LIMITS.clientQueueMax;
+      this.#order.heldRecords + this.#appends.heldRecords >= LIMITS.clientQueueMax;
     if (isFull || !queue.hasCapacity) throw queue.refusal(nowMs);
     this.#waitingBytes += bytes;
   }
 
   /** Throws if a write would be rejected whatever its value, which saves encoding that value. */
   checkCapacity(partition: string): void {
-    if (this.#open.get(partition)?.lane.queue.hasCapacity) return;
+    if (this.#open.get(partition)?.target.queue.hasCapacity || !this.#pool.isReady) return;
     const { queue } = this.#laneOf(this.#pool.peek(partition));
     if (!queue.hasCapacity) throw queue.refusal(this.#pool.runtime.now());
   }
@@ -176,8 +211,10 @@ export class WriteBatcher {
       ...[...this.#inFlight].map((batch) => batch[0]),
       ...this.#rejected.firsts,
       ...this.#order.held,
+      this.#early?.queue.oldest,
     ];
-    return firsts.reduce((oldest, run) => Math.min(oldest, run?.sequence ?? oldest), this.#sequence + 1);
+    const sequences = [...firsts.flatMap((run) => run?.sequence ?? []), ...this.#appends.oldest];
+    return sequences.reduce((oldest, sequence) => Math.min(oldest, sequence), this.#sequence + 1);
   }
 
   #laneOf(connection: NodeConnection): Lane {
@@ -223,8 +260,28 @@ export class WriteBatcher {
     });
   }
 
-  #failed(runs: readonly WriteRun[], connection: NodeConnection, error: MendlogError): void {
-    if (!this.#rejected.add(runs, connection, error)) for (const run of runs) run.fail(error);
+  /** Fails a run, or recovers it if it consists of appends. */
+  readonly #fail = (run: WriteRun, error: MendlogError): void => {
+    if (run.place === undefined) {
+      run.fail(error);
+      return;
+    }
+    this.#appends.retrying(run);
+    void this.#recovery.recover(run, error).then((outcome) => {
+      if (outcome instanceof MendlogError) this.#appends.fail(run, outcome);
+      else if (outcome !== undefined) this.#stored(run, outcome);
+      else {
+        this.#waitingBytes += run.bytes;
+        this.#appends.resend(run);
+      }
+      this.#schedule();
+    });
+  };
+
+  #stored(run: WriteRun, stored: Stored): void {
+    this.#seen.note(run.partition, stored.counter + run.records - 1);
+    this.#recovery.budget.earn();
+    this.#appends.stored(run, stored);
   }
 
   /**
@@ -256,14 +313,15 @@ export class WriteBatcher {
     if (this.#order.heldRecords > 0) this.#route(this.#order.release(which));
   }
 
-  /** Queues waiting runs for the nodes that new writes would go to. */
-  #route(runs: readonly WriteRun[]): void {
+  /** Queues waiting runs for the nodes that new writes would go to, or fails them with `error`. */
+  #route(runs: readonly WriteRun[], error?: MendlogError): void {
     const routed = runs.flatMap((run): [Lane, WriteRun][] => {
       this.#waitingBytes -= run.bytes;
       try {
+        if (error !== undefined) throw error;
         return [[this.#laneOf(this.#pool.pick(run.partition)), run]];
       } catch (thrown) {
-        run.fail(toMendlogError(thrown));
+        this.#fail(run, toMendlogError(thrown));
         return [];
       }
     });
@@ -273,6 +331,7 @@ export class WriteBatcher {
   /** Moves rejected writes, and those queued for a closed or bypassed connection, to other nodes. */
   #reroute(): void {
     this.#requeueHeld('due');
+    if (this.#appends.isDue) this.#route(this.#appends.release());
     for (const [connection, { queue }] of this.#lanes) {
       if (queue.isEmpty) continue;
       if (!connection.isOpen) {
@@ -288,7 +347,7 @@ export class WriteBatcher {
       for (const run of rejected.writes) {
         const other = run.deadlineMs > nowMs && this.#pool.pickOther(run.partition, run.tried);
         if (!other) {
-          run.fail(rejected.error);
+          this.#fail(run, rejected.error);
           continue;
         }
         const lane = this.#laneOf(other);
@@ -312,11 +371,11 @@ export class WriteBatcher {
     const { connection, queue, pacer } = lane;
     while (
       !queue.isEmpty &&
-      !this.limits.isPaused(connection) &&
+      !this.#limits.isPaused(connection) &&
       pacer.canSend(queue.hasFullBatch, queue.isMixed)
     ) {
       const queuedBytes = queue.bytes;
-      const taken = queue.takeBatch(this.#pool.runtime.now());
+      const taken = queue.takeBatch(this.#pool.runtime.now(), this.#fail);
       // Held runs still count as waiting.
       this.#waitingBytes -= queuedBytes - queue.bytes - bytesOf(taken);
       const batch = this.#withoutHeld(taken);
@@ -328,11 +387,11 @@ export class WriteBatcher {
   #sendBatch({ connection, pacer }: Lane, batch: WriteRun[]): void {
     const requests = splitBatch(batch, (partition) => this.#order.isOvertaken(partition));
     let [open, bytes, partitions] = [0, 0, 0];
-    this.#inFlight.add(batch);
     for (const [i, request] of requests.entries()) {
       // A put may have to wait for one in an earlier request.
       // @mutation split-puts-of-a-key-overlap
-      const runs = i === 0 ? request : this.#withoutHeld(request);
+      const unheld = i === 0 ? request : this.#withoutHeld(request);
+      const runs = this.#appends.admit(unheld, connection);
       if (runs.length === 0) continue;
       const byPartition = grouped(runs);
       open++;
@@ -344,6 +403,8 @@ export class WriteBatcher {
         pacer.ended(bytes);
       });
     }
+    if (open === 0) return;
+    this.#inFlight.add(batch);
     this.#waitingBytes -= bytes;
     pacer.sent(partitions, bytes);
   }
@@ -376,31 +437,25 @@ export class WriteBatcher {
     batch: readonly WriteRun[],
     byPartition: readonly WriteRun[][],
   ): Promise<void> {
-    const { level, order } = (batch[0] as WriteRun).how;
     const sent = { connection, sentMs: this.#pool.runtime.now() };
-    const groups = byPartition.map((runs) => this.limits.begin(sent, runs));
+    const groups = byPartition.map((runs) => this.#limits.begin(sent, runs));
+    const units = groups.flatMap(unitsOf);
     const signal = this.#notePuts(sent, batch);
     // @mutation put-abandoned-on-suspicion
     const mayAbandon = batch.every((run) => run.isRepeatable);
+    let outcomes: readonly Outcome[];
     try {
       this.#pool.expectUsable(connection, batch[0]?.tried);
-      const buffer = acquireBuffer(packedRunsBytes(groups));
-      const { slowNode } = this.#pool;
-      const input = {
-        packed: packRuns(groups, buffer),
-        consistency: level,
-        order,
-        ...(slowNode && { slowNode }),
-        ...(groups.some(({ headMax }) => headMax > 0) && { headsMax: groups.map(({ headMax }) => headMax) }),
-      };
-      const response = await connection.call.batches.write.mutate(input, {
-        timeoutMs: timeLeftMs(this.#pool.runtime, batch),
+      const [{ slowNode }, timeoutMs] = [this.#pool, timeLeftMs(this.#pool.runtime, batch)];
+      outcomes = await sendUnits(connection, units, {
+        slowNode,
+        timeoutMs,
         signal,
         mayAbandon,
         ...traceOf(batch),
       });
-      releaseBuffer(buffer);
-      this.#settle(connection, groups, response);
+      const error = outcomes.every(isError) ? outcomes[0] : undefined;
+      this.#pool.recordOutcome({ connection, error });
     } catch (thrown) {
       const error = toMendlogError(thrown);
       this.#pool.recordOutcome({ connection, error });
@@ -408,43 +463,40 @@ export class WriteBatcher {
       const isUnknown = error.code === 'CLOSED';
       const why = 'the client was closed before the response arrived: the outcome is unknown';
       const reported = isUnknown ? new MendlogError('CONNECTION_LOST', why, { cause: error }) : error;
-      for (const group of groups) this.limits.end(group, reported);
-      this.#failed(batch, connection, reported);
+      outcomes = units.map(() => reported);
     }
+    for (const group of groups) this.#limits.end(group);
+    this.#settle(connection, units, outcomes);
     if (signal !== undefined) for (const run of batch) this.#order.setRequest(run, undefined);
   }
 
-  #settle(connection: NodeConnection, groups: readonly SentGroup[], response: WriteResponse): void {
-    const { counters, acks, origins, originOf, refused } = response;
-    const refusals = new Map(refused);
-    const error = refused.length < groups.length ? undefined : refused[0]?.[1];
-    this.#pool.recordOutcome({ connection, error: error && MendlogError.fromShape(error) });
+  #settle(connection: NodeConnection, units: readonly WriteUnit[], outcomes: readonly Outcome[]): void {
     const resent: WriteRun[] = [];
-    for (const [i, group] of groups.entries()) {
-      const { partition, runs } = group;
-      const refusal = refusals.get(i);
-      let counter = counters[i];
-      if (refusal !== undefined || counter === undefined) {
-        const error = refusal === undefined ? missingOutcome() : MendlogError.fromShape(refusal);
-        if (this.limits.end(group, error)) resent.push(...runs);
-        else this.#failed(runs, connection, error);
+    for (const [i, { group, runs }] of units.entries()) {
+      const outcome = outcomes[i] ?? missingOutcome();
+      if (isError(outcome)) {
+        for (const run of runs) this.#appends.unsent(run, isOutOfTurn(outcome));
+        if (this.#limits.failed(group, runs, outcome) || isOutOfTurn(outcome)) resent.push(...runs);
+        else if (!this.#rejected.add(runs, connection, outcome))
+          for (const run of runs) this.#fail(run, outcome);
         continue;
       }
-      this.limits.end(group);
-      const origin = origins[originOf[i] ?? 0] ?? '';
+      let stored = outcome;
       for (const run of runs) {
-        run.acknowledge({ counter, origin }, acks[i] ?? 0);
-        counter += run.records;
+        this.#stored(run, stored);
+        if (runs.length > 1) stored = { ...stored, counter: stored.counter + run.records };
       }
-      this.#seen.note(partition, counter - 1);
     }
     if (resent.length > 0) this.#requeue(this.#laneOf(connection), resent);
   }
 }
 
-/** Groups runs by partition, in order of first appearance. Each retry is its own group. */
+function isError(outcome: Outcome): outcome is MendlogError {
+  return outcome instanceof MendlogError;
+}
+
+/** Groups runs by partition, in order of first appearance. */
 function grouped(batch: readonly WriteRun[]): WriteRun[][] {
-  if (batch[0]?.how.isRetry === true) return batch.map((run) => [run]);
   const byPartition = new Map<string, WriteRun[]>();
   for (const run of batch) {
     const group = byPartition.get(run.partition);

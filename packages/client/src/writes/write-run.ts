@@ -8,18 +8,24 @@ import {
   draftBytes,
   draftHasPutKey,
   formatVersion,
-  frameHasKey,
+  frameAppendKeyAt,
+  frameIsTombstone,
   frameKeyAt,
   type MendlogError,
   PUT_NAMESPACE,
   type Version,
   writeDraft,
 } from '@mendlog/core';
-import { isRepeatableWrite, type WriteLevel, type WriteOrder } from '@mendlog/core/quorum';
+import type { ConditionalWrite } from '@mendlog/core/extensions';
+import { FIRST_SEND, type WriteLevel, type WriteOrder } from '@mendlog/core/quorum';
+import { asBuffer } from '@mendlog/transport/as-buffer';
 import type { Span } from '@mendlog/transport/tracing';
 import type { NodeConnection } from '../connections/node-pool.js';
+import type { Place } from './append-order.js';
+import type { AppendRetries } from './append-retries.js';
 import { acquireBuffer, releaseBuffer } from './buffer-pool.js';
 import type { ReroutedWrite } from './rejected-writes.js';
+import { failAs } from './write-errors.js';
 
 /** The acknowledgement of a write. */
 export interface WriteResult {
@@ -41,28 +47,20 @@ export interface WriteResult {
 export interface WriteHow {
   readonly level: WriteLevel | undefined;
   readonly order: WriteOrder | undefined;
-  /** Whether this is a retry. An earlier attempt may have been stored, so this write needs its own result. */
+  readonly isSerial: boolean;
+  /** Whether an earlier attempt may have been stored. Retries have requests of their own, which nodes route differently. */
   readonly isRetry?: boolean;
   /** A queued write is dropped once this aborts. */
   readonly signal?: AbortSignal | undefined;
-  /** Takes over if a queued write fails. By default, the write is rejected. */
-  readonly retrier?: Retrier | undefined;
+  /** Replaces the client's retry budget for these appends. */
+  readonly retries?: AppendRetries | undefined;
 }
 
-/** Handles the outcomes of many writes, which saves chaining a second promise to each. */
-export interface Retrier {
-  acknowledged(writes: number): void;
-  /** Retries a failed write. The write's own promise settles like the returned one. */
-  retry(write: FailedWrite): Promise<WriteResult>;
-}
+/** The result of a run: the version of its first record, which the others follow. */
+export type Stored = Version & Pick<WriteResult, 'acks' | 'isRepeat'>;
 
-export interface FailedWrite {
-  readonly partition: string;
-  /** The encoded draft. */
-  readonly frame: Uint8Array;
-  readonly how: WriteHow;
-  readonly error: MendlogError;
-}
+/** What makes a write to a serial partition conditional or repeatable. */
+export type Atomic = Pick<ConditionalWrite, 'conditions' | 'ifHead' | 'idempotencyKey'>;
 
 type RunOptions = Pick<WriteRun, 'sequence' | 'partition' | 'how' | 'deadlineMs' | 'span'>;
 
@@ -78,9 +76,9 @@ export class WriteRun implements DraftRun, ReroutedWrite {
   /** Numbers the runs in the order of their first calls. */
   readonly sequence: number;
   readonly partition: string;
-  readonly how: WriteHow;
+  how: WriteHow;
   /** When the run times out, on the runtime's monotonic clock. */
-  readonly deadlineMs: number;
+  deadlineMs: number;
   /** The span of the first write. A write with a span always starts a run. */
   readonly span: Span | undefined;
   ends: number[] = [];
@@ -93,10 +91,16 @@ export class WriteRun implements DraftRun, ReroutedWrite {
   limitRefusals = 0;
   /** Called once the writes have their outcome. */
   onSettled: ((run: WriteRun) => void) | undefined;
+  /** Set if the run is one write, which its caller retries. */
+  atomic: Atomic | undefined;
+  /** Set for a run of appends, which the batcher retries and keeps in order. */
+  place: Place | undefined;
+  send = FIRST_SEND;
+  /** Whether the coordinator must look for an earlier attempt, because none was settled. */
+  needsLookup = false;
+  #isWhole = false;
   #putKeys: readonly string[] | undefined;
   #resolvers: ((result: WriteResult | Promise<WriteResult>) => void)[] = [];
-  /** The reject functions of the writes' promises. Empty if a retrier handles the failures. */
-  #rejecters: ((error: MendlogError) => void)[] = [];
 
   constructor({ sequence, partition, how, deadlineMs, span }: RunOptions, firstBytes: number) {
     this.sequence = sequence;
@@ -111,20 +115,37 @@ export class WriteRun implements DraftRun, ReroutedWrite {
     return this.ends.length;
   }
 
-  /** Whether the writes may be sent again after an unknown outcome. */
+  /** Whether the writes are sent again after an unknown outcome. */
   get isRepeatable(): boolean {
-    return isRepeatableWrite({ bytes: this.buffer, ends: this.ends });
+    return this.place !== undefined;
   }
 
-  /** Whether the partition's next write may join. */
-  accepts(bytes: number, how: WriteHow): boolean {
-    if (how.isRetry === true) return false;
+  /** Whether the partition's next write may join. Appends and puts do not share a run, because only appends are retried. */
+  accepts(draft: Draft, bytes: number, how: WriteHow): boolean {
+    if (this.#isWhole || this.needsLookup || draftHasPutKey(draft) !== this.hasPutKeys) return false;
     if (this.bytes + bytes > RUN_BYTES_MAX || this.records === RUN_RECORDS_MAX) return false;
-    return how.signal === this.how.signal && how.retrier === this.how.retrier && isAlike(how, this.how);
+    return how.signal === this.how.signal && isAlike(how, this.how);
   }
 
   /** Copies a draft into the run's buffer, and returns the promise for that write. */
   add(draft: Draft): Promise<WriteResult> {
+    this.#copy(draft);
+    return new Promise((resolve) => {
+      this.#resolvers = pushed(this.#resolvers, resolve);
+    });
+  }
+
+  /** Fills an empty run with drafts that share one promise, which resolves to the result of the first. */
+  addWhole(drafts: readonly Draft[], atomic: Atomic | undefined): Promise<WriteResult> {
+    for (const draft of drafts) this.#copy(draft);
+    this.#isWhole = true;
+    this.atomic = atomic;
+    return new Promise((resolve) => {
+      this.#resolvers = [resolve];
+    });
+  }
+
+  #copy(draft: Draft): void {
     const end = this.bytes + draftBytes(draft);
     if (end > this.buffer.length) {
       const larger = acquireBuffer(end);
@@ -136,29 +157,47 @@ export class WriteRun implements DraftRun, ReroutedWrite {
     this.ends = pushed(this.ends, end);
     this.#putKeys = undefined;
     this.hasPutKeys ||= draftHasPutKey(draft);
-    return new Promise((resolve, reject) => {
-      if (this.how.retrier === undefined) this.#rejecters = pushed(this.#rejecters, reject);
-      this.#resolvers = pushed(this.#resolvers, resolve);
-    });
+  }
+
+  /** Prepares a run of appends for the send that `send` describes. */
+  renew(): void {
+    const { attempt } = this.send;
+    for (let i = 0; i < this.records; i++)
+      this.buffer[frameAppendKeyAt(this.buffer, this.ends[i - 1] ?? 0) - 1] = attempt;
+    if (attempt > 0) this.how = { ...this.how, isRetry: true };
+    this.tried = NO_NODES;
   }
 
   /** The keys of the run's puts and deletes. */
   putKeys(): readonly string[] {
     if (!this.hasPutKeys) return [];
-    this.#putKeys ??= this.ends.flatMap((end, i) => {
-      const frame = this.buffer.subarray(this.ends[i - 1] ?? 0, end);
-      const key = frameHasKey(frame) ? frameKeyAt(frame, 0) : undefined;
-      return key?.namespace === PUT_NAMESPACE ? Buffer.from(frame.subarray(key.from, key.to)).toString() : [];
-    });
+    this.#putKeys ??= this.ends.flatMap((_, i) => this.#putKeyAt(i) ?? []);
     return this.#putKeys;
   }
 
+  /** The keys on which a late arrival of the run could undo a later write. That write makes an `ifVersion` false. */
+  exposedKeys(): readonly string[] {
+    const safe = new Set(
+      this.atomic?.conditions?.flatMap(({ index, expected }) => (Array.isArray(expected) ? index : [])),
+    );
+    return safe.size === 0
+      ? this.putKeys()
+      : this.ends.flatMap((_, i) => (safe.has(i) ? [] : (this.#putKeyAt(i) ?? [])));
+  }
+
+  #putKeyAt(index: number): string | undefined {
+    const start = this.ends[index - 1] ?? 0;
+    const key = frameKeyAt(this.buffer, start);
+    if (key.namespace !== PUT_NAMESPACE) return undefined;
+    return asBuffer(this.buffer).toString('utf8', key.from, key.to);
+  }
+
   /** Resolves the writes with consecutive versions, and releases the buffer. */
-  acknowledge({ counter, origin }: Version, acks: number): void {
-    this.how.retrier?.acknowledged(this.records);
+  acknowledge({ counter, origin, acks, isRepeat }: Stored): void {
     let id = counter;
     for (const resolve of this.#resolvers) {
-      resolve({ version: formatVersion({ counter: id, origin }), id, acks });
+      const result = { version: formatVersion({ counter: id, origin }), id, acks };
+      resolve(this.#isWhole ? { ...result, isRepeat } : result);
       id++;
     }
     this.#resolvers.length = 0;
@@ -166,13 +205,14 @@ export class WriteRun implements DraftRun, ReroutedWrite {
     this.onSettled?.(this);
   }
 
-  /** Retries or rejects each write. The buffer is not released, because the retries read from it. */
+  /** Rejects each write. The error names the call, unless the run is whole, and its caller does that. */
   fail(error: MendlogError): void {
-    const { partition, how, buffer, ends } = this;
     for (const [i, resolve] of this.#resolvers.splice(0).entries()) {
-      const frame = buffer.subarray(ends[i - 1] ?? 0, ends[i]);
-      if (how.retrier === undefined) this.#rejecters[i]?.(error);
-      else resolve(how.retrier.retry({ partition, frame, how, error }));
+      const isDelete = frameIsTombstone(this.buffer, this.ends[i - 1] ?? 0);
+      const call = this.hasPutKeys ? (isDelete ? 'delete' : 'put') : 'append';
+      // The extra step gives the write's own promise time to follow this one, which links the error to its caller.
+      const failed = Promise.reject(error).then();
+      resolve(this.#isWhole ? failed : failed.catch(failAs(call, this.partition)));
     }
     this.onSettled?.(this);
   }
@@ -191,7 +231,7 @@ function pushed<Item>(items: Item[], item: Item): Item[] {
 /** Whether writes with these settings may share a request. */
 export function isAlike(a: WriteHow, b: WriteHow): boolean {
   if (a === b) return true;
-  if (a.order !== b.order || a.isRetry !== b.isRetry) return false;
+  if (a.order !== b.order || a.isRetry !== b.isRetry || a.isSerial !== b.isSerial) return false;
   if (a.level === b.level) return true;
   if (typeof a.level !== 'object' || typeof b.level !== 'object') return false;
   return a.level.r === b.level.r && a.level.w === b.level.w;

@@ -22,6 +22,9 @@ export interface PackedGroup {
    * counter (quorum/writes/head-limit.ts).
    */
   readonly headMax?: number | undefined;
+  /** For a group of drafts: its own number, and that of a group that must get its versions first (quorum/writes/turns.ts). */
+  readonly turn?: number | undefined;
+  readonly follows?: number | undefined;
 }
 
 const PACKED_FORMAT = 1;

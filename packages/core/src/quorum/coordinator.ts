@@ -3,9 +3,15 @@
 import { BufferViews } from '../common/buffer-views.js';
 import { toMendlogError } from '../errors/mendlog-error.js';
 import type { PackedGroup } from '../protocol/packed.js';
+import { isSerialPartition } from '../record/partition-name.js';
 import { KeyReadCoordinator } from './key-reads/key-read-coordinator.js';
 import type { KeyReadPorts } from './key-reads/key-read-ports.js';
-import { AppendDeduplication, type RetriedGroup, retriedGroup } from './writes/append-deduplication.js';
+import {
+  AppendDeduplication,
+  missingAppends,
+  type RetriedGroup,
+  retriedGroup,
+} from './writes/append-deduplication.js';
 import { joinGroups } from './writes/join-groups.js';
 import { WriteCoordinator } from './writes/write-coordinator.js';
 import type { WritePorts } from './writes/write-ports.js';
@@ -32,7 +38,7 @@ export class Coordinator {
       this.writes.submit(request, respond);
       return;
     }
-    const { groups } = request;
+    const { groups, settles } = request;
     const first: number[] = [];
     const retried: RetriedGroup[] = [];
     const outcomes = new Array<WriteOutcome>(groups.length);
@@ -41,8 +47,11 @@ export class Coordinator {
       const group = groups[i] as PackedGroup;
       try {
         checkDrafts(group, views.of(group));
-        const retry = retriedGroup(group, i);
-        if (retry === undefined) first.push(i);
+        const retry = retriedGroup(group, i, settles);
+        // The owner of a serial partition finds earlier attempts itself.
+        if (settles && (retry === undefined || isSerialPartition(group.partition)))
+          outcomes[i] = missingAppends();
+        else if (retry === undefined) first.push(i);
         else retried.push(retry);
       } catch (thrown) {
         outcomes[i] = refusedWrite(toMendlogError(thrown));
@@ -71,7 +80,9 @@ export class Coordinator {
     if (retried.length > 0) {
       open++;
       this.#earlier.lookUp(request, retried, (found) => {
-        rewrite(retried.flatMap(({ group }) => (found.has(group) ? [] : [group])));
+        const missing = retried.flatMap(({ group }) => (found.has(group) ? [] : [group]));
+        if (settles) for (const i of missing) outcomes[i] = missingAppends();
+        else rewrite(missing);
         for (const [i, outcome] of found) outcomes[i] = outcome;
         done();
       });

@@ -39,6 +39,7 @@ export {
   ATTEMPT_MAX,
   decideRetry,
   FIRST_SEND,
+  isMissing,
   isOutcomeUnknown,
   mayHaveStored,
   requestedDelayMs,
@@ -47,6 +48,7 @@ export { CounterAdvanceLimit } from './writes/counter-advance-limit.js';
 export { NO_VOTE } from './writes/counter-round.js';
 export { headInRefusal } from './writes/head-limit.js';
 export { type RetryPolicy, sendWithRetries } from './writes/send-with-retries.js';
+export { isOutOfTurn, TURN_MAX } from './writes/turns.js';
 export type { WritePorts } from './writes/write-ports.js';
 export { tooFewReplicas } from './writes/write-queue.js';
 export { WriteQuorum } from './writes/write-quorum.js';

@@ -1,5 +1,6 @@
 /** Looks up keys in the local store, and defines the wire format of the responses. */
 import {
+  APPEND_NAMESPACE,
   type CompleteStore,
   KEY_CLAIM_BYTES,
   type KeyRange,
@@ -65,6 +66,16 @@ export function lookUpKeys(
     if (inSync[g] === true) at += ends.length;
   }
   return { states: Buffer.concat(states), trimmedTo, purgedTo, frames };
+}
+
+/**
+ * Lets the store finish the writes that it has begun, if the keys are those of appends. A writer asks for them right after
+ * its connection has broken, and would store a second version of what is still being flushed. Returns undefined otherwise.
+ */
+export function beforeLookup(store: Store, groups: readonly PackedGroup[]): Promise<unknown> | undefined {
+  if (!groups.some(({ bytes }) => bytes[0] === APPEND_NAMESPACE)) return undefined;
+  // Writes are applied in order. A store that refuses them has none under way.
+  return store.apply([], []).catch(() => undefined);
 }
 
 const NO_FRAME = new Uint8Array(0);

@@ -1,7 +1,7 @@
 /**
  * Writes groups of records for callers that have no append keys of their own, such as HTTP senders. Appends
- * get their keys here, and a group whose outcome is unknown is sent again under the same keys, so that one
- * copy remains (core/src/quorum/writes/append-retry-rule.ts).
+ * get their keys here, and a group whose outcome is unknown is settled, or sent again under the same keys, so that
+ * one copy remains (core/src/quorum/writes/append-retry-rule.ts).
  */
 
 import {
@@ -18,8 +18,15 @@ import {
   MendlogError,
   newAppendDrafts,
   type PackedGroup,
+  toMendlogError,
 } from '@mendlog/core';
-import { type AppendBudget, type RetryPolicy, sendWithRetries, type WriteLevel } from '@mendlog/core/quorum';
+import {
+  type AppendBudget,
+  isMissing,
+  type RetryPolicy,
+  sendWithRetries,
+  type WriteLevel,
+} from '@mendlog/core/quorum';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { RecordService, WrittenGroup } from '../protocol/record-service.js';
 import type { RequestCaller } from '../protocol/request-caller.js';
@@ -38,6 +45,8 @@ export interface GroupOptions {
   /** See `WriteOptions.isRetried`. */
   readonly isRetried?: boolean;
   readonly bounds?: Bounds | undefined;
+  /** See `WriteOptions.settles`. */
+  readonly settles?: boolean;
 }
 
 /** The floor and the head limit of a group (core/src/quorum/writes/head-limit.ts). */
@@ -91,9 +100,13 @@ export class GroupWriter {
 
   /** Writes all drafts or none, in one attempt. */
   async write(drafts: readonly Draft[], options: GroupOptions): Promise<WrittenGroup> {
-    const { partition, level, caller, isRetried, bounds } = options;
+    const { partition, level, caller, isRetried, bounds, settles } = options;
     const groups = groupsOf(partition, drafts, bounds);
-    const [outcome] = await this.#service.write(groups, { level, mayShareCall: true, isRetried }, caller);
+    const [outcome] = await this.#service.write(
+      groups,
+      { level, mayShareCall: !settles, isRetried, settles },
+      caller,
+    );
     if (outcome === undefined) throw new MendlogError('INTERNAL', 'a write had no outcome');
     if (!outcome.ok) throw MendlogError.fromShape(outcome.error);
     return outcome;
@@ -141,9 +154,17 @@ export class GroupWriter {
       waitsOut: (refusal) => isTransient(refusal, options),
       maySkipLookup: true,
     };
-    return await sendWithRetries(retriesFor(runtime, options.caller, budget), ({ attempt }) =>
-      this.write(draftsOfAttempt(first, attempt), options),
-    );
+    let sent = 0;
+    return await sendWithRetries(retriesFor(runtime, options.caller, budget), async ({ attempt }) => {
+      try {
+        if (attempt > sent)
+          return await this.write(draftsOfAttempt(first, sent), { ...options, settles: true });
+      } catch (thrown) {
+        if (!isMissing(toMendlogError(thrown))) throw thrown;
+      }
+      sent = attempt;
+      return await this.write(draftsOfAttempt(first, attempt), options);
+    });
   }
 }
 

@@ -15,7 +15,7 @@ import type { CommonParts } from '../peers/common-parts.js';
 import type { Peers } from '../peers/peers.js';
 import type { Placement } from '../peers/placement.js';
 import type { ReplicationMetrics } from '../ports/metrics.js';
-import { lookUpKeys, unpackKeyResponses } from '../protocol/key-lookup.js';
+import { beforeLookup, lookUpKeys, unpackKeyResponses } from '../protocol/key-lookup.js';
 import { timeLeftMs } from '../protocol/request-caller.js';
 import type { ReplicaRecovery } from '../repair/recovery/replica-recovery.js';
 import { gatherReadRepairs, sendReadRepair } from '../repair/send-read-repairs.js';
@@ -59,6 +59,8 @@ export function keyReadPorts(options: KeyReadAdapterOptions, reads: () => Reads)
     if (node === peers.self) {
       // Send the requests to the peers before the local lookup, so that they work in parallel with it.
       if (replicas > 1) await afterMessages(runtime);
+      const flushing = beforeLookup(store, groups);
+      if (flushing !== undefined) await flushing;
       const here = { store, isInSyncOn: (partition: string) => recovery.isInSyncHere(partition, counted) };
       return unpackKeyResponses(questions, lookUpKeys(here, groups, withRecords));
     }

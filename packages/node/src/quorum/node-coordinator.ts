@@ -90,7 +90,7 @@ export class NodeCoordinator {
   /** Writes groups of drafts. Returns one outcome per group, in order. Never rejects: errors are outcomes. */
   write(
     groups: readonly PackedGroup[],
-    { level, order, byToken, areErasers, areDecided }: WriteOptions,
+    { level, order, byToken, areErasers, areDecided, settles }: WriteOptions,
     caller: RequestCaller = LOCAL_CALLER,
   ): Promise<WriteOutcome[]> {
     const { metrics, levelOf } = this.#options;
@@ -106,14 +106,16 @@ export class NodeCoordinator {
         byToken,
         areErasers,
         areDecided,
+        settles,
         caller,
         levelOf: (partition: string) => levelOf(partition, level),
       };
       this.#core.write(request, (outcomes) => {
-        metrics.wrote(
-          countWrites(groups, outcomes, request.levelOf),
-          (this.#options.runtime.now() - startedMs) / 1000,
-        );
+        if (!settles)
+          metrics.wrote(
+            countWrites(groups, outcomes, request.levelOf),
+            (this.#options.runtime.now() - startedMs) / 1000,
+          );
         resolve(outcomes);
       });
     });

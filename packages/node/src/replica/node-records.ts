@@ -63,12 +63,14 @@ export function nodeRecords(options: NodeRecordsOptions): RecordService & Tails 
     },
     readingOptions: async (partition) => catalog.entry(partition)?.options ?? {},
     write: (groups, how, caller = LOCAL_CALLER) =>
-      routeWrites(groups, {
-        runtime: options.runtime,
-        peers,
-        coordinatorOf: (partition) => coordinatorOfWrite(options, partition, how, groups),
-        send: (nodeId, part) => send(nodeId, part, how, caller),
-      }),
+      how.settles
+        ? coordinator.write(groups, how, caller)
+        : routeWrites(groups, {
+            runtime: options.runtime,
+            peers,
+            coordinatorOf: (partition) => coordinatorOfWrite(options, partition, how, groups),
+            send: (nodeId, part) => send(nodeId, part, how, caller),
+          }),
 
     appendOnce: options.appendOnce,
 

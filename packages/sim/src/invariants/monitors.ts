@@ -9,7 +9,7 @@ import {
   type PackedGroup,
 } from '@mendlog/core';
 import type { Membership } from '@mendlog/core/cluster';
-import { NO_VOTE } from '@mendlog/core/quorum';
+import { NO_VOTE, type WriteOutcome } from '@mendlog/core/quorum';
 import type { MembershipNote } from '@mendlog/node';
 import {
   coordinatorAmong,
@@ -119,7 +119,7 @@ export class Monitors implements NodeObserver {
 
   serving(machine: Machine, { batches, peer }: NodeHandlers): void {
     if (this.#cluster.scenario.rivalRate) misrouteSerialCalls(this.#cluster, machine, batches);
-    const { scan, get, writeAll } = batches;
+    const { scan, get, writeAll, settle } = batches;
     this.#peerHandlers.set(machine, { peer, disk: machine.disk });
     const { pageRecordsMax = Number.POSITIVE_INFINITY } = this.#cluster.scenario;
     const watchedScan: typeof scan = async (input, caller) => {
@@ -150,12 +150,17 @@ export class Monitors implements NodeObserver {
     };
     Object.assign(batches, {
       writeAll: watchedWriteAll,
-      write: this.#watched(machine, batches.write, (partition) => coordinates(machine, partition)),
+      write: this.#watched(batches.write, (group) =>
+        this.#replicas.writing(machine, group, coordinates(machine, group.partition)),
+      ),
+      settle: this.#watched(settle, (group) => this.#replicas.settling(machine, group)),
       scan: watchedScan,
       get: watchedGet,
     });
     if (this.#cluster.scenario.members !== undefined) this.membership.serving(machine, peer);
-    Object.assign(peer, { write: this.#watched(machine, peer.write, () => true) });
+    Object.assign(peer, {
+      write: this.#watched(peer.write, (group) => this.#replicas.writing(machine, group, true)),
+    });
   }
 
   #checkReplicas(partition: string): void {
@@ -180,15 +185,12 @@ export class Monitors implements NodeObserver {
   }
 
   #watched(
-    machine: Machine,
     write: WriteHandler,
-    isCoordinated: (partition: string) => boolean,
+    watch: (group: PackedGroup) => (outcome: WriteOutcome) => void,
   ): WriteHandler {
     return async (input, caller) => {
       const groups = decodePacked(input.packed);
-      const onOutcomes = groups.map((group) =>
-        this.#replicas.writing(machine, group, isCoordinated(group.partition)),
-      );
+      const onOutcomes = groups.map(watch);
       const packed = await write(input, caller);
       for (const [i, outcome] of unpackOutcomes(packed).entries()) onOutcomes[i]?.(outcome);
       for (const { partition } of groups) this.#checkReplicas(partition);

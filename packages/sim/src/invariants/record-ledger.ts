@@ -92,6 +92,15 @@ export class RecordLedger {
     return this.#partitions.get(partition)?.get(formatVersion(version));
   }
 
+  /** When this very attempt of a draft was first acknowledged. */
+  acknowledgedMs(partition: string, draft: Uint8Array): number {
+    const { key, attempt } = frameKey(draft) ?? {};
+    const records = this.#rivals.get(`${partition}/${key?.join()}`) ?? [];
+    return Math.min(
+      ...records.flatMap((record) => (record.attempt === attempt ? record.acknowledgedMs : [])),
+    );
+  }
+
   all(partition: string): LedgerRecord[] {
     return [...(this.#partitions.get(partition)?.values() ?? [])];
   }

@@ -24,6 +24,7 @@ import type { Cluster } from '../cluster/cluster.js';
 import { type Disk, recordName, type StoredRecord } from '../cluster/disk.js';
 import type { Machine } from '../cluster/machine.js';
 import { outcomeOf } from '../history/error-outcome.js';
+import { kindOfPartition } from '../scenario.js';
 import { compareClaims, type LedgerRecord, type RecordLedger } from './record-ledger.js';
 
 export class ReplicaMonitor {
@@ -73,14 +74,19 @@ export class ReplicaMonitor {
    * The order of arrival (I10) is checked only with `isCoordinated`. A group that the node forwards is exempt, even if
    * it comes back from a draining coordinator.
    */
-  writing(machine: Machine, group: PackedGroup, isCoordinated: boolean): (outcome: WriteOutcome) => void {
+  writing(
+    machine: Machine,
+    group: PackedGroup,
+    isCoordinated: boolean,
+    settles = false,
+  ): (outcome: WriteOutcome) => void {
     const { partition } = group;
     const arrival = this.#arrivals++;
     const replicasBefore = this.#fewestReplicas(partition);
     const requestedMs = this.#cluster.world.scheduler.nowMs;
     const epoch = machine.node?.replica.view.epoch;
     const { trueMs } = this.#cluster.world;
-    const isRetry = [...itemsOf(group)].some((draft) => (frameKey(draft)?.attempt ?? 0) > 0);
+    const isRetry = settles || [...itemsOf(group)].some((draft) => (frameKey(draft)?.attempt ?? 0) > 0);
     return (outcome) => {
       if (!outcome.ok) {
         // The coordinator has filled in the versions in place, so the ledger can recognize these records if one is stored.
@@ -112,6 +118,19 @@ export class ReplicaMonitor {
           partition,
         );
       this.#pipelines.set(name, [...pipeline.slice(-20), { arrival, counter: firstCounter }]);
+    };
+  }
+
+  /** Like `writing()`, for a group to settle. What a majority has acknowledged must be found, and keeps its version (I37). */
+  settling(machine: Machine, group: PackedGroup): (outcome: WriteOutcome) => void {
+    const { partition } = group;
+    const { nowMs } = this.#cluster.world.scheduler;
+    const onOutcome = this.writing(machine, group, false, true);
+    return (outcome) => {
+      if (outcome.ok) return onOutcome(outcome);
+      if (!outcome.error.details?.isMissing || kindOfPartition(partition) !== 'strict') return;
+      if ([...itemsOf(group)].every((draft) => this.#ledger.acknowledgedMs(partition, draft) < nowMs))
+        this.#violated('I37', `${machine.id} does not find appends that were acknowledged`, partition);
     };
   }
 

@@ -141,7 +141,7 @@ const BUGS: readonly Omit<Mutation, 'simulation'>[] = [
   {
     name: 'conditional-write-unbounded',
     breaks: 'a conditional or atomic write has neither a floor nor a head limit',
-    change: { condition: 'true' },
+    change: { find: '=> hasPutKeys', replace: '=> hasPutKeys && !runs[0].atomic' },
     invariants: ['I27'],
     script: 'an abandoned write does not replace the next one, whether either is plain or atomic',
   },

@@ -15,7 +15,7 @@ export const IDEMPOTENCY_SCRIPTS: Scripts = {
       isOfLog(packed) ? new Promise(() => {}) : serve(),
     );
     const client = s.client('a');
-    void Promise.all([client.append({ idempotent: false }), client.append({ idempotent: false })]);
+    void Promise.all([client.appendUnkeyed(), client.appendUnkeyed()]);
     const leaving = new AbortController();
     client.partition.append('keyed', { ...KEYED, signal: leaving.signal }).catch(() => {});
     const versions = (): string[] =>

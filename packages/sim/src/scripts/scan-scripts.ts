@@ -33,7 +33,7 @@ export const SCAN_SCRIPTS: Scripts = {
   async 'a scan responds only when a quorum has its records'(world) {
     const s = await startUnhealed(world);
     // The record has no key, whose lookup would repair it before the scan does.
-    await writeOnlyOnA(s, () => s.client('a').append({ idempotent: false }));
+    await writeOnlyOnA(s, () => s.client('a').appendUnkeyed());
     delay(s, 'bc', 'peer.store');
     required((await checkScan(s, 'a')).length === 1, 'the scan has not met the record');
   },
@@ -42,8 +42,8 @@ export const SCAN_SCRIPTS: Scripts = {
     const s = await startUnhealed(world);
     const client = s.client('a', TRIMMED_PARTITION);
     // These records have no key, whose lookup could also reveal the trim.
-    const trimmed = recordOf(await client.append({ idempotent: false }));
-    await client.append({ idempotent: false });
+    const trimmed = recordOf(await client.appendUnkeyed());
+    await client.appendUnkeyed();
     await s.until('all replicas have the record', () => s.holdersOf(trimmed) === 'abc');
     s.refuse('c', 'peer.trim');
     await client.partition.trim(trimmed.version.counter);

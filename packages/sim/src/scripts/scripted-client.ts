@@ -1,27 +1,41 @@
 /** A script's client of one partition. Its calls never reject, and enter the histories that a run checks. */
-import type { Level, Partition, WriteOptions } from '@mendlog/client';
+
+import { type Client, type Level, type Partition, textCodec, type WriteOptions } from '@mendlog/client';
+import { appendUnkeyed } from '@mendlog/client/internal';
 import type { Operation } from '../history/history-line.js';
 import type { Call, Recorder } from '../workloads/recorder.js';
-
-type AppendOptions = NonNullable<Parameters<Partition<string>['append']>[1]>;
 
 export class ScriptedClient {
   /** For calls that need no history. */
   readonly partition: Partition<string>;
+  readonly #client: Client;
   readonly #number: number;
   readonly #recorder: Recorder;
   #values = 0;
 
-  constructor(number: number, partition: Partition<string>, recorder: Recorder) {
-    this.partition = partition;
+  constructor(
+    number: number,
+    { client, partition }: { client: Client; partition: string },
+    recorder: Recorder,
+  ) {
+    this.partition = client.partition(partition, { codec: textCodec });
+    this.#client = client;
     this.#number = number;
     this.#recorder = recorder;
   }
 
-  append(options: AppendOptions = {}): Promise<Operation> {
+  append(options?: WriteOptions): Promise<Operation> {
     const value = this.#newValue();
-    const call = { op: 'append', key: null, value, isRetried: options.idempotent !== false } as const;
-    return this.#record(call, () => this.partition.append(value, options));
+    return this.#record({ op: 'append', key: null, value, isRetried: true }, () =>
+      this.partition.append(value, options),
+    );
+  }
+
+  appendUnkeyed(): Promise<Operation> {
+    const append = { partition: this.partition.name, value: this.#newValue() };
+    return this.#record({ op: 'append', key: null, value: append.value }, () =>
+      appendUnkeyed(this.#client, append),
+    );
   }
 
   put(key: string, options?: WriteOptions): Promise<Operation> {

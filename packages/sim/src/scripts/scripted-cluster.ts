@@ -1,5 +1,5 @@
 /** A simulated cluster whose calls and faults a script causes step by step, under the monitors of every run. */
-import { type Client, textCodec } from '@mendlog/client';
+import type { Client } from '@mendlog/client';
 import { DIGEST_LAYOUT, LIMITS, MendlogError } from '@mendlog/core';
 import { LOCAL_CALLER, type NodeHandlers, type RunningNode } from '@mendlog/node/internal';
 import { Cluster } from '../cluster/cluster.js';
@@ -124,7 +124,7 @@ export class ScriptedCluster implements WorkloadContext {
   client(ids?: string, partition = PARTITION): ScriptedClient {
     const number = ++this.#clients;
     const client = this.connect(`client${number}`, ids);
-    return new ScriptedClient(number, client.partition(partition, { codec: textCodec }), this.recorder);
+    return new ScriptedClient(number, { client, partition }, this.recorder);
   }
 
   /** Returns a plain client on `host`, which reaches only the nodes `ids`, or else all. */

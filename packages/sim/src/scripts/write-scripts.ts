@@ -51,7 +51,7 @@ export const WRITE_SCRIPTS: Scripts = {
       throw new MendlogError('CONNECTION_LOST', 'the response was lost by a script');
     });
     // Without an append key, a second version would not supersede the first.
-    await s.client('a').append({ idempotent: false });
+    await s.client('a').appendUnkeyed();
     required(lost === 2, 'the append did not take the fast path');
     await s.checkAll();
   },

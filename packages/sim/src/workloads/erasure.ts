@@ -5,8 +5,9 @@
  * its eraser (the record that replaces it). Every other acknowledged record stays, and reaches a tail. I31: after a
  * wipe, no node's drive has an erased value.
  */
+
 import { type Client, textCodec } from '@mendlog/client';
-import { poolOf } from '@mendlog/client/internal';
+import { appendUnkeyed, poolOf } from '@mendlog/client/internal';
 import { draftOf, encodeDrafts } from '@mendlog/core';
 import { besideItsEraser } from '../invariants/erasers.js';
 import { markerOf, residueOn } from '../storage/markers.js';
@@ -146,7 +147,9 @@ class ErasingCalls {
     const written = await attempt(
       world,
       'append',
-      client.partition(PARTITION, { codec: textCodec }).append(value, { ...QUORUM, idempotent: hasKey }),
+      hasKey
+        ? client.partition(PARTITION, { codec: textCodec }).append(value, QUORUM)
+        : appendUnkeyed(client, { partition: PARTITION, value, ...QUORUM }),
     );
     if (written !== undefined) this.#records.push({ value, version: written.version, hasKey, state: 'live' });
   }

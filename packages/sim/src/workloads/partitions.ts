@@ -4,6 +4,7 @@
  */
 
 import { type Client, type Partition, textCodec } from '@mendlog/client';
+import { appendUnkeyed } from '@mendlog/client/internal';
 import { decodeFrame, formatVersion } from '@mendlog/core';
 import type { PartitionSettings } from '@mendlog/core/cluster';
 import { recordName } from '../cluster/disk.js';
@@ -82,7 +83,10 @@ export class PartitionsWorkload implements Workload {
     const key = this.#random.chance(0.5) ? value : null;
     const { outcome } = await recorder.record(
       { client: this.#number, op: key === null ? 'append' : 'put', partition: partition.name, key, value },
-      () => (key === null ? partition.append(value, { idempotent: false }) : partition.put(key, value)),
+      () =>
+        key === null
+          ? appendUnkeyed(this.#client, { partition: partition.name, value })
+          : partition.put(key, value),
     );
     return outcome === 'ok';
   }

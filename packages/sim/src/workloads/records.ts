@@ -1,7 +1,8 @@
 /** Puts, gets, deletes, appends, scans and trims, one at a time or in bursts. */
 
 import { type Client, type Level, type Partition, textCodec, type WriteOptions } from '@mendlog/client';
-import { compareVersions, formatVersion, MendlogError } from '@mendlog/core';
+import { appendUnkeyed } from '@mendlog/client/internal';
+import { formatVersion, MendlogError } from '@mendlog/core';
 import type { ScannedRecord } from '../checkers/scan-judge.js';
 import type { Operation } from '../history/history-line.js';
 import { kindOfPartition, losesData } from '../scenario.js';
@@ -20,6 +21,7 @@ export class RecordsWorkload implements Workload {
   readonly #isReader: boolean;
   #values = 0;
   #lastCounter = 1;
+  readonly #lastAppends = new Map<string, { readonly call: number; readonly counter: number }>();
   readonly #random: Random;
 
   constructor(number: number, context: WorkloadContext) {
@@ -78,11 +80,17 @@ export class RecordsWorkload implements Workload {
         this.#record({ op: 'delete', partition: partition.name, key }, () => partition.delete(key, options)),
       append: () => this.#append(partition, options),
       bulk: () =>
-        several(random.between(1, 3), () => this.#append(partition, { idempotent: false, ...options })),
-      ordered: async () =>
-        this.#checkOrder(
-          await several(random.between(2, 4), () => this.#append(partition, { pipeline: 'ordered' })),
+        several(random.between(1, 3), () =>
+          this.#record({ op: 'append', partition: partition.name, key: null }, (value) =>
+            appendUnkeyed(this.#client, { partition: partition.name, value, ...options }),
+          ),
         ),
+      // Spread out, so that several requests are in flight.
+      pipelined: () =>
+        several(random.between(2, 6), async () => {
+          await this.#context.cluster.world.scheduler.sleep(random.below(100));
+          return await this.#append(partition, this.#writeOptions(partition));
+        }),
       scan: () => this.#scan(partition),
       trim: () =>
         this.#context.recorder.attempt('change', () =>
@@ -95,7 +103,7 @@ export class RecordsWorkload implements Workload {
       delete: scenario.node.tombstones?.purgeIntervalMs === 0 ? 8 : 30,
       append: scenario.hasLogs ? 1000 : 20,
       bulk: scenario.blocked.length > 0 ? 40 : 12,
-      ordered: 5,
+      pipelined: 12,
       scan: !scenario.hasScans ? 0 : this.#isReader ? 60 : 6,
       trim: partition.name.startsWith('trimmed') ? 12 : 0,
     });
@@ -109,17 +117,25 @@ export class RecordsWorkload implements Workload {
     );
   }
 
-  #append(
-    partition: Partition<string>,
-    options: NonNullable<Parameters<Partition<string>['append']>[1]>,
-  ): Promise<Operation> {
-    const call = {
-      op: 'append',
-      partition: partition.name,
-      key: null,
-      isRetried: options.idempotent !== false,
-    } as const;
-    return this.#record(call, (value) => partition.append(value, options));
+  /** Appends, and checks the call order (I10) against the last append that was acknowledged. */
+  async #append(partition: Partition<string>, options: WriteOptions): Promise<Operation> {
+    const { name } = partition;
+    const call = this.#values;
+    const append = await this.#record(
+      { op: 'append', partition: name, key: null, isRetried: true },
+      (value) => partition.append(value, options),
+    );
+    const counter = append.version?.counter;
+    if (append.outcome !== 'ok' || counter === undefined) return append;
+    const last = this.#lastAppends.get(name);
+    if (last !== undefined && Math.sign(call - last.call) !== Math.sign(counter - last.counter))
+      this.#context.cluster.world.violated(
+        'I10',
+        `the calls ${last.call} and ${call} got the counters ${last.counter} and ${counter}`,
+        name,
+      );
+    if (call > (last?.call ?? -1)) this.#lastAppends.set(name, { call, counter });
+    return append;
   }
 
   /** Scans a partition and, if it is strict, checks the result. Resolves with whether the scan succeeded. */
@@ -151,17 +167,6 @@ export class RecordsWorkload implements Workload {
         isUnrepaired,
       });
     return outcome === 'ok';
-  }
-
-  #checkOrder(appends: readonly Operation[]): void {
-    const versions = appends.flatMap(({ version }) => version ?? []);
-    if (versions.every((version, i) => i === 0 || compareVersions(versions[i - 1] ?? version, version) < 0))
-      return;
-    this.#context.cluster.world.violated(
-      'I10',
-      `ordered appends got ${versions.map(formatVersion).join(', ')}`,
-      appends[0]?.partition,
-    );
   }
 
   /** Performs and records a call. Each put and append gets a unique value, by which the checkers identify it. */

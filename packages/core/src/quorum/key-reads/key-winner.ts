@@ -41,6 +41,7 @@ export function winnerOf(responses: ReadonlyMap<string, KeyResponses>, i: number
 export interface TrimmedAppend {
   /** The record's version; VERSION_LOWEST if no replica remembers it. */
   readonly version: Version;
+  readonly attempt: number;
   /** Number of replicas that held this exact record. */
   readonly holders: number;
   /** Number of replicas that never held a record with this key. */
@@ -64,9 +65,12 @@ export function trimmedAppend(
   }
   const [first, ...others] = reported;
   if (first === undefined) return undefined;
-  const { version } = others.reduce((best, one) => (compareClaims(one, best) > 0 ? one : best), first);
+  const { version, attempt } = others.reduce(
+    (best, one) => (compareClaims(one, best) > 0 ? one : best),
+    first,
+  );
   const holders = reported.filter((one) => compareVersions(one.version, version) === 0).length;
-  return { version, holders, strangers };
+  return { version, attempt, holders, strangers };
 }
 
 function trimmedToOf(responses: ReadonlyMap<string, KeyResponses>, i: number): number {

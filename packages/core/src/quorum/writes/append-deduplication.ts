@@ -1,14 +1,15 @@
 /**
- * Deduplicates retried appends. All attempts of an append have the same append key, so before writing a retry, the
- * coordinator reads that key from a quorum. It finds one of the following:
+ * Looks up what earlier sends of an append have left. All attempts of an append have the same append key, which the
+ * coordinator reads from a quorum. It does so to settle an attempt whose outcome is unknown, and before it writes a retry
+ * that has no turn (turns.ts). It finds one of the following:
  *
- *   - A record. The first retry completes it, by making sure that enough replicas hold it. Later retries
- *     write a new record, because an intermediate attempt may be on a replica that was not queried, and the
- *     highest attempt wins.
+ *   - A record. Settling completes it if it is that very attempt, by making sure that enough replicas hold it. So does
+ *     a first retry. Later retries write a new record, because an intermediate attempt may be on a replica that was
+ *     not queried, and the highest attempt wins.
  *   - A trimmed record. It may have been consumed, so the append returns its former version.
- *   - Nothing. A new record is written.
+ *   - Nothing. A retry is written as a new record.
  *
- * Example: attempt 0 is stored on replica A as counter 8, and times out. Attempt 1 finds that record, has read repair
+ * Example: attempt 0 is stored on replica A as counter 8, and times out. Settling finds that record, has read repair
  * copy it to B, and returns counter 8 without writing anything new.
  *
  * A group of several appends is completed or rewritten as a unit, so that its counters stay consecutive.
@@ -22,11 +23,13 @@
 import { type ErrorDetails, MendlogError, reasonOf } from '../../errors/mendlog-error.js';
 import { itemsOf, type PackedGroup } from '../../protocol/packed.js';
 import { frameHasKey, frameKey, frameKeyAt, frameVersion } from '../../record/record.js';
+import { APPEND_NAMESPACE } from '../../record/record-key.js';
 import type { Version } from '../../record/version.js';
 import { acknowledgementsNeeded, type Level, majorityOf } from '../consistency-levels.js';
 import type { KeyReadCoordinator } from '../key-reads/key-read-coordinator.js';
 import type { KeyQuery } from '../key-reads/key-read-ports.js';
 import type { KeyOutcome, ReadRepairMode } from '../key-reads/key-read-request.js';
+import type { TrimmedAppend } from '../key-reads/key-winner.js';
 import type { ReplicaSet } from '../replica-set.js';
 import type { WriteRequest } from './write-queue.js';
 import { refusedWrite, type WriteOutcome } from './write-request.js';
@@ -40,22 +43,31 @@ export interface RetriedGroup {
 
 interface RetriedAppend {
   readonly question: KeyQuery;
-  readonly isFirstRetry: boolean;
+  /** The attempt whose record stands for this send, if any. */
+  readonly completes: number | undefined;
 }
 
 /**
- * Extracts the append keys of a group of retried appends. `place` is the group's index in the request. Returns
+ * Extracts the append keys of a group that needs a lookup. `place` is the group's index in the request. Returns
  * undefined, without copying a key, in the common case that the group is not a retry.
  */
-export function retriedGroup(group: PackedGroup, place: number): RetriedGroup | undefined {
-  if (!frameHasKey(group.bytes) || frameKeyAt(group.bytes, 0).attempt === 0) return undefined;
+export function retriedGroup(group: PackedGroup, place: number, settles = false): RetriedGroup | undefined {
+  if (group.turn !== undefined || !frameHasKey(group.bytes)) return undefined;
+  if (!settles && frameKeyAt(group.bytes, 0).attempt === 0) return undefined;
   const appends: RetriedAppend[] = [];
   for (const draft of itemsOf(group)) {
     const { key, attempt } = frameKey(draft) ?? {};
-    if (key === undefined || attempt === 0) return undefined;
-    appends.push({ question: { partition: group.partition, key }, isFirstRetry: attempt === 1 });
+    if (key?.[0] !== APPEND_NAMESPACE || (attempt === 0 && !settles)) return undefined;
+    const completes = settles ? attempt : attempt === 1 ? 0 : undefined;
+    appends.push({ question: { partition: group.partition, key }, completes });
   }
   return { group: place, appends };
+}
+
+/** The outcome of settling a group that must be written again. */
+export function missingAppends(): WriteOutcome {
+  const why = 'this attempt of the appends is not stored';
+  return refusedWrite(new MendlogError('NOT_FOUND', why, { details: { isMissing: true } }));
 }
 
 /** The result of looking up earlier attempts: the existing version, or what to do instead. */
@@ -111,10 +123,10 @@ export class AppendDeduplication {
     appends: readonly RetriedAppend[],
     end: (append: RetriedAppend, found: Found) => void,
   ): void {
-    for (const isFirstRetry of [true, false]) {
-      const alike = appends.filter((append) => append.isFirstRetry === isFirstRetry);
-      // The first retry reuses the record that it finds, so it must wait until read repair has put it on a quorum.
-      const repair = isFirstRetry ? 'blocking' : 'off';
+    for (const mayComplete of [true, false]) {
+      const alike = appends.filter(({ completes }) => (completes !== undefined) === mayComplete);
+      // A record is completed once read repair has put it on a quorum.
+      const repair = mayComplete ? 'blocking' : 'off';
       if (alike.length > 0) this.#query(request, alike, { repair, ofAll: false }, end);
     }
   }
@@ -148,14 +160,16 @@ export class AppendDeduplication {
 
   #foundOf(
     outcome: KeyOutcome,
-    { question: { partition }, isFirstRetry }: RetriedAppend,
+    { question: { partition }, completes }: RetriedAppend,
     request: WriteRequest,
   ): Found {
     if (!outcome.ok) return MendlogError.fromShape(outcome.error);
     const { frame, trimmed } = outcome;
-    if (frame !== undefined) return isFirstRetry ? { version: frameVersion(frame) } : 'rewrite';
-    if (trimmed === undefined) return 'rewrite';
-    const { version, holders, strangers } = trimmed;
+    const attempt = frame === undefined ? trimmed?.attempt : frameKeyAt(frame, 0).attempt;
+    // @mutation settle-takes-older-attempt
+    if (attempt === undefined || (request.settles === true && attempt < (completes ?? 0))) return 'rewrite';
+    if (frame !== undefined) return completes === undefined ? 'rewrite' : { version: frameVersion(frame) };
+    const { version, holders, strangers } = trimmed as TrimmedAppend;
     if (version.counter > 0 && holders >= this.#needed(request, partition)) return { version };
     const { length, sizes = [length] } = this.#replicaSet(partition);
     return length - strangers < majorityOf(Math.min(...sizes)) ? 'rewrite' : 'unclear';

@@ -2,8 +2,9 @@
  * The retry rule for appends, which every writer follows: clients, nodes and shippers differ only in budget.
  *
  * All sends of an append carry the same append key and an attempt number. Replicas keep the highest attempt of
- * a key, and the coordinator first looks up what earlier attempts left, unless the number is 0
- * (append-deduplication.ts). The number therefore rises after every send that may have been stored.
+ * a key. The number therefore rises after every send that may have been stored. Before the next attempt, the writer
+ * settles the last one, which finds it if it was stored (append-deduplication.ts). Settling stores no new record, so
+ * its failure counts as a failed lookup, and lost replies cause no second version.
  *
  *   the send failed with           stored?   sent again
  *   an unknown outcome             perhaps   as the next attempt
@@ -14,8 +15,8 @@
  *
  * Invariant: an append that ends with an unknown outcome is never sent again under a new key, which could duplicate it.
  *
- * Example: attempt 0 times out, so the writer sends attempt 1. The coordinator's lookup fails and stores nothing, so
- * the writer sends attempt 1 again. If that send times out too, the next one is attempt 2.
+ * Example: attempt 0 times out, and the first try to settle it fails. The second does not find it, so the writer sends
+ * attempt 1. If that times out too and is not found, the next one is attempt 2.
  */
 import { MendlogError, reasonOf } from '../../errors/mendlog-error.js';
 
@@ -117,6 +118,11 @@ export function isOutcomeUnknown({ code }: MendlogError): boolean {
  */
 export function mayHaveStored(error: MendlogError): boolean {
   return isOutcomeUnknown(error) && error.details.lookupError === undefined;
+}
+
+/** Whether settling has shown that an attempt is missing, or the node is of the previous release and cannot tell. */
+export function isMissing({ code }: MendlogError): boolean {
+  return code === 'NOT_FOUND';
 }
 
 /** The retry delay requested by a busy node, or 0 if there is none. */

@@ -3,8 +3,11 @@
  * counter round, or assigned to a write in flight. A head never decreases.
  */
 import { checkCounterJump } from '../../record/counter-jump.js';
+import { Turns } from './turns.js';
 
 export class AssignedHeads {
+  /** The groups that were given counters lately. */
+  readonly turns = new Turns();
   readonly #storedHead: (partition: string) => number;
   readonly #heads = new Map<string, number>();
 

@@ -111,12 +111,15 @@ export function giveVersions(commit: Commit, heads: AssignedHeads, ports: WriteP
       continue;
     }
     try {
-      const refusal = headMax === undefined ? undefined : headLimitRefusal(write, heads.head(partition));
+      const refusal =
+        (headMax === undefined ? undefined : headLimitRefusal(write, heads.head(partition))) ??
+        heads.turns.refusalOf(write.group);
       if (refusal !== undefined) {
         refusals.set(write, refusal);
         continue;
       }
       write.firstCounter = heads.take(partition, ends.length);
+      heads.turns.take(write.group);
     } catch (cause) {
       const why = `the store of ${ports.self} cannot be read: nothing was written`;
       refusals.set(write, new MendlogError('UNAVAILABLE', why, { cause }));

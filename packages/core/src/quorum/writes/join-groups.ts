@@ -23,8 +23,8 @@ interface Joined {
    * different floors are not joined.
    */
   readonly floor: number;
-  /** The group's head limit (head-limit.ts). A group that has one is not joined with others. */
-  readonly headMax: number | undefined;
+  /** The first of the groups. One with a head limit or a turn is not joined with others. */
+  readonly first: PackedGroup;
   readonly drafts: Uint8Array[];
   bytes: number;
 }
@@ -35,11 +35,11 @@ export function joinGroups(groups: readonly PackedGroup[]): JoinedGroups {
   const all: Joined[] = [];
   const latest = new Map<string, Joined>();
   const places = groups.map((group) => {
-    const { partition, bytes, headMax } = group;
+    const { partition, bytes } = group;
     const floor = draftFloor(views.of(group), bytes.byteOffset);
     let joined = latest.get(partition);
-    if (joined?.floor !== floor || (joined.headMax ?? headMax) !== undefined || !fits(joined, group)) {
-      joined = { index: all.length, partition, floor, headMax, drafts: [], bytes: 0 };
+    if (joined?.floor !== floor || isAlone(joined.first) || isAlone(group) || !fits(joined, group)) {
+      joined = { index: all.length, partition, floor, first: group, drafts: [], bytes: 0 };
       all.push(joined);
       latest.set(partition, joined);
     }
@@ -49,13 +49,17 @@ export function joinGroups(groups: readonly PackedGroup[]): JoinedGroups {
     return { index: joined.index, offset };
   });
   return {
-    groups: all.map(({ partition, drafts, headMax }) => ({ ...packItems(partition, drafts), headMax })),
+    groups: all.map(({ partition, drafts, first }) => ({ ...first, ...packItems(partition, drafts) })),
     split: (outcomes) =>
       places.map(({ index, offset }) => {
         const outcome = outcomes[index] as WriteOutcome;
         return outcome.ok ? { ...outcome, firstCounter: outcome.firstCounter + offset } : outcome;
       }),
   };
+}
+
+function isAlone({ headMax, turn }: PackedGroup): boolean {
+  return headMax !== undefined || turn !== undefined;
 }
 
 function fits({ drafts, bytes }: Joined, group: PackedGroup): boolean {

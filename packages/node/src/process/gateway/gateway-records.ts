@@ -18,7 +18,7 @@ import { idReads, keyReads } from './gateway-reads.js';
 export function gatewayRecords(runtime: Runtime, nodes: Nodes, placement: Placement): RecordService {
   const coordinatorOf = (partition: string): string => nodes.coordinatorOf(partition);
   const send = sharingCalls(async (nodeId, part, options, caller) => {
-    const { write } = nodes.callTo(nodeId).batches;
+    const write = nodes.callTo(nodeId).batches[options.settles ? 'settle' : 'write'];
     return unpackOutcomes(
       await write.mutate(packWrite(part, options), forwardedWrite(part, options, caller)),
     );

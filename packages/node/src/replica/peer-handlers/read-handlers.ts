@@ -11,7 +11,7 @@ import {
 import { framesOf } from '@mendlog/core/quorum';
 import { type Outline, type OutlineRequest, outlineOf } from '@mendlog/query';
 import type { Handlers } from '../../protocol/handler-types.js';
-import { hasPrefixes, listKeys, lookUpKeys } from '../../protocol/key-lookup.js';
+import { beforeLookup, hasPrefixes, listKeys, lookUpKeys } from '../../protocol/key-lookup.js';
 import { packPages } from '../../protocol/packed-pages.js';
 import type { DigestsRequest, OutlineOutcome, readCalls } from '../../protocol/peer-calls/read-calls.js';
 import { serveRanges } from '../../protocol/range-server.js';
@@ -35,7 +35,9 @@ export function readHandlers(replica: Replica): Handlers<typeof readCalls> {
     keys({ packed, withRecords, replicas }) {
       const isInSyncOn = (partition: string, group: number) =>
         recovery.isInSyncHere(partition, replicas?.[group]);
-      return lookUpKeys({ store, isInSyncOn }, decodePacked(packed), withRecords);
+      const groups = decodePacked(packed);
+      const lookUp = () => lookUpKeys({ store, isInSyncOn }, groups, withRecords);
+      return beforeLookup(store, groups)?.then(lookUp) ?? lookUp();
     },
     hasPrefixes({ partition, replicas, prefixes }) {
       recovery.expectInSync(partition, replicas);

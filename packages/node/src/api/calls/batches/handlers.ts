@@ -20,6 +20,9 @@ export function batchHandlers(service: RecordService): Handlers<typeof batches> 
       );
     },
 
+    settle: async ({ packed, consistency }, caller) =>
+      packOutcomes(await service.write(decodePacked(packed), { level: consistency, settles: true }, caller)),
+
     appendOnce: (append, caller) => service.appendOnce(append, caller),
 
     appendEachOnce: ({ appends }, caller) =>

@@ -49,6 +49,14 @@ export const batches = {
     audit: false,
   }).returns<PackedOutcomes>(),
 
+  /** Finds appends whose outcome is unknown, and gives none a new version (see `WriteOptions.settles`). */
+  settle: mutation(BatchWriteInput.pick({ packed: true, consistency: true }), {
+    needs: 'token',
+    route: 'local',
+    scope: 'custom',
+    audit: false,
+  }).returns<PackedOutcomes>(),
+
   appendOnce: mutation(KeyedAppendInput, {
     needs: 'append',
     route: 'local',

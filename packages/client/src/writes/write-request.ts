@@ -1,0 +1,90 @@
+/**
+ * The wire form of a request's runs, and of their outcomes. A serial partition's writes of every kind take the same
+ * call, so that they arrive in the order of sending.
+ */
+import { MendlogError, packedRunsBytes, packRuns } from '@mendlog/core';
+import type { CallOptions } from '@mendlog/transport/calls';
+import type { NodeConnection } from '../connections/node-pool.js';
+import { acquireBuffer, releaseBuffer } from './buffer-pool.js';
+import type { SentGroup } from './head-limits.js';
+import type { Stored, WriteRun } from './write-run.js';
+
+export type Outcome = Stored | MendlogError;
+
+/** Runs of one partition that are stored as a unit, with consecutive counters. */
+export interface WriteUnit {
+  readonly partition: string;
+  readonly runs: WriteRun[];
+  readonly floor: number;
+  readonly group: SentGroup;
+}
+
+type PackedOutcomes = Awaited<ReturnType<NodeConnection['call']['batches']['write']['mutate']>>;
+
+/** Divides a group into units. A run that has conditions, or whose result may be that of an earlier send, is alone. */
+export function unitsOf(group: SentGroup): WriteUnit[] {
+  const units: WriteUnit[] = [];
+  let open: WriteUnit | undefined;
+  for (const run of group.runs) {
+    const isAlone = run.atomic !== undefined || run.needsLookup;
+    if (open === undefined || isAlone) {
+      // A floor above the head would make `ifHead` false.
+      const floor = run.atomic?.ifHead !== undefined && !run.hasPutKeys ? 0 : group.floor;
+      open = { partition: group.partition, runs: [run], floor, group };
+      units.push(open);
+    } else open.runs.push(run);
+    if (isAlone) open = undefined;
+  }
+  return units;
+}
+
+/** Sends units whose runs have the same settings, and resolves to the outcome of each. */
+export async function sendUnits(
+  { call: { batches } }: NodeConnection,
+  units: readonly WriteUnit[],
+  { slowNode, ...options }: CallOptions & { readonly slowNode: string | undefined },
+): Promise<Outcome[]> {
+  const { level: consistency, order, isSerial } = ((units[0] as WriteUnit).runs[0] as WriteRun).how;
+  const buffer = acquireBuffer(packedRunsBytes(units));
+  const packed = packRuns(units, buffer);
+  if (isSerial) {
+    const writes = units.map(({ runs, group: { headMax } }) => ({
+      ...runs[0]?.atomic,
+      ...(headMax > 0 && { headMax }),
+      ...(consistency !== undefined && { consistency }),
+    }));
+    const outcomes = await batches.writeAll.mutate({ packed, writes }, options);
+    releaseBuffer(buffer);
+    return outcomes.map((one) =>
+      one.ok
+        ? { counter: one.firstCounter, origin: one.origin, acks: one.acks, isRepeat: one.isRepeat }
+        : MendlogError.fromShape(one.error),
+    );
+  }
+  const turns: number[] = [];
+  for (const { runs } of units) {
+    const place = runs.find((run) => run.place !== undefined)?.place;
+    turns.push(place?.turn ?? 0, place?.follows ?? 0);
+  }
+  const input = {
+    packed,
+    consistency,
+    order,
+    ...(slowNode && { slowNode }),
+    ...(units.some(({ group }) => group.headMax > 0) && {
+      headsMax: units.map(({ group }) => group.headMax),
+    }),
+    ...(turns.some((turn) => turn > 0) && { turns }),
+  };
+  const response = await batches.write.mutate(input, options);
+  releaseBuffer(buffer);
+  return outcomesIn(response);
+}
+
+export function outcomesIn({ counters, acks, origins, originOf, refused }: PackedOutcomes): Outcome[] {
+  const outcomes = counters.map(
+    (counter, i): Outcome => ({ counter, origin: origins[originOf[i] ?? 0] ?? '', acks: acks[i] ?? 0 }),
+  );
+  for (const [i, refusal] of refused) outcomes[i] = MendlogError.fromShape(refusal);
+  return outcomes;
+}

@@ -38,7 +38,7 @@ async function writeKeys(connect: Connect, route: string): Promise<void> {
       await delay(100 * i);
       await Promise.all([
         log.put('key', i, { consistency }),
-        log.append(i, { consistency, idempotent: i % 2 === 0 }),
+        log.append(i, { consistency }),
         log.delete('other', { consistency }),
       ]);
     });

@@ -3,6 +3,7 @@ import { join, resolve } from 'node:path';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { MAIN, runBash } from '@mendlog/test-support/command';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
+import { appendJson } from '@mendlog/test-support/unkeyed';
 import { expect, test } from 'vitest';
 
 function run(cluster: BareCluster, script = '', cwd = cluster.dataDirOf('.')) {
@@ -103,8 +104,8 @@ test('erase: an import into a node that missed the erasure fails, or applies the
 test('erase: a salvage brings no record back', async () => {
   await using cluster = await BareCluster.start(1);
   const lines = Array.from({ length: 2000 }, (_, i) => (i === 7 ? 'secret' : `line ${i}`));
-  for (const idempotent of [true, false])
-    await cluster.client('n1').partition('app').appendAll(lines, { idempotent });
+  for (const hasKeys of [true, false])
+    await appendJson(cluster.client('n1'), 'app', { values: lines, hasKeys });
   await cluster.client('n1').erase('app', 'secret');
   await cluster.stopAll();
   const { stdout } = await run(

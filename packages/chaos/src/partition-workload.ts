@@ -65,7 +65,7 @@ export class PartitionWorkload {
     const retention = seeded.percent(50) ? RETENTION : undefined;
     switch (step) {
       case 'append':
-        await this.#append(name);
+        await this.#appendSeveral(name);
         break;
       case 'create':
         await this.#change(step, () => client.createPartition(name, { retention }));
@@ -84,7 +84,20 @@ export class PartitionWorkload {
     }
   }
 
-  async #append(partition: string): Promise<void> {
+  /** Starts appends without waiting for them, so that several requests are in flight, and checks their order (I10). */
+  async #appendSeveral(partition: string): Promise<void> {
+    const { seeded, tally } = this.#options;
+    const appends = [this.#append(partition)];
+    while (seeded.percent(75)) {
+      await delay(seeded.below(30));
+      appends.push(this.#append(partition));
+    }
+    const counters = (await Promise.all(appends)).flatMap((version) => version?.counter ?? []);
+    if (counters.some((counter, i) => counter <= (counters[i - 1] ?? 0)))
+      tally.unexpected.push(`appends to ${partition} got the counters ${counters}, against their call order`);
+  }
+
+  async #append(partition: string): Promise<Version | null> {
     const { number, client, recorder, tally } = this.#options;
     const value = `k${number}-${this.#writes++}`;
     const about = { client: number, op: 'append', partition, key: null, value } as const;
@@ -101,6 +114,7 @@ export class PartitionWorkload {
       outcome = outcomeOf('append', error.code);
     }
     await recorder.add({ ...about, version, start, end: recorder.now(), outcome });
+    return version;
   }
 
   /** Performs a trim or a drop. A drop's response shows how far it removed records. */

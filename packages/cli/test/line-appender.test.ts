@@ -1,5 +1,8 @@
 // Appending lines to a cluster that rejects some of them, temporarily or permanently.
+
 import { MendlogError } from '@mendlog/client';
+import type { AppendRetries } from '@mendlog/client/internal';
+import { sendWithRetries } from '@mendlog/core/quorum';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { LineAppender } from '../src/records/line-appender.js';
 
@@ -9,12 +12,17 @@ afterEach(() => void vi.useRealTimers());
 /** `respond` is given the first line of a batch, and throws to reject the batch. */
 function appenderOf(respond: (text: string, attempt: number) => unknown, onEnough = () => {}) {
   const stored: string[] = [];
-  const prepare = vi.fn((values: readonly Uint8Array[]) => async (attempt: number) => {
+  // Retries like the client, within the budget that the appender gives.
+  const append = vi.fn(async (values: readonly Uint8Array[], { budgetAfter, backoff }: AppendRetries) => {
     const texts = values.map((value) => Buffer.from(value).toString().trim());
-    await respond(texts[0] ?? '', attempt);
+    const pause = () => new Promise<void>((resolve) => setTimeout(resolve, backoff.maxMs));
+    await sendWithRetries(
+      { budgetAfter, pause },
+      async ({ attempt }) => await respond(texts[0] ?? '', attempt),
+    );
     stored.push(...texts);
   });
-  return { stored, prepare, appender: new LineAppender({ prepare }, { format: 'bytes', onEnough }) };
+  return { stored, append, appender: new LineAppender({ append }, { format: 'bytes', onEnough }) };
 }
 
 /** Each line fills a batch. */
@@ -53,14 +61,14 @@ test('lines: the first failure is reported, and stops the input', async () => {
 });
 
 test('lines: a line that may be stored is sent again under its key, as a later attempt', async () => {
-  const { appender, prepare } = appenderOf((_, attempt) => {
+  const { appender, append } = appenderOf((_, attempt) => {
     if (attempt === 0) throw new MendlogError('WRITE_TIMEOUT', 'no majority');
   });
   appendAll(appender, 1);
   const ended = appender.allEnded();
   await vi.runAllTimersAsync();
   await ended;
-  expect(prepare).toHaveBeenCalledOnce();
+  expect(append).toHaveBeenCalledOnce();
   expect(appender).toMatchObject({ written: 1, inDoubt: 0, failed: undefined });
 });
 

@@ -149,7 +149,7 @@ export class Partition<T, Input = never> {
       const { idempotencyKey: key } = options;
       if (key !== undefined) checkIdempotencyKey(key);
       if (ifHead !== undefined || (key !== undefined && this.#defaultHow.isSerial))
-        return this.#writeAll('append', [{ append: value, ifHead }], options).then(only);
+        return this.#writeAll('append', appendsOf([value], ifHead), options).then(only);
       const { batcher, codec, keyed, pending, pool } = this.#options;
       try {
         batcher.checkCapacity(this.name);
@@ -193,11 +193,7 @@ export class Partition<T, Input = never> {
       this.#promised('appendAll', options, () => {
         if (key !== undefined) checkIdempotencyKey(key);
         if (all.length === 0) throw new MendlogError('BAD_REQUEST', 'ifHead needs at least one value');
-        return this.#writeAll(
-          'appendAll',
-          all.map((append) => ({ append, ifHead })),
-          options,
-        );
+        return this.#writeAll('appendAll', appendsOf(all, ifHead), options);
       });
     if (ifHead !== undefined) return await appendWhole();
     // A key means the same with and without `ifHead`. Values that are too many for one write cannot have had one.
@@ -607,6 +603,10 @@ export class Partition<T, Input = never> {
 function deletedKey(frame: Uint8Array): DeletedKey {
   const { version, timeMs, key = '' } = decodeFrame(frame);
   return { version: formatVersion(version), id: version.counter, timeMs, key, deleted: true };
+}
+
+function appendsOf<T>(values: readonly T[], ifHead: number | undefined): AtomicWrite<T>[] {
+  return values.map((append) => (ifHead === undefined ? { append } : { append, ifHead }));
 }
 
 function only(results: readonly WriteResult[]): WriteResult {

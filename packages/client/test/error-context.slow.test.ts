@@ -10,9 +10,7 @@ type Call = (partition: Partition<unknown>, options: { signal?: AbortSignal }) =
 const CALLS: readonly (readonly [name: string, call: Call])[] = [
   ['put', (partition, options) => partition.put('key', 1, options)],
   ['delete', (partition, options) => partition.delete('key', options)],
-  ['append', (partition, options) => partition.append(1, { ...options, idempotent: false })],
   ['append', (partition, options) => partition.append(1, options)],
-  ['append', (partition, options) => partition.append(1, { ...options, pipeline: 'ordered' })],
   ['append', (partition, options) => partition.append(1, { ...options, idempotencyKey: 'once' })],
   ['get', (partition, options) => partition.get('key', options)],
   ['read', (partition, options) => partition.read(1, options)],

@@ -103,24 +103,48 @@ describe('partition', () => {
     expect(found).toEqual(['ONE', 'b deleted']);
   });
 
-  test('partition: ordered appends keep call order, even when mixed with unordered appends', async () => {
-    const lines = client.partition('ordered', { codec: textCodec });
-    const values = Array.from({ length: 3000 }, (_, i) => `line ${i}`);
-    const beside = Array.from({ length: 100 }, (_, i) => lines.append(`beside ${i}`));
-    await lines.appendAll(values, { pipeline: 'ordered' });
-    await Promise.all(beside);
-    const found = (await allValues(lines.scan())).filter((value) => value.startsWith('line'));
-    expect(found).toEqual(values);
+  test.each(['ordered', 'ordered@serial'])('partition: appends keep call order (%s)', async (name) => {
+    const lines = client.partition(name, { codec: textCodec });
+    const values = Array.from({ length: 20_000 }, (_, i) => `line ${i}`.padEnd(200));
+    await lines.appendAll(values);
+    expect(await allValues(lines.scan())).toEqual(values);
   });
 
-  test.each([{ pipeline: 'sorted' }, { pipeline: 'ordered', idempotent: false }])(
-    'partition: an append with %o is BAD_REQUEST',
-    async (options) => {
-      const lines = client.partition('ordered', { codec: textCodec });
-      const refused = Reflect.apply(lines.append, lines, ['line', options]);
-      await expect(refused).rejects.toMatchObject({ code: 'BAD_REQUEST' });
-    },
-  );
+  test('partition: the writes to a serial partition keep call order, whatever their kind', async () => {
+    await using fresh = createClient({ nodes: [node.url] });
+    const mixed = fresh.partition('kinds@serial');
+    const { signal } = new AbortController();
+    const kinds = [
+      (i: number) => mixed.put(`key ${i}`, i, { ifAbsent: true }),
+      (i: number) => mixed.delete(`key ${i - 1}`),
+      (i: number) => mixed.append(i),
+      (i: number) => mixed.put(`key ${i}`, i, { ifAbsent: true, signal }),
+      (i: number) => mixed.append(i, { idempotencyKey: `${i}` }),
+      (i: number) => mixed.put('plain', i, { consistency: 'ALL' }),
+      (i: number) => mixed.append(i, { signal }),
+      async (i: number) => (await mixed.writeAll([{ append: i }]))[0],
+      async (i: number) => (await mixed.appendAll([i], { idempotencyKey: `${i}` }))[0],
+    ];
+    const results = await Promise.all(Array.from({ length: 180 }, (_, i) => kinds[i % kinds.length]?.(i)));
+    expect(results.map((result) => result?.id)).toEqual(results.map((_, i) => i + 1));
+  });
+
+  test('partition: the idempotency key of appendAll means the same with and without ifHead', async () => {
+    const events = client.partition('identity@serial');
+    const first = await events.appendAll([1, 2, 3], { idempotencyKey: 'a', ifHead: 0 });
+    expect(await events.appendAll([1, 2, 3], { idempotencyKey: 'a' })).toEqual(first);
+    const second = await events.appendAll([4, 5], { idempotencyKey: 'b' });
+    expect(await events.appendAll([4, 5], { idempotencyKey: 'b', ifHead: 3 })).toEqual(second);
+    await expect(events.appendAll([4], { idempotencyKey: 'b' })).rejects.toMatchObject({
+      code: 'IDEMPOTENCY_CONFLICT',
+      results: [{ ok: false }],
+    });
+    const large = Array(3).fill('x'.repeat(500_000));
+    expect(await events.appendAll(large, { idempotencyKey: 'c' })).toEqual(
+      await events.appendAll(large, { idempotencyKey: 'c' }),
+    );
+    expect(await events.head()).toBe(8);
+  });
 
   test('client: invalid addresses are BAD_CONFIG', () => {
     for (const nodes of [[], undefined, 'http://127.0.0.1:1', ['127.0.0.1:1'], [7]])
@@ -187,8 +211,7 @@ describe('partition', () => {
         let stored = 0;
         const writes = [
           lines.append(state),
-          lines.append(state, { idempotent: false }),
-          lines.append(state, { pipeline: 'ordered' }),
+          lines.append(state, { idempotencyKey: state }),
           lines.put('key', state),
           lines.delete('key'),
         ];
@@ -203,7 +226,7 @@ describe('partition', () => {
     const leaving = createClient({ nodes: [node.url] });
     const lines = leaving.partition('left', { codec: textCodec });
     await lines.append('first');
-    const last = lines.append('last', { idempotent: false });
+    const last = lines.append('last');
     const closed = leaving.close();
     await expect(lines.append('late')).rejects.toMatchObject({ code: 'CLOSED' });
     await closed;
@@ -275,11 +298,11 @@ describe('partition', () => {
       await expect(call).rejects.toMatchObject({ code: 'BAD_REQUEST' });
   });
 
-  test('partition: only idempotent appends get an append key', async () => {
+  test('partition: each append gets an append key of its own', async () => {
     const lines = client.partition('bulk', { codec: textCodec });
     await Promise.all([
       ...['a', 'b'].map((line) => lines.append(line)),
-      lines.append('c', { idempotent: false, order: 'causal', consistency: { r: 1, w: 1 } }),
+      lines.append('c', { order: 'causal', consistency: { r: 1, w: 1 } }),
     ]);
     const { frames } = await node.service.scan(
       'bulk',
@@ -287,7 +310,7 @@ describe('partition', () => {
       'ONE',
     );
     const ids = frames.map((frame) => decodeFrame(frame).append?.id);
-    expect(ids.filter((id) => id === undefined)).toHaveLength(1);
+    expect(ids).not.toContain(undefined);
     expect(new Set(ids.map(String)).size).toBe(3);
   });
 
@@ -319,7 +342,7 @@ describe('partition', () => {
     writeDraftFloor(far.bytes, 0, 5000);
     await node.service.write([far], { level: 'ONE' });
     expect((await seen.get('k'))?.id).toBe(5001);
-    const options = { order: 'causal', consistency: { r: 1, w: 1 }, idempotent: false } as const;
+    const options = { order: 'causal', consistency: { r: 1, w: 1 } } as const;
     expect((await seen.append('x', options)).id).toBe(5002);
     const tooFar = packItems('causal', [encodeDraft({ value: Buffer.from('x') })]);
     writeDraftFloor(tooFar.bytes, 0, 2 ** 33);

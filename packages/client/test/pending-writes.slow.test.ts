@@ -10,7 +10,6 @@ const CLIENT = pathToFileURL(resolve(import.meta.dirname, '../dist/index.js'));
 test.each([
   'append(1)',
   'append(new Map())',
-  "append(1, { pipeline: 'ordered' })",
   "append(1, { idempotencyKey: 'k' })",
   'appendAll([1, 2])',
   "put('k', 1)",

@@ -4,25 +4,31 @@ import { MendlogError } from '@mendlog/core';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { NodePool } from '../src/connections/node-pool.js';
 import pinoTransport from '../src/pino/index.js';
 import { WriteBatcher } from '../src/writes/write-batcher.js';
 
 const LINES = ['"a"', '"b"', '"c"'];
 
-/** The nodes execute the first `count` writes, but the client sees a lost connection. */
-function loseResponses(count: number): void {
-  const { write } = WriteBatcher.prototype;
-  let writes = 0;
-  const spy = vi.spyOn(WriteBatcher.prototype, 'write').mockImplementation(async function (
-    this: WriteBatcher,
-    ...parameters
-  ) {
-    const isLost = writes++ < count;
-    const result = await write.apply(this, parameters);
-    if (isLost) throw new MendlogError('CONNECTION_LOST', 'the response was lost');
-    return result;
+/** The nodes execute the first `count` writes and settlements, but the client sees a lost connection. */
+function loseResponses(count: number): { lost: number } {
+  const { pick } = NodePool.prototype;
+  const state = { lost: 0 };
+  const spy = vi.spyOn(NodePool.prototype, 'pick').mockImplementation(function (this: NodePool, partition) {
+    const connection = pick.call(this, partition);
+    const lossy = (name: 'write' | 'settle') => ({
+      async mutate(input: never) {
+        const response = await connection.call.batches[name].mutate(input);
+        if (state.lost === count) return response;
+        state.lost++;
+        throw new MendlogError('CONNECTION_LOST', 'the response was lost');
+      },
+    });
+    const call = { batches: { write: lossy('write'), settle: lossy('settle') } };
+    return { url: connection.url, isOpen: true, isResponsive: true, call } as never;
   });
   onTestFinished(() => spy.mockRestore());
+  return state;
 }
 
 /** Resolves once the transport has flushed the lines and closed. */
@@ -33,8 +39,9 @@ async function log(options: Parameters<typeof pinoTransport>[0], lines = LINES):
 
 test('pino transport: each line is stored once, although more responses are lost than append() tolerates (I9)', async () => {
   await using cluster = await BareCluster.start(3);
-  loseResponses(5 * LINES.length);
-  await log({ nodes: Object.values(cluster.urls) });
+  const link = loseResponses(5);
+  await log({ nodes: Object.values(cluster.urls), flushTimeoutMs: 8000 });
+  expect(link.lost).toBe(5);
   expect(await cluster.contents('logs', 'ALL')).toEqual(['a', 'b', 'c']);
 });
 
@@ -43,7 +50,7 @@ test('pino transport: at ONE, a retry succeeds on the last replica', async () =>
   await cluster.client('n1').partition('logs').append('first');
   await cluster.stop('n2');
   await cluster.stop('n3');
-  loseResponses(LINES.length);
+  loseResponses(1);
   await log({ nodes: [cluster.urlOf('n1')], consistency: 'ONE' });
   const page = await (await fetch(`${cluster.urlOf('n1')}/api/scan/logs?consistency=ONE`)).json();
   // The retry has replaced the records of the first attempt, which had the ids 2 to 4.

@@ -12,10 +12,11 @@ const VERSION = { counter: 1, origin: '0k3v9x2m7q1ab' };
 
 /** A run with a put of this key, or else an append. */
 function runOf(sequence: number, key: string | undefined, partition = 'p', isRetry = false): WriteRun {
-  const how = { level: undefined, order: undefined, isRetry };
+  const how = { level: undefined, order: undefined, isSerial: false, isRetry };
   const run = new WriteRun({ sequence, partition, how, deadlineMs: 0, span: undefined }, 0);
   const value = new Uint8Array(1);
   void run.add(draftOf(key ? { key, value } : { value, append: { id: new Uint8Array(16), attempt: 0 } }));
+  if (key === undefined) run.place = {} as never;
   return run;
 }
 

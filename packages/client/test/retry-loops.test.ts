@@ -12,9 +12,6 @@ type Call = (client: Client, options: { signal?: AbortSignal }) => Promise<unkno
 
 const QUEUED: Record<string, Call> = {
   append: (client, options) => client.partition('p').append(LARGE, options),
-  'plain append': (client, options) => client.partition('p').append(LARGE, { ...options, idempotent: false }),
-  'ordered append': (client, options) =>
-    client.partition('p').append(LARGE, { ...options, pipeline: 'ordered' }),
   'keyed append': (client, options) =>
     client.partition('p').append(LARGE, { ...options, idempotencyKey: 'k' }),
   put: (client, options) => client.partition('p').put('k', LARGE, options),

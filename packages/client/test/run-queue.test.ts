@@ -12,7 +12,7 @@ import { WriteRun } from '../src/writes/write-run.js';
 function queueWith(records: number): RunQueue {
   const short = { itemsMax: 2, waitMsMax: 500 };
   const queue = new RunQueue({ ...queueBounds('writes', 1000), itemsMax: 4, waitMsMax: 100, short });
-  const how = { level: undefined, order: undefined };
+  const how = { level: undefined, order: undefined, isSerial: false };
   const run = new WriteRun({ sequence: 1, partition: 'p', how, deadlineMs: 1000, span: undefined }, 0);
   queue.add(run, 0);
   for (let i = 0; i < records; i++) void queue.extend(run, draftOf({ value: new Uint8Array(1) }));
@@ -31,7 +31,7 @@ test.each([
     const queue = queueWith(records);
     queue.turned(nowMs);
     expect(queue.hasCapacity).toBe(hasCapacity);
-    queue.takeBatch(nowMs);
+    queue.takeBatch(nowMs, () => {});
     queue.turned(nowMs);
     expect([queue.hasCapacity, queue.bytes]).toEqual([true, 0]);
   },
@@ -42,7 +42,11 @@ test.each([1, 2, 3, 20])(
   (partitions) => {
     const queue = new RunQueue(queueBounds('writes', 1000));
     for (let sequence = 0; sequence < 600; sequence++) {
-      const how = { level: sequence % 2 === 0 ? 'ONE' : 'QUORUM', order: undefined } as const;
+      const how = {
+        level: sequence % 2 === 0 ? 'ONE' : 'QUORUM',
+        order: undefined,
+        isSerial: false,
+      } as const;
       queue.add(
         new WriteRun(
           { sequence, partition: `p${sequence % partitions}`, how, deadlineMs: 1000, span: undefined },
@@ -52,7 +56,7 @@ test.each([1, 2, 3, 20])(
       );
     }
     const batches: WriteRun[][] = [];
-    while (!queue.isEmpty) batches.push(queue.takeBatch(0));
+    while (!queue.isEmpty) batches.push(queue.takeBatch(0, () => {}));
     for (const batch of batches) expect(new Set(batch.map(({ how }) => how.level)).size).toBe(1);
     for (let p = 0; p < partitions; p++)
       expect(batches.flat().flatMap((run) => (run.partition === `p${p}` ? run.sequence : []))).toEqual(

@@ -3,6 +3,7 @@ import { fakeTimersOf } from '@mendlog/test-support/fake-timers';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import type { NodePool } from '../src/connections/node-pool.js';
+import { DEFAULT_RETRIES } from '../src/writes/append-retries.js';
 import { SeenCounters } from '../src/writes/seen-counters.js';
 import { WriteBatcher } from '../src/writes/write-batcher.js';
 
@@ -16,7 +17,7 @@ afterEach(() => {
   useRealTimers();
 });
 
-const HOW = { level: undefined, order: undefined };
+const HOW = { level: undefined, order: undefined, isSerial: false };
 
 /** Fake nodes that respond on demand. Each serves the partition that has its name. */
 class Nodes {
@@ -32,6 +33,8 @@ class Nodes {
     };
     return {
       runtime: systemRuntime,
+      timeoutMs: 5000,
+      isReady: true,
       pick,
       isTripped: () => false,
       isBypassed: () => false,
@@ -46,9 +49,17 @@ class Nodes {
   }
 
   #connection(node: string): object {
+    let head = 0;
     const mutate = () =>
       new Promise((resolve) => {
-        const answer = { counters: [1], acks: [2], origins: ['0k3v9x2m7q1ab'], originOf: [0], refused: [] };
+        head += 10;
+        const answer = {
+          counters: [head],
+          acks: [2],
+          origins: ['0k3v9x2m7q1ab'],
+          originOf: [0],
+          refused: [],
+        };
         this.requests.push({ node, answer: () => resolve(answer) });
       });
     return { isOpen: true, call: { batches: { write: { mutate } } } };
@@ -61,7 +72,7 @@ async function turn(): Promise<void> {
 }
 
 function writerOf(nodes: Nodes) {
-  const batcher = new WriteBatcher(nodes.pool, new SeenCounters(), 5000);
+  const batcher = new WriteBatcher(nodes.pool, new SeenCounters(), DEFAULT_RETRIES);
   return (node: string) => batcher.write(node, draftOf({ value: new Uint8Array(1) }), HOW);
 }
 
@@ -89,7 +100,7 @@ describe('write batcher', () => {
 
   test('write batcher: writes that alternate between levels are not paced, up to 512 requests', async () => {
     const nodes = new Nodes();
-    const batcher = new WriteBatcher(nodes.pool, new SeenCounters(), 5000);
+    const batcher = new WriteBatcher(nodes.pool, new SeenCounters(), DEFAULT_RETRIES);
     const writes = Array.from({ length: 516 }, (_, i) =>
       batcher.write('a', draftOf({ value: new Uint8Array(1) }), { ...HOW, level: i % 2 ? 'ONE' : 'QUORUM' }),
     );

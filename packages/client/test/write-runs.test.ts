@@ -1,5 +1,6 @@
 // The client joins consecutive writes into runs, which it routes and sends together. Each write must behave as it
 // would alone. The nodes are fakes that respond on demand.
+
 import {
   decodePacked,
   draftOf,
@@ -15,8 +16,7 @@ import { fakeTimersOf } from '@mendlog/test-support/fake-timers';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { NodePool } from '../src/connections/node-pool.js';
-import { newRetryBudget } from '../src/connections/retry-budget.js';
-import { appendRetrier } from '../src/writes/resend-append.js';
+import { DEFAULT_RETRIES } from '../src/writes/append-retries.js';
 import { BATCH_BYTES_TARGET } from '../src/writes/run-queue.js';
 import { SeenCounters } from '../src/writes/seen-counters.js';
 import { WriteBatcher } from '../src/writes/write-batcher.js';
@@ -30,7 +30,7 @@ afterEach(() => {
   useRealTimers();
 });
 
-const HOW: WriteHow = { level: undefined, order: undefined };
+const HOW: WriteHow = { level: undefined, order: undefined, isSerial: false };
 const TIMEOUT_MS = 5000;
 const ORIGIN = '0k3v9x2m7q1ab';
 const KEY_AT = encodeDraft({ value: new Uint8Array(0) }).length;
@@ -71,6 +71,8 @@ function setUp() {
   const pick = vi.fn(() => (a.isResponsive ? a : b));
   const pool = {
     runtime,
+    timeoutMs: TIMEOUT_MS,
+    isReady: true,
     pick,
     pickOther: () => b,
     rejectLater: (thrown: unknown) => Promise.reject(thrown),
@@ -80,7 +82,7 @@ function setUp() {
     recordOutcome() {},
     expectUsable() {},
   };
-  const batcher = new WriteBatcher(pool as unknown as NodePool, new SeenCounters(), TIMEOUT_MS);
+  const batcher = new WriteBatcher(pool as unknown as NodePool, new SeenCounters(), DEFAULT_RETRIES);
   /** Resolves to the ID or the error code. */
   const write = (text: string, how = HOW, partition = 'p') =>
     batcher.write(partition, draftOf({ value: Buffer.from(text) }), how).then(
@@ -174,7 +176,9 @@ test('write runs: the trial of a circuit breaker is a single write', async () =>
   b.isTripped = true;
   pick.mockReturnValueOnce(b);
   void [write('1'), write('2'), write('3')];
-  expect((await sent()).map(summaryOf)).toEqual(['b: 1', 'a: 2 3']);
+  const trial = await sent();
+  trial[0]?.respond();
+  expect([trial, await sent(1)].map((requests) => requests.map(summaryOf))).toEqual([['b: 1'], ['a: 2 3']]);
 });
 
 test('write runs: a run ends when its node stops responding', async () => {
@@ -182,7 +186,9 @@ test('write runs: a run ends when its node stops responding', async () => {
   void write('1');
   a.isResponsive = false;
   void write('2');
-  expect((await sent()).map(summaryOf)).toEqual(['a: 1', 'b: 2']);
+  const first = await sent();
+  first[0]?.respond();
+  expect([first, await sent(1)].map((requests) => requests.map(summaryOf))).toEqual([['a: 1'], ['b: 2']]);
 });
 
 test('write runs: a rejected run is resent intact to another node, even while other runs reuse buffers', async () => {
@@ -194,36 +200,13 @@ test('write runs: a rejected run is resent intact to another node, even while ot
   expect((await sent(50)).map(summaryOf)).toEqual(['a: other', 'b: 1 2']);
 });
 
-test('write runs: each append of a lost run is retried with its key and value, and no other write is', async () => {
-  const { batcher, write, sent } = setUp();
-  const pending = { track: <Result>(retry: Promise<Result>) => retry };
-  const retrier = appendRetrier({
-    timeoutMs: 5000,
-    runtime: systemRuntime,
-    batcher,
-    budget: newRetryBudget(),
-    pending,
-  });
-  for (const text of ['1', '', '333'])
-    void batcher.write('p', newAppendDraft(systemRuntime, 'p', Buffer.from(text)), { ...HOW, retrier });
-  const keyless = write('keyless');
-  const lost = await sent();
-  for (const { respond } of lost) respond('CONNECTION_LOST');
-  expect(await keyless).toBe('CONNECTION_LOST');
-  // These would overwrite the lost run if its buffer had been released.
-  for (const partition of 'qrs') void write('x'.repeat(200), HOW, partition);
-  (await sent())[0]?.respond();
-  const secondAttempts = lost
-    .flatMap(contentsOf)
-    .slice(0, 3)
-    .map((text) => `\x01${text.slice(1)}`);
-  expect((await sent(1000)).flatMap(contentsOf).sort()).toEqual(secondAttempts);
-});
-
-test('write runs: each retry is sent as a separate group', async () => {
-  const { write, sent } = setUp();
-  const how = { ...HOW, isRetry: true };
-  void [write('1', how), write('2', how)];
+test('write runs: each append that another process may have sent is a separate group', async () => {
+  const { batcher, sent } = setUp();
+  for (const value of ['1', '2'])
+    void batcher.write('p', newAppendDraft(systemRuntime, 'p', Buffer.from(value)), {
+      ...HOW,
+      isRetry: true,
+    });
   expect((await sent()).map(({ groups }) => groups.length)).toEqual([2]);
 });
 

@@ -32,13 +32,11 @@ describe.each(['network', 'in-process'])('reused arguments (%s)', (path) => {
       for (const value of filled()) yield [`many-${value[0]}`, value] as const;
     }
     await Promise.all(FOUR.map((n) => chunks.append(buffer.fill(n))));
-    await Promise.all(FOUR.map((n) => chunks.append(buffer.fill(n), { idempotent: false })));
-    await Promise.all(FOUR.map((n) => chunks.append(buffer.fill(n), { pipeline: 'ordered' })));
     await Promise.all(FOUR.map((n) => chunks.put(`key-${n}`, buffer.fill(n))));
     await chunks.appendAll(filled());
     await chunks.putMany(entries());
     const stored = (await allValues(chunks.scan())).map((value) => value.at(-1));
-    expect(stored).toEqual(Array(6).fill(FOUR).flat());
+    expect(stored).toEqual(Array(4).fill(FOUR).flat());
   });
 
   test('a codec may reuse its buffer, but must return bytes', async () => {

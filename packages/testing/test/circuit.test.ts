@@ -13,7 +13,7 @@ test.each(['put', 'append'] as const)(
     const failures = async () => {
       const writes = await Promise.allSettled(
         partitions.map((partition) =>
-          write === 'put' ? partition.put('key', 'value') : partition.append('value', { idempotent: false }),
+          write === 'put' ? partition.put('key', 'value') : partition.append('value'),
         ),
       );
       return writes.filter(({ status }) => status === 'rejected').length;

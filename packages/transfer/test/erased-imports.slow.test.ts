@@ -1,4 +1,5 @@
 // No way of importing an older copy of a partition revives a record that was erased from it.
+
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Client } from '@mendlog/client';
@@ -7,6 +8,7 @@ import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { all, allValues } from '@mendlog/test-support/collect';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { openStore } from '@mendlog/test-support/test-store';
+import { appendJson } from '@mendlog/test-support/unkeyed';
 import { importPartition } from '@mendlog/transfer/offline';
 import { expect, test } from 'vitest';
 import {
@@ -25,8 +27,8 @@ const valuesOf = (client: Client, name: string) => allValues(client.partition(na
 
 /** Writes records with and without append keys, and resolves to their export. */
 async function fill(client: Client): Promise<string[]> {
-  for (const idempotent of [true, false])
-    await client.partition('app').appendAll(['kept', 'secret'], { idempotent });
+  for (const hasKeys of [true, false])
+    await appendJson(client, 'app', { values: ['kept', 'secret'], hasKeys });
   return await all(exportFromCluster(client, 'app'));
 }
 
@@ -192,7 +194,7 @@ test('import: a copy in a stopped node lacks the erased records', async () => {
 test('import: records of another cluster stay, although they have the versions of erased ones', async () => {
   await using cluster = await BareCluster.start(1);
   const client = cluster.client('n1');
-  await client.partition('app').append('secret', { idempotent: false });
+  await appendJson(client, 'app', { values: ['secret'], hasKeys: false });
   const exported = (await all(exportFromCluster(client, 'app'))).join('');
   await client.erase('app', 'secret');
   const foreign = exported.replace(/"timeMs":\d+/, '"timeMs":1');

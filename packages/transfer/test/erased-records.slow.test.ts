@@ -7,6 +7,7 @@ import { CONSUMERS_PARTITION, RECEIPT_PREFIX } from '@mendlog/core/extensions';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { all, allValues } from '@mendlog/test-support/collect';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
+import { appendJson } from '@mendlog/test-support/unkeyed';
 import { expect, test, vi } from 'vitest';
 import { PartitionSource } from '../src/cluster/partition-source.js';
 import {
@@ -29,8 +30,8 @@ test.each(['the erase', 'the next backup'])(
     await using source = await BareCluster.start(1);
     await using target = await BareCluster.start(1);
     const [client, restored, backups] = [source.client('n1'), target.client('n1'), folder.path];
-    for (const idempotent of [true, false])
-      await client.partition('app').appendAll(['kept', 'secret'], { idempotent });
+    for (const hasKeys of [true, false])
+      await appendJson(client, 'app', { values: ['kept', 'secret'], hasKeys });
     const { id } = await backupCluster(client, { to: backups });
     await source.backUp('n1', 'snapshot');
     const exported = await all(exportFromCluster(client, 'app'));
@@ -143,7 +144,8 @@ test.each(['nothing', 'a trim', 'a drop', 'the loss of the receipts'])(
     await using target = await BareCluster.start(1);
     const [client, from] = [source.client('n1'), folder.path];
     const app = client.partition('app');
-    for (const idempotent of [true, false]) await app.appendAll(['kept', 'secret'], { idempotent });
+    for (const hasKeys of [true, false])
+      await appendJson(client, 'app', { values: ['kept', 'secret'], hasKeys });
     const { id } = await backupCluster(client, { to: from });
     await client.erase('app', 'secret');
     if (event === 'a trim') await app.trim((await app.append('last')).id);

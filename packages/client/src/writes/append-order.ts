@@ -59,8 +59,8 @@ export class AppendOrder {
   readonly #timeoutMs: number;
   readonly #onOutOfOrder: (run: WriteRun, error: MendlogError) => void;
   readonly #lines = new Map<string, Line>();
-  /** The lines whose held runs may be free to go, and whether an acknowledgement has freed them. */
-  readonly #due = new Map<Line, boolean>();
+  /** The lines whose held runs may be free to go. */
+  readonly #due = new Set<Line>();
   #turn = 0;
   heldRecords = 0;
 
@@ -162,16 +162,15 @@ export class AppendOrder {
     const { line } = run.place as Place;
     this.unsent(run);
     line.retriedTo = Math.max(line.retriedTo, run.sequence);
-    this.#setDue(line, false);
+    this.#due.add(line);
   }
 
   /** Offers a run for sending again. */
   resend(run: WriteRun): void {
     const { line } = run.place as Place;
     run.renew();
-    run.deadlineMs = this.#runtime.now() + this.#timeoutMs;
     this.#hold(line, run);
-    this.#setDue(line, false);
+    this.#due.add(line);
   }
 
   /** Acknowledges a run, once those before it have ended. */
@@ -183,10 +182,11 @@ export class AppendOrder {
     }
   }
 
+  /** Rejects a run, whether or not it has a place. */
   fail(run: WriteRun, error: MendlogError): void {
     run.fail(error);
     if (run.place === undefined) return;
-    this.#remove(run.place, false);
+    this.#remove(run.place);
     this.#advance(run.place.line);
   }
 
@@ -203,19 +203,19 @@ export class AppendOrder {
       if (overtaken.length > 0) break;
       line.floor = stored.counter + run.records - 1;
       run.acknowledge(stored);
-      this.#remove(place, true);
+      this.#remove(place);
     }
     for (const run of overtaken) this.#onOutOfOrder(run, outOfOrder());
   }
 
-  #remove(place: Place, isAcknowledged: boolean): void {
+  #remove(place: Place): void {
     const { line, previous, next } = place;
     if (previous === undefined) line.first = next;
     else previous.next = next;
     if (next === undefined) line.last = previous;
     else next.previous = previous;
     if (line.lastSent === place) line.lastSent = previous;
-    if (line.held.length > 0) this.#setDue(line, isAcknowledged);
+    if (line.held.length > 0) this.#due.add(line);
     else if (line.first === undefined) this.#lines.delete(line.partition);
   }
 
@@ -225,20 +225,16 @@ export class AppendOrder {
     this.heldRecords += run.records;
   }
 
-  #setDue(line: Line, isAcknowledged: boolean): void {
-    this.#due.set(line, isAcknowledged || this.#due.get(line) === true);
-  }
-
-  /** Takes the held runs that should be offered to `admit()` again. An append times out only while its line stands still. */
+  /** Takes the held runs that should be offered to `admit()` again. Their timeouts start over, to outlast the appends before them. */
   release(): WriteRun[] {
-    const released = [...this.#due].flatMap(([line, hasMoved]) => {
+    const released = [...this.#due].flatMap((line) => {
       const { held, partition } = line;
       [line.held, line.heldFrom] = [[], NONE];
       if (line.first === undefined && held.length > 0) this.#lines.delete(partition);
       const deadlineMs = this.#runtime.now() + this.#timeoutMs;
       for (const run of held) {
         this.heldRecords -= run.records;
-        if (hasMoved && run.place !== undefined) run.deadlineMs = deadlineMs;
+        run.deadlineMs = deadlineMs;
       }
       return held;
     });

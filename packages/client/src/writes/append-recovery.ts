@@ -19,7 +19,7 @@ import { newRetryBudget } from '../connections/retry-budget.js';
 import { traceOf } from '../tracing.js';
 import { type AppendRetries, retryPolicyOf } from './append-retries.js';
 import { type Outcome, outcomesIn } from './write-request.js';
-import type { Stored, WriteRun } from './write-run.js';
+import type { WriteRun } from './write-run.js';
 
 export class AppendRecovery {
   /** Limits the retries after OVERLOADED. */
@@ -39,34 +39,41 @@ export class AppendRecovery {
     });
   }
 
-  /** Resolves to the run's result if it turns out to be stored, to its final error, or to undefined to send it again. */
-  async recover(run: WriteRun, failure: MendlogError): Promise<Stored | MendlogError | undefined> {
-    const { isOutOfOrder } = failure.details;
-    if (isOutOfOrder && run.how.isSerial) return failure;
-    const { retries = this.#retries } = run.how;
-    const { pause } = retries === this.#retries ? this.#pauses : retryPolicyOf(this.#pool.runtime, retries);
-    let isInDoubt = mayHaveStored(failure) && !isOutOfOrder;
+  /** Counts a failure against the run's budget. Returns the error with which the run ends, unless it is retried. */
+  finalError(run: WriteRun, error: MendlogError): MendlogError | undefined {
+    if (error.details.isOutOfOrder && run.how.isSerial) return error;
+    const decision = decideRetry(error, run.send, {
+      waitsOut: (refusal) => isBusy(refusal) && this.budget.spend(),
+      isExpired: run.how.signal?.aborted === true,
+      ...(run.how.retries ?? this.#retries).budgetAfter(error),
+    });
+    run.send = decision.next;
+    return decision.action === 'retry' ? undefined : decision.error;
+  }
+
+  /**
+   * Follows a failure that was not final. Resolves to the run's result if it turns out to be stored, to its final error, or
+   * to undefined once it should be sent again.
+   */
+  async recover(run: WriteRun, failure: MendlogError): Promise<Outcome | undefined> {
+    const { retries, isSerial } = run.how;
+    const { pause } = retries === undefined ? this.#pauses : retryPolicyOf(this.#pool.runtime, retries);
+    const isInDoubt = mayHaveStored(failure) && !failure.details.isOutOfOrder;
     for (let error = failure; ; ) {
-      const { sends } = run.send;
-      const decision = decideRetry(error, run.send, {
-        waitsOut: (refusal) => isBusy(refusal) && this.budget.spend(),
-        isExpired: run.how.signal?.aborted === true,
-        ...retries.budgetAfter(error),
-      });
-      if (decision.action !== 'retry') return decision.error;
-      run.send = decision.next;
+      const failures = run.send.sends - 1;
       // Later appends are waiting, so the first unknown outcome is settled without a pause.
-      if (sends > 1 || !isOutcomeUnknown(error)) await pause(sends, error);
+      if (failures > 1 || !isOutcomeUnknown(error)) await pause(failures, error);
       // Without a majority, the rule may go back to attempt 0, which needs no lookup.
       if (!isInDoubt || run.send.attempt === 0) return undefined;
-      // The owner of a serial partition looks each retry up itself.
-      const outcome = run.how.isSerial ? undefined : await this.#settle(run);
+      // The owner of a serial partition looks each retry up itself, and so does a node that cannot settle.
+      const outcome = isSerial ? undefined : await this.#settle(run);
       if (outcome !== undefined && !(outcome instanceof MendlogError)) return outcome;
-      // @mutation lost-reply-rewrites
-      isInDoubt = outcome !== undefined && !isMissing(outcome);
       run.needsLookup = outcome?.details.isMissing !== true;
-      if (isInDoubt) error = asFailedLookup(outcome as MendlogError);
-      else return undefined;
+      // @mutation lost-reply-rewrites
+      if (outcome === undefined || isMissing(outcome)) return undefined;
+      error = asFailedLookup(outcome);
+      const final = this.finalError(run, error);
+      if (final !== undefined) return final;
     }
   }
 

@@ -24,7 +24,7 @@ export interface SentGroup extends Sent {
   readonly headMax: number;
 }
 
-const LIMIT_REFUSALS_MAX = 8;
+export const LIMIT_REFUSALS_MAX = 8;
 /**
  * The margin between a group's floor and its head limit doubles with each refusal, up to this factor. That suits a
  * partition that other clients fill quickly.

@@ -262,11 +262,14 @@ export class WriteBatcher {
 
   /** Fails a run, or recovers it if it consists of appends. */
   readonly #fail = (run: WriteRun, error: MendlogError): void => {
-    if (run.place === undefined) {
-      run.fail(error);
+    const final = run.place === undefined ? error : this.#recovery.finalError(run, error);
+    if (final !== undefined) {
+      this.#appends.fail(run, final);
+      if (this.#appends.isDue) this.#schedule();
       return;
     }
     this.#appends.retrying(run);
+    this.#schedule();
     void this.#recovery.recover(run, error).then((outcome) => {
       if (outcome instanceof MendlogError) this.#appends.fail(run, outcome);
       else if (outcome !== undefined) this.#stored(run, outcome);

@@ -798,7 +798,7 @@ export const MUTATIONS: readonly Mutation[] = [
   {
     name: 'lost-reply-rewrites',
     breaks: 'an append is written again if the reply to settling it is lost',
-    change: { statement: 'isInDoubt = false;' },
+    change: { statement: 'run.needsLookup = false; return undefined;' },
     script: 'an append keeps its version however many replies are lost',
     invariants: ['I37'],
   },

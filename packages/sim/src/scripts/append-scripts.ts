@@ -1,7 +1,9 @@
 /** Scripts of appends that a client retries, or sends to two nodes. */
+
 import { type ErrorCode, MendlogError } from '@mendlog/core';
 import type { Operation } from '../history/history-line.js';
 import { HEALING_CALLS, putAt, writeOnlyOnA } from './replica-steps.js';
+import type { ScriptedClient } from './scripted-client.js';
 import {
   NO_HEALING,
   PARTITION,
@@ -33,6 +35,13 @@ async function checkAppends(
   await s.checkAll();
 }
 
+/** Returns a client that has had time to connect to all nodes, and so sends its writes to a. */
+async function connected(s: ScriptedCluster): Promise<ScriptedClient> {
+  const client = s.client();
+  await s.sleep(200);
+  return client;
+}
+
 /** Starts two appends in separate requests. The first fails with `code` without being served, once the second has arrived. */
 async function loseFirstOfTwo(
   s: ScriptedCluster,
@@ -47,7 +56,7 @@ async function loseFirstOfTwo(
     await s.sleep(50);
     throw new MendlogError(code, 'by a script', { details: { retryAfterMs: 1 } });
   });
-  const client = s.client();
+  const client = await connected(s);
   const first = client.append();
   await s.until('the first append has arrived', () => requests > 0);
   return [first, client.append()];
@@ -118,7 +127,7 @@ export const APPEND_SCRIPTS: Scripts = {
       if (writes === 2) await new Promise(() => {});
       throw new MendlogError('CONNECTION_LOST', 'the response was lost by a script');
     });
-    const append = s.client().append();
+    const append = (await connected(s)).append();
     await s.until('a has attempt 1', () => s.monitors.ledger.all(PARTITION).length === 2);
     await s.sleep(50);
     await s.stop('a', 'crash', 0);

@@ -144,11 +144,11 @@ export const SERIAL_SCRIPTS: Scripts = {
     const atomic = (): SerialRequest => ({
       writes: [...plain().writes, ...append(client.newValue()).writes],
     });
-    for (const [call, abandoned, next] of [
-      ['batches.writeAll', atomic, plain],
-      ['batches.write', plain, atomic],
+    for (const [abandoned, next] of [
+      [atomic, plain],
+      [plain, atomic],
     ] as const) {
-      const deliver = delayNext(s, call);
+      const deliver = delayNext(s, 'batches.writeAll');
       required((await client.write(abandoned())).outcome === 'unknown', 'the late write has an outcome');
       await expectOk(client.write(next()));
       await deliver();

@@ -14,7 +14,6 @@ import type { MendlogNode } from '../../../src/process/lifecycle/mendlog-node.js
 import { NodeCoordinator } from '../../../src/quorum/node-coordinator.js';
 
 const VALUE = Buffer.from('x');
-const ONCE = { idempotent: false } as const;
 /** The maximum number of requests that a client has in flight to one node. */
 const IN_FLIGHT_MAX = 16;
 /** The number of full requests that a client sends without pausing between them. */
@@ -62,7 +61,7 @@ async function callUntilRefused(partition: Partition<Uint8Array>): Promise<Promi
   const calls: Promise<string>[] = [];
   const call = async () => {
     try {
-      await partition.append(VALUE, ONCE);
+      await partition.append(VALUE);
       return 'done';
     } catch (thrown) {
       return toMendlogError(thrown).code;
@@ -94,7 +93,7 @@ describe('overload', () => {
     expect(calls.length).toBeGreaterThan(IN_FLIGHT_MAX);
     state.letGo();
     expect(new Set(await Promise.all(calls))).toEqual(new Set(['done']));
-    await partition.append(VALUE, ONCE);
+    await partition.append(VALUE);
   });
 
   test("overload: a call that times out in the client's queue is not sent", async () => {
@@ -107,7 +106,7 @@ describe('overload', () => {
     const value = new Uint8Array(LIMITS.valueBytesMax / 2);
     // All get the same deadline, however long their values take to copy.
     const now = vi.spyOn(systemRuntime, 'now').mockReturnValue(systemRuntime.now());
-    const calls = Array.from({ length: 4 * IN_FLIGHT_MAX }, () => partition.append(value, ONCE));
+    const calls = Array.from({ length: 4 * IN_FLIGHT_MAX }, (_, i) => partition.put(`${i}`, value));
     const settled = Promise.allSettled(calls);
     expect(now).toHaveBeenCalled();
     // The clock stands still until the first requests have arrived, or one could time out on its way.

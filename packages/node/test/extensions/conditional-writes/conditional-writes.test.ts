@@ -186,8 +186,8 @@ test('serial partitions: plain writes of every path and level get consecutive co
       const partition = cluster.client(id).partition(name);
       return [
         partition.append(1, { consistency: 'ANY' }),
-        partition.append(1, { idempotent: false, order: 'causal' }),
-        partition.append(1, { pipeline: 'ordered' }),
+        partition.append(1, { order: 'causal' }),
+        partition.append(1),
         partition.appendAll([1, 1], { idempotencyKey: 'shared' }),
         partition.put(id, 1, { consistency: 'ONE' }),
         cluster.client(id).partition('ordinary').put(id, 1),

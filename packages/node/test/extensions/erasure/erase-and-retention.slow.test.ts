@@ -5,6 +5,7 @@ import type { Client } from '@mendlog/client';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { all } from '@mendlog/test-support/collect';
 import { countOf } from '@mendlog/test-support/count';
+import { appendJson } from '@mendlog/test-support/unkeyed';
 import { expect, test } from 'vitest';
 
 const EAGER = { retention: { intervalMs: 50 } };
@@ -91,9 +92,9 @@ test.each(['tenant:=t1', 'url:*7', 'url:*77', 'NOT tenant:=t1'])(
 );
 
 test.each([
-  { limit: 'maxRecords', idempotent: true },
-  { limit: 'maxBytes', idempotent: true },
-  { limit: 'maxBytes', idempotent: false },
+  { limit: 'maxRecords', hasKeys: true },
+  { limit: 'maxBytes', hasKeys: true },
+  { limit: 'maxBytes', hasKeys: false },
 ] as const)(
   'erase: a partition keeps exactly the newest visible records that fit (%o)',
   async (how) => {
@@ -103,7 +104,7 @@ test.each([
     let [next, expected] = [10_000, [] as { value: number; version: string }[]];
     const append = async (count: number) => {
       const values = Array.from({ length: count }, () => next++);
-      const results = await app.appendAll(values, { idempotent: how.idempotent });
+      const results = await appendJson(client, 'app', { values, hasKeys: how.hasKeys });
       expected = [...expected, ...results.map(({ version }, i) => ({ version, value: values[i] ?? 0 }))];
       expected = expected.slice(-1000);
     };

@@ -3,7 +3,7 @@
 import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createClient, type Partition } from '@mendlog/client';
-import { poolOf } from '@mendlog/client/internal';
+import { appendUnkeyed, poolOf } from '@mendlog/client/internal';
 import { draftOf, encodeDrafts, encodeFrame, MendlogError, ORIGIN_LOWEST, packItems } from '@mendlog/core';
 import { BALLOTS_PARTITION, encodeBatchState } from '@mendlog/core/extensions';
 import { refusedWrite } from '@mendlog/core/quorum';
@@ -12,6 +12,7 @@ import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { all, allValues } from '@mendlog/test-support/collect';
 import { countOf } from '@mendlog/test-support/count';
 import { CLOSED, gatewayOf, ownerOf } from '@mendlog/test-support/token-requests';
+import { appendJson } from '@mendlog/test-support/unkeyed';
 import { expect, test, vi } from 'vitest';
 import { OwnedBallot } from '../../../src/extensions/conditional-writes/owned-ballot.js';
 import { stateKeyOf } from '../../../src/quorum/key-register.js';
@@ -45,10 +46,10 @@ test.each([
   [true, 'none'],
 ] as const)(
   'erase: no read shows a record or its eraser, and an old disk does not revive it (keys=%s, %s)',
-  async (idempotent, compression) => {
+  async (hasKeys, compression) => {
     await using cluster = await BareCluster.start(3, { compression });
     await cluster.withClient((client) =>
-      client.partition('app').appendAll(lines(3000), { idempotent, consistency: 'ALL' }),
+      appendJson(client, 'app', { values: lines(3000), hasKeys, consistency: 'ALL' }),
     );
     await cluster.backUp('n3', 'before');
     const client = cluster.client('n1');
@@ -100,7 +101,7 @@ test('erase: a write cannot forge an eraser, and a record that looks like one st
   await using cluster = await BareCluster.start(1);
   const client = cluster.client('n1');
   const app = client.partition('app');
-  const { version } = await app.append('kept', { idempotent: false });
+  const { version } = await appendUnkeyed(client, { partition: 'app', value: '"kept"' });
   const { erased } = await app.erase([version], { dryRun: true });
   const fields = {
     value: Buffer.from(`"${version} 1"`),

@@ -68,7 +68,6 @@ test('idempotency keys: a refused call does not use up its key', async () => {
   const partition = cluster.client('n1').partition('bad');
   for (const idempotencyKey of ['', 'x'.repeat(256), '\ud800'])
     await expect(partition.append(1, { idempotencyKey })).rejects.toMatchObject({ code: 'BAD_REQUEST' });
-  await expect(partition.append(1, { ...once, pipeline: 'ordered' })).rejects.toThrow('cannot be combined');
   await expect(partition.append(1, { ...once, consistency: { r: 1, w: 4 } })).rejects.toMatchObject({
     code: 'TOO_FEW_NODES',
   });

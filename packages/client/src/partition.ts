@@ -31,6 +31,7 @@ import {
 import type { Level } from '@mendlog/core/quorum';
 import type { Erasure } from '@mendlog/node';
 import { checkSignal, untilAborted } from '@mendlog/transport/abort-signals';
+import { uidOf } from '@mendlog/transport/record-uid';
 import type { TailCursor, TailedFrame } from '@mendlog/transport/tail';
 import { type EraseOptions, eraseVersions, expectNoKeys } from './admin/erase.js';
 import type { PartitionAdmin } from './admin/partition-admin.js';
@@ -73,7 +74,10 @@ import { failAs } from './writes/write-errors.js';
 import type { WriteHow, WriteResult } from './writes/write-run.js';
 
 /** A record delivered by `consume()`. If `deleted` is true, it is the deletion of a key and has no value. */
-export type ConsumedRecord<T> = (ReadRecord<T> & { readonly deleted?: never }) | DeletedKey;
+export type ConsumedRecord<T> = ((ReadRecord<T> & { readonly deleted?: never }) | DeletedKey) & {
+  /** Identifies the write. A repeat has the same `uid`, even if a node's failure has given it another version. */
+  readonly uid: string;
+};
 
 /**
  * A record delivered by `tail()`. If `deleted` is true, it is the deletion of a key and has no value. Pass
@@ -459,7 +463,8 @@ export class Partition<T, Input = never> {
   }
 
   #arrived(frame: Uint8Array, onUnreadable: TailOptions['onUnreadable']): ConsumedRecord<T> | undefined {
-    return frameIsTombstone(frame) ? deletedKey(frame) : this.#reader.readOr(frame, onUnreadable);
+    const record = frameIsTombstone(frame) ? deletedKey(frame) : this.#reader.readOr(frame, onUnreadable);
+    return record && Object.assign(record, { uid: uidOf(frame, record.version) });
   }
 
   /**

@@ -35,6 +35,7 @@ const REFUSALS = ['MESSAGE_TOO_LARGE', 'RECORD_LIST_TOO_LARGE', 'INVALID_RECORD'
 const CLOSED = 'Connection closed (if this repeats, check whether the listener needs TLS or SASL)';
 const RETRIES = { retries: 2, retryDelay: 200, timeout: 15_000, requestTimeout: 20_000 };
 const [PARTITION_HEADER, VERSION_HEADER] = [Buffer.from('mendlog-partition'), Buffer.from('mendlog-version')];
+const UID_HEADER = Buffer.from('mendlog-uid');
 
 export class KafkaSink implements Sink {
   readonly batch = { batchRecordsMax: 1000, batchBytesMax: REQUEST_BYTES / 2, batchWaitMs: 0 };
@@ -138,10 +139,11 @@ export class KafkaSink implements Sink {
     const name = Buffer.from(partition);
     // Records without a key stay together, and so in order.
     const keyless = createHash('sha256').update(name).digest().readUInt16BE();
-    return records.map(({ version, timeMs, key, value }) => {
+    return records.map(({ version, uid, timeMs, key, value }) => {
       const headers = new Map([
         [PARTITION_HEADER, name],
         [VERSION_HEADER, Buffer.from(version, 'latin1')],
+        [UID_HEADER, Buffer.from(uid, 'latin1')],
       ]);
       const timestamp = BigInt(timeMs);
       if (value === undefined) return { topic, key: Buffer.from(key ?? ''), headers, timestamp };

@@ -3,6 +3,7 @@
 import { MendlogError, packItems } from '@mendlog/core';
 import { cachedReadings, hasAges, parseFilter, planQuery, type ReadingOptions } from '@mendlog/query';
 import { loadMatcher } from '@mendlog/query/matcher';
+import { uidOf } from '@mendlog/transport/record-uid';
 import type { LostRecord } from '@mendlog/transport/tail';
 import {
   type Scan,
@@ -16,6 +17,8 @@ import {
 import { type RecordJson, recordJson } from './message.js';
 
 interface TailRecord extends RecordJson {
+  /** Identifies the write. A repeat has the same `uid`, even if a node's failure has given it another version. */
+  readonly uid: string;
   /** The time that the record states, or else its arrival time. Present only if the tail has a query. */
   readonly eventTimeMs?: number;
   readonly eventTimeNanos?: number | undefined;
@@ -94,7 +97,7 @@ function selectorOf(
   { partitionId, query }: TailRequest,
   { nodes, readingOptions }: TailSources,
 ): (frames: readonly Uint8Array[]) => TailRecord[] | Promise<TailRecord[]> {
-  if (query === undefined) return (frames) => frames.map(recordJson);
+  if (query === undefined) return (frames) => frames.map(tailRecordOf);
   if (hasAges({ filter: parseFilter(query), pipes: [] }))
     throw new MendlogError('BAD_REQUEST', 'a tail takes no age such as _time:5m; start it at a time instead');
   const plan = loadMatcher().compilePlan(planQuery(query));
@@ -103,11 +106,16 @@ function selectorOf(
     const compiled = plan.on(partitionId, await readingOf(partitionId));
     const { positions, timesMs, nanos } = compiled.match(packItems(partitionId, frames));
     return Array.from(positions, (position, i) => ({
-      ...recordJson(frames[position] as Uint8Array),
+      ...tailRecordOf(frames[position] as Uint8Array),
       eventTimeMs: timesMs[i] as number,
       ...(nanos[i] ? { eventTimeNanos: nanos[i] } : {}),
     }));
   };
+}
+
+function tailRecordOf(frame: Uint8Array): TailRecord {
+  const record = recordJson(frame);
+  return { ...record, uid: uidOf(frame, record.version) };
 }
 
 /** Encodes a cursor as an event ID, in base64url because the ID travels in an HTTP header and a URL. */

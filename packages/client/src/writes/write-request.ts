@@ -7,7 +7,7 @@ import type { CallOptions } from '@mendlog/transport/calls';
 import type { NodeConnection } from '../connections/node-pool.js';
 import { acquireBuffer, releaseBuffer } from './buffer-pool.js';
 import type { SentGroup } from './head-limits.js';
-import type { Stored, WriteRun } from './write-run.js';
+import { isSameLevel, type Stored, type WriteHow, type WriteRun } from './write-run.js';
 
 export type Outcome = Stored | MendlogError;
 
@@ -15,6 +15,7 @@ export type Outcome = Stored | MendlogError;
 export interface WriteUnit {
   readonly partition: string;
   readonly runs: WriteRun[];
+  readonly how: WriteHow;
   readonly floor: number;
   readonly group: SentGroup;
 }
@@ -27,10 +28,10 @@ export function unitsOf(group: SentGroup): WriteUnit[] {
   let open: WriteUnit | undefined;
   for (const run of group.runs) {
     const isAlone = run.atomic !== undefined || run.needsLookup;
-    if (open === undefined || isAlone) {
+    if (open === undefined || isAlone || !isSameLevel(run.how, open.how)) {
       // A floor above the head would make `ifHead` false.
       const floor = run.atomic?.ifHead !== undefined && !run.hasPutKeys ? 0 : group.floor;
-      open = { partition: group.partition, runs: [run], floor, group };
+      open = { partition: group.partition, runs: [run], how: run.how, floor, group };
       units.push(open);
     } else open.runs.push(run);
     if (isAlone) open = undefined;
@@ -38,20 +39,20 @@ export function unitsOf(group: SentGroup): WriteUnit[] {
   return units;
 }
 
-/** Sends units whose runs have the same settings, and resolves to the outcome of each. */
+/** Sends units whose settings are alike, and resolves to the outcome of each. */
 export async function sendUnits(
   { call: { batches } }: NodeConnection,
   units: readonly WriteUnit[],
   { slowNode, ...options }: CallOptions & { readonly slowNode: string | undefined },
 ): Promise<Outcome[]> {
-  const { level: consistency, order, isSerial } = ((units[0] as WriteUnit).runs[0] as WriteRun).how;
+  const { level: consistency, order, isSerial } = (units[0] as WriteUnit).how;
   const buffer = acquireBuffer(packedRunsBytes(units));
   const packed = packRuns(units, buffer);
   if (isSerial) {
-    const writes = units.map(({ runs, group: { headMax } }) => ({
+    const writes = units.map(({ runs, how: { level }, group: { headMax } }) => ({
       ...runs[0]?.atomic,
       ...(headMax > 0 && { headMax }),
-      ...(consistency !== undefined && { consistency }),
+      ...(level !== undefined && { consistency: level }),
     }));
     const outcomes = await batches.writeAll.mutate({ packed, writes }, options);
     releaseBuffer(buffer);

@@ -124,7 +124,10 @@ export class WriteRun implements DraftRun, ReroutedWrite {
   accepts(draft: Draft, bytes: number, how: WriteHow): boolean {
     if (this.#isWhole || this.needsLookup || draftHasPutKey(draft) !== this.hasPutKeys) return false;
     if (this.bytes + bytes > RUN_BYTES_MAX || this.records === RUN_RECORDS_MAX) return false;
-    return how.signal === this.how.signal && isAlike(how, this.how);
+    return (
+      how === this.how ||
+      (how.signal === this.how.signal && isAlike(how, this.how) && isSameLevel(how, this.how))
+    );
   }
 
   /** Copies a draft into the run's buffer, and returns the promise for that write. */
@@ -228,10 +231,14 @@ function pushed<Item>(items: Item[], item: Item): Item[] {
   return items;
 }
 
-/** Whether writes with these settings may share a request. */
+/** Whether writes with these settings may share a request. In one to serial partitions, each write has its own level. */
 export function isAlike(a: WriteHow, b: WriteHow): boolean {
   if (a === b) return true;
-  if (a.order !== b.order || a.isRetry !== b.isRetry || a.isSerial !== b.isSerial) return false;
+  if (a.isRetry !== b.isRetry || a.isSerial !== b.isSerial) return false;
+  return a.isSerial || (a.order === b.order && isSameLevel(a, b));
+}
+
+export function isSameLevel(a: WriteHow, b: WriteHow): boolean {
   if (a.level === b.level) return true;
   if (typeof a.level !== 'object' || typeof b.level !== 'object') return false;
   return a.level.r === b.level.r && a.level.w === b.level.w;

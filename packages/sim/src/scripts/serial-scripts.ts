@@ -117,7 +117,7 @@ export const SERIAL_SCRIPTS: Scripts = {
 
   async 'a first attempt that arrives after its retry is not appended again'(world) {
     const { s, client } = await startSerial(world);
-    const deliver = delayNext(s, 'batches.write');
+    const deliver = delayNext(s, 'batches.writeAll');
     await expectOk(client.write(append('twice')));
     await deliver();
     await s.checkAll();

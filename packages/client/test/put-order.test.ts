@@ -8,7 +8,7 @@ import { REQUESTS_MAX, splitBatch } from '../src/writes/split-batch.js';
 import { WriteRun } from '../src/writes/write-run.js';
 
 const A = {} as NodeConnection;
-const VERSION = { counter: 1, origin: '0k3v9x2m7q1ab' };
+const VERSION = { counter: 1, origin: '0k3v9x2m7q1ab', acks: 2 };
 
 /** A run with a put of this key, or else an append. */
 function runOf(sequence: number, key: string | undefined, partition = 'p', isRetry = false): WriteRun {
@@ -72,7 +72,7 @@ test('put order: a second put of a key waits for the outcome of the first', () =
   expect(order.admit(later)).toEqual([]);
   expect(order.release('due')).toEqual([]);
   expect(order.heldRecords).toBe(1);
-  first.acknowledge(VERSION, 2);
+  first.acknowledge(VERSION);
   expect(order.release('due')).toHaveLength(1);
   expect(order.admit(later)).toHaveLength(1);
   expect(order.heldRecords).toBe(0);

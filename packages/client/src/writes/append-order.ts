@@ -17,40 +17,7 @@ import { MendlogError } from '@mendlog/core';
 import { TURN_MAX } from '@mendlog/core/quorum';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { NodeConnection } from '../connections/node-pool.js';
-import type { Stored, WriteRun } from './write-run.js';
-
-/** The place of a run of appends in its line. */
-export interface Place {
-  readonly run: WriteRun;
-  readonly line: Line;
-  previous: Place | undefined;
-  next: Place | undefined;
-  /** The request in which it was last sent. */
-  request: SentTo | undefined;
-  /** The turn of its group, and the one that the group follows; 0 for none. No later request follows a turn of 0. */
-  turn: number;
-  follows: number;
-  /** Its result, while an earlier run has none. */
-  stored: Stored | undefined;
-}
-
-interface SentTo {
-  readonly connection: NodeConnection;
-}
-
-interface Line {
-  readonly partition: string;
-  first: Place | undefined;
-  last: Place | undefined;
-  lastSent: Place | undefined;
-  /** The last counter that was acknowledged. */
-  floor: number;
-  /** Other writes wait behind held runs too, except while an append that was called up to this one is being retried. */
-  retriedTo: number;
-  held: WriteRun[];
-  /** The sequence number of the oldest held run. */
-  heldFrom: number;
-}
+import type { Line, Place, SentTo, Stored, WriteRun } from './write-run.js';
 
 const NONE = Number.POSITIVE_INFINITY;
 

@@ -21,7 +21,6 @@ import { FIRST_SEND, type WriteLevel, type WriteOrder } from '@mendlog/core/quor
 import { asBuffer } from '@mendlog/transport/as-buffer';
 import type { Span } from '@mendlog/transport/tracing';
 import type { NodeConnection } from '../connections/node-pool.js';
-import type { Place } from './append-order.js';
 import type { AppendRetries } from './append-retries.js';
 import { acquireBuffer, releaseBuffer } from './buffer-pool.js';
 import type { ReroutedWrite } from './rejected-writes.js';
@@ -61,6 +60,39 @@ export type Stored = Version & Pick<WriteResult, 'acks' | 'isRepeat'>;
 
 /** What makes a write to a serial partition conditional or repeatable. */
 export type Atomic = Pick<ConditionalWrite, 'conditions' | 'ifHead' | 'idempotencyKey'>;
+
+/** The place of a run of appends in its partition's line (append-order.ts). */
+export interface Place {
+  readonly run: WriteRun;
+  readonly line: Line;
+  previous: Place | undefined;
+  next: Place | undefined;
+  /** The request in which it was last sent. */
+  request: SentTo | undefined;
+  /** The turn of its group, and the one that the group follows; 0 for none. No later request follows a turn of 0. */
+  turn: number;
+  follows: number;
+  /** Its result, while an earlier run has none. */
+  stored: Stored | undefined;
+}
+
+export interface SentTo {
+  readonly connection: NodeConnection;
+}
+
+export interface Line {
+  readonly partition: string;
+  first: Place | undefined;
+  last: Place | undefined;
+  lastSent: Place | undefined;
+  /** The last counter that was acknowledged. */
+  floor: number;
+  /** Other writes wait behind held runs too, except while an append that was called up to this one is being retried. */
+  retriedTo: number;
+  held: WriteRun[];
+  /** The sequence number of the oldest held run. */
+  heldFrom: number;
+}
 
 type RunOptions = Pick<WriteRun, 'sequence' | 'partition' | 'how' | 'deadlineMs' | 'span'>;
 

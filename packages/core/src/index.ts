@@ -7,6 +7,7 @@ export { preferenceList, rankedMembers } from './cluster/placement.js';
 export { type Backoff, backoffMs } from './common/backoff.js';
 export { BoundedQueue, type QueueBounds, tooMany } from './common/bounded-queue.js';
 export { BufferViews } from './common/buffer-views.js';
+export { compareBytes } from './common/bytes.js';
 export { chunksOf, groupBy, groupValues } from './common/collections.js';
 export { compressionOf } from './common/compressed-file.js';
 export { cursorPages } from './common/cursor-pages.js';
@@ -171,6 +172,7 @@ export {
   newAppendKey,
 } from './record/append-keys.js';
 export { checkCounterJump } from './record/counter-jump.js';
+export { eachKeyOnce, HELD_KEYS_BYTES_MAX, heldBytesOf, YieldedKeys } from './record/each-key-once.js';
 export {
   type ErasedRecord,
   type Eraser,
@@ -226,6 +228,7 @@ export {
   frameIsTombstone,
   frameKey,
   frameKeyAt,
+  framePutKey,
   frameTimeAt,
   frameTimeMs,
   frameVersion,

@@ -1,7 +1,9 @@
 /** `partition.scan()` and `partition.entries()`: check the options, fetch the pages and decode their records. */
 import {
   checkNames,
-  decodeItems,
+  eachKeyOnce,
+  framePutKey,
+  isSerialPartition,
   MendlogError,
   ORIGIN_HIGHEST,
   ORIGIN_LOWEST,
@@ -11,13 +13,18 @@ import {
   VERSION_LOWEST,
 } from '@mendlog/core';
 import type { Level } from '@mendlog/core/quorum';
-import { untilAborted } from '@mendlog/transport/abort-signals';
-import { checkScan, type EntriesOptions, OPTION_NAMES, type ScanOptions } from '../call-options.js';
-import type { NodeConnection, NodePool } from '../connections/node-pool.js';
-import { entryPages } from './entry-pages.js';
+import {
+  type CallOptions,
+  checkScan,
+  type EntriesOptions,
+  OPTION_NAMES,
+  type ScanOptions,
+} from '../call-options.js';
+import type { NodePool } from '../connections/node-pool.js';
 import { flattenPages } from './flatten-pages.js';
+import { PartitionReads } from './partition-reads.js';
 import type { ReadRecord, RecordDecoder } from './record-decoder.js';
-import { scanPages } from './scan-pages.js';
+import { Snapshot } from './snapshot.js';
 
 /** A live key with its record. */
 export type Entry<T> = ReadRecord<T> & { readonly key: string };
@@ -52,21 +59,25 @@ async function* scanned<T>(
 ): AsyncGenerator<Page<ReadRecord<T>>> {
   checkNames('scan', options, OPTION_NAMES.scan);
   checkScan(options);
-  const { partition, pool } = source;
-  const { consistency = source.consistency, signal } = options;
+  const { from, to, fromTimeMs, toTimeMs, consistency = source.consistency, signal } = options;
   const range = {
-    from: options.from === undefined ? VERSION_LOWEST : { origin: ORIGIN_LOWEST, ...idOf(options.from) },
-    to: options.to === undefined ? VERSION_HIGHEST : { origin: ORIGIN_HIGHEST, ...idOf(options.to) },
+    from: from === undefined ? VERSION_LOWEST : { origin: ORIGIN_LOWEST, ...idOf(from) },
+    to: to === undefined ? VERSION_HIGHEST : { origin: ORIGIN_HIGHEST, ...idOf(to) },
     limit: options.limit ?? Number.POSITIVE_INFINITY,
     descending: options.reverse ?? false,
   };
-  const time = { fromMs: options.fromTimeMs, toMs: options.toTimeMs };
-  const pages = scanPages(pool.runtime, range, async (pageRange) => {
-    const input = { partition, range: pageRange, time, consistency };
-    const send = ({ call }: NodeConnection) => call.batches.scan.query(input, { signal });
-    const { packed, next } = await untilAborted(signal, () => pool.read(partition, send, signal));
-    return { frames: decodeItems(packed), next };
-  });
+  const isFromStart =
+    (from ?? fromTimeMs ?? toTimeMs) === undefined && range.limit === Number.POSITIVE_INFINITY;
+  const snapshot = isFromStart ? snapshotOf(source, { consistency, signal }) : undefined;
+  const reads = new PartitionReads(source, { consistency, signal });
+  let pages = reads.scan(range, { fromMs: fromTimeMs, toMs: toTimeMs });
+  if (snapshot !== undefined) pages = to === undefined ? snapshot.scan(range) : snapshot.scanTo(range);
+  else if (isFromStart && to === undefined)
+    pages = eachKeyOnce(pages, {
+      isReverse: range.descending,
+      keyOf: framePutKey,
+      listKeys: () => reads.entries({}),
+    });
   for await (const frames of pages) yield recordsOf(source, frames, options);
 }
 
@@ -76,9 +87,20 @@ async function* listed<T>(source: RecordSource<T>, options: EntriesOptions): Asy
   checkNames('entries', options, OPTION_NAMES.entries);
   const { prefix, after, limit, consistency = source.consistency, signal } = options;
   checkScan({ limit });
-  const query = { prefix, after, limit, consistency, signal };
-  for await (const frames of entryPages(source.pool, source.partition, query))
+  const reads =
+    snapshotOf(source, { consistency, signal }) ?? new PartitionReads(source, { consistency, signal });
+  for await (const frames of reads.entries({ prefix, after, limit }))
     yield recordsOf(source, frames, options) as Page<Entry<T>>;
+}
+
+/** Undefined for an ordinary partition, and for a read from one replica, which must work without a quorum. */
+function snapshotOf<T>(
+  source: RecordSource<T>,
+  { consistency = 'QUORUM', signal }: CallOptions,
+): Snapshot | undefined {
+  const isFromOne = typeof consistency === 'object' ? consistency?.r === 1 : consistency === 'ONE';
+  if (isFromOne || !isSerialPartition(source.partition)) return undefined;
+  return new Snapshot(new PartitionReads(source, { consistency, signal }));
 }
 
 function* recordsOf<T>(

@@ -4,7 +4,7 @@ import { frameIsTombstone, LIMITS, type Version, type VersionRange } from '@mend
 import type { Runtime } from '@mendlog/transport/runtime';
 
 export interface ScanPage {
-  readonly frames: readonly Uint8Array[];
+  readonly frames: Uint8Array[];
   /** Start of the next page in scan direction, or undefined after the last page. */
   readonly next?: Version | undefined;
 }

@@ -287,6 +287,13 @@ export function frameKey(
   return { key: inNamespace(namespace, frame.subarray(from, to)), attempt, isTombstone };
 }
 
+/** The key of a valid put or tombstone; undefined for any other frame. */
+export function framePutKey(frame: Uint8Array): string | undefined {
+  if (((frame[1] as number) & FLAG_PUT_KEY) === 0) return undefined;
+  const { from, to } = frameKeyAt(frame, 0);
+  return keyText(frame.subarray(from, to));
+}
+
 /** Whether the valid frame at `start` has a key of either kind. */
 export function frameHasKey(bytes: Uint8Array, start = 0): boolean {
   return bytes[start + 1] !== 0;

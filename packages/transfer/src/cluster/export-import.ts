@@ -1,6 +1,16 @@
 /** Exports from and imports into a running cluster, in the same format as for a stopped node. */
 import type { Client } from '@mendlog/client';
-import { checkNames, checkPartitionName, MendlogError, namesOf, withoutErasers } from '@mendlog/core';
+import {
+  checkNames,
+  checkPartitionName,
+  frameIsTombstone,
+  framePutKey,
+  isSerialPartition,
+  MendlogError,
+  namesOf,
+  withoutErasers,
+  YieldedKeys,
+} from '@mendlog/core';
 import type { Chunks } from '@mendlog/node/decoded-input';
 import { endLine, headerLine, recordLine } from '../offline/export-format.js';
 import {
@@ -19,7 +29,7 @@ interface Cancellable {
 }
 
 export interface ClusterExportOptions extends Cancellable, Pick<ImportOptions, 'onProgress'> {
-  /** Called if a trim may have removed records before they were read. By default, Node.js prints a warning. */
+  /** Called if a trim may have removed records, or a key may appear twice. By default, Node.js prints a warning. */
   readonly onWarning?: ((warning: string) => void) | undefined;
 }
 
@@ -27,9 +37,9 @@ const EXPORT_NAMES = namesOf<ClusterExportOptions>({ signal: true, onProgress: t
 
 /**
  * Exports a partition of a running cluster as JSON Lines. Yields chunks of complete lines, with everything
- * that was acknowledged before the call. A key that is written meanwhile may appear twice; its higher version
- * is the current one. Throws NOT_FOUND. If records have no intact copy, it yields all the others, and then
- * throws READ_TIMEOUT instead of yielding the end marker.
+ * that was acknowledged before the call. A key that exists throughout appears once, unless the partition is
+ * serial or `onWarning` says otherwise; then its higher version is the current one. Throws NOT_FOUND. If records have
+ * no intact copy, it yields all the others, and then throws READ_TIMEOUT instead of yielding the end marker.
  */
 export async function* exportFromCluster(
   client: Client,
@@ -46,13 +56,24 @@ export async function* exportFromCluster(
     throw new MendlogError('NOT_FOUND', `there is no partition ${partition}`);
   yield headerLine({ partition, head, trimmedTo, options: start.options });
   let records = 0;
-  for (const pages of [source.pages({ from: trimmedTo + 1, to: head }), source.rewrittenKeys(start)])
+  let mayRepeat = false;
+  const keys = new YieldedKeys();
+  // The later records of a serial partition complete its snapshot.
+  const isWanted = (frame: Uint8Array) =>
+    isSerialPartition(partition) || frameIsTombstone(frame) || keys.add(framePutKey(frame));
+  const rewritten = source.rewrittenKeys(start);
+  for (const pages of [source.pages({ from: trimmedTo + 1, to: head }), rewritten])
     for await (const page of pages) {
-      const frames = withoutErasers(page);
+      const frames = withoutErasers(page).filter(isWanted);
+      mayRepeat ||= pages === rewritten && keys.isFull && frames.length > 0;
       records += frames.length;
       if (frames.length > 0) yield frames.map(recordLine).join('');
       onProgress?.(records);
     }
+  if (mayRepeat)
+    onWarning(
+      `${partition} has over 64 MiB of keys, so the export may list twice those that were written meanwhile`,
+    );
   const end = await source.describe();
   if (end.trimmedTo > trimmedTo)
     onWarning(`${partition} was trimmed during the export, which may lack records up to ${end.trimmedTo}`);

@@ -6,10 +6,10 @@
  *
  * That could split the atomic writes of a serial partition. So there, the reader catches up with the log instead.
  */
+import { SerialLog } from '@mendlog/client/internal';
 import {
   cursorPages,
   decodeItems,
-  encodeItems,
   formatVersion,
   frameIsEraser,
   type IndexRange,
@@ -26,8 +26,6 @@ import type { Described, NodeCalls, Segments } from '@mendlog/node';
 import type { ClusterCalls } from './cluster-calls.js';
 
 const NAMED_KEYS_MAX = 10;
-/** How often a reader of a serial partition reads what was written meanwhile before it gives up. */
-const CATCH_UPS_MAX = 200;
 
 type Level = 'ALL' | 'QUORUM';
 
@@ -59,12 +57,21 @@ export class PartitionSource {
   readonly #options: SourceOptions;
   readonly #lostKeys: Buffer[] = [];
   #lost = { records: 0, first: '' };
-  #snapshotHead: number | undefined;
+  /** Set for a serial partition. */
+  readonly #log: SerialLog | undefined;
 
   constructor(calls: ClusterCalls, partition: string, options: SourceOptions = {}) {
     this.#options = options;
     this.#calls = calls;
     this.#partition = partition;
+    if (isSerialPartition(partition))
+      this.#log = new SerialLog({
+        partition,
+        lastRecords: (after) =>
+          calls.call(partition, (call) => call.transfer.lastRecords.query({ partition, after })),
+        describe: () => this.describe(),
+        pages: (counters) => this.pages(counters, { withErasers: true }),
+      });
   }
 
   /** Whether some records were read from only a majority of the replicas. */
@@ -90,13 +97,13 @@ export class PartitionSource {
 
   /** After `rewrittenKeys()` of a serial partition: the head at which the records that were read are a snapshot. */
   get snapshotHead(): number | undefined {
-    return this.#snapshotHead;
+    return this.#log?.head;
   }
 
   /** Describes the partition for a read of all its records. A quorum has those of a serial one up to its head. */
   async begin(): Promise<Described> {
-    if (!isSerialPartition(this.#partition)) return await this.describe();
-    const { head } = await this.#lastRecords(Number.MAX_SAFE_INTEGER);
+    if (this.#log === undefined) return await this.describe();
+    const head = await this.#log.readHead();
     return { ...(await this.describe()), head };
   }
 
@@ -182,41 +189,9 @@ export class PartitionSource {
    * given, must also come from a describe() after that. In a serial partition, it yields the later records of all kinds.
    */
   async *rewrittenKeys(start: Described, end?: Described): AsyncGenerator<Uint8Array[], void, undefined> {
-    if (isSerialPartition(this.#partition)) return yield* this.#catchUp(start);
+    if (this.#log !== undefined) return yield* this.#log.catchUp(start.head);
     if (start.digest !== undefined && start.digest === (end ?? (await this.describe())).digest) return;
     yield* this.keys({ since: { counter: start.head, timeMs: start.settledMs } });
-  }
-
-  /**
-   * Yields the records that were written since `start`, in rounds, until the owner can read the rest between two
-   * batches. A write that hides a record from one round is seen by a later one, so all together are a snapshot.
-   */
-  async *#catchUp(start: Described): AsyncGenerator<Uint8Array[], void, undefined> {
-    for (let [after, round] = [start.head, 0]; round < CATCH_UPS_MAX; round++) {
-      const { head, packed } = await this.#lastRecords(after);
-      if (packed !== undefined) {
-        this.#snapshotHead = head;
-        return yield decodeItems(packed);
-      }
-      yield* this.pages({ from: after + 1, to: head }, { withErasers: true });
-      after = head;
-    }
-    const why = `${this.#partition} is written faster than it is read: try again when it has fewer writes`;
-    throw new MendlogError('OVERLOADED', why);
-  }
-
-  /** Asks the owner. On a full disk it may be unable to take over, but then it takes no writes either. */
-  async #lastRecords(after: number): Promise<{ head: number; packed?: Uint8Array | undefined }> {
-    const partition = this.#partition;
-    try {
-      return await this.#calls.call(partition, (call) =>
-        call.transfer.lastRecords.query({ partition, after }),
-      );
-    } catch (thrown) {
-      if (toMendlogError(thrown).code !== 'DISK_FULL') throw thrown;
-      const { head } = await this.describe();
-      return { head, packed: head > after ? undefined : encodeItems(partition, []) };
-    }
   }
 
   /** Pages of the live keys' frames, without the lost ones that `pages` has met. */

@@ -3,7 +3,14 @@
  * each of those replicas holds every acknowledged record, so any one of them can filter for all.
  */
 
-import { type IndexRange, isSameRow, rowSpan, type Store, unpackIndexedRows } from '@mendlog/core';
+import {
+  type CompleteStore,
+  type IndexRange,
+  isSameRow,
+  keyRangeOf,
+  rowSpan,
+  unpackIndexedRows,
+} from '@mendlog/core';
 import type { CatalogEntry } from '@mendlog/core/cluster';
 
 export interface OutlineRequest {
@@ -22,6 +29,8 @@ export interface Outline {
   readonly purgedTo?: number | undefined;
   /** The counter up to which trimmed records have been removed from the digest rows. Set only on request. */
   readonly cleanedTo?: number | undefined;
+  /** Set in an outline of spans if the replica has a put or a tombstone. */
+  readonly hasKeys?: boolean | undefined;
   /** The partition's committed catalog entry, if a peer has requested it. */
   readonly entry?: CatalogEntry | undefined;
 }
@@ -36,8 +45,13 @@ export interface OutlineRow {
   readonly digest: Uint8Array | undefined;
 }
 
+const ANY_KEY = keyRangeOf({ prefix: '', limit: 1 });
+
 export function outlineOf(
-  store: Pick<Store, 'rows' | 'head' | 'trimmedTo' | 'purgedTo' | 'summary'>,
+  store: Pick<
+    CompleteStore,
+    'rows' | 'head' | 'trimmedTo' | 'purgedTo' | 'summary' | 'supports' | 'listKeys'
+  >,
   { partition, level, range, wantsCleanedTo }: OutlineRequest,
 ): Outline {
   const rows = store.rows(partition, level, [range]);
@@ -47,6 +61,9 @@ export function outlineOf(
     head: store.head(partition),
     trimmedTo,
     purgedTo: store.purgedTo(partition),
+    ...(level === 1 &&
+      store.supports.listKeys &&
+      store.listKeys(partition, ANY_KEY).length > 0 && { hasKeys: true }),
     ...(wantsCleanedTo && trimmedTo > 0 && { cleanedTo: store.summary(partition)?.cleanedTo }),
   };
 }

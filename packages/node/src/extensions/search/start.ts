@@ -26,7 +26,7 @@ export function startSearch(
   const { runtime, log, kernel, metrics, consistency, readTimeoutMs } = host.process;
   const { store, recovery, load } = host.local;
   const { peers, placement, catalog } = host.cluster;
-  const { ranges, survey } = host.quorum;
+  const { ranges, survey, records } = host.quorum;
   const replicaFilter = new ReplicaFilter({
     runtime,
     store,
@@ -37,7 +37,8 @@ export function startSearch(
     metrics,
   });
   const shared = { runtime, matcher, peers, placement, catalog, survey, readTimeoutMs };
-  const searches = new SearchCoordinator({ ...shared, kernel, ranges, replicaFilter, metrics, log });
+  const entries = store.supports.listKeys ? records.entries : undefined;
+  const searches = new SearchCoordinator({ ...shared, kernel, ranges, entries, replicaFilter, metrics, log });
   const sources = { ...shared, searches, store, recovery, consistency, losses: host.repair.losses };
   host.hooks.closeOnStop(scheduleWarmUp(sources, bytesNow));
   return {

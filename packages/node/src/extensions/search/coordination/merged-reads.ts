@@ -1,9 +1,14 @@
 /** The slow path of a search: range reads, which merge and repair the replicas' records, filtered on this node. */
 
 import {
+  cursorPages,
   forEachConcurrently,
+  frameCounter,
+  framePutKey,
+  LIMITS,
   packItems,
   rangeOfCounters,
+  rowIndexOf,
   toMendlogError,
   type VersionRange,
 } from '@mendlog/core';
@@ -28,6 +33,8 @@ const ATTEMPTS_MAX = 3;
 export class MergedReads {
   /** The partitions that a read has found to exist. */
   readonly known = new Set<string>();
+  /** The partitions whose keys were collected from a listing, with the indexes of the spans that hold them. */
+  readonly listed = new Map<string, Set<number>>();
   readonly #parts: SearchParts;
   readonly #request: SearchRequest;
   readonly #compiledFor: (partition: string) => CompiledQuery;
@@ -60,6 +67,24 @@ export class MergedReads {
     await forEachConcurrently(scans, SCANS_MAX, (scan) => this.#finish(scan, ATTEMPTS_MAX));
   }
 
+  /** Collects the matches among the partitions' keys, each once. `search()` then skips their puts. */
+  async listKeys(partitions: readonly string[]): Promise<void> {
+    const { entries, replicaFilter } = this.#parts;
+    const { level, caller } = this.#request;
+    if (entries === undefined) return;
+    await forEachConcurrently(partitions, SCANS_MAX, async (partition) => {
+      const spans = new Set<number>();
+      this.listed.set(partition, spans);
+      for await (const { frames } of cursorPages((after) =>
+        entries(partition, { prefix: '', after, limit: LIMITS.rangesMax }, level, caller),
+      )) {
+        await replicaFilter.turn(caller);
+        for (const frame of frames) spans.add(rowIndexOf(frameCounter(frame), 1));
+        this.#collect(partition, frames);
+      }
+    });
+  }
+
   async read(partition: string, range: VersionRange, attemptsMax = ATTEMPTS_MAX): Promise<ReadOutcome[]> {
     const { level, caller } = this.#request;
     for (let attempts = 1; ; attempts++) {
@@ -72,8 +97,8 @@ export class MergedReads {
   }
 
   async #finish(scan: Scan, attemptsMax: number): Promise<void> {
-    const { collector, caller } = this.#request;
-    const { replicaFilter, metrics } = this.#parts;
+    const { caller } = this.#request;
+    const { replicaFilter } = this.#parts;
     const { partition } = scan.extent;
     while (scan.range !== undefined) {
       await replicaFilter.turn(caller);
@@ -81,10 +106,19 @@ export class MergedReads {
       const { frames = [], next, isKnown = false } = outcome ?? {};
       if (isKnown) this.known.add(partition);
       await replicaFilter.turn(caller);
-      const packed = packItems(partition, frames);
-      collector.add(packed, this.#compiledFor(partition).match(packed, { window: collector.goal.window }));
-      metrics.filtered('merged', packed.bytes.length);
+      const isListed = this.listed.has(partition);
+      this.#collect(
+        partition,
+        isListed ? frames.filter((frame) => framePutKey(frame) === undefined) : frames,
+      );
       scan.range = next && { ...scan.range, to: next };
     }
+  }
+
+  #collect(partition: string, frames: readonly Uint8Array[]): void {
+    const { collector } = this.#request;
+    const packed = packItems(partition, frames);
+    collector.add(packed, this.#compiledFor(partition).match(packed, { window: collector.goal.window }));
+    this.#parts.metrics.filtered('merged', packed.bytes.length);
   }
 }

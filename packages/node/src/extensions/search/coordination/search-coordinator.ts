@@ -57,6 +57,7 @@ export class SearchCoordinator {
       metrics,
       replicaFilter,
       ranges: { read: async () => [] },
+      entries: undefined,
     });
   }
 

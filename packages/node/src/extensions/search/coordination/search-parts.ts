@@ -10,6 +10,8 @@ export interface SearchParts
   extends Uses<'runtime' | 'log' | 'kernel' | 'metrics' | 'readTimeoutMs'>,
     Uses<'placement' | 'catalog' | 'ranges' | 'survey'> {
   readonly matcher: Matcher;
+  /** Lists a partition's keys, if the storage engine can. */
+  readonly entries: Uses<'records'>['records']['entries'] | undefined;
   readonly peers: Pick<SearchPeers, 'self' | 'connectionTo'>;
   readonly replicaFilter: ReplicaFilter;
   readonly spanTimes: EventTimeCache;

@@ -13,6 +13,9 @@
  * Ranges are visited latest first, and skipped if their cached event times cannot change the result.
  * Whatever the digests do not prove goes to the range read, which is slower, and which alone
  * decides that the consistency level cannot be met.
+ *
+ * An overwrite moves a key to another segment, so the walk could miss it or count it twice. If a key may have moved,
+ * the partitions with keys are searched again, with their keys taken from one listing.
  */
 
 import {
@@ -20,6 +23,7 @@ import {
   allRows,
   type CompressedRange,
   forEachConcurrently,
+  framePutKey,
   type IndexRange,
   LIMITS,
   packItems,
@@ -30,15 +34,18 @@ import {
 } from '@mendlog/core';
 import {
   ALL_TIME,
+  type Collector,
   type CompiledQuery,
   compareHits,
   compareOutlines,
   type Extent,
   firstPositionOf,
+  isSameDigest,
   joinTimes,
   NO_TIME,
   type Outline,
   type OutlineRequest,
+  TopHits,
 } from '@mendlog/query';
 import { FilterDispatch } from './filter-dispatch.js';
 import { MergedReads } from './merged-reads.js';
@@ -50,6 +57,8 @@ interface Span extends Row {
   readonly size: number;
   /** Whether this node is among the replicas that agree on the span. */
   readonly isHeldHere: boolean;
+  /** Whether the span's partition has puts or tombstones. */
+  readonly hasKeys: boolean;
   /** The counters that have not been searched, descending. */
   rest: readonly IndexRange[];
 }
@@ -86,26 +95,76 @@ export class SearchRun {
   /** Passes the matches in the partitions to the collector, and resolves to those partitions that exist. */
   async search(partitions: readonly string[]): Promise<string[]> {
     const { collector } = this.#request;
-    const spans = await this.#outline(
+    const outlined = await this.#outlineSpans(partitions);
+    const unknown = partitions.filter((_, i) => outlined[i] === undefined);
+    await this.#merged.listKeys(unknown);
+    await this.#merged.search(
+      unknown.map((partition) => ({ partition, counters: ALL_COUNTERS, times: ALL_TIME })),
+    );
+    const spans = outlined.flatMap((some) => some ?? []);
+    await this.#searchInPasses(spans.filter(({ hasKeys }) => !hasKeys));
+    const keyed = spans.filter(({ hasKeys }) => hasKeys);
+    if (keyed.length > 0) collector.merge((await this.#searchKeyed(keyed)).collected);
+    return partitions.filter(
+      (name) => this.#existing.has(name) || this.#merged.known.has(name) || this.#parts.catalog.exists(name),
+    );
+  }
+
+  #outlineSpans(partitions: readonly string[]): Promise<(Span[] | undefined)[]> {
+    return this.#outline(
       partitions,
       (partition) => ({ partition, level: 1, range: allRows(1), wantsEntry: true }),
       (partition, outlines) => this.#spansOf(partition, outlines),
     );
-    await this.#merged.search(
-      partitions
-        .filter((_, i) => spans[i] === undefined)
-        .map((partition) => ({ partition, counters: ALL_COUNTERS, times: ALL_TIME })),
-    );
-    let left = latestFirst(spans.flatMap((some) => some ?? []));
+  }
+
+  async #searchInPasses(spans: Span[]): Promise<void> {
+    const { collector } = this.#request;
+    let left = latestFirst(spans);
     let size =
-      collector.goal.kind === 'hits' ? partitions.length * FIRST_PASS_SEGMENTS_PER_PARTITION : Infinity;
+      collector.goal.kind === 'hits'
+        ? partitionsOf(spans).length * FIRST_PASS_SEGMENTS_PER_PARTITION
+        : Infinity;
     for (; left.length > 0; size *= PASS_GROWTH) {
       left = left.filter((span) => collector.wants(span));
       await this.#searchSpans(takeFirst(left, Math.min(size, LIMITS.searchPassSegmentsMax)));
     }
-    return partitions.filter(
-      (name) => this.#existing.has(name) || this.#merged.known.has(name) || this.#parts.catalog.exists(name),
+  }
+
+  /** Searches the spans of partitions with keys. Returns a fork of the collector, which has each key once. */
+  async #searchKeyed(spans: readonly Span[]): Promise<Collector> {
+    const { collector } = this.#request;
+    const partitions = partitionsOf(spans);
+    const first = collector.fork();
+    await this.#runInto(first).#searchInPasses(spans.map((span) => ({ ...span })));
+    // @mutation query-misses-moved-key
+    if (first === collector || isFullPageOfDistinctKeys(first)) return first;
+    const before = new Map(spans.map((span) => [idOf(span), span.digest]));
+    const outlined = await this.#outlineSpans(partitions);
+    const after = outlined.flatMap((some) => some ?? []);
+    const unchanged = new Set(
+      after.filter((span) => isSameDigest(span.digest, before.get(idOf(span)))).map(idOf),
     );
+    if (unchanged.size === after.length && !outlined.includes(undefined)) return first;
+    const second = collector.fork();
+    const run = this.#runInto(second);
+    const { listed } = run.#merged;
+    await run.#merged.listKeys(partitions);
+    if (
+      [...listed].every(([partition, held]) =>
+        [...held].every((index) => unchanged.has(idOf({ partition, index }))),
+      )
+    )
+      return first;
+    // Compressed ranges must match the digests from before the listing, so they have no key that it has not seen.
+    const keyless = spans.filter(({ partition, index }) => !listed.get(partition)?.has(index));
+    await forEachConcurrently(keyless, SCANS_MAX, (span) => run.#searchCompressed(span));
+    await run.#merged.search(spans.flatMap((span) => run.#wantedOf(span)));
+    return second;
+  }
+
+  #runInto(collector: Collector): SearchRun {
+    return new SearchRun(this.#parts, { ...this.#request, collector });
   }
 
   /**
@@ -167,6 +226,7 @@ export class SearchRun {
         times: exactTimes ?? ALL_TIME,
         size: rowIndexOf(Math.min(head, counters.to), 0) - rowIndexOf(counters.from, 0) + 1,
         isHeldHere: digest !== undefined && byNode.has(peers.self),
+        hasKeys: outlines.some(({ hasKeys }) => hasKeys),
         rest: [counters],
       };
     });
@@ -283,6 +343,23 @@ export class SearchRun {
     const times = segments.reduce((all, { exactTimes = ALL_TIME }) => joinTimes(all, exactTimes), NO_TIME);
     spanTimes.set(digest, times, zone);
   }
+}
+
+function idOf({ partition, index }: Pick<Span, 'partition' | 'index'>): string {
+  return `${partition}/${index}`;
+}
+
+function partitionsOf(spans: readonly Span[]): string[] {
+  return [...new Set(spans.map(({ partition }) => partition))];
+}
+
+/** A key can move between pages anyway, so a page that others follow needs no listing unless it has a key twice. */
+function isFullPageOfDistinctKeys(collector: Collector): boolean {
+  if (!(collector instanceof TopHits) || collector.goal.before === undefined) return false;
+  const keys = collector.hits.map(({ partition, frame }, i) =>
+    JSON.stringify([partition, framePutKey(frame) ?? i]),
+  );
+  return new Set(keys).size === keys.length;
 }
 
 function latestFirst<Item extends Extent>(extents: Item[]): Item[] {

@@ -110,16 +110,19 @@ describe('scan judge', () => {
     expect(judge.found).toHaveLength(1);
   });
 
-  test('scan judge: two records of a key are a violation if the newer one was already acknowledged', () => {
+  test('scan judge: two records of a key are a violation in a whole scan, or if the newer one was already acknowledged', () => {
     const judge = new TestJudge();
     judge.acknowledged('k', 'old', 1);
     const start = judge.begin('p', undefined);
     judge.acknowledged('k', 'new', 2);
     const both = [record('k', 'old', 1), record('k', 'new', 2)];
     judge.judge(start, both, WHOLE);
-    expect(judge.found).toEqual([]);
+    expect(judge.found).toEqual(['a whole scan returned old and new']);
     judge.scan(both);
-    expect(judge.found).toEqual([expect.stringMatching(/^a scan returned old at 1-.* and new at 2-/)]);
+    expect(judge.found).toEqual([
+      expect.stringMatching(/^a scan returned old at 1-.* and new at 2-/),
+      'a whole scan returned old and new',
+    ]);
   });
 
   test('scan judge: duplicate appends and decreasing versions are violations', () => {
@@ -160,17 +163,21 @@ describe('scan judge', () => {
     ]);
   });
 
-  test('scan judge: only a multi-page scan may miss a key or an append that is written concurrently', () => {
+  test('scan judge: a multi-page scan may miss a concurrent append, but a key only if it has bounds', () => {
     const judge = new TestJudge();
-    judge.acknowledged('k', 'old', 1);
+    judge.acknowledged(null, 'first', 1);
+    judge.acknowledged('k', 'old', 2);
     judge.begun('k', 'new');
-    judge.judge(judge.begin('p', undefined), [], IN_PAGES);
+    const [from, first] = [judge.recent('p', 1), [append('first', 1)]];
+    judge.judge(judge.begin('p', from), first, IN_PAGES);
     expect(judge.found).toEqual([]);
-    judge.scan([]);
-    expect(judge.found).toEqual(['a scan missed this key, written earlier at 1-0000000000001']);
-    judge.end('p', { key: 'k', value: 'new' }, 'fail');
-    judge.judge(judge.begin('p', undefined), [], IN_PAGES);
+    judge.scan(first);
+    expect(judge.found).toEqual(['a scan missed this key, written earlier at 2-0000000000001']);
+    judge.judge(judge.begin('p', undefined), first, IN_PAGES);
     expect(judge.found).toHaveLength(2);
+    judge.end('p', { key: 'k', value: 'new' }, 'fail');
+    judge.judge(judge.begin('p', from), first, IN_PAGES);
+    expect(judge.found).toHaveLength(3);
 
     const appends = new TestJudge();
     appends.begun(null, 'retried');
@@ -183,7 +190,7 @@ describe('scan judge', () => {
     expect(appends.found.slice(1)).not.toEqual([]);
   });
 
-  test('scan judge: a multi-page scan may return a replaced record only if the replacement was pending', () => {
+  test('scan judge: a whole scan returns no record that was replaced earlier, and no key twice', () => {
     const judge = new TestJudge();
     judge.acknowledged('k', 'old', 1);
     judge.acknowledged('k', 'new', 2);
@@ -193,6 +200,17 @@ describe('scan judge', () => {
       expect.stringMatching(/^a scan returned old at 1-.*, replaced earlier at 2-/),
     ]);
     judge.judge(judge.begin('p', undefined), [record('k', 'new', 2), record('k', 'newer', 3)], IN_PAGES);
+    expect(judge.found.slice(1)).toEqual(['a whole scan returned new and newer']);
+  });
+
+  test('scan judge: only a reverse scan may end with keys out of order', () => {
+    const judge = new TestJudge();
+    judge.acknowledged(null, 'x', 1);
+    judge.acknowledged('k', 'moved', 2);
+    const records = [record('k', 'moved', 2), append('x', 1)];
+    judge.judge(judge.begin('p', undefined), records, { ...IN_PAGES, isReverse: true });
+    expect(judge.found).toEqual([]);
+    judge.judge(judge.begin('p', undefined), records, IN_PAGES);
     expect(judge.found).toHaveLength(1);
   });
 });

@@ -7,11 +7,13 @@
  * - an append returned by one scan is returned by later scans of any client (appends are never deleted here),
  *   unless a full disk refused its read repair;
  * - a scan is sorted by version, and returns two records for a key only if the newer one was unacknowledged
- *   when the scan began: it may have arrived between two pages.
+ *   when the scan began: it may have arrived between two pages;
+ * - a scan without bounds returns no key twice, and misses none that exists throughout. In reverse, it may end with
+ *   keys in key order.
  *
  * Each page reads from its own quorum. If an in-flight write has reached only one replica, that replica no
- * longer holds the old record and another quorum does not see the new one, so a multi-page scan may miss the
- * key. The same applies to a retried append until it is acknowledged. A single page misses neither.
+ * longer holds the old record and another quorum does not see the new one, so a multi-page scan of a range may
+ * miss the key. The same applies to a retried append until it is acknowledged. A single page misses neither.
  *
  * Time is the order of events in the one process that runs all clients. A retry may replace an append with an
  * unknown outcome, so such appends are identified by value instead of by version.
@@ -44,6 +46,7 @@ export interface ScanExtent {
   readonly isOnePage: boolean;
   /** A full disk refused a read repair, so later scans need not return the same unacknowledged appends. */
   readonly isUnrepaired?: boolean;
+  readonly isReverse?: boolean;
 }
 
 interface KeyWrite {
@@ -189,6 +192,8 @@ export class ScanJudge {
     const to = extent.isWhole ? undefined : records.at(-1)?.version;
     const byValue = new Map<string, ScannedRecord>();
     this.#reports.judged();
+    const mayEndWithKeys = extent.isReverse === true && !extent.isOnePage && start.from === undefined;
+    this.#checkOrder(start, mayEndWithKeys ? withoutListedKeys(records) : records);
     this.#checkRecords(state, start, records, byValue);
     this.#checkAppends(state, start, byValue, to);
     this.#checkKeys(state, start, records, { ...extent, to });
@@ -206,15 +211,26 @@ export class ScanJudge {
     return this.#reports.reports();
   }
 
+  #checkOrder({ partition }: ScanStart, records: readonly ScannedRecord[]): void {
+    for (const [i, { version, key }] of records.entries()) {
+      const before = records[i - 1]?.version;
+      if (before !== undefined && compareVersions(before, version) >= 0)
+        this.#reports.twice(
+          partition,
+          key,
+          `a scan returned ${formatVersion(version)} after ${formatVersion(before)}`,
+        );
+    }
+  }
+
   /** Checks each record alone and against the rest of the scan. Fills `byValue`. */
   #checkRecords(
     state: PartitionState,
-    { partition, tick, keys }: ScanStart,
+    { partition, tick, from, keys }: ScanStart,
     records: readonly ScannedRecord[],
     byValue: Map<string, ScannedRecord>,
   ): void {
     const ofKey = new Map<string, ScannedRecord>();
-    let before: Version | undefined;
     for (const record of records) {
       const { version, key, value } = record;
       const text = formatVersion(version);
@@ -231,9 +247,6 @@ export class ScanJudge {
           key,
           `a scan returned ${value} at ${text}, which was rejected`,
         );
-      if (before !== undefined && compareVersions(before, version) >= 0)
-        this.#reports.twice(partition, key, `a scan returned ${text} after ${formatVersion(before)}`);
-      before = version;
       const earlier = key === null ? byValue.get(value) : ofKey.get(key);
       const wasAcknowledged =
         key === null
@@ -246,7 +259,8 @@ export class ScanJudge {
           key,
           `a scan returned ${earlier.value} at ${at} and ${value} at ${text}`,
         );
-      }
+      } else if (earlier !== undefined && key !== null && from === undefined)
+        this.#reports.notOnce(partition, key, `a whole scan returned ${earlier.value} and ${value}`);
       if (key !== null) ofKey.set(key, record);
       byValue.set(value, record);
     }
@@ -309,9 +323,10 @@ export class ScanJudge {
       if (from !== undefined && compareVersions(version, from.version) < 0) continue;
       const { open, openDeletes, highestDelete, lastTick } = keyState(state, key);
       if (openDeletes > 0) continue;
-      if (!isOnePage && (open > 0 || lastTick > tick)) continue;
       if (highestDelete !== undefined && compareVersions(highestDelete, version) > 0) continue;
-      this.#reports.missing(partition, key, `a scan missed this key, written earlier at ${text}`);
+      const message = `a scan missed this key, written earlier at ${text}`;
+      if (isOnePage || (open === 0 && lastTick <= tick)) this.#reports.missing(partition, key, message);
+      else if (from === undefined) this.#reports.notOnce(partition, key, message);
     }
   }
 
@@ -346,6 +361,12 @@ export class ScanJudge {
 }
 
 const NO_VERSION: Version = { counter: 0, origin: '' };
+
+/** Drops the listing with which a reverse scan may end. Here it comes first, in descending order of keys. */
+function withoutListedKeys(records: readonly ScannedRecord[]): readonly ScannedRecord[] {
+  const end = records.findIndex(({ key }, i) => key === null || key >= (records[i - 1]?.key ?? '~'));
+  return end < 0 ? [] : records.slice(end);
+}
 
 function keyState({ keys }: PartitionState, key: string): KeyState {
   let state = keys.get(key);

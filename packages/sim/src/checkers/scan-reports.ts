@@ -34,6 +34,7 @@ export class ScanReports {
   readonly #gone = new Tally('I4', 'monotonic scans');
   readonly #twice = new Tally('I9', 'scans are sorted and omit replaced records');
   readonly #unacknowledged = new Tally('I9', 'scans return only written records');
+  readonly #notOnce = new Tally('I40', 'whole scans return each key once');
   #scans = 0;
 
   judged(): void {
@@ -56,8 +57,12 @@ export class ScanReports {
     this.#unacknowledged.found(partition, key, message);
   }
 
+  notOnce(partition: string, key: string, message: string): void {
+    this.#notOnce.found(partition, key, message);
+  }
+
   reports(): CheckReport[] {
-    return [this.#missing, this.#gone, this.#twice, this.#unacknowledged].map((tally) =>
+    return [this.#missing, this.#gone, this.#twice, this.#unacknowledged, this.#notOnce].map((tally) =>
       tally.report(this.#scans),
     );
   }

@@ -8,6 +8,7 @@
  *        writes and heads follow real time
  *   I35  a majority has every record up to a reported head, a scan finds them, and none is added there later
  *   I36  a refused write is never stored, nor one with an unknown outcome once it is settled
+ *   I39  a listing or a whole scan is the state between two writes, at some moment of the call
  */
 import { decodeFrame, formatVersion, groupBy } from '@mendlog/core';
 import { majorityOf } from '@mendlog/core/quorum';
@@ -28,6 +29,15 @@ interface EndedCall extends SerialCall {
   readonly trimmedTo: number;
 }
 
+interface Snapshot {
+  /** The versions, in the order of the log, or of the keys for a listing. */
+  readonly found: readonly string[];
+  /** The lowest and highest head that it may show. */
+  readonly from: number;
+  readonly to: number | undefined;
+  readonly keys: { readonly after: string | undefined; readonly limit: number | undefined } | undefined;
+}
+
 /** Allows for the drift of the clocks that measure a timeout. */
 const TIMEOUT_FACTOR = 1.05;
 
@@ -38,6 +48,7 @@ export class SerialMonitor {
   readonly #calls: EndedCall[] = [];
   /** In the order of arrival. */
   readonly #entries: LogEntry[] = [];
+  readonly #snapshots: (Snapshot & { readonly to: number; readonly trimmedTo: number })[] = [];
   #publishedTo = 0;
 
   constructor(cluster: Cluster, ledger: RecordLedger, partition: string) {
@@ -77,6 +88,12 @@ export class SerialMonitor {
     if (missed !== undefined) this.#violated('I35', `a scan up to ${head} misses ${missed.record.name}`);
   }
 
+  /** Notes a snapshot. It is checked at the end, when the extent of each write is known. */
+  snapshotted(snapshot: Snapshot): void {
+    const to = snapshot.to ?? Math.max(snapshot.from, ...this.#log().map(({ counter }) => counter));
+    this.#snapshots.push({ ...snapshot, to, trimmedTo: this.#trimmedTo() });
+  }
+
   /** The version at which a value is stored. */
   versionOf(value: string): string | undefined {
     return this.#log().find((entry) => entry.value === value)?.record.name;
@@ -98,8 +115,20 @@ export class SerialMonitor {
     const byValue = groupBy(log, ({ value }) => value);
     const explained = new Set<LogEntry>();
     const requests = groupBy(this.#calls, ({ writes }) => writes);
-    for (const calls of requests.values())
-      for (const entry of this.#checkRequest(calls, log, byValue)) explained.add(entry);
+    const inner = new Set<number>();
+    for (const calls of requests.values()) {
+      const entries = this.#checkRequest(calls, log, byValue);
+      for (const entry of entries) explained.add(entry);
+      for (const { counter } of entries.slice(0, -1)) inner.add(counter);
+    }
+    const heads = log.map(({ counter }) => counter).filter((counter) => !inner.has(counter));
+    for (const { from, to, ...snapshot } of this.#snapshots)
+      if (
+        ![from, ...heads.filter((head) => head > from && head <= to)].some((head) =>
+          isStateAt(head, log, snapshot),
+        )
+      )
+        this.#violated('I39', `[${snapshot.found}] is no state from ${from} to ${to}`);
     for (const entry of log)
       if (!explained.has(entry) && !this.#mayBeDeleteInDoubt(entry, log))
         this.#violated('I36', `no write that may have taken effect explains ${entry.record.name}`);
@@ -248,4 +277,28 @@ function holdsAt(
     if (last === undefined || last.value === null) return expected === null;
     return expected === null ? last.counter <= trimmedTo : expected === last.record.name;
   });
+}
+
+/** Whether a snapshot has exactly the live records at a head. It may lack trimmed ones. */
+function isStateAt(
+  head: number,
+  log: readonly LogEntry[],
+  { found, keys, trimmedTo }: Pick<Snapshot, 'found' | 'keys'> & { readonly trimmedTo: number },
+): boolean {
+  const last = new Map(
+    log.filter(({ counter }) => counter <= head).map((one) => [one.key ?? one.counter, one]),
+  );
+  const state = [...last.values()]
+    .filter(
+      ({ value, counter, record }) =>
+        value !== null && (counter > trimmedTo || found.includes(record.name ?? '')),
+    )
+    .filter(({ key }) => keys === undefined || (key !== null && key > (keys.after ?? '')))
+    .sort((a, b) => (keys === undefined ? a.counter - b.counter : `${a.key}` < `${b.key}` ? -1 : 1));
+  return (
+    state
+      .slice(0, keys?.limit)
+      .map(({ record }) => record.name)
+      .join() === found.join()
+  );
 }

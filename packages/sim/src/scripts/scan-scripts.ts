@@ -1,4 +1,4 @@
-/** Scripts of scans and searches whose replicas disagree. */
+/** Scripts of scans and searches whose replicas disagree, or that run beside writes. */
 import { textCodec } from '@mendlog/client';
 import type { ScannedRecord } from '../checkers/scan-judge.js';
 import { versionOf } from '../workloads/recorder.js';
@@ -11,6 +11,9 @@ import {
   type Scripts,
   TRIMMED_PARTITION,
 } from './scripted-cluster.js';
+
+/** More than the first page of a scan or listing. */
+const KEYS = Array.from({ length: 1100 }, (_, i) => `k${1000 + i}`);
 
 export const SCAN_SCRIPTS: Scripts = {
   async 'a scan returns a record that is corrupt on the nearest replica'(world) {
@@ -64,7 +67,50 @@ export const SCAN_SCRIPTS: Scripts = {
       hits++;
     s.expect('I19', hits === 2, `a search finds ${hits} of 2 acknowledged records`);
   },
+
+  async 'scans and queries have each key once beside overwrites'(world) {
+    const client = (await startUnhealed(world)).connect('reader');
+    const partition = client.partition('accounts');
+    await partition.putMany(KEYS.map((key) => [key, 0]));
+    const overwrite = (i: number) =>
+      partition.putMany(KEYS.filter((_, at) => at % 11 === i % 11).map((key) => [key, i]));
+    await readBeside(overwrite, async () => {
+      const counts = (await client.query<{ n: number }>('accounts', '* | stats count() n')).rows.map(
+        ({ n }) => n,
+      );
+      for (const reverse of [false, true]) counts.push((await collect(partition.scan({ reverse }))).length);
+      if (counts.some((n) => n !== KEYS.length))
+        world.violated('I40', `${KEYS.length} keys count as ${counts}`);
+    });
+  },
+
+  async 'a snapshot has whole writes'(world) {
+    const partition = (await startUnhealed(world)).connect('reader').partition<number>('accounts@serial');
+    await partition.putMany(KEYS.map((key) => [key, 0]));
+    const to = await partition.head();
+    const transfer = (i: number) =>
+      partition.writeAll([
+        { put: 'k1000', value: i },
+        { put: 'k2099', value: -i },
+      ]);
+    await readBeside(transfer, async () => {
+      const sum = (await collect(partition.entries())).reduce((all, { value }) => all + value, 0);
+      const old = await collect(partition.scan({ to })).catch(() => KEYS);
+      if (sum !== 0 || old.length < KEYS.length)
+        world.violated('I39', `the sum is ${sum}, of ${old.length} keys`);
+    });
+  },
 };
+
+/** Reads several times, beside a loop of writes. */
+async function readBeside(write: (i: number) => Promise<unknown>, read: () => Promise<void>): Promise<void> {
+  let rounds = 8;
+  const writing = (async () => {
+    for (let i = 0; rounds > 0; i++) await write(i);
+  })();
+  for (; rounds > 0; rounds--) await read();
+  await writing;
+}
 
 /** Scans a partition through node `id`. The monitors check each page. */
 async function scan(s: ScriptedCluster, id: string, partition: string): Promise<ScannedRecord[]> {
@@ -81,4 +127,10 @@ async function checkScan(s: ScriptedCluster, id: string): Promise<ScannedRecord[
   s.recorder.scans.judge(start, records, { isWhole: true, isOnePage: true });
   s.checkHistories();
   return records;
+}
+
+async function collect<Item>(items: AsyncIterable<Item>): Promise<Item[]> {
+  const all: Item[] = [];
+  for await (const item of items) all.push(item);
+  return all;
 }

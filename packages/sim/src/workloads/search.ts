@@ -1,10 +1,11 @@
 /**
  * Searches and queries, and appends records with event times of their own. I19: a search returns every match
- * that was acknowledged before it began, once and in order, and nothing that had been replaced by then.
+ * that was acknowledged before it began, once and in order, and nothing that had been replaced by then. I40: a query
+ * counts a key once, even if it is overwritten meanwhile.
  */
 
 import { type Client, type SearchHit, textCodec } from '@mendlog/client';
-import { compareVersions, decodeFrame, formatVersion } from '@mendlog/core';
+import { compareVersions, decodeFrame, formatVersion, framePutKey } from '@mendlog/core';
 import { compareClaims, type LedgerRecord } from '../invariants/record-ledger.js';
 import { kindOfPartition } from '../scenario.js';
 import type { Random } from '../world/random.js';
@@ -149,21 +150,33 @@ export class SearchWorkload implements Workload {
     const missed = this.#owed(search).find((record) => !counted.has(record));
     if (missed !== undefined)
       this.#violated(search, `does not aggregate ${formatVersion(missed.version)} of`, missed.partition);
+    for (const { partition, name, rivals } of this.#owedKeys(search)) {
+      const times = rivals.filter((rival) => counted.has(rival)).length;
+      if (times !== 1)
+        cluster.world.violated('I40', `a query counts the key of ${name} ${times} times`, partition);
+    }
     return true;
   }
 
   /** The matches that were acknowledged before the search began, and that nothing has removed since. */
   #owed({ startedMs, matches }: Search): LedgerRecord[] {
-    const { cluster, monitors } = this.#context;
-    const disks = cluster.machines.flatMap(({ disk, lostDisks }) => [disk, ...lostDisks]);
     return this.#partitions
-      .flatMap((partition) =>
-        monitors.ledger.live(
-          partition,
-          Math.max(...disks.map(({ flushed }) => flushed.trimmedTo(partition))),
-        ),
-      )
+      .flatMap((partition) => this.#context.monitors.ledger.live(partition, this.#trimmedTo(partition)))
       .filter((record) => record.acknowledgedMs < startedMs && matches(record));
+  }
+
+  /** The puts that were acknowledged before the search began, and whose keys have matched ever since. */
+  #owedKeys({ startedMs, matches }: Search): LedgerRecord[] {
+    return this.#partitions
+      .flatMap((partition) => this.#context.monitors.ledger.all(partition))
+      .filter(({ acknowledgedMs, frame }) => acknowledgedMs < startedMs && framePutKey(frame))
+      .filter((put) => put.rivals.every((rival) => compareClaims(rival, put) < 0 || matches(rival)))
+      .filter(({ partition, version }) => version.counter > this.#trimmedTo(partition));
+  }
+
+  #trimmedTo(partition: string): number {
+    const disks = this.#context.cluster.machines.flatMap(({ disk, lostDisks }) => [disk, ...lostDisks]);
+    return Math.max(...disks.map(({ flushed }) => flushed.trimmedTo(partition)));
   }
 
   #violated({ query, window }: Search, what: string, partition: string): void {

@@ -97,15 +97,37 @@ export class SerialClient {
     return outcome === 'ok';
   }
 
-  /** Reads the head, and then the records. Resolves to whether both succeeded. */
-  async scan(): Promise<boolean> {
+  /** Reads the head, and then the records or keys beside a write. Resolves to whether the reads succeeded. */
+  async scan(write?: () => Promise<void>): Promise<boolean> {
     const head = await this.head();
     if (head === undefined) return false;
-    const found = new Set<string>();
-    const { outcome } = await this.#context.recorder.attempt('scan', async () => {
-      for await (const { version } of this.partition.scan()) found.add(version);
+    const { cluster, recorder } = this.#context;
+    const random = cluster.world.randomOf('snapshots');
+    const kind = random.of(['scan', 'scan', 'to', 'entries'] as const);
+    const reverse = kind !== 'entries' && random.chance(0.5);
+    const query = {
+      after: random.chance(0.3) ? cluster.scenario.keys[0] : undefined,
+      limit: random.below(3) || undefined,
+    };
+    const [to, keys] = [kind === 'to' ? head : undefined, kind === 'entries' ? query : undefined];
+    const from = to ?? this.#monitor.publishedTo;
+    const writing = cluster.world.scheduler.sleep(random.unit() * 5).then(write);
+    const { outcome } = await recorder.attempt('scan', async () => {
+      const found: string[] = [];
+      try {
+        for await (const { version } of keys
+          ? this.partition.entries(keys)
+          : this.partition.scan({ to, reverse }))
+          found.push(version);
+      } catch (thrown) {
+        const mayConflict = kind === 'to' || kindOfPartition(this.partition.name) === 'trimmed';
+        if (mayConflict && toMendlogError(thrown).code === 'CONFLICT') return;
+        throw thrown;
+      }
+      if (keys === undefined) this.#monitor.scanned(head, new Set(found));
+      this.#monitor.snapshotted({ found: reverse ? found.reverse() : found, from, to, keys });
     });
-    if (outcome === 'ok') this.#monitor.scanned(head, found);
+    await writing;
     return outcome === 'ok';
   }
 

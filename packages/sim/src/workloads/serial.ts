@@ -97,7 +97,7 @@ class SerialWorkload implements Workload {
     const operations = {
       get: () => client.get(key),
       head: () => client.head(),
-      scan: () => client.scan(),
+      scan: () => client.scan(() => this.#write(client, { writes: several() })),
       modify: () => client.modify(key, this.#how()),
       key: () => this.#write(client, { writes: [this.#keyWrite(client, key, 0.65)] }),
       append: () => this.#write(client, { writes: [append()] }),

@@ -1,0 +1,28 @@
+/** Planted bugs in whole scans, snapshots and queries of keys. */
+import type { Mutation } from './mutation.js';
+
+const ONCE = { script: 'scans and queries have each key once beside overwrites', invariants: ['I40'] };
+const WHOLE = { script: 'a snapshot has whole writes', invariants: ['I39'], change: { statement: '' } };
+
+export const SCAN_MUTATIONS: readonly Mutation[] = [
+  {
+    name: 'scan-repeats-key',
+    breaks: 'a scan yields a key again after an overwrite',
+    change: { find: 'yielded.add(keyOf(item))', replace: '$& || true' },
+    ...ONCE,
+  },
+  {
+    name: 'reverse-scan-misses-key',
+    breaks: 'missed keys are not listed',
+    change: { condition: 'true' },
+    ...ONCE,
+  },
+  {
+    name: 'query-misses-moved-key',
+    breaks: 'a query never runs again',
+    change: { condition: 'true' },
+    ...ONCE,
+  },
+  { name: 'snapshot-skips-log', breaks: 'a snapshot ignores the writes during its listing', ...WHOLE },
+  { name: 'later-writes-overlooked', breaks: 'a scan up to a head lacks overwritten keys', ...WHOLE },
+];

@@ -1,6 +1,8 @@
 /** A small browser client with a subset of the Node.js client's methods. Values are stored as JSON. */
 import {
   checkNames,
+  cursorPages,
+  eachKeyOnce,
   errorOfCall,
   exactJson,
   MendlogError,
@@ -256,15 +258,33 @@ export class BrowserPartition {
     return record && recordOf(record);
   }
 
-  /** Iterates over a range of records in order of version, or in reverse. */
+  /**
+   * Iterates over a range of records in order of version, or in reverse. Without bounds and limit, it yields each key
+   * once, and a reverse scan ends with the keys that were written before it reached them. It is not a snapshot.
+   */
   async *scan(options: ScanOptions = {}): AsyncGenerator<BrowserRecord, void, undefined> {
     checkNames('scan', options, OPTION_NAMES.scan);
+    const { from, to, limit = Number.POSITIVE_INFINITY, reverse: isReverse = false } = options;
+    const isWhole = (from ?? to) === undefined && limit === Number.POSITIVE_INFINITY;
+    const pages = this.#scanned(options);
+    const whole = { isReverse, keyOf: ({ key }: BrowserRecord) => key, listKeys: () => this.#listed() };
+    for await (const page of isWhole ? eachKeyOnce(pages, whole) : pages) yield* page;
+  }
+
+  async *#listed(): AsyncGenerator<BrowserRecord[]> {
+    for await (const { records } of cursorPages((after) =>
+      this.#call('query', 'entries', { after, limit: PAGE }),
+    ))
+      yield records.map(recordOf);
+  }
+
+  async *#scanned(options: ScanOptions): AsyncGenerator<BrowserRecord[]> {
     const { from, to, limit = Number.POSITIVE_INFINITY, reverse = false } = options;
     let range = { from, to };
     for (let left = limit; left > 0; ) {
       const page = await this.#page({ ...range, reverse, limit: Math.min(left, PAGE) });
       const live = page.records.filter(({ deleted }) => deleted !== true);
-      yield* live.map(recordOf);
+      yield live.map(recordOf);
       left -= live.length;
       if (page.next === undefined) return;
       range = reverse ? { from, to: page.next } : { from: page.next, to };

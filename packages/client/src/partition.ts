@@ -421,14 +421,20 @@ export class Partition<T, Input = never> {
     }
   }
 
-  /** Iterates over a range of records in order of version, or in reverse. Fetches one page at a time. */
+  /**
+   * Iterates over a range of records in order of version, or in reverse. Without bounds and limit, it yields each key
+   * once: a reverse scan ends with the keys that were written before it reached them, and a scan of a serial partition
+   * is a snapshot. There, a scan with only `to` yields the state at `to`. Throws like `get()`, or CONFLICT if that state
+   * is lost, or if the keys exceed 64 MiB and one is written meanwhile.
+   */
   scan(options: ScanOptions = {}): AsyncGenerator<ReadRecord<T>, void, undefined> {
     return scanRecords(this.#source, copyOptions(options));
   }
 
   /**
    * Iterates over the live keys and their records, in the order of the keys' UTF-8 bytes. A key that exists
-   * throughout appears exactly once, even if it is rewritten meanwhile. Throws like `get()`.
+   * throughout appears exactly once, even if it is rewritten meanwhile. In a serial partition, it is a snapshot.
+   * Throws like `get()`, or CONFLICT if a snapshot exceeds 64 MiB and one of its keys is written meanwhile.
    */
   entries(options: EntriesOptions = {}): AsyncGenerator<Entry<T>, void, undefined> {
     return listEntries(this.#source, copyOptions(options));

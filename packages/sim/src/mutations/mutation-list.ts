@@ -22,6 +22,7 @@ import {
 import { PROGRESS_MUTATIONS } from './progress-mutations.js';
 import { PROOF_MUTATIONS } from './proof-mutations.js';
 import { REGRESSION_MUTATIONS } from './regression-mutations.js';
+import { SCAN_MUTATIONS } from './scan-mutations.js';
 import { SERIAL_MUTATIONS } from './serial-mutations.js';
 import { STORAGE_MUTATIONS } from './storage-mutations.js';
 
@@ -957,6 +958,7 @@ export const MUTATIONS: readonly Mutation[] = [
   ...PROGRESS_MUTATIONS,
   ...PROOF_MUTATIONS,
   ...REGRESSION_MUTATIONS,
+  ...SCAN_MUTATIONS,
   ...SERIAL_MUTATIONS,
   ...STORAGE_MUTATIONS,
 ];

@@ -155,8 +155,12 @@ export class RecordsWorkload implements Workload {
     const start = recorder.scans.begin(partition.name, from);
     const records: ScannedRecord[] = [];
     const { outcome } = await recorder.attempt('scan', async () => {
-      for await (const { version, key = null, value } of partition.scan(options))
+      for await (const { version, key = null, value } of partition.scan(options)) {
         records.push({ version: versionOf(version), key, value });
+        // A slow reader lets keys move between pages.
+        if (records.length === 1 && random.chance(0.3))
+          await this.#context.cluster.world.scheduler.sleep(300);
+      }
     });
     const isOnePage = monitors.partialPages === partialPages;
     const isUnrepaired = monitors.unrepairedPages > unrepairedPages;
@@ -165,6 +169,7 @@ export class RecordsWorkload implements Workload {
         isWhole: true,
         isOnePage,
         isUnrepaired,
+        isReverse: reverse,
       });
     return outcome === 'ok';
   }

@@ -22,16 +22,16 @@ import { tailNodesOf } from './tail-nodes.js';
 /** The options of `partition.tail()`. */
 export interface TailOptions {
   /**
-   * Where to start. `end` (default), or its synonym `now`: records whose append starts after the first `next()` has
-   * reached the nodes. `start`: all existing records too. A `Date`: those written at or after that time.
-   * A cursor: the records after the one it came from.
+   * Where to start. `end` (default), or its synonym `now`: records whose append starts after `tail()` is called.
+   * `start`: all existing records too. A `Date`: those written at or after that time. A cursor: the records after the
+   * one it came from.
    */
   readonly from?: 'start' | 'end' | 'now' | Date | TailCursor | undefined;
   /** How long to retry without a reachable replica before throwing UNAVAILABLE. Defaults to 60,000. */
   readonly patienceMs?: number | undefined;
   /** Aborts the tail, even while it is waiting. It then throws the signal's reason. */
   readonly signal?: AbortSignal | undefined;
-  /** Called once a tail from the end has reached the nodes. Records appended after that are delivered. */
+  /** Called once a tail from the end has reached the nodes. */
   readonly onBegin?: (() => void) | undefined;
   /**
    * Called when a trim or purge has removed records that the tail had not delivered. The tail continues,
@@ -58,10 +58,21 @@ export const TAIL_OPTION_NAMES = namesOf<TailOptions>({
 });
 
 /** Yields the pages of `partition.tail()`. The caller must consume each page fully before requesting the next. */
-export async function* tailPages(
+export function tailPages(
   partition: string,
-  { pool }: { readonly pool: NodePool; readonly seen: SeenCounters },
+  { pool, seen }: { readonly pool: NodePool; readonly seen: SeenCounters },
   options: TailOptions,
+): AsyncGenerator<Iterable<TailedFrame>, void, undefined> {
+  return pagesOf(partition, pool, {
+    ...options,
+    call: { atMs: pool.runtime.now(), seenTo: seen.of(partition) },
+  });
+}
+
+async function* pagesOf(
+  partition: string,
+  pool: NodePool,
+  options: TailOptions & Pick<TailSettings, 'call'>,
 ): AsyncGenerator<Iterable<TailedFrame>, void, undefined> {
   const { from: given = 'end', signal } = options;
   const from = given === 'end' ? 'now' : given;
@@ -99,7 +110,7 @@ export function openTail(
     TailStart &
     Pick<
       TailSettings,
-      'hasWaited' | 'ignoresLowWater' | 'onCaughtUp' | 'onCompared' | 'onBlocked' | 'onOutage'
+      'call' | 'hasWaited' | 'ignoresLowWater' | 'onCaughtUp' | 'onCompared' | 'onBlocked' | 'onOutage'
     > & {
       readonly windowBytes?: number;
       /** Applies to gaps if there is no `onGap`. */

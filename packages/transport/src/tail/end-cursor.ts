@@ -32,7 +32,7 @@ export async function endCursor(
     signal?.throwIfAborted();
     const fingerprints = [...before.values()].flatMap(({ status }) => status?.fingerprint ?? []);
     const ends = await replicas.ends({ fingerprints });
-    const places = TailCursorTracker.fromEnds(partition, ends, replicas.known.length);
+    const places = TailCursorTracker.fromEnds(partition, ends, { replicas: replicas.known.length });
     for (const [node, end] of ends) if (isBehind(node, end, before)) places.forget(node);
     places.serve(undefined);
     if (places.cursor !== undefined && hasCurrentMajority(before.values(), replicas.known.length))

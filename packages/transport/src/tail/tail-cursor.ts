@@ -70,11 +70,11 @@ export class TailCursorTracker {
     this.gaps = gaps;
   }
 
-  /** Positions the tail after the given ends, for a tail from 'now'. */
+  /** Positions the tail after the given ends, for a tail from 'now', or with `beforeMs` after that time. */
   static fromEnds(
     partition: string,
     ends: ReadonlyMap<string, TailEnd>,
-    replicas: number,
+    { replicas, beforeMs }: { readonly replicas: number; readonly beforeMs?: number | undefined },
   ): TailCursorTracker {
     const all = [...ends.values()];
     const seenTo = Math.max(...all.map(({ head }) => head));
@@ -82,9 +82,9 @@ export class TailCursorTracker {
       partition,
       new TailGaps(partition, { seenTo, trimmedTo: 0, purgedTo: 0 }),
     );
-    for (const [node, { end }] of ends) places.reached(node, end);
+    if (beforeMs === undefined) for (const [node, { end }] of ends) places.reached(node, end);
     places.serve(undefined);
-    const timeMs = earliest(all.map(({ status }) => status?.timeMs));
+    const timeMs = beforeMs ?? earliest(all.map(({ status }) => status?.timeMs));
     places.#lowWater = { counter: lowWaterOf(all, replicas), timeMs };
     return places;
   }

@@ -6,6 +6,7 @@
 
 import type { LostRecord, TailGap } from '@mendlog/core';
 import {
+  type ArrivalCursor,
   type Backoff,
   backoffMs,
   decodePacked,
@@ -18,16 +19,20 @@ import {
 } from '@mendlog/core';
 import { LinkedAbort, untilAborted } from '../abort-signals.js';
 import { advancePlace } from './advance-place.js';
+import { CallStart, type TailCall } from './call-start.js';
 import { areFragmented } from './delivered-runs.js';
+import { hasReached } from './replica-comparison.js';
 import { type TailCursor, TailCursorTracker, type TailPlace } from './tail-cursor.js';
 import { TailGaps } from './tail-gaps.js';
-import type { TailItem, TailQuery } from './tail-messages.js';
+import type { TailEnd, TailItem, TailQuery } from './tail-messages.js';
 import type { TailNode, TailNodes } from './tail-nodes.js';
 import { TailProbes } from './tail-probes.js';
 import { isTransient, TailReplicas } from './tail-replicas.js';
 
 export interface TailSettings {
   readonly from: 'now' | 'start' | TailCursor;
+  /** The call at which a tail from 'now' starts. Without it, the tail starts when it has reached the replicas. */
+  readonly call?: TailCall | undefined;
   /**
    * The counter after which a tail from 'start' expects records. A trim above it is reported as a gap, even if it
    * happened before the tail began.
@@ -86,6 +91,7 @@ export class Tail {
   #isBlocked = false;
   #isOutageReported = false;
   #places: TailCursorTracker;
+  #start: CallStart | undefined;
   #outageSinceMs: number | undefined;
   #failures = 0;
 
@@ -146,13 +152,26 @@ export class Tail {
     }
   }
 
+  /** Reports the gaps that a partition's watermarks reveal, unless they were reported before. */
+  reportGaps(watermarks: Pick<TailItem, 'trimmedTo' | 'purgedTo' | 'rewrites'>): void {
+    for (const gap of this.#places.gaps.before(watermarks)) this.#options.onGap(gap, this.#places.reachedTo);
+  }
+
   /** Starts at the current ends of the replicas. Unlike endCursor(), this needs only one of them to respond. */
   async #beginNow(): Promise<void> {
+    const { call, signal } = this.#options;
+    const { runtime } = this.#nodes;
+    const start = call && new CallStart(call);
     for (;;) {
-      const askedMs = this.#nodes.runtime.now();
-      const ends = await untilAborted(this.#options.signal, () => this.#replicas.ends());
+      const askedMs = runtime.now();
+      const observe = (node: string, end: TailEnd): void =>
+        start?.observe(node, end, [askedMs, runtime.now()]);
+      const ends = await untilAborted(signal, () => this.#replicas.ends({}, observe));
       if (ends.size > 0) {
-        this.#places = TailCursorTracker.fromEnds(this.#partition, ends, this.#replicas.known.length);
+        const how = { replicas: this.#replicas.known.length, beforeMs: start?.beforeMs };
+        this.#places = TailCursorTracker.fromEnds(this.#partition, ends, how);
+        if (start !== undefined) start.lowWater = this.#places.lowWater.counter;
+        this.#start = start;
         this.#working();
         this.#options.onBegin?.();
         return;
@@ -211,13 +230,16 @@ export class Tail {
           lost.abort(new MendlogError('UNAVAILABLE', `${node.id} is behind ${other.id}`));
         },
       });
+      const until = this.#endToSkipTo(node);
       for await (const item of node.pages(this.#queryFor(node), lost.signal)) {
         if (item.arrivals.length > 0) {
           this.#isBlocked = false;
           this.#working();
           probes.active();
         }
-        yield this.#deliver(node, item);
+        yield this.#deliver(node, item, until);
+        if (until !== undefined && hasReached(places.of(node.id), until))
+          return places.reached(node.id, until);
         if (item.atEnd) void probes.reachedEnd();
       }
       error = new MendlogError('CONNECTION_LOST', `${node.id} ended the tail`);
@@ -229,21 +251,33 @@ export class Tail {
     else places.serve(better.id);
   }
 
+  /**
+   * A tail that starts at its call skips by the low-water mark only up to a replica's end, and then subscribes again.
+   * Whatever has arrived since is new, even with a low version and an old time.
+   */
+  #endToSkipTo({ id }: TailNode): ArrivalCursor | undefined {
+    const isAtStart =
+      this.#places.of(id) === undefined && this.#places.lowWater.timeMs === this.#start?.beforeMs;
+    return isAtStart ? this.#start?.ends.get(id)?.end : undefined;
+  }
+
   #queryFor({ id }: TailNode): TailQuery {
     const after = this.#places.of(id);
-    const { counter, timeMs } = this.#places.lowWater;
+    const { timeMs } = this.#places.lowWater;
+    // Without a majority there is no low-water mark, but the tail need not read the whole partition for that.
+    const counter = this.#places.lowWater.counter || (this.#start?.ends.get(id)?.head ?? 0);
     const above = { fromVersion: { counter: counter + 1, origin: ORIGIN_LOWEST }, fromTimeMs: timeMs };
     const from = after === undefined && counter > 0 && !this.#options.ignoresLowWater ? above : { after };
     this.#hasUsedLowWater ||= from === above;
     return { partition: this.#partition, withProgress: true, ...from };
   }
 
-  *#deliver({ id }: TailNode, item: TailItem): Generator<TailedFrame> {
+  *#deliver({ id }: TailNode, item: TailItem, until: ArrivalCursor | undefined): Generator<TailedFrame> {
     const { packed, arrivals, ordinals, cursor } = item;
     const { storeId } = cursor;
     const places = this.#places;
     this.#hasLostPlace = false;
-    for (const gap of places.gaps.before(item)) this.#options.onGap(gap, places.reachedTo);
+    this.reportGaps(item);
     for (const version of item.lost ?? []) this.#options.onLost({ partition: this.#partition, version });
     let i = 0;
     for (const group of decodePacked(packed)) {
@@ -251,15 +285,28 @@ export class Tail {
         const [arrival, ordinal] = [arrivals[i], ordinals[i]];
         if (arrival === undefined || ordinal === undefined)
           throw new MendlogError('MALFORMED', 'a tail page is missing the position of a record');
+        const place = { node: id, storeId, arrival, ordinal };
+        if (until?.storeId === storeId && !hasReached(until, place)) return places.reached(id, until);
         places.gaps.delivered(frameCounter(frame));
-        if ((places.sinceMs === undefined || frameTimeMs(frame) >= places.sinceMs) && places.admit(frame))
-          yield { frame, cursor: places.cursorAt({ node: id, storeId, arrival, ordinal }) };
+        const isOlder =
+          frameTimeMs(frame) < (places.sinceMs ?? -Infinity) || this.#start?.isOlder(frame, place);
+        this.#pass(place);
+        if (!isOlder && places.admit(frame)) yield { frame, cursor: places.cursorAt(place) };
         // Advance only after the yield, when the consumer has received the record.
         places.reached(id, { storeId, arrival, ordinal });
         i++;
       }
     }
     places.reached(id, cursor);
+    this.#pass({ node: id, ...cursor });
+  }
+
+  /** A tail that starts at its call gets positions in the other replicas once it has delivered what they held. */
+  #pass(place: TailPlace): void {
+    for (const [node, { end }] of this.#start?.passed(place) ?? []) {
+      if (this.#places.of(node) === undefined) this.#places.reached(node, end);
+      this.#places.serve(place.node);
+    }
   }
 
   async #failed(node: TailNode, error: MendlogError): Promise<void> {

@@ -41,12 +41,14 @@ export class TailReplicas {
   }
 
   /** Queries every replica's end, omitting those that fail. Rejects if an error is permanent. */
-  async ends(query?: EndQuery): Promise<Map<string, TailEnd>> {
+  async ends(query?: EndQuery, onEnd?: (node: string, end: TailEnd) => void): Promise<Map<string, TailEnd>> {
     const ends = new Map<string, TailEnd>();
     await Promise.all(
       this.known.map(async (node) => {
         const end = await this.#endIfAny(node, query);
-        if (end !== undefined) ends.set(node.id, end);
+        if (end === undefined) return;
+        ends.set(node.id, end);
+        onEnd?.(node.id, end);
       }),
     );
     return ends;

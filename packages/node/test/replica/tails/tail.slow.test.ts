@@ -20,7 +20,7 @@ import { soon } from '@mendlog/test-support/eventually';
 import { frame } from '@mendlog/test-support/records';
 import { Connection } from '@mendlog/transport/connection';
 import { itemsOf } from '@mendlog/transport/items';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 
 const numbers = (from: number, to: number) =>
   Array.from({ length: to - from + 1 }, (_, i) => `line ${from + i}`);
@@ -73,8 +73,10 @@ function kept(record: TailedRecord<string> | undefined): TailCursor {
 
 /** Starts a tail of what comes from now on, with a first record that it has surely given out. */
 async function started(lines: Partition<string>, options: TailOptions = {}) {
-  const tail = lines.tail({ from: 'now', ...options });
+  const onBegin = vi.fn();
+  const tail = lines.tail({ from: 'now', onBegin, ...options });
   const first = tail.next();
+  if ((options.from ?? 'now') === 'now') await vi.waitUntil(() => onBegin.mock.calls.length, 20_000);
   let hasBegun = false;
   void first.then(() => {
     hasBegun = true;

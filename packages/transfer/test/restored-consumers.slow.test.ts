@@ -208,3 +208,28 @@ test('restore: a consumer position is adjusted when counters are reused', async 
   await target.client.partition('orders').append('second');
   expect(await target.client.consumers.list()).toMatchObject([{ position: 1, lag: 1 }]);
 });
+
+test('restore: a consumer of a serial partition continues with whole writes (I38)', async () => {
+  using folder = temporaryFolder();
+  const writes = [{ append: 1 }, { append: 2 }, { append: 3 }];
+  const nextBatch = async (client: Client) => {
+    const [stop, ids] = [new AbortController(), [] as number[]];
+    const handle = (records: { id: number }[]) => ids.push(...records.map(({ id }) => id)) && stop.abort();
+    await client
+      .partition('ledger@serial')
+      .consume('totals', handle, { signal: stop.signal, batchRecordsMax: 1 });
+    return ids;
+  };
+  await using source = await startCluster({ nodes: 1 });
+  await source.client.partition('ledger@serial').writeAll(writes);
+  expect(await nextBatch(source.client)).toEqual([1, 2, 3]);
+  await source.client.partition('ledger@serial').writeAll(writes);
+  await backupCluster(source.client, { to: folder.path });
+  await using target = await startCluster({ nodes: 1 });
+  await restoreCluster(target.client, { from: folder.path });
+  await target.client.partition('ledger@serial').writeAll(writes);
+  expect([await nextBatch(target.client), await nextBatch(target.client)]).toEqual([
+    [4, 5, 6],
+    [7, 8, 9],
+  ]);
+});

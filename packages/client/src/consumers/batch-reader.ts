@@ -43,8 +43,8 @@ export class BatchReader {
     this.#limits = limits;
   }
 
-  /** Waits for the next batch. Rejects if the tail fails. */
-  async next(): Promise<Batch> {
+  /** Waits for the next batch, without the records that are not wanted. Rejects if the tail fails. */
+  async next(isWanted?: (frame: Uint8Array) => boolean): Promise<Batch> {
     const { batchRecordsMax, batchBytesMax, batchWaitMs } = this.#limits;
     const records: TailedFrame[] = [];
     let bytes = 0;
@@ -62,6 +62,7 @@ export class BatchReader {
         continue;
       }
       const { frame, cursor } = next.value;
+      if (isWanted?.(frame) === false) continue;
       if (records.length === 0) untilMs = this.#runtime.now() + batchWaitMs;
       this.#emptySinceMs = undefined;
       records.push(next.value);

@@ -6,7 +6,7 @@
  * A term is the period for which one process holds the lease. Every committed cursor covers only records that some
  * process has handled. So it does not matter whose commit is the last: overlapping terms repeat records, but skip none.
  */
-import { frameCounter, refuseGap } from '@mendlog/core';
+import { frameCounter, isSerialPartition, refuseGap } from '@mendlog/core';
 import { LinkedAbort } from '@mendlog/transport/abort-signals';
 import type { Tail, TailCursor, TailedFrame } from '@mendlog/transport/tail';
 import type { NodePool } from '../connections/node-pool.js';
@@ -15,6 +15,7 @@ import { BatchDelivery, type DeliveryParts } from './batch-delivery.js';
 import { BatchReader } from './batch-reader.js';
 import type { ConsumeSettings } from './consume-options.js';
 import { type AcquiredTerm, ConsumerLease, type Progress } from './consumer-lease.js';
+import { SerialBatches } from './serial-batches.js';
 
 /** How long a replica that still serves dropped or erased records gets to remove them. */
 const DROP_WAIT_MS = 250;
@@ -64,6 +65,7 @@ export class ActiveConsumer {
   readonly #unrenewed = new AbortController();
   readonly #tail: Tail;
   readonly #batches: BatchReader;
+  readonly #serial: SerialBatches | undefined;
   #position: number;
   #committed: TailCursor | undefined;
   #uncommitted: Progress | undefined;
@@ -84,6 +86,8 @@ export class ActiveConsumer {
     this.#position = term.position;
     this.#committed = term.cursor;
     this.#ended = new LinkedAbort(settings.signal);
+    const { signal } = this.#ended;
+    const onOutage = (error: unknown): unknown => lease.isFailing || settings.onError(error);
     this.#tail = openTail(partition, pool, {
       from,
       startsAfter,
@@ -92,17 +96,20 @@ export class ActiveConsumer {
       ignoresLowWater,
       onGap,
       // A drop removes a partition on purpose, so the consumer continues with whatever is written to it later.
-      gapRule: (gap, reachedTo) => refuseGap(gap, Math.max(reachedTo, lease.droppedTo), GAP_ADVICE),
+      gapRule: (gap, reachedTo) =>
+        refuseGap(gap, Math.max(reachedTo, lease.droppedTo, this.#serial?.readTo ?? 0), GAP_ADVICE),
       onLost,
       onBlocked: settings.onError,
-      onOutage: (error) => lease.isFailing || settings.onError(error),
+      onOutage,
       onCaughtUp: onCaughtUp && ((): void => this.#batches.flush()),
       onCompared: () => this.#batches.endIfIdle(),
       windowBytes: Math.max(WINDOW_BYTES_MIN, settings.batchBytesMax / 2),
-      signal: this.#ended.signal,
+      signal,
       patienceMs: Number.POSITIVE_INFINITY,
     });
     this.#batches = new BatchReader(pool.runtime, this.#tail, settings);
+    const parts = { pool, partition, settings, signal, onOutage, tail: this.#tail, arrivals: this.#batches };
+    this.#serial = isSerialPartition(partition) ? new SerialBatches(parts, term) : undefined;
   }
 
   async run(): Promise<void> {
@@ -152,7 +159,7 @@ export class ActiveConsumer {
     let [handledMs, committedMs] = [Number.NEGATIVE_INFINITY, pool.runtime.now()];
     settings.onActive?.(true);
     while (!signal.aborted) {
-      const { records, cursor, isFlushed } = await this.#batches.next();
+      const { records, cursor, isFlushed } = await (this.#serial ?? this.#batches).next();
       if (records.length > 0) {
         for (const { frame } of records)
           this.#lowestPending = Math.min(this.#lowestPending, frameCounter(frame));

@@ -1,7 +1,7 @@
 /** Follows a partition across its replicas. The client and the tRPC subscription share it. */
 
 export type { LostRecord, TailGap } from '@mendlog/core';
-export type { VersionRun } from './delivered-runs.js';
+export { hasVersion, type VersionRun, withVersion } from './delivered-runs.js';
 export { endCursor } from './end-cursor.js';
 export { hasReached } from './replica-comparison.js';
 export { checkCursor, type TailCursor, type TailPlace } from './tail-cursor.js';

@@ -351,9 +351,13 @@ export class ConsumerRegistry {
 
 /**
  * Whether a commit advances the stored progress. Compares arrival positions if both cursors are from the same store,
- * and otherwise their highest counters.
+ * and otherwise, or if those are equal, their highest counters.
  */
 function isAhead({ cursor, position }: Commit, stored: Progress): boolean {
   if (stored.cursor?.storeId !== cursor.storeId) return position >= stored.position;
-  return (cursor.arrival - stored.cursor.arrival || cursor.ordinal - stored.cursor.ordinal) > 0;
+  return (
+    (cursor.arrival - stored.cursor.arrival ||
+      cursor.ordinal - stored.cursor.ordinal ||
+      position - stored.position) > 0
+  );
 }

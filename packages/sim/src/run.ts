@@ -40,6 +40,7 @@ import { SearchWorkload } from './workloads/search.js';
 import { serialWorkloads } from './workloads/serial.js';
 import { TailWorkload } from './workloads/tails.js';
 import { TokensWorkload } from './workloads/tokens.js';
+import { wholeWritesWorkload } from './workloads/whole-writes.js';
 import type { Workload, WorkloadContext } from './workloads/workload.js';
 import type { TraceLine } from './world/trace.js';
 import { type Counts, type Violation, World } from './world/world.js';
@@ -143,6 +144,9 @@ async function runCluster(world: World, scenario: Scenario): Promise<void> {
   const workloads: Workload[] = [
     ...(degraded?.workloads ?? workloadsOf(context)),
     ...(tail === undefined ? [] : [tail]),
+    ...(scenario.simulation === 'serial' && world.randomOf('consumers').chance(0.5)
+      ? scenario.partitions.map((partition) => wholeWritesWorkload(partition, context))
+      : []),
   ];
   let isWorking = true;
   let running = workloads.length;
@@ -165,8 +169,8 @@ async function runCluster(world: World, scenario: Scenario): Promise<void> {
     );
     return results.every(Boolean);
   };
-  const tailBehind = (): string | undefined =>
-    tail?.missing().length ? `a tail lacks ${tail.missing().slice(0, 5)}` : undefined;
+  const tailBehind = (since: 'begin' | 'call') => (): string | undefined =>
+    tail?.missing(since).length ? `a tail lacks ${tail.missing(since).slice(0, 5)}` : undefined;
 
   const isHealed =
     (await world.eventually('I16', () =>
@@ -181,7 +185,7 @@ async function runCluster(world: World, scenario: Scenario): Promise<void> {
   if (isHealed) {
     checkDisks(context);
     await succeed('read');
-    await world.eventually('I14', tailBehind);
+    if (await world.eventually('I14', tailBehind('begin'))) await world.eventually('I42', tailBehind('call'));
   }
   checkHistories(context, finals);
   checkProgress?.();
@@ -196,7 +200,7 @@ async function runCluster(world: World, scenario: Scenario): Promise<void> {
     if (how < 0.25) isolate(cluster, machine);
     else if (how < 0.5) cluster.network.cut(linksBetween([machine.id], peers));
     else await machine.shutDown();
-    if (await succeed('write', FAILOVER_MS)) await world.eventually('I16', tailBehind, FAILOVER_MS);
+    if (await succeed('write', FAILOVER_MS)) await world.eventually('I16', tailBehind('begin'), FAILOVER_MS);
   } else if (scenario.epilogue === 'no epilogue') {
     for (const workload of workloads) await workload.epilogue?.();
   } else {

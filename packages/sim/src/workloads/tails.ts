@@ -1,12 +1,16 @@
 /**
  * A consumer that follows a partition, and now and then restarts from its saved cursor. I14: across failovers, restores
- * and rollbacks, it gets every append that began after it did and was acknowledged.
+ * and rollbacks, it gets every append that began after it did and was acknowledged. I42: it begins at the call, however
+ * late it is first read, give or take the difference between the nodes' clocks.
  */
 
 import { type Client, type TailCursor, textCodec } from '@mendlog/client';
 import { toMendlogError } from '@mendlog/core';
 import type { Random } from '../world/random.js';
 import type { Workload, WorkloadContext } from './workload.js';
+
+/** How fast two clocks of a run drift apart. */
+const DRIFT_RATE_MAX = 1 / 400;
 
 export class TailWorkload implements Workload {
   readonly #context: WorkloadContext;
@@ -16,6 +20,8 @@ export class TailWorkload implements Workload {
   #from: 'start' | 'now' | TailCursor;
   /** When the tail began. It must deliver every append that started after that. */
   #beganNs = 0;
+  /** When `tail()` was called, plus the difference between the clocks. */
+  #calledNs = 0;
   #running: AbortController | undefined;
   readonly #random: Random;
 
@@ -24,7 +30,8 @@ export class TailWorkload implements Workload {
     this.#context = context;
     this.#partition = context.cluster.scenario.partitions[0] ?? '';
     this.#client = context.cluster.connect('consumer');
-    this.#from = this.#random.of(['start', 'now'] as const);
+    this.#from =
+      context.cluster.scenario.clockSkewMs === 0 ? 'now' : this.#random.of(['start', 'now'] as const);
   }
 
   async step(): Promise<void> {
@@ -37,13 +44,14 @@ export class TailWorkload implements Workload {
   /**
    * Returns the values of the acknowledged appends that the tail has yet to deliver. Restarts the tail if it has ended.
    */
-  missing(): string[] {
+  missing(since: 'begin' | 'call'): string[] {
+    const sinceNs = since === 'call' ? this.#calledNs : this.#beganNs;
     if (this.#running === undefined) this.#restart();
     return this.#context.recorder.histories.strict
       .history()
       .operations.filter(
         ({ op, partition, outcome, start }) =>
-          op === 'append' && partition === this.#partition && outcome === 'ok' && start > this.#beganNs,
+          op === 'append' && partition === this.#partition && outcome === 'ok' && start > sinceNs,
       )
       .flatMap(({ value }) => (value === null || this.#delivered.has(value) ? [] : value));
   }
@@ -62,20 +70,28 @@ export class TailWorkload implements Workload {
   async #follow(signal: AbortSignal): Promise<void> {
     const { recorder, cluster } = this.#context;
     const { world } = cluster;
-    if (this.#from === 'now') this.#beganNs = Number.POSITIVE_INFINITY;
+    const { wrongClocks, clockSkewMs } = cluster.scenario;
+    const calledNs = recorder.instantNs();
+    if (this.#from === 'now') this.#beganNs = this.#calledNs = Number.POSITIVE_INFINITY;
     const onBegin = (): void => {
-      if (!signal.aborted) this.#beganNs = recorder.instantNs();
+      if (signal.aborted) return;
+      this.#beganNs = recorder.instantNs();
+      const apartMs =
+        wrongClocks.length > 0 ? Infinity : 2 * clockSkewMs + world.scheduler.nowMs * DRIFT_RATE_MAX;
+      this.#calledNs = calledNs + apartMs * 1e6;
     };
     const onGap = (): void => world.count('tail gap');
     try {
       const partition = this.#client.partition(this.#partition, { codec: textCodec });
-      for await (const { value, version, cursor } of partition.tail({
+      const tail = partition.tail({
         from: this.#from,
         signal,
         onBegin,
         onGap,
         onLost: () => world.count('tail loss'),
-      })) {
+      });
+      if (this.#from === 'now') await world.scheduler.sleep(this.#random.of([0, 500, 1000, 1000]));
+      for await (const { value, version, cursor } of tail) {
         if (signal.aborted) return;
         if (value !== undefined) this.#delivered.add(value);
         this.#from = cursor;

@@ -19,6 +19,8 @@ export interface TailCall {
 
 /** Allows for clocks that count whole milliseconds, and whose rates differ. */
 const MARGIN = { ms: 1, share: 0.002 };
+/** A write that was acknowledged this recently may still be on its way to a replica. An older one may be an import. */
+const IN_FLIGHT_MS = 10_000;
 
 export class CallStart {
   readonly ends = new Map<string, TailEnd>();
@@ -59,6 +61,7 @@ export class CallStart {
     if (timeMs > this.#afterMs) return false;
     const isBeforeEnd = hasReached(this.ends.get(place.node)?.end, place);
     const isSeen = counter <= this.#call.seenTo;
-    return isBeforeEnd ? isSeen || timeMs <= this.beforeMs : isSeen && counter <= this.lowWater;
+    if (isBeforeEnd) return isSeen || timeMs <= this.beforeMs;
+    return isSeen && counter <= this.lowWater && timeMs > this.beforeMs - IN_FLIGHT_MS;
   }
 }

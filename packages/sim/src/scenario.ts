@@ -429,6 +429,7 @@ export const SCENARIOS: Record<Simulation, (random: Random) => Scenario> = {
       rivalRate: random.of([0, 0.05, 0.3]),
       areHintsSafe: false,
       wrongClocks: [],
+      clockSkewMs: random.of([0, base.clockSkewMs]),
       epilogue: base.epilogue === 'minority down' ? base.epilogue : 'no epilogue',
     };
     return random.chance(0.05) ? onBlockStores(scenario, random) : scenario;

@@ -580,6 +580,21 @@ export const MUTATIONS: readonly Mutation[] = [
     invariants: ['I21'],
   },
   {
+    name: 'batch-ends-at-arrival',
+    breaks: "a consumer's batch in a serial partition ends where that of its tail does",
+    change: { condition: 'isBeyond' },
+    simulation: 'serial',
+    invariants: ['I38'],
+  },
+  {
+    name: 'tail-starts-at-first-read',
+    breaks: 'a tail starts when it is first read',
+    change: { value: 'timeMs' },
+    simulation: 'serial',
+    invariants: ['I42'],
+    needs: ({ clockSkewMs }) => clockSkewMs === 0,
+  },
+  {
     name: 'delivered-runs-ignored',
     breaks: 'a consumer repeats its backlog at another replica',
     change: { condition: 'false' },

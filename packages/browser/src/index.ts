@@ -24,6 +24,7 @@ import {
   KeyModifier,
   modifiedValue,
 } from '@mendlog/core/extensions';
+import { type RetryPolicy, sendWithRetries } from '@mendlog/core/quorum';
 import type { AppRouter, TailEvent } from '@mendlog/node';
 import { KeyOrder } from './key-order.js';
 import { type BrowserRecord, recordOf } from './record.js';
@@ -142,6 +143,10 @@ const PAGE = 500;
 const EVERY_MS = 1000;
 const PATIENCE_MS = 60_000;
 const REMEMBERED_MAX = 20_000;
+const MODIFY_RETRIES: RetryPolicy = {
+  budgetAfter: () => ({ sendsMax: 5 }),
+  pause: (failures) => pause(50 * 2 ** failures * (1 + Math.random()), undefined),
+};
 
 /** What the partitions of one client share. */
 interface ClientParts {
@@ -196,23 +201,15 @@ export class BrowserPartition {
       if (!Array.isArray(writes)) throw new MendlogError('BAD_REQUEST', 'writeAll takes an array of writes');
       conditionsOf(this.name, writes);
       if (writes.length === 0) return [];
-      const input = { writes: writes.map(jsonOf), idempotencyKey: options.idempotencyKey };
-      const keys = writes.flatMap((write) =>
-        'put' in write ? write.put : 'delete' in write ? write.delete : [],
-      );
-      const { id, versions, acks } = await this.#order.run(
-        { partition: this.name, keys, records: writes.length, signal: options.signal },
-        (bounds) => this.#call('mutation', 'writeAll', { ...input, bounds }, options.signal),
-      );
-      return versions.map((version, i) => ({ version, id: id + i, acks }));
+      return await this.#writeAll(writes, options);
     });
   }
 
   /**
    * Replaces a key's value with the function's result, in a partition whose name ends in `@serial`. The function gets
    * undefined for an absent key. If another writer changes the key meanwhile, it is called again, up to 256 times, so it
-   * should have no side effects. It is never repeated after an unknown outcome. Rejects with MALFORMED if the
-   * stored value is not JSON, or has a number that would be rounded.
+   * should have no side effects. After a lost reply it finds out whether its write was stored, so it counts once.
+   * Rejects with MALFORMED if the stored value is not JSON, or has a number that would be rounded.
    */
   async modify<Result>(
     key: string,
@@ -223,16 +220,26 @@ export class BrowserPartition {
       checkNames('modify', options, OPTION_NAMES.none);
       expectSerialPartition(this.name, 'modify');
     });
-    return await this.#modifier.run(`${this.name}/${key}`, async () => {
+    return await this.#modifier.run(`${this.name}/${key}`, async (withKey) => {
       const record = await this.#find('get', { key, consistency: 'QUORUM' });
       const value = modifiedValue(await change(record && rewritable(record)));
       const condition = record === undefined ? { ifAbsent: true } : { ifVersion: record.version };
-      try {
-        return { ...(await this.put(key, value, condition)), value };
-      } catch (thrown) {
-        if (thrown instanceof MendlogError && thrown.code === 'CONFLICT') return thrown;
-        throw thrown;
-      }
+      const send = async (idempotencyKey: string, isInDoubt: boolean) => {
+        try {
+          const [written] = await this.#writeAll([{ put: key, value, ...condition }], { idempotencyKey });
+          return { ...(written as WriteResult), value };
+        } catch (thrown) {
+          if (!(thrown instanceof MendlogError) || thrown.code !== 'CONFLICT') throw thrown;
+          // An earlier send may still arrive, at any time. Only a later version makes its condition false for good.
+          if (isInDoubt && (record === undefined || thrown.details.version === undefined)) throw thrown;
+          return errorOfCall(thrown, 'modify', this.name) as MendlogError;
+        }
+      };
+      return await this.#named('modify', () =>
+        withKey((once) =>
+          sendWithRetries(MODIFY_RETRIES, ({ unknown }) => send(once, unknown !== undefined)),
+        ),
+      );
     });
   }
 
@@ -349,6 +356,18 @@ export class BrowserPartition {
     }
   }
 
+  async #writeAll(writes: readonly AtomicWrite<unknown>[], options: WriteAllOptions): Promise<WriteResult[]> {
+    const input = { writes: writes.map(jsonOf), idempotencyKey: options.idempotencyKey };
+    const keys = writes.flatMap((write) =>
+      'put' in write ? write.put : 'delete' in write ? write.delete : [],
+    );
+    const { id, versions, acks } = await this.#order.run(
+      { partition: this.name, keys, records: writes.length, signal: options.signal },
+      (bounds) => this.#call('mutation', 'writeAll', { ...input, bounds }, options.signal),
+    );
+    return versions.map((version, i) => ({ version, id: id + i, acks }));
+  }
+
   #writeKey(
     name: 'put' | 'delete',
     write: { key: string; message?: string },
@@ -410,7 +429,11 @@ export function createClient(options: ClientOptions = {}): BrowserClient {
   checkNames('createClient', options, OPTION_NAMES.createClient);
   const { url, token, timeoutMs = TIMEOUT_MS } = options;
   const caller = new SocketCaller({ url: url ?? location.origin, token, timeoutMs });
-  const modifier = new KeyModifier({ pause: (ms) => pause(ms, undefined), random: Math.random });
+  const modifier = new KeyModifier({
+    pause: (ms) => pause(ms, undefined),
+    random: Math.random,
+    randomBytes: (length) => crypto.getRandomValues(new Uint8Array(length)),
+  });
   const parts = { caller, modifier, order: new KeyOrder() };
   return {
     ...searchOver(caller),

@@ -34,7 +34,7 @@ import { PartitionsWorkload } from './workloads/partitions.js';
 import { ProofWorkload } from './workloads/proof.js';
 import { Recorder } from './workloads/recorder.js';
 import { RecordsWorkload } from './workloads/records.js';
-import { retentionWorkload } from './workloads/retention.js';
+import { expiryWorkload, retentionWorkload } from './workloads/retention.js';
 import { rulesWorkload } from './workloads/rules.js';
 import { SearchWorkload } from './workloads/search.js';
 import { serialWorkloads } from './workloads/serial.js';
@@ -216,7 +216,7 @@ function workloadsOf(context: WorkloadContext): Workload[] {
   return [
     ...(OWN_CLIENTS[simulation]?.(context) ??
       Array.from({ length: clients }, (_, i) => new Kind(i + 1, context))),
-    ...(simulation === 'retention' ? [retentionWorkload(context)] : []),
+    ...(simulation === 'retention' ? [retentionWorkload(context), expiryWorkload(context)] : []),
     ...(simulation === 'controls' ? [new ControlsWorkload(context)] : []),
     ...(simulation === 'proof' ? [new ProofWorkload(context), new HealingHistoryWorkload(context)] : []),
     ...(simulation === 'rules' ? [rulesWorkload(context)] : []),

@@ -63,9 +63,10 @@ describe('simulator', { timeout: 1_200_000 }, () => {
     });
   });
 
-  test('simulator: retention never removes a record early', async () => {
+  test('simulator: retention never removes a record early, and keys expire on time (I12, I43)', async () => {
     await sweep('retention', 30, (perRun) => {
-      expect(perRun('retention trim')).toBeGreaterThan(2);
+      for (const name of ['retention trim', 'expired key', 'unexpired key'])
+        expect(perRun(name), name).toBeGreaterThan(2);
       expect(perRun('catalog change: changed')).toBeGreaterThan(1);
       expect(perRun(...of('ok'))).toBeGreaterThan(100);
     });
@@ -186,7 +187,7 @@ describe('simulator', { timeout: 1_200_000 }, () => {
     });
   });
 
-  test('simulator: conditional writes are atomic and ordered, and refused ones are never stored (I33 to I36)', async () => {
+  test('simulator: conditional writes are atomic and ordered, and refused ones are never stored (I33 to I36, I41)', async () => {
     await sweep('serial', 100, (perRun) => {
       for (const kind of ['conditional write', 'atomic write', 'keyed write'])
         for (const outcome of ['ok', 'conflict', 'unknown'])

@@ -31,14 +31,18 @@ export {
   expectSerialPartition,
   isAsExpected,
   isExpectedVersion,
+  KEY_STATE_BYTES_MAX,
   type KeyCondition,
+  SERIAL_BATCH_BYTES_MAX,
 } from './conditional-writes/conditional-write.js';
 export { importBatches } from './conditional-writes/import-batches.js';
 export { KeyModifier, modifiedValue } from './conditional-writes/key-modifier.js';
+export { slotPositionOf, type WithKey } from './conditional-writes/modify-keys.js';
 export {
   type DraftKey,
   draftKeysOf,
   type KeyState,
+  type KeyUse,
   keyStateOf,
   keysToRead,
   type SerialRequest,
@@ -78,6 +82,7 @@ export {
   type StoredKey,
 } from './idempotency-keys.js';
 export { INTERNAL_PARTITIONS } from './internal-partitions.js';
+export { type ExpirySources, expiryOf } from './key-expiry.js';
 export { countTombstones, lastTombstone } from './retention/count-tombstones.js';
 export { RetentionPass, type RetentionStep } from './retention/retention-pass.js';
 export { excessErasersTo, keylessTo, olderTo } from './retention/rule-expiry.js';

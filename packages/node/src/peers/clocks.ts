@@ -2,7 +2,8 @@
  * Compares this node's clock with those that peers report in heartbeats. Core derives two times from them:
  *
  *   trusted time   A time that a majority of the nodes has reached. Retention uses it.
- *   common time    The median of the nodes' clocks. It dates the healing history, verifications and scrubs.
+ *   common time    The median of the nodes' clocks. It dates the healing history, verifications and scrubs, and keys
+ *                  expire by it.
  *
  * This class reads the clocks, logs each skew once, and persists the trusted time for the next start.
  */
@@ -124,6 +125,11 @@ export class Clocks {
   /** The trusted time: one that a majority of the nodes has reached. Undefined without a majority. */
   trustedMs(): number | undefined {
     return this.#clock.trustedMs(this.#reading());
+  }
+
+  /** The time by which keys expire. It is the common time if that is known, because the trusted time lags after a stop. */
+  expiryMs(): number {
+    return this.correctionMs === undefined ? (this.trustedMs() ?? this.ownTrustedMs()) : this.commonMs();
   }
 
   /** This node's own trusted time, which is available even while it is isolated. */

@@ -33,7 +33,7 @@ export interface EntriesRange {
   readonly limit: number;
   /** Keys that are not read, because they are known to be lost. */
   readonly except?: readonly string[] | undefined;
-  /** Keeps only the records above this counter or written after this time. */
+  /** Keeps only the records above this counter or written after this time, even if they have expired. */
   readonly since?: { readonly counter: number; readonly timeMs: number } | undefined;
 }
 
@@ -86,7 +86,7 @@ export interface RecordService {
   writeAll(writes: readonly ConditionalWrite[], caller?: RequestCaller): Promise<SerialOutcome[]>;
   /** Returns a serial partition's highest counter. A quorum scan finds every retained record up to it. */
   head(partition: string, caller?: RequestCaller): Promise<number>;
-  /** Reads the current records of keys. Resolves to one outcome for each key, in order. */
+  /** Reads the current records of keys, unless they have expired. Resolves to one outcome for each key, in order. */
   readKeys(
     queries: readonly KeyQuery[],
     level: RequestedLevel,
@@ -101,6 +101,7 @@ export interface RecordService {
     level: RequestedLevel,
     caller?: RequestCaller,
   ): Promise<ReadOutcome[]>;
+  /** Leaves out erasers and expired keys, unless `withErasers` is set. */
   scan(
     partition: string,
     range: VersionRange & { time?: TimeRange | undefined; withErasers?: boolean | undefined },

@@ -1,6 +1,6 @@
 /**
- * Scans a range without returning erasers (the records that replace erased ones). Erasers come in long runs, so the
- * scan reads on with larger pages; otherwise a caller with a small limit would get many empty pages.
+ * Scans a range without returning expired keys and erasers (the records that replace erased ones). Both come in long runs,
+ * so the scan reads on with larger pages; otherwise a caller with a small limit would get many empty pages.
  */
 import { frameVersion, LIMITS, type VersionRange, withoutErasers } from '@mendlog/core';
 import type { ReadOutcome } from '../protocol/record-service.js';
@@ -10,12 +10,13 @@ const READS_MAX = 8;
 export async function scanVisible(
   range: VersionRange,
   read: (range: VersionRange) => Promise<ReadOutcome>,
+  isExpired: (frame: Uint8Array) => boolean,
 ): Promise<ReadOutcome> {
   let page = await read(range);
   for (let reads = 1; ; reads++) {
-    const [frames, { next }] = [withoutErasers(page.frames), page];
-    const hasOnlyErasers = frames.length === 0 && page.frames.length > 0;
-    if (!hasOnlyErasers || next === undefined || reads === READS_MAX) {
+    const [frames, { next }] = [withoutErasers(page.frames).filter((frame) => !isExpired(frame)), page];
+    const isAllHidden = frames.length === 0 && page.frames.length > 0;
+    if (!isAllHidden || next === undefined || reads === READS_MAX) {
       const beyond = frames[range.limit];
       return beyond === undefined
         ? { ...page, frames }

@@ -78,7 +78,7 @@ interface LocalAccess {
 interface ClusterAccess<Calls extends PeerCalls> {
   readonly peers: Peers<Calls>;
   readonly placement: Placement;
-  readonly clocks: Pick<Clocks, 'stampMs' | 'trustedMs'>;
+  readonly clocks: Pick<Clocks, 'stampMs' | 'trustedMs' | 'expiryMs'>;
   readonly catalog: Catalog;
   readonly entries: CatalogProposer;
   readonly changes: PartitionChanges;

@@ -15,6 +15,7 @@ import {
   type VersionRange,
   withoutErasers,
 } from '@mendlog/core';
+import { type ExpirySources, expiryOf } from '@mendlog/core/extensions';
 import type { WriteOptions } from '@mendlog/core/quorum';
 import type { Catalog } from '../cluster/catalog/catalog.js';
 import { coordinatorAmong, coordinatorOf } from '../peers/choose-coordinator.js';
@@ -37,6 +38,7 @@ import { createTails, type Tails, type TailsOptions } from './tails/tails.js';
 export interface NodeRecordsOptions extends TailsOptions {
   readonly recovery: TailsOptions['recovery'] & { expectFounded(): void };
   readonly catalog: Catalog;
+  readonly clocks: TailsOptions['clocks'] & ExpirySources['clocks'];
   readonly coordinator: NodeCoordinator;
   readonly serial: () => SerialPartitions;
   readonly ranges: RangeCoordinator;
@@ -77,8 +79,14 @@ export function nodeRecords(options: NodeRecordsOptions): RecordService & Tails 
     writeAll: (writes, caller) => options.serial().writeAll(writes, caller),
     head: (partition, caller) => options.serial().head(partition, caller),
 
-    readKeys: (queries, level, caller) =>
-      coordinator.readKeys(queries, level, { caller, bytesMax: KEYS_BYTES_MAX }),
+    async readKeys(queries, level, caller) {
+      const outcomes = await coordinator.readKeys(queries, level, { caller, bytesMax: KEYS_BYTES_MAX });
+      return outcomes.map((outcome, i) =>
+        outcome.ok && outcome.frame && expiryOf(options, queries[i]?.partition ?? '')(outcome.frame)
+          ? { ...outcome, frame: undefined }
+          : outcome,
+      );
+    },
 
     async read(partition, ids, level, caller) {
       const outcomes = await ranges.read(partition, ids.map(rangeOfId), level, caller);
@@ -95,11 +103,16 @@ export function nodeRecords(options: NodeRecordsOptions): RecordService & Tails 
         if (outcome === undefined) throw new MendlogError('INTERNAL', 'a scan had no outcome');
         return { ...outcome, isKnown: outcome.isKnown || catalog.exists(partition) };
       };
-      return await (withErasers === true ? read(whole) : scanVisible(whole, read));
+      return await (withErasers === true
+        ? read(whole)
+        : scanVisible(whole, read, expiryOf(options, partition)));
     },
 
-    entries: (partition, range, level, caller = LOCAL_CALLER) =>
-      listEntries(options, partition, { range, level, caller }),
+    async entries(partition, range, level, caller = LOCAL_CALLER) {
+      const page = await listEntries(options, partition, { range, level, caller });
+      const isExpired = expiryOf(options, partition);
+      return range.since ? page : { ...page, frames: page.frames.filter((frame) => !isExpired(frame)) };
+    },
 
     ...createTails(options),
   };

@@ -16,6 +16,8 @@ export interface SerialRequest {
   readonly writes: readonly SerialWrite[];
   readonly ifHead?: number | undefined;
   readonly idempotencyKey?: string | undefined;
+  /** Set for one attempt of `modify()`. */
+  readonly isModify?: boolean | undefined;
 }
 
 export interface SerialEnding {

@@ -9,6 +9,7 @@
  *   I35  a majority has every record up to a reported head, a scan finds them, and none is added there later
  *   I36  a refused write is never stored, nor one with an unknown outcome once it is settled
  *   I39  a listing or a whole scan is the state between two writes, at some moment of the call
+ *   I41  of the attempts of a modify(), only the last is stored, and only once
  */
 import { decodeFrame, formatVersion, groupBy } from '@mendlog/core';
 import { majorityOf } from '@mendlog/core/quorum';
@@ -151,7 +152,11 @@ export class SerialMonitor {
     ]);
     const [first] = places;
     if (first === undefined) return [];
-    if (places.size > 1) this.#violated('I34', `${describeCall(call)} is at the counters ${[...places]}`);
+    if (places.size > 1)
+      this.#violated(
+        call.isModify ? 'I41' : 'I34',
+        `${describeCall(call)} is at the counters ${[...places]}`,
+      );
     const entries = writes.flatMap(
       ({ key, value }, i) =>
         log.find((entry) => entry.counter === first + i && entry.key === key && entry.value === value) ?? [],
@@ -165,7 +170,8 @@ export class SerialMonitor {
     if (!holdsAt(call, { log, first, trimmedTo }))
       this.#violated('I33', `${describeCall(call)} is stored at ${first}, where its condition is false`);
     const possible = calls.filter(({ outcome }) => outcome === 'ok' || outcome === 'unknown');
-    if (possible.length === 0) this.#violated('I36', `${describeCall(call)} is stored as [${names}]`);
+    if (possible.length === 0)
+      this.#violated(call.isModify ? 'I41' : 'I36', `${describeCall(call)} is stored as [${names}]`);
     else if (entries.some((entry) => possible.every((one) => this.#isSettledBefore(one, entry))))
       this.#violated('I36', `${describeCall(call)} is stored as [${names}] after it was settled`);
     return entries;

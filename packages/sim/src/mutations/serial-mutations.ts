@@ -1,6 +1,6 @@
 /** Planted bugs in the owner of a serial partition, and in the client of conditional writes. */
 import type { Mutation } from './mutation.js';
-import { twoCoordinators } from './needs.js';
+import { twoCoordinators, wrongClocks } from './needs.js';
 
 const PROPOSE = 'await this.#ports.registers.put(this.#ballot.key, encodeBatchState(state))';
 const RESTAMPED = `await (async (old) => {
@@ -11,7 +11,10 @@ const RESTAMPED = `await (async (old) => {
   return { ...batch.finish(), keys: old.keys };
 })($&)`;
 
-const BUGS: readonly Omit<Mutation, 'simulation'>[] = [
+const LOST_REPLY =
+  'a modify whose reply is lost finds its write at the next owner, although the key has changed';
+
+const BUGS: readonly Mutation[] = [
   {
     name: 'batch-not-confirmed',
     breaks: 'an owner publishes a batch without reading the ballot',
@@ -92,7 +95,7 @@ const BUGS: readonly Omit<Mutation, 'simulation'>[] = [
     name: 'answer-before-publish',
     breaks: 'an owner acknowledges a batch as soon as it is decided',
     change: {
-      statement: 'Promise.all([this.#publishRecords(state), this.#publishKeys(state)]).catch(() => {})',
+      statement: 'Promise.all([this.#publishRecords(state), this.#usedKeys.publish(state)]).catch(() => {})',
     },
     invariants: ['I35'],
   },
@@ -132,6 +135,49 @@ const BUGS: readonly Omit<Mutation, 'simulation'>[] = [
     script: 'a write at ALL that its batch replaces still needs every replica',
   },
   {
+    name: 'modify-not-repeated',
+    breaks: 'modify() gives up after a lost reply',
+    change: { value: 'await write(put)' },
+    invariants: ['I41'],
+    script: LOST_REPLY,
+  },
+  {
+    name: 'slot-not-read',
+    breaks: 'a new owner does not know which writes of modify() are stored',
+    change: { value: '[undefined, known]' },
+    invariants: ['I41'],
+    script: LOST_REPLY,
+  },
+  {
+    name: 'slots-not-carried',
+    breaks: "the register's state leaves out the keys of modify() that are not yet published",
+    change: { value: '{ ...state, keys }' },
+    invariants: ['I41'],
+    script: LOST_REPLY,
+  },
+  {
+    name: 'slots-not-flushed',
+    breaks: 'an idle owner forgets the keys of modify() that its register has carried',
+    change: { statement: '' },
+    invariants: ['I41'],
+    script: LOST_REPLY,
+  },
+  {
+    name: 'keys-expire-at-trim',
+    breaks: 'a key is found until retention trims it',
+    change: { condition: 'true' },
+    simulation: 'retention',
+    invariants: ['I43'],
+  },
+  {
+    name: 'keys-expire-by-own-clock',
+    breaks: 'a node with a wrong clock lets keys expire early or late',
+    change: { value: 'clocks.commonMs() - (clocks.correctionMs ?? 0) - maxAgeMs' },
+    simulation: 'retention',
+    invariants: ['I43'],
+    needs: wrongClocks,
+  },
+  {
     name: 'conflict-hides-late-send',
     breaks: 'a client reports a conflict while an earlier send of the write can still be stored',
     change: { condition: 'true' },
@@ -147,4 +193,4 @@ const BUGS: readonly Omit<Mutation, 'simulation'>[] = [
   },
 ];
 
-export const SERIAL_MUTATIONS: readonly Mutation[] = BUGS.map((bug) => ({ ...bug, simulation: 'serial' }));
+export const SERIAL_MUTATIONS: readonly Mutation[] = BUGS.map((bug) => ({ simulation: 'serial', ...bug }));

@@ -138,6 +138,26 @@ export const SERIAL_SCRIPTS: Scripts = {
     await s.checkAll();
   },
 
+  async 'a modify whose reply is lost finds its write at the next owner, although the key has changed'(
+    world,
+  ) {
+    const { s, atA, atB, end } = await startRivals(world);
+    const alsoAtA = clientOf(s, 3, 'a');
+    for (const idleMs of [0, IDLE_MS]) {
+      required(await atA.head(), 'a has not taken over');
+      const stop = s.intercept('a', ['batches.writeAll'], async (serve) => {
+        stop();
+        await serve();
+        await expectOk(alsoAtA.write(append(alsoAtA.newValue())));
+        await s.sleep(idleMs);
+        await expectOk(atB.write(put('key', atB.newValue())));
+        throw new MendlogError('CONNECTION_LOST', 'a gateway has lost the reply: the outcome is unknown');
+      });
+      if ((await atA.modify('key')) !== 'ok') world.violated('I41', 'one lost reply fails a modify()');
+    }
+    await end();
+  },
+
   async 'an abandoned write does not replace the next one, whether either is plain or atomic'(world) {
     const { s, client } = await startSerial(world);
     const plain = (): SerialRequest => put('key', client.newValue());

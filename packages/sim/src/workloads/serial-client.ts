@@ -58,7 +58,7 @@ export class SerialClient {
   }
 
   /** Each call of the function that `modify()` applies ends one conditional put, and begins the next. */
-  async modify(key: string, how: How = {}): Promise<void> {
+  async modify(key: string, how: How = {}): Promise<Ending['outcome']> {
     let last: { request: SerialRequest; beginning: Beginning } | undefined;
     let isOver = false;
     const end = (ending: Ending): void => {
@@ -69,7 +69,7 @@ export class SerialClient {
       if (isOver) return value;
       end({ outcome: 'fail' });
       const expected = found === undefined ? null : (this.#monitor.versionOf(found) ?? found);
-      const request = { writes: [{ key, value, expected }] };
+      const request = { writes: [{ key, value, expected }], isModify: true };
       last = { request, beginning: this.#begin(request) };
       return value;
     };
@@ -77,6 +77,7 @@ export class SerialClient {
     isOver = true;
     end(ending);
     this.#context.cluster.world.count(`modify ${ending.outcome}`);
+    return ending.outcome;
   }
 
   /** Resolves to undefined if the call fails. */
@@ -176,13 +177,14 @@ export class SerialClient {
 
   #end(request: SerialRequest, beginning: Beginning, ending: Ending): SerialCall {
     const { recorder, cluster } = this.#context;
-    const { writes, ifHead, idempotencyKey } = request;
+    const { writes, ifHead, idempotencyKey, isModify } = request;
     const { conflict, outcome, versions, head } = ending;
     const { start } = beginning;
     const call = {
       writes,
       ifHead,
       idempotencyKey,
+      isModify,
       outcome,
       versions,
       head,

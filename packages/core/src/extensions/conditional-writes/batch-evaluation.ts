@@ -139,7 +139,10 @@ export class BatchEvaluation {
     const stored: StoredKey = { step: 'stored', partition, hash, batchHash, appendKeys, attempt: 0, written };
     usedKeys.set(name, stored);
     this.#keys.push([name, stored]);
-    return { ...written, isRepeat: false, isSameBatch: batchHash !== undefined };
+    return Object.assign(this.#written(before + 1), {
+      isRepeat: false,
+      isSameBatch: batchHash !== undefined,
+    });
   }
 
   /** The counter after which the write's records follow: the head, or the write's floor if that is higher. */

@@ -14,7 +14,7 @@ export interface BatchState {
   readonly head: number;
   /** The batch's records in order. The counters of one run are consecutive, unless they are imported. */
   readonly runs: readonly PackedGroup[];
-  /** The idempotency keys of the batch's writes, by the name of their register. */
+  /** The idempotency keys of the batch's writes, and earlier ones that are not yet published, by the name of their register. */
   readonly keys: readonly (readonly [name: string, state: StoredKey])[];
   /** Set as long as all of the partition's records, including these, come from imports or restores. */
   readonly isImported?: true | undefined;

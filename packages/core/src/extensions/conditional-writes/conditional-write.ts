@@ -12,7 +12,7 @@ import { checkIdempotencyKey } from '../idempotency-keys.js';
 /** The internal partition that holds the register of each serial partition. */
 export const BALLOTS_PARTITION = '__mendlog.ballots';
 
-/** A condition on the key of a put or delete. A deleted, purged or trimmed key is absent. */
+/** A condition on the key of a put or delete. A deleted, expired, purged or trimmed key is absent. */
 export interface KeyCondition {
   /** The position of the put or delete in its write. */
   readonly index: number;
@@ -34,11 +34,13 @@ export interface ConditionalWrite extends PackedGroup {
 
 /** The space for writes in a batch, which must fit in one value of the register. */
 export const SERIAL_BATCH_BYTES_MAX = LIMITS.valueBytesMax - 512;
+/** An upper bound on the bytes of an idempotency key's state, without its append keys. */
+export const KEY_STATE_BYTES_MAX = 1024;
 
 /** An upper bound on the bytes that a write takes in the register: its records, and its idempotency key's state. */
 export function bytesInBatch({ partition, bytes, ends, idempotencyKey }: ConditionalWrite): number {
   const ofRecords = bytes.length + 4 * ends.length + partition.length + 5;
-  return idempotencyKey === undefined ? ofRecords : ofRecords + 1024 + 27 * ends.length;
+  return idempotencyKey === undefined ? ofRecords : ofRecords + KEY_STATE_BYTES_MAX + 27 * ends.length;
 }
 
 /** Throws BAD_REQUEST unless the partition is serial. `what` names the condition or call that needs it. */

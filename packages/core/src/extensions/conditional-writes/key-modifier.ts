@@ -1,11 +1,16 @@
 /** Repeats the read and the conditional write of `modify()` after a conflict, and runs a client's calls for a key in turn. */
 import { type Backoff, backoffMs } from '../../common/backoff.js';
 import { MendlogError } from '../../errors/mendlog-error.js';
+import { modifyKeys, type WithKey } from './modify-keys.js';
 
-interface Pauses {
+interface ModifierRuntime {
   pause(ms: number): Promise<unknown>;
   random(): number;
+  randomBytes(length: number): Uint8Array;
 }
+
+/** Reads, applies the function and writes. It resolves to its conflict rather than rejects with it. */
+type Attempt<Result> = (withKey: WithKey) => Promise<Result | MendlogError>;
 
 /** The pause stays short, because a writer that waited longer after each conflict would lose to those that have won. */
 const PAUSE: Backoff = { firstMs: 4, maxMs: 48 };
@@ -22,16 +27,17 @@ export function modifiedValue<Value>(value: Value): Value {
 }
 
 export class KeyModifier {
-  readonly #runtime: Pauses;
+  readonly #runtime: ModifierRuntime;
+  readonly #withKey: WithKey;
   /** The end of the last call for each key that has one in flight. */
   readonly #last = new Map<string, Promise<unknown>>();
 
-  constructor(runtime: Pauses) {
+  constructor(runtime: ModifierRuntime) {
     this.#runtime = runtime;
+    this.#withKey = modifyKeys((length) => runtime.randomBytes(length));
   }
 
-  /** `attempt` reads, applies the function and writes. It resolves to its conflict rather than rejects with it. */
-  run<Result>(name: string, attempt: () => Promise<Result | MendlogError>): Promise<Result> {
+  run<Result>(name: string, attempt: Attempt<Result>): Promise<Result> {
     const result = Promise.resolve(this.#last.get(name)).then(() => this.#repeated(attempt));
     const ended: Promise<unknown> = Promise.allSettled([result]).then(() => {
       if (this.#last.get(name) === ended) this.#last.delete(name);
@@ -40,9 +46,9 @@ export class KeyModifier {
     return result;
   }
 
-  async #repeated<Result>(attempt: () => Promise<Result | MendlogError>): Promise<Result> {
+  async #repeated<Result>(attempt: Attempt<Result>): Promise<Result> {
     for (let attempts = 1; ; attempts++) {
-      const result = await attempt();
+      const result = await attempt(this.#withKey);
       if (!(result instanceof MendlogError)) return result;
       if (attempts === MODIFY_ATTEMPTS_MAX) throw result;
       await this.#runtime.pause(backoffMs(PAUSE, attempts, this.#runtime.random()));

@@ -8,6 +8,7 @@ import { decodeFrame, frameIsEraser, frameIsTombstone, frameKey, frameVersion } 
 import { APPEND_NAMESPACE, type RecordKey } from '../../record/record-key.js';
 import { parseRecordId, type Version } from '../../record/version.js';
 import type { ConditionalWrite } from './conditional-write.js';
+import type { SlotPosition } from './modify-keys.js';
 
 export interface SerialRequest {
   readonly write: ConditionalWrite;
@@ -16,10 +17,16 @@ export interface SerialRequest {
   readonly keys: readonly (DraftKey | undefined)[];
   /** A counter that the versions must exceed, and whether a token claims it. */
   readonly floor?: { readonly counter: number; readonly byToken: boolean } | undefined;
-  /** For a write with an idempotency key: the name of the key's register, and the hashes of the write's content. */
-  readonly once?:
-    | { readonly name: string; readonly hash: string; readonly batchHash?: string | undefined }
-    | undefined;
+  readonly once?: KeyUse | undefined;
+}
+
+/** A write's idempotency key: the name of its register, and the hashes of the write's content. */
+export interface KeyUse {
+  readonly name: string;
+  readonly hash: string;
+  readonly batchHash?: string | undefined;
+  /** Set for a key of `modify()`. `slot` is the name of the slot's register. */
+  readonly position?: SlotPosition | undefined;
 }
 
 export interface DraftKey {

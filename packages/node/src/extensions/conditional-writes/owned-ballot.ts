@@ -35,6 +35,7 @@ import { asBuffer } from '@mendlog/transport/as-buffer';
 import { type Ballot, KeyRegister } from '../../quorum/key-register.js';
 import type { LastRecords } from '../../replica/extension-host.js';
 import type { OwnerPorts } from './owner-ports.js';
+import { UsedKeys } from './used-keys.js';
 
 export interface EvaluatedBatch {
   readonly state: BatchState;
@@ -52,6 +53,8 @@ export class OwnedBallot {
   readonly #partition: string;
   readonly #ballot: Ballot<BatchState>;
   #head = 0;
+  /** Set once the head is known. */
+  #usedKeys!: UsedKeys;
   /** Whether this ballot's state holds records. */
   #holdsRecords = false;
   /** Whether all of the partition's records come from imports. */
@@ -78,6 +81,7 @@ export class OwnedBallot {
     await owned.#decide(found);
     await owned.#publishFound(found);
     owned.#head = Math.max(headAfter(found), await ports.readHead(partition));
+    owned.#usedKeys = new UsedKeys(ports, { counter: owned.#head + 1, origin: ports.origin });
     return owned;
   }
 
@@ -104,13 +108,14 @@ export class OwnedBallot {
     const [ports, partition] = [this.#ports, this.#partition];
     const keys = keysToRead(requests);
     const usedKeys = new Map<string, StoredKey | MendlogError>();
-    const names = new Set(requests.flatMap(({ once }) => once?.name ?? []));
     const [states] = await Promise.all([
       ports.readKeys(partition, [...keys.values()]),
-      ...Array.from(names, async (name) => {
-        const used = await ports.readUsedKey(name);
-        if (used !== undefined) usedKeys.set(name, used);
-      }),
+      ...requests
+        .flatMap(({ once }) => once ?? [])
+        .map(async (once) => {
+          const used = await this.#usedKeys.read(once);
+          if (used !== undefined) usedKeys.set(once.name, used);
+        }),
     ]);
     const evaluation = new BatchEvaluation({
       head: this.#head,
@@ -127,16 +132,17 @@ export class OwnedBallot {
   }
 
   /** Decides and publishes a batch. If it rejects, the batch's records may still appear, at a later takeover. */
-  async commit(state: BatchState): Promise<void> {
-    if (state.runs.length === 0) {
+  async commit(batch: BatchState, requests: readonly SerialRequest[]): Promise<void> {
+    if (batch.runs.length === 0) {
       // @mutation answer-without-check
       await this.#ballot.confirm();
       return;
     }
+    const state = await this.#usedKeys.carry(batch, requests);
     // @mutation publish-while-deciding
     await this.#decide(state);
     // @mutation answer-before-publish
-    await Promise.all([this.#publishRecords(state), this.#publishKeys(state)]);
+    await Promise.all([this.#publishRecords(state), this.#usedKeys.publish(state)]);
     this.#head = headAfter(state);
   }
 
@@ -169,6 +175,7 @@ export class OwnedBallot {
 
   /** Removes all values from the register. The highest state stays, because it hides the undecided ones. */
   async cleanUp(): Promise<void> {
+    await this.#usedKeys.flush();
     await this.#decide({ ...emptyBatch(this.#head), isImported: this.#isImported });
     // @mutation cleanup-deletes-own-state
     await this.#ports.deleteStatesAfter(this.#partition, this.#ballot.key);
@@ -194,16 +201,12 @@ export class OwnedBallot {
         throw thrown;
     }
     // @mutation takeover-drops-keys
-    await this.#publishKeys(found);
+    await Promise.all(found.keys.map(([name, state]) => this.#ports.putUsedKey(name, state)));
     await this.#ports.notePublished(this.#partition, frameTimeMs(first.bytes));
   }
 
   #publishRecords({ runs }: BatchState): Promise<unknown> {
     return Promise.all(runs.map((run) => this.#ports.publish(run, 'QUORUM')));
-  }
-
-  #publishKeys({ keys }: BatchState): Promise<unknown> {
-    return Promise.all(keys.map(([name, state]) => this.#ports.putUsedKey(name, state)));
   }
 }
 

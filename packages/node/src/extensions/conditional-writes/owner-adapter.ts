@@ -24,6 +24,7 @@ import {
 import {
   BALLOTS_PARTITION,
   decodeBatchState,
+  expiryOf,
   type IdempotencyState,
   type KeyState,
   keyStateOf,
@@ -45,9 +46,8 @@ import type { Uses } from '../../replica/extension-host.js';
 import type { OwnerPorts } from './owner-ports.js';
 
 export interface OwnerAdapterOptions
-  extends Uses<'runtime' | 'incarnation' | 'writeTimeoutMs' | 'store'>,
+  extends Uses<'runtime' | 'incarnation' | 'writeTimeoutMs' | 'store' | 'catalog' | 'clocks'>,
     Uses<'peers' | 'placement' | 'records' | 'loadFrames' | 'coordinator' | 'survey'> {
-  readonly stampMs: () => number;
   /** The registers of idempotency keys. */
   readonly usedKeys: Pick<RegisterStore, 'put' | 'first'>;
   readonly drops: { droppedTo(partition: string): Promise<number> };
@@ -62,11 +62,13 @@ const NO_VALUE = new Uint8Array(0);
 const LAST_ROW = { level: 1, range: { from: allRows(1).to, to: allRows(1).to } };
 
 export function ownerPorts(options: OwnerAdapterOptions): OwnerPorts {
-  const { runtime, store, peers, placement, coordinator, survey, records, usedKeys, drops, stampMs } =
-    options;
+  const { runtime, store, peers, placement, coordinator, survey, records, usedKeys, drops } = options;
+  const stampMs = () => options.clocks.stampMs();
   const readKeys = sharedKeyReads(coordinator);
   const putState = sharedStatePuts(options);
   const publications = new SharedCalls<PackedGroup, WriteOutcome>({ itemsMax: LIMITS.batchGroupsMax });
+  const upgraded = new Set<string>();
+  peers.onHeartbeat((node, { release }) => upgraded[release === undefined ? 'delete' : 'add'](node));
   const outlines = async (partition: string) => [
     ...(await survey.outlines({ partition, ...LAST_ROW }, 'QUORUM', LOCAL_CALLER)).values(),
   ];
@@ -115,33 +117,39 @@ export function ownerPorts(options: OwnerAdapterOptions): OwnerPorts {
       while (states.length < keys.length) {
         const part = keys.slice(states.length, states.length + LIMITS.rangesMax);
         const outcomes = await readKeys(part.map((key) => ({ partition, key })));
+        const isExpired = expiryOf(options, partition);
         for (const [i, outcome] of outcomes.entries()) {
           // The keys whose records did not fit in the response are read again.
           if (!outcome.ok && outcome.error.code === 'TOO_LARGE' && i > 0) break;
-          states.push(outcome.ok ? keyStateOf(part[i] as RecordKey, outcome) : errorOf(outcome));
+          if (outcome.ok && outcome.frame !== undefined && isExpired(outcome.frame)) states.push('absent');
+          else states.push(outcome.ok ? keyStateOf(part[i] as RecordKey, outcome) : errorOf(outcome));
         }
       }
       return states;
     },
 
-    async readUsedKey(name) {
+    async readUsedKey(name, { isFreedByDrop }) {
       try {
         const frame = await usedKeys.first(`${name}/`);
         const state: IdempotencyState | null = frame
           ? JSON.parse(asBuffer(readFrame(frame).value).toString())
           : null;
         if (state?.step !== 'stored') return undefined;
-        return state.written.firstCounter > (await drops.droppedTo(state.partition)) ? state : undefined;
+        const isFreed =
+          isFreedByDrop && state.written.firstCounter <= (await drops.droppedTo(state.partition));
+        return isFreed ? undefined : state;
       } catch (thrown) {
         return toMendlogError(thrown);
       }
     },
 
     // The record's version names the state, so a late put cannot replace that of a later use of the key.
-    async putUsedKey(name, state) {
+    async putUsedKey(name, state, version) {
       const { firstCounter: counter, origin } = state.written;
-      await usedKeys.put(stateKeyOf(name, { counter, origin }), JSON.stringify(state));
+      await usedKeys.put(stateKeyOf(name, version ?? { counter, origin }), JSON.stringify(state));
     },
+
+    doAllReadSlots: () => peers.nodeIds.every((node) => node === peers.self || upgraded.has(node)),
 
     async publish(run, level) {
       const send = (runs: readonly PackedGroup[]) => coordinator.write(runs, { level, areDecided: true });

@@ -1,5 +1,5 @@
 /** The I/O that the owners of serial partitions need. owner-adapter.ts implements it on a replica. */
-import type { IndexRange, Loaded, MendlogError, PackedGroup, RecordKey } from '@mendlog/core';
+import type { IndexRange, Loaded, MendlogError, PackedGroup, RecordKey, Version } from '@mendlog/core';
 import type { KeyState, StoredKey } from '@mendlog/core/extensions';
 import type { WriteLevel } from '@mendlog/core/quorum';
 import type { Runtime } from '@mendlog/transport/runtime';
@@ -19,11 +19,17 @@ export interface OwnerPorts {
   /** Yields, page by page, the partitions whose register has a state with records. */
   registersWithRecords(): AsyncIterable<readonly string[]>;
   majorityOf(partition: string): number;
-  /** Reads keys at QUORUM, and resolves to the state of each. Never rejects. */
+  /** Reads keys at QUORUM, and resolves to the state of each, which is absent once it has expired. Never rejects. */
   readKeys(partition: string, keys: readonly RecordKey[]): Promise<KeyState[]>;
-  /** Reads an idempotency key at QUORUM. It is undefined if it is unused, or was freed by a drop. Never rejects. */
-  readUsedKey(name: string): Promise<StoredKey | undefined | MendlogError>;
-  putUsedKey(name: string, state: StoredKey): Promise<void>;
+  /** Reads an idempotency key at QUORUM. It is undefined if it is unused. Never rejects. */
+  readUsedKey(
+    name: string,
+    how: { readonly isFreedByDrop: boolean },
+  ): Promise<StoredKey | undefined | MendlogError>;
+  /** Of a key's states, that with the highest version counts. It defaults to the version of the first record. */
+  putUsedKey(name: string, state: StoredKey, version?: Version): Promise<void>;
+  /** Whether every node would find a key of `modify()` in its slot. The previous release would not. */
+  doAllReadSlots(): boolean;
   /** Stores records with their versions, and keeps hints for the replicas that miss them. */
   publish(run: PackedGroup, level: WriteLevel): Promise<WrittenGroup>;
   /** Stores imported records on a majority, except those that are trimmed or fenced. */

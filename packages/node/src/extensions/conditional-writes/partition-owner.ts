@@ -238,7 +238,7 @@ export class PartitionOwner {
     ]);
     for (const [i, outcome] of outcomes.entries())
       if (outcome.ok && outcome.firstCounter > state.head) proposed.add(writes[i] as Queued);
-    await ballot.commit(state);
+    await ballot.commit(state, requests);
     if (heads.some(({ empties }) => empties)) await ballot.cleanUp();
     this.#confirmedMs = runtime.now();
     for (const [i, { end }] of writes.entries()) end(outcomes[i] as SerialOutcome);

@@ -1,5 +1,5 @@
 /** Executes the writes of every kind that reach this node for a serial partition, by handing them to its owner. */
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import {
   decodePacked,
   draftFloor,
@@ -20,8 +20,10 @@ import {
   checkConditionalWrite,
   type DraftKey,
   draftKeysOf,
+  type KeyUse,
   type SerialOutcome,
   type SerialRequest,
+  slotPositionOf,
 } from '@mendlog/core/extensions';
 import {
   acknowledgementsNeeded,
@@ -65,7 +67,7 @@ export class SerialWrites {
   ): Promise<SerialOutcome> {
     try {
       checkConditionalWrite(write);
-      const { partition, bytes, token, idempotencyKey: key } = write;
+      const { bytes, idempotencyKey: key } = write;
       const level = this.#levelOf(write);
       const counter = draftFloor(new DataView(bytes.buffer), bytes.byteOffset);
       const request: SerialRequest = {
@@ -73,14 +75,7 @@ export class SerialWrites {
         caller,
         keys: draftKeysOf(write),
         floor: { counter, byToken },
-        once:
-          key === undefined
-            ? undefined
-            : {
-                name: this.#options.registerNameOf({ partition, token, key }),
-                hash: hashOf(write),
-                batchHash,
-              },
+        once: key === undefined ? undefined : this.#useOf(write, key, batchHash),
       };
       const outcome = await this.#options.owners.write(request);
       return outcome.ok && level !== 'QUORUM' ? await this.#spread(request, outcome, level) : outcome;
@@ -109,6 +104,14 @@ export class SerialWrites {
     const outcome = await this.write({ ...group, idempotencyKey, token, consistency }, caller, { batchHash });
     if (outcome.ok) return outcome;
     throw MendlogError.fromShape(outcome.error);
+  }
+
+  #useOf(write: ConditionalWrite, key: string, batchHash: string | undefined): KeyUse {
+    const { partition, token } = write;
+    const nameOf = (one: string) => this.#options.registerNameOf({ partition, token, key: one });
+    const given = slotPositionOf(key);
+    const position = given && { slot: nameOf(given.slot), sequence: given.sequence };
+    return { name: nameOf(key), hash: hashOf(write), batchHash, position };
   }
 
   /**
@@ -171,11 +174,12 @@ export class SerialWrites {
 
 /** Hashes a write's keys and values, but not its conditions. For appends, it equals the hash in keyed-appends.ts. */
 function hashOf(write: PackedGroup): string {
-  const hash = createHash('sha256');
+  const parts: Uint8Array[] = [];
   for (const draft of itemsOf(write)) {
     const { key, value } = readDraft(draft);
-    if (key !== undefined) hash.update(`${frameIsTombstone(draft) ? 'delete' : 'put'}${JSON.stringify(key)}`);
-    hash.update(`${value.length}:`).update(value);
+    const what =
+      key === undefined ? '' : `${frameIsTombstone(draft) ? 'delete' : 'put'}${JSON.stringify(key)}`;
+    parts.push(Buffer.from(`${what}${value.length}:`), value);
   }
-  return hash.digest().toString('base64url', 0, 18);
+  return hash('sha256', Buffer.concat(parts), 'base64url').slice(0, 24);
 }

@@ -24,7 +24,7 @@ export function startConditions(
 ): RunningConditions {
   const { runtime, incarnation, writeTimeoutMs } = host.process;
   const { store } = host.local;
-  const { peers, placement, clocks } = host.cluster;
+  const { peers, placement, clocks, catalog } = host.cluster;
   const { records, coordinator, survey, levelOf, loadFrames } = host.quorum;
   const ports = ownerPorts({
     runtime,
@@ -33,13 +33,14 @@ export function startConditions(
     store,
     peers,
     placement,
+    catalog,
+    clocks,
     coordinator,
     survey,
     records,
     loadFrames,
     usedKeys: idempotency.registers,
     drops: idempotency.drops,
-    stampMs: () => clocks.stampMs(),
     noteImport: (partition, untilMs) => consumers.registry.stored.noteImport(partition, untilMs),
   });
   const owners = new PartitionOwners(ports);

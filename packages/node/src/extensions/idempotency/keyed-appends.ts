@@ -8,7 +8,7 @@
  * that supersedes the acknowledged one. Any number of nodes may do this at once.
  */
 
-import { createHash } from 'node:crypto';
+import { createHash, hash } from 'node:crypto';
 import type { Draft } from '@mendlog/core';
 import { draftOf, MendlogError, newAppendKey, readFrame, toMendlogError } from '@mendlog/core';
 import {
@@ -205,11 +205,13 @@ export function registerNameOf({
   token,
   key,
 }: Pick<KeyedAppend, 'partition' | 'token' | 'key'>): string {
-  return hashOf([Buffer.from(JSON.stringify([partition, token ?? null, key]))]);
+  const text = JSON.stringify([partition, token ?? null, key]);
+  // The same as hashOf(), at a fraction of the cost.
+  return hash('sha256', `${Buffer.byteLength(text)}:${text}`, 'base64url').slice(0, 24);
 }
 
 function hashOf(parts: readonly Uint8Array[]): string {
-  const hash = createHash('sha256');
-  for (const part of parts) hash.update(`${part.length}:`).update(part);
-  return hash.digest().toString('base64url', 0, 18);
+  const digest = createHash('sha256');
+  for (const part of parts) digest.update(`${part.length}:`).update(part);
+  return digest.digest().toString('base64url', 0, 18);
 }

@@ -62,14 +62,14 @@ test('takeover: completes a decided batch before it judges the next write', asyn
   expect(await recordsOf(keys.name)).toEqual([[2, 'decided']]);
 });
 
-test('takeover: a retry finds its first attempt before its condition is judged, and modify is not retried', async () => {
+test('takeover: a retry finds its first attempt before its condition is judged', async () => {
   const partition = client.partition<number>('retried@serial');
   const calls = [
     () => partition.append(1),
     () => partition.appendAll([2, 3], { ifHead: 1 }),
     () => partition.append(4, { idempotencyKey: 'a' }),
     () => partition.writeAll([{ put: 'k', value: 5, ifAbsent: true }], { idempotencyKey: 'b' }),
-    () => expect(partition.modify('k', (n = 0) => n + 1)).rejects.toMatchObject(UNKNOWN),
+    () => partition.modify('k', (n = 0) => n + 1),
   ];
   for (const call of calls) {
     failWrites(partition.name, 1);
@@ -156,6 +156,8 @@ test('owners: rivals lose no update, and leave one empty state when they are idl
             ({ code }: MendlogError) => code,
           ),
         ]);
+        // After a timeout of the test, this loop would otherwise spin.
+        expect(own.at(-1)?.[1]).not.toBe('CLOSED');
       }
       return own;
     }),

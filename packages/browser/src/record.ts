@@ -14,10 +14,13 @@ export interface BrowserRecord {
   readonly value: unknown;
   /** Set if a tail delivers the deletion of `key`. The value is then undefined. */
   readonly deleted?: true;
+  /** Set by a tail. A repeat has the same `uid`, even if a node's failure has given it another version. */
+  readonly uid?: string;
 }
 
 type Entry = Omit<SearchPage['records'][number], 'partitionId' | 'eventTimeMs'> & {
   readonly deleted?: boolean | undefined;
+  readonly uid?: string | undefined;
 };
 
 /**
@@ -32,8 +35,15 @@ export function recordOf({
   message,
   messageBase64,
   deleted,
+  uid,
 }: Entry): BrowserRecord {
-  const record = { version, id, timeMs, ...(key === undefined ? {} : { key }) };
+  const record = {
+    version,
+    id,
+    timeMs,
+    ...(key === undefined ? {} : { key }),
+    ...(uid === undefined ? {} : { uid }),
+  };
   if (deleted) return { ...record, value: undefined, deleted };
   let value: unknown = message ?? messageBase64;
   try {

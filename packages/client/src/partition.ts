@@ -27,6 +27,7 @@ import {
   expectedOf,
   expectSerialPartition,
   type KeyModifier,
+  type WithKey,
 } from '@mendlog/core/extensions';
 import type { Level } from '@mendlog/core/quorum';
 import type { Erasure } from '@mendlog/node';
@@ -319,7 +320,7 @@ export class Partition<T, Input = never> {
    * undefined for an absent key. If another writer changes the key meanwhile, it is called again, up to 256 times,
    * so it should have no side effects. This client's calls for one key run in turn. Rejects with the function's error,
    * or like `get()` and `put()`, and with MALFORMED if the stored JSON has a number that would be rounded, or a field that
-   * the schema drops. It is never repeated after an unknown outcome.
+   * the schema drops. After a lost reply it finds out whether its write was stored, so it counts once.
    */
   async modify<Result extends T | Input>(
     key: string,
@@ -339,13 +340,13 @@ export class Partition<T, Input = never> {
       throw errorOfCall(thrown, 'modify', this.name);
     }
     const source = new Partition(this.name, { ...this.#options, codec: forRewriting(this.#options.codec) });
-    const attempt = () =>
+    const attempt = (withKey: WithKey) =>
       modifyOnce({
         partition: this.name,
         key,
         change,
         signal,
-        runtime: this.#options.pool.runtime,
+        withKey,
         get: () => source.get(key, { consistency: 'QUORUM', signal }),
         write: (write, idempotencyKey) =>
           this.#send([write], { consistency, signal, idempotencyKey }).then(only),

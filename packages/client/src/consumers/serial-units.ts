@@ -16,6 +16,7 @@ import {
   toMendlogError,
   type VersionRange,
   versionAfter,
+  withoutErasers,
 } from '@mendlog/core';
 import { untilAborted } from '@mendlog/transport/abort-signals';
 import type { NodeConnection, NodePool } from '../connections/node-pool.js';
@@ -115,9 +116,10 @@ export class SerialUnits {
     const { partition, signal } = this.#source;
     return this.#retried(async ({ call }) => {
       try {
-        const input = { partition, range, consistency: 'QUORUM' } as const;
+        // Such a scan also has the expired keys that retention keeps for this consumer.
+        const input = { partition, range, withErasers: true, consistency: 'QUORUM' } as const;
         const { packed, next } = await call.batches.scan.query(input, { signal });
-        return { frames: decodeItems(packed), next };
+        return { frames: [...withoutErasers(decodeItems(packed))], next };
       } catch (thrown) {
         if (toMendlogError(thrown).code !== 'READ_TIMEOUT') throw thrown;
         const lost = (await call.transfer.lost.query({ partition, range })).versions.at(-1);

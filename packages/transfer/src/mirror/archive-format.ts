@@ -11,7 +11,12 @@ import type { SinkRecord } from './sink.js';
 
 export const ARCHIVE_SUFFIX = '.ndjson.gz';
 
-export function archiveLine({ version, timeMs, key, value }: Pick<SinkRecord, 'version' | 'timeMs' | 'key' | 'value'>): string {
+export function archiveLine({
+  version,
+  timeMs,
+  key,
+  value,
+}: Pick<SinkRecord, 'version' | 'timeMs' | 'key' | 'value'>): string {
   const start = `{"version":"${version}","timeMs":${timeMs}${key === undefined ? '' : `,"key":${JSON.stringify(key)}`}`;
   if (value === undefined) return `${start},"deleted":true}\n`;
   const bytes = Buffer.from(value.buffer, value.byteOffset, value.length);

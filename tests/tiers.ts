@@ -25,7 +25,6 @@ export const GATE = slow(
   'tests/commands/demo',
   // Calls are linearizable and appends are stored once, also while partitions and members change.
   'packages/sim/test/mutations',
-  'packages/client/test/retried-append',
   'packages/client/test/pino-transport',
   'packages/node/test/quorum/keyed-view',
   'packages/node/test/cluster/catalog/partitions',

@@ -194,6 +194,7 @@ test('browser: a tail delivers deletes', async () => {
   expect((await tail.next()).value).toEqual({
     version,
     id,
+    uid: version,
     timeMs: expect.any(Number),
     key: 'a',
     deleted: true,

@@ -126,7 +126,13 @@ function setUp({ fates = ['served'], delayMs = () => 50, isOld = false, isSerial
     );
   /** These resolve to the ID or the error code. */
   const append = (value: string | Buffer = 'x') =>
-    outcomeOf(batcher.write('p', newAppendDraft(runtime, 'p', Buffer.from(value)), how));
+    outcomeOf(
+      batcher.write(
+        'p',
+        newAppendDraft(runtime, 'p', typeof value === 'string' ? Buffer.from(value) : value),
+        how,
+      ),
+    );
   const put = () => outcomeOf(batcher.write('p', draftOf({ key: 'k', value: Buffer.from('put') }), how));
   const values = () => [...records.values()].sort((a, b) => a.counter - b.counter).map(({ value }) => value);
   return { append, put, batcher, pool, sent, state, records, values };
@@ -186,6 +192,14 @@ test.each<[Fate[], string[], number | ErrorCode]>([
   const { append, sent } = setUp({ fates });
   expect(await ended(append())).toBe(outcome);
   expect(sent).toEqual(requests);
+});
+
+test('append retries: a retry has the original value, although the caller has reused its buffer', async () => {
+  const { append, values } = setUp({ fates: ['CONNECTION_LOST', 'served'] });
+  const reused = Buffer.alloc(1);
+  const batch = ['a', 'b'].map((text) => append(reused.fill(text)));
+  expect(await ended(Promise.all(batch))).toEqual([1, 2]);
+  expect(values()).toEqual(['a', 'b']);
 });
 
 test('append retries: those to a busy node are limited to a tenth of the successes', async () => {

@@ -45,6 +45,16 @@ export class ConditionalWrites {
   /** Queues the write before it returns, so that it keeps its place among the partition's writes. Resolves to the result of each draft. */
   async write(request: ConditionalRequest): Promise<WriteResult[]> {
     checkSize(request);
+    const abandonLater: (() => void)[] = [];
+    try {
+      return await this.#sendUntilKnown(request, abandonLater);
+    } catch (thrown) {
+      for (const abandon of abandonLater) abandon();
+      throw thrown;
+    }
+  }
+
+  async #sendUntilKnown(request: ConditionalRequest, abandonLater: (() => void)[]): Promise<WriteResult[]> {
     const { drafts, idempotencyKey, signal } = request;
     const areAppends = !drafts.some(draftHasPutKey);
     const attemptsMax = areAppends || idempotencyKey !== undefined ? Number.POSITIVE_INFINITY : 1;
@@ -55,7 +65,8 @@ export class ConditionalWrites {
       signal?.throwIfAborted();
       const isLastSend = runtime.now() >= expiryMs;
       try {
-        return await this.#sendOnce(request, areAppends ? draftsOfAttempt(drafts, send.attempt) : drafts);
+        const sent = areAppends ? draftsOfAttempt(drafts, send.attempt) : drafts;
+        return await this.#sendOnce(request, sent, idempotencyKey === undefined ? undefined : abandonLater);
       } catch (thrown) {
         const error = toMendlogError(thrown);
         if (error.code === 'CONFLICT') {
@@ -76,7 +87,11 @@ export class ConditionalWrites {
     }
   }
 
-  async #sendOnce(request: ConditionalRequest, drafts: readonly Draft[]): Promise<WriteResult[]> {
+  async #sendOnce(
+    request: ConditionalRequest,
+    drafts: readonly Draft[],
+    abandonLater: WriteHow['abandonLater'],
+  ): Promise<WriteResult[]> {
     const { partition, conditions, ifHead, idempotencyKey, level, signal } = request;
     // Options that are not set would be sent too, and both sides would pay for their names.
     const atomic = {
@@ -84,7 +99,7 @@ export class ConditionalWrites {
       ...(ifHead !== undefined && { ifHead }),
       ...(idempotencyKey !== undefined && { idempotencyKey }),
     };
-    const how = { level, order: undefined, isSerial: true, signal, atomic };
+    const how = { level, order: undefined, isSerial: true, signal, abandonLater, atomic };
     const first = await this.#batcher.writeWhole(partition, drafts, how);
     const { origin = '' } = parseRecordId(first.version);
     const repeat = idempotencyKey === undefined ? {} : first;

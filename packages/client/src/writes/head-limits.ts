@@ -99,7 +99,11 @@ export class HeadLimits {
 
   #abandon(group: SentGroup, abandoned: readonly WriteRun[]): void {
     const counterMax = group.runs.reduce((sum, { records }) => sum + records, group.headMax);
-    for (const run of abandoned) this.#abandoned.add(run, counterMax);
+    for (const run of abandoned) {
+      const abandon = () => this.#abandoned.add(run, counterMax);
+      if (run.how.abandonLater === undefined || isAborted(run)) abandon();
+      else run.how.abandonLater.push(abandon);
+    }
   }
 }
 

@@ -53,6 +53,11 @@ export interface WriteHow {
   readonly signal?: AbortSignal | undefined;
   /** Replaces the client's retry budget for these appends. */
   readonly retries?: AppendRetries | undefined;
+  /**
+   * For a put that its caller repeats under an idempotency key. An unknown outcome then adds a function here instead of
+   * abandoning the put (head-limits.ts), and the caller calls it if it gives up.
+   */
+  readonly abandonLater?: (() => void)[] | undefined;
 }
 
 /** The result of a run: the version of its first record, which the others follow. */

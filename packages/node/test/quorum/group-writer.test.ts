@@ -30,7 +30,11 @@ function appendThrough(faults: readonly Fault[], level: 'QUORUM' | 'ONE' = 'QUOR
   const attempts: number[] = [];
   const writer = new GroupWriter(runtime, {
     isStandalone: false,
-    async write(groups) {
+    async write(groups, { settles }) {
+      if (settles) {
+        const input = { packed: encodePacked(groups), consistency: level };
+        return unpackOutcomes(await cluster.ask('n1', ({ batches }) => batches.settle.mutate(input)));
+      }
       attempts.push(...groups.map(({ bytes }) => frameKeyAt(bytes, 0).attempt));
       const fault = faults[sends++];
       const refused = (code: ErrorCode) => [refusedWrite(new MendlogError(code, 'injected'))];
@@ -58,7 +62,7 @@ test.each<[Fault[], number]>([
   [['INTERNAL'], 1],
   [['UNREACHABLE', 'response lost', 'OVERLOADED'], 1],
   [['first stored'], 2],
-  [['CONNECTION_LOST', 'response lost'], 4],
+  [['CONNECTION_LOST', 'response lost'], 1],
 ])('group writer: one copy remains after %j, from counter %i', async (faults, firstCounter) => {
   const { partition, written } = appendThrough(faults);
   expect(await written).toMatchObject({ firstCounter });
@@ -149,7 +153,7 @@ test('group writer: a body that fails midway reports what is stored', async () =
   expect(batches).toBe(2);
 });
 
-test('group writer: at ONE, a retry succeeds on the last replica; at QUORUM, no retry skips its lookup', async () => {
+test('group writer: at ONE, a retry succeeds on the last replica; at QUORUM, nothing is resent without its lookup', async () => {
   await cluster.stop('n2');
   await cluster.stop('n3');
   const { partition, written } = appendThrough(['response lost'], 'ONE');
@@ -158,5 +162,5 @@ test('group writer: at ONE, a retry succeeds on the last replica; at QUORUM, no 
   expect(page.records).toHaveLength(3);
   const atQuorum = appendThrough(['CONNECTION_LOST']);
   await expect(atQuorum.written).rejects.toMatchObject({ code: 'WRITE_TIMEOUT' });
-  expect(atQuorum.attempts).toEqual([0, ...Array(SENDS_MAX - 1).fill(1)]);
+  expect(atQuorum.attempts).toEqual([0]);
 });

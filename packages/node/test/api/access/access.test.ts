@@ -39,6 +39,7 @@ const ALLOWED: Readonly<Record<string, readonly (Operation | 'any' | 'nobody')[]
   'search.records': ['read'],
   'search.rows': ['read'],
   'batches.write': ['append'],
+  'batches.settle': ['append'],
   'batches.appendOnce': ['append'],
   'batches.appendEachOnce': ['append'],
   'batches.writeAll': ['append'],
@@ -337,6 +338,8 @@ describe('access', () => {
       [1, 'FORBIDDEN'],
       [3, 'FORBIDDEN'],
     ]);
+    const settled = await connection.call.batches.settle.mutate({ packed: encodePacked(drafts.slice(1, 2)) });
+    expect(settled.refused).toMatchObject([[0, { code: 'FORBIDDEN' }]]);
     const keys = ['mine', 'other'].map((partition) => packItems(partition, [putKey('k')]));
     const { failed } = await connection.call.batches.get.query({ packed: encodePacked(keys) });
     expect(failed).toMatchObject([[1, { code: 'FORBIDDEN' }]]);

@@ -154,7 +154,7 @@ test('modify: an owner carries keys for a bounded time and size, and remembers a
 
 test('modify: a client reuses a bounded number of slots, and none whose write has rejected', async () => {
   const randomBytes = vi.fn((length: number) => crypto.getRandomValues(new Uint8Array(length)));
-  const modifier = new KeyModifier({ pause: async () => {}, random: Math.random, randomBytes });
+  const modifier = new KeyModifier({ pause: async () => {}, random: () => 0, randomBytes });
   const modify = (i: number) => modifier.run(`${i}`, (withKey) => withKey(async (key) => key));
   await expect(
     modifier.run('k', (withKey) => withKey(() => Promise.reject(new Error('lost')))),

@@ -8,9 +8,10 @@ packages:
 
 # What the tests of several packages use.
 catalog:
+  # 3.0.0 cannot be installed: it depends on a version of @c4312/blake3-internal that was never published.
   blake3-wasm: 2.1.5
-  fast-check: 4.10.2
-  vitest: 4.1.12
+  fast-check: 5.0.1
+  vitest: 5.1.2
 
 # Tools for the whole repository. The root's manifest does not list them, since npm installs all that it lists where it makes a
 # package of this repository. No package lists the test support either, since it depends on them.
@@ -29,21 +30,22 @@ packageExtensions:
     dependencies:
       typescript: 6.0.3
 
-# The Elasticsearch client of the tests would bring in the types of a newer Node.js than the oldest supported one.
+# The Elasticsearch client of the tests would bring in the types of a second version of Node.js.
 overrides:
-  apache-arrow>@types/node: 20.19.43
+  apache-arrow>@types/node: 26.6.13
 
-# Only these packages may run an install script: each picks or builds a native binary.
-onlyBuiltDependencies:
-  - esbuild
-  - lmdb
-  - msgpackr-extract
-
-# wasm-pack's install script downloads a binary; scripts/wasm-toolchain.sh builds it from source instead. koffi's packages
-# have the binary, and its script compiles one only where they have none.
-ignoredBuiltDependencies:
-  - koffi
-  - wasm-pack
+# Which packages may run an install script. Each picks or builds a native binary. koffi's packages have the binary, and
+# its script compiles one only where they have none.
+allowBuilds:
+  koffi: false
+  lmdb: true
+  msgpackr-extract: true
 
 # pnpm writes every new dependency as an exact version. Those that an app installs become ranges.
 saveExact: true
+
+permissions:
+  "@trpc/client":
+    skills: false
+  "@trpc/server":
+    skills: false

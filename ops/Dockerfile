@@ -4,14 +4,14 @@
 #
 # Both installations depend only on the manifests, so a change to the sources downloads nothing. No install script has
 # to run, because the native dependencies come prebuilt.
-FROM node:24-bookworm-slim AS dependencies
+FROM node:26-bookworm-slim AS dependencies
 WORKDIR /mendlog
 COPY package.json package-lock.json ./
 # The S3 and Kafka clients become ordinary dependencies. The peers that are omitted provide only types.
 RUN npm pkg delete scripts devDependencies peerDependencies peerDependenciesMeta && \
-  npm install --ignore-scripts --omit=peer @aws-sdk/client-s3@3.1194.0 @platformatic/kafka@1.35.0
+  npm install --ignore-scripts --omit=peer @aws-sdk/client-s3@3.1203.0 @platformatic/kafka@2.20.0
 
-FROM node:24-bookworm-slim AS tools
+FROM node:26-bookworm-slim AS tools
 WORKDIR /checkout
 COPY package.json package-lock.json ./
 RUN npm ci --ignore-scripts
@@ -22,7 +22,7 @@ COPY scripts scripts
 COPY packages packages
 RUN npm run prepare && node scripts/pack.mjs && tar --extract --file mendlog-*.tgz && chmod +x package/dist/cli/main.js
 
-FROM node:24-bookworm-slim
+FROM node:26-bookworm-slim
 COPY --from=dependencies /mendlog/node_modules /mendlog/node_modules
 # A new volume inherits the owner of its mount point. The user `node` has the ID 1000.
 RUN install --directory --owner=1000 --group=1000 /data /secret && \

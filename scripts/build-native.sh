@@ -8,7 +8,7 @@
 #   scripts/build-native.sh [--target TRIPLE]
 set -euo pipefail
 
-NAPI_CLI_VERSION=3.10.12
+NAPI_CLI_VERSION=3.13.0
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 outdir=$root/packages/merkle/native

@@ -54,7 +54,7 @@ function gitUrl(repository) {
 /** Compiles in strict mode, including the declarations of dependencies. */
 function compile(project, config, files) {
   const compilerOptions = {
-    target: 'ES2023',
+    target: 'ESNext',
     strict: true,
     exactOptionalPropertyTypes: true,
     noUncheckedIndexedAccess: true,

@@ -59,8 +59,8 @@ build_collector() (
 
 base_image() {
   need debootstrap debootstrap
-  conda_environment "$cache/node/24" nodejs=24
-  cached "$cache/base-image" "$(cat scripts/make-base-image.sh)" scripts/make-base-image.sh "$cache/base-image" "$cache/node/24"
+  conda_environment "$cache/node/26" nodejs=26
+  cached "$cache/base-image" "$(cat scripts/make-base-image.sh)" scripts/make-base-image.sh "$cache/base-image" "$cache/node/26"
 }
 
 # The release from which the tests of Docker and Kubernetes upgrade.
@@ -116,7 +116,7 @@ install() {
       cached "$cache/engines" "$(cat /etc/debian_version scripts/unpack-engines.sh)" scripts/unpack-engines.sh "$cache/engines"
       cached "$cache/previous-release" $previous_release unpack_previous_release
       cached "$cache/image-npm" "$previous_release $(grep -h '' package{,-lock}.json ops/Dockerfile scripts/fill-npm-cache.sh | sha256sum)" \
-        scripts/fill-npm-cache.sh "$cache/image-npm" "$cache/node/24" . "$cache/previous-release"
+        scripts/fill-npm-cache.sh "$cache/image-npm" "$cache/node/26" . "$cache/previous-release"
       conda_environment "$cache/compose" docker-compose=2.40.1
       ;;
     kubernetes) conda_environment "$cache/kubernetes" kubernetes-{server,node,client}=1.34.3 kubernetes-helm=4.2.0 etcd=3.4.16 ;;
@@ -133,7 +133,8 @@ install() {
       ;;
     python) cached "$cache/python" "$(python3 -VV; cat tests/system/requirements.txt)" python_environment ;;
     conda) conda_environment "$cache/conda" actionlint kubernetes-helm=4.2.0 seaweedfs=4.18 rclone=1.73.3 ;;
-    node-versions) for version in 20.19 22.11 22 24; do conda_environment "$cache/node/$version" "nodejs=$version"; done ;;
+    # One that is refused, the oldest supported one that conda-forge has, and its newest.
+    node-versions) for version in 24 26.1 26; do conda_environment "$cache/node/$version" "nodejs=$version"; done ;;
     *) die "there is no tool $1" ;;
   esac
 }

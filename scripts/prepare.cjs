@@ -237,12 +237,9 @@ function followsPnpmInstall() {
   const [wanted, installed] = ['pnpm-lock.yaml', 'node_modules/.pnpm/lock.yaml'].map((file) =>
     readOrEmpty(path.join(root, file)),
   );
-  return agent.startsWith('pnpm/') && command === 'install' && installed === wanted;
-}
-
-/** An application that links a built checkout runs "prepare" too, perhaps with another Node.js. That needs no work. */
-function hasNothingToDo(name) {
-  return name === 'prepare' && isBuilt();
+  // The lock file begins with a document for pnpm itself, which the installed copy lacks.
+  const packages = wanted.split('\n---\n').at(-1);
+  return agent.startsWith('pnpm/') && command === 'install' && installed === packages;
 }
 
 /** Whether an external package manager installed the dependencies. If so, only the package is built. */
@@ -313,7 +310,8 @@ async function main([name = 'build', ...args]) {
     // Formatting must work on a tree that does not compile.
     const needsBuild = name !== 'format';
     if (name === 'prepare' && followsPnpmInstall()) fs.writeFileSync(installRecord, installDigest());
-    if (hasNothingToDo(name)) return;
+    // An application that links a built checkout runs "prepare" too, perhaps with another Node.js. That needs no work.
+    if (name === 'prepare' && isBuilt()) return;
     if (name === 'prepare' && isInstalledByOthers()) {
       await withLock(lockFile, say, buildForOthers);
     } else if (!isInstalled() || !isBuilt()) {
@@ -331,4 +329,4 @@ async function main([name = 'build', ...args]) {
   await command(args);
 }
 
-module.exports = { hasNothingToDo, main, packageFolders };
+module.exports = { main, packageFolders };

@@ -6,12 +6,12 @@
 //   long      `npm run test:long`
 //
 // scripts/test/shards.mjs has the tools of each shard, and its steps that are not test files.
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { globSync } from 'tinyglobby';
+import { globSync, readFileSync } from 'node:fs';
+import { join, sep } from 'node:path';
 
 export const ROOT = join(import.meta.dirname, '..');
 
+const withSlashes = (path: string) => path.replaceAll(sep, '/');
 const slow = (...names: string[]) => names.map((name) => `${name}.slow.test.ts`);
 const system = (...names: string[]) => names.map((name) => `tests/system/${name}.test.ts`);
 
@@ -71,8 +71,8 @@ export function testFiles(): string[] {
   return globSync('**/*.{test,spec}.?([cm])[jt]s?(x)', {
     cwd: ROOT,
     // The files in packed-app are the tests of an application, which check-packed.mjs runs.
-    ignore: ['**/{node_modules,dist,target}', 'scripts/packed-app'],
-  }).sort();
+    exclude: ['**/{node_modules,dist,target}', 'scripts/packed-app'],
+  }).map(withSlashes).sort();
 }
 
 export function sourceOf(file: string): string {
@@ -80,7 +80,7 @@ export function sourceOf(file: string): string {
 }
 
 export function matching(patterns: string[]): string[] {
-  return globSync(patterns, { cwd: ROOT, ignore: '**/node_modules' });
+  return globSync(patterns, { cwd: ROOT, exclude: ['**/node_modules'] }).map(withSlashes);
 }
 
 const members = new Map(

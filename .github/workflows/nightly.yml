@@ -18,11 +18,11 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 45
     # The tests install Debian's packages, mount small disks and create namespaces.
-    container: { image: "rust:1.95-bookworm", options: --privileged --init }
+    container: { image: "rust:1.100-bookworm", options: --privileged --init }
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v6
-        with: { node-version: 24 }
+        with: { node-version: 26 }
       - uses: mamba-org/setup-micromamba@v2
         with: { micromamba-binary-path: /usr/local/bin/micromamba, init-shell: none }
       - run: git config --global --add safe.directory "$PWD"

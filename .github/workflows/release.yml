@@ -36,7 +36,7 @@ jobs:
       - run: git config --global core.autocrlf false
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v6
-        with: { node-version: 24 }
+        with: { node-version: 26 }
       - name: Install Rust in the container
         if: ${{ matrix.container }}
         run: curl --fail --silent --show-error https://sh.rustup.rs | sh -s -- -y --profile minimal
@@ -48,7 +48,7 @@ jobs:
         run: >-
           docker run --volume "$PWD:/checkout" --workdir /checkout
           --env CARGO_TARGET_AARCH64_UNKNOWN_LINUX_MUSL_LINKER=cc
-          rust:alpine sh -c "apk add bash build-base nodejs npm && $BUILD"
+          node:26-alpine sh -c "apk add bash build-base rustup && rustup-init -y --profile minimal && $BUILD"
       - uses: actions/upload-artifact@v6
         with:
           name: kernel-${{ matrix.target }}
@@ -61,7 +61,7 @@ jobs:
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v6
-        with: { node-version: 24 }
+        with: { node-version: 26 }
       - name: The tag names the version
         if: github.event_name == 'push'
         run: test "$GITHUB_REF_NAME" = "v$(jq --raw-output .version package.json)"
@@ -85,7 +85,7 @@ jobs:
       id-token: write
     steps:
       - uses: actions/setup-node@v6
-        with: { node-version: 24 }
+        with: { node-version: 26 }
       - uses: actions/download-artifact@v7
         with: { name: release }
       - name: Publish what an earlier attempt has not

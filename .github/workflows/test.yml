@@ -11,11 +11,11 @@ jobs:
   gate:
     runs-on: ubuntu-24.04
     timeout-minutes: 45
-    container: { image: "rust:1.95-bookworm", options: --init }
+    container: { image: "rust:1.100-bookworm", options: --init }
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v6
-        with: { node-version: 24 }
+        with: { node-version: 26 }
       - run: .ci/run
 
   test:
@@ -23,16 +23,12 @@ jobs:
       fail-fast: false
       matrix:
         runner: [ubuntu-24.04, macos-15, windows-2025]
-        node: ["24"]
-        include:
-          - { runner: ubuntu-24.04, node: "22" }
-          - { runner: ubuntu-24.04, node: "26" }
     runs-on: ${{ matrix.runner }}
     timeout-minutes: 30
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v6
-        with: { node-version: "${{ matrix.node }}" }
+        with: { node-version: 26 }
       - run: npm test
 
   image:

@@ -17,7 +17,7 @@ function runNode(program: string, args: readonly string[] = []) {
 }
 
 describe('bootstrap', () => {
-  test.each(['0.12.18', '18.20.8', '20.18.3', '21.7.3', '22.0.0', '22.11.0'])(
+  test.each(['0.12.18', '8.17.0', '20.19.0', '24.11.0', '25.9.0'])(
     'an unsupported Node.js version gives a one-line error and status 1 (node=%s)',
     (version) => {
       const { status, stdout, stderr } = runNode(`
@@ -27,15 +27,15 @@ describe('bootstrap', () => {
       expect(status).toBe(1);
       expect(stdout).toBe('');
       expect(stderr).toMatch(
-        /^Building Mendlog needs Node\.js 20 \(from 20\.19\), or 22\.12 or newer, and this is [\d.]+: .*\n$/,
+        /^Mendlog needs Node\.js 26 or newer, and this is [\d.]+: .*\n$/,
       );
     },
   );
 
-  test('the versions that can build are those of the bundler', () => {
-    const { engines } = createRequire(import.meta.url)('../../node_modules/rolldown/package.json');
-    expect(engines.node, 'update bootstrap.cjs and the README').toBe('^20.19.0 || >=22.12.0');
-    for (const version of ['20.19.0', '22.12.0', '23.0.0']) {
+  test('the versions that are accepted are those of the package', () => {
+    const { engines } = createRequire(import.meta.url)('../../package.json');
+    expect(engines.node, 'update bootstrap.cjs and the README').toBe('>=26');
+    for (const version of ['26.0.0', '27.0.0']) {
       const { stderr } = runNode(`
         Object.defineProperty(process, 'versions', { value: { ...process.versions, node: '${version}' } });
         process.argv = ['node', 'bootstrap', 'fly'];

@@ -230,7 +230,7 @@ test('worker: a preloaded OpenTelemetry SDK exports the spans of the thread befo
   writeFileSync(
     preload,
     `const load = require('node:module').createRequire(${manifest});
-    const { BasicTracerProvider, BatchSpanProcessor } = load('@opentelemetry/sdk-trace-base');
+    const { BasicTracerProvider, BatchSpanProcessor } = load('@opentelemetry/sdk-trace');
     const print = (spans, done) => {
       require('node:fs').writeSync(1, spans.map(({ name }) => name).join());
       done({ code: 0 });

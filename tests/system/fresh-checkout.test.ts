@@ -9,10 +9,10 @@ const INSTALLS = 'Installing the dependencies';
 const BUILDS = 'Building the packages';
 const onNode = (version: string): string => `PATH="$NODE_VERSIONS/${version}/bin:$PATH"`;
 
-test("fresh checkout: the README's first block, pasted into zsh, heals and passes the quick tests (node=24)", async () => {
-  using checkout = new Project('24');
+test("fresh checkout: the README's first block, pasted into zsh, heals and passes the quick tests (node=26)", async () => {
+  using checkout = new Project('26');
   await checkout.copySources();
-  expect(await checkout.run('node --version')).toMatch(/^v24\./);
+  expect(await checkout.run('node --version')).toMatch(/^v26\./);
   const [block] = docBlocks('../README.md', 'sh');
   const printed = await checkout.run(
     `env -u TMPDIR -u NODE_ENV zsh --no-rcs --interactive --err-exit <<'END'\n{\n${block}}\nEND`,
@@ -70,9 +70,9 @@ test('fresh checkout: after setup.sh, requests need no token until --tokens, and
 }, 600_000);
 
 test('fresh checkout: pnpm installs and builds once, and only another Node.js installs again', async () => {
-  using checkout = new Project('22');
+  using checkout = new Project('26.1');
   await checkout.copySources();
-  expect(await checkout.run(`! ${onNode('22.11')} ${PNPM} install 2>&1`)).toContain('and this is 22.11.');
+  expect(await checkout.run(`! ${onNode('24')} ${PNPM} install 2>&1`)).toContain('and this is 24.');
 
   const first = await checkout.run(
     `exec 2>&1; ${PNPM} install && ${PNPM} test tests/tiers.test.ts && npm run build`,
@@ -81,7 +81,7 @@ test('fresh checkout: pnpm installs and builds once, and only another Node.js in
   expect(first.split(BUILDS)).toHaveLength(2);
 
   // An application can link the built checkout on any Node.js that runs it, and leaves it as it is.
-  for (const version of ['22.11', '24']) {
+  for (const version of ['26.1', '26']) {
     using app = new Project(version);
     const printed = await app.run(`
       npm install --foreground-scripts '${checkout.path}' 2>&1
@@ -89,7 +89,7 @@ test('fresh checkout: pnpm installs and builds once, and only another Node.js in
     expect(printed).not.toContain(INSTALLS);
   }
 
-  const upgraded = await checkout.run(`${onNode('24')} npm run build 2>&1`);
+  const upgraded = await checkout.run(`${onNode('26')} npm run build 2>&1`);
   expect(upgraded).toContain(INSTALLS);
   expect(upgraded).not.toContain(BUILDS);
 }, 600_000);

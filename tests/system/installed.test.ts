@@ -1,4 +1,4 @@
-// Installs `mendlog` into an empty project with npm and pnpm, on each Node.js version, with the oldest and
+// Installs `mendlog` into an empty project with npm and pnpm, on an old and a new Node.js 26, with the oldest and
 // newest allowed dependencies.
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
@@ -26,11 +26,10 @@ async function expectProgramsToRun(project: Project, node: string): Promise<void
   expect(await project.run('node --version'), 'of NODE_VERSIONS, which npm run test:all sets').toContain(
     `v${node}.`,
   );
-  // Before Node.js 24 the compiler has to rewrite `await using`.
   await project.run(`
     cp '${ROOT}'/scripts/packed-app/{app.ts,common.cjs} .
     node_modules/.bin/tsc --init
-    node_modules/.bin/tsc --strict --skipLibCheck false ${node === '24' ? '' : '--target es2022'}
+    node_modules/.bin/tsc --strict --skipLibCheck false
     node app.js
     node common.cjs`);
 }
@@ -45,28 +44,28 @@ test('installed: no Mendlog package is requested from a registry (tarball, check
   expect(packed.read(`${ROOT}/package.json`)).not.toContain('@mendlog/');
 });
 
-test('installed: works with the oldest supported dependencies, shared with an app (npm, tarball, node=20.19)', async () => {
-  using project = new Project('20.19');
+test('installed: works with the oldest supported dependencies, shared with an app (npm, tarball, node=26.1)', async () => {
+  using project = new Project('26.1');
   await project.run(`npm install --prefer-offline '${tarball}' ${COMPILER} ${OLDEST.join(' ')}`);
   expect(await project.run('ls node_modules/mendlog')).not.toContain('node_modules');
-  await expectProgramsToRun(project, '20.19');
+  await expectProgramsToRun(project, '26.1');
   await expectToHeal(project);
 });
 
-test('installed: works with the newest dependencies (pnpm, tarball, node=22)', async () => {
-  using project = new Project('22');
+test('installed: works with the newest dependencies (pnpm, tarball, node=26)', async () => {
+  using project = new Project('26');
   await project.run(`${PNPM} add '${tarball}' ${COMPILER}`);
-  await expectProgramsToRun(project, '22');
+  await expectProgramsToRun(project, '26');
   await expectToHeal(project);
 });
 
 test.each([
   ['npm', 'npm'],
   ['pnpm', PNPM],
-])('installed: works as a linked package (%s, checkout, node=24)', async (_, manager) => {
-  using project = new Project('24');
+])('installed: works as a linked package (%s, checkout, node=26)', async (_, manager) => {
+  using project = new Project('26');
   await project.run(`${manager} add --prefer-offline '${ROOT}' ${COMPILER}`);
-  await expectProgramsToRun(project, '24');
+  await expectProgramsToRun(project, '26');
   await project.run('npx --no -- mendlog --version');
 });
 
@@ -77,14 +76,14 @@ test.each(['11.0.0', '11.4.0', '11.8.0', '11'])(
     const printed = await project.run(`
       npm install --prefer-offline '${tarball}' ${COMPILER} zod@4 @types/ws @trpc/{client,server}@${version}
       cp '${ROOT}'/examples/{test/trpc-types.test-d,src/trpc-clients,src/own-router}.ts .
-      node_modules/.bin/tsc --strict --skipLibCheck --declaration --module nodenext --target es2022 *.ts
+      node_modules/.bin/tsc --strict --skipLibCheck --declaration --module nodenext *.ts
       node own-router.js`);
     expect(printed).toContain('tea');
   },
 );
 
-test('installed: records that an app writes can be read in a shell and followed in a browser (npm, tarball, node=24)', async () => {
-  using project = new Project('24');
+test('installed: records that an app writes can be read in a shell and followed in a browser (npm, tarball, node=26)', async () => {
+  using project = new Project('26');
   await project.run(`npm install --prefer-offline '${tarball}'`);
   const basePort = await freeBasePort();
   await using dev = project.start(`npx --no mendlog dev --base-port ${basePort}`);

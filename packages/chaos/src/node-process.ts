@@ -32,4 +32,4 @@ try {
   report({ failure: toMendlogError(thrown).message });
   process.exitCode = 1;
 }
-if (process.connected) process.disconnect();
+if (process.connected) process.disconnect?.();

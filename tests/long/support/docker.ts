@@ -5,7 +5,7 @@ import { CACHE, type Enclosure } from './enclosure.js';
 
 /** The sources of the release from which the tests upgrade. */
 export const PREVIOUS_RELEASE = join(CACHE, 'previous-release');
-export const BASE_IMAGE = 'node:24-bookworm-slim';
+export const BASE_IMAGE = 'node:26-bookworm-slim';
 /** Set ENGINE_DATA to a directory to keep the built layers between runs. */
 const { ENGINE_DATA = 'docker' } = process.env;
 

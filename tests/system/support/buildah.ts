@@ -8,7 +8,7 @@ import { ROOT } from './project.js';
 
 type Environment = Readonly<Record<string, string>>;
 
-const BASE_NAME = 'node:24-bookworm-slim';
+const BASE_NAME = 'node:26-bookworm-slim';
 const BASE_FILES = join(
   process.env.XDG_CACHE_HOME || join(homedir(), '.cache'),
   'mendlog/base-image/root.tar',

@@ -89,7 +89,7 @@ function vectorFiles(): Record<string, string> {
 }
 
 function transpile(source: string): string {
-  const compilerOptions = { module: ts.ModuleKind.ESNext, target: ts.ScriptTarget.ES2023 };
+  const compilerOptions = { module: ts.ModuleKind.ESNext, target: ts.ScriptTarget.ES2025 };
   return ts.transpileModule(source, { compilerOptions }).outputText;
 }
 

@@ -36,7 +36,7 @@ for (let number = 0; !isClosing; number++) {
   await new Promise((resolve) => process.send?.(receipt, resolve));
 }
 await client.close();
-process.disconnect();
+process.disconnect?.();
 
 /** Resolves to the version of the ledger entry, or to undefined if the account has too little money. */
 async function carryOut(transfer: Transfer): Promise<string | undefined> {

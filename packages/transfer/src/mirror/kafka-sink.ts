@@ -56,7 +56,7 @@ export class KafkaSink implements Sink {
   static async open(location: string, options: KafkaOptions = {}): Promise<KafkaSink> {
     if (location.length > 2000 || !LOCATION.test(location))
       throw new MendlogError('BAD_CONFIG', 'a Kafka target must be kafka://host:port[,host:port...]/topic');
-    return new KafkaSink(location, await optionalPackage('@platformatic/kafka', '1'), options);
+    return new KafkaSink(location, await optionalPackage('@platformatic/kafka', '2'), options);
   }
 
   private constructor(location: string, kafka: typeof Kafka, { tls, sasl }: KafkaOptions) {

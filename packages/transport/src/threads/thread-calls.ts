@@ -1,17 +1,18 @@
 /** Calls between two threads, in both directions. A MendlogError keeps its code, which a structured clone drops. */
-import type { MessagePort, TransferListItem } from 'node:worker_threads';
+import type { Transferable } from 'node:worker_threads';
 import { MendlogError, messageOf, toMendlogError } from '@mendlog/core';
 import { type BirpcReturn, createBirpc } from 'birpc';
 
 export type Methods = Readonly<Record<string, (input: never) => unknown>>;
 
-type Port = Pick<MessagePort, 'postMessage'> & {
+type Port = {
+  postMessage(message: unknown, transfer: Transferable[]): void;
   on(event: 'message', listener: (message: unknown) => void): void;
 };
 
 export class ThreadCalls<Remote extends Methods> {
   readonly #rpc: BirpcReturn<
-    Record<string, (input: unknown, transfer: TransferListItem[]) => never>,
+    Record<string, (input: unknown, transfer: Transferable[]) => never>,
     Methods,
     false
   >;
@@ -43,7 +44,7 @@ export class ThreadCalls<Remote extends Methods> {
   call<Method extends keyof Remote & string>(
     method: Method,
     input: Parameters<Remote[Method]>[0],
-    transfer: TransferListItem[] = [],
+    transfer: Transferable[] = [],
   ): Promise<Awaited<ReturnType<Remote[Method]>>> {
     return this.#failure ? Promise.reject(this.#failure) : this.#rpc.$call<string>(method, input, transfer);
   }

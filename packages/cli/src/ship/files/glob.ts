@@ -4,7 +4,7 @@
  * placeholder for the directory that it starts from.
  */
 import { type Dirent, existsSync, readdirSync, realpathSync, statSync } from 'node:fs';
-import nativePath, { type PlatformPath, posix } from 'node:path';
+import nativePath, { posix } from 'node:path';
 import { globSync } from 'tinyglobby';
 
 export type Entry = Pick<Dirent, 'name' | 'isFile' | 'isDirectory' | 'isSymbolicLink'>;
@@ -13,7 +13,7 @@ interface GlobOptions {
   readonly list?: (directory: string) => Entry[];
   readonly onlyDirectories?: boolean;
   /** The rules for paths. Defaults to those of this platform. */
-  readonly platform?: PlatformPath;
+  readonly platform?: typeof posix;
 }
 
 /** The placeholder is a Unicode noncharacter, which is reserved for internal use. */
@@ -59,7 +59,7 @@ export function glob(
  * Splits a pattern into the directory to search from, and the pattern below it. A name with `*` remains a pattern even
  * if it exists, so that a directory which a script has created by mistake does not hide all others.
  */
-function splitAtBase(pattern: string, { parse, resolve }: PlatformPath): { base: string; rest: string } {
+function splitAtBase(pattern: string, { parse, resolve }: typeof posix): { base: string; rest: string } {
   const { root } = parse(pattern);
   const names = posix.normalize(pattern.slice(root.length)).split('/');
   let base = resolve(root);

@@ -372,9 +372,6 @@ importers:
       pino:
         specifier: 10.4.0
         version: 10.4.0
-      ws:
-        specifier: 8.23.4
-        version: 8.23.4
       zod:
         specifier: 4.7.3
         version: 4.7.3
@@ -382,9 +379,6 @@ importers:
       '@types/express':
         specifier: 5.0.6
         version: 5.0.6
-      '@types/ws':
-        specifier: 8.18.2
-        version: 8.18.2
 
   packages/browser:
     dependencies:

@@ -26,7 +26,7 @@ export const COMMON: TestUserConfig = {
   pool: 'forks',
   // Little test code runs long enough to repay the optimizer's most expensive step.
   execArgv: ['--no-turbo-inlining'],
-  // Tests bring their own certificates, and Node.js 20 takes longer to load the machine's than to start.
+  // Tests bring their own certificates, so no process needs to spend time on loading the machine's.
   env: { NODE_EXTRA_CA_CERTS: '' },
   // Generous, because a test that starts nodes shares a small machine with the others.
   testTimeout: 60_000,

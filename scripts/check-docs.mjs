@@ -35,7 +35,7 @@ function matches(actual, expected) {
   const pattern = expected
     .trim()
     .split('…')
-    .map((text) => text.replace(/[.*+?^${}()|[\]\\]/g, '\\$&'))
+    .map((text) => RegExp.escape(text))
     .join('[^]*?');
   return new RegExp(`^${pattern}$`).test(actual.trim());
 }

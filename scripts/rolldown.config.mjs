@@ -126,7 +126,7 @@ export default defineConfig([
   {
     ...common,
     input: inputs(EXPORTS, '.d.ts'),
-    plugins: [dts({ dtsInput: true, emitDtsOnly: true, tsconfig: false }), directiveLines],
+    plugins: [dts({ dtsOnly: true, generator: 'oxc', tsconfig: false }), directiveLines],
     output: {
       dir: 'dist',
       chunkFileNames: 'types/[name].js',

@@ -72,7 +72,9 @@ export function testFiles(): string[] {
     cwd: ROOT,
     // The files in packed-app are the tests of an application, which check-packed.mjs runs.
     exclude: ['**/{node_modules,dist,target}', 'scripts/packed-app'],
-  }).map(withSlashes).sort();
+  })
+    .map(withSlashes)
+    .sort();
 }
 
 export function sourceOf(file: string): string {

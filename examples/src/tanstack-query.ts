@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { MutationObserver, QueryClient, QueryObserver } from '@tanstack/query-core';
 import { createNode } from 'mendlog';
-import { type BrowserRecord, createClient } from 'mendlog/browser';
+import { createClient } from 'mendlog/browser';
 
 const dataDir = await mkdtemp(join(tmpdir(), 'mendlog-example-'));
 {
@@ -19,11 +19,7 @@ const dataDir = await mkdtemp(join(tmpdir(), 'mendlog-example-'));
   // In React: useQuery({ queryKey, queryFn }).
   const latest = new QueryObserver(queries, {
     queryKey: ['orders'],
-    queryFn: async () => {
-      const records: BrowserRecord[] = [];
-      for await (const record of orders.scan({ reverse: true, limit: 10 })) records.push(record);
-      return records;
-    },
+    queryFn: () => Array.fromAsync(orders.scan({ reverse: true, limit: 10 })),
   });
   const unsubscribe = latest.subscribe(({ data, isFetching }) => {
     if (data !== undefined && !isFetching)

@@ -2,7 +2,6 @@
 
 import { createTRPCClient, createWSClient, httpBatchLink, type TRPCClient, wsLink } from '@trpc/client';
 import type { AppRouter } from 'mendlog';
-import { WebSocket } from 'ws';
 
 export interface TrpcConnection extends AsyncDisposable {
   readonly api: TRPCClient<AppRouter>;
@@ -15,8 +14,6 @@ export function overHttp(url: string): TrpcConnection {
 }
 
 export function overWebSocket(url: string): TrpcConnection {
-  // The client needs a global WebSocket, which Node.js 20 lacks.
-  if (!('WebSocket' in globalThis)) Object.assign(globalThis, { WebSocket });
   const client = createWSClient({ url: `${url.replace(/^http/, 'ws')}/trpc` });
   return {
     api: createTRPCClient<AppRouter>({ links: [wsLink({ client })] }),

@@ -4,7 +4,6 @@ import { createClient as createBrowserClient } from '@mendlog/browser';
 import { type Client, textCodec } from '@mendlog/client';
 import { methodsOf } from '@mendlog/test-support/client-api';
 import { all } from '@mendlog/test-support/collect';
-import { deferred } from '@mendlog/test-support/deferred';
 import { listenLocally } from '@mendlog/test-support/listen';
 import { startCluster } from '@mendlog/testing';
 import fc from 'fast-check';
@@ -220,7 +219,11 @@ test('rows: a field named __proto__ is kept, also inside a value', async () => {
 test.each(['late', 'late@serial'].flatMap((name) => ['put', 'delete'].map((later) => ({ name, later }))))(
   'browser: a put that was given up does not replace a later $later ($name)',
   async ({ name, later }) => {
-    const [held, released, answered] = [deferred<void>(), deferred<void>(), deferred<void>()];
+    const [held, released, answered] = [
+      Promise.withResolvers<void>(),
+      Promise.withResolvers<void>(),
+      Promise.withResolvers<void>(),
+    ];
     // A proxy without WebSockets, which holds one request.
     const proxy = createServer(async (incoming, response) => {
       const body = Buffer.concat(await incoming.toArray());

@@ -5,7 +5,6 @@ import { type Client, type ConsumeOptions, type ConsumePatternOptions, createCli
 import { MendlogError } from '@mendlog/core';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { runMendlog } from '@mendlog/test-support/command';
-import { deferred } from '@mendlog/test-support/deferred';
 import { loadRelease, PREVIOUS_RELEASE } from '@mendlog/test-support/releases';
 import { CLOSED, gatewayOf, ownerOf } from '@mendlog/test-support/token-requests';
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest';
@@ -320,7 +319,7 @@ describe('position words: a consumer from the end, with a call that is delayed',
 
   test('skips nothing in a partition that is dropped, and written again after onCaughtUp', async () => {
     await client.partition('gone.a').append('old');
-    const caughtUp = deferred();
+    const caughtUp = Promise.withResolvers<void>();
     const { list } = ConsumerAdmin.prototype;
     let isFirst = true;
     vi.spyOn(ConsumerAdmin.prototype, 'list').mockImplementation(async function (

@@ -26,9 +26,7 @@ describe('bootstrap', () => {
     `);
       expect(status).toBe(1);
       expect(stdout).toBe('');
-      expect(stderr).toMatch(
-        /^Mendlog needs Node\.js 26 or newer, and this is [\d.]+: .*\n$/,
-      );
+      expect(stderr).toMatch(/^Mendlog needs Node\.js 26 or newer, and this is [\d.]+: .*\n$/);
     },
   );
 

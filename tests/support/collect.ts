@@ -1,9 +1,7 @@
 // Reads a scan, a search or any other asynchronous iterable to its end.
 
-export async function all<Item>(items: AsyncIterable<Item>): Promise<Item[]> {
-  const found: Item[] = [];
-  for await (const item of items) found.push(item);
-  return found;
+export function all<Item>(items: AsyncIterable<Item>): Promise<Item[]> {
+  return Array.fromAsync(items);
 }
 
 export async function allValues<Item extends { readonly value?: unknown }>(

@@ -54,8 +54,8 @@ test('fresh checkout: after setup.sh, requests need no token until --tokens, and
     await expect.poll(() => setup.stdout + setup.stderr, { timeout: 300_000 }).toContain('Press Ctrl-C');
     if (flags === '') {
       expect(setup.stdout).toContain('No token is needed');
-      const pattern = responses.replace(/[.*+?^${}()|[\]\\]/g, '\\$&').replaceAll('…', '.*');
-      expect(await run(sample)).toMatch(new RegExp(`^${pattern.replaceAll('\n', '\\s*')}$`));
+      const pattern = RegExp.escape(responses).replaceAll('…', '.*').replaceAll('\\n', '\\s*');
+      expect(await run(sample)).toMatch(new RegExp(`^${pattern}$`));
       for (const [port, path, body, expected] of REQUESTS) {
         const post = body === undefined ? '' : `-X POST -d '${JSON.stringify(body)}'`;
         expect(await run(`curl --fail-with-body 'localhost:${port}${path}' ${post}`)).toContain(expected);

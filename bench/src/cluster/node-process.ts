@@ -21,4 +21,4 @@ try {
   process.send?.(toMendlogError(thrown).message);
   process.exitCode = 1;
 }
-if (process.connected) process.disconnect();
+if (process.connected) process.disconnect?.();

@@ -1,5 +1,4 @@
 /** One run of a suite. It owns the temporary files and the processes, and removes them however the run ends. */
-import { setMaxListeners } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -26,7 +25,6 @@ export class Run implements AsyncDisposable {
     this.stopping = stopping;
     this.signal = stopping.signal;
     this.isSmoke = isSmoke;
-    setMaxListeners(0, this.signal);
     this.aborted = new Promise((_, reject) => {
       this.signal.addEventListener('abort', () => reject(this.signal.reason));
     });

@@ -1,4 +1,3 @@
-import { deferred } from '@mendlog/test-support/deferred';
 import { expect, test, vi } from 'vitest';
 import { Failover } from '../src/connections/failover.js';
 import { SlowLinks } from '../src/connections/slow-links.js';
@@ -27,7 +26,7 @@ test.each([
 );
 
 test('failover: a node that a peer reports is soon avoided until it responds, unless that peer is cut off', async () => {
-  const { promise: response, resolve: respond } = deferred();
+  const { promise: response, resolve: respond } = Promise.withResolvers<void>();
   const query = vi.fn(() => response);
   const node = { call: { cluster: { layout: { query } } } } as never;
   let nowMs = 0;
@@ -66,7 +65,7 @@ test.each([
 );
 
 test('failover: a node is still avoided when an earlier test request to it times out', async () => {
-  const [earlier, latest] = [deferred(), deferred()];
+  const [earlier, latest] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
   const timedOut = earlier.promise.then(() => Promise.reject(new Error('timed out')));
   const query = vi.fn().mockReturnValueOnce(timedOut).mockReturnValueOnce(latest.promise);
   const node = { isSuspected: false, abandon() {}, call: { cluster: { layout: { query } } } };

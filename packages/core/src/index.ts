@@ -8,7 +8,7 @@ export { type Backoff, backoffMs } from './common/backoff.js';
 export { BoundedQueue, type QueueBounds, tooMany } from './common/bounded-queue.js';
 export { BufferViews } from './common/buffer-views.js';
 export { compareBytes } from './common/bytes.js';
-export { chunksOf, groupBy, groupValues } from './common/collections.js';
+export { chunksOf, groupValues } from './common/collections.js';
 export { compressionOf } from './common/compressed-file.js';
 export { cursorPages } from './common/cursor-pages.js';
 export { exactJson, parseExactJson } from './common/exact-json.js';

@@ -1,6 +1,5 @@
 // Closing a node while the handlers of its clients' consumers are running.
 import { setImmediate } from 'node:timers/promises';
-import { deferred } from '@mendlog/test-support/deferred';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, test } from 'vitest';
 import { createNode } from '../dist/index.js';
@@ -14,7 +13,7 @@ test.each(['its client is already closing', 'it writes through another client'])
       const client = node.client();
       const writer = situation.includes('another') ? node.client() : client;
       await client.partition('events').append(1);
-      const [called, closing] = [deferred<void>(), deferred<void>()];
+      const [called, closing] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
       const ended = client
         .partition('events')
         .consume('hooks', async () => {
@@ -49,7 +48,7 @@ test('close: a second call does not wait again for a handler that never ends', a
   await using node = await createNode({ dataDir: folder.path });
   await node.client().partition('events').append(1);
   const client = node.client({ timeoutMs: 1000 });
-  const called = deferred<void>();
+  const called = Promise.withResolvers<void>();
   client
     .partition('events')
     .consume('hooks', () => new Promise(() => called.resolve()))

@@ -23,7 +23,7 @@ export function bytesOf(text: BytesText): Uint8Array {
 }
 
 export function hex(bytes: Uint8Array): string {
-  return Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('');
+  return bytes.toHex();
 }
 
 const UNTOUCHED = 0xa5;

@@ -1,9 +1,9 @@
 /** A worker thread that runs the seeds it is sent, one at a time, and posts each result. */
-import { register } from 'node:module';
+import { registerHooks } from 'node:module';
 import { parentPort, workerData } from 'node:worker_threads';
 import type { RunOptions } from './run.js';
 
-if (workerData.plantsBugs) register('./mutations/load-hook.js', import.meta.url);
+if (workerData.plantsBugs) registerHooks(await import('./mutations/load-hook.js'));
 // Production code must not be loaded before the hook is registered.
 const { runSeed } = await import('./run.js');
 

@@ -1,35 +1,16 @@
 /** Runs seeds on several threads. Each run stays on one thread, so its result does not depend on their number. */
 
 import { once } from 'node:events';
-import { setFlagsFromString } from 'node:v8';
 import { Worker } from 'node:worker_threads';
 import type { RunOptions, RunResult } from './run.js';
 
 /** Gives each thread a large young generation, so that most of what a run allocates is collected there. */
 const resourceLimits = { maxYoungGenerationSizeMb: 192 };
 
-/**
- * Flags that speed up runs on V8 11. Other versions have other flags. A run spreads its time over a thousand functions,
- * and by default V8 spends a third of the CPU time on optimizing them. Every core is busy with seeds, so V8's
- * background threads gain nothing either.
- */
-const V8_11_FLAGS = [
-  '--interrupt-budget=150000',
-  '--max-inlined-bytecode-size=150',
-  '--max-inlined-bytecode-size-cumulative=300',
-  '--no-concurrent-recompilation',
-  '--no-parallel-scavenge',
-  '--no-allocation-site-pretenuring',
-  '--no-flush-bytecode',
-  '--initial-old-space-size=256',
-  '--min-semi-space-size=64',
-];
-
 export class SeedThread {
   readonly #worker: Worker;
 
   constructor(plantsBugs: boolean) {
-    if (process.versions.v8.startsWith('11.')) setFlagsFromString(V8_11_FLAGS.join(' '));
     // This path leads to `dist` even from `src`, because a worker thread cannot load TypeScript.
     const script = new URL('../dist/seed-thread.js', import.meta.url);
     this.#worker = new Worker(script, { workerData: { plantsBugs }, resourceLimits });

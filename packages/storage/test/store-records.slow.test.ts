@@ -3,7 +3,6 @@
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { LIMITS, LISTING_ENTRY_BYTES, MendlogError } from '@mendlog/core';
-import { deferred } from '@mendlog/test-support/deferred';
 import { counters, frame, groupOf } from '@mendlog/test-support/records';
 import { segmentPaths, spoilFrame, spoilIndex } from '@mendlog/test-support/spoil-frame';
 import { EVERYTHING, expectDigestsOf, framesOf, hex, tagOfFrame } from '@mendlog/test-support/store-digests';
@@ -131,7 +130,7 @@ describe('store: a commit that fails', () => {
     await using opened = new TestStore();
     const { store } = opened;
     await store.apply([groupOf('orders', [frame(1)])], []);
-    const late = deferred<'fails'>();
+    const late = Promise.withResolvers<'fails'>();
     using _ = commitsEnd(late.promise);
     const record = groupOf('orders', [frame(2, 'x')]);
     const outcomes = Promise.allSettled([
@@ -160,7 +159,7 @@ describe('store: a commit that fails', () => {
         Buffer.compare(tagOfFrame('orders', a), tagOfFrame('orders', b)),
       );
       await store.apply([groupOf('orders', [low])], []);
-      const end = deferred<typeof ending>();
+      const end = Promise.withResolvers<typeof ending>();
       using _ = commitsEnd(end.promise);
       const outcome = Promise.allSettled([store.apply([groupOf('orders', [high])], [])]);
       await new Promise(setImmediate);

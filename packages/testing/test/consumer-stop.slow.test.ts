@@ -2,7 +2,6 @@
 import { once } from 'node:events';
 import { type Client, type ConsumeContext, type ConsumeOptions, createClient } from '@mendlog/client';
 import { poolOf } from '@mendlog/client/internal';
-import { deferred } from '@mendlog/test-support/deferred';
 import { eventually } from '@mendlog/test-support/eventually';
 import { startCluster } from '@mendlog/testing';
 import { expect, test } from 'vitest';
@@ -23,7 +22,7 @@ const STOPS = Object.entries(FORMS).flatMap(([form, consume]) =>
 /** Starts a consumer whose handler waits for its `signal`. Resolves once the handler runs. */
 async function startHanging(client: Client, consume: Consume, options: ConsumeOptions = {}) {
   const stopping = new AbortController();
-  const called = deferred<ConsumeContext>();
+  const called = Promise.withResolvers<ConsumeContext>();
   const hang: Handler = async (_, context) => {
     called.resolve(context);
     await once(context.signal, 'abort');
@@ -42,7 +41,7 @@ test.each(STOPS)(
     await client.partition('events').appendAll([1, 2, 3]);
     const sent: unknown[] = [];
     const stopping = new AbortController();
-    const stopped = deferred<void>();
+    const stopped = Promise.withResolvers<void>();
     const send: Handler = async (records, { signal, markHandled }) => {
       for (const record of records) {
         sent.push(record.value);

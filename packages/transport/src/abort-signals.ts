@@ -1,6 +1,5 @@
 /** Helpers for abort signals. */
 
-import { setMaxListeners } from 'node:events';
 import { MendlogError } from '@mendlog/core';
 import type { Runtime } from './runtime.js';
 import { tasksOf } from './tasks/index.js';
@@ -24,8 +23,6 @@ export function untilAborted<Result>(
   if (signal.aborted) return Promise.reject(signal.reason);
   return new Promise((resolve, reject) => {
     const abort = () => reject(signal.reason);
-    // Many calls can share a signal, which would trigger Node's listener leak warning.
-    setMaxListeners(0, signal);
     signal.addEventListener('abort', abort);
     const forget = () => signal.removeEventListener('abort', abort);
     call().then(
@@ -42,8 +39,8 @@ export function untilAborted<Result>(
 }
 
 /**
- * An abort controller that also aborts when a parent signal does. Unlike `AbortSignal.any`, it keeps the parent alive:
- * Node.js 20 would garbage collect a parent made by `AbortSignal.timeout` before it fires.
+ * An abort controller that also aborts when a parent signal does. Disposing of it detaches it from the parent at once,
+ * whereas a signal of `AbortSignal.any` stays attached until it is garbage collected.
  */
 export class LinkedAbort extends AbortController implements Disposable {
   readonly #parent: AbortSignal | undefined;
@@ -54,8 +51,6 @@ export class LinkedAbort extends AbortController implements Disposable {
     this.#parent = parent;
     if (parent === undefined) return;
     if (parent.aborted) this.#follow();
-    // Many tails can share a signal, which would trigger Node's listener leak warning.
-    setMaxListeners(0, parent);
     parent.addEventListener('abort', this.#follow);
   }
 

@@ -1,5 +1,4 @@
 /** The state shared by the parts of a combined chaos run. The run ends at the first violation. */
-import { setMaxListeners } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
 import { messageOf } from '@mendlog/core';
 import { until } from '../polling.js';
@@ -18,7 +17,6 @@ export class Run {
   constructor(folder: string, command: string, interrupted: AbortSignal) {
     this.folder = folder;
     this.command = command;
-    setMaxListeners(0, this.signal);
     interrupted.addEventListener('abort', () => this.end());
   }
 

@@ -2,7 +2,6 @@
  * An alert's connection to the cluster. One client serves all checks, because it has discovered the other nodes and can
  * fail over if the first one fails.
  */
-import { setMaxListeners } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Client } from '@mendlog/client';
 import { MendlogError } from '@mendlog/core';
@@ -38,11 +37,10 @@ export class ClusterCalls implements AsyncDisposable {
 
   async send<Result>(call: Call<Result>, timeoutMs: number = this.#options.timeout): Promise<Result> {
     this.#signal.throwIfAborted();
-    // In Node.js 20, AbortSignal.any() would leave a reference on the command's signal for every check.
+    // In early releases of Node.js 26, AbortSignal.any() would leak memory with every check.
     const controller = new AbortController();
     const abort = () => controller.abort();
     const { signal } = controller;
-    setMaxListeners(0, signal);
     const timer = setTimeout(abort, timeoutMs);
     this.#signal.addEventListener('abort', abort);
     try {

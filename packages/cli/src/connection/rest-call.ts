@@ -29,8 +29,6 @@ export async function restCall<Body extends object>(
   { method = 'GET', body, signal, timeoutMs = TIMEOUT_MS }: RestCall,
 ): Promise<Body> {
   const authorization = authorizationFor(url, currentCredentials);
-  // Keep a reference: Node.js 20 garbage-collects a timeout signal that only AbortSignal.any() refers to, and then it
-  // never fires.
   const timeout = AbortSignal.timeout(timeoutMs);
   let text: string;
   try {

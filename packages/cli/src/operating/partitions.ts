@@ -47,8 +47,7 @@ const REMOVAL_POLLS_MAX = 30;
 
 export async function runList(options: ClusterOptions, signal: AbortSignal): Promise<number> {
   await using cluster = await connectCluster(options, signal);
-  const partitions: PartitionTotals[] = [];
-  for await (const partition of cluster.client.partitions({ signal })) partitions.push(partition);
+  const partitions = await Array.fromAsync(cluster.client.partitions({ signal }));
   printRows(partitions, TOTALS, options);
   return 0;
 }

@@ -34,10 +34,7 @@ export async function runTail(
     return 0;
   }
   // Subscribe before reading the last records, so that none is missed in between.
-  let begun = () => {};
-  const hasBegun = new Promise<void>((resolve) => {
-    begun = resolve;
-  });
+  const { promise: hasBegun, resolve: begun } = Promise.withResolvers<void>();
   const tail = partition.tail({ ...REPORTING_MISSES, signal, onBegin: begun });
   let next = tail.next();
   await Promise.race([hasBegun, next]);
@@ -60,7 +57,5 @@ async function lastOf(
   limit: number,
   signal: AbortSignal,
 ): Promise<PrintedRecord[]> {
-  const last: PrintedRecord[] = [];
-  for await (const record of partition.scan({ reverse: true, limit, signal })) last.push(record);
-  return last.reverse();
+  return (await Array.fromAsync(partition.scan({ reverse: true, limit, signal }))).reverse();
 }

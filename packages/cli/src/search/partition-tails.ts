@@ -1,6 +1,5 @@
 /** Merges the tails of all partitions that match some names or patterns, including those created later. */
 
-import { setMaxListeners } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
 import { bytesCodec, type Client, type TailedRecord } from '@mendlog/client';
 import { MendlogError, toMendlogError } from '@mendlog/core';
@@ -31,7 +30,6 @@ export class PartitionTails implements Disposable {
     this.#client = client;
     this.#patterns = patterns;
     this.#signal = AbortSignal.any([signal, this.#disposed.signal]);
-    setMaxListeners(0, this.#signal);
   }
 
   /** Starts the tails. Once this resolves, every record that is appended will be delivered. */

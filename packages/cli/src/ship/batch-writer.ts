@@ -1,7 +1,6 @@
 /**
  * Writes a shipper's batches, one at a time for each partition, and retries for as long as an outage lasts.
  */
-import { setMaxListeners } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Client } from '@mendlog/client';
 import { appendBatch, poolOf } from '@mendlog/client/internal';
@@ -51,7 +50,6 @@ export class BatchWriter implements AsyncDisposable {
 
   constructor(options: WriterOptions, stop: AbortSignal) {
     this.#options = options;
-    setMaxListeners(2 * BATCH.partitions, this.#ended.signal);
     stop.addEventListener('abort', () => setTimeout(() => this.#ended.abort(), DRAIN_MS).unref());
   }
 

@@ -137,5 +137,5 @@ export function storedBytes({
   message,
   messageBase64 = '',
 }: Pick<Entry, 'message' | 'messageBase64'>): string | Uint8Array<ArrayBuffer> {
-  return message ?? Uint8Array.from(atob(messageBase64), (byte) => byte.charCodeAt(0));
+  return message ?? Uint8Array.fromBase64(messageBase64);
 }

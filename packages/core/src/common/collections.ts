@@ -1,13 +1,5 @@
 /** Splits lists into groups and chunks. */
 
-/** Groups items by key, in order of first occurrence, like `Map.groupBy()`, which Node.js 20 lacks. */
-export function groupBy<Item, Key>(
-  items: Iterable<Item>,
-  keyOf: (item: Item) => Key,
-): Map<Key, [Item, ...Item[]]> {
-  return groupValues(items, (item) => [keyOf(item), item]);
-}
-
 /** Maps each item to a key and a value, and groups the values by key, in order of first occurrence. */
 export function groupValues<Item, Key, Value>(
   items: Iterable<Item>,

@@ -35,7 +35,7 @@ export function victimOf({ value, append }: Pick<LogRecord, 'value' | 'append'>)
   const [version = ''] = String.fromCharCode(...value).split(' ');
   return {
     version,
-    appendKey: Array.from(append?.id ?? [], (byte) => byte.toString(16).padStart(2, '0')).join(''),
+    appendKey: append?.id.toHex() ?? '',
   };
 }
 

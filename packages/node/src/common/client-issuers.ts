@@ -6,7 +6,7 @@ const TRUSTED_FOR_CLIENTS = Buffer.from('300c300a06082b06010505070302', 'hex');
 
 /**
  * Marks each certificate as trusted in its own right. OpenSSL otherwise accepts an intermediate only together with
- * its root, and thereby all that the root has signed. A server in Node.js 20 ignores `allowPartialTrustChain`.
+ * its root, and thereby all that the root has signed. Node.js's TLS server ignores `allowPartialTrustChain`.
  */
 export function asClientIssuers(pem: string): string {
   return pem.replace(CERTIFICATE, (_, base64: string) => {

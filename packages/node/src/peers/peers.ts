@@ -352,10 +352,7 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
   }
 
   #connect(id: string, url: string): Peer<Calls> {
-    let endFirstAttempt = () => {};
-    const firstAttempt = new Promise<void>((resolve) => {
-      endFirstAttempt = resolve;
-    });
+    const { promise: firstAttempt, resolve: endFirstAttempt } = Promise.withResolvers<void>();
     const peer: Peer<Calls> = {
       id,
       firstAttempt,

@@ -1,6 +1,5 @@
 /** The caller of a request: its identity, its cancellation, and the deadline for calls made on its behalf. */
 
-import { setMaxListeners } from 'node:events';
 import { type Caller, requestAbandoned } from '@mendlog/core/quorum';
 import type { Cancellation } from '@mendlog/transport/abandonment';
 import type { Clock } from '@mendlog/transport/runtime';
@@ -100,8 +99,6 @@ export function combinedCaller(clock: Clock, callers: readonly RequestCaller[]):
 
 /** Wraps the abort signal of a request as a CallerAbandonment. */
 export function abandonmentOf(signal: AbortSignal): CallerAbandonment {
-  // The calls of a batch or a WebSocket share the signal, so turn off the warning about too many listeners.
-  setMaxListeners(0, signal);
   return {
     signal,
     get aborted() {
@@ -133,8 +130,6 @@ interface ForwardOptions {
 export function forwardedFor(caller: RequestCaller): ForwardOptions {
   if (caller.isCancelled) throw requestAbandoned();
   const { cancellation: signal, deadlineMs, traceparent } = caller;
-  // Each forwarded call adds a listener. Their number is bounded, but Node.js would warn of a leak.
-  if (signal instanceof AbortSignal) setMaxListeners(0, signal);
   return {
     traceparent,
     ...(signal === undefined ? {} : { signal }),

@@ -5,7 +5,6 @@ import { bytesCodec } from '@mendlog/client';
 import { MemoryStore, preferenceList } from '@mendlog/core';
 import { createNode } from '@mendlog/node';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
-import { deferred } from '@mendlog/test-support/deferred';
 import { eventually, soon } from '@mendlog/test-support/eventually';
 import { recordingLog } from '@mendlog/test-support/recording-log';
 import { Link, LinkGate } from '@mendlog/testing/link';
@@ -83,7 +82,7 @@ test.each([1, 3])('hung disk: a wipe names it although nothing else writes (%i n
   );
   const client = cluster.client(`n${count}`);
   await client.cluster.wipe();
-  const { promise, resolve: resume } = deferred();
+  const { promise, resolve: resume } = Promise.withResolvers<void>();
   store.hang = promise;
   await expect(client.cluster.wipe({ waitMs: 0 }).finally(resume)).rejects.toThrow(/n1.* stalled/);
   expect(await client.cluster.wipe()).toMatchObject({ isComplete: true });
@@ -94,7 +93,7 @@ test('hung disk: the node steps aside, says why, refuses to queue records, and r
   await using cluster = await BareCluster.start(3, { diskStallMs: 120 }, ({ dataDir: _, ...options }) =>
     createNode({ ...options, store: options.id === 'n1' ? store : newStore() }),
   );
-  const { promise, resolve: resume } = deferred();
+  const { promise, resolve: resume } = Promise.withResolvers<void>();
   store.hang = promise;
   try {
     for (let i = 0; i < 300; i++) expect(await write(cluster, `n${1 + (i % 3)}`)).toBe(201);
@@ -121,7 +120,7 @@ test('hung disk: partitions are still created, and retention still trims', async
     ({ dataDir: _, ...options }) =>
       createNode({ ...options, store: options.id === 'n1' ? store : newStore() }),
   );
-  const { promise, resolve: resume } = deferred();
+  const { promise, resolve: resume } = Promise.withResolvers<void>();
   store.hang = promise;
   try {
     const name =

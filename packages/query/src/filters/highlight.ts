@@ -27,5 +27,5 @@ export function highlightPattern(terms: readonly TextTerm[]): RegExp | undefined
 function sourceOf({ text, isOpenStart, isOpenEnd }: TextTerm): string {
   const before = !isOpenStart && STARTS_TOKEN.test(text) ? `(?<!${TOKEN})` : '';
   const after = !isOpenEnd && ENDS_TOKEN.test(text) ? `(?!${TOKEN})` : '';
-  return before + text.replace(/[\\^$.*+?()[\]{}|/]/g, '\\$&') + after;
+  return before + RegExp.escape(text) + after;
 }

@@ -7,7 +7,6 @@
  * (delta debugging, Zeller and Hildebrandt, IEEE TSE 2002), as long as the rest is still not linearizable, so
  * the result is a counterexample by itself.
  */
-import { groupBy } from '@mendlog/core';
 import type { Operation } from '../history/history-line.js';
 import { orderRegister } from './register-order.js';
 import type { Interval } from './register-units.js';
@@ -91,7 +90,7 @@ function mayBeSeen(removal: Interval, among: readonly Interval[]): boolean {
 
 /** Groups operations by value. A group is kept or removed as a whole. */
 function byValue(intervals: readonly Interval[]): Interval[][] {
-  return [...groupBy(intervals, ({ operation }) => operation.value).values()];
+  return [...Map.groupBy(intervals, ({ operation }) => operation.value).values()];
 }
 
 /** Removes halves, then quarters, down to single parts, as long as `holds` is true of the rest. */

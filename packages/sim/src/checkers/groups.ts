@@ -1,5 +1,5 @@
 /** Groups operations that are checked together: by key, partition or client. */
-import { groupBy } from '@mendlog/core';
+import { groupValues } from '@mendlog/core';
 import type { Operation } from '../history/history-line.js';
 
 /** Groups items by `name`, in order of first occurrence. */
@@ -11,7 +11,7 @@ export function namedGroupsOf<Item>(
   items: readonly Item[],
   name: (item: Item) => string,
 ): [string, [Item, ...Item[]]][] {
-  return [...groupBy(items, name)];
+  return [...groupValues(items, (item) => [name(item), item])];
 }
 
 /** Returns `partition/key`, which is unambiguous because partition names cannot contain a slash. */

@@ -11,7 +11,7 @@
  *   I39  a listing or a whole scan is the state between two writes, at some moment of the call
  *   I41  of the attempts of a modify(), only the last is stored, and only once
  */
-import { decodeFrame, formatVersion, groupBy } from '@mendlog/core';
+import { decodeFrame, formatVersion } from '@mendlog/core';
 import { majorityOf } from '@mendlog/core/quorum';
 import type { Cluster } from '../cluster/cluster.js';
 import type { LedgerRecord, RecordLedger } from './record-ledger.js';
@@ -113,9 +113,9 @@ export class SerialMonitor {
     for (const [i, { counter, record }] of log.entries())
       if (counter === log[i - 1]?.counter)
         this.#violated('I34', `${record.name} and ${log[i - 1]?.record.name} have one counter`);
-    const byValue = groupBy(log, ({ value }) => value);
+    const byValue = Map.groupBy(log, ({ value }) => value);
     const explained = new Set<LogEntry>();
-    const requests = groupBy(this.#calls, ({ writes }) => writes);
+    const requests = Map.groupBy(this.#calls, ({ writes }) => writes);
     const inner = new Set<number>();
     for (const calls of requests.values()) {
       const entries = this.#checkRequest(calls, log, byValue);

@@ -4,7 +4,7 @@
  */
 import { type Client, type ConsumedRecord, textCodec } from '@mendlog/client';
 import { poolOf } from '@mendlog/client/internal';
-import { formatVersion, groupBy, toMendlogError } from '@mendlog/core';
+import { formatVersion, toMendlogError } from '@mendlog/core';
 import { kindOfPartition } from '../scenario.js';
 import type { Workload, WorkloadContext } from './workload.js';
 
@@ -71,7 +71,7 @@ export function wholeWritesWorkload(
       });
       const { operations } = recorder.histories[kindOfPartition(partition)].history();
       const writes = operations.filter((one) => one.partition === partition && one.op !== 'get');
-      for (const write of groupBy(writes, ({ start }) => start).values()) {
+      for (const write of Map.groupBy(writes, ({ start }) => start).values()) {
         const versions = write.flatMap(({ version }) => (version ? formatVersion(version) : []));
         for (const { own, retained } of batches.filter(({ own }) =>
           versions.some((one) => own.includes(one)),

@@ -44,7 +44,7 @@ export function diskError(cause: unknown, folder: string): MendlogError {
   if (cause instanceof MendlogError) return cause;
   const code = codeOf(cause);
   const name = systemErrorName(code);
-  // Also compare the errno, because Node.js 20 has no name for EDQUOT.
+  // Also compare the errno, because libuv has no name for EDQUOT.
   if (name === 'EDQUOT' || (cause as NodeJS.ErrnoException | undefined)?.errno === -constants.errno.EDQUOT)
     return diskFull('the disk quota is exceeded', { cause, details: { reason: 'quota' } });
   if (name === 'ENOSPC' || code === MDB_MAP_FULL || (name === 'EIO' && isNearlyFull(folder)))

@@ -157,8 +157,7 @@ async function validTokens(calls: ClusterCalls): Promise<TokenEntry[]> {
  */
 export async function allPartitions(client: Client, calls: ClusterCalls): Promise<PartitionTotals[]> {
   await calls.once('', expectQuorums);
-  const all: PartitionTotals[] = [];
-  for await (const partition of client.partitions({ signal: calls.signal })) all.push(partition);
+  const all = await Array.fromAsync(client.partitions({ signal: calls.signal }));
   await calls.once('', expectQuorums);
   return all;
 }

@@ -2,7 +2,7 @@
 import { buffer } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
-import { chunksOf, groupBy } from '@mendlog/core';
+import { chunksOf } from '@mendlog/core';
 import { sha256Of } from '../backup/chunks.js';
 import type { ObjectStore } from '../stores/object-store.js';
 import { ARCHIVE_SUFFIX, archiveLine } from './archive-format.js';
@@ -23,7 +23,7 @@ export class ArchiveSink implements Sink {
   }
 
   async write(partition: string, records: readonly SinkRecord[], signal: AbortSignal): Promise<number> {
-    const byDay = groupBy(records, ({ timeMs }) => Math.floor(timeMs / DAY_MS));
+    const byDay = Map.groupBy(records, ({ timeMs }) => Math.floor(timeMs / DAY_MS));
     for (const [day, own] of byDay) {
       const encoding = this.#lastEncoding.then(() => encoded(own));
       this.#lastEncoding = encoding.catch(() => undefined);

@@ -4,7 +4,6 @@
  * them, or a prefix.
  */
 import { basename } from 'node:path';
-import { groupBy } from '@mendlog/core';
 import { Holes } from './holes.js';
 import type { ListedFile } from './list-files.js';
 import { type FileContext, LogFile } from './log-file.js';
@@ -163,5 +162,5 @@ export class Generation {
 }
 
 export function byOrigin(generations: readonly Generation[]): Map<string, Generation[]> {
-  return groupBy(generations, ({ origin }) => origin);
+  return Map.groupBy(generations, ({ origin }) => origin);
 }

@@ -23,7 +23,7 @@ export function slotPositionOf(idempotencyKey: string): SlotPosition | undefined
 
 export function modifyKeys(randomBytes: (length: number) => Uint8Array): WithKey {
   const free: SlotPosition[] = [];
-  const newId = () => Array.from(randomBytes(16), (byte) => byte.toString(16).padStart(2, '0')).join('');
+  const newId = () => randomBytes(16).toHex();
   return async (write) => {
     const { slot, sequence } = free.pop() ?? { slot: `__mendlog.modify:${newId()}`, sequence: 1 };
     // A write that rejects may still be on its way, so its slot is never used again.

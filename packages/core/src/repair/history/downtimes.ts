@@ -2,7 +2,6 @@
  * A downtime is a `node-down` entry that a node records about itself when it starts. It matters only where no peer
  * saw the whole outage, above all when every node was down.
  */
-import { groupBy } from '../../common/collections.js';
 import { endOf, type HistoryEntry, NEAR_MS, ofKind } from './entries.js';
 
 /** The values of a downtime's `reason`. After a crash, the downtime starts at the node's last sign of life. */
@@ -33,7 +32,7 @@ export function withSharedDowntimes(
   members: readonly string[],
 ): HistoryEntry[] {
   const others = entries.filter((entry) => !isDowntime(entry));
-  const sightings = groupBy(ofKind(others, 'node-down'), ({ node }) => node);
+  const sightings = Map.groupBy(ofKind(others, 'node-down'), ({ node }) => node);
   const seenAt = ({ node }: HistoryEntry, atMs: number): HistoryEntry[] =>
     (sightings.get(node) ?? []).filter((seen) => seen.startMs <= atMs && atMs <= endOf(seen));
   const unseen = entries.filter(

@@ -2,7 +2,6 @@
  * The entries of the healing history, which shows operators what went wrong and how it was repaired. Each entry is one
  * node's observation of a state, such as a peer being down, or of a burst of similar events, such as read repairs.
  */
-import { groupBy } from '../../common/collections.js';
 
 const STATE_KINDS = [
   'node-down',
@@ -107,7 +106,7 @@ export const follows = (comparison: HistoryEntry, trouble: HistoryEntry): boolea
 
 /** Returns, for each observer and node, the latest entry that needs a comparison and has not been followed by one. */
 export function awaitingProof(entries: readonly HistoryEntry[]): HistoryEntry[] {
-  return [...groupBy(entries, pairOf).values()].flatMap((ofPair) => {
+  return [...Map.groupBy(entries, pairOf).values()].flatMap((ofPair) => {
     const newestFirst = ofPair.sort((a, b) => endOf(b) - endOf(a));
     const comparisons = ofKind(newestFirst, 'replicas-equal');
     return (

@@ -3,7 +3,6 @@
  * equal, or nothing more happens. Pauses, erasures, corruption and an outage of all nodes are incidents of their own.
  */
 
-import { groupBy } from '../../common/collections.js';
 import { isSharedDowntime } from './downtimes.js';
 import {
   endOf,
@@ -106,7 +105,7 @@ class Group {
  */
 export function groupEntries(entries: readonly HistoryEntry[]): HistoryEntry[][] {
   const sorted = entries.toSorted(byStart);
-  const comparisons = groupBy(ofKind(sorted, 'replicas-equal'), pairOf);
+  const comparisons = Map.groupBy(ofKind(sorted, 'replicas-equal'), pairOf);
   const groups: Group[] = [];
   /** For each subjectOf(), the latest incident, followed by earlier ones whose missed records are not all delivered. */
   const open = new Map<string, Group[]>();

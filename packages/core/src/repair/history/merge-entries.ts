@@ -1,6 +1,5 @@
 /** Combines the entries of several nodes, which hold copies of one another's and may contradict one another. */
 
-import { groupBy } from '../../common/collections.js';
 import { isDowntime } from './downtimes.js';
 import { awaitingProof, endOf, type HistoryEntry, NO_COUNTS, NODE_LEFT, ofKind, shifted } from './entries.js';
 
@@ -20,7 +19,7 @@ export function mergeEntries(
     newest.set(entry.id, isRunning ? { ...entry, reason: 'unreachable' } : entry);
   }
   const entries = [...newest.values()].map((entry) => shifted(entry, -aheadMs(entry.observer)));
-  const outages = groupBy(
+  const outages = Map.groupBy(
     ofKind(entries, 'node-down').filter((entry) => !isDowntime(entry)),
     ({ node }) => node,
   );

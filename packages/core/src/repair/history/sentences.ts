@@ -1,6 +1,5 @@
 /** Describes history entries and incidents in English sentences, which claim no more than the entries show. */
 
-import { groupBy } from '../../common/collections.js';
 import { isCrash, isOfAllNodes, isSharedDowntime } from './downtimes.js';
 import {
   type EntryKind,
@@ -113,7 +112,7 @@ const CLAUSES: Record<EntryKind, (entries: Entries) => string> = {
   'hints-stored': (all) =>
     `${observers(all)} stored hints for ${records(all)} that ${nodes(all)} had not acknowledged`,
   'hints-dropped': (all) =>
-    [...groupBy(all, ({ reason = '' }) => HINT_FATES[reason] ?? 'were dropped')]
+    [...Map.groupBy(all, ({ reason = '' }) => HINT_FATES[reason] ?? 'were dropped')]
       .map(([fate, alike]) => `Hints for ${records(alike)} ${fate}`)
       .join('. '),
   'hints-replayed': (all) => `Hints delivered ${records(all)} to ${nodes(all)}`,

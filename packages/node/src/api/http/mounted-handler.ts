@@ -11,7 +11,7 @@ import { type GatedExchange, LoginGate } from './login-gate.js';
 import { refuseSocket } from './malformed-request.js';
 import { refuseInProtocol } from './protocol-refusal.js';
 import type { RequestRouter } from './request-router.js';
-import { asksForWebSocket, replayWithoutOffer } from './upgrade-offers.js';
+import { asksForWebSocket, declineOffer } from './upgrade-offers.js';
 
 /**
  * A request handler for your own HTTP server, returned by `node.handler()`. It passes requests outside its
@@ -71,7 +71,6 @@ function mountedHandler(
     } else if (next !== undefined) next();
     else response.writeHead(404).end();
   };
-  const replay = replayWithoutOffer(handler);
   const upgrade = (request: IncomingMessage, socket: Duplex, head: Buffer): boolean => {
     const url = relativeUrl(request);
     if (url === undefined) return false;
@@ -81,7 +80,7 @@ function mountedHandler(
         serve: (login) => requests.upgrade(Object.assign(request, { url }), socket, head, login),
         refuse: (error) => refuseSocket(error, socket),
       });
-    else replay(request, socket, head);
+    else handler(request, declineOffer(request, socket));
     return true;
   };
   return Object.assign(handler, { upgrade });

@@ -2,7 +2,7 @@
  * HTTP error responses: problem details (RFC 9457) plus the stable error code. Also lists the errors that
  * each route can return, for the OpenAPI document.
  */
-import { ERROR_CODES, type ErrorCode, type ErrorShape, groupBy } from '@mendlog/core';
+import { ERROR_CODES, type ErrorCode, type ErrorShape } from '@mendlog/core';
 import { z } from 'zod';
 
 export const PROBLEM_TYPE = 'application/problem+json';
@@ -33,7 +33,7 @@ const ANY_BODY: readonly ErrorCode[] = ['TOO_LARGE', 'UNSUPPORTED_MEDIA_TYPE'];
 export function codesByStatus(hasBody: boolean, own: readonly ErrorCode[]): Map<number, ErrorCode[]> {
   const codes = new Set([...ANY_ROUTE, ...(hasBody ? ANY_BODY : []), ...own]);
   const sorted = [...codes].sort((a, b) => statusOf(a) - statusOf(b));
-  return groupBy(sorted, statusOf);
+  return Map.groupBy(sorted, statusOf);
 }
 
 export function problemOf(error: ErrorShape, status = statusOf(error.code)): z.infer<typeof ProblemOutput> {

@@ -19,7 +19,7 @@ import type { Api } from './request-router.js';
 import { addressOf, createRequestRouter, type RequestRouter, type RouterOptions } from './request-router.js';
 import type { CertificateFiles } from './tls-certificates.js';
 import { type FirstBytes, serveTlsToo } from './tls-detection.js';
-import { WebSocketOnlyMessage } from './upgrade-offers.js';
+import { asksForWebSocket } from './upgrade-offers.js';
 
 export interface ApiServerOptions extends RouterOptions {
   /** The pre-shared key for TLS connections. */
@@ -70,7 +70,7 @@ export function createHttpServer(api: Api, { psk, certificates, ...rest }: ApiSe
   const newListener = (): Server => {
     const server = createServer(
       {
-        IncomingMessage: WebSocketOnlyMessage,
+        shouldUpgradeCallback: (request) => request.method === 'CONNECT' || asksForWebSocket(request),
         keepAliveTimeout: rest.keepAliveMs ?? SERVER_DEFAULTS.http.keepAliveMs,
         headersTimeout: timeouts.headersMs,
         requestTimeout: timeouts.requestMs,

@@ -1,6 +1,7 @@
 /**
- * Decompresses zstd with the reference decoder in WebAssembly, because zlib has none in Node.js 20. The output
- * buffer also serves as the window, so no size that a frame declares can make the decoder allocate memory.
+ * Decompresses zstd with the reference decoder in WebAssembly. The output buffer also serves as the window, so no size
+ * that a frame declares can make the decoder allocate memory. The decoder of `node:zlib` allocates the declared window,
+ * and in early releases of Node.js 26 it silently drops all frames but the first.
  */
 import { MendlogError } from '@mendlog/core';
 import { ZSTDDecoder } from 'zstddec';

@@ -1,7 +1,6 @@
 // What every procedure of a binary connection has in common, whether it is called by a standard tRPC client or directly.
 
 import { MendlogError } from '@mendlog/core';
-import { deferred } from '@mendlog/test-support/deferred';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { beforeEach, describe, expect, test } from 'vitest';
 import type { CallContext, HandlerTable } from '../../../src/api/calls/call-pipeline.js';
@@ -160,8 +159,8 @@ describe.each(WAYS)('procedures ($how)', (way) => {
   });
 
   test(`procedures: a call and its bytes are counted while in flight, however it ends (${how})`, async () => {
-    const { promise: ended, resolve: end } = deferred();
-    const { promise: begun, resolve: begin } = deferred();
+    const { promise: ended, resolve: end } = Promise.withResolvers<void>();
+    const { promise: begun, resolve: begin } = Promise.withResolvers<void>();
     answer = async () => {
       begin();
       await ended;

@@ -3,7 +3,6 @@
 import { bytesCodec, createClient, type Partition } from '@mendlog/client';
 import { LIMITS, MendlogError, toMendlogError } from '@mendlog/core';
 import { refusedWrite, type WriteOutcome } from '@mendlog/core/quorum';
-import { deferred } from '@mendlog/test-support/deferred';
 import { soon } from '@mendlog/test-support/eventually';
 import { version } from '@mendlog/test-support/records';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
@@ -37,7 +36,7 @@ afterEach(() => {
 
 /** Holds every write that comes until it is let go, or its caller is gone. */
 function held(): { requests: number; letGo: () => void } {
-  const { promise: isFree, resolve: letGo } = deferred();
+  const { promise: isFree, resolve: letGo } = Promise.withResolvers<void>();
   const state = { requests: 0, letGo };
   vi.spyOn(NodeCoordinator.prototype, 'write').mockImplementation(async (groups, _options, caller) => {
     state.requests++;

@@ -5,7 +5,6 @@ import { encodePacked, MemoryStore } from '@mendlog/core';
 import { createGateway, createNode, type Jobs } from '@mendlog/node';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { runMendlog } from '@mendlog/test-support/command';
-import { deferred } from '@mendlog/test-support/deferred';
 import { soon } from '@mendlog/test-support/eventually';
 import { counters, frame, groupOf } from '@mendlog/test-support/records';
 import { loadRelease, PREVIOUS_RELEASE } from '@mendlog/test-support/releases';
@@ -160,7 +159,7 @@ describe('job control', { timeout: 90_000 }, () => {
     await store(cluster, ['n1']);
     const jobId = await queueOn(cluster, 'n1');
     await jobWhere(admin, isCopying);
-    const { promise, resolve: release } = deferred();
+    const { promise, resolve: release } = Promise.withResolvers<void>();
     flushed = promise;
     using _hang = { [Symbol.dispose]: release };
     for (const action of ['pause', 'resume', 'cancel'] as const)

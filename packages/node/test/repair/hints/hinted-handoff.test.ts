@@ -3,7 +3,6 @@
 
 import { MemoryStore, MendlogError, readCounter } from '@mendlog/core';
 import { HINT_POLICY_DEFAULT } from '@mendlog/core/repair';
-import { deferred } from '@mendlog/test-support/deferred';
 import { fakeTimersOf } from '@mendlog/test-support/fake-timers';
 import { recordingLog } from '@mendlog/test-support/recording-log';
 import { counters, frame, groupOf, hintFor } from '@mendlog/test-support/records';
@@ -185,7 +184,7 @@ describe('hinted handoff', () => {
   });
 
   test('hinted handoff: a drop during replay removes only the remaining hints, and later ones are replayed (hints=200)', async () => {
-    const { promise: held, resolve: proceed } = deferred();
+    const { promise: held, resolve: proceed } = Promise.withResolvers<void>();
     const { handoff, asked, write, store } = await setUp({ hints: 200, valueBytes: 1000, give: () => held });
     await vi.advanceTimersByTimeAsync(500);
     const replayed = asked[0]?.length ?? 0;

@@ -1,6 +1,5 @@
 /** Divides the blocks of a checkpoint among files. */
 
-import { groupBy } from '@mendlog/core';
 import type { Block } from '../blocks/block.js';
 import { type EncodedBlock, storedBytesOf } from '../encoding/block-encoding.js';
 import type { Partition } from '../index/partition.js';
@@ -20,7 +19,7 @@ export function placeBlocks(
   blocks: readonly EncodedPending[],
   { checkpointBytes }: EngineSettings,
 ): EncodedPending[][] {
-  const byPartition = groupBy(blocks, ({ partition }) => partition);
+  const byPartition = Map.groupBy(blocks, ({ partition }) => partition);
   const bytesOf = (own: readonly EncodedPending[]): number =>
     own.reduce((sum, { format }) => sum + storedBytesOf(format), 0);
   const isLarge = (own: readonly EncodedPending[]): boolean =>

@@ -21,8 +21,7 @@ die() {
   exit 1
 }
 
-find_wasm_rust || die "no Rust for $WASM_TARGET: run scripts/wasm-toolchain.sh"
-command -v wasm-pack >/dev/null || die 'no wasm-pack: run scripts/wasm-toolchain.sh'
+has_wasm_std || die "no Rust for $WASM_TARGET: run scripts/wasm-toolchain.sh"
 [[ $(wasm-bindgen --version) == "wasm-bindgen $WASM_BINDGEN_VERSION" ]] ||
   die "wasm-bindgen $WASM_BINDGEN_VERSION is needed: run scripts/wasm-toolchain.sh"
 for binding in merkle/wasm search/wasm; do
@@ -34,30 +33,26 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 
 # Local paths would end up in panic messages and make the build unreproducible.
-"$WASM_CARGO" fetch --quiet --locked --manifest-path "$crates/Cargo.toml"
+cargo fetch --quiet --locked --manifest-path "$crates/Cargo.toml"
 mapfile -t crate_paths < <(crate_path_flags)
-sysroot=$("$WASM_RUSTC" --print sysroot)
+sysroot=$(rustc --print sysroot)
 
-# Debian's compiler comes without a linker for the target.
-if ! [[ -x $sysroot/lib/rustlib/$("$WASM_RUSTC" -vV | sed -n 's/^host: //p')/bin/rust-lld ]]; then
-  export CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_LINKER=wasm-ld-19
-fi
-
-# build NAME BINDING MODULE TARGET_FEATURE [CARGO_FLAG...]: builds one module in $work/NAME, with a target directory
-# for each TARGET_FEATURE so that flags do not leak between builds. --no-opt skips wasm-opt, which saves a few
-# percent of size but makes the result depend on its version.
+# build NAME CRATE MODULE TARGET_FEATURE [CARGO_FLAG...]: builds one module in $work/NAME, with a target directory
+# for each TARGET_FEATURE so that flags do not leak between builds. wasm-opt is not run: it saves a few percent of
+# size but makes the result depend on its version.
 build() {
+  local target=$crates/target/wasm$4
   encode_rustflags "-Ctarget-feature=$4" "${crate_paths[@]}" \
     "--remap-path-prefix=$crates=/mendlog" "--remap-path-prefix=$sysroot/lib/rustlib/src/rust=/rust"
-  PATH="$(dirname "$WASM_RUSTC"):$PATH" RUSTC=$WASM_RUSTC CARGO=$WASM_CARGO CARGO_TARGET_DIR=$crates/target/wasm$4 \
-    wasm-pack build "$crates/$2" --mode no-install --release --target web --no-opt --no-pack \
-    --out-dir "$work/$1" --out-name "$3" -- --locked "${@:5}"
+  cargo build --manifest-path "$crates/$2/wasm/Cargo.toml" --locked --release \
+    --target "$WASM_TARGET" --target-dir "$target" "${@:5}"
+  wasm-bindgen "$target/$WASM_TARGET/release/mendlog_$2_wasm.wasm" --target web --out-dir "$work/$1" --out-name "$3"
 }
 
 # Every Node.js that is supported has SIMD; the scalar variant is for old browsers, which never run the matcher.
-build simd merkle/wasm kernel +simd128 --features wasm-simd
-build scalar merkle/wasm kernel -simd128
-build search search/wasm search +simd128
+build simd merkle kernel +simd128 --features wasm-simd
+build scalar merkle kernel -simd128
+build search search search +simd128
 # Both variants share the same glue code.
 diff "$work/simd/kernel.js" "$work/scalar/kernel.js" || die 'the two variants need different glue'
 

@@ -23,7 +23,7 @@ fn hash_tags(c: &mut Criterion) {
     group.throughput(Throughput::Bytes(frames.len() as u64));
     group.bench_function("tags", |b| b.iter(|| tags(&[7; 32], &frames, &ends, &mut out).unwrap()));
     group.bench_function("blake3 hash loop", |b| {
-        b.iter(|| frames.chunks_exact(256).for_each(|frame| _ = black_box(blake3::hash(frame))));
+        b.iter(|| frames.as_chunks::<256>().0.iter().for_each(|frame| _ = black_box(blake3::hash(frame))));
     });
     group.finish();
 }
@@ -91,7 +91,7 @@ fn rows(c: &mut Criterion) {
         b.iter(|| add_tags(&mut rows, &row_of, &tags, Sign::Add).unwrap());
     });
     let indexed: Vec<u8> = (0u64..)
-        .zip(rows.chunks_exact(ROW_BYTES))
+        .zip(rows.as_chunks::<ROW_BYTES>().0)
         .flat_map(|(index, row)| [&index.to_le_bytes()[..], row].concat())
         .collect();
     let mut nodes = vec![0; 2047 * 32];

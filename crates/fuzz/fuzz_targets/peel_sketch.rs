@@ -45,7 +45,7 @@ fuzz_target!(|input: &[u8]| {
 
     // Adding the decoded items back to the remaining cells must reproduce the input cells exactly.
     let mut sum = left.clone();
-    for item in items.chunks_exact(CELL_BYTES).take(progress[1] as usize) {
+    for item in items.as_chunks::<CELL_BYTES>().0.iter().take(progress[1] as usize) {
         put_back(&mut sum, item);
     }
     subtract_sketch(&mut sum, &cells).unwrap();

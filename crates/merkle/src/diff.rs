@@ -27,8 +27,8 @@ const EMPTY_ROW: [u8; ROW_BYTES] = [0; ROW_BYTES];
 pub fn diff_rows(left: &[u8], right: &[u8], indexes_out: &mut [f64]) -> Result<usize, KernelError> {
     check_list("left", left)?;
     check_list("right", right)?;
-    let mut lefts = left.chunks_exact(INDEXED_ROW_BYTES).map(split).peekable();
-    let mut rights = right.chunks_exact(INDEXED_ROW_BYTES).map(split).peekable();
+    let mut lefts = left.as_chunks::<INDEXED_ROW_BYTES>().0.iter().map(|row| split(row)).peekable();
+    let mut rights = right.as_chunks::<INDEXED_ROW_BYTES>().0.iter().map(|row| split(row)).peekable();
     let mut found = 0;
     while found < indexes_out.len() {
         let index = match (lefts.peek(), rights.peek()) {
@@ -56,7 +56,7 @@ pub(crate) fn check_list(list: &'static str, bytes: &[u8]) -> Result<(), KernelE
         return Err(KernelError::Partial { buffer: list, unit: INDEXED_ROW_BYTES, actual: bytes.len() });
     }
     let mut previous = None;
-    for (position, indexed_row) in bytes.chunks_exact(INDEXED_ROW_BYTES).enumerate() {
+    for (position, indexed_row) in bytes.as_chunks::<INDEXED_ROW_BYTES>().0.iter().enumerate() {
         let (index, _) = split(indexed_row);
         if index > INDEX_MAX {
             return Err(KernelError::IndexTooLarge { list, position });

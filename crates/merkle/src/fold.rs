@@ -15,11 +15,11 @@ pub fn fold_rows(indexed_rows: &[u8], span: u64, rows: &mut [u8]) -> Result<(), 
         return Err(KernelError::SpanZero);
     }
     let row_of = |indexed_row: &[u8]| read_u64(indexed_row, 0) / span;
-    let outside = |indexed_row: &[u8]| row_of(indexed_row) >= rows_count as u64;
-    if let Some(position) = indexed_rows.chunks_exact(INDEXED_ROW_BYTES).position(outside) {
+    let outside = |indexed_row: &[u8; INDEXED_ROW_BYTES]| row_of(indexed_row) >= rows_count as u64;
+    if let Some(position) = indexed_rows.as_chunks::<INDEXED_ROW_BYTES>().0.iter().position(outside) {
         return Err(KernelError::FoldOutOfRange { position, rows: rows_count });
     }
-    for indexed_row in indexed_rows.chunks_exact(INDEXED_ROW_BYTES) {
+    for indexed_row in indexed_rows.as_chunks::<INDEXED_ROW_BYTES>().0 {
         let row = row_of(indexed_row) as usize;
         for lane in [LANE_0, LANE_1, COUNT] {
             add_u64(rows, row * ROW_BYTES + lane, read_u64(indexed_row, 8 + lane));

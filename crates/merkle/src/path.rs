@@ -23,7 +23,7 @@ pub fn merkle_path(nodes: &[u8], depth: u32, leaf: u32, path_out: &mut [u8]) -> 
     check_leaf(leaf, depth)?;
     check_length("pathOut", path_out.len(), depth as usize * NODE_BYTES)?;
     let mut node = (1usize << depth) - 1 + leaf as usize;
-    for sibling_out in path_out.chunks_exact_mut(NODE_BYTES) {
+    for sibling_out in path_out.as_chunks_mut::<NODE_BYTES>().0 {
         // Left children have odd numbers, and their siblings the next one.
         let sibling = if node.is_multiple_of(2) { node - 1 } else { node + 1 };
         sibling_out.copy_from_slice(&nodes[sibling * NODE_BYTES..][..NODE_BYTES]);
@@ -51,10 +51,10 @@ pub fn verify_path(
     check_depth(depth)?;
     check_leaf(leaf, depth)?;
     let mut node = hash_leaf(key, leaf_row);
-    for (height, sibling) in path.chunks_exact(NODE_BYTES).enumerate() {
+    for (height, sibling) in path.as_chunks::<NODE_BYTES>().0.iter().enumerate() {
         let stands_right = leaf >> height & 1 == 1;
-        let pair = if stands_right { [sibling, &node] } else { [&node[..], sibling] };
-        node = hash_inner(key, &pair.concat());
+        let pair = if stands_right { [*sibling, node] } else { [node, *sibling] };
+        node = hash_inner(key, pair.as_flattened());
     }
     Ok(node == root)
 }

@@ -56,7 +56,7 @@ pub fn add_tags(rows: &mut [u8], row_of: &[u32], tags: &[u8], sign: Sign) -> Res
         }
         Sign::Remove => decrement_counts(rows, row_of)?,
     }
-    for (&row, tag) in row_of.iter().zip(tags.chunks_exact(TAG_BYTES)) {
+    for (&row, tag) in row_of.iter().zip(tags.as_chunks::<TAG_BYTES>().0) {
         let at = row as usize * ROW_BYTES;
         let (lane_0, lane_1) = (read_u64(tag, 0), read_u64(tag, 8));
         match sign {
@@ -78,7 +78,7 @@ pub fn sum_rows(rows: &[u8], row_out: &mut [u8]) -> Result<(), KernelError> {
     check_packed("rows", rows.len())?;
     check_length("rowOut", row_out.len(), ROW_BYTES)?;
     let (mut lane_0, mut lane_1, mut count) = (0u64, 0u64, 0u64);
-    for row in rows.chunks_exact(ROW_BYTES) {
+    for row in rows.as_chunks::<ROW_BYTES>().0 {
         lane_0 = lane_0.wrapping_add(read_u64(row, LANE_0));
         lane_1 = lane_1.wrapping_add(read_u64(row, LANE_1));
         count = count.wrapping_add(read_u64(row, COUNT));

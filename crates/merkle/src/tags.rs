@@ -139,9 +139,11 @@ mod tests {
         let mut out = [0; 3 * TAG_BYTES];
         // The second group is empty, and so is the last.
         group_tags(keys.as_flattened(), &[2, 2, 3, 3], b"onetwothree", &[3, 6, 11], &mut out).unwrap();
-        for (tag, (key, frame)) in
-            out.chunks_exact(TAG_BYTES).zip([(keys[0], "one"), (keys[0], "two"), (keys[2], "three")])
-        {
+        for (tag, (key, frame)) in out.as_chunks::<TAG_BYTES>().0.iter().zip([
+            (keys[0], "one"),
+            (keys[0], "two"),
+            (keys[2], "three"),
+        ]) {
             assert_eq!(tag, &blake3::keyed_hash(&key, frame.as_bytes()).as_bytes()[..TAG_BYTES], "{frame}");
         }
     }

@@ -37,8 +37,8 @@ pub fn merkle_tree(
     check_length("leafRows", leaf_rows.len(), leaves * ROW_BYTES)?;
     check_length("nodesOut", nodes_out.len(), node_count(depth) * NODE_BYTES)?;
 
-    let leaf_nodes = nodes_out[inner_nodes * NODE_BYTES..].chunks_exact_mut(NODE_BYTES);
-    for (row, node) in leaf_rows.chunks_exact(ROW_BYTES).zip(leaf_nodes) {
+    let leaf_nodes = nodes_out[inner_nodes * NODE_BYTES..].as_chunks_mut::<NODE_BYTES>().0.iter_mut();
+    for (row, node) in leaf_rows.as_chunks::<ROW_BYTES>().0.iter().zip(leaf_nodes) {
         node.copy_from_slice(&hash_leaf(key, row));
     }
     for parent in (0..inner_nodes).rev() {

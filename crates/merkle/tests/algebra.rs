@@ -35,7 +35,7 @@ fn sketch<'a>(symbols: usize, items: impl IntoIterator<Item = &'a Item>) -> Vec<
 /// Splits the first `found` decoded items into those only on the left side and those only on the right.
 fn sides(items: &[u8], found: u32) -> (BTreeSet<Item>, BTreeSet<Item>) {
     let (mut left, mut right) = (BTreeSet::new(), BTreeSet::new());
-    for cell in items.chunks_exact(CELL_BYTES).take(found as usize) {
+    for cell in items.as_chunks::<CELL_BYTES>().0.iter().take(found as usize) {
         let word = |at: usize| u64::from_le_bytes(cell[at..at + 8].try_into().unwrap());
         let is_left = word(16) as u32 == 1;
         let value = |word: u64| if is_left { word } else { word.wrapping_neg() };
@@ -52,8 +52,9 @@ fn rows_of(tagged: &[(u32, [u8; 16])], rows: &mut [u8], sign: Sign) {
 }
 
 fn indexed(rows: &[u8]) -> Vec<u8> {
-    let with_index = |(index, row): (usize, &[u8])| [&(index as u64).to_le_bytes()[..], row].concat();
-    rows.chunks_exact(ROW_BYTES).enumerate().flat_map(with_index).collect()
+    let with_index =
+        |(index, row): (usize, &[u8; ROW_BYTES])| [&(index as u64).to_le_bytes()[..], row].concat();
+    rows.as_chunks::<ROW_BYTES>().0.iter().enumerate().flat_map(with_index).collect()
 }
 
 proptest! {
@@ -106,7 +107,7 @@ proptest! {
     fn messages_carry_any_cells(words in vec(any::<[u64; 3]>(), 0..40), first in 0usize..5000) {
         let mut cells: Vec<u8> = words.iter().flatten().flat_map(|word| word.to_le_bytes()).collect();
         // The lowest byte of the counters is not part of a cell.
-        cells.chunks_exact_mut(CELL_BYTES).for_each(|cell| cell[0] = 0);
+        cells.as_chunks_mut::<CELL_BYTES>().0.iter_mut().for_each(|cell| cell[0] = 0);
         let mut message = vec![0; symbols_bytes_max(words.len())];
         let length = encode_symbols(&cells, first, &mut message).unwrap();
         let mut out = vec![0; cells.len()];

@@ -160,8 +160,7 @@ impl Pipeline {
 }
 
 fn is_small_enough(part: &impl Serialize) -> bool {
-    postcard::serialize_with_flavor(part, postcard::ser_flavors::Size::default())
-        .is_ok_and(|bytes| bytes <= BYTES_MAX)
+    postcard::serialized_size(part).is_ok_and(|bytes| bytes <= BYTES_MAX)
 }
 
 impl Pipe {
@@ -231,9 +230,10 @@ impl Aggregate {
         }
     }
 
-    fn write(&self, mut partial: Partial, out: Vec<u8>) -> Result<Vec<u8>, Error> {
+    fn write(&self, mut partial: Partial, mut out: Vec<u8>) -> Result<Vec<u8>, Error> {
         self.compact(&mut partial)?;
-        postcard::to_extend(&partial, out).map_err(|_| Error::Malformed)
+        postcard::to_extend(&partial, &mut out).map_err(|_| Error::Malformed)?;
+        Ok(out)
     }
 
     /// Replaces the table's rows with the result.

@@ -6,7 +6,7 @@ const DIGITS: &[u8; 32] = b"0123456789abcdefghjkmnpqrstvwxyz";
 const ORIGIN_LENGTH: usize = 13;
 
 pub fn write_version(counter: u64, origin: u64, out: &mut Vec<u8>) {
-    out.extend(counter.to_string().bytes().chain([b'-']));
+    out.extend(counter.to_string().bytes().chain(*b"-"));
     out.extend((0..ORIGIN_LENGTH).rev().map(|digit| DIGITS[(origin >> (5 * digit)) as usize % 32]));
 }
 

@@ -149,7 +149,7 @@ impl DirectoryWriter {
         }
         let (entry, Page { names, entries }) = (write(writer), &mut self.page);
         names.push(name);
-        entries.bytes = postcard::to_extend(&entry, std::mem::take(&mut entries.bytes)).unwrap_or_default();
+        postcard::to_extend(&entry, &mut entries.bytes).unwrap_or_default();
         entries.end_text();
         self.array_depths |= if entry.form.kind == Kind::Json { depth_bit(name) } else { 0 };
         let prefix = name.get(..entry.form.prefix_length.into()).unwrap_or_default();

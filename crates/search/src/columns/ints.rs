@@ -132,8 +132,7 @@ impl Ints<'_> {
             words[word] |= low << shift;
             words[word + 1] |= low >> 1 >> (63 - shift);
             if low != value {
-                exceptions =
-                    postcard::to_extend(&(index - last, value >> width), exceptions).unwrap_or_default();
+                postcard::to_extend(&(index - last, value >> width), &mut exceptions).unwrap_or_default();
                 last = index;
             }
         }

@@ -51,7 +51,7 @@ impl Layouts {
         let (mut guess, mut steps) = (Guess::new(self.columns.len()), Vec::new());
         for &step in &self.steps {
             let code = if guess.next() == step { 0 } else { step + 1 };
-            steps = postcard::to_extend(&code, steps).unwrap_or_default();
+            postcard::to_extend(&code, &mut steps).unwrap_or_default();
             guess.learn(step);
         }
         let column_of = |step| self.column_of(step).map_or(0, |column| place_of(column) as u64 + 1);

@@ -100,7 +100,7 @@ impl Writer {
     }
 
     pub fn write_or_inline(&mut self, value: &impl Serialize, inline_max: usize) -> Stream<'static> {
-        let plain = postcard::to_allocvec(value).unwrap_or_default();
+        let plain = postcard::to_vec(value).unwrap_or_default();
         if plain.len() <= inline_max {
             return Stream::Inline(plain.into());
         }
@@ -115,7 +115,7 @@ impl Writer {
     }
 
     pub fn finish(self, head: &Head) -> Vec<u8> {
-        let plain = postcard::to_allocvec(head).unwrap_or_default();
+        let plain = postcard::to_vec(head).unwrap_or_default();
         let stored = if plain.len() * PLAIN_HEAD_SHARE < head.frame_bytes {
             plain[..].into()
         } else {

@@ -6,7 +6,7 @@ import { methodsOf } from '@mendlog/test-support/client-api';
 import { all } from '@mendlog/test-support/collect';
 import { listenLocally } from '@mendlog/test-support/listen';
 import { startCluster } from '@mendlog/testing';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { WebSocket } from 'ws';
 import { z } from 'zod';
@@ -120,7 +120,7 @@ describe.each([
     ];
     const values = fc.anything({ values: leaves, maxDepth: 2, maxKeys: 2 });
     const outcomes = new Set<string>();
-    for (const value of fc.sample(values, { seed: 1, numRuns: 150 })) {
+    for (const value of await fc.sample(values, { seed: 1, numRuns: 150 })) {
       const outcome = await partitionOf(name)
         .put('k', value)
         .then(

@@ -230,13 +230,13 @@ test('worker: a preloaded OpenTelemetry SDK exports the spans of the thread befo
   writeFileSync(
     preload,
     `const load = require('node:module').createRequire(${manifest});
-    const { BasicTracerProvider, BatchSpanProcessor } = load('@opentelemetry/sdk-trace');
+    const { TracerProvider, BatchSpanProcessor } = load('@opentelemetry/sdk-trace');
     const print = (spans, done) => {
       require('node:fs').writeSync(1, spans.map(({ name }) => name).join());
       done({ code: 0 });
     };
-    const spanProcessors = [new BatchSpanProcessor({ export: print }, { scheduledDelayMillis: 600000 })];
-    load('@opentelemetry/api').trace.setGlobalTracerProvider(new BasicTracerProvider({ spanProcessors }));`,
+    const spanProcessors = [new BatchSpanProcessor({ exporter: { export: print }, scheduledDelayMillis: 600000 })];
+    load('@opentelemetry/api').trace.setGlobalTracerProvider(new TracerProvider({ spanProcessors }));`,
   );
   const program = `
     import { createNode } from '@mendlog/node';

@@ -1,5 +1,5 @@
 // Runs before the test files that use fast-check, which would otherwise take its seed from the clock.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { SEED } from './seed.js';
 
 fc.configureGlobal({ seed: SEED });

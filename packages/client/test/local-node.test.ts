@@ -66,7 +66,7 @@ test('local node: a token is never sent in plaintext to another node', async () 
   const firstBytes: number[] = [];
   const other = createServer((socket) => {
     socket.on('error', () => {});
-    socket.once('data', ([first = 0]) => {
+    socket.once('data', ([first = 0]: Buffer) => {
       firstBytes.push(first);
       socket.destroy();
     });

@@ -1,6 +1,6 @@
 // Beyond the vectors: on random batches the compiled kernels and the oracle agree byte for byte.
 import type { DigestKernel } from '@mendlog/core';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { expectAgreement, outcomeOf } from './agreement.js';
 import { hex } from './cases.js';
@@ -11,8 +11,8 @@ const word = fc.bigInt({ min: 0n, max: 2n ** 64n - 1n });
 const key = fc.uint8Array({ minLength: 32, maxLength: 32 });
 const frameList = fc.array(fc.uint8Array({ maxLength: 300 }), { maxLength: 20 });
 
-test('kernels: record hashes agree (random frames)', () => {
-  fc.assert(
+test('kernels: record hashes agree (random frames)', async () => {
+  await fc.assert(
     fc.property(key, frameList, (key, frames) => {
       const answers = KERNELS.map((kernel) => tagsOf(kernel, key, frames));
       expect(new Set(answers).size).toBe(1);
@@ -30,8 +30,8 @@ test('kernels: hashing frames in a batch matches hashing them individually (ever
     expect(tagsOf(kernel, key, frames)).toBe(frames.map((frame) => tagsOf(kernel, key, [frame])).join(''));
 });
 
-test('kernels: record hashes of groups agree, and match one call per group (random keys and frames)', () => {
-  fc.assert(
+test('kernels: record hashes of groups agree, and match one call per group (random keys and frames)', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.tuple(key, frameList), { maxLength: 8 }), (groups) => {
       const frames = groups.flatMap(([, frames]) => frames);
       const groupEnds = endsOf(groups.map(([, frames]) => frames));
@@ -46,10 +46,10 @@ test('kernels: record hashes of groups agree, and match one call per group (rand
   );
 });
 
-test('kernels: all reject the same invalid groups, without writing output (random ends)', () => {
+test('kernels: all reject the same invalid groups, without writing output (random ends)', async () => {
   // Small numbers, so that the groups cover the frames sometimes.
   const ends = fc.array(fc.nat(3), { maxLength: 4 });
-  fc.assert(
+  await fc.assert(
     fc.property(ends, ends, fc.nat(3), (groupEnds, ends, framesBytes) => {
       const answers = KERNELS.map((kernel) => {
         const out = new Uint8Array(ends.length * 16);
@@ -70,7 +70,7 @@ test('kernels: all reject the same invalid groups, without writing output (rando
   );
 });
 
-test('kernels: rows agree, and removal in any order undoes addition (random hashes)', () => {
+test('kernels: rows agree, and removal in any order undoes addition (random hashes)', async () => {
   const rowsCount = 4;
   const tagged = fc.tuple(fc.nat(rowsCount - 1), word, word);
   const scenario = fc
@@ -78,7 +78,7 @@ test('kernels: rows agree, and removal in any order undoes addition (random hash
     .chain((tagged) =>
       fc.tuple(fc.constant(tagged), fc.shuffledSubarray(tagged, { minLength: tagged.length })),
     );
-  fc.assert(
+  await fc.assert(
     fc.property(scenario, ([added, removed]) => {
       const answers = KERNELS.map((kernel) => {
         const rows = new Uint8Array(rowsCount * 24);
@@ -105,13 +105,13 @@ test('kernels: rows agree, and removal in any order undoes addition (random hash
   );
 });
 
-test('kernels: diffs agree (random lists of rows)', () => {
+test('kernels: diffs agree (random lists of rows)', async () => {
   // Small indexes and lanes, so that the two lists meet often and are equal sometimes.
   const list = fc
     .uniqueArray(fc.tuple(fc.nat(20), fc.nat(1)), { selector: ([index]) => index, maxLength: 20 })
     .map((rows) => rows.sort(([a], [b]) => a - b))
     .map((rows) => words(rows.flatMap(([index, lane]) => [BigInt(index), BigInt(lane), 0n, 0n])));
-  fc.assert(
+  await fc.assert(
     fc.property(list, list, fc.nat(12), (left, right, capacity) => {
       const answers = KERNELS.map((kernel) => {
         const out = new Float64Array(capacity);
@@ -122,9 +122,9 @@ test('kernels: diffs agree (random lists of rows)', () => {
   );
 });
 
-test('kernels: arbitrary bytes from a peer are at worst rejected (random bytes)', () => {
+test('kernels: arbitrary bytes from a peer are at worst rejected (random bytes)', async () => {
   const bytes = fc.uint8Array({ maxLength: 200 });
-  fc.assert(
+  await fc.assert(
     fc.property(bytes, bytes, fc.nat(8), fc.nat(40), (left, right, capacity, depth) => {
       const calls: ((kernel: DigestKernel) => unknown)[] = [
         (kernel) => kernel.diffRows(left, right, new Float64Array(capacity)),

@@ -2,7 +2,7 @@
 // the sets.
 import type { DigestKernel } from '@mendlog/core';
 import { symbolsBytesMax } from '@mendlog/core';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { expectAgreement, outcomeOf } from './agreement.js';
 import { hex } from './cases.js';
@@ -47,8 +47,8 @@ function listed(items: Uint8Array, found: number): string[] {
   return list.sort();
 }
 
-test('sketch: kernels agree about cells and messages, and removal undoes addition (random items)', () => {
-  fc.assert(
+test('sketch: kernels agree about cells and messages, and removal undoes addition (random items)', async () => {
+  await fc.assert(
     fc.property(itemSet(30), fc.nat(40), fc.nat(60), (items, symbols, first) => {
       const answers = KERNELS.map((kernel) => {
         const cells = new Uint8Array(symbols * CELL_BYTES);
@@ -67,9 +67,9 @@ test('sketch: kernels agree about cells and messages, and removal undoes additio
   );
 });
 
-test('sketch: yields the difference of two sets, however the symbols arrive (random sets)', () => {
+test('sketch: yields the difference of two sets, however the symbols arrive (random sets)', async () => {
   const pieces = fc.array(fc.integer({ min: 1, max: 30 }), { minLength: 1, maxLength: 8 });
-  fc.assert(
+  await fc.assert(
     fc.property(itemSet(40), itemSet(8), itemSet(8), pieces, (shared, left, right, pieces) => {
       const all = new Set(
         [...shared, ...left, ...right].map(({ counter, prefix }) => `${counter} ${prefix}`),
@@ -105,9 +105,9 @@ test('sketch: yields the difference of two sets, however the symbols arrive (ran
   );
 });
 
-test('sketch: kernels agree about symbols that were tampered with (random bytes changed)', () => {
+test('sketch: kernels agree about symbols that were tampered with (random bytes changed)', async () => {
   const change = fc.tuple(fc.nat(), fc.integer({ min: 1, max: 255 }));
-  fc.assert(
+  await fc.assert(
     fc.property(itemSet(12), fc.array(change, { minLength: 1, maxLength: 3 }), (items, changes) => {
       const message = new Uint8Array(symbolsBytesMax(20));
       const length = oracleKernel.encodeSymbols(sketch(oracleKernel, 20, items), 0, message);

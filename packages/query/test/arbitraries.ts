@@ -3,7 +3,7 @@
 import type { Query } from '@mendlog/query';
 import { ARRIVAL_MS } from '@mendlog/test-support/matchers';
 import { SEED, scaled } from '@mendlog/test-support/seed';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 export const RUNS = {
   seed: SEED,

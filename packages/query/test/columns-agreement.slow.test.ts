@@ -12,7 +12,7 @@ import {
 } from '@mendlog/query';
 import { LOG_FORMATS, WRITTEN_MS } from '@mendlog/test-support/log-formats';
 import { frameOf, MATCHERS } from '@mendlog/test-support/matchers';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
   combined,
@@ -260,10 +260,10 @@ test.for(
       inputs,
     })),
   ),
-)('columns: agree with rows and the oracle ($kind, $name records)', ({ matcher, inputs }) => {
-  const decidedWith = (seed: number) => {
+)('columns: agree with rows and the oracle ($kind, $name records)', async ({ matcher, inputs }) => {
+  const decidedWith = async (seed: number) => {
     let decided = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(inputs.map(widened), ([values, requests]) => {
         decided += expectAgreement(matcher, values, requests);
       }),
@@ -272,5 +272,5 @@ test.for(
     return decided;
   };
   // The limit shows that columns decide many records. It was set for seed 1, and another can miss it by chance.
-  if (decidedWith(OPTIONS.seed) <= 500) expect(decidedWith(1)).toBeGreaterThan(500);
+  if ((await decidedWith(OPTIONS.seed)) <= 500) expect(await decidedWith(1)).toBeGreaterThan(500);
 });

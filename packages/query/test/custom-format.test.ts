@@ -3,7 +3,7 @@ import { MendlogError, packItems } from '@mendlog/core';
 import type { LogFormat } from '@mendlog/core/cluster';
 import { planQuery, readingOf } from '@mendlog/query';
 import { frameOf, MATCHERS } from '@mendlog/test-support/matchers';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 
 const [WRITTEN, _time] = ['2026-12-01T00:00:00.000Z', '2026-04-03T21:05:06.000Z'];
@@ -80,7 +80,7 @@ describe.each(MATCHERS)('custom format ($kind)', ({ matcher }) => {
     expect(['serv', 'verb:serv', 'served'].map(matches)).toEqual([0, 1, 1]);
   });
 
-  test('any time comes back from any order of its parts', () => {
+  test('any time comes back from any order of its parts', async () => {
     const codes = [...'YmdHMSL'];
     const [times, orders] = [fc.integer({ min: 0, max: 4e12 }), fc.shuffledSubarray(codes, { minLength: 7 })];
     const property = fc.property(
@@ -94,10 +94,10 @@ describe.each(MATCHERS)('custom format ($kind)', ({ matcher }) => {
         expect(rowOf(format, `1 ${text} 2`)).toMatchObject({ _time: iso, a: 1, b: 2 });
       },
     );
-    fc.assert(property, { seed: 1, numRuns: 300 });
+    await fc.assert(property, { seed: 1, numRuns: 300 });
   });
 
-  test('any format is refused clearly, or reads any line', () => {
+  test('any format is refused clearly, or reads any line', async () => {
     const textOf = (...pieces: string[]) =>
       fc.array(fc.constantFrom(...pieces), { maxLength: 7 }).map((all) => all.join(''));
     const formats = fc.record(
@@ -119,7 +119,7 @@ describe.each(MATCHERS)('custom format ($kind)', ({ matcher }) => {
         }
       },
     );
-    fc.assert(property, { seed: 1, numRuns: 2000 });
+    await fc.assert(property, { seed: 1, numRuns: 2000 });
   });
 });
 

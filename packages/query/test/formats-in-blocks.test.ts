@@ -5,7 +5,7 @@ import { candidatesFor, packItems } from '@mendlog/core';
 import { ALL_TIME, planQuery, prepareSearch, timeZoneNamed } from '@mendlog/query';
 import { ALL_FORMATS, TRACES, WRITTEN_MS } from '@mendlog/test-support/log-formats';
 import { frameOf, MATCHERS } from '@mendlog/test-support/matchers';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { columnsOf, onColumns, onRows } from './column-search.js';
 import { runnerOf } from './run-plan.js';
@@ -47,7 +47,7 @@ describe.for(MATCHERS)('formats in blocks ($kind)', ({ matcher }) => {
     ]);
   }
 
-  test("the words around rsyslog's escapes are found, and so is the text as it is written", () => {
+  test("the words around rsyslog's escapes are found, and so is the text as it is written", async () => {
     const separator = fc.constantFrom(
       ...'#012 #011 #015#012 #012#011 #000 #033[0m#012'.split(' '),
       ' #012',
@@ -61,7 +61,7 @@ describe.for(MATCHERS)('formats in blocks ($kind)', ({ matcher }) => {
       (text) => JSON.stringify({ host: 'web1', message: text }),
       (text) => text,
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(part, { minLength: 1, maxLength: 4 }), holder, (parts, hold) => {
         const text = `${parts.flat().join('')}last`;
         const words = [...parts.map(([word]) => word), 'last'];
@@ -150,7 +150,7 @@ describe.for(MATCHERS)('formats in blocks ($kind)', ({ matcher }) => {
     expect(compare(`${REQUESTS}, count(req.url)`, lines).rebuilt).toBe(0);
   });
 
-  test('lines that are cut and spliced at random give one row each, and the same answers', () => {
+  test('lines that are cut and spliced at random give one row each, and the same answers', async () => {
     const line = fc.constantFrom(...LINES);
     const spliced = fc
       .tuple(
@@ -164,7 +164,7 @@ describe.for(MATCHERS)('formats in blocks ($kind)', ({ matcher }) => {
         ([head, tail, at, cut, glue]) =>
           head.slice(0, at % head.length) + glue + (tail ?? head).slice((at % head.length) + cut),
       );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(spliced, { minLength: 100, maxLength: 100 }), (lines) => {
         expect(run('*', lines, { batch: 100 }).rows).toHaveLength(lines.length);
         for (const query of [

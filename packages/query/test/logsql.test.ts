@@ -1,5 +1,5 @@
 // The `logsql` template tag, which inserts values into a query without letting them change its syntax.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, expectTypeOf, test } from 'vitest';
 import { logsql, type QueryValue } from '../src/pipes/logsql.js';
 import { parsePipeline } from '../src/pipes/parse-pipeline.js';
@@ -30,9 +30,9 @@ const TEMPLATES: readonly ((value: string) => string)[] = [
     logsql`* | extract if (${v}) '<a> b' from ${`${v}.`} | sort by (${`${v}.`} desc) | fields ${`${v}.`}`,
 ];
 
-test.for(TEMPLATES)('logsql: any text gives the syntax tree of a plain word (%#)', (template) => {
+test.for(TEMPLATES)('logsql: any text gives the syntax tree of a plain word (%#)', async (template) => {
   const plain = JSON.stringify(parsePipeline(template('VALUE')));
-  fc.assert(
+  await fc.assert(
     fc.property(texts, (text) => {
       const expected = JSON.parse(plain, (_, part) =>
         typeof part === 'string' ? part.replace('VALUE', () => text) : part,

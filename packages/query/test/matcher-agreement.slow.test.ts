@@ -2,47 +2,50 @@
 import { candidatesFor, packItems } from '@mendlog/core';
 import { termsIn } from '@mendlog/query';
 import { frameOf, MATCHERS } from '@mendlog/test-support/matchers';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { combined, damaged, intact, joined, of, RUNS, search, term } from './arbitraries.js';
 import { compiledFilter } from './column-search.js';
 import { OracleRecord } from './search-oracle.js';
 
-test.for(MATCHERS)('matcher: agrees with the oracle ($kind, random records and queries)', ({ matcher }) => {
-  const values = fc.array(fc.oneof(intact, intact, damaged), { minLength: 1, maxLength: 30, size: 'max' });
-  let [matched, tried] = [0, 0];
-  fc.assert(
-    fc.property(
-      values,
-      fc.array(search, { minLength: 1, maxLength: 12, size: 'max' }),
-      (values, searches) => {
-        const frames = values.map((value) => frameOf(value));
-        const records = values.map((value) => new OracleRecord(value));
-        for (const { query } of searches) {
-          // In a line that is not JSON, a phrase with a colour code may be found only in a detected field.
-          const hasFields = termsIn({ filter: query, pipes: [] }).some(
-            (term) => 'field' in term || (term.kind === 'text' && term.text.includes('\x1b')),
-          );
-          const known = [...records.entries()].filter(([, { isJson }]) => isJson || !hasFields);
-          const expected = known.filter(([, record]) => record.matches(query));
-          const { positions } = compiledFilter(matcher, query).match(packItems('p', frames));
-          expect(known.filter(([position]) => positions.includes(position))).toEqual(expected);
-          matched += expected.length;
-          tried += known.length;
-        }
-      },
-    ),
-    RUNS,
-  );
-  expect(matched / tried).toBeGreaterThan(0.1);
-  expect(matched / tried).toBeLessThan(0.9);
-});
+test.for(MATCHERS)(
+  'matcher: agrees with the oracle ($kind, random records and queries)',
+  async ({ matcher }) => {
+    const values = fc.array(fc.oneof(intact, intact, damaged), { minLength: 1, maxLength: 30, size: 'max' });
+    let [matched, tried] = [0, 0];
+    await fc.assert(
+      fc.property(
+        values,
+        fc.array(search, { minLength: 1, maxLength: 12, size: 'max' }),
+        (values, searches) => {
+          const frames = values.map((value) => frameOf(value));
+          const records = values.map((value) => new OracleRecord(value));
+          for (const { query } of searches) {
+            // In a line that is not JSON, a phrase with a colour code may be found only in a detected field.
+            const hasFields = termsIn({ filter: query, pipes: [] }).some(
+              (term) => 'field' in term || (term.kind === 'text' && term.text.includes('\x1b')),
+            );
+            const known = [...records.entries()].filter(([, { isJson }]) => isJson || !hasFields);
+            const expected = known.filter(([, record]) => record.matches(query));
+            const { positions } = compiledFilter(matcher, query).match(packItems('p', frames));
+            expect(known.filter(([position]) => positions.includes(position))).toEqual(expected);
+            matched += expected.length;
+            tried += known.length;
+          }
+        },
+      ),
+      RUNS,
+    );
+    expect(matched / tried).toBeGreaterThan(0.1);
+    expect(matched / tried).toBeLessThan(0.9);
+  },
+);
 
-test.for(MATCHERS)('matcher: a match has the tokens that its query requires ($kind)', ({ matcher }) => {
+test.for(MATCHERS)('matcher: a match has the tokens that its query requires ($kind)', async ({ matcher }) => {
   const values = fc.array(fc.oneof(intact, intact, damaged), { minLength: 1, maxLength: 30, size: 'max' });
   const queries = fc.array(combined(term), { minLength: 1, maxLength: 60, size: 'max' });
   let [kept, skipped] = [0, 0];
-  fc.assert(
+  await fc.assert(
     fc.property(values, queries, (values, queries) => {
       const frames = values.map((value) => frameOf(value));
       const tokens = frames.map((frame) => matcher.summarize(packItems('p', [frame])).tokens);
@@ -111,19 +114,25 @@ const choice = (part: fc.Arbitrary<string>) =>
   joined(joined(fc.oneof(repeated(part), repeated(atom), of(['^', '$', '\\b', 'a\\B'])), 1, 4), 1, 2, '|');
 const expression = choice(choice(atom).map((inner) => `(?:${inner})`));
 
-test.for(MATCHERS)('matcher: regular expressions agree with those of JavaScript ($kind)', ({ matcher }) => {
-  const lines = fc.sample(joined(of([...'aaabAB1 .\n-éÉяЯ😀']), 0, 7), { ...RUNS, numRuns: 100 });
-  const frames = lines.map((line) => frameOf(line));
-  fc.assert(
-    fc.property(expression, fc.boolean(), (source, ignoresCase) => {
-      const { positions } = compiledFilter(matcher, { kind: 'regex', source, ignoresCase, offset: 0 }).match(
-        packItems('p', frames),
-      );
-      const regex = new RegExp(source, ignoresCase ? 'iu' : 'u');
-      expect([...positions].map((position) => lines[position])).toEqual(
-        lines.filter((line) => regex.test(line)),
-      );
-    }),
-    { ...RUNS, numRuns: 4 * RUNS.numRuns },
-  );
-});
+test.for(MATCHERS)(
+  'matcher: regular expressions agree with those of JavaScript ($kind)',
+  async ({ matcher }) => {
+    const lines = await fc.sample(joined(of([...'aaabAB1 .\n-éÉяЯ😀']), 0, 7), { ...RUNS, numRuns: 100 });
+    const frames = lines.map((line) => frameOf(line));
+    await fc.assert(
+      fc.property(expression, fc.boolean(), (source, ignoresCase) => {
+        const { positions } = compiledFilter(matcher, {
+          kind: 'regex',
+          source,
+          ignoresCase,
+          offset: 0,
+        }).match(packItems('p', frames));
+        const regex = new RegExp(source, ignoresCase ? 'iu' : 'u');
+        expect([...positions].map((position) => lines[position])).toEqual(
+          lines.filter((line) => regex.test(line)),
+        );
+      }),
+      { ...RUNS, numRuns: 4 * RUNS.numRuns },
+    );
+  },
+);

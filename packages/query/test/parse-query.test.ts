@@ -1,5 +1,5 @@
 import { MendlogError } from '@mendlog/core';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { highlightPattern, highlightTerms } from '../src/filters/highlight.js';
 import { noMatchHint } from '../src/filters/no-match-hint.js';
@@ -78,7 +78,7 @@ test.for([
 const piece = fc.constantFrom(...'ab1 ()"\\/*:<>=[]{}-!+.é😀\n', ' OR ', 'NOT ', ' TO ', '&&');
 const pieces = fc.string({ unit: piece, minLength: 1, maxLength: 12 });
 
-test('query: any text is parsed into terms that are not empty, or refused at a position inside it', () => {
+test('query: any text is parsed into terms that are not empty, or refused at a position inside it', async () => {
   const property = fc.property(pieces, (text) => {
     let query: Query;
     try {
@@ -88,10 +88,10 @@ test('query: any text is parsed into terms that are not empty, or refused at a p
     }
     return !/"(text|field|source)":""/.test(JSON.stringify(query));
   });
-  fc.assert(property, { numRuns: 5000 });
+  await fc.assert(property, { numRuns: 5000 });
 });
 
-test('query: fieldEquals quotes any name and value', () => {
+test('query: fieldEquals quotes any name and value', async () => {
   const property = fc.property(pieces, fc.string({ unit: piece }), (field, value) => {
     const term = fieldEquals(field, value);
     expect(parseFilter(term)).toEqual({
@@ -102,7 +102,7 @@ test('query: fieldEquals quotes any name and value', () => {
       isQuoted: term.endsWith('"') || undefined,
     });
   });
-  fc.assert(property, { numRuns: 500 });
+  await fc.assert(property, { numRuns: 500 });
 });
 
 test('highlight: finds whole words, phrases and prefixes, but nothing negated', () => {

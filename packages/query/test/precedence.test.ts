@@ -4,7 +4,7 @@ import { packItems } from '@mendlog/core';
 import { Aggregation, ALL_TIME, planQuery, type ReadingOptions, readingOf } from '@mendlog/query';
 import { ALL_FORMATS, WRITTEN_MS } from '@mendlog/test-support/log-formats';
 import { frameOf, MATCHERS } from '@mendlog/test-support/matchers';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { columnsOf, onColumns, onRows } from './column-search.js';
 import { ENVELOPES } from './envelopes.js';
@@ -106,7 +106,7 @@ describe.each(MATCHERS)('precedence ($kind)', ({ matcher }) => {
     expect(rowOf(JSON.stringify({ time: LATE, message }), options)._time).toBe(LATE);
   });
 
-  test('no text changes a field, the time or the level that its record has', () => {
+  test('no text changes a field, the time or the level that its record has', async () => {
     const names = fc.constantFrom(
       'actor',
       'actor.id',
@@ -146,7 +146,7 @@ describe.each(MATCHERS)('precedence ($kind)', ({ matcher }) => {
     );
     const carriers = fc.constantFrom('message', 'msg', 'log', 'body', 'MESSAGE', 'note');
     const isForged = matcher.compilePlan(planQuery('actor:forged OR user:forged')).on('p', readingOf(ON));
-    fc.assert(
+    await fc.assert(
       fc.property(lines, wraps, wraps, own, carriers, (line, inner, outer, fields, carrier) => {
         const recordWith = (text: string) =>
           outer(

@@ -2,7 +2,7 @@
 import { MendlogError } from '@mendlog/core';
 import { ALL_TIME, planOnCoordinator, splitPipeline } from '@mendlog/query';
 import { MATCHERS } from '@mendlog/test-support/matchers';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { runnerOf } from './run-plan.js';
 
@@ -44,20 +44,23 @@ const queries = fc
     ),
   );
 
-test.for(MATCHERS)('pipes: a damaged query runs, or is refused as a bad request ($kind)', ({ matcher }) => {
-  const numRuns = 2000;
-  let accepted = 0;
-  const property = fc.property(queries, (query) => {
-    try {
-      matcher.compilePlan(planOnCoordinator(query, { nowMs: 1_800_000_000_000, window: ALL_TIME }));
-      runnerOf(matcher)(query, EVENTS);
-      accepted++;
-    } catch (thrown) {
-      if (!(thrown instanceof MendlogError) || thrown.code !== 'BAD_REQUEST') throw thrown;
-      return Number(thrown.details.position ?? 1) <= query.length + 1;
-    }
-    return splitPipeline(query).join('|') === query;
-  });
-  fc.assert(property, { numRuns });
-  expect(accepted).toBeGreaterThan(numRuns / 5);
-});
+test.for(MATCHERS)(
+  'pipes: a damaged query runs, or is refused as a bad request ($kind)',
+  async ({ matcher }) => {
+    const numRuns = 2000;
+    let accepted = 0;
+    const property = fc.property(queries, (query) => {
+      try {
+        matcher.compilePlan(planOnCoordinator(query, { nowMs: 1_800_000_000_000, window: ALL_TIME }));
+        runnerOf(matcher)(query, EVENTS);
+        accepted++;
+      } catch (thrown) {
+        if (!(thrown instanceof MendlogError) || thrown.code !== 'BAD_REQUEST') throw thrown;
+        return Number(thrown.details.position ?? 1) <= query.length + 1;
+      }
+      return splitPipeline(query).join('|') === query;
+    });
+    await fc.assert(property, { numRuns });
+    expect(accepted).toBeGreaterThan(numRuns / 5);
+  },
+);

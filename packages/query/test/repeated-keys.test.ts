@@ -5,7 +5,7 @@ import { ALL_TIME, prepareSearch } from '@mendlog/query';
 import { WRITTEN_MS } from '@mendlog/test-support/log-formats';
 import { frameOf, MATCHERS } from '@mendlog/test-support/matchers';
 import { SEED, scaled } from '@mendlog/test-support/seed';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { joined, of, quoted } from './arbitraries.js';
 import { columnsOf, onColumns, onRows } from './column-search.js';
@@ -109,8 +109,8 @@ describe.for(MATCHERS)('repeated keys ($kind)', ({ matcher }) => {
   const parsed = (line: string) => JSON.stringify(JSON.parse(line));
   const objects = fc.array(object, { minLength: 40, maxLength: 40 });
 
-  test('JSON has the fields that JSON.parse gives it', () => {
-    fc.assert(
+  test('JSON has the fields that JSON.parse gives it', async () => {
+    await fc.assert(
       fc.property(objects, (lines) => {
         expectSameFields(lines, lines.map(parsed));
         const unpacked = (all: string[]) =>
@@ -124,14 +124,14 @@ describe.for(MATCHERS)('repeated keys ($kind)', ({ matcher }) => {
     );
   });
 
-  test('so has JSON in a string, in an envelope and after text', () => {
+  test('so has JSON in a string, in an envelope and after text', async () => {
     const wrappers = [
       ...Object.values(ENVELOPES),
       (line: string) => JSON.stringify(line),
       (line: string) => `${STAMP} INFO done ${line}`,
     ];
     const colourless = wrappers.filter((wrap) => wrap !== ENVELOPES['journald with colours']);
-    fc.assert(
+    await fc.assert(
       fc.property(objects, fc.nat(), (lines, first) => {
         const wrapped = (all: string[]) =>
           all.map((line, i) => {
@@ -147,9 +147,9 @@ describe.for(MATCHERS)('repeated keys ($kind)', ({ matcher }) => {
     );
   });
 
-  test('pairs have the last value of each key', () => {
+  test('pairs have the last value of each key', async () => {
     const pairs = fc.array(fc.array(pair, { minLength: 1, maxLength: 30 }), { minLength: 40, maxLength: 40 });
-    fc.assert(
+    await fc.assert(
       fc.property(pairs, of(['', `${STAMP} WARN seen `]), (lines, header) => {
         const textOf = (line: Iterable<string[]>) =>
           header + Array.from(line, (one) => one.join('=')).join(' ');

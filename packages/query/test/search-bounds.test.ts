@@ -1,7 +1,7 @@
 // The bounds on what a search keeps in memory.
 
 import { LIMITS } from '@mendlog/core';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { ALL_TIME } from '../src/search/collector.js';
 import { EventTimeCache } from '../src/search/event-time-cache.js';
@@ -21,11 +21,11 @@ test('event time cache: the least recently used entry is evicted', () => {
   expect([a, b, c].map((digest) => cache.get(digest, ''))).toEqual([times, undefined, times]);
 });
 
-test('top hits: the page does not depend on the order or batching of hits, and retains no buffer views', () => {
+test('top hits: the page does not depend on the order or batching of hits, and retains no buffer views', async () => {
   const memory = new Uint8Array(LIMITS.searchPageBytesMax);
   const found = fc.record({ eventTimeMs: fc.nat(20), bytes: fc.constantFrom(1, 1, 1, memory.length / 4) });
   const batches = fc.array(fc.array(found, { maxLength: 8 }), { maxLength: 8 });
-  fc.assert(
+  await fc.assert(
     fc.property(batches, fc.integer({ min: 1, max: 20 }), (batches, limit) => {
       let counter = 0;
       const page = new TopHits({ kind: 'hits', window: ALL_TIME, limit });

@@ -3,7 +3,7 @@ import { compareVersions, formatVersion, originFromBits, packItems } from '@mend
 import { ALL_TIME, prepareSearch } from '@mendlog/query';
 import { frameOf, MATCHERS } from '@mendlog/test-support/matchers';
 import { SEED } from '@mendlog/test-support/seed';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { columnsOf, onColumns, onRows } from './column-search.js';
 
@@ -13,8 +13,8 @@ const version = fc.record({
 });
 const versions = fc.uniqueArray(version, { minLength: 2, maxLength: 30, selector: formatVersion });
 
-test.for(MATCHERS)('versions: are in version order ($kind)', ({ matcher }) => {
-  fc.assert(
+test.for(MATCHERS)('versions: are in version order ($kind)', async ({ matcher }) => {
+  await fc.assert(
     fc.property(versions, version, (versions, other) => {
       const frames = packItems(
         'p',

@@ -3,7 +3,7 @@
 
 import { replay, SEED, scaled } from '@mendlog/test-support/seed';
 import { TestStore } from '@mendlog/test-support/test-store';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { anyCommands, anyManner } from './support/store-commands.js';
 import { Oracle } from './support/store-oracle.js';
@@ -13,7 +13,7 @@ const REPLAY = replay('store-model.slow.test.ts');
 
 test(`store: the LMDB and in-memory engines return the same results, even across crashes (runs=${RUNS}; ${REPLAY})`, async () => {
   await fc.assert(
-    fc.asyncProperty(anyCommands, anyManner, async (commands, manner) => {
+    fc.property(anyCommands, anyManner, async (commands, manner) => {
       await using opened = new TestStore();
       await fc.asyncModelRun(() => ({ model: new Oracle(), real: { opened, manner } }), commands);
       const { findings } = await opened.store.verify();

@@ -3,7 +3,7 @@
 import { createHash } from 'node:crypto';
 import { brotliCompressSync } from 'node:zlib';
 import { LIMITS } from '@mendlog/core';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { CHUNK_BYTES_MAX, chunkFrame } from '../src/link/frames.js';
 import { Link } from '../src/link/link.js';
@@ -50,7 +50,7 @@ function wired(shape: { mbit: number; rttMs: number }) {
   return { a, b, advance, shape };
 }
 
-test('link: every message arrives once, unchanged and in the order of its lane', () => {
+test('link: every message arrives once, unchanged and in the order of its lane', async () => {
   const message = fc.record({
     lane: fc.constantFrom<Lane>('control', 'call', 'bulk'),
     length: fc.oneof(fc.nat(20), fc.nat(300_000)),
@@ -75,7 +75,7 @@ test('link: every message arrives once, unchanged and in the order of its lane',
     expect(byLane(b.received)).toEqual(byLane(sent));
     expect(a.link.bufferedBytes).toBe(0);
   });
-  fc.assert(property, { numRuns: 60 });
+  await fc.assert(property, { numRuns: 60 });
 });
 
 test.each([

@@ -1,12 +1,12 @@
 // What a connection can make the server hold is bounded, in requests and in responses.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { pack } from 'msgpackr';
 import { expect, test, vi } from 'vitest';
 import { hasMoreValuesThan } from '../src/count-values.js';
 import { encodeRequest } from '../src/messages.js';
 import { TestServer } from './test-server.js';
 
-test('memory: values are counted without decoding them', () => {
+test('memory: values are counted without decoding them', async () => {
   const long = fc
     .constantFrom(300, 70_000)
     .chain((length) => fc.constantFrom<unknown>('x'.repeat(length), Buffer.alloc(length)));
@@ -18,7 +18,7 @@ test('memory: values are counted without decoding them', () => {
     fc.date(),
     long,
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(value, { maxLength: 40, size: 'max' }), (values) => {
       const message = pack(values);
       expect([values.length, values.length + 1].map((max) => hasMoreValuesThan(message, max))).toEqual([

@@ -1,6 +1,6 @@
 // The messages of a connection: golden bytes, and what is refused.
 import { MendlogError } from '@mendlog/core';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Packr } from 'msgpackr';
 import { describe, expect, test } from 'vitest';
 import { decodeRequest, decodeResponse, encodeRequest, encodeResponse } from '../src/messages.js';
@@ -99,13 +99,13 @@ describe('messages', () => {
     expect(() => decodeResponse(bytes)).toThrow(expect.objectContaining({ code: 'MALFORMED' }));
   });
 
-  test('messages: arbitrary bytes decode to a message or fail with MALFORMED (random bytes)', () => {
+  test('messages: arbitrary bytes decode to a message or fail with MALFORMED (random bytes)', async () => {
     const bytes = fc.oneof(
       fc.uint8Array({ maxLength: 60 }),
       // Begins as a request does, so that more of it is read.
       fc.uint8Array({ maxLength: 60 }).map((rest) => Uint8Array.of(0x95, 1, 0, 0xa1, 0x61, ...rest)),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(bytes, (bytes) => {
         for (const decode of [decodeRequest, decodeResponse]) {
           try {

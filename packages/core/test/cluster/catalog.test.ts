@@ -1,6 +1,6 @@
 // The pure rules of the partition catalog and of retention: which of two catalog entries wins, which options are
 // valid, and how far retention trims.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import {
   catalogEntryText,
@@ -40,14 +40,14 @@ describe('catalog', () => {
     expect(mergeEntries(one, other)).toEqual(mergeEntries(other, one));
   });
 
-  test('catalog: merging entries gives the same result in any order (random orders)', () => {
+  test('catalog: merging entries gives the same result in any order (random orders)', async () => {
     const entries = fc.array(
       fc
         .tuple(fc.integer({ min: 1, max: 4 }), fc.integer({ min: 1, max: 3 }))
         .map(([c, o]) => ({ ...entryOf(c, o, c * 10 + o), floor: (c * o) % 4 })),
       { minLength: 1, maxLength: 8 },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(
         entries.chain((all) =>
           fc.tuple(fc.constant(all), fc.shuffledSubarray(all, { minLength: all.length })),
@@ -145,7 +145,7 @@ describe('retention', () => {
     }
   });
 
-  test('retention: never trims records that are within the limits (random partitions)', () => {
+  test('retention: never trims records that are within the limits (random partitions)', async () => {
     const sizes = fc.array(
       fc.record({ counter: fc.integer({ min: 1, max: 30 }), timeMs: fc.nat(100), bytes: fc.nat(50) }),
       {
@@ -153,7 +153,7 @@ describe('retention', () => {
       },
     );
     const limits = fc.record({ maxRecords: fc.nat(20), maxBytes: fc.nat(500), maxAgeMs: fc.nat(100) });
-    fc.assert(
+    await fc.assert(
       fc.property(sizes, limits, (unsorted, retention) => {
         const all = [...unsorted].sort((a, b) => a.counter - b.counter);
         const held = { records: all.length, bytes: all.reduce((sum, { bytes }) => sum + bytes, 0) };

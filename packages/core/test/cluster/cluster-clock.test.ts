@@ -1,6 +1,6 @@
 // Cluster time (the latest time that a majority of nodes trusts) and record timestamps, under clocks that jump, stop
 // and disagree.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { CLOCKS_APART_MS, ClusterClock } from '../../src/cluster/clock/cluster-clock.js';
 import { TRUSTED_PACE } from '../../src/cluster/clock/trusted-time.js';
@@ -193,14 +193,14 @@ describe('cluster clock', () => {
     expect(again.ownTrustedMs(clocks.reading(0))).toBe(START);
   });
 
-  test('cluster clock: one wrong clock never makes a record look older than it is, despite outages and restarts (n=3, random)', () => {
+  test('cluster clock: one wrong clock never makes a record look older than it is, despite outages and restarts (n=3, random)', async () => {
     const step = fc.record({
       aheadMs: fc.constantFrom(0, 2 * DAY, -2 * DAY),
       away: fc.constantFrom(undefined, 0, 1, 2),
       starts: fc.constantFrom(undefined, 0, 1, 2),
       passMs: fc.constantFrom(0, BEAT_MS, 12_000, 60_000),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(2), fc.array(step, { maxLength: 10 }), (wrong, steps) => {
         const clocks = new Clocks([0, 0, 0]);
         const records: { stampMs: number; trueMs: number }[] = [];
@@ -233,14 +233,14 @@ describe('cluster clock', () => {
     expect(clocks.stamps()[0]).toBeLessThan(5 * 60_000);
   });
 
-  test('cluster clock: the age of a record is never overestimated more than fourfold, however the clocks jump (random jumps)', () => {
+  test('cluster clock: the age of a record is never overestimated more than fourfold, however the clocks jump (random jumps)', async () => {
     const jump = fc.record({
       node: fc.nat(2),
       aheadMs: fc.integer({ min: -3 * DAY, max: 3 * DAY }),
       passMs: fc.constantFrom(0, BEAT_MS, 5000),
       suspendMs: fc.constantFrom(0, 0, 0, HOUR),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom(1, 2, 3), fc.array(jump, { maxLength: 12 }), (nodes, jumps) => {
         const clocks = new Clocks(Array(nodes).fill(0));
         const records: { stampMs: number; trueMs: number }[] = [];

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { preferenceList } from '../../src/cluster/placement.js';
 
@@ -18,12 +18,12 @@ test('placement: matches the golden values, so that all releases choose the same
   ]);
 });
 
-test('placement: ranks every node exactly once, regardless of configuration order (random names)', () => {
+test('placement: ranks every node exactly once, regardless of configuration order (random names)', async () => {
   const names = fc.uniqueArray(fc.string({ maxLength: 12 }), { minLength: 1, maxLength: 8 });
   const shuffled = names.chain((ids) =>
     fc.tuple(fc.constant(ids), fc.shuffledSubarray(ids, { minLength: ids.length })),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.string({ maxLength: 20 }),
       shuffled,

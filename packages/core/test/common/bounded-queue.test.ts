@@ -1,5 +1,5 @@
 // A queue bounded by count, bytes and waiting time.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { BoundedQueue, tooMany } from '../../src/common/bounded-queue.js';
 
@@ -66,8 +66,8 @@ describe('bounded queue', () => {
     expect(line.isStalled).toBe(false);
   });
 
-  test('bounded queue: keeps FIFO order across dequeues', () => {
-    fc.assert(
+  test('bounded queue: keeps FIFO order across dequeues', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.boolean(), { maxLength: 5000 }), (steps) => {
         const line = new BoundedQueue<number>({ ...BOUNDS, itemsMax: 10_000 });
         const model: number[] = [];

@@ -1,6 +1,6 @@
 // Decoding of the cluster secret: the same text gives the same secret however its file was saved. Also covers how
 // earlier releases decoded the same files.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { textOf } from '../../src/common/read-text.js';
 import { decodeSecret } from '../../src/common/secret-decoding.js';
@@ -42,18 +42,18 @@ describe('secret decoding', () => {
     expect(one?.earlier).toEqual(other?.earlier);
   });
 
-  test('secret decoding: the legacy form is a file as decoded by Node.js, or a variable unchanged (random content)', () => {
+  test('secret decoding: the legacy form is a file as decoded by Node.js, or a variable unchanged (random content)', async () => {
     const asBefore = (text: string) => hex(new TextEncoder().encode(text));
     const readingsOf = (given: string | Uint8Array) => {
       const { meant, earlier } = decodeSecret(given);
       return [meant, ...earlier].map(hex);
     };
-    fc.assert(
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 40 }), (bytes) => {
         expect(readingsOf(bytes)).toContain(asBefore(Buffer.from(bytes).toString('utf8').trim()));
       }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.string(), (text) => {
         expect(readingsOf(text)).toContain(asBefore(text));
       }),

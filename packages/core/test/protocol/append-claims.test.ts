@@ -1,6 +1,6 @@
 // Encoding and merging of append claims: the attempt and version that replicas remember for a retried append after
 // its record is trimmed.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, expect, test } from 'vitest';
 import { LIMITS } from '../../src/common/limits.js';
 import {
@@ -23,8 +23,8 @@ const anyClaim = fc
   );
 const anyClaims = fc.array(anyClaim, { maxLength: 30 });
 
-test('append claims: merging keeps the highest claim of each key', () => {
-  fc.assert(
+test('append claims: merging keeps the highest claim of each key', async () => {
+  await fc.assert(
     fc.property(anyClaims, anyClaims, (some, others) => {
       const all = packAppendClaims([...some, ...others]);
       expect(mergeAppendClaims(packAppendClaims(some), packAppendClaims(others))).toEqual(all);

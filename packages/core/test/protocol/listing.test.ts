@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { MendlogError } from '../../src/errors/mendlog-error.js';
 import { compareTags, listingEntries } from '../../src/protocol/listing.js';
@@ -66,13 +66,13 @@ test('listing: entries of a descending range must descend, or the listing is MAL
   }
 });
 
-test('listing: arbitrary bytes decode to ascending entries or fail with MALFORMED (random bytes)', () => {
+test('listing: arbitrary bytes decode to ascending entries or fail with MALFORMED (random bytes)', async () => {
   const words = fc.array(fc.uint8Array({ minLength: 32, maxLength: 32 }), { maxLength: 4 });
   const bytes = fc.oneof(
     fc.uint8Array({ maxLength: 100 }),
     words.map((entries) => Uint8Array.from(entries.flatMap((entry) => [0, 0, ...entry.subarray(2)]))),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(bytes, fc.boolean(), (entries, truncated) => {
       try {
         const given = { ...listing([]), entries, truncated };

@@ -1,5 +1,5 @@
 // The binary wire format for groups of records ("packed groups"): golden bytes, round trips and invalid input.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { LIMITS } from '../../src/common/limits.js';
 import { MendlogError } from '../../src/errors/mendlog-error.js';
@@ -43,12 +43,12 @@ describe('packed groups', () => {
     expect(decodePacked(fromHex('0100000000'))).toEqual([]);
   });
 
-  test('packed groups: packed drafts have the same bytes as individually encoded ones (random drafts)', () => {
+  test('packed groups: packed drafts have the same bytes as individually encoded ones (random drafts)', async () => {
     const value = fc.uint8Array({ maxLength: 40 });
     const key = fc.stringMatching(/^[a-z]{1,9}$/);
     const record = fc.oneof(fc.record({ value }), fc.record({ value, key }));
     const group = fc.tuple(fc.stringMatching(/^[A-Za-z0-9_-]{1,30}$/), fc.array(record, { maxLength: 9 }));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(group, { maxLength: 6 }), (groups) => {
         const drafts = groups.map(([partition, records]) => ({
           partition,
@@ -61,7 +61,7 @@ describe('packed groups', () => {
     );
   });
 
-  test('packed groups: runs in reused buffers have the same encoding as their drafts (random runs)', () => {
+  test('packed groups: runs in reused buffers have the same encoding as their drafts (random runs)', async () => {
     const value = fc.uint8Array({ maxLength: 40 });
     const draft = fc.oneof(fc.record({ value }), fc.record({ value, key: fc.constant('k') })).map(draftOf);
     const group = fc.record({
@@ -76,7 +76,7 @@ describe('packed groups', () => {
       for (const one of drafts) ends.push(writeDraft(buffer, ends.at(-1) ?? 0, one));
       return { buffer, ends, bytes: ends.at(-1) ?? 0 };
     };
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(group, { maxLength: 4 }), (given) => {
         const groups = given.map((one) => ({ ...one, runs: one.lists.map(runOf), drafts: one.lists.flat() }));
         const expected = encodeDrafts(groups);
@@ -108,12 +108,12 @@ describe('packed groups', () => {
     expect(itemAt(group, 0).buffer).toBe(group.bytes.buffer);
   });
 
-  test('packed groups: arbitrary groups round-trip (random groups)', () => {
+  test('packed groups: arbitrary groups round-trip (random groups)', async () => {
     const group = fc.tuple(
       fc.stringMatching(/^[A-Za-z0-9_-][A-Za-z0-9._-]{0,199}$/),
       fc.array(fc.uint8Array({ maxLength: 40 }), { maxLength: 12 }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(group, { maxLength: 6 }), fc.nat(7), (groups, offset) => {
         const packed = encodePacked(groups.map(([name, items]) => packItems(name, items)));
         const expected = groups.map(([name, items]) => [name, ...items.map(hex)]);
@@ -184,7 +184,7 @@ describe('packed groups', () => {
     expect(process.memoryUsage().arrayBuffers - before).toBeLessThan(16 * 1024 * 1024);
   });
 
-  test('packed groups: arbitrary bytes decode to groups or throw a MendlogError (random bytes, mutated valid input)', () => {
+  test('packed groups: arbitrary bytes decode to groups or throw a MendlogError (random bytes, mutated valid input)', async () => {
     const change = fc.tuple(fc.nat(GOLDEN.length / 2 - 1), fc.nat(255));
     const bytes = fc.oneof(
       fc.uint8Array({ maxLength: 80 }),
@@ -195,7 +195,7 @@ describe('packed groups', () => {
         return changed;
       }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(bytes, (bytes) => {
         try {
           // One encoding only: what is taken is what would be sent.

@@ -1,5 +1,5 @@
 // The key read state machine. Each test drives the events by hand.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { LIMITS } from '../../src/common/limits.js';
 import { itemsOf } from '../../src/protocol/packed.js';
@@ -798,9 +798,9 @@ describe('key reads: any order of events', () => {
   const NAMES = ['read', 'turn', 'answer', 'failAsk', 'accept', 'failRepair', 'slow', 'timeUp', 'flip'];
   const HELD: readonly Held[] = ['absent', 'unknown', OLD, NEW, { counter: 12 }];
 
-  test('key reads: each read completes exactly once and leaks no state (random events)', () => {
+  test('key reads: each read completes exactly once and leaks no state (random events)', async () => {
     const step = fc.tuple(fc.constantFrom(...NAMES), fc.nat(100));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 80 }), (steps) => {
         const { ports, events, submit } = setUp();
         const all: { readonly outcomes: KeyOutcome[]; readonly keys: number }[] = [];

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { compareTags, type ListingEntry } from '../../src/protocol/listing.js';
 import { mergeListings } from '../../src/quorum/range-reads/merge-listings.js';
@@ -148,7 +148,7 @@ describe('range read', () => {
     expect(() => merge({ a: listing([]), b: bad })).toThrow(expect.objectContaining({ code: 'MALFORMED' }));
   });
 
-  test('range read: the result is a prefix of the union of the records on all replicas (random sets, limits)', () => {
+  test('range read: the result is a prefix of the union of the records on all replicas (random sets, limits)', async () => {
     const held = fc.uniqueArray(
       fc
         .tuple(fc.integer({ min: 1, max: 12 }), fc.nat(1), fc.nat(2))
@@ -158,7 +158,7 @@ describe('range read', () => {
     // Each replica lists at most so many, and says so where it holds more.
     const replica = fc.tuple(held, fc.integer({ min: 1, max: 16 }));
     const limits = fc.integer({ min: 1, max: 30 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(replica, { minLength: 1, maxLength: 4 }), limits, (replicas, limit) => {
         const ascending = (entries: readonly ListingEntry[]) =>
           [...entries].sort((a, b) => compareVersions(a.version, b.version));

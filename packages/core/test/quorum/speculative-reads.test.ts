@@ -1,6 +1,6 @@
 // Speculative reads: another replica is asked once a response takes longer than the 99th percentile. A budget limits
 // them, except when a replica is silent.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { ResponseTimes } from '../../src/quorum/response-times.js';
 import { SpeculativeReads } from '../../src/quorum/speculative-reads.js';
@@ -14,12 +14,12 @@ describe('response times', () => {
     expect(times.p99Ms).toBeGreaterThanOrEqual(1);
   });
 
-  test('response times: the percentile is never too low, and at most a fifth too high', () => {
+  test('response times: the percentile is never too low, and at most a fifth too high', async () => {
     const anyTimes = fc.array(fc.double({ min: 0.2, max: 3000, noNaN: true }), {
       minLength: 100,
       maxLength: 1000,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(anyTimes, (all) => {
         const times = new ResponseTimes();
         const counted = all.slice(0, all.length - (all.length % 50));

@@ -1,5 +1,5 @@
 // The write state machine. Each test drives the events by hand.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { LIMITS } from '../../src/common/limits.js';
 import type { HintBatch } from '../../src/ports/store.js';
@@ -741,8 +741,8 @@ describe('write coordinator: any order of events', () => {
   ];
   const step = fc.tuple(fc.constantFrom(...names, 'close'), fc.nat(20));
 
-  test('write coordinator: each write completes exactly once, and each replica acknowledges it or gets one hint (random events)', () => {
-    fc.assert(
+  test('write coordinator: each write completes exactly once, and each replica acknowledges it or gets one hint (random events)', async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 80 }), (steps) => {
         const run = new RandomRun();
         for (const [what, pick] of steps) run.perform(what, pick);

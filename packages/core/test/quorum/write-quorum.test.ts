@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { WriteQuorum } from '../../src/quorum/writes/write-quorum.js';
 
@@ -89,7 +89,7 @@ describe('write quorum', () => {
     expect(new WriteQuorum([], 1).verdict).toBe('unknown');
   });
 
-  test('write quorum: agrees with a reference model that sees the whole history (random events)', () => {
+  test('write quorum: agrees with a reference model that sees the whole history (random events)', async () => {
     const event = fc.oneof(
       {
         weight: 10,
@@ -101,7 +101,7 @@ describe('write quorum', () => {
       { weight: 1, arbitrary: fc.constant('time' as const) },
     );
     const n = fc.integer({ min: 1, max: 6 });
-    fc.assert(
+    await fc.assert(
       fc.property(n, n, fc.array(event, { maxLength: 15 }), (replicas, needed, events) => {
         const names = Array.from({ length: replicas }, (_, i) => `r${i}`);
         const quorum = new WriteQuorum(names, needed);

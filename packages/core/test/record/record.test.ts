@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { LIMITS } from '../../src/common/limits.js';
 import { MendlogError } from '../../src/errors/mendlog-error.js';
@@ -35,13 +35,13 @@ describe('frame', () => {
     expect(frameVersion(GOLDEN)).toEqual(RECORD.version);
   });
 
-  test('frame: every record round-trips and has exactly one encoding (random records)', () => {
+  test('frame: every record round-trips and has exactly one encoding (random records)', async () => {
     const record = fc.record({
       version: anyVersion,
       timeMs: fc.maxSafeNat(),
       value: fc.uint8Array({ maxLength: 100 }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(record, fc.nat(20), (record, offset) => {
         const frame = encodeFrame(record);
         expect(frame).toHaveLength(FRAME_HEADER_BYTES + record.value.length);
@@ -75,7 +75,7 @@ describe('frame', () => {
     }
   });
 
-  test('frame: every keyed record round-trips and has exactly one encoding (random records)', () => {
+  test('frame: every keyed record round-trips and has exactly one encoding (random records)', async () => {
     const key = fc.oneof(
       fc.record({ key: fc.string({ unit: 'binary', minLength: 1, maxLength: 40 }) }),
       fc.record({
@@ -87,7 +87,7 @@ describe('frame', () => {
       timeMs: fc.maxSafeNat(),
       value: fc.uint8Array({ maxLength: 40 }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(record, key, (record, key) => {
         const frame = encodeFrame({ ...record, ...key });
         expect(decodeFrame(frame)).toEqual({ ...record, ...key });
@@ -156,12 +156,12 @@ describe('frame', () => {
     expect(() => frameVersion(frame)).toThrow(expect.objectContaining({ code: 'MALFORMED' }));
   });
 
-  test('frame: arbitrary bytes are either the canonical encoding of a record or MALFORMED (random bytes)', () => {
+  test('frame: arbitrary bytes are either the canonical encoding of a record or MALFORMED (random bytes)', async () => {
     const bytes = fc.oneof(
       fc.uint8Array({ maxLength: 60 }),
       fc.uint8Array({ minLength: 24, maxLength: 40 }).map((rest) => Uint8Array.of(1, 0, 0, 0, ...rest)),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(bytes, (bytes) => {
         let version: unknown;
         try {

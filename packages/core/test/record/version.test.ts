@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { MendlogError } from '../../src/errors/mendlog-error.js';
 import {
@@ -35,8 +35,8 @@ describe('version', () => {
     expect(originFromBits(2n ** 64n + 5n)).toBe(originFromBits(5n));
   });
 
-  test('version: the text and binary forms round-trip (random versions)', () => {
-    fc.assert(
+  test('version: the text and binary forms round-trip (random versions)', async () => {
+    await fc.assert(
       fc.property(anyVersion, (version) => {
         expect(parseRecordId(formatVersion(version))).toEqual(version);
         expect(decoded(encoded(version))).toEqual(version);
@@ -44,9 +44,9 @@ describe('version', () => {
     );
   });
 
-  test('version: versions sort by counter and then origin, and so do their encodings (random versions)', () => {
+  test('version: versions sort by counter and then origin, and so do their encodings (random versions)', async () => {
     const bits = (origin: string) => Buffer.from(encoded({ counter: 1, origin })).readBigUInt64BE(8);
-    fc.assert(
+    await fc.assert(
       fc.property(anyVersion, anyVersion, (a, b) => {
         const expected =
           Math.sign(a.counter - b.counter) || Number(bits(a.origin) - bits(b.origin) > 0n) * 2 - 1;
@@ -117,8 +117,8 @@ describe('record id', () => {
     expect(() => parseRecordId(text)).toThrow(expect.objectContaining({ code: 'BAD_REQUEST' }));
   });
 
-  test('record id: arbitrary text parses as an id or fails with BAD_REQUEST (random text)', () => {
-    fc.assert(
+  test('record id: arbitrary text parses as an id or fails with BAD_REQUEST (random text)', async () => {
+    await fc.assert(
       fc.property(fc.oneof(fc.string(), fc.stringMatching(/^[0-9a-z-]{0,30}$/)), (text) => {
         try {
           const { counter, origin } = parseRecordId(text);

@@ -1,6 +1,6 @@
 // The plan of an anti-entropy session for differing segments: which are compared by listing their records, which by a
 // sketch, and with how many sketch symbols.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { LIMITS } from '../../src/common/limits.js';
 import { type DifferingSegment, planDiff, symbolsAfter } from '../../src/repair/anti-entropy/plan-diff.js';
@@ -68,10 +68,10 @@ test('planner: requests the estimated number of extra symbols, until a listing i
   expect(symbolsAfter({ symbols: LIMITS.sketchSymbolsMax, differences: 9 }, most)).toBeUndefined();
 });
 
-test('planner: every segment is compared once, and each sketch is bounded and initially smaller than a listing (random)', () => {
+test('planner: every segment is compared once, and each sketch is bounded and initially smaller than a listing (random)', async () => {
   const records = fc.oneof(fc.nat(300), fc.nat(40_000));
   const segment = fc.tuple(fc.integer({ min: 1, max: 50 }), records, records);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(segment, { maxLength: 400 }), fc.nat(20_000), (drawn, trimmedTo) => {
       let index = 0;
       const segments = drawn.map(([step, here, there]) => {

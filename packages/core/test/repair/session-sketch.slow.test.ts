@@ -1,5 +1,5 @@
 // Sessions that compare segments by sketches: exact where they decode, and no worse than listings where they do not.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { LIMITS } from '../../src/common/limits.js';
 import { CELL_BYTES, ROW_BYTES, symbolsBytesMax } from '../../src/digest/kernel.js';
@@ -72,7 +72,7 @@ describe('session: sketches find the difference', () => {
     expect(here.records).toEqual(there.records);
   });
 
-  test('session: sketches and listings together find exactly the differing records (random sets)', () => {
+  test('session: sketches and listings together find exactly the differing records (random sets)', async () => {
     const lost = fc.oneof(
       fc.uniqueArray(fc.integer({ min: 1, max: 999 }), { maxLength: 30 }),
       fc
@@ -80,7 +80,7 @@ describe('session: sketches find the difference', () => {
         .map(([from, length]) => counters(from, Math.min(999, from + length))),
     );
     const shared = recordsOf(counters(1, 999));
-    fc.assert(
+    await fc.assert(
       fc.property(lost, lost, fc.nat(3), (lostHere, lostThere, otherOrigins) => {
         const more = recordsOf(counters(1, otherOrigins), 'x', 2);
         const here = new MemoryReplica(without(shared, lostHere));

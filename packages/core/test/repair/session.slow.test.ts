@@ -1,5 +1,5 @@
 // Anti-entropy sessions: they find and move exactly the difference, at a cost that follows it, and always end.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { LIMITS } from '../../src/common/limits.js';
 import { ROW_BYTES } from '../../src/digest/kernel.js';
@@ -117,7 +117,7 @@ describe('session: finds the difference', () => {
     expect(here.records).toEqual(there.records);
   });
 
-  test('session: transfers exactly the differing records, and a second session finds none (random sets)', () => {
+  test('session: transfers exactly the differing records, and a second session finds none (random sets)', async () => {
     const counter = fc.oneof(
       fc.integer({ min: 1, max: 6 }),
       fc.integer({ min: SEGMENT - 2, max: SEGMENT + 2 }),
@@ -128,7 +128,7 @@ describe('session: finds the difference', () => {
       .tuple(counter, fc.constantFrom('', 'x'), fc.constantFrom(1, 2))
       .map(([n, value, origin]) => record(n, value, origin));
     const some = fc.array(made, { maxLength: 25 });
-    fc.assert(
+    await fc.assert(
       fc.property(some, some, some, (shared, onlyHere, onlyThere) => {
         const here = new MemoryReplica([...shared, ...onlyHere]);
         const there = new MemoryReplica([...shared, ...onlyThere]);
@@ -453,7 +453,7 @@ describe('session: malicious responses', () => {
     });
   });
 
-  test('session: arbitrary responses end in an error or at the session limit (random responses)', () => {
+  test('session: arbitrary responses end in an error or at the session limit (random responses)', async () => {
     const index = fc.oneof(fc.nat(20), fc.maxSafeNat());
     const rows = fc.oneof(
       fc.uint8Array({ maxLength: 70 }),
@@ -485,17 +485,18 @@ describe('session: malicious responses', () => {
       trimmedTo: fc.nat(3),
       purgedTo: fc.nat(3),
     });
+    const endless = { minLength: Number.POSITIVE_INFINITY };
     const answers = fc.record({
-      roots: fc.infiniteStream(root),
-      rows: fc.infiniteStream(rows),
-      lists: fc.infiniteStream(list),
+      roots: fc.iterator(root, endless),
+      rows: fc.iterator(rows, endless),
+      lists: fc.iterator(list, endless),
     });
-    const next = <T>(stream: fc.Stream<T>): T => {
+    const next = <T>(stream: Iterator<T>): T => {
       const { value, done } = stream.next();
       if (done === true) throw new Error('the stream does not end');
       return value;
     };
-    fc.assert(
+    await fc.assert(
       fc.property(answers, fc.boolean(), ({ roots, rows, lists }, onlyCounts) => {
         const hostile: Peer = {
           root: () => ({ ...next(roots), retried: new Uint8Array(0) }),

@@ -1,5 +1,5 @@
 // Small tools for bytes and versions.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { originFromBits, type Version } from '../../src/record/version.js';
 
 export const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');

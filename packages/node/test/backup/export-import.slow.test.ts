@@ -16,7 +16,7 @@ import { hex } from '@mendlog/test-support/store-digests';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { kernel, openStore, TestStore, tagKeyOf } from '@mendlog/test-support/test-store';
 import { exportPartition, importPartition } from '@mendlog/transfer/offline';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { held } from '../support/backed-up.js';
 
@@ -85,7 +85,7 @@ describe('export and import', () => {
     'export: a round trip preserves the records, and a second import adds nothing (from=%s, to=%s)',
     async (from, to) => {
       await fc.assert(
-        fc.asyncProperty(
+        fc.property(
           fc.array(anyRecord, { maxLength: 30 }),
           fc.integer({ min: 1, max: 500 }),
           fc.nat(30),

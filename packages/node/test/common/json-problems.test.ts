@@ -1,5 +1,5 @@
 // The quick check for duplicate JSON keys, against the full search.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { duplicateKeyOf, mayRepeatKey } from '../../src/common/json-problems.js';
 
@@ -21,9 +21,9 @@ const { object } = fc.letrec<{ value: string; object: string }>((tie) => ({
     .map((members) => `{${members.map((parts) => parts.join(''))}}`),
 }));
 
-test('duplicate keys: the quick check never rules out a text that has one', () => {
+test('duplicate keys: the quick check never rules out a text that has one', async () => {
   const seen = { duplicates: 0, ruledOut: 0 };
-  fc.assert(
+  await fc.assert(
     fc.property(object, (json) => {
       const [hasDuplicate, mayHave] = [
         duplicateKeyOf(json) !== undefined,

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { LatencyHistogram } from '../../src/common/latency-histogram.js';
 
@@ -34,13 +34,13 @@ describe('latency histogram', () => {
     expect(histogram.summary().max).toBe(day);
   });
 
-  test('latency histogram: a quantile equals or slightly exceeds the exact value (random latencies)', () => {
+  test('latency histogram: a quantile equals or slightly exceeds the exact value (random latencies)', async () => {
     const latency = fc.oneof(
       fc.double({ min: MICROSECOND_MS, max: 10, noNaN: true }),
       fc.integer({ min: 1, max: 100_000 }),
     );
     const share = fc.constantFrom(0.5, 0.9, 0.99, 1);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(latency, { minLength: 1, maxLength: 300 }), share, (latencies, q) => {
         const sorted = latencies.toSorted((a, b) => a - b);
         const exact = sorted[Math.ceil(sorted.length * q) - 1] ?? 0;

@@ -1,5 +1,5 @@
 // Merging the counter ranges in which several replicas report records of a given period.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { clipped, mergeTimeRanges, type ReplicaTimeRanges } from '../../src/quorum/time-ranges.js';
 
@@ -52,14 +52,14 @@ test('time ranges: a partition is known if any replica knows it', () => {
   expect(mergeTimeRanges([answer([], undefined, false)]).isKnown).toBe(false);
 });
 
-test('time ranges: every counter that a replica reports below the end is in exactly one range (random responses)', () => {
+test('time ranges: every counter that a replica reports below the end is in exactly one range (random responses)', async () => {
   const range = fc.tuple(fc.nat(60), fc.nat(10)).map(([from, length]) => ({ from, to: from + length }));
   const anyAnswer = fc.record({
     ranges: fc.array(range, { maxLength: 5 }),
     next: fc.option(fc.nat(80), { nil: undefined }),
     isKnown: fc.boolean(),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(anyAnswer, { minLength: 1, maxLength: 4 }), (answers) => {
       const { ranges, next = Number.POSITIVE_INFINITY } = mergeTimeRanges(answers);
       for (let counter = 0; counter < 100; counter++) {

@@ -2,7 +2,7 @@
 import { encodeFrame, packItems } from '@mendlog/core';
 import { frame, version } from '@mendlog/test-support/records';
 import { hex, tagOfFrame } from '@mendlog/test-support/store-digests';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { joinHeaders, splitHeaders } from '../../src/engine/encoding/header-prediction.js';
 import { encodeRaw, RAW_ENCODING } from '../../src/engine/encoding/raw-encoding.js';
@@ -34,16 +34,16 @@ function flipped(bytes: Uint8Array, bit: number) {
   return copy;
 }
 
-test('header prediction: arbitrary frames round-trip byte for byte', () => {
-  fc.assert(
+test('header prediction: arbitrary frames round-trip byte for byte', async () => {
+  await fc.assert(
     fc.property(anyFrames, ({ bytes, ends }) => {
       expect(joinHeaders(splitHeaders({ bytes, ends }), ends.length, bytes.length)).toEqual({ bytes, ends });
     }),
   );
 });
 
-test('header prediction: damaged input is refused, or gives frames of the stated size', () => {
-  fc.assert(
+test('header prediction: damaged input is refused, or gives frames of the stated size', async () => {
+  await fc.assert(
     fc.property(anyFrames, fc.array(fc.nat(), { minLength: 1 }), fc.nat(2), (frames, bits, cut) => {
       const damaged = bits.reduce<Uint8Array>(flipped, splitHeaders(frames));
       let outcome: unknown;

@@ -19,7 +19,7 @@ import {
   snapshotOf,
 } from '@mendlog/test-support/store-snapshot';
 import type { TestStore } from '@mendlog/test-support/test-store';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect } from 'vitest';
 import type { LmdbStore } from '../../src/store/lmdb-store.js';
 import type { Deed, Oracle } from './store-oracle.js';

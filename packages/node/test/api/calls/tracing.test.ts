@@ -7,7 +7,7 @@ import { frameOf, groupOf } from '@mendlog/test-support/records';
 import { context, trace } from '@opentelemetry/api';
 import { AsyncLocalStorageContextManager } from '@opentelemetry/context-async-hooks';
 import {
-  BasicTracerProvider,
+  TracerProvider,
   InMemorySpanExporter,
   type ReadableSpan,
   SimpleSpanProcessor,
@@ -19,7 +19,7 @@ let cluster: BareCluster;
 
 beforeAll(async () => {
   trace.setGlobalTracerProvider(
-    new BasicTracerProvider({ spanProcessors: [new SimpleSpanProcessor(exporter)] }),
+    new TracerProvider({ spanProcessors: [new SimpleSpanProcessor({ exporter })] }),
   );
   context.setGlobalContextManager(new AsyncLocalStorageContextManager().enable());
   cluster = await BareCluster.start(3, { reconciliation: { intervalMs: 3_600_000 } });

@@ -9,7 +9,7 @@ import type { NodeOptions } from '@mendlog/node';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { replay, SEED, scaled } from '@mendlog/test-support/seed';
 import { CLOSED, ownerOf } from '@mendlog/test-support/token-requests';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 
 interface Request {
@@ -174,7 +174,7 @@ test.each(['open', 'tokens'])(
       access === 'tokens' ? mostly(bearer, undefined, `${bearer}x`) : fc.constant(undefined);
     const statuses = new Set<number | undefined>();
     let served = 0;
-    const all = fc.sample(requests(authorization), { numRuns: scaled(300), seed: SEED });
+    const all = await fc.sample(requests(authorization), { numRuns: scaled(300), seed: SEED });
     for (const request of all) {
       const [ours, theirs] = [await send(site.direct, request), await send(site.adapter, request)];
       const label = `${request.method} ${request.target}; ${replay('packages/node/test/api/http/trpc-request.test.ts')}`;

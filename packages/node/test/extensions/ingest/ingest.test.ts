@@ -4,7 +4,7 @@ import { createGateway, createNode, type Gateway, type MendlogNode } from '@mend
 import { recordingLog } from '@mendlog/test-support/recording-log';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { ownerProof } from '@mendlog/transport/psk';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { losslessText } from '../../../src/extensions/ingest/json-text.js';
 import { plainEvents } from '../../../src/extensions/ingest/plain-events.js';
@@ -128,13 +128,13 @@ describe('ingest: /api/ingest', () => {
     }
   });
 
-  test('ingest: an array is split into the same elements as by JSON.parse', () => {
+  test('ingest: an array is split into the same elements as by JSON.parse', async () => {
     const property = fc.property(fc.array(fc.jsonValue()), fc.nat(2), (values, indent) => {
       const events = [...plainEvents(Buffer.from(JSON.stringify(values, null, indent)), 'p', '').events()];
       const texts = events.flatMap((event) => (event && 'value' in event ? [String(event.value)] : []));
       expect(texts).toEqual(values.map((value) => JSON.stringify(value)));
     });
-    fc.assert(property, { numRuns: 300 });
+    await fc.assert(property, { numRuns: 300 });
   });
 
   test('ingest: unterminated objects are not each scanned to the end of the body', () => {
@@ -410,7 +410,7 @@ describe('ingest: Loki', () => {
       expect(await send(LOKI, body, JSON_TYPE)).toMatchObject({ status: 400, stored: [] });
   });
 
-  test('loki: text decoding is reversible', () => {
+  test('loki: text decoding is reversible', async () => {
     const bytesOf = (character: string) =>
       character.isWellFormed() ? Buffer.from(character) : Buffer.of(character.charCodeAt(0) - 0xdc00);
     const parts = fc.array(
@@ -423,7 +423,7 @@ describe('ingest: Loki', () => {
       const bytes = Buffer.concat(some.map((part) => Buffer.from(part)));
       expect(Buffer.concat([...losslessText(bytes)].map(bytesOf))).toEqual(bytes);
     });
-    fc.assert(property, { numRuns: 300 });
+    await fc.assert(property, { numRuns: 300 });
   });
 });
 

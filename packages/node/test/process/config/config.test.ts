@@ -1,7 +1,7 @@
 // Settings: allowed values, error messages, precedence, and the documented table.
 import { readFileSync } from 'node:fs';
 import { nearestName } from '@mendlog/core';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { duplicateKeyOf, jsonSyntaxError } from '../../../src/common/json-problems.js';
 import { withDefaults } from '../../../src/common/with-defaults.js';
@@ -321,8 +321,8 @@ describe('config', () => {
     );
   });
 
-  test('config: no syntax error is reported for generated JSON (random content)', () => {
-    fc.assert(
+  test('config: no syntax error is reported for generated JSON (random content)', async () => {
+    await fc.assert(
       fc.property(fc.jsonValue(), fc.constantFrom(0, 2), (value, indent) => {
         expect(jsonSyntaxError(JSON.stringify(value, null, indent))).toBeUndefined();
       }),
@@ -340,8 +340,10 @@ describe('config', () => {
     expect(Object.fromEntries(found)).toEqual({ id: 'n1', 'merkle.depth': 8 });
   });
 
-  test('config: generated JSON has no duplicate keys (random content)', () => {
-    fc.assert(fc.property(fc.jsonValue(), (value) => duplicateKeyOf(JSON.stringify(value)) === undefined));
+  test('config: generated JSON has no duplicate keys (random content)', async () => {
+    await fc.assert(
+      fc.property(fc.jsonValue(), (value) => duplicateKeyOf(JSON.stringify(value)) === undefined),
+    );
   });
 
   test('config: the secret, the log level and unrelated variables are not parsed as settings', () => {
@@ -382,12 +384,12 @@ describe('config', () => {
     );
   });
 
-  test('config: any JSON yields either valid settings or one clear error (random content)', () => {
+  test('config: any JSON yields either valid settings or one clear error (random content)', async () => {
     const content = fc.oneof(
       fc.jsonValue(),
       fc.dictionary(fc.constantFrom(...SETTING_KEYS, 'merkle', 'hints', 'ports'), fc.jsonValue()),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(content, (value) => {
         const outcome = thrownBy(() => mergeSettings([file(value)]));
         if (outcome instanceof Error) {

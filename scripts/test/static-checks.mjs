@@ -19,7 +19,7 @@ export const STATIC_CHECKS = [
   {
     name: 'import direction and cycles',
     args: [
-      tool('dependency-cruiser/bin/dependency-cruise.mjs'),
+      tool('dependency-cruiser/bin/dependency-cruiser.mjs'),
       ...['--config', script('dependency-cruiser.cjs')],
       ...['packages', 'bench', 'examples', 'tests', 'scripts'],
       ...['crates/merkle/vectors', 'crates/fuzz/make-corpus.mjs'],

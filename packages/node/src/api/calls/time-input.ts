@@ -57,7 +57,7 @@ export const Time = z
       [
         // No record is older than 1970, and a gateway forwards the result as a number.
         z.iso.datetime({ offset: true }).transform((text) => Math.max(0, Date.parse(text))),
-        z.int().min(0, TIME_WANTED),
+        z.int(TIME_WANTED).min(0, TIME_WANTED),
         // Programs may pass a very large number to mean "unbounded".
         z
           .string()

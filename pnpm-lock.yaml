@@ -652,6 +652,12 @@ importers:
       fast-check:
         specifier: 'catalog:'
         version: 5.0.1
+      koffi:
+        specifier: 3.5.1
+        version: 3.5.1
+      lmdb:
+        specifier: 3.5.12
+        version: 3.5.12
       pino:
         specifier: 10.4.0
         version: 10.4.0

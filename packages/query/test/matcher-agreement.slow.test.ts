@@ -1,4 +1,5 @@
 // On random records and queries, the compiled matchers agree with the oracle.
+import { setFlagsFromString } from 'node:v8';
 import { candidatesFor, packItems } from '@mendlog/core';
 import { termsIn } from '@mendlog/query';
 import { frameOf, MATCHERS } from '@mendlog/test-support/matchers';
@@ -7,6 +8,10 @@ import { expect, test } from 'vitest';
 import { combined, damaged, intact, joined, of, RUNS, search, term } from './arbitraries.js';
 import { compiledFilter } from './column-search.js';
 import { OracleRecord } from './search-oracle.js';
+
+// JavaScript's expressions are the oracle. The optimizer of Node.js 26 gets some wrong: after a few other texts,
+// /(?:[^а-я]+?a\B|a)^|a/u finds nothing in "a".
+setFlagsFromString('--no-regexp-optimization');
 
 test.for(MATCHERS)(
   'matcher: agrees with the oracle ($kind, random records and queries)',

@@ -54,7 +54,7 @@ test('installed: works with the oldest supported dependencies, shared with an ap
 
 test('installed: works with the newest dependencies (pnpm, tarball, node=26)', async () => {
   using project = new Project('26');
-  await project.run(`${PNPM} add '${tarball}' ${COMPILER}`);
+  await project.run(`${PNPM} add --ignore-scripts '${tarball}' ${COMPILER}`);
   await expectProgramsToRun(project, '26');
   await expectToHeal(project);
 });

@@ -59,7 +59,9 @@ export interface AppRouter extends Router {
   // An application checks this type against its own release of tRPC. Lazy routers and the options of a server-side
   // caller differ between releases, and a client uses neither.
   /** tRPC's description of the router, from which a client infers its calls. */
-  _def: Omit<Router['_def'], 'lazy' | 'record'> & {
+  _def: Omit<Router['_def'], '_config' | 'lazy' | 'record'> & {
+    // Earlier releases of tRPC do not accept a function as `sse`.
+    _config: Omit<Router['_def']['_config'], 'sse'>;
     lazy: Record<string, never>;
     record: ForAnyRelease<Router['_def']['record']>;
   };

@@ -84,7 +84,7 @@ test('Kafka: keys, tombstones and headers arrive over TLS and SASL, also from la
   }
   {
     await using plain = startMirror(client, 'api*', { to });
-    await plain.reported('needs TLS or SASL');
+    await plain.reported('Broker requires TLS');
   }
   const env = {
     NODE_EXTRA_CA_CERTS: kafka.certificateFile,

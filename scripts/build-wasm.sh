@@ -22,6 +22,7 @@ die() {
 }
 
 has_wasm_std || die "no Rust for $WASM_TARGET: run scripts/wasm-toolchain.sh"
+command -v wasm-pack >/dev/null || die 'no wasm-pack: run scripts/wasm-toolchain.sh'
 [[ $(wasm-bindgen --version) == "wasm-bindgen $WASM_BINDGEN_VERSION" ]] ||
   die "wasm-bindgen $WASM_BINDGEN_VERSION is needed: run scripts/wasm-toolchain.sh"
 for binding in merkle/wasm search/wasm; do
@@ -38,15 +39,13 @@ mapfile -t crate_paths < <(crate_path_flags)
 sysroot=$(rustc --print sysroot)
 
 # build NAME CRATE MODULE TARGET_FEATURE [CARGO_FLAG...]: builds one module in $work/NAME, with a target directory
-# for each TARGET_FEATURE so that flags do not leak between builds. wasm-opt is not run: it saves a few percent of
-# size but makes the result depend on its version.
+# for each TARGET_FEATURE so that flags do not leak between builds. --no-opt skips wasm-opt, which saves a few
+# percent of size but makes the result depend on its version.
 build() {
-  local target=$crates/target/wasm$4
   encode_rustflags "-Ctarget-feature=$4" "${crate_paths[@]}" \
     "--remap-path-prefix=$crates=/mendlog" "--remap-path-prefix=$sysroot/lib/rustlib/src/rust=/rust"
-  cargo build --manifest-path "$crates/$2/wasm/Cargo.toml" --locked --release \
-    --target "$WASM_TARGET" --target-dir "$target" "${@:5}"
-  wasm-bindgen "$target/$WASM_TARGET/release/mendlog_$2_wasm.wasm" --target web --out-dir "$work/$1" --out-name "$3"
+  CARGO_TARGET_DIR=$crates/target/wasm$4 wasm-pack build "$crates/$2/wasm" --mode no-install --release --target web \
+    --no-opt --no-pack --out-dir "$work/$1" --out-name "$3" -- --locked "${@:5}"
 }
 
 # Every Node.js that is supported has SIMD; the scalar variant is for old browsers, which never run the matcher.

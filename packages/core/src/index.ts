@@ -202,6 +202,8 @@ export {
   isSerialPartition,
   PARTITION_NAME_PATTERN,
   PARTITION_NAME_RULE,
+  placedAs,
+  STORED_NAME_PATTERN,
 } from './record/partition-name.js';
 export { RecentVersions } from './record/recent-versions.js';
 export {

@@ -4,6 +4,7 @@
  * the nodes by descending score, whose first N are its replicas. Adding or removing a node moves
  * only the partitions that it gains or loses.
  */
+import { placedAs } from '../record/partition-name.js';
 
 export interface ZonedNode {
   readonly id: string;
@@ -27,7 +28,7 @@ export function preferenceList(
  */
 export function rankedMembers(partition: string, members: readonly ZonedNode[]): readonly string[] {
   const ids = members.map(({ id }) => id);
-  return spreadOverZones(preferenceList(partition, ids, ids.length).primaries, members);
+  return spreadOverZones(preferenceList(placedAs(partition), ids, ids.length).primaries, members);
 }
 
 /** Reorders node IDs so that each zone has one node before any has a second, and otherwise keeps their order. */

@@ -10,6 +10,8 @@ export const LIMITS = {
   keyBytesMax: KIB,
   /** Characters in a partition name. Names are ASCII, so this is also bytes. */
   partitionNameMax: 200,
+  /** The name of a serial partition's companion can be longer. */
+  storedNameMax: 215,
   /** Records per request or page. */
   batchRecordsMax: 4096,
   /** Groups (one partition each) per request. */

@@ -22,12 +22,10 @@ export {
   type KeyConditions,
 } from './conditional-writes/condition-options.js';
 export {
-  BALLOTS_PARTITION,
   bytesInBatch,
   type ConditionalWrite,
   checkConditionalWrite,
   checkExpectedVersion,
-  expectNotBallots,
   expectSerialPartition,
   isAsExpected,
   isExpectedVersion,
@@ -35,9 +33,11 @@ export {
   type KeyCondition,
   SERIAL_BATCH_BYTES_MAX,
 } from './conditional-writes/conditional-write.js';
+export { hasHad, IMPORTED_ORIGIN, originsAbove } from './conditional-writes/counter-origins.js';
 export { importBatches } from './conditional-writes/import-batches.js';
 export { KeyModifier, modifiedValue } from './conditional-writes/key-modifier.js';
 export { slotPositionOf, type WithKey } from './conditional-writes/modify-keys.js';
+export { isAheadOf, resumedState } from './conditional-writes/resumed-state.js';
 export {
   type DraftKey,
   draftKeysOf,
@@ -81,7 +81,17 @@ export {
   type SendingKey,
   type StoredKey,
 } from './idempotency-keys.js';
-export { INTERNAL_PARTITIONS } from './internal-partitions.js';
+export {
+  BALLOTS_PARTITION,
+  ballotsOf,
+  companionsOf,
+  expectNotKeptByOwners,
+  holdsBallots,
+  holdsUsedKeys,
+  isInternalPartition,
+  isKeptByOwners,
+  usedKeysOf,
+} from './internal-partitions.js';
 export { type ExpirySources, expiryOf } from './key-expiry.js';
 export { countTombstones, lastTombstone } from './retention/count-tombstones.js';
 export { RetentionPass, type RetentionStep } from './retention/retention-pass.js';

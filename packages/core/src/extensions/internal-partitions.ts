@@ -1,13 +1,40 @@
-import { BALLOTS_PARTITION } from './conditional-writes/conditional-write.js';
+/** The cluster's own partitions. They are replicated like any partition, but are not listed, and tokens cannot reach them. */
+import { MendlogError } from '../errors/mendlog-error.js';
+import { companionOf, isSerialPartition, placedAs } from '../record/partition-name.js';
 import { CONSUMERS_PARTITION } from './consumers/consumer-names.js';
 import { IDEMPOTENCY_PARTITION } from './idempotency-keys.js';
 
-/**
- * The cluster's own partitions. They are replicated like any partition, but are not listed, and tokens cannot
- * reach them.
- */
-export const INTERNAL_PARTITIONS: readonly string[] = [
-  CONSUMERS_PARTITION,
-  IDEMPOTENCY_PARTITION,
-  BALLOTS_PARTITION,
-];
+/** Holds the registers of all serial partitions in store format 14, and until all nodes of a cluster have left that. */
+export const BALLOTS_PARTITION = '__mendlog.ballots';
+
+/** The companion that holds a serial partition's register. */
+export const ballotsOf = (partition: string): string => companionOf(partition, BALLOTS_PARTITION);
+/** The companion that holds a serial partition's idempotency keys. */
+export const usedKeysOf = (partition: string): string => companionOf(partition, IDEMPOTENCY_PARTITION);
+
+export function companionsOf(partition: string): string[] {
+  return isSerialPartition(partition) ? [ballotsOf(partition), usedKeysOf(partition)] : [];
+}
+
+export function holdsBallots(name: string): boolean {
+  return name === BALLOTS_PARTITION || name === ballotsOf(placedAs(name));
+}
+
+export function holdsUsedKeys(name: string): boolean {
+  return name === IDEMPOTENCY_PARTITION || name === usedKeysOf(placedAs(name));
+}
+
+/** Whether only the owners of serial partitions may change the partition. */
+export function isKeptByOwners(name: string): boolean {
+  return name === BALLOTS_PARTITION || placedAs(name) !== name;
+}
+
+export function isInternalPartition(name: string): boolean {
+  return name === CONSUMERS_PARTITION || name === IDEMPOTENCY_PARTITION || isKeptByOwners(name);
+}
+
+/** Throws BAD_REQUEST for a partition that only the owners may change. */
+export function expectNotKeptByOwners(partition: string): void {
+  if (isKeptByOwners(partition))
+    throw new MendlogError('BAD_REQUEST', `${partition} is internal, and cannot be changed`);
+}

@@ -4,7 +4,7 @@
  */
 import type { PartitionOptions } from '../ports/stored/catalog.js';
 import { frameAppendKeyAt, frameHasKey, frameIsTombstone, frameTimeMs } from '../record/record.js';
-import { INTERNAL_PARTITIONS } from './internal-partitions.js';
+import { isInternalPartition } from './internal-partitions.js';
 
 export interface ExpirySources {
   readonly catalog: { optionsOf(partition: string): PartitionOptions };
@@ -18,7 +18,7 @@ export function expiryOf(
 ): (frame: Uint8Array) => boolean {
   const maxAgeMs = catalog.optionsOf(partition).retention?.maxAgeMs;
   // @mutation keys-expire-at-trim
-  if (maxAgeMs === undefined || INTERNAL_PARTITIONS.includes(partition)) return () => false;
+  if (maxAgeMs === undefined || isInternalPartition(partition)) return () => false;
   // @mutation keys-expire-by-own-clock
   const oldestMs = clocks.expiryMs() - maxAgeMs;
   return (frame) =>

@@ -104,7 +104,7 @@ interface ExtensionPorts extends SearchPorts {
 export function start(host: HostWith<PeerCalls>, ports: ExtensionPorts): RunningExtensions {
   const idempotency = startIdempotency(host);
   const consumers = startConsumers(host);
-  const conditions = startConditions(host, idempotency, consumers);
+  const conditions = startConditions(host, idempotency, consumers, ports.settings.retention);
   const retention = startRetention(host, ports.settings.retention, consumers.limit);
   const search = startSearch(host, ports);
   const erasure = startErasure(host, conditions.conditions, ports.diskTrouble);

@@ -1,4 +1,6 @@
 /** The healing history as it is stored and sent. */
+
+import { LIMITS } from '@mendlog/core';
 import type { LINK_STATES } from '@mendlog/core/cluster';
 import { ENTRY_KINDS, ENTRY_PARTITIONS_MAX, type HistoryEntry, type NodeLoss } from '@mendlog/core/repair';
 import { z } from 'zod';
@@ -28,7 +30,7 @@ export const EntryShape = z.object({
   records: Counter,
   bytes: Counter,
   partitions: z
-    .array(z.object({ partitionId: z.string().max(200), records: Counter, bytes: Counter }))
+    .array(z.object({ partitionId: z.string().max(LIMITS.storedNameMax), records: Counter, bytes: Counter }))
     .max(ENTRY_PARTITIONS_MAX)
     .readonly(),
   hasMorePartitions: z.boolean(),

@@ -1,6 +1,12 @@
 /** Schemas shared by several groups of RPCs. */
 
-import { LIMITS, ORIGIN_PATTERN, PARTITION_NAME_PATTERN, PARTITION_NAME_RULE } from '@mendlog/core';
+import {
+  LIMITS,
+  ORIGIN_PATTERN,
+  PARTITION_NAME_PATTERN,
+  PARTITION_NAME_RULE,
+  STORED_NAME_PATTERN,
+} from '@mendlog/core';
 import { isPartitionPattern, LOG_FORMAT_LENGTHS_MAX } from '@mendlog/core/cluster';
 import {
   CONSUMER_NAME_PATTERN,
@@ -15,8 +21,8 @@ export const NoInput = z.custom<void>();
 
 export const PartitionId = z
   .string()
-  .regex(PARTITION_NAME_PATTERN, PARTITION_NAME_RULE)
-  .meta({ examples: ['partition-1'] });
+  .regex(STORED_NAME_PATTERN, PARTITION_NAME_RULE)
+  .meta({ pattern: PARTITION_NAME_PATTERN.source, examples: ['partition-1'] });
 export const ConsumerName = z
   .string()
   .regex(CONSUMER_NAME_PATTERN, CONSUMER_NAME_RULE)

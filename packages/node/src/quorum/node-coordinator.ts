@@ -90,7 +90,7 @@ export class NodeCoordinator {
   /** Writes groups of drafts. Returns one outcome per group, in order. Never rejects: errors are outcomes. */
   write(
     groups: readonly PackedGroup[],
-    { level, order, byToken, areErasers, areDecided, settles }: WriteOptions,
+    { level, order, byToken, areErasers, areDecided, isAdmitted, settles }: WriteOptions,
     caller: RequestCaller = LOCAL_CALLER,
   ): Promise<WriteOutcome[]> {
     const { metrics, levelOf } = this.#options;
@@ -106,6 +106,7 @@ export class NodeCoordinator {
         byToken,
         areErasers,
         areDecided,
+        isAdmitted,
         settles,
         caller,
         levelOf: (partition: string) => levelOf(partition, level),
@@ -131,8 +132,9 @@ export class NodeCoordinator {
     {
       caller,
       bytesMax,
+      isAdmitted,
       repair = this.#options.readRepair,
-    }: Partial<Pick<KeyReadRequest, 'bytesMax' | 'repair'>> & {
+    }: Partial<Pick<KeyReadRequest, 'bytesMax' | 'repair' | 'isAdmitted'>> & {
       readonly caller?: RequestCaller | undefined;
     } = {},
   ): Promise<KeyOutcome[]> {
@@ -142,7 +144,7 @@ export class NodeCoordinator {
     this.#traced.note(questions, caller?.traceparent);
     if (this.#options.runtime.random() < readRepairChance && !this.isBusy) this.#repairAll(questions);
     return new Promise((resolve) => {
-      this.keyReads.submit({ questions, levelOf, repair, caller, bytesMax }, (outcomes) => {
+      this.keyReads.submit({ questions, levelOf, repair, caller, bytesMax, isAdmitted }, (outcomes) => {
         metrics.read(
           countReads(questions, outcomes, levelOf),
           (this.#options.runtime.now() - startedMs) / 1000,

@@ -3,7 +3,7 @@
  * no extension, and works without any. process/extensions.ts lists them.
  */
 
-import type { CompleteStore, DigestKernel, Lineage, Loaded, PackedGroup } from '@mendlog/core';
+import type { CompleteStore, DigestKernel, Lineage, Loaded, PackedGroup, VersionRange } from '@mendlog/core';
 import type { WriteOptions, WriteOutcome } from '@mendlog/core/quorum';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { Task } from '@mendlog/transport/tasks';
@@ -20,6 +20,7 @@ import type { ReplicationObserver } from '../ports/observer.js';
 import type { CallsOf } from '../protocol/handler-types.js';
 import type { RecordService } from '../protocol/record-service.js';
 import type { RequestCaller } from '../protocol/request-caller.js';
+import type { LostRun } from '../quorum/find-lost.js';
 import type { ForegroundLoad } from '../quorum/foreground-load.js';
 import type { NodeCoordinator } from '../quorum/node-coordinator.js';
 import type { PartitionSurvey } from '../quorum/partition-survey.js';
@@ -93,6 +94,8 @@ interface QuorumAccess {
   readonly levelOf: ClusterParts['levelOf'];
   /** Stores records under their own versions on a majority, except those that are trimmed or fenced. */
   readonly loadFrames: (partition: string, frames: readonly Uint8Array[]) => Promise<Loaded>;
+  /** Finds the records at the start of a range of which no live replica has an intact copy. */
+  readonly findLost: (partition: string, range: VersionRange) => Promise<LostRun>;
 }
 
 /** What repair has found and has yet to do, and the ways to ask it for a comparison. */
@@ -101,7 +104,7 @@ export interface RepairAccess {
   readonly hints: Pick<HintedHandoff, 'targets' | 'hasPayloads'>;
   readonly verifier: Pick<Verifier, 'verify'>;
   readonly purger: Pick<TombstonePurger, 'prove'>;
-  readonly losses: Pick<LossRecorder, 'list'>;
+  readonly losses: Pick<LossRecorder, 'list' | 'add'>;
   readonly recorder?: Pick<HealingRecorder, 'event'> | undefined;
 }
 

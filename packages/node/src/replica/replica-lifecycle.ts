@@ -4,6 +4,7 @@ import { majorityOf } from '@mendlog/core/quorum';
 import { awaitAdmission, removedError } from '../peers/await-admission.js';
 import { checkLayout } from '../peers/layout-recorder.js';
 import type { PeerCalls } from '../peers/peers.js';
+import { findLost } from '../quorum/find-lost.js';
 import { loadFrames } from '../quorum/load-frames.js';
 import { type ClusterParts, startClusterParts } from './assembly/cluster-parts.js';
 import type { ReplicationContext } from './assembly/config.js';
@@ -75,6 +76,7 @@ export function extensionHostOf<Calls extends PeerCalls>(replica: Replica<Calls>
       levelOf,
       loadFrames: (partition, frames) =>
         loadFrames({ store, peers, placement, placedWrites: catalog.writes }, partition, frames),
+      findLost: (partition, range) => findLost(replica, partition, range),
     },
     repair: { antiEntropy, hints, verifier, purger, losses, recorder },
     hooks: replica.hooks,

@@ -1,7 +1,7 @@
 /** Separates the writes of serial partitions, which an extension serves, from ordinary ones. */
 
 import { isSerialPartition, MendlogError, type PackedGroup } from '@mendlog/core';
-import { BALLOTS_PARTITION } from '@mendlog/core/extensions';
+import { isKeptByOwners } from '@mendlog/core/extensions';
 import { refusedWrite, type WriteOptions, type WriteOutcome } from '@mendlog/core/quorum';
 import type { RequestCaller } from '../protocol/request-caller.js';
 import type { NodeCoordinator } from '../quorum/node-coordinator.js';
@@ -32,7 +32,7 @@ export function writeHere(
 }
 
 function isOrdinary({ partition }: PackedGroup): boolean {
-  return !isSerialPartition(partition) && partition !== BALLOTS_PARTITION;
+  return !isSerialPartition(partition) && !isKeptByOwners(partition);
 }
 
 /** Stands in until an extension serves serial partitions, and refuses every write to one. */
@@ -46,7 +46,8 @@ export function unservedSerialPartitions(): SerialPartitions {
     load: () => Promise.reject(refusal()),
     lastRecords: () => Promise.reject(refusal()),
     removableTo: async (_, counter) => counter,
-    settle: async () => {},
+    headToDrop: (_, readHead) => readHead(),
+    release: async () => {},
     close: async () => {},
   };
 }

@@ -23,6 +23,7 @@ import type {
   ProposedEntry,
 } from '../../ports/stored/catalog.js';
 import { checkCounterJump } from '../../record/counter-jump.js';
+import { placedAs } from '../../record/partition-name.js';
 import { compareVersions, ORIGIN_HIGHEST, VERSION_LOWEST, type Version } from '../../record/version.js';
 import { catalogEntryText, mergeEntries } from './catalog-entry.js';
 
@@ -114,7 +115,7 @@ export class CatalogState {
 
   /** How many replicas the partition has. */
   replicasOf(partition: string): number {
-    return this.#ports.replicas(this.optionsOf(partition));
+    return this.#ports.replicas(this.optionsOf(placedAs(partition)));
   }
 
   /** Whether the partition was created and not dropped since. */
@@ -143,7 +144,7 @@ export class CatalogState {
    * its quorums would not intersect the new ones. 0 skips the check; it stands for all nodes.
    */
   isPlacedHere(partition: string, counted = 0): boolean {
-    if (this.#closed.size > 0 && this.#closed.has(partition)) return false;
+    if (this.#closed.size > 0 && this.#closed.has(placedAs(partition))) return false;
     // @mutation fewer-replicas-believed
     return counted === 0 || counted === this.replicasOf(partition);
   }

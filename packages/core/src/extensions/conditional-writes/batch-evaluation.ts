@@ -68,7 +68,7 @@ export class BatchEvaluation {
   /** The records and idempotency keys of the writes that have passed. */
   finish(): BatchState {
     const runs = this.#runs.map(({ firstCounter, groups }) => this.#stamped(groups, firstCounter));
-    return { head: this.#input.head, runs, keys: this.#keys };
+    return { head: this.#input.head, runs, keys: this.#keys, origins: [] };
   }
 
   #repeatOfKey({ once }: SerialRequest): SerialOutcome | undefined {

@@ -8,6 +8,7 @@ import { decodePacked, encodePacked, itemsOf, type PackedGroup } from '../../pro
 import { frameCounter } from '../../record/record.js';
 import { keyText } from '../../record/record-key.js';
 import type { StoredKey } from '../idempotency-keys.js';
+import type { CounterOrigins } from './counter-origins.js';
 
 export interface BatchState {
   /** The head before this batch. All records up to it are published. */
@@ -18,13 +19,17 @@ export interface BatchState {
   readonly keys: readonly (readonly [name: string, state: StoredKey])[];
   /** Set as long as all of the partition's records, including these, come from imports or restores. */
   readonly isImported?: true | undefined;
+  /** The owners that have assigned the latest counters, including this batch's. */
+  readonly origins: CounterOrigins;
+  /** Until this time, the shared partition of idempotency keys may have some of this one's, from format 14 or a restore. */
+  readonly sharedKeysUntilMs?: number | undefined;
 }
 
 const STATE_FORMAT = 1;
 const JSON_AT = 5;
 
 export function emptyBatch(head: number): BatchState {
-  return { head, runs: [], keys: [] };
+  return { head, runs: [], keys: [], origins: [] };
 }
 
 /** The partition's head once the batch is published. */
@@ -37,9 +42,9 @@ export function headAfter({ head, runs, isImported }: BatchState): number {
   return last === undefined ? head : frameCounter(last.bytes) + last.ends.length - 1;
 }
 
-export function encodeBatchState({ head, runs, keys, isImported }: BatchState): Uint8Array {
+export function encodeBatchState({ runs, ...fields }: BatchState): Uint8Array {
   // Names and hashes are ASCII.
-  const json = JSON.stringify({ head, keys, isImported });
+  const json = JSON.stringify(fields);
   const packed = encodePacked(runs);
   const bytes = new Uint8Array(JSON_AT + json.length + packed.length);
   bytes[0] = STATE_FORMAT;
@@ -57,6 +62,6 @@ export function decodeBatchState(bytes: Uint8Array): BatchState {
       `a serial partition's register has the unknown format ${bytes[0]}`,
     );
   const packedAt = JSON_AT + new DataView(bytes.buffer, bytes.byteOffset).getUint32(1);
-  const { head, keys, isImported } = JSON.parse(keyText(bytes.subarray(JSON_AT, packedAt)));
-  return { head, keys, ...(isImported && { isImported }), runs: decodePacked(bytes.subarray(packedAt)) };
+  const fields = JSON.parse(keyText(bytes.subarray(JSON_AT, packedAt)));
+  return { origins: [], ...fields, runs: decodePacked(bytes.subarray(packedAt)) };
 }

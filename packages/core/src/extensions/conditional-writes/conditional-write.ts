@@ -9,9 +9,6 @@ import { frameAppendKeyAt, frameHasKey } from '../../record/record.js';
 import { ORIGIN_PATTERN } from '../../record/version.js';
 import { checkIdempotencyKey } from '../idempotency-keys.js';
 
-/** The internal partition that holds the register of each serial partition. */
-export const BALLOTS_PARTITION = '__mendlog.ballots';
-
 /** A condition on the key of a put or delete. A deleted, expired, purged or trimmed key is absent. */
 export interface KeyCondition {
   /** The position of the put or delete in its write. */
@@ -50,12 +47,6 @@ export function expectSerialPartition(partition: string, what: string): void {
     'BAD_REQUEST',
     `${what} needs a partition whose name ends in @serial, such as ${partition}@serial: nothing was written`,
   );
-}
-
-/** Throws BAD_REQUEST for the partition of the registers, which only the owners may change. */
-export function expectNotBallots(partition: string): void {
-  if (partition === BALLOTS_PARTITION)
-    throw new MendlogError('BAD_REQUEST', `${partition} is internal, and cannot be changed`);
 }
 
 const FULL_VERSION = new RegExp(`^[1-9][0-9]{0,15}-${ORIGIN_PATTERN.source.slice(1)}`);

@@ -13,7 +13,7 @@ export function importBatches(partition: string, frames: readonly Uint8Array[], 
   const statesOf = (part: readonly Uint8Array[]): BatchState[] => {
     const runs = part.length === 0 ? [] : [packItems(partition, part)];
     if (runs.every((run) => bytesInBatch(run) <= SERIAL_BATCH_BYTES_MAX))
-      return [{ head, runs, keys: [], isImported: true }];
+      return [{ head, runs, keys: [], origins: [], isImported: true }];
     const half = part.length >> 1;
     if (half > 0) return [...statesOf(part.slice(0, half)), ...statesOf(part.slice(half))];
     const frame = part[0] as Uint8Array;

@@ -61,7 +61,8 @@ export class KeyReadQueue {
       try {
         const nowMs = queueTimeMs(this.#ports);
         const inFlight = this.#open - this.#queue.length;
-        if (!this.#queue.hasCapacity(bytesOf(question), inFlight)) throw this.#queue.refusal(nowMs);
+        if (!request.isAdmitted && !this.#queue.hasCapacity(bytesOf(question), inFlight))
+          throw this.#queue.refusal(nowMs);
         // An invalid key would fail the whole round.
         checkRecordKey(question.key);
         const replicas = this.#ports.replicaSet(question.partition);

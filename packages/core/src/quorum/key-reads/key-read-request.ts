@@ -35,6 +35,8 @@ export interface KeyReadRequest {
    * The limit on record bytes in the response. Further keys fail with TOO_LARGE and must be reread. Default: no limit.
    */
   readonly bytesMax?: number | undefined;
+  /** See `WriteOptions.isAdmitted`. */
+  readonly isAdmitted?: boolean | undefined;
   /** The deadline and cancellation of the request. Defaults to a caller that waits indefinitely. */
   readonly caller?: Caller | undefined;
 }

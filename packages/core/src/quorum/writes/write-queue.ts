@@ -171,11 +171,13 @@ export class WriteQueue {
       caller = NO_DEADLINE,
       byToken = false,
       areDecided = false,
+      isAdmitted = false,
     }: WriteRequest,
     respond: (outcome: WriteOutcome) => void,
   ): PendingWrite {
     if (this.#isClosed) throw new MendlogError('CLOSED', 'the node is closing');
-    if (!this.#queue.hasCapacity(group.bytes.length)) throw this.#queue.refusal(queueTimeMs(this.#ports));
+    if (!isAdmitted && !this.#queue.hasCapacity(group.bytes.length))
+      throw this.#queue.refusal(queueTimeMs(this.#ports));
     assert(areDecided === isSerialPartition(group.partition), 'only its owner writes to a serial partition');
     const decided = areDecided ? frameVersion(itemAt(group, 0)) : undefined;
     // Decided records need neither a counter round nor the fast path, which both serve to choose versions.

@@ -53,6 +53,8 @@ export interface WriteOptions {
    * are stored as they are. No client request can set this, and a serial partition takes no other write.
    */
   readonly areDecided?: boolean | undefined;
+  /** Whether the write is a later step of a request that was admitted under other bounds, so that it is never shed. */
+  readonly isAdmitted?: boolean | undefined;
   /**
    * Whether only to settle groups of appends whose outcome is unknown: to find this very attempt of each, and complete it.
    * No record gets a new version. A group that is not found is refused with `details.isMissing`.

@@ -23,6 +23,7 @@ export const LOSS_CAUSES = [
   'damaged store',
   'replaced store',
   'corrupt hint',
+  'corrupt register',
   'unreadable loss file',
 ] as const;
 type LossCause = (typeof LOSS_CAUSES)[number];

@@ -8,6 +8,7 @@ import {
   compareVersions,
   MendlogError,
   ORIGIN_HIGHEST,
+  placedAs,
   type Version,
 } from '@mendlog/core';
 import {
@@ -24,7 +25,7 @@ import {
   type PartitionOptions,
   type ProposedEntry,
 } from '@mendlog/core/cluster';
-import { type RetentionRule, RULES_ENTRY } from '@mendlog/core/extensions';
+import { companionsOf, type RetentionRule, RULES_ENTRY } from '@mendlog/core/extensions';
 import { partitionKey } from '@mendlog/merkle';
 import type { CommonParts } from '../../peers/common-parts.js';
 import type { MembershipView } from '../../peers/membership-view.js';
@@ -66,7 +67,9 @@ export class Catalog {
         replicas: ({ replicationFactor }) => placement.replicasWith(replicationFactor),
         isReplica: (partition, _, { replicationFactor }) =>
           placement.isReplica(self, partition, replicationFactor),
-        holdsAbove: (partition, counter) => holdsAbove(store, partition, counter),
+        holdsAbove: (partition, counter) =>
+          holdsAbove(store, partition, counter) ||
+          companionsOf(partition).some((name) => holdsAbove(store, name, 0)),
       },
       store.catalog(),
     );
@@ -83,6 +86,11 @@ export class Catalog {
 
   optionsOf(partition: string): PartitionOptions {
     return this.#state.optionsOf(partition);
+  }
+
+  /** The partition's own replication factor, if it has one. A companion has that of its partition. */
+  factorOf(partition: string): number | undefined {
+    return this.optionsOf(placedAs(partition)).replicationFactor;
   }
 
   /** The retention rules as this node knows them, which may be stale. */
@@ -258,7 +266,8 @@ export class Catalog {
       this.#state.keep(slots);
       for (const { partition } of slots) for (const listener of this.#commitListeners) listener(partition);
       if (disputed.length + moved.length > 0)
-        for (const listener of this.#listeners) listener({ disputed, moved });
+        for (const listener of this.#listeners)
+          listener({ disputed, moved: [...moved, ...moved.flatMap(companionsOf)] });
       const names = new Set(entries.map(({ partition }) => partition));
       return [...names].flatMap((partition) => this.#state.entry(partition) ?? []);
     });

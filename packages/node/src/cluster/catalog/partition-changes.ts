@@ -23,7 +23,7 @@ import {
   type SettingsPatch,
   updatedEntry,
 } from '@mendlog/core/cluster';
-import { expectNotBallots, RULES_ENTRY } from '@mendlog/core/extensions';
+import { expectNotKeptByOwners, RULES_ENTRY } from '@mendlog/core/extensions';
 import { majorityOf, NO_VOTE, type ReplicaSet } from '@mendlog/core/quorum';
 import { compileFormat, timeZoneNamed } from '@mendlog/query';
 import { KeyedMutex } from '../../common/keyed-mutex.js';
@@ -49,8 +49,10 @@ export interface PartitionChangesOptions extends CommonParts<'store' | 'peers' |
 export interface PartitionGuard {
   /** Lowers a counter to one up to which the partition may be trimmed or fenced now. */
   removableTo(partition: string, counter: number): Promise<number>;
-  /** Resolves once the replicas have every write that may still take effect. Called before a drop. */
-  settle(partition: string): Promise<void>;
+  /** Resolves to the counter up to which a drop removes the partition. `readHead` reads the highest on its replicas. */
+  headToDrop(partition: string, readHead: () => Promise<number>): Promise<number>;
+  /** Removes what the feature keeps for an empty partition, so that its replicas can change. Never rejects. */
+  release(partition: string): Promise<void>;
 }
 
 export class PartitionChanges {
@@ -65,7 +67,7 @@ export class PartitionChanges {
   async execute(change: PartitionChange): Promise<PartitionDetails> {
     if (change.partition === RULES_ENTRY)
       throw new MendlogError('BAD_REQUEST', `${RULES_ENTRY} is internal, and cannot be changed`);
-    expectNotBallots(change.partition);
+    expectNotKeptByOwners(change.partition);
     switch (change.change) {
       case 'create':
         return await this.create(change.partition, change.options);
@@ -85,6 +87,7 @@ export class PartitionChanges {
     this.#checkOptions(partition, options);
     checkTimeZone(options);
     return await this.#mutex.run(partition, async () => {
+      if (options.replicationFactor !== undefined) await this.#options.guard().release(partition);
       await this.#options.entries.change(partition, async (before) => {
         if (await this.isKnown(partition))
           throw new MendlogError('PARTITION_EXISTS', `partition ${partition} already exists`);
@@ -159,11 +162,11 @@ export class PartitionChanges {
       await this.#expectKnown(partition);
       await entries.change(partition, async (before) => {
         const replicas = placement.replicaSet(partition);
-        await this.#options.guard().settle(partition);
-        const head = await this.removableTo(partition, await this.#head(partition, replicas));
+        const head = await this.#options.guard().headToDrop(partition, () => this.#head(partition, replicas));
         await this.#fence(partition, head, replicas);
         return droppedEntry(before, head);
       });
+      await this.#options.guard().release(partition);
       if (catalog.optionsOf(partition).replicationFactor !== undefined)
         await entries.forgetOptions(partition);
       return this.#details(partition);

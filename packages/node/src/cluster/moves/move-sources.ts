@@ -76,7 +76,7 @@ export function plannedCopiesFrom(
   if (blocked !== undefined) throw new MendlogError('UNAVAILABLE', blocked, { details: { missing: gone } });
   const transfers: PlannedCopy[] = [];
   for (const { partition, records, bytes } of store.partitions()) {
-    const { replicationFactor: own } = catalog.optionsOf(partition);
+    const own = catalog.factorOf(partition);
     const replicasIn = ({ members, replicationFactor }: Roster) =>
       rankedMembers(partition, members).slice(0, own ?? replicationFactor);
     const from = replicasIn(roster);

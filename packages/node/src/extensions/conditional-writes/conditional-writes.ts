@@ -1,19 +1,20 @@
 /** Conditional writes on a node: the owners of serial partitions, the routes to them, and what other features ask. */
 import {
   encodeItems,
-  forEachConcurrently,
   isSerialPartition,
   type Loaded,
   MendlogError,
   NOTHING_LOADED,
   type PackedGroup,
   sumOfLoads,
+  toMendlogError,
 } from '@mendlog/core';
 import {
-  BALLOTS_PARTITION,
   type ConditionalWrite,
   expectSerialPartition,
+  headAfter,
   importBatches,
+  isKeptByOwners,
   type SerialOutcome,
 } from '@mendlog/core/extensions';
 import { refusedWrite, type WriteLevel, type WriteOptions, type WriteOutcome } from '@mendlog/core/quorum';
@@ -24,21 +25,19 @@ import { forwardedFor, LOCAL_CALLER, type RequestCaller } from '../../protocol/r
 import { rerouted } from '../../quorum/reroute.js';
 import { routeWrites } from '../../quorum/route-writes.js';
 import type { LastRecords, SerialPartitions, Uses } from '../../replica/extension-host.js';
-import { recordedHead } from './owned-ballot.js';
 import type { OwnerPorts } from './owner-ports.js';
 import type { PartitionOwners } from './partition-owners.js';
 import type { ConditionPeers } from './peer-calls.js';
+import type { RegisterSweeper } from './register-sweeper.js';
 import type { SerialWrites } from './serial-writes.js';
 
-interface ConditionsOptions extends Uses<'store' | 'placement' | 'coordinator'> {
+interface ConditionsOptions extends Uses<'log' | 'store' | 'placement' | 'coordinator'> {
   readonly ports: OwnerPorts;
   readonly owners: PartitionOwners;
   readonly writes: SerialWrites;
   readonly peers: ConditionPeers;
+  readonly sweeper: RegisterSweeper;
 }
-
-/** The number of registers that are emptied at a time. */
-const PARALLEL_REGISTERS = 32;
 
 export class ConditionalWrites implements SerialPartitions {
   readonly #options: ConditionsOptions;
@@ -93,7 +92,7 @@ export class ConditionalWrites implements SerialPartitions {
   }
 
   async writeGroup(group: PackedGroup, how: WriteOptions, caller: RequestCaller): Promise<WriteOutcome> {
-    if (group.partition === BALLOTS_PARTITION) return refusedWrite(isInternal());
+    if (isKeptByOwners(group.partition)) return refusedWrite(isInternal(group.partition));
     return await this.#options.writes.writePlain(group, how, caller);
   }
 
@@ -156,7 +155,7 @@ export class ConditionalWrites implements SerialPartitions {
 
   /** Executes an append with an idempotency key. Returns undefined for an ordinary partition. */
   appendOnceHere(append: KeyedAppend, caller: RequestCaller): Promise<KeyedResult> | undefined {
-    if (append.partition === BALLOTS_PARTITION) return Promise.reject(isInternal());
+    if (isKeptByOwners(append.partition)) return Promise.reject(isInternal(append.partition));
     return isSerialPartition(append.partition) ? this.#options.writes.appendOnce(append, caller) : undefined;
   }
 
@@ -166,7 +165,7 @@ export class ConditionalWrites implements SerialPartitions {
    */
   async removableTo(partition: string, counter: number): Promise<number> {
     if (counter === 0 || !isSerialPartition(partition)) return counter;
-    const recorded = await recordedHead(this.#options.ports, partition);
+    const recorded = (await this.#options.ports.registers.highest(partition).catch(() => null))?.head ?? 0;
     if (counter <= recorded) return counter;
     try {
       // @mutation watermark-passes-head
@@ -177,15 +176,28 @@ export class ConditionalWrites implements SerialPartitions {
     }
   }
 
-  /** Resolves once every batch of the partition that was decided so far is published, and gone from its register. */
-  async settle(partition: string): Promise<void> {
-    if (isSerialPartition(partition)) await this.head(partition, LOCAL_CALLER, { empties: true });
+  /** Publishes what is decided, and empties the register. A full disk takes no batches, so its last one is dropped as it is. */
+  async headToDrop(partition: string, readHead: () => Promise<number>): Promise<number> {
+    if (!isSerialPartition(partition)) return await readHead();
+    try {
+      return await this.head(partition, LOCAL_CALLER, { empties: true });
+    } catch (thrown) {
+      if (toMendlogError(thrown).code !== 'DISK_FULL') throw thrown;
+      const state = await this.#options.ports.registers.highest(partition);
+      return Math.max(state === null ? 0 : headAfter(state), await readHead());
+    }
   }
 
-  /** Settles every partition whose register holds records, in the state of any ballot. */
-  async emptyRegisters(): Promise<void> {
-    for await (const partitions of this.#options.ports.registersWithRecords())
-      await forEachConcurrently(partitions, PARALLEL_REGISTERS, (partition) => this.settle(partition));
+  async release(partition: string): Promise<void> {
+    if (!isSerialPartition(partition)) return;
+    await this.#options.sweeper.remove(partition).catch((error: unknown) => {
+      this.#options.log.info('the register of a partition is removed later', { partition, error });
+    });
+  }
+
+  /** Empties every register that holds records, in the state of any ballot. */
+  emptyRegisters(): Promise<void> {
+    return this.#options.sweeper.emptyAll();
   }
 
   /** Rejects queued and new requests. Resolves when the batches in flight have ended. */
@@ -201,6 +213,6 @@ export class ConditionalWrites implements SerialPartitions {
   }
 }
 
-function isInternal(): MendlogError {
-  return new MendlogError('BAD_REQUEST', `${BALLOTS_PARTITION} is internal, and cannot be changed`);
+function isInternal(partition: string): MendlogError {
+  return new MendlogError('BAD_REQUEST', `${partition} is internal, and cannot be changed`);
 }

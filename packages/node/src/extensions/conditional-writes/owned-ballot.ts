@@ -2,7 +2,7 @@
  * The steps of one ballot of a serial partition's register (docs/internals/conditions.md). A ballot begins with a
  * takeover. After any rejection, it must not be used again.
  *
- *   takeover   start a ballot --> read the highest state --> propose --> confirm --> publish --> read the head
+ *   takeover   start a ballot --> read the highest state --> read the head --> propose --> confirm --> publish
  *   batch      evaluate --> propose --> confirm --> publish
  *   import     propose --> confirm --> publish
  *
@@ -17,24 +17,29 @@ import {
   MendlogError,
   NOTHING_LOADED,
   type PackedGroup,
+  type Version,
 } from '@mendlog/core';
 import {
   BatchEvaluation,
   type BatchState,
-  decodeBatchState,
   emptyBatch,
-  encodeBatchState,
+  hasHad,
   headAfter,
+  IMPORTED_ORIGIN,
+  isAheadOf,
   type KeyState,
   keysToRead,
+  originsAbove,
+  resumedState,
   type SerialOutcome,
   type SerialRequest,
   type StoredKey,
 } from '@mendlog/core/extensions';
 import { asBuffer } from '@mendlog/transport/as-buffer';
-import { type Ballot, KeyRegister } from '../../quorum/key-register.js';
 import type { LastRecords } from '../../replica/extension-host.js';
+import { KeyHomes } from './key-homes.js';
 import type { OwnerPorts } from './owner-ports.js';
+import type { SerialBallot } from './serial-registers.js';
 import { UsedKeys } from './used-keys.js';
 
 export interface EvaluatedBatch {
@@ -43,46 +48,70 @@ export interface EvaluatedBatch {
   readonly outcomes: readonly SerialOutcome[];
 }
 
-const CODEC = {
-  encode: (state: BatchState | null) => encodeBatchState(state as BatchState),
-  decode: decodeBatchState,
-};
-
 export class OwnedBallot {
   readonly #ports: OwnerPorts;
   readonly #partition: string;
-  readonly #ballot: Ballot<BatchState>;
-  #head = 0;
-  /** Set once the head is known. */
-  #usedKeys!: UsedKeys;
-  /** Whether this ballot's state holds records. */
-  #holdsRecords = false;
-  /** Whether all of the partition's records come from imports. */
-  #isImported: true | undefined;
+  readonly #ballot: SerialBallot;
+  readonly #keyHomes: KeyHomes;
+  readonly #usedKeys: UsedKeys;
+  #head: number;
+  /** The state that was last proposed. */
+  #state: BatchState;
   /** Whether states of lower ballots may remain. */
   #followsOthers: boolean;
+  #isRetired = false;
 
-  private constructor(ports: OwnerPorts, partition: string, ballot: Ballot<BatchState>) {
+  private constructor(ports: OwnerPorts, partition: string, ballot: SerialBallot, state: BatchState) {
     this.#ports = ports;
     this.#partition = partition;
     this.#ballot = ballot;
-    this.#followsOthers = ballot.found !== null;
+    this.#state = state;
+    this.#head = headAfter(state);
+    this.#followsOthers = ballot.found !== null || ballot.isLost;
+    this.#keyHomes = new KeyHomes(ports, partition, this);
+    this.#usedKeys = new UsedKeys(this.#keyHomes, { counter: this.#head + 1, origin: ports.origin });
   }
 
   /** Ends all earlier ballots, and completes the last batch that one of them may have decided. */
   static async takeOver(ports: OwnerPorts, partition: string): Promise<OwnedBallot> {
-    const ballot = await new KeyRegister<BatchState>(ports.registers, partition, CODEC).takeOver();
-    const owned = new OwnedBallot(ports, partition, ballot);
+    const ballot = await ports.registers.takeOver(partition);
     // @mutation takeover-drops-batch
     // @mutation takeover-restamps
     const found = ballot.found ?? emptyBatch(0);
+    // A lost batch may be on any replica, and its counters must not be used again.
+    let storedHead = await ports.readHead(partition, ballot.isLost ? 'ALL' : undefined);
+    if (isAheadOf(found, storedHead))
+      storedHead = Math.max(storedHead, Math.min(found.head, await ports.readWatermark(partition)));
+    const state = {
+      ...resumedState(found, storedHead),
+      ...((ballot.isMoved || ballot.isLost) && keysAreShared(ports)),
+    };
+    const owned = new OwnedBallot(ports, partition, ballot, state);
     // Even an empty state is proposed, because it hides the undecided states of lower ballots.
     // @mutation takeover-skips-deciding
-    await owned.#decide(found);
-    await owned.#publishFound(found);
-    owned.#head = Math.max(headAfter(found), await ports.readHead(partition));
-    owned.#usedKeys = new UsedKeys(ports, { counter: owned.#head + 1, origin: ports.origin });
+    await owned.#decide(state);
+    if (ballot.isLost) ports.reportLoss('corrupt register', partition, storedHead + 1);
+    if (isAheadOf(found, storedHead)) ports.reportLoss('outdated files', partition, storedHead + 1);
+    await owned.#publishFound(state);
     return owned;
+  }
+
+  get isShared(): boolean {
+    return this.#ballot.isShared;
+  }
+
+  get sharedKeysUntilMs(): number | undefined {
+    return this.#state.sharedKeysUntilMs;
+  }
+
+  /** Whether the next request needs a new ballot. */
+  get isOver(): boolean {
+    return this.#isRetired || (this.isShared && this.#ports.registers.haveMoved);
+  }
+
+  /** Whether the partition has had this version, even if its record is gone. Undefined if that is not known. */
+  hasHad(version: Version): boolean | undefined {
+    return hasHad(this.#state.origins, this.#head, version);
   }
 
   /** The highest counter. All records up to it are published. */
@@ -92,7 +121,7 @@ export class OwnedBallot {
 
   /** Whether `cleanUp()` has anything to remove. */
   get needsCleanUp(): boolean {
-    return this.#holdsRecords || this.#followsOthers;
+    return !this.#isRetired && (this.#state.runs.length > 0 || this.#followsOthers);
   }
 
   /** Rejects if a later ballot has started. */
@@ -138,7 +167,11 @@ export class OwnedBallot {
       await this.#ballot.confirm();
       return;
     }
-    const state = await this.#usedKeys.carry(batch, requests);
+    const state = {
+      ...(await this.#usedKeys.carry(batch, requests)),
+      origins: originsAbove(this.#state.origins, this.#head, this.#ports.origin),
+      sharedKeysUntilMs: this.sharedKeysUntilMs,
+    };
     // @mutation publish-while-deciding
     await this.#decide(state);
     // @mutation answer-before-publish
@@ -152,12 +185,18 @@ export class OwnedBallot {
    */
   async load(batch: BatchState): Promise<Loaded | MendlogError> {
     if (batch.runs.length === 0 && batch.head <= this.#head) return NOTHING_LOADED;
-    if (this.#head > 0 && !this.#isImported)
+    if (this.#head > 0 && !this.#state.isImported)
       return new MendlogError(
         'PARTITION_EXISTS',
         `the serial partition ${this.#partition} has had a write, so it takes no more imported or restored records: choose a new name with --into (into)`,
       );
-    const state = { ...batch, head: Math.max(batch.head, this.#head) };
+    const origins = originsAbove([], 0, IMPORTED_ORIGIN);
+    const state = {
+      ...batch,
+      head: Math.max(batch.head, this.#head),
+      origins,
+      ...keysAreShared(this.#ports),
+    };
     await this.#decide(state);
     const [records] = state.runs;
     const loaded = records === undefined ? NOTHING_LOADED : await this.#ports.publishImported(records);
@@ -176,15 +215,21 @@ export class OwnedBallot {
   /** Removes all values from the register. The highest state stays, because it hides the undecided ones. */
   async cleanUp(): Promise<void> {
     await this.#usedKeys.flush();
-    await this.#decide({ ...emptyBatch(this.#head), isImported: this.#isImported });
+    await this.#decide({ ...this.#state, head: this.#head, runs: [], keys: [] });
     // @mutation cleanup-deletes-own-state
-    await this.#ports.deleteStatesAfter(this.#partition, this.#ballot.key);
+    await this.#ballot.deleteStatesAfter(this.#ballot.key);
     this.#followsOthers = false;
   }
 
+  /** Ends the ballot. Resolves to a counter up to which the register can be trimmed: later ballots write above it. */
+  async retire(): Promise<number> {
+    this.#isRetired = true;
+    await this.#decide({ ...this.#state, head: this.#head, runs: [], keys: [] });
+    return this.#ballot.store.counter;
+  }
+
   async #decide(state: BatchState): Promise<void> {
-    this.#holdsRecords = state.runs.length > 0;
-    this.#isImported = state.isImported;
+    this.#state = state;
     // @mutation batch-not-confirmed
     // @mutation confirm-before-propose
     await this.#ballot.set(state);
@@ -192,17 +237,21 @@ export class OwnedBallot {
 
   async #publishFound(found: BatchState): Promise<void> {
     const first: PackedGroup | undefined = found.runs[0];
-    if (first === undefined) return;
-    try {
-      await (found.isImported ? this.#ports.publishImported(first) : this.#publishRecords(found));
-    } catch (thrown) {
-      // Trims and fences never pass the published head. So if one has reached the batch, it was published before.
-      if (found.isImported || (await this.#ports.readWatermark(this.#partition)) < frameCounter(first.bytes))
-        throw thrown;
+    if (first !== undefined) {
+      try {
+        await (found.isImported ? this.#ports.publishImported(first) : this.#publishRecords(found));
+      } catch (thrown) {
+        // A watermark reaches only a batch that was published, or that a drop has removed.
+        if (
+          found.isImported ||
+          (await this.#ports.readWatermark(this.#partition)) < frameCounter(first.bytes)
+        )
+          throw thrown;
+      }
+      await this.#ports.notePublished(this.#partition, frameTimeMs(first.bytes));
     }
     // @mutation takeover-drops-keys
-    await Promise.all(found.keys.map(([name, state]) => this.#ports.putUsedKey(name, state)));
-    await this.#ports.notePublished(this.#partition, frameTimeMs(first.bytes));
+    await Promise.all(found.keys.map(([name, state]) => this.#keyHomes.put(name, state)));
   }
 
   #publishRecords({ runs }: BatchState): Promise<unknown> {
@@ -210,7 +259,6 @@ export class OwnedBallot {
   }
 }
 
-/** The head that the register's highest state records, without a takeover. All records up to it are published. */
-export async function recordedHead({ registers }: OwnerPorts, partition: string): Promise<number> {
-  return (await new KeyRegister<BatchState>(registers, partition, CODEC).highest())?.head ?? 0;
+function keysAreShared(ports: OwnerPorts): Pick<BatchState, 'sharedKeysUntilMs'> {
+  return { sharedKeysUntilMs: Math.ceil(ports.stampMs()) + ports.usedKeysMs() };
 }

@@ -9,11 +9,13 @@ import {
   type Backoff,
   BoundedQueue,
   backoffMs,
+  frameVersion,
   LIMITS,
   MendlogError,
   reasonOf,
   toMendlogError,
   tooMany,
+  type Version,
 } from '@mendlog/core';
 import { bytesInBatch, type SerialOutcome, type SerialRequest } from '@mendlog/core/extensions';
 import { type Caller, refusedWrite, requestAbandoned } from '@mendlog/core/quorum';
@@ -55,6 +57,21 @@ export interface OwnerTask<Result> extends Pick<QueuedTask, 'caller' | 'bytes'> 
   run(ballot: OwnedBallot): Promise<Result | MendlogError>;
 }
 
+/** A batch that may take effect even if its ballot fails. */
+interface Proposal {
+  readonly queued: ReadonlySet<Queued>;
+  /** The version of its first record. A task has none. */
+  readonly first?: Version;
+  /** Gives the batch's writes their outcomes. */
+  readonly answer?: () => readonly Queued[];
+}
+
+/** The requests of a batch that have no answer yet. */
+interface OpenBatch {
+  left: readonly Queued[];
+  proposal?: Proposal | undefined;
+}
+
 interface OwnerHooks {
   /** Runs a batch together with those of the node's other owners. */
   inRound(batch: () => Promise<void>): Promise<void>;
@@ -71,8 +88,9 @@ const IDLE_MS = { cleanUp: 1000, forget: 60_000 };
  * meanwhile, the writes would otherwise get an unknown outcome.
  */
 const UNCONFIRMED_MS = 100;
-/** The ballots that are tried for a request, as long as other nodes end them before it is proposed. */
-const BALLOTS_MAX = 4;
+/** The ballots that are tried for a request, as long as other nodes end them. */
+const BALLOTS_MAX = 16;
+const TAKEN_OVER = 'another node has taken over the partition';
 const PAUSE: Backoff = { firstMs: 10, maxMs: 200 };
 
 export class PartitionOwner {
@@ -186,63 +204,82 @@ export class PartitionOwner {
   }
 
   /** Answers every request of the batch. */
-  async #runBatch(batch: readonly Queued[]): Promise<void> {
+  async #runBatch(left: readonly Queued[]): Promise<void> {
     const { runtime } = this.#ports;
-    for (let [left, ballots] = [batch, 1]; left.length > 0; ballots++) {
-      const proposed = new Set<Queued>();
+    const batch: OpenBatch = { left };
+    for (let ballots = 1; batch.left.length > 0; ballots++) {
       try {
-        await this.#attempt(left, proposed);
+        await this.#attempt(batch);
         this.#failures = 0;
         return;
       } catch (thrown) {
         const error = toMendlogError(thrown);
         // @mutation ballot-survives-error
         this.#ballot = undefined;
-        // @mutation replaced-means-refused
-        refuse(proposed, outcomeUnknown(error));
-        left = left.filter((queued) => !proposed.has(queued));
-        if (!isReplaced(error) || ballots === BALLOTS_MAX || this.#isClosed) {
-          refuse(left, nothingWritten(error));
-          left = [];
+        const goesOn = isReplaced(error) && ballots < BALLOTS_MAX;
+        if (!goesOn || batch.proposal?.first === undefined) giveUpProposal(batch, error);
+        // A node that closes goes on only to learn the outcome of its proposal.
+        if (!goesOn || (this.#isClosed && batch.proposal === undefined)) {
+          refuse(batch.left, goesOn ? closing() : nothingWritten(error));
+          batch.left = [];
         }
         await runtime.pause(backoffMs(PAUSE, ++this.#failures, runtime.random()));
       }
     }
   }
 
-  /** Runs the batch under one ballot. Adds to `proposed` the writes that may take effect even if it rejects. */
-  async #attempt(batch: readonly Queued[], proposed: Set<Queued>): Promise<void> {
-    const { runtime, registers } = this.#ports;
-    const writes = batch.filter((queued) => queued.request !== undefined);
-    const heads = batch.filter((queued) => 'empties' in queued);
-    const task = batch.find((queued) => 'run' in queued);
-    if (this.#ballot === undefined) {
-      // Nobody may end another owner's ballot for nothing, nor create a register by reading.
-      if (batch.every(({ caller }) => caller.isCancelled)) return refuse(batch, requestAbandoned());
-      if (heads.length === batch.length && (await registers.get(this.#partition)) === undefined) {
-        for (const { resolve } of heads) resolve(0);
-        return;
-      }
+  /** Runs what is left of the batch under one ballot. */
+  async #attempt(batch: OpenBatch): Promise<void> {
+    const { runtime } = this.#ports;
+    if (this.#ballot === undefined || this.#ballot.isOver) {
+      if (await this.#answersWithoutBallot(batch)) return;
       this.#ballot = await OwnedBallot.takeOver(this.#ports, this.#partition);
       this.#confirmedMs = runtime.now();
     }
     const ballot = this.#ballot;
+    if (batch.proposal !== undefined) resolveProposal(batch, batch.proposal, ballot);
+    const writes = batch.left.filter((queued) => queued.request !== undefined);
+    const heads = batch.left.filter((queued) => 'empties' in queued);
+    const task = batch.left.find((queued) => 'run' in queued);
     if (task !== undefined) {
-      if (task.bytes > 0) proposed.add(task);
+      if (task.bytes > 0) batch.proposal = { queued: new Set([task]) };
       return await task.run(ballot);
     }
+    if (batch.left.length === 0) return;
     const requests = writes.map(({ request }) => request);
     const [{ state, outcomes }] = await Promise.all([
       ballot.evaluate(requests, (jump) => this.#hooks.spendJump(jump)),
       writes.length > 0 && runtime.now() - this.#confirmedMs > UNCONFIRMED_MS ? ballot.confirm() : undefined,
     ]);
-    for (const [i, outcome] of outcomes.entries())
-      if (outcome.ok && outcome.firstCounter > state.head) proposed.add(writes[i] as Queued);
+    const answer = (): readonly Queued[] => {
+      for (const [i, { end }] of writes.entries()) end(outcomes[i] as SerialOutcome);
+      return writes;
+    };
+    if (state.runs[0] !== undefined) {
+      const passed = writes.filter((_, i) => outcomes[i]?.ok && outcomes[i].firstCounter > state.head);
+      batch.proposal = { queued: new Set(passed), first: frameVersion(state.runs[0].bytes), answer };
+    }
     await ballot.commit(state, requests);
     if (heads.some(({ empties }) => empties)) await ballot.cleanUp();
     this.#confirmedMs = runtime.now();
-    for (const [i, { end }] of writes.entries()) end(outcomes[i] as SerialOutcome);
+    answer();
     for (const { resolve } of heads) resolve(ballot.head);
+  }
+
+  /** Nobody may end another owner's ballot for nothing, nor create a register by reading. */
+  async #answersWithoutBallot(batch: OpenBatch): Promise<boolean> {
+    const { left } = batch;
+    if (left.every(({ caller }) => caller.isCancelled)) {
+      giveUpProposal(batch, requestAbandoned());
+      refuse(batch.left, requestAbandoned());
+      return true;
+    }
+    if (!left.every((queued) => 'empties' in queued)) return false;
+    // The head is read first, because a batch in flight has a register.
+    const head = await this.#ports.readHead(this.#partition);
+    if (await this.#ports.registers.mayExist(this.#partition)) return false;
+    for (const { resolve } of left) resolve(head);
+    return true;
   }
 
   /** Never rejects. After a failure, the partition's next owner cleans up. */
@@ -253,6 +290,25 @@ export class PartitionOwner {
       this.#ballot = undefined;
     }
   }
+}
+
+/** After a takeover, a proposal of an earlier ballot has either been adopted and published, or can never take effect. */
+function resolveProposal(batch: OpenBatch, { first, answer }: Proposal, ballot: OwnedBallot): void {
+  // @mutation proposal-taken-as-adopted
+  // @mutation replaced-means-refused
+  const isAdopted = first && ballot.hasHad(first);
+  if (isAdopted === undefined) giveUpProposal(batch, new MendlogError('WRITE_TIMEOUT', TAKEN_OVER));
+  const answered = new Set(isAdopted ? answer?.() : []);
+  batch.left = batch.left.filter((queued) => !answered.has(queued));
+  batch.proposal = undefined;
+}
+
+function giveUpProposal(batch: OpenBatch, cause: MendlogError): void {
+  const { proposal } = batch;
+  if (proposal === undefined) return;
+  refuse(proposal.queued, outcomeUnknown(cause));
+  batch.left = batch.left.filter((queued) => !proposal.queued.has(queued));
+  batch.proposal = undefined;
 }
 
 function refuse(requests: Iterable<Queued>, error: MendlogError): void {
@@ -267,7 +323,7 @@ export function closing(): MendlogError {
 }
 
 export function outcomeUnknown(cause: MendlogError): MendlogError {
-  const why = isReplaced(cause) ? 'another node has taken over the partition' : reasonOf(cause);
+  const why = isReplaced(cause) ? TAKEN_OVER : reasonOf(cause);
   return new MendlogError('WRITE_TIMEOUT', `outcome unknown: ${why.replace(/^outcome unknown: /, '')}`, {
     cause,
   });

@@ -6,7 +6,7 @@ import { z } from 'zod';
 import { ConditionalWritesInput } from '../../protocol/conditional-writes.js';
 import { mutation, query } from '../../protocol/peer-call.js';
 import { FORWARDED } from '../../protocol/peer-calls/shapes.js';
-import { Bytes, Counter, PartitionId } from '../../protocol/schemas.js';
+import { Bytes, Counter, NoInput, PartitionId } from '../../protocol/schemas.js';
 import type { LastRecords, PeersWith } from '../../replica/extension-host.js';
 
 export const conditionCalls = {
@@ -19,6 +19,8 @@ export const conditionCalls = {
   ).returns<Loaded>(),
   /** The records above a counter, read between two batches. */
   lastRecords: query(z.object({ partition: PartitionId, after: Counter }), FORWARDED).returns<LastRecords>(),
+  /** Empties the registers in the companions whose first replica is the called node. */
+  emptyRegisters: mutation(NoInput, FORWARDED).returns<void>(),
   /** The partition's published head. With `empties`, its register then holds no values. */
   serialHead: query(z.object({ partition: PartitionId, empties: z.boolean() }), FORWARDED).returns<number>(),
 };

@@ -15,7 +15,6 @@ import {
   toMendlogError,
 } from '@mendlog/core';
 import {
-  BALLOTS_PARTITION,
   type ConditionalWrite,
   checkConditionalWrite,
   type DraftKey,
@@ -92,7 +91,6 @@ export class SerialWrites {
   /** Executes a group of erasers. They have their victims' append keys, but must not count as repeats. */
   async writeErasers(write: PackedGroup, caller: RequestCaller): Promise<SerialOutcome> {
     this.#expectAlive(write.partition, 'QUORUM');
-    this.#expectAlive(BALLOTS_PARTITION, 'QUORUM');
     return await this.#options.owners.write({ write, caller, keys: Array.from(write.ends, () => undefined) });
   }
 
@@ -123,7 +121,6 @@ export class SerialWrites {
     const replicas = this.#options.placement.replicaSet(partition);
     const level = acknowledgementsNeeded(requested, replicas) > majorityOf(replicas) ? requested : 'QUORUM';
     this.#expectAlive(partition, level);
-    this.#expectAlive(BALLOTS_PARTITION, 'QUORUM');
     return level;
   }
 

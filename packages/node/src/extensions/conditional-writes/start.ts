@@ -3,6 +3,7 @@
 import { decodeItems } from '@mendlog/core';
 import { unpackConditionalWrites } from '../../protocol/conditional-writes.js';
 import type { Handlers } from '../../protocol/handler-types.js';
+import { LOCAL_CALLER } from '../../protocol/request-caller.js';
 import type { HostWith } from '../../replica/extension-host.js';
 import type { Consumers } from '../consumers/start.js';
 import type { Idempotency } from '../idempotency/start.js';
@@ -10,7 +11,11 @@ import { ConditionalWrites } from './conditional-writes.js';
 import { ownerPorts } from './owner-adapter.js';
 import { PartitionOwners } from './partition-owners.js';
 import type { conditionCalls } from './peer-calls.js';
+import { RegisterStores } from './register-stores.js';
+import { RegisterSweeper } from './register-sweeper.js';
+import { SerialRegisters } from './serial-registers.js';
 import { SerialWrites } from './serial-writes.js';
+import { SharedBallots } from './shared-ballots.js';
 
 export interface RunningConditions {
   readonly conditions: ConditionalWrites;
@@ -21,32 +26,25 @@ export function startConditions(
   host: HostWith<typeof conditionCalls>,
   idempotency: Idempotency,
   consumers: Pick<Consumers, 'registry'>,
+  { idempotencyKeysMs }: { readonly idempotencyKeysMs: number },
 ): RunningConditions {
-  const { runtime, incarnation, writeTimeoutMs } = host.process;
-  const { store } = host.local;
-  const { peers, placement, clocks, catalog } = host.cluster;
-  const { records, coordinator, survey, levelOf, loadFrames } = host.quorum;
+  const parts = { ...host.process, ...host.local, ...host.cluster, ...host.quorum, ...host.repair };
+  const stores = new RegisterStores(parts);
+  const shared = new SharedBallots(parts);
   const ports = ownerPorts({
-    runtime,
-    incarnation,
-    writeTimeoutMs,
-    store,
-    peers,
-    placement,
-    catalog,
-    clocks,
-    coordinator,
-    survey,
-    records,
-    loadFrames,
-    usedKeys: idempotency.registers,
-    drops: idempotency.drops,
+    ...parts,
+    stores,
+    registers: new SerialRegisters(stores, shared),
+    idempotency,
+    idempotencyKeysMs,
     noteImport: (partition, untilMs) => consumers.registry.stored.noteImport(partition, untilMs),
   });
   const owners = new PartitionOwners(ports);
-  const { registerNameOf } = idempotency;
-  const writes = new SerialWrites({ owners, ports, peers, placement, records, levelOf, registerNameOf });
-  const conditions = new ConditionalWrites({ ports, owners, writes, store, peers, placement, coordinator });
+  const writes = new SerialWrites({ ...parts, owners, ports, registerNameOf: idempotency.registerNameOf });
+  const settle = (partition: string) => conditions.head(partition, LOCAL_CALLER, { empties: true });
+  const sweeper: RegisterSweeper = new RegisterSweeper({ ...parts, ports, owners, stores, shared, settle });
+  const conditions: ConditionalWrites = new ConditionalWrites({ ...parts, ports, owners, writes, sweeper });
+  host.hooks.closeOnStop(sweeper);
   host.hooks.serveSerialPartitions(conditions);
   idempotency.divert((append, caller) => conditions.appendOnceHere(append, caller));
   return {
@@ -57,6 +55,7 @@ export function startConditions(
       serialLoad: async ({ partition, packed, head }) =>
         await conditions.loadHere(partition, decodeItems(packed), head),
       lastRecords: ({ partition, after }, caller) => conditions.lastRecordsHere(partition, after, caller),
+      emptyRegisters: () => sweeper.emptyHere(),
       serialHead: ({ partition, empties }, caller) => conditions.headHere(partition, caller, { empties }),
     },
   };

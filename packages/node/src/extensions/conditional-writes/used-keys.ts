@@ -15,9 +15,9 @@ import {
   type SerialRequest,
   type StoredKey,
 } from '@mendlog/core/extensions';
-import type { OwnerPorts } from './owner-ports.js';
+import type { KeyHomes } from './key-homes.js';
 
-type Ports = Pick<OwnerPorts, 'readUsedKey' | 'putUsedKey' | 'doAllReadSlots'>;
+type Ports = Pick<KeyHomes, 'read' | 'put' | 'hasSlots'>;
 
 /** The number of slots that are remembered after a flush. */
 export const KNOWN_SLOTS_MAX = 1024;
@@ -38,10 +38,10 @@ export class UsedKeys {
     this.#first = first;
   }
 
-  /** Resolves to undefined if the key is unused. Never rejects. */
+  /** Resolves to undefined if the key is unused. Rejects only if the ballot has ended. */
   async read({ name, position }: KeyUse): Promise<StoredKey | undefined | MendlogError> {
-    if (position === undefined) return await this.#ports.readUsedKey(name, { isFreedByDrop: true });
-    const read = (one: string) => this.#ports.readUsedKey(one, { isFreedByDrop: false });
+    if (position === undefined) return await this.#ports.read(name, { isFreedByDrop: true });
+    const read = (one: string) => this.#ports.read(one, { isFreedByDrop: false });
     const known = this.#known.get(position.slot);
     // During an upgrade, an owner may have stored the key under its own name.
     // @mutation slot-not-read
@@ -58,7 +58,7 @@ export class UsedKeys {
     const isFull = bytes + KEY_STATE_BYTES_MAX * this.#carried.size > SERIAL_BATCH_BYTES_MAX;
     if (isFull || ++this.#batches > CARRYING_BATCHES_MAX) await this.flush();
     const positions = new Map(requests.map(({ once }) => [once?.name, once?.position]));
-    const hasSlots = this.#ports.doAllReadSlots();
+    const { hasSlots } = this.#ports;
     const keys = state.keys.filter(([name, stored]) => {
       const position = positions.get(name);
       if (position !== undefined) this.#known.delete(position.slot);
@@ -73,16 +73,14 @@ export class UsedKeys {
 
   /** Publishes the keys of a decided state, except those that this ballot carries. */
   publish({ keys }: BatchState): Promise<unknown> {
-    return Promise.all(
-      keys.map(([name, state]) => this.#carried.has(name) || this.#ports.putUsedKey(name, state)),
-    );
+    return Promise.all(keys.map(([name, state]) => this.#carried.has(name) || this.#ports.put(name, state)));
   }
 
   /** Publishes the carried keys, so that the next state may leave them out. */
   async flush(): Promise<void> {
     // @mutation slots-not-flushed
     await Promise.all(
-      Array.from(this.#carried, ([name, state]) => this.#ports.putUsedKey(name, state, this.#first)),
+      Array.from(this.#carried, ([name, state]) => this.#ports.put(name, state, this.#first)),
     );
     this.#carried.clear();
     this.#batches = 0;

@@ -11,7 +11,7 @@
 
 import { createHash } from 'node:crypto';
 import { MendlogError, rowCount } from '@mendlog/core';
-import { BALLOTS_PARTITION } from '@mendlog/core/extensions';
+import { holdsBallots } from '@mendlog/core/extensions';
 import type { NodeTotals } from '../../protocol/node-status.js';
 import type { ReplicaProblem } from '../../protocol/proof-messages.js';
 import type { RequestCaller } from '../../protocol/request-caller.js';
@@ -63,7 +63,7 @@ export function wipeStateOf({
     catalog: catalog.digest.join(),
     hasHints: hints.targets.length > 0 || hints.hasPayloads,
     isRepairing: antiEntropy.isCopying,
-    ...(store.head(BALLOTS_PARTITION) > 0 && { hasRegisters: true }),
+    ...(store.partitions().some(({ partition }) => holdsBallots(partition)) && { hasRegisters: true }),
     ...(disk !== undefined && { disk }),
   };
 }

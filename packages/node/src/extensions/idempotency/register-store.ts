@@ -1,10 +1,9 @@
 /**
- * Stores the compare-and-set registers of idempotency keys (key-register.ts) in an internal partition. Concurrent
+ * Stores the compare-and-set registers of idempotency keys (key-register.ts) in internal partitions. Concurrent
  * operations of the same kind are batched into shared requests.
  */
 
 import { cursorPages, draftOf, MendlogError, putKey } from '@mendlog/core';
-import { IDEMPOTENCY_PARTITION as partition } from '@mendlog/core/extensions';
 import { LOCAL_CALLER } from '../../protocol/request-caller.js';
 import type { GroupWriter } from '../../quorum/group-writer.js';
 import type { RegisterStore } from '../../quorum/key-register.js';
@@ -15,49 +14,52 @@ interface RegisterStoreParts extends Uses<'runtime' | 'records' | 'coordinator' 
   readonly writer: Pick<GroupWriter, 'writeJoined'>;
 }
 
-const TARGET = { partition, level: 'QUORUM' } as const;
-
-export function registerStore({
+/** Returns a function that gives the store in a partition. */
+export function registerStores({
   runtime,
   writer,
   records,
   coordinator,
   survey,
-}: RegisterStoreParts): RegisterStore {
-  const batched = <Result>(read: (keys: string[]) => Promise<readonly Result[]>) => {
+}: RegisterStoreParts): (partition: string) => RegisterStore {
+  const batched = <Result>(read: (partition: string, keys: string[]) => Promise<readonly Result[]>) => {
     const submit = coalescingRequests<'QUORUM', string, Result>({
       runtime,
       bytesOf: (key) => key.length,
-      execute: (_, keys) => read(keys),
+      execute: ({ partition }, keys) => read(partition, keys),
     });
-    return (key: string): Promise<Result> => submit(TARGET, key, LOCAL_CALLER);
+    return (partition: string, key: string): Promise<Result> =>
+      submit({ partition, level: 'QUORUM' }, key, LOCAL_CALLER);
   };
-  const readKey = batched((keys) =>
+  const readKey = batched((partition, keys) =>
     coordinator.readKeys(
       keys.map((key) => ({ partition, key: putKey(key) })),
       'QUORUM',
       { repair: 'blocking' },
     ),
   );
-  const mayHavePrefix = batched((prefixes) => survey.mayHavePrefixes(partition, prefixes));
+  const mayHavePrefix = batched((partition, prefixes) => survey.mayHavePrefixes(partition, prefixes));
 
-  return {
+  return (partition) => ({
     async put(key, text) {
-      const written = await writer.writeJoined(draftOf({ key, value: Buffer.from(text) }), TARGET);
+      const written = await writer.writeJoined(draftOf({ key, value: Buffer.from(text) }), {
+        partition,
+        level: 'QUORUM',
+      });
       return { counter: written.firstCounter, origin: written.origin };
     },
 
     async get(key) {
-      const outcome = await readKey(key);
+      const outcome = await readKey(partition, key);
       if (!outcome.ok) throw MendlogError.fromShape(outcome.error);
       return outcome.frame;
     },
 
     async first(prefix) {
-      if (!(await mayHavePrefix(prefix))) return undefined;
+      if (!(await mayHavePrefix(partition, prefix))) return undefined;
       const pages = cursorPages((after) => records.entries(partition, { prefix, after, limit: 1 }, 'QUORUM'));
       for await (const { frames } of pages) if (frames.length > 0) return frames[0];
       return undefined;
     },
-  };
+  });
 }

@@ -1,5 +1,6 @@
 /** Idempotency keys: an append that is repeated with the same key is stored once. */
 
+import { IDEMPOTENCY_PARTITION } from '@mendlog/core/extensions';
 import type { Handlers } from '../../protocol/handler-types.js';
 import type { KeyedAppend, KeyedResult } from '../../protocol/record-service.js';
 import { LOCAL_CALLER, type RequestCaller } from '../../protocol/request-caller.js';
@@ -9,7 +10,7 @@ import type { HostWith } from '../../replica/extension-host.js';
 import { KeyedAppends, registerNameOf } from './keyed-appends.js';
 import type { idempotencyCalls } from './peer-calls.js';
 import { RecordedDrops } from './recorded-drops.js';
-import { registerStore } from './register-store.js';
+import { registerStores } from './register-store.js';
 import { routeKeyedAppend } from './route-keyed-append.js';
 
 /** Executes an append in place of this extension, or returns undefined to leave it to this one. */
@@ -17,7 +18,7 @@ type Diversion = (append: KeyedAppend, caller: RequestCaller) => Promise<KeyedRe
 
 export interface Idempotency {
   readonly peerHandlers: Handlers<typeof idempotencyCalls>;
-  readonly registers: RegisterStore;
+  readonly registersIn: (partition: string) => RegisterStore;
   readonly registerNameOf: typeof registerNameOf;
   readonly drops: Pick<RecordedDrops, 'droppedTo'>;
   /** Offers each append that this node is to execute to another extension first. */
@@ -29,7 +30,8 @@ export function startIdempotency(host: HostWith<typeof idempotencyCalls>): Idemp
   const { peers, placement, catalog, entries } = host.cluster;
   const { records, coordinator, survey, levelOf } = host.quorum;
   const writer = new GroupWriter(runtime, records);
-  const registers = registerStore({ runtime, writer, records, coordinator, survey });
+  const registersIn = registerStores({ runtime, writer, records, coordinator, survey });
+  const registers = registersIn(IDEMPOTENCY_PARTITION);
   const drops = new RecordedDrops({ catalog, entries, survey, writer, registers });
   const keyedAppends = new KeyedAppends({ runtime, records, writer, registers, placement, drops, levelOf });
   let diverted: Diversion | undefined;
@@ -40,7 +42,7 @@ export function startIdempotency(host: HostWith<typeof idempotencyCalls>): Idemp
   host.hooks.beforeForgettingDrops((partitions) => drops.keep(partitions));
   return {
     peerHandlers: { appendOnce: execute },
-    registers,
+    registersIn,
     registerNameOf,
     drops,
     divert(diversion) {

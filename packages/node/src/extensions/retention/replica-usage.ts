@@ -4,7 +4,7 @@ import { keyRangeOf, prefixDigest, rowCount } from '@mendlog/core';
 import { covers } from '@mendlog/core/cluster';
 import {
   excessErasersTo,
-  IDEMPOTENCY_PARTITION,
+  holdsUsedKeys,
   keylessTo,
   olderTo,
   slicesOf,
@@ -57,8 +57,7 @@ export class ReplicaUsage {
         trimmedTo,
         head,
         storedBytes:
-          storedBytesIn(store, partition) +
-          (partition === IDEMPOTENCY_PARTITION ? records * REGISTER_INDEX_BYTES : 0),
+          storedBytesIn(store, partition) + (holdsUsedKeys(partition) ? records * REGISTER_INDEX_BYTES : 0),
       }));
   }
 

@@ -6,12 +6,14 @@
 
 import { toMendlogError } from '@mendlog/core';
 import {
+  holdsUsedKeys,
   IDEMPOTENCY_PARTITION,
   type Retention,
   RetentionPass,
   type RetentionStep,
 } from '@mendlog/core/extensions';
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
+import { heldPartitions } from '../../common/held-partitions.js';
 import { runCooperatively } from '../../common/run-cooperatively.js';
 import { coordinatorAmong } from '../../peers/choose-coordinator.js';
 import type { HeldBack, HeldByKeys } from '../../protocol/node-status.js';
@@ -68,8 +70,8 @@ export class RetentionWorker {
     const { catalog, log, peers, placement, store } = this.#options;
     const held: HeldBack['first'] = [];
     const partitions = [...catalog.existing()].map(({ partition, options }) => ({ partition, options }));
-    if (store.head(IDEMPOTENCY_PARTITION) > 0 && !catalog.exists(IDEMPOTENCY_PARTITION))
-      partitions.push({ partition: IDEMPOTENCY_PARTITION, options: {} });
+    for (const { partition } of heldPartitions(store))
+      if (holdsUsedKeys(partition) && !catalog.exists(partition)) partitions.push({ partition, options: {} });
     for (const { partition, options } of partitions) {
       const leader = coordinatorAmong(peers, placement.oldReplicas(partition));
       if (this.#retentionOf(partition, options) === undefined || leader !== peers.self) continue;
@@ -170,14 +172,16 @@ export class RetentionWorker {
     return true;
   }
 
-  /** Returns a partition's retention limits. The internal partition of idempotency keys has a default maximum age. */
+  get #retentionOfKeys(): Retention {
+    const { catalog, idempotencyKeysMs } = this.#options;
+    return catalog.optionsOf(IDEMPOTENCY_PARTITION).retention ?? { maxAgeMs: idempotencyKeysMs };
+  }
+
+  /** Returns a partition's retention limits. The internal partitions of idempotency keys have default ones. */
   #retentionOf(
     partition: string,
     options: { readonly retention?: Retention | undefined },
   ): Retention | undefined {
-    return (
-      options.retention ??
-      (partition === IDEMPOTENCY_PARTITION ? { maxAgeMs: this.#options.idempotencyKeysMs } : undefined)
-    );
+    return options.retention ?? (holdsUsedKeys(partition) ? this.#retentionOfKeys : undefined);
   }
 }

@@ -3,7 +3,7 @@
  * node's partitions, count in no metric, and end as soon as a real search starts. They wait while many writes arrive.
  */
 
-import { INTERNAL_PARTITIONS } from '@mendlog/core/extensions';
+import { isInternalPartition } from '@mendlog/core/extensions';
 import { type QueryRow, quotedName } from '@mendlog/query';
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
 import { heldPartitions } from '../../common/held-partitions.js';
@@ -62,7 +62,7 @@ async function warmUp(parts: SearchSources, isUnwanted: () => boolean): Promise<
 
 function largestPartitions({ store }: SearchSources): string[] {
   return heldPartitions(store)
-    .filter(({ partition }) => !INTERNAL_PARTITIONS.includes(partition))
+    .filter(({ partition }) => !isInternalPartition(partition))
     .sort((a, b) => b.bytes - a.bytes)
     .slice(0, PARTITIONS_MAX)
     .map(({ partition }) => partition);

@@ -162,7 +162,7 @@ export const repairCalls = {
   scanBytes: query(ScanRequest, { inAnyEpoch: true }).returns<ScanProgress>(),
   /** Returns when this node's partitions were last verified and scrubbed, in name order, starting at the given name. */
   proofs: query(
-    z.object({ from: z.string().max(LIMITS.partitionNameMax), limit: z.int().min(1).max(PROOFS_PER_PAGE) }),
+    z.object({ from: z.string().max(LIMITS.storedNameMax), limit: z.int().min(1).max(PROOFS_PER_PAGE) }),
     { inAnyEpoch: true },
   ).returns<{ readonly proofs: readonly PartitionProof[] }>(),
   /** Tells a replica whether these partitions were found equal, as of `ageMs` before the call was sent. */

@@ -11,7 +11,7 @@ export const Partitions = z.object({ partitions: z.array(PartitionId).max(LIMITS
 export const PartitionAndCounter = z.object({ partition: PartitionId, counter: Counter });
 
 export const PageOfNames = z.object({
-  after: z.string().max(LIMITS.partitionNameMax),
+  after: z.string().max(LIMITS.storedNameMax),
   limit: z.int().min(1).max(10_000),
 });
 

@@ -14,6 +14,8 @@ const CAUSES: Record<Loss['cause'], (nodes: string) => string> = {
   'damaged store': (nodes) => `The store on ${nodes} was damaged, and has been set aside.`,
   'replaced store': (nodes) => `The data directory on ${nodes} was emptied or replaced.`,
   'corrupt hint': (nodes) => `A hint on ${nodes} was corrupt, and held writes at the level ANY.`,
+  'corrupt register': (nodes) =>
+    `The register of a serial partition that ${nodes} took over had no intact copy.`,
   'unreadable loss file': (nodes) => `The record of earlier losses on ${nodes}, losses.json, was unreadable.`,
 };
 
@@ -35,8 +37,7 @@ export function lossSummary(loss: LossFacts): string {
   const { cause, status } = loss;
   const sentences = [causeOf(loss), OUTCOMES[status]];
   if (status !== 'recovering' && status !== 'repaired') sentences.unshift(extentOf(loss));
-  if (status === 'lost' && cause !== 'corrupt records' && cause !== 'corrupt hint')
-    sentences.push('Deleted records may have returned.');
+  if (status === 'lost' && !cause.startsWith('corrupt')) sentences.push('Deleted records may have returned.');
   return sentences.filter(Boolean).join(' ');
 }
 

@@ -1,7 +1,7 @@
 /** Selects the partitions that a verification request covers. */
 import { MendlogError } from '@mendlog/core';
 import { covers } from '@mendlog/core/cluster';
-import { INTERNAL_PARTITIONS } from '@mendlog/core/extensions';
+import { isInternalPartition } from '@mendlog/core/extensions';
 import type { ScanRequest } from '../../protocol/proof-messages.js';
 
 const PATTERNS_MAX = 1000;
@@ -19,6 +19,6 @@ export function partitionFilter({
     throw new MendlogError('BAD_REQUEST', `within takes up to ${PATTERNS_MAX} names or prefixes`);
   const matches = (name: string): boolean =>
     patterns === undefined ||
-    (!INTERNAL_PARTITIONS.includes(name) && patterns.some((pattern) => covers(pattern, name)));
+    (!isInternalPartition(name) && patterns.some((pattern) => covers(pattern, name)));
   return (name) => name === (partitionId ?? name) && matches(name);
 }

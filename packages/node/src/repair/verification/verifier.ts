@@ -1,6 +1,6 @@
 /** Compares all replicas of some or all partitions on request, from any node, without repairing them. */
 import { compareVersions, forEachConcurrently, formatVersion, MendlogError, rowCount } from '@mendlog/core';
-import { INTERNAL_PARTITIONS } from '@mendlog/core/extensions';
+import { isInternalPartition } from '@mendlog/core/extensions';
 import type { Caller } from '@mendlog/core/quorum';
 import { versionsInGap } from '@mendlog/core/repair';
 import type { CommonParts } from '../../peers/common-parts.js';
@@ -142,7 +142,7 @@ export class Verifier {
     return {
       // A node that does not respond may hold partitions that no other node knows.
       isEqual: findings.length + nodes.length + losses.length === 0,
-      total: findings.length + equal.filter((name) => !INTERNAL_PARTITIONS.includes(name)).length,
+      total: findings.length + equal.filter((name) => !isInternalPartition(name)).length,
       differing: findings.filter((finding) => missingIn(finding) > 0).length,
       uncompared: findings.filter(isUncompared).length,
       startedAt,

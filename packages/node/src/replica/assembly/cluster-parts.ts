@@ -78,10 +78,8 @@ export function startClusterParts<Calls extends PeerCalls>(context: ReplicationC
     isInSync,
     drained: () => Promise.all([view.drained(), catalog.writes.settled()]),
   });
-  const placement: Placement = new Placement(
-    layout.nodes,
-    layout.replicationFactor,
-    (partition) => catalog.optionsOf(partition).replicationFactor,
+  const placement: Placement = new Placement(layout.nodes, layout.replicationFactor, (partition) =>
+    catalog.factorOf(partition),
   ).follow(view);
   // The catalog stores writes and never repairs, so it bypasses the delivery counter's wrapper of the store.
   const catalog: Catalog = new Catalog({

@@ -1,5 +1,5 @@
 /** Encodes the blocks of the memtable. A full one is compressed at once, because a search reads that form much faster. */
-import { IDEMPOTENCY_PARTITION, INTERNAL_PARTITIONS } from '@mendlog/core/extensions';
+import { holdsUsedKeys, isInternalPartition } from '@mendlog/core/extensions';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { MemoryBlock, Memtable } from '../blocks/memtable.js';
 import type { EncodedBlock } from '../encoding/block-encoding.js';
@@ -93,7 +93,7 @@ async function encodePart(
   return joined.map(({ partition, block, contents, frames }) => {
     if (contents.encoded) return { partition, block, ...contents.encoded };
     // Other puts stay raw because they are read one at a time, but few idempotency keys are ever read again.
-    if (compress && partition.row.name === IDEMPOTENCY_PARTITION && !hasPlaceholders(block))
+    if (compress && holdsUsedKeys(partition.row.name) && !hasPlaceholders(block))
       return { partition, block, ...compressAsRows(frames) };
     const { format, chunks } = encodeRaw(frames, contents.slices, block.id);
     const eventTimes =
@@ -114,5 +114,5 @@ function needsSummary({ row }: Partition, { bytes, ends }: Frames): boolean {
   // Only a partition's sole block goes without: next to other blocks, it would keep searches from skipping its whole
   // digest segment.
   const isTinyPartition = bytes.length <= TINY_BYTES && row.head === ends.length;
-  return !isTinyPartition && !INTERNAL_PARTITIONS.includes(row.name);
+  return !isTinyPartition && !isInternalPartition(row.name);
 }

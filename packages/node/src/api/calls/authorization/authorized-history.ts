@@ -1,6 +1,6 @@
 /** Shows a token the healing history of its own partitions, under the names that it uses. */
 import { allowsCluster, PARTITION_OPERATIONS, seesPartition } from '@mendlog/core/cluster';
-import { INTERNAL_PARTITIONS } from '@mendlog/core/extensions';
+import { isInternalPartition } from '@mendlog/core/extensions';
 import type { TokenHandlers } from '../../../protocol/handler-types.js';
 import { forbidden, type Identity } from '../../../protocol/identity.js';
 import { firstIncidents, historyWithin } from '../healing/gather-history.js';
@@ -19,9 +19,7 @@ export function authorizedHistory(identity: Identity, history: HistoryHandler): 
   if (observes && prefix === '' && sees('*')) return history;
   const nameOf = (partition: string): string | undefined => {
     const name = partition.slice(prefix.length);
-    return partition.startsWith(prefix) && !INTERNAL_PARTITIONS.includes(partition) && sees(name)
-      ? name
-      : undefined;
+    return partition.startsWith(prefix) && !isInternalPartition(partition) && sees(name) ? name : undefined;
   };
   return async ({ since, partitionId, limit }, caller) => {
     // Only tokens with `observe` are served while this process cannot sync its tokens (no token lease).

@@ -1,14 +1,14 @@
 /** Translates between the partition names that a token uses and those that are stored. */
 
 import { checkPartitionName, MendlogError } from '@mendlog/core';
-import { INTERNAL_PARTITIONS } from '@mendlog/core/extensions';
+import { isInternalPartition } from '@mendlog/core/extensions';
 import type { Identity } from '../../../protocol/identity.js';
 
 /** Returns the partition name with the token's prefix. Throws BAD_REQUEST if it is too long, or FORBIDDEN. */
 export function fullName({ prefix }: Identity, partition: string): string {
   const name = prefix + partition;
   if (prefix !== '') checkPartitionName(name);
-  if (INTERNAL_PARTITIONS.includes(name))
+  if (isInternalPartition(name))
     throw new MendlogError('FORBIDDEN', `${name} is internal: tokens cannot use it`);
   return name;
 }

@@ -2,7 +2,7 @@
 
 import { MendlogError, packItems, toMendlogError, VERSION_HIGHEST, VERSION_LOWEST } from '@mendlog/core';
 import { mergePartitions } from '@mendlog/core/cluster';
-import { INTERNAL_PARTITIONS } from '@mendlog/core/extensions';
+import { isInternalPartition } from '@mendlog/core/extensions';
 import { compareZones, timeZoneNamed } from '@mendlog/query';
 import { loadMatcher } from '@mendlog/query/matcher';
 import type { Catalog } from '../../../cluster/catalog/catalog.js';
@@ -57,8 +57,7 @@ export function partitionsOnNode(parts: PartitionParts): Handlers<typeof partiti
       parts.recovery.expectFounded();
       const names = new Set(catalog.existing().map(({ partition }) => partition));
       for (const { partition } of heldPartitions(store)) names.add(partition);
-      for (const name of INTERNAL_PARTITIONS) names.delete(name);
-      const left = [...names].filter((name) => name > cursor).sort();
+      const left = [...names].filter((name) => name > cursor && !isInternalPartition(name)).sort();
       const page = left.slice(0, limit).map((partition) => partitionTotals(parts, partition));
       const last = page.at(-1);
       return { partitions: page, ...(left.length > limit && last ? { next: last.partitionId } : {}) };

@@ -1,7 +1,7 @@
 /** Handlers for the replica verification (`proof`) calls. A gateway forwards them to a live node. */
 
 import { LIMITS, MendlogError } from '@mendlog/core';
-import { INTERNAL_PARTITIONS } from '@mendlog/core/extensions';
+import { isInternalPartition } from '@mendlog/core/extensions';
 import { coordinatorAmong } from '../../../peers/choose-coordinator.js';
 import type { Handlers, LocalHandlers } from '../../../protocol/handler-types.js';
 import { forwardedFor, type RequestCaller } from '../../../protocol/request-caller.js';
@@ -47,9 +47,7 @@ export function proofOnNode(replica: Replica<ReplicaCalls>): Handlers<typeof pro
         throw new MendlogError('BAD_REQUEST', 'a cursor needs the order "name"');
       const includes = partitionFilter({ within });
       const { proofs: all, unreachable } = await proofExchange.collect(partitionId, caller);
-      const proofs = all.filter(
-        ({ partition }) => includes(partition) && !INTERNAL_PARTITIONS.includes(partition),
-      );
+      const proofs = all.filter(({ partition }) => includes(partition) && !isInternalPartition(partition));
       if (partitionId !== undefined && proofs.length + unreachable.length === 0)
         throw new MendlogError('NOT_FOUND', `there is no partition ${partitionId}`);
       return statusPage({ proofs, unreachable, replicasOf }, page);

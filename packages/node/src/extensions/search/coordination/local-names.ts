@@ -4,7 +4,7 @@
 
 import { LIMITS } from '@mendlog/core';
 import { allowsPartition } from '@mendlog/core/cluster';
-import { INTERNAL_PARTITIONS } from '@mendlog/core/extensions';
+import { isInternalPartition } from '@mendlog/core/extensions';
 import { heldPartitions } from '../../../common/held-partitions.js';
 import type { Uses } from '../../../replica/extension-host.js';
 import type { NodeNames } from '../peer-calls.js';
@@ -13,8 +13,9 @@ export type LocalNameSources = Uses<'store' | 'recovery' | 'catalog'>;
 
 export function localNames({ store, catalog, recovery }: LocalNameSources, wildcards: string[]): NodeNames {
   const known = new Set([...catalog.existing(), ...heldPartitions(store)].map(({ partition }) => partition));
-  for (const name of INTERNAL_PARTITIONS) known.delete(name);
-  const names = [...known].filter((name) => allowsPartition({ read: wildcards }, 'read', name));
+  const names = [...known].filter(
+    (name) => !isInternalPartition(name) && allowsPartition({ read: wildcards }, 'read', name),
+  );
   return {
     names: names.slice(0, LIMITS.searchPartitionsMax + 1),
     isInSync: recovery.greeting.votes === true,

@@ -1,0 +1,159 @@
+/** Empties and removes registers: those in the shared partition, those of dropped partitions, and all before a wipe. */
+import { forEachConcurrently, LIMITS, placedAs, readFrame } from '@mendlog/core';
+import {
+  BALLOTS_PARTITION,
+  ballotsOf,
+  decodeBatchState,
+  holdsBallots,
+  usedKeysOf,
+} from '@mendlog/core/extensions';
+import { tasksOf } from '@mendlog/transport/tasks';
+import { heldPartitions } from '../../common/held-partitions.js';
+import { reportUnlessCoded } from '../../common/task-errors.js';
+import { coordinatorAmong } from '../../peers/choose-coordinator.js';
+import { LOCAL_CALLER } from '../../protocol/request-caller.js';
+import type { Uses } from '../../replica/extension-host.js';
+import type { OwnerPorts } from './owner-ports.js';
+import type { PartitionOwners } from './partition-owners.js';
+import type { ConditionPeers } from './peer-calls.js';
+import type { RegisterStores } from './register-stores.js';
+import type { SharedBallots } from './shared-ballots.js';
+
+interface SweeperParts extends Uses<'runtime' | 'store' | 'placement' | 'catalog' | 'changes'> {
+  readonly peers: ConditionPeers;
+  readonly ports: OwnerPorts;
+  readonly owners: PartitionOwners;
+  readonly stores: RegisterStores;
+  readonly shared: SharedBallots;
+  /** Resolves once every batch that was decided so far is published, and gone from the partition's register. */
+  readonly settle: (partition: string) => Promise<unknown>;
+}
+
+const PARALLEL_REGISTERS = 32;
+const SWEEP_INTERVAL_MS = 1000;
+/** Dropped partitions are looked for only in one of this many sweeps, because a drop normally removes the register. */
+const SWEEPS_PER_SEARCH = 15;
+
+export class RegisterSweeper {
+  readonly #parts: SweeperParts;
+  readonly #task: { close(): Promise<void> };
+  #sweeps = 0;
+
+  constructor(parts: SweeperParts) {
+    this.#parts = parts;
+    const { runtime } = parts;
+    this.#task = tasksOf(runtime).every('serial-registers', SWEEP_INTERVAL_MS, () =>
+      this.#sweep().catch((thrown: unknown) => reportUnlessCoded(runtime, 'serial-registers', thrown)),
+    );
+  }
+
+  close(): Promise<void> {
+    return this.#task.close();
+  }
+
+  /** Removes the register and the idempotency keys of a partition that has had no write since its drop, or none at all. */
+  async remove(partition: string): Promise<void> {
+    const { ports, owners, catalog, changes } = this.#parts;
+    if (!(await ports.registers.mayExist(partition)) || !ports.registers.haveMoved) return;
+    const trims = await owners.run<[string, number][]>(partition, {
+      caller: LOCAL_CALLER,
+      bytes: 0,
+      async run(ballot) {
+        // @mutation register-in-use-removed
+        if (ballot.head > (catalog.entry(partition)?.floor ?? 0)) return [];
+        const keysTo = await ports.readHead(usedKeysOf(partition));
+        return [
+          [usedKeysOf(partition), keysTo],
+          [ballotsOf(partition), await ballot.retire()],
+        ];
+      },
+    });
+    for (const [companion, counter] of trims) await changes.trimReplicas(companion, counter);
+  }
+
+  /** Empties every register that holds records, in the state of any ballot. The replicas must agree. */
+  async emptyAll(): Promise<void> {
+    const { peers, shared } = this.#parts;
+    if (!(await shared.isClosedByNow())) return await this.#emptyIn(BALLOTS_PARTITION);
+    await this.#moveShared();
+    const ask = (node: string) => peers.connectionTo(node).call.peer.emptyRegisters.mutate(undefined);
+    await Promise.all(peers.nodeIds.map((node) => (node === peers.self ? this.emptyHere() : ask(node))));
+  }
+
+  /** Does that for the companions whose first replica is this node. */
+  async emptyHere(): Promise<void> {
+    const { peers, placement } = this.#parts;
+    const own = this.#companions().filter((home) => placement.oldReplicas(home)[0] === peers.self);
+    await forEachConcurrently(own, PARALLEL_REGISTERS, (home) => this.#emptyIn(home));
+  }
+
+  async #emptyIn(home: string): Promise<void> {
+    const { stores, settle } = this.#parts;
+    for await (const { frames } of stores.entries(home, { prefix: '', limit: LIMITS.rangesMax })) {
+      const states = frames.map(readFrame).filter(({ key }) => key?.includes('/'));
+      const filled = states.filter(({ value }) => decodeBatchState(value).runs.length > 0);
+      await forEachConcurrently(
+        partitionsOf(filled.map(({ key = '' }) => key)),
+        PARALLEL_REGISTERS,
+        async (partition) => {
+          await settle(partition);
+        },
+      );
+    }
+  }
+
+  async #sweep(): Promise<void> {
+    const { store, catalog, shared } = this.#parts;
+    const isDue = shared.isClosed ? !shared.isEmpty : store.head(BALLOTS_PARTITION) > 0;
+    if (isDue && this.#leads(BALLOTS_PARTITION) && (await shared.close())) {
+      await this.#moveShared();
+      await shared.noteEmpty();
+    }
+    if (++this.#sweeps % SWEEPS_PER_SEARCH > 0 || !shared.isClosed) return;
+    for (const partition of this.#companions().map(placedAs)) {
+      const entry = catalog.entry(partition);
+      if (entry?.exists === false && store.head(partition) <= entry.floor && this.#leads(partition))
+        await this.remove(partition);
+    }
+  }
+
+  /** Moves all registers out of the shared partition. It tries each, and then rejects if one has failed. */
+  async #moveShared(): Promise<void> {
+    const { stores, shared } = this.#parts;
+    await shared.announceClosing();
+    const failures: unknown[] = [];
+    for await (const keys of stores.keys(BALLOTS_PARTITION, ''))
+      await forEachConcurrently(partitionsOf(keys), PARALLEL_REGISTERS, (partition) =>
+        this.#move(partition).catch((thrown: unknown) => {
+          failures[0] = thrown;
+        }),
+      );
+    if (failures.length > 0) throw failures[0];
+  }
+
+  async #move(partition: string): Promise<void> {
+    const { ports, owners, stores, settle } = this.#parts;
+    await settle(partition);
+    // An owner that has not heard of the closing has answered from the shared partition.
+    if ((await ports.registers.highestIn(ballotsOf(partition), partition)) === null)
+      await owners.head(partition, LOCAL_CALLER, { empties: true });
+    await stores.deleteAll(BALLOTS_PARTITION, `${partition}/`);
+    await stores.delete(BALLOTS_PARTITION, partition);
+  }
+
+  /** The companions that hold a register here. */
+  #companions(): string[] {
+    const names = heldPartitions(this.#parts.store).map(({ partition }) => partition);
+    return names.filter((name) => holdsBallots(name) && name !== BALLOTS_PARTITION);
+  }
+
+  #leads(partition: string): boolean {
+    const { peers, placement } = this.#parts;
+    return coordinatorAmong(peers, placement.replicaSet(partition)) === peers.self;
+  }
+}
+
+/** The partitions to whose registers these keys belong. */
+function partitionsOf(keys: readonly string[]): string[] {
+  return [...new Set(keys.map((key) => key.replace(/\/.*/, '')))];
+}

@@ -1,0 +1,110 @@
+/**
+ * Opens the register of a serial partition, which lives in a companion on the partition's own replicas. A register of
+ * store format 14 is taken over from the shared partition (shared-ballots.ts).
+ */
+import { readFrame, toMendlogError } from '@mendlog/core';
+import {
+  BALLOTS_PARTITION,
+  type BatchState,
+  ballotsOf,
+  decodeBatchState,
+  encodeBatchState,
+} from '@mendlog/core/extensions';
+import { type Ballot, KeyRegister, type RegisterStore } from '../../quorum/key-register.js';
+import type { RegisterStores, StoreView } from './register-stores.js';
+import type { SharedBallots } from './shared-ballots.js';
+
+export interface SerialBallot extends Ballot<BatchState> {
+  readonly store: StoreView;
+  /** Whether the ballot is in the shared partition, as during a rolling upgrade. */
+  readonly isShared: boolean;
+  /** Whether the register has come from there just now. */
+  readonly isMoved?: boolean;
+  /** Whether no replica had an intact copy of the highest state. `found` is then null. */
+  readonly isLost: boolean;
+  /** Deletes the states that sort after this key, which are those of lower ballots. */
+  deleteStatesAfter(key: string): Promise<void>;
+}
+
+const CODEC = {
+  encode: (state: BatchState | null) => encodeBatchState(state as BatchState),
+  decode: decodeBatchState,
+};
+
+export class SerialRegisters {
+  readonly #stores: RegisterStores;
+  readonly #shared: SharedBallots;
+
+  constructor(stores: RegisterStores, shared: SharedBallots) {
+    this.#stores = stores;
+    this.#shared = shared;
+  }
+
+  /** Whether a ballot in the shared partition should give way to one in the companion. */
+  get haveMoved(): boolean {
+    return this.#shared.isClosed;
+  }
+
+  /** Starts a ballot, which ends all earlier ones. */
+  async takeOver(partition: string): Promise<SerialBallot> {
+    const shared = this.#shared;
+    if (!(await shared.close())) {
+      const ballot = await this.#takeOverIn(BALLOTS_PARTITION, partition);
+      // Either this node learns of the closing now, or the ballot is seen by whoever moves the register.
+      // @mutation closing-not-checked
+      if (!(await shared.isClosedByNow())) return ballot;
+    }
+    const own = await this.#takeOverIn(ballotsOf(partition), partition);
+    // @mutation shared-register-ignored
+    if (own.found !== null || own.isLost || !(await this.#isInShared(partition))) return own;
+    const { found, isLost } = await this.#takeOverIn(BALLOTS_PARTITION, partition);
+    return { ...own, found, isLost, isMoved: true };
+  }
+
+  /** Whether the partition may have a register. If not, no batch of it is in flight. */
+  async mayExist(partition: string): Promise<boolean> {
+    const has = (home: string) => this.#stores.view(home).get(partition).then(Boolean, isUnreadable);
+    if (!this.#shared.isEmpty && (await has(BALLOTS_PARTITION))) return true;
+    return (await this.#shared.isClosedByNow()) && (await has(ballotsOf(partition)));
+  }
+
+  /** Reads the highest state without a takeover, although it may be undone. */
+  async highest(partition: string): Promise<BatchState | null> {
+    const shared = this.#shared;
+    const own = (await shared.isClosedByNow()) ? await this.highestIn(ballotsOf(partition), partition) : null;
+    return own ?? (shared.isEmpty ? null : await this.highestIn(BALLOTS_PARTITION, partition));
+  }
+
+  highestIn(home: string, partition: string): Promise<BatchState | null> {
+    return new KeyRegister<BatchState>(this.#stores.view(home), partition, CODEC).highest();
+  }
+
+  async #isInShared(partition: string): Promise<boolean> {
+    if (this.#shared.isEmpty) return false;
+    await this.#shared.announceClosing();
+    return await this.#stores.view(BALLOTS_PARTITION).get(partition).then(Boolean, isUnreadable);
+  }
+
+  async #takeOverIn(home: string, partition: string): Promise<SerialBallot> {
+    const store = this.#stores.view(home);
+    let isLost = false;
+    const first: RegisterStore['first'] = (prefix) =>
+      store.first(prefix).catch(async (thrown: unknown) => {
+        // The previous release could not read the report of such a loss.
+        if (!isUnreadable(thrown) || !this.#shared.isClosed) throw thrown;
+        const lost = (await this.#stores.lostKeys(home)).filter((key) => key.startsWith(prefix));
+        const intact = await store.first(prefix, lost);
+        isLost = lost.some((key) => intact === undefined || key < (readFrame(intact).key ?? ''));
+        return isLost ? undefined : intact;
+      });
+    const ballot = await new KeyRegister<BatchState>({ ...store, first }, partition, CODEC).takeOver();
+    const deleteStatesAfter = (key: string) => this.#stores.deleteAll(home, `${partition}/`, key);
+    return { ...ballot, store, isShared: home === BALLOTS_PARTITION, isLost, deleteStatesAfter };
+  }
+}
+
+/** Returns true for the error of a read that has met a record without an intact copy, among others. Rethrows the rest. */
+function isUnreadable(thrown: unknown): true {
+  if (toMendlogError(thrown).code !== 'READ_TIMEOUT') throw thrown;
+  return true;
+}

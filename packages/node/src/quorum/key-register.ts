@@ -34,6 +34,8 @@ export interface Ballot<State> {
   readonly key: string;
   /** Stores a new state. Rejects with OVERLOADED if a later ballot has started. Any rejection ends the ballot. */
   set(state: State | null): Promise<void>;
+  /** The first half of `set`, which `confirm` completes. */
+  propose(state: State | null): Promise<unknown>;
   /** Rejects with OVERLOADED if a later ballot has started. */
   confirm(): Promise<void>;
 }
@@ -86,14 +88,16 @@ export class KeyRegister<State> {
     // @mutation ballot-forgets-state
     const frame = await this.#store.first(`${this.#name}/`);
     if (frame !== undefined && (readFrame(frame).key ?? '') < key) throw replaced();
+    const propose = (state: State | null) => this.#store.put(key, this.#codec.encode(state));
     return {
+      propose,
       found: frame === undefined ? null : this.#stateOf(frame),
       key,
       confirm: async () => {
         if (!(await this.#isLatest(ballot))) throw replaced();
       },
       set: async (state) => {
-        await this.#store.put(key, this.#codec.encode(state));
+        await propose(state);
         // @mutation replaced-ballot-continues
         if (!(await this.#isLatest(ballot))) throw replaced();
       },

@@ -2,13 +2,12 @@
 import type { Mutation } from './mutation.js';
 import { twoCoordinators, wrongClocks } from './needs.js';
 
-const PROPOSE = 'await this.#ports.registers.put(this.#ballot.key, encodeBatchState(state))';
 const RESTAMPED = `await (async (old) => {
   const head = await ports.readHead(partition);
   const input = { head, origin: ports.origin, timeMs: ports.stampMs(), records: new Map() };
   const batch = new BatchEvaluation(input);
   for (const write of old.runs) batch.judge({ write, caller: {}, keys: Array.from(write.ends, () => undefined) });
-  return { ...batch.finish(), keys: old.keys };
+  return { ...batch.finish(), keys: old.keys, origins: old.origins };
 })($&)`;
 
 const LOST_REPLY =
@@ -18,14 +17,14 @@ const BUGS: readonly Mutation[] = [
   {
     name: 'batch-not-confirmed',
     breaks: 'an owner publishes a batch without reading the ballot',
-    change: { statement: PROPOSE },
+    change: { statement: '' },
     invariants: ['I33', 'I34'],
     script: 'a proposal that arrives after a takeover never reaches the partition',
   },
   {
     name: 'confirm-before-propose',
     breaks: 'an owner reads the ballot before it proposes',
-    change: { statement: `await this.#ballot.confirm(); ${PROPOSE}` },
+    change: { statement: '{ await this.#ballot.confirm(); await this.#ballot.propose(state); return; }' },
     invariants: ['I33', 'I34'],
     script: 'a proposal that arrives after a takeover never reaches the partition',
   },
@@ -108,10 +107,18 @@ const BUGS: readonly Mutation[] = [
   },
   {
     name: 'replaced-means-refused',
-    breaks: 'an owner that was replaced after its proposal says that nothing was written',
-    change: { statement: 'refuse(proposed, (isReplaced(error) ? nothingWritten : outcomeUnknown)(error))' },
-    invariants: ['I36'],
+    breaks:
+      'an owner that was replaced after its proposal judges the writes again, although they were adopted',
+    change: { value: 'false' },
+    invariants: ['I34', 'I36'],
     script: 'a replaced owner reports neither its old head nor that its proposal was refused',
+  },
+  {
+    name: 'proposal-taken-as-adopted',
+    breaks: 'an owner that was replaced after its proposal acknowledges it without looking',
+    change: { value: 'true' },
+    invariants: ['I33', 'I34', 'I35'],
+    script: 'a proposal that arrives after a takeover never reaches the partition',
   },
   {
     name: 'cleanup-deletes-own-state',

@@ -2,7 +2,7 @@
 import { serialize } from 'node:v8';
 import { textCodec } from '@mendlog/client';
 import { MendlogError } from '@mendlog/core';
-import { BALLOTS_PARTITION } from '@mendlog/core/extensions';
+import { ballotsOf } from '@mendlog/core/extensions';
 import type { SerialCall, SerialRequest } from '../invariants/serial-call.js';
 import { SerialClient } from '../workloads/serial-client.js';
 import type { World } from '../world/world.js';
@@ -45,7 +45,7 @@ export const SERIAL_SCRIPTS: Scripts = {
     await s.sleep(IDLE_MS);
     // a learns the register's counters, so that its proposal outranks the deletion of its state.
     s.intercept('bc', HEALING_CALLS, (serve) => serve());
-    await s.repair('a', BALLOTS_PARTITION);
+    await s.repair('a', ballotsOf(SERIAL));
     await s.sleep(300);
     held.release();
     required((await late).outcome === 'unknown', 'the late write was not proposed');
@@ -100,7 +100,7 @@ export const SERIAL_SCRIPTS: Scripts = {
   async 'no write, trim or head passes a batch that only one replica has'(world) {
     const { s, atA, atB, end } = await startRivals(world, { partitions: [TRIMMED_SERIAL] });
     const endRefusal = s.intercept('bc', STORES, (serve, input) =>
-      mentions(input, 'unpublished') && !mentions(input, BALLOTS_PARTITION)
+      mentions(input, 'unpublished') && !mentions(input, ballotsOf(TRIMMED_SERIAL))
         ? Promise.reject(refusal())
         : serve(),
     );

@@ -2,6 +2,7 @@
  * Compares the state that a takeover has found with the partition's records. They always agree, unless replicas were
  * restored from backups of different times, or the register was lost or removed.
  */
+import { itemAt } from '../../protocol/packed.js';
 import { frameVersion } from '../../record/record.js';
 import { type BatchState, headAfter } from './batch-state.js';
 import { IMPORTED_ORIGIN, originAt, originsAbove, UNKNOWN_ORIGIN } from './counter-origins.js';
@@ -21,6 +22,6 @@ export function resumedState(found: BatchState, storedHead: number): BatchState 
   if (isImported) return { ...found, origins: originsAbove([], 0, IMPORTED_ORIGIN) };
   // A state of format 14 names no origins.
   return runs[0]
-    ? { ...found, origins: originsAbove(origins, head, frameVersion(runs[0].bytes).origin) }
+    ? { ...found, origins: originsAbove(origins, head, frameVersion(itemAt(runs[0], 0)).origin) }
     : found;
 }

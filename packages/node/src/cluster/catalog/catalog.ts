@@ -6,6 +6,7 @@
 import {
   type CompleteStore,
   compareVersions,
+  isSerialPartition,
   MendlogError,
   ORIGIN_HIGHEST,
   placedAs,
@@ -25,7 +26,7 @@ import {
   type PartitionOptions,
   type ProposedEntry,
 } from '@mendlog/core/cluster';
-import { companionsOf, type RetentionRule, RULES_ENTRY } from '@mendlog/core/extensions';
+import { ballotsOf, companionsOf, type RetentionRule, RULES_ENTRY } from '@mendlog/core/extensions';
 import { partitionKey } from '@mendlog/merkle';
 import type { CommonParts } from '../../peers/common-parts.js';
 import type { MembershipView } from '../../peers/membership-view.js';
@@ -69,7 +70,7 @@ export class Catalog {
           placement.isReplica(self, partition, replicationFactor),
         holdsAbove: (partition, counter) =>
           holdsAbove(store, partition, counter) ||
-          companionsOf(partition).some((name) => holdsAbove(store, name, 0)),
+          (isSerialPartition(partition) && holdsAbove(store, ballotsOf(partition), 0)),
       },
       store.catalog(),
     );

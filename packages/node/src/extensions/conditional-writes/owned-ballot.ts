@@ -230,9 +230,10 @@ export class OwnedBallot {
 
   async #decide(state: BatchState): Promise<void> {
     this.#state = state;
-    // @mutation batch-not-confirmed
     // @mutation confirm-before-propose
-    await this.#ballot.set(state);
+    await this.#ballot.propose(state);
+    // @mutation batch-not-confirmed
+    await this.#ballot.confirm();
   }
 
   async #publishFound(found: BatchState): Promise<void> {

@@ -10,6 +10,7 @@ import {
   BoundedQueue,
   backoffMs,
   frameVersion,
+  itemAt,
   LIMITS,
   MendlogError,
   reasonOf,
@@ -257,7 +258,7 @@ export class PartitionOwner {
     };
     if (state.runs[0] !== undefined) {
       const passed = writes.filter((_, i) => outcomes[i]?.ok && outcomes[i].firstCounter > state.head);
-      batch.proposal = { queued: new Set(passed), first: frameVersion(state.runs[0].bytes), answer };
+      batch.proposal = { queued: new Set(passed), first: frameVersion(itemAt(state.runs[0], 0)), answer };
     }
     await ballot.commit(state, requests);
     if (heads.some(({ empties }) => empties)) await ballot.cleanUp();

@@ -1,12 +1,6 @@
 /** Empties and removes registers: those in the shared partition, those of dropped partitions, and all before a wipe. */
 import { forEachConcurrently, LIMITS, placedAs, readFrame } from '@mendlog/core';
-import {
-  BALLOTS_PARTITION,
-  ballotsOf,
-  decodeBatchState,
-  holdsBallots,
-  usedKeysOf,
-} from '@mendlog/core/extensions';
+import { BALLOTS_PARTITION, ballotsOf, decodeBatchState, holdsBallots } from '@mendlog/core/extensions';
 import { tasksOf } from '@mendlog/transport/tasks';
 import { heldPartitions } from '../../common/held-partitions.js';
 import { reportUnlessCoded } from '../../common/task-errors.js';
@@ -51,24 +45,18 @@ export class RegisterSweeper {
     return this.#task.close();
   }
 
-  /** Removes the register and the idempotency keys of a partition that has had no write since its drop, or none at all. */
+  /** Removes the register of a partition that has had no write since its drop, or none at all. */
   async remove(partition: string): Promise<void> {
     const { ports, owners, catalog, changes } = this.#parts;
     if (!(await ports.registers.mayExist(partition)) || !ports.registers.haveMoved) return;
-    const trims = await owners.run<[string, number][]>(partition, {
+    const counter = await owners.run<number>(partition, {
       caller: LOCAL_CALLER,
       bytes: 0,
-      async run(ballot) {
-        // @mutation register-in-use-removed
-        if (ballot.head > (catalog.entry(partition)?.floor ?? 0)) return [];
-        const keysTo = await ports.readHead(usedKeysOf(partition));
-        return [
-          [usedKeysOf(partition), keysTo],
-          [ballotsOf(partition), await ballot.retire()],
-        ];
-      },
+      // @mutation register-in-use-removed
+      run: async (ballot) =>
+        ballot.head > (catalog.entry(partition)?.floor ?? 0) ? 0 : await ballot.retire(),
     });
-    for (const [companion, counter] of trims) await changes.trimReplicas(companion, counter);
+    await changes.trimReplicas(ballotsOf(partition), counter);
   }
 
   /** Empties every register that holds records, in the state of any ballot. The replicas must agree. */

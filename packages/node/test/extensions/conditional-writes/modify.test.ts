@@ -1,11 +1,6 @@
 // modify() counts once, and finds out after a lost reply whether its write was stored (I41).
 import { MendlogError } from '@mendlog/core';
-import {
-  IDEMPOTENCY_PARTITION,
-  KeyModifier,
-  SERIAL_BATCH_BYTES_MAX,
-  type StoredKey,
-} from '@mendlog/core/extensions';
+import { KeyModifier, SERIAL_BATCH_BYTES_MAX, type StoredKey, usedKeysOf } from '@mendlog/core/extensions';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { all } from '@mendlog/test-support/collect';
 import { soon } from '@mendlog/test-support/eventually';
@@ -119,7 +114,7 @@ test('modify: the cluster keeps one record for each concurrent call, however man
       for (const round of range(40)) await counts.modify(`k${i}.${round % 5}`, add);
     }),
   );
-  const keys = client.partition<StoredKey>(IDEMPOTENCY_PARTITION);
+  const keys = client.partition<StoredKey>(usedKeysOf(counts.name));
   const own = await soon(
     'the owner to publish the keys',
     async () => (await all(keys.entries())).filter(({ value }) => value?.partition === counts.name),
@@ -131,7 +126,7 @@ test('modify: the cluster keeps one record for each concurrent call, however man
 test('modify: an owner carries keys for a bounded time and size, and remembers a bounded number', async () => {
   const [readUsedKey, putUsedKey] = [vi.fn(async () => undefined), vi.fn(async () => {})];
   const used = new UsedKeys(
-    { readUsedKey, putUsedKey, doAllReadSlots: () => true },
+    { read: readUsedKey, put: putUsedKey, hasSlots: true },
     { counter: 1, origin: 'a' },
   );
   const useOf = (i: number) => ({ name: `key${i}`, hash: '', position: { slot: `slot${i}`, sequence: 1 } });

@@ -9,11 +9,11 @@ import { PartitionOwners } from '../../../src/extensions/conditional-writes/part
 
 function stalledOwners(limits: object) {
   const takeovers: (() => void)[] = [];
-  const put = () =>
+  const takeOver = () =>
     new Promise<never>((_, reject) =>
       takeovers.push(() => reject(new MendlogError('WRITE_TIMEOUT', 'stalled'))),
     );
-  const registers: Partial<OwnerPorts['registers']> = { put };
+  const registers: Partial<OwnerPorts['registers']> = { takeOver };
   const ports: Partial<OwnerPorts> = {
     runtime: systemRuntime,
     registers: registers as OwnerPorts['registers'],

@@ -1,7 +1,7 @@
 // Owners of serial partitions that fail, compete and restart, on real nodes.
 import { bytesCodec, type Client } from '@mendlog/client';
 import { MendlogError } from '@mendlog/core';
-import { BALLOTS_PARTITION, decodeBatchState } from '@mendlog/core/extensions';
+import { ballotsOf, decodeBatchState } from '@mendlog/core/extensions';
 import { refusedWrite } from '@mendlog/core/quorum';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { all } from '@mendlog/test-support/collect';
@@ -45,7 +45,7 @@ async function recordsOf(partition: string) {
 /** The number of records in each state of the partition's register. */
 async function registerOf(partition: string): Promise<number[]> {
   const states = client
-    .partition(BALLOTS_PARTITION, { codec: bytesCodec })
+    .partition(ballotsOf(partition), { codec: bytesCodec })
     .entries({ prefix: `${partition}/` });
   return (await all(states)).map(({ value }) =>
     decodeBatchState(value).runs.reduce((sum, { ends }) => sum + ends.length, 0),
@@ -82,7 +82,7 @@ test('takeover: a retry finds its first attempt before its condition is judged',
 test('takeover: a batch that was never proposed is judged again at its retry', async () => {
   const log = client.partition('undecided@serial');
   await log.append('first');
-  const failing = failWrites(BALLOTS_PARTITION, 1);
+  const failing = failWrites(ballotsOf(log.name), 1);
   const appending = log.append('lost', { ifHead: 1 }).catch((error: unknown) => error);
   await vi.waitFor(() => expect(failing).toHaveBeenCalled(), { interval: 1 });
   const other = await log.append('other');
@@ -97,7 +97,7 @@ test('takeover: a drop removes a batch that was decided but not published', asyn
   failWrites(keys.name, 1);
   await expect(keys.put('b', 2)).rejects.toMatchObject(UNKNOWN);
   await keys.drop();
-  expect([await keys.head(), await recordsOf(keys.name), await registerOf(keys.name)]).toEqual([2, [], [0]]);
+  expect([await keys.head(), await recordsOf(keys.name), await registerOf(keys.name)]).toEqual([2, [], []]);
 });
 
 test.each(['trimmed', 'purged'])('takeover: a batch that was %s counts as published', async (how) => {
@@ -106,7 +106,7 @@ test.each(['trimmed', 'purged'])('takeover: a batch that was %s counts as publis
   vi.spyOn(OwnedBallot.prototype, 'cleanUp').mockRejectedValue(new Error('planted'));
   await keys.writeAll([{ put: 'a', value: 1 }, { delete: 'b' }]);
   await (how === 'trimmed' ? keys.trim(2) : cluster.purge(keys.name));
-  failWrites(BALLOTS_PARTITION, 1);
+  failWrites(ballotsOf(keys.name), 1);
   await expect(keys.put('c', 1)).rejects.toMatchObject(UNKNOWN);
   // The next write of c itself would skip IDs, to outrank the failed one.
   expect(await keys.put('d', 2, { ifAbsent: true })).toMatchObject({ id: 3 });
@@ -116,7 +116,7 @@ test.each(['trimmed', 'purged'])('takeover: a batch that was %s counts as publis
 test('trims: without a working owner, as on a full disk, all batches but the last are trimmed', async () => {
   const log = client.partition('full@serial');
   for (const value of [1, 2, 3]) await log.append(value);
-  const full = failWrites(BALLOTS_PARTITION, Number.POSITIVE_INFINITY, 'DISK_FULL');
+  const full = failWrites(ballotsOf(log.name), Number.POSITIVE_INFINITY, 'DISK_FULL');
   await expect(log.put('k', 0)).rejects.toMatchObject(UNKNOWN);
   await expect(log.put('k', 0)).rejects.toMatchObject({ code: 'DISK_FULL' });
   await expect(log.trim(3)).rejects.toMatchObject({ code: 'DISK_FULL' });

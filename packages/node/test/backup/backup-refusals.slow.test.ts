@@ -125,7 +125,7 @@ describe('backup', () => {
 
   test.each([
     ['format', 2, 'has backup format 2, but this version of Mendlog supports format 1'],
-    ['storeFormat', 15, 'has store format 15, but this version of Mendlog supports format 14'],
+    ['storeFormat', 16, 'has store format 16, but this version of Mendlog supports format 15'],
   ])('backup: a newer format version is refused (%s)', async (what, format, message) => {
     await using made = await BackedUp.make();
     rewriteManifest(made, (manifest) => ({ ...manifest, [what]: format }));

@@ -13,7 +13,7 @@ import { secretCheckText } from '../formats/secret-check.js';
 import { checkedJson, parseCheckedJson } from './checked-json.js';
 import { writeDurably, writeInBackground } from './durable-file.js';
 
-export const STORE_FORMAT = 14;
+export const STORE_FORMAT = 15;
 /** The first format of the block store. This and the later ones open as they are. */
 export const BLOCK_FORMAT = 11;
 /**

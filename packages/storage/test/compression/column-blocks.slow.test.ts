@@ -75,7 +75,7 @@ test.for([{ fixture: 'row-blocks' }, { fixture: 'column-blocks' }])(
     const frames = counters(1, 3000).map(keyedLineFrame);
     expect([formsOf(store), joined(framesOf(store, 'p'))]).toEqual([[], joined(frames)]);
     await store.ready();
-    expect(readMeta(folder.path).format).toBe(14);
+    expect(readMeta(folder.path).format).toBe(15);
     await expect.poll(() => formsOf(store), WAIT).toEqual(['columns']);
     expectDigestsOf(store, 'p', frames);
     expect((await store.verify()).findings).toEqual([]);

@@ -1,7 +1,7 @@
 // Conditional writes on real nodes, through the typed client. takeovers.test.ts covers failures.
 
 import { bytesCodec, type Client, createClient, type MendlogError } from '@mendlog/client';
-import { BALLOTS_PARTITION } from '@mendlog/core/extensions';
+import { BALLOTS_PARTITION, companionsOf } from '@mendlog/core/extensions';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { all } from '@mendlog/test-support/collect';
 import { countOf } from '@mendlog/test-support/count';
@@ -248,19 +248,23 @@ test('serial partitions: their names work in lists and queries, and the register
     expect(() => client.partition(name)).toThrow('partition name');
 });
 
-test('serial partitions: nothing writes around the owner, or changes the registers', async () => {
-  const { version } = await client.partition('guarded@serial').append(1);
-  const ballots = client.partition(BALLOTS_PARTITION);
-  const calls = [
-    () => ballots.erase([version]),
-    () => ballots.put('guarded@serial', 1),
-    () => ballots.append(1, { idempotencyKey: 'k' }),
-    () => ballots.trim(1),
-    () => ballots.drop(),
-    () => ballots.update({ retention: { maxRecords: 1 } }),
-  ];
-  for (const call of calls) await expect(call(), String(call)).rejects.toMatchObject({ code: 'BAD_REQUEST' });
-});
+test.each([BALLOTS_PARTITION, ...companionsOf('guarded@serial')])(
+  'serial partitions: nothing writes around the owner, or changes %s',
+  async (name) => {
+    const { version } = await client.partition('guarded@serial').append(1);
+    const ballots = client.partition(name);
+    const calls = [
+      () => ballots.erase([version]),
+      () => ballots.put('guarded@serial', 1),
+      () => ballots.append(1, { idempotencyKey: 'k' }),
+      () => ballots.trim(1),
+      () => ballots.drop(),
+      () => ballots.update({ retention: { maxRecords: 1 } }),
+    ];
+    for (const call of calls)
+      await expect(call(), String(call)).rejects.toMatchObject({ code: 'BAD_REQUEST' });
+  },
+);
 
 test('conditions: tokens and prefixes apply to each write, also at a gateway, and a conflict reveals nothing', async () => {
   await using closed = await BareCluster.start(3, CLOSED);

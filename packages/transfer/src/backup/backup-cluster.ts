@@ -3,7 +3,7 @@
 import type { Client, PartitionTotals } from '@mendlog/client';
 import { checkNames, forEachConcurrently, MendlogError, namesOf } from '@mendlog/core';
 import type { TokenEntry } from '@mendlog/core/cluster';
-import { CONSUMERS_PARTITION, IDEMPOTENCY_PARTITION, importedUntilKey } from '@mendlog/core/extensions';
+import { CONSUMERS_PARTITION, importedUntilKey } from '@mendlog/core/extensions';
 import { FOUNDERS_MAX } from '@mendlog/core/repair';
 import type { NodeCalls } from '@mendlog/node';
 import { ClusterCalls } from '../cluster/cluster-calls.js';
@@ -11,7 +11,7 @@ import { PartitionSource } from '../cluster/partition-source.js';
 import { openStore } from '../stores/open-store.js';
 import { backupPartition } from './backup-partition.js';
 import type { Chunk } from './chunks.js';
-import { backupIdempotencyKeys } from './idempotency-keys.js';
+import { backupIdempotencyKeys, keySources } from './idempotency-keys.js';
 import {
   type BackedUpPartition,
   type BackupSummary,
@@ -121,9 +121,9 @@ async function saveCluster(
   // Save the import markers again after the records, which may include those of an import that has begun since.
   const imports = await writer.write(internal.keys({ prefix: importedUntilKey('') }), () => {});
   await backUpReceipts(internal, store, signal);
-  const keys = new PartitionSource(calls, IDEMPOTENCY_PARTITION, { skipsLost });
+  const keys = await keySources(calls, listed, { skipsLost });
   const consumers = [...cursors, ...imports, ...(await backupIdempotencyKeys(keys, writer))];
-  const losses = [...sources, keys].filter(({ lostRecords }) => lostRecords > 0);
+  const losses = [...sources, ...keys].filter(({ lostRecords }) => lostRecords > 0);
   warnings.push(...losses.map(({ loss }) => `the backup is incomplete: ${loss}`));
   const degraded = sources.filter((source) => source !== internal && source.isDegraded).length;
   if (degraded > 0)

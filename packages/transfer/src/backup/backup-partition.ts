@@ -49,7 +49,7 @@ export async function backupPartition(
   const ranges: BackedUpRange[] = [];
   let segments: readonly Segment[] = [];
   let isFresh = false;
-  for (let from = trimmedTo + 1; from <= head; ) {
+  for (let from = trimmedTo + 1; from <= head;) {
     if (segments.length === 0) [segments, isFresh] = [await segmentsFrom(from), true];
     const [first] = segments;
     if (first === undefined || first.from > head) break;

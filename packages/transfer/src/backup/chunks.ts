@@ -152,7 +152,7 @@ export async function readChunk(
   try {
     const plain = await promisify(gunzip)(packed, { maxOutputLength: EXPANDED_BYTES_MAX });
     const view = new DataView(plain.buffer, plain.byteOffset, plain.length);
-    for (let at = 0; at < plain.length; ) {
+    for (let at = 0; at < plain.length;) {
       const [start, end] = [at + LENGTH_BYTES, at + LENGTH_BYTES + view.getUint32(at)];
       checkFrame(view, start, end);
       frames.push(plain.subarray(start, end));

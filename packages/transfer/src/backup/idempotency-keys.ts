@@ -4,13 +4,14 @@
  * A key is registered before its record is sent, and the keys are read after the records, so each record in a backup
  * has its key. A key may lack its record. Its outcome then counts as unknown, and a retry stores what is missing, except
  * the records that a receipt names as erased. The backup of a serial partition is a snapshot, so there a key is kept if
- * its write is in that snapshot.
+ * its write is in that snapshot. All keys are restored into the shared partition, where owners look after an import.
  */
 import { bytesCodec, jsonCodec } from '@mendlog/client';
-import { forEachConcurrently, formatVersion, readFrame } from '@mendlog/core';
-import { IDEMPOTENCY_PARTITION, type IdempotencyState } from '@mendlog/core/extensions';
+import { forEachConcurrently, formatVersion, isSerialPartition, readFrame } from '@mendlog/core';
+import { IDEMPOTENCY_PARTITION, type IdempotencyState, usedKeysOf } from '@mendlog/core/extensions';
+import type { ClusterCalls } from '../cluster/cluster-calls.js';
 import { loadFrames } from '../cluster/load-frames.js';
-import type { PartitionSource } from '../cluster/partition-source.js';
+import { PartitionSource } from '../cluster/partition-source.js';
 import { type ChunkWriter, readChunk } from './chunks.js';
 import type { BackedUpPartition, InternalChunk, Manifest } from './manifest.js';
 import type { RestoreParts } from './partition-loader.js';
@@ -22,27 +23,50 @@ interface KeyRestoreParts extends RestoreParts {
 }
 
 const PARALLEL_KEYS = 256;
+const PARALLEL_COMPANIONS = 16;
 const QUORUM = { consistency: 'QUORUM' } as const;
+
+/** Returns the partitions that hold idempotency keys: the shared one, and then the companions of serial partitions. */
+export async function keySources(
+  calls: ClusterCalls,
+  partitions: readonly { readonly name: string }[],
+  options: { readonly skipsLost: boolean },
+): Promise<PartitionSource[]> {
+  const sources = [new PartitionSource(calls, IDEMPOTENCY_PARTITION, options)];
+  const serial = partitions.filter(({ name }) => isSerialPartition(name));
+  await forEachConcurrently(serial, PARALLEL_COMPANIONS, async ({ name }) => {
+    const source = new PartitionSource(calls, usedKeysOf(name), options);
+    const { head, trimmedTo } = await source.describe();
+    if (head > trimmedTo) sources.push(source);
+  });
+  return sources;
+}
 
 /** Saves the latest state of each idempotency key. Call it after the records have been saved. */
 export async function backupIdempotencyKeys(
-  source: PartitionSource,
+  sources: readonly PartitionSource[],
   writer: ChunkWriter,
 ): Promise<InternalChunk[]> {
-  await source.findLost();
-  const chunks = await writer.write(latestStates(source), () => {});
+  await forEachConcurrently(sources, PARALLEL_COMPANIONS, (source) => source.findLost());
+  // A key in a companion replaces that in the shared partition, so they are restored from different chunks.
+  const [shared, companions] = [sources.slice(0, 1), sources.slice(1)];
+  const chunks = [
+    ...(await writer.write(latestStates(shared), () => {})),
+    ...(await writer.write(latestStates(companions), () => {})),
+  ];
   return chunks.map((chunk) => ({ ...chunk, hasIdempotencyKeys: true }));
 }
 
-async function* latestStates(source: PartitionSource): AsyncGenerator<Uint8Array[]> {
+async function* latestStates(sources: readonly PartitionSource[]): AsyncGenerator<Uint8Array[]> {
   let previous: string | undefined;
-  for await (const frames of source.keys())
-    yield frames.filter((frame) => {
-      const name = registerOf(frame);
-      if (name === undefined || name === previous) return false;
-      previous = name;
-      return true;
-    });
+  for (const source of sources)
+    for await (const frames of source.keys())
+      yield frames.filter((frame) => {
+        const name = registerOf(frame);
+        if (name === undefined || name === previous) return false;
+        previous = name;
+        return true;
+      });
 }
 
 /** Returns the name of the register whose state the frame holds, or undefined if the frame holds no state. */

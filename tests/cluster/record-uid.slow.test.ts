@@ -18,7 +18,7 @@ test('uid: both versions of an append have the same, and an equal value has anot
   };
   await send(0);
 
-  type Seen = { version: string; uid: string }[];
+  type Seen = { version: string; uid?: string | undefined }[];
   const [tailed, relayed, consumed]: [Seen, Seen, Seen] = [[], [], []];
   const options = { from: 'start', signal: stop.signal } as const;
   const collect = async (records: AsyncIterable<Seen[number]> | Iterable<Seen[number]>, into: Seen) => {
@@ -42,6 +42,7 @@ test('uid: both versions of an append have the same, and an equal value has anot
   await readers;
 
   expect(new Set(tailed.map(({ version }) => version)).size).toBe(3);
+  expect(tailed[0]?.uid).toMatch(/^[0-9a-f]{32}$/);
   expect(tailed.map(({ uid }) => uid === tailed[0]?.uid)).toEqual([true, true, false]);
   expect([relayed, consumed]).toEqual([tailed, tailed]);
 });

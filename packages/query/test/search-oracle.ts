@@ -61,7 +61,7 @@ export class OracleRecord {
     return this.#values
       .filter(({ path, kind }) => kind !== 'container' && `${path}.`.startsWith(`${field}.`))
       .some((value) =>
-        [readable(textOf(value)), ...(isOrder ? [] : [textOf(value)])].some((text) =>
+        [readable(textOf(value)), ...(isOrder ? [] : [fieldText(value)])].some((text) =>
           holds(query, text, value.kind === 'bare'),
         ),
       );
@@ -167,6 +167,13 @@ function timeOf(text: string): number | undefined {
 
 function textOf({ kind, raw = '' }: Value): string {
   return kind === 'string' ? decoded(raw.slice(1, -1)) : raw;
+}
+
+/** A field's value has no terminal colours, except that an array, which is kept as JSON, has those that it escapes. */
+function fieldText(value: Value): string {
+  const isInArray = ({ parent }: Value): boolean =>
+    parent !== undefined && (!parent.isObject || isInArray(parent));
+  return textOf(value).replace(COLOUR, (code) => (code.startsWith(ESCAPE) && isInArray(value) ? code : ''));
 }
 
 function readable(text: string): string {

@@ -134,7 +134,7 @@ test('modify: an owner carries keys for a bounded time and size, and remembers a
     const write = { partition: 'p', bytes: new Uint8Array(bytes), ends: [] };
     const requests = [{ write }, ...slots.map((i) => ({ write, once: useOf(i) }))];
     const keys = slots.map((i) => [useOf(i).name, Object({})] as const);
-    return (await used.carry({ head: 0, runs: [], keys }, Object(requests))).keys.length;
+    return (await used.carry({ head: 0, runs: [], keys, origins: [] }, Object(requests))).keys.length;
   };
   for (const _ of range(CARRYING_BATCHES_MAX)) expect(await carried([0, 1])).toBe(2);
   expect([await carried([]), putUsedKey.mock.calls.length]).toEqual([0, 2]);

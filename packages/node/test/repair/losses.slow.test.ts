@@ -8,8 +8,10 @@ import { preferenceList } from '@mendlog/core';
 import { createGateway } from '@mendlog/node';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { lineOf } from '@mendlog/test-support/log-lines';
+import { increment, PARTITION_KINDS } from '@mendlog/test-support/partition-kinds';
 import { counters } from '@mendlog/test-support/records';
-import { loseSegments, segmentPaths, spoilIndex } from '@mendlog/test-support/spoil-frame';
+import { loseSegments, segmentPaths, spoilFrames, spoilIndex } from '@mendlog/test-support/spoil-frame';
+import { backupCluster, restoreCluster } from '@mendlog/transfer';
 import { expect, test } from 'vitest';
 import { silentLog } from '../../src/common/log.js';
 import { SCANS_RUNNING_MAX } from '../../src/repair/verification/local-scans.js';
@@ -89,6 +91,64 @@ test.each([1, 3])(
 
     await restart(cluster, loseSegments);
     await expect.poll(() => healthOf(cluster), PATIENCE).toMatchObject({ losses: [{ records: 11_000 }] });
+  },
+);
+
+test.each(PARTITION_KINDS)(
+  'damage: a replica that has lost its blocks is repaired, and no update is lost or repeated ($kind)',
+  async ({ suffix }) => {
+    await using cluster = await BareCluster.start(3, QUIET);
+    const app = cluster.client('n1').partition(`app${suffix}`);
+    const appendOnce = () => app.append('once', { idempotencyKey: 'once' });
+    const { version } = await appendOnce();
+    await append(cluster, 1000, app.name);
+    for (const [i, id] of cluster.ids.entries()) {
+      expect(await increment(app, 'count')).toBe(2 * i + 1);
+      await cluster.converged();
+      await restart(cluster, loseSegments, [id]);
+      expect(await increment(app, 'count')).toBe(2 * i + 2);
+      expect(await appendOnce()).toMatchObject({ version });
+      await expect
+        .poll(() => verifyDeeply(cluster), PATIENCE)
+        .toMatchObject({ isEqual: true, deep: { unreadableRecords: 0 } });
+    }
+    expect((await healthOf(cluster)).losses).toBeUndefined();
+    expect(await cluster.contents(app.name, 'ALL')).toHaveLength(1002);
+  },
+);
+
+test.each([
+  { nodes: 1, first: 'backup' },
+  { nodes: 3, first: 'backup' },
+  { nodes: 3, first: 'write' },
+])(
+  'loss: a register with no intact copy is reported, and stops no write or backup (nodes=$nodes, first=$first)',
+  async ({ nodes, first }) => {
+    await using cluster = await BareCluster.start(nodes, { ...QUIET, compression: 'none' });
+    const client = cluster.client('n1');
+    const visits = client.partition('visits@serial');
+    await append(cluster, 3);
+    for (let i = 0; i < 5; i++) await increment(visits, 'count');
+    // This is how the register's state begins once it is emptied.
+    const state = Buffer.from('{"head":5,');
+    // A wipe empties the register on every replica.
+    await client.cluster.wipe();
+    await restart(cluster, (dataDir) => spoilFrames(dataDir, [state], 3));
+    const count = first === 'write' ? await increment(visits, 'count') : 5;
+    const to = cluster.dataDirOf('backups');
+    expect(await backupCluster(client, { to, allowIncomplete: true })).toMatchObject({
+      partitions: 2,
+      records: 4,
+    });
+    expect(await increment(visits, 'count')).toBe(count + 1);
+    const partitions = [expect.objectContaining({ partitionId: visits.name, fromId: 6 })];
+    await expect
+      .poll(async () => (await healthOf(cluster)).losses, PATIENCE)
+      .toEqual([expect.objectContaining({ cause: 'corrupt register', partitions })]);
+
+    await using target = await BareCluster.start(1);
+    await restoreCluster(target.client('n1'), { from: to });
+    expect(await increment(target.client('n1').partition(visits.name), 'count')).toBe(count + 1);
   },
 );
 

@@ -2,6 +2,8 @@
 
 import { Seeded } from '@mendlog/core/conformance';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
+import { all } from '@mendlog/test-support/collect';
+import { increment, PARTITION_KINDS } from '@mendlog/test-support/partition-kinds';
 import { counters } from '@mendlog/test-support/records';
 import { SEED, scaled } from '@mendlog/test-support/seed';
 import { expect, test, vi } from 'vitest';
@@ -37,10 +39,14 @@ class Model {
   }
 }
 
-async function write(cluster: BareCluster, model: Model, random: Seeded): Promise<void> {
+async function write(
+  cluster: BareCluster,
+  model: Model,
+  { random, suffix }: { random: Seeded; suffix: string },
+): Promise<void> {
   const step = model.states.length;
   await cluster.withClient(async (client) => {
-    const [keys, log] = [client.partition('keys'), client.partition('log')];
+    const [keys, log] = [client.partition(`keys${suffix}`), client.partition(`log${suffix}`)];
     const touched = counters(1, KEYS)
       .map((i) => `k${i}`)
       .filter(() => step === 1 || random.percent(20));
@@ -65,10 +71,12 @@ async function write(cluster: BareCluster, model: Model, random: Seeded): Promis
   });
 }
 
-test.each(counters(SEED, SEED + ROUNDS - 1))(
-  'restore sweep: nothing is lost or revived (MENDLOG_TEST_SEED=%d)',
+test.each(
+  counters(SEED, SEED + ROUNDS - 1).flatMap((seed) => PARTITION_KINDS.map((kind) => ({ seed, ...kind }))),
+)(
+  'restore sweep: nothing is lost or revived ($kind, MENDLOG_TEST_SEED=$seed)',
   { timeout: 180_000 },
-  async (seed) => {
+  async ({ seed, suffix }) => {
     const random = new Seeded(seed);
     const model = new Model();
     await using cluster = await BareCluster.start(3, { reconciliation: { intervalMs: 300 } });
@@ -81,12 +89,13 @@ test.each(counters(SEED, SEED + ROUNDS - 1))(
     for (let step = 1; step <= STEPS; step++) {
       const id = random.of(cluster.ids);
       const during = step === 1 ? 'writes' : random.of(['writes', 'purge', 'refill']);
-      if (during === 'writes') await Promise.all([write(cluster, model, random), backUp(id, step)]);
+      if (during === 'writes')
+        await Promise.all([write(cluster, model, { random, suffix }), backUp(id, step)]);
       if (during === 'purge') {
-        await write(cluster, model, random);
+        await write(cluster, model, { random, suffix });
         // A backup makes a purge fail on its node; repairs finish it.
         await Promise.all([
-          cluster.purge('keys').catch((error) => expect(error.code).toBe('OVERLOADED')),
+          cluster.purge(`keys${suffix}`).catch((error) => expect(error.code).toBe('OVERLOADED')),
           backUp(id, step),
         ]);
       }
@@ -122,10 +131,58 @@ test.each(counters(SEED, SEED + ROUNDS - 1))(
       const oldest = count < 3 ? STEPS : Math.max(...chosen.map(({ holdsAll }) => holdsAll));
       const newest = count < 3 ? STEPS : Math.max(...chosen.map(({ holdsSome }) => holdsSome));
       for (const level of ['QUORUM', 'ALL'] as const) {
-        const found = [...(await cluster.contents('keys', level)), ...(await cluster.contents('log', level))];
+        const found = [
+          ...(await cluster.contents(`keys${suffix}`, level)),
+          ...(await cluster.contents(`log${suffix}`, level)),
+        ];
         expect(model.violations(found, oldest, newest), JSON.stringify({ restored, chosen })).toEqual([]);
         await cluster.converged();
       }
     }
+  },
+);
+
+test.each(PARTITION_KINDS)(
+  'restore: after backups of four nodes in turn, each partition is at a point of its history ($kind)',
+  async ({ suffix }) => {
+    await using cluster = await BareCluster.start(4, { reconciliation: { intervalMs: 300 } });
+    // Each node is missing from the replicas of some of these.
+    const names = counters(1, 12).map((i) => `ledger${i}${suffix}`);
+    const client = cluster.client('n1');
+    /** Stores entry `n`, and the number of entries. */
+    const enter = async (name: string, n: number) => {
+      const ledger = client.partition(name);
+      if (suffix === '') await Promise.all([ledger.append(n, ALL), ledger.put('entries', n, ALL)]);
+      else
+        await ledger.writeAll([{ append: n }, { put: 'entries', value: n }], {
+          idempotencyKey: `entry${n}`,
+          ...ALL,
+        });
+    };
+    for (const [turn, id] of cluster.ids.entries()) {
+      for (const n of [2 * turn + 1, 2 * turn + 2]) await Promise.all(names.map((name) => enter(name, n)));
+      await cluster.backUp(id, `backup-${id}`);
+    }
+    await cluster.stopAll();
+    for (const id of cluster.ids) await cluster.restore(`backup-${id}`, id);
+    await cluster.startAll();
+    await cluster.allSeen();
+
+    const restored = new Set<unknown>();
+    for (const name of names) {
+      const ledger = client.partition(name);
+      // The first write completes whatever batch the partition's register holds.
+      expect(await increment(ledger, 'writes')).toBe(1);
+      const entries = Number((await ledger.get('entries', ALL))?.value);
+      const appended = async () =>
+        (await all(ledger.scan(ALL))).flatMap(({ key, value }) => (key === undefined ? [value] : []));
+      expect(await appended(), name).toEqual(counters(1, entries));
+      restored.add(entries);
+      // An entry that the restore has undone can be made again, under the same idempotency key.
+      for (const n of counters(entries + 1, 8)) await enter(name, n);
+      expect(await appended(), name).toEqual(counters(1, 8));
+    }
+    // A partition is as new as the last backup of one of its replicas.
+    expect(restored).toEqual(new Set([6, 8]));
   },
 );

@@ -1,10 +1,12 @@
 // Graceful shutdown of nodes and gateways, and the probes that report it.
+
 import { once } from 'node:events';
 import { request } from 'node:http';
 import { connect } from 'node:net';
 import { createGateway, createNode, type NodeOptions } from '@mendlog/node';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { soon } from '@mendlog/test-support/eventually';
+import { PARTITION_KINDS, startCounting } from '@mendlog/test-support/partition-kinds';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, test } from 'vitest';
 import { WebSocket } from 'ws';
@@ -108,43 +110,67 @@ test('shutdown: a stalled socket does not block shutdown (timeoutMs=50)', async 
   for (const socket of sockets) socket.destroy();
 });
 
-test('shutdown: forwarded writes and reads survive the restart of each node', async () => {
-  await using cluster = await BareCluster.start(3);
-  await using gateway = await createGateway({ listen: ['127.0.0.1:0'], nodes: cluster.urls });
-  for (const [i, id] of cluster.ids.entries()) {
-    const urls = [gateway.urls[0] ?? '', cluster.urlOf(cluster.ids[(i + 1) % 3] ?? '')];
-    const failures: string[] = [];
-    let calls = 0;
-    let isStopped = false;
-    const callers = Array.from({ length: 24 }, async (_, caller) => {
-      const [url = '', partitionId] = [urls[caller % 2], `p${caller >> 1}`];
-      while (!isStopped) {
-        const written = await write(url, JSON.stringify({ partitionId, message: 'x' }));
-        for (const answer of [written, await fetch(`${url}/api/partitions/${partitionId}`)]) {
-          const text = await answer.text();
-          if (!answer.ok) failures.push(text);
+test.each(PARTITION_KINDS)(
+  'shutdown: forwarded writes and reads survive the restart of each node ($kind)',
+  async ({ suffix }) => {
+    await using cluster = await BareCluster.start(3);
+    await using gateway = await createGateway({ listen: ['127.0.0.1:0'], nodes: cluster.urls });
+    for (const [i, id] of cluster.ids.entries()) {
+      const urls = [gateway.urls[0] ?? '', cluster.urlOf(cluster.ids[(i + 1) % 3] ?? '')];
+      const failures: string[] = [];
+      let calls = 0;
+      let isStopped = false;
+      const callers = Array.from({ length: 24 }, async (_, caller) => {
+        const [url = '', partitionId] = [urls[caller % 2], `p${caller >> 1}${suffix}`];
+        while (!isStopped) {
+          const written = await write(url, JSON.stringify({ partitionId, message: 'x' }));
+          for (const answer of [written, await fetch(`${url}/api/partitions/${partitionId}`)]) {
+            const text = await answer.text();
+            if (!answer.ok) failures.push(text);
+          }
+          calls++;
         }
-        calls++;
-      }
-    });
-    await soon(
-      'load',
-      () => calls,
-      (count) => count > 50,
+      });
+      await soon(
+        'load',
+        () => calls,
+        (count) => count > 50,
+      );
+      await cluster.stop(id);
+      isStopped = true;
+      await Promise.all(callers);
+      expect(failures).toEqual([]);
+      await cluster.start(id);
+      await cluster.allSeen();
+      await soon(
+        `the gateway to see ${id}`,
+        async () => (await fetch(`${urls[0]}/api/health`)).text(),
+        (text) => text.startsWith('{"status":"UP"'),
+      );
+    }
+  },
+);
+
+test.each(PARTITION_KINDS)(
+  'shutdown: no update of a key fails while each node restarts twice ($kind)',
+  async ({ suffix }) => {
+    await using cluster = await BareCluster.start(3);
+    // Each client learns of a restart at its own time, so two nodes get writes for one partition.
+    const clients = cluster.ids.map((id) => cluster.client(id));
+    await using counting = startCounting(
+      clients.flatMap((client) => [...'abcdef'].map((name) => client.partition(name + suffix))),
     );
-    await cluster.stop(id);
-    isStopped = true;
-    await Promise.all(callers);
-    expect(failures).toEqual([]);
-    await cluster.start(id);
-    await cluster.allSeen();
-    await soon(
-      `the gateway to see ${id}`,
-      async () => (await fetch(`${urls[0]}/api/health`)).text(),
-      (text) => text.startsWith('{"status":"UP"'),
-    );
-  }
-});
+    await counting.progress();
+    for (const id of [...cluster.ids, ...cluster.ids]) {
+      await cluster.stop(id);
+      await counting.progress();
+      await cluster.start(id);
+      await cluster.allSeen();
+      await counting.progress();
+    }
+    expect(await counting.stop()).toEqual([]);
+  },
+);
 
 test('probes: a node without a majority is live, but not ready', async () => {
   await using cluster = await BareCluster.start(3);

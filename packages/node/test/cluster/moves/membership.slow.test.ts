@@ -4,37 +4,44 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Client, createClient } from '@mendlog/client';
 import { preferenceList } from '@mendlog/core';
+import { isInternalPartition } from '@mendlog/core/extensions';
 import { createGateway } from '@mendlog/node';
 import { freePorts } from '@mendlog/node/free-ports';
 import { BareCluster, contentsOf } from '@mendlog/test-support/bare-cluster';
 import { soon } from '@mendlog/test-support/eventually';
+import { increment, PARTITION_KINDS } from '@mendlog/test-support/partition-kinds';
 import { restoreBackup } from '@mendlog/transfer/offline';
 import { describe, expect, test } from 'vitest';
 
 const PARTITIONS = Array.from({ length: 12 }, (_, i) => `p${i}`);
-const fill = (client: Client, value = 'value') =>
-  Promise.all(PARTITIONS.map((name) => client.partition(name).put('key', value)));
+const fill = (client: Client, value = 'value', suffix = '') =>
+  Promise.all(PARTITIONS.map((name) => client.partition(name + suffix).put('key', value)));
 const membersOf = async (client: Client) =>
   (await client.cluster.status()).nodes.flatMap(({ id, role }) => (role === 'member' ? id : [])).sort();
 
-async function expectFilled(client: Client, consistency: 'QUORUM' | 'ALL' = 'ALL'): Promise<void> {
-  for (const name of PARTITIONS) expect(await contentsOf(client, name, consistency)).toEqual(['key=value']);
+async function expectFilled(
+  client: Client,
+  consistency: 'QUORUM' | 'ALL' = 'ALL',
+  suffix = '',
+): Promise<void> {
+  for (const name of PARTITIONS)
+    expect(await contentsOf(client, name + suffix, consistency)).toEqual(['key=value']);
 }
 
 /** Appends and overwrites until it is stopped. Any failed call or stale read rejects `stop`. */
-function startLoad(client: Client) {
+function startLoad(client: Client, suffix: string) {
   let isStopped = false;
   const loops = Promise.all(
     PARTITIONS.slice(0, 4).map(async (name) => {
-      const partition = client.partition(name);
+      const partition = client.partition(name + suffix);
       const appended: string[] = [];
       for (let i = 0; !isStopped; i++) {
         await partition.append(`${i}`);
         appended.push(`${i}`);
-        await partition.put('hot', `${i}`);
-        expect((await partition.get('hot'))?.value).toBe(`${i}`);
+        await increment(partition, 'hot');
+        expect((await partition.get('hot'))?.value).toBe(i + 1);
       }
-      return [name, [...appended, `hot=${appended.length - 1}`, 'key=value'].sort()] as const;
+      return [partition.name, [...appended, `hot=${appended.length}`, 'key=value'].sort()] as const;
     }),
   );
   loops.catch(() => {});
@@ -47,26 +54,32 @@ function startLoad(client: Client) {
 }
 
 describe('membership', { timeout: 180_000 }, () => {
-  test('one node grows to five and shrinks to three others, and no call fails', async () => {
-    await using cluster = BareCluster.empty();
-    const first = await cluster.start('a');
-    const client = cluster.client('a');
-    await using gateway = await createGateway({ listen: ['127.0.0.1:0'], nodes: { a: first.url } });
-    await fill(client);
-    const load = startLoad(client);
-    for (const id of ['b', 'c']) await cluster.start(id);
-    await client.cluster.change({ add: ['b', 'c'] });
-    for (const id of ['d', 'e']) await cluster.start(id);
-    await client.cluster.change({ add: ['d', 'e'] });
-    await client.cluster.change({ remove: ['a', 'b'] });
-    for (const id of ['a', 'b']) await cluster.stop(id);
-    expect(await membersOf(client)).toEqual(['c', 'd', 'e']);
-    for (const [name, expected] of await load.stop())
-      expect(await contentsOf(client, name, 'ALL')).toEqual(expected);
-    const response = await fetch(`${gateway.urls[0]}/api/partitions/p11`);
-    expect(await response.json()).toMatchObject({ primaries: expect.arrayContaining(['c', 'd', 'e']) });
-    await expect(cluster.start('a')).rejects.toThrow(/a is not a member of this cluster, or was removed/);
-  });
+  test.each(PARTITION_KINDS)(
+    'one node grows to five and shrinks to three others, and no call fails ($kind)',
+    async ({ suffix }) => {
+      await using cluster = BareCluster.empty();
+      const first = await cluster.start('a');
+      const client = cluster.client('a');
+      await using gateway = await createGateway({ listen: ['127.0.0.1:0'], nodes: { a: first.url } });
+      await fill(client, 'value', suffix);
+      const appendOnce = () => client.partition(`once${suffix}`).append('once', { idempotencyKey: 'once' });
+      const { version } = await appendOnce();
+      const load = startLoad(client, suffix);
+      for (const id of ['b', 'c']) await cluster.start(id);
+      await client.cluster.change({ add: ['b', 'c'] });
+      for (const id of ['d', 'e']) await cluster.start(id);
+      await client.cluster.change({ add: ['d', 'e'] });
+      await client.cluster.change({ remove: ['a', 'b'] });
+      for (const id of ['a', 'b']) await cluster.stop(id);
+      expect(await membersOf(client)).toEqual(['c', 'd', 'e']);
+      for (const [name, expected] of await load.stop())
+        expect(await contentsOf(client, name, 'ALL')).toEqual(expected);
+      expect(await appendOnce()).toMatchObject({ version });
+      const response = await fetch(`${gateway.urls[0]}/api/partitions/p11${suffix}`);
+      expect(await response.json()).toMatchObject({ primaries: expect.arrayContaining(['c', 'd', 'e']) });
+      await expect(cluster.start('a')).rejects.toThrow(/a is not a member of this cluster, or was removed/);
+    },
+  );
 
   test('former replicas free their space, and a restart keeps the members', async () => {
     await using cluster = BareCluster.empty();
@@ -89,18 +102,54 @@ describe('membership', { timeout: 180_000 }, () => {
     await expectFilled(cluster.client('a'), 'QUORUM');
   });
 
-  test('a lost node is replaced, and refused when it comes back', async () => {
-    await using cluster = BareCluster.empty();
-    const client = await cluster.form(['a', 'b', 'c']);
-    await cluster.stop('c');
-    await fill(client);
-    await cluster.start('d');
-    await expect(client.cluster.change({ add: ['d'] })).rejects.toThrow(/c cannot be reached/);
-    await client.cluster.change({ gone: ['c'], add: ['d'] });
-    expect(await cluster.recordsOn('d')).toBe(PARTITIONS.length);
-    await expect(cluster.start('c')).rejects.toMatchObject({ details: { refused: 'removed' } });
-    await expectFilled(client);
-  });
+  test.each(PARTITION_KINDS)(
+    'a lost node is replaced, and refused when it comes back ($kind)',
+    async ({ suffix }) => {
+      await using cluster = BareCluster.empty();
+      const client = await cluster.form(['a', 'b', 'c']);
+      await cluster.stop('c');
+      await fill(client, 'value', suffix);
+      await cluster.start('d');
+      await expect(client.cluster.change({ add: ['d'] })).rejects.toThrow(/c cannot be reached/);
+      await client.cluster.change({ gone: ['c'], add: ['d'] });
+      const [summary] = await cluster.node('d').service.summary();
+      const held = summary?.partitions.filter(({ partitionId }) => !isInternalPartition(partitionId));
+      expect(held?.map(({ records }) => records)).toEqual(PARTITIONS.map(() => 1));
+      await expect(cluster.start('c')).rejects.toMatchObject({ details: { refused: 'removed' } });
+      await expectFilled(client, 'ALL', suffix);
+      await cluster.stop('a');
+      for (const name of PARTITIONS)
+        expect(await increment(client.partition(name + suffix), 'count')).toBe(1);
+    },
+  );
+
+  test.each(PARTITION_KINDS)(
+    'a partition with five replicas takes writes while any two are down ($kind)',
+    async ({ suffix }) => {
+      await using cluster = await BareCluster.start(5);
+      const client = cluster.client('n1');
+      const orders = client.partition(`orders${suffix}`);
+      await client.createPartition(orders.name, { replicationFactor: 5 });
+      // A keyed append to an ordinary partition also needs the shared partition of keys, which has three replicas.
+      const append = () => orders.append('once', suffix === '' ? {} : { idempotencyKey: 'once' });
+      // Any three nodes include one of these pairs.
+      const pairs = [
+        ['n1', 'n2'],
+        ['n3', 'n4'],
+        ['n4', 'n5'],
+        ['n3', 'n5'],
+      ];
+      for (const [i, pair] of pairs.entries()) {
+        for (const id of pair) await cluster.stop(id);
+        expect(await increment(orders, 'count')).toBe(i + 1);
+        await append();
+        await cluster.startAll({}, pair);
+        await cluster.allSeen();
+      }
+      const appended = (await cluster.contents(orders.name, 'ALL')).filter((record) => record === 'once');
+      expect(appended).toHaveLength(suffix === '' ? pairs.length : 1);
+    },
+  );
 
   test('partition options that conflict with a membership change in progress are refused', async () => {
     await using cluster = BareCluster.empty();

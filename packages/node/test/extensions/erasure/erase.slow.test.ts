@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { createClient, type Partition } from '@mendlog/client';
 import { appendUnkeyed, poolOf } from '@mendlog/client/internal';
 import { draftOf, encodeDrafts, encodeFrame, MendlogError, ORIGIN_LOWEST, packItems } from '@mendlog/core';
-import { BALLOTS_PARTITION, encodeBatchState } from '@mendlog/core/extensions';
+import { BALLOTS_PARTITION, ballotsOf, encodeBatchState } from '@mendlog/core/extensions';
 import { refusedWrite } from '@mendlog/core/quorum';
 import { findBlocks } from '@mendlog/storage/engine';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
@@ -238,6 +238,15 @@ function crashingOwners() {
   return vi.spyOn(OwnedBallot.prototype, 'needsCleanUp', 'get').mockReturnValue(false);
 }
 
+async function leaveLowerState(cluster: BareCluster, app: Partition<unknown>, home: string): Promise<void> {
+  await app.append('kept');
+  const version = { counter: 1, origin: ORIGIN_LOWEST };
+  const run = packItems(app.name, [encodeFrame({ version, timeMs: 1, value: Buffer.from(SECRET) })]);
+  const value = encodeBatchState({ head: 0, runs: [run], keys: [], origins: [] });
+  const state = encodeFrame({ version, timeMs: 1, key: stateKeyOf(app.name, version), value });
+  await cluster.storeOnlyOn('n3', [packItems(home, [state])]);
+}
+
 const LEFT_IN_REGISTER: Record<string, (cluster: BareCluster, app: Partition<unknown>) => Promise<unknown>> =
   {
     'a trimmed record': async (_, app) => app.trim((await app.append(SECRET)).id),
@@ -267,14 +276,10 @@ const LEFT_IN_REGISTER: Record<string, (cluster: BareCluster, app: Partition<unk
         isComplete: true,
       });
     },
-    'a state of a lower ballot that reached one replica': async (cluster, app) => {
-      await app.append('kept');
-      const version = { counter: 1, origin: ORIGIN_LOWEST };
-      const run = packItems(app.name, [encodeFrame({ version, timeMs: 1, value: Buffer.from(SECRET) })]);
-      const value = encodeBatchState({ head: 0, runs: [run], keys: [] });
-      const state = encodeFrame({ version, timeMs: 1, key: stateKeyOf(app.name, version), value });
-      await cluster.storeOnlyOn('n3', [packItems(BALLOTS_PARTITION, [state])]);
-    },
+    'a state of a lower ballot that reached one replica': (cluster, app) =>
+      leaveLowerState(cluster, app, ballotsOf(app.name)),
+    'a state that reached the shared partition of format 14 late': (cluster, app) =>
+      leaveLowerState(cluster, app, BALLOTS_PARTITION),
   };
 
 test.each(Object.keys(LEFT_IN_REGISTER))(

@@ -1,9 +1,12 @@
-// What clients see when a node is overloaded, over binary connections and HTTP. The tests cause the overload by
+// What clients see when a node is overloaded, over binary connections and HTTP. Most tests cause the overload by
 // blocking the node's coordinator.
+
 import { bytesCodec, createClient, type Partition } from '@mendlog/client';
 import { LIMITS, MendlogError, toMendlogError } from '@mendlog/core';
 import { refusedWrite, type WriteOutcome } from '@mendlog/core/quorum';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { soon } from '@mendlog/test-support/eventually';
+import { PARTITION_KINDS } from '@mendlog/test-support/partition-kinds';
 import { version } from '@mendlog/test-support/records';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
@@ -121,6 +124,36 @@ describe('overload', () => {
     expect(unsent).toBe(calls.length - state.requests);
     expect(unsent).toBeGreaterThan(0);
   });
+
+  test.each(PARTITION_KINDS)(
+    'overload: each put of a burst is stored or refused, and none has an unknown outcome ($kind)',
+    async ({ suffix }) => {
+      // No write may time out merely because the machine is slow.
+      const patient = { writeTimeoutMs: 50_000, readTimeoutMs: 50_000 };
+      await using cluster = await BareCluster.start(1, { compression: 'none', ...patient });
+      const clients = Array.from({ length: 4 }, () => cluster.client('n1', { timeoutMs: 100_000 }));
+      const value = new Uint8Array(LIMITS.valueBytesMax / 2);
+      // Together, the puts are twice the size of the node's queue.
+      const length = Math.ceil((2 * LIMITS.writeQueueBytesMax) / value.length / clients.length);
+      const partitions = clients.flatMap((client, c) =>
+        Array.from({ length }, (_, i) => client.partition(`p${c}-${i}${suffix}`, { codec: bytesCodec })),
+      );
+      for (const partition of partitions) await partition.put('other', VALUE);
+      const outcomes = await Promise.all(
+        partitions.map((partition) =>
+          partition.put('k', value).then(
+            () => 'stored',
+            (thrown) => toMendlogError(thrown).code,
+          ),
+        ),
+      );
+      expect(outcomes).toContain('stored');
+      const found: string[] = [];
+      for (const partition of partitions) found.push((await partition.get('k')) ? 'stored' : 'OVERLOADED');
+      expect(outcomes).toEqual(found);
+    },
+    120_000,
+  );
 
   const BUSY = new MendlogError('OVERLOADED', 'too many writes are waiting', {
     details: { retryAfterMs: 1200 },

@@ -1,7 +1,12 @@
 // A repeated write to a serial partition is stored once (I41): in a browser, over HTTP, and during a rolling upgrade.
+
 import { createClient as createBrowserClient } from '@mendlog/browser';
+import { BALLOTS_PARTITION } from '@mendlog/core/extensions';
 import { createNode } from '@mendlog/node';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
+import { eventually } from '@mendlog/test-support/eventually';
+import { increment, startCounting } from '@mendlog/test-support/partition-kinds';
+import { counters } from '@mendlog/test-support/records';
 import { loadRelease, PREVIOUS_RELEASE } from '@mendlog/test-support/releases';
 import { afterAll, afterEach, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 
@@ -126,3 +131,114 @@ test('upgrade: the owners of either release recognize a write of modify() that t
   await mixed.allSeen();
   expect(await send(2)).toEqual(second);
 });
+
+/** Keeps the previous release from storing records of a partition, so that its batches are decided but not published. */
+function refusePublications(name: string): Disposable {
+  const { prototype } = previous.LmdbStore;
+  const { apply } = prototype;
+  return vi.spyOn(prototype, 'apply').mockImplementation(function (this: typeof prototype, ...args) {
+    const [groups, hints] = args;
+    const isRefused = [groups, ...hints.map((hint) => hint.groups)]
+      .flat()
+      .some(({ partition }) => partition === name);
+    return isRefused ? Promise.reject(new Error('planted')) : apply.apply(this, args);
+  });
+}
+
+test('upgrade: serial writes stay exact at every stage, and the shared registers are completed and removed', async () => {
+  const upgraded = new Set<string | undefined>();
+  const options = { reconciliation: { intervalMs: 500 }, retention: { intervalMs: 200 } };
+  await using mixed = await BareCluster.start(3, options, (given) =>
+    (upgraded.has(given.id) ? createNode : previous.createNode)(given),
+  );
+  await using oldClient = previous.createClient({ nodes: Object.values(mixed.urls), timeoutMs: 20_000 });
+  const newClient = mixed.client('n1');
+  const sharedRecords = () =>
+    Promise.all(
+      mixed.services.map(async (service) => {
+        const [summary] = await service.summary();
+        return summary?.partitions.find(({ partitionId }) => partitionId === BALLOTS_PARTITION)?.records ?? 0;
+      }),
+    );
+
+  // Nothing but the upgrade touches these two partitions.
+  const keepIdle = () => oldClient.partition('idle@serial').append('once', { idempotencyKey: 'once' });
+  const { version } = await keepIdle();
+  const stranded = oldClient.partition('stranded@serial');
+  const strand = () =>
+    stranded.writeAll([{ append: 'decided' }, { put: 'k', value: 1, ifAbsent: true }], {
+      idempotencyKey: 'stranded',
+    });
+  await stranded.append('published');
+  using _ = refusePublications(stranded.name);
+  await expect(strand()).rejects.toMatchObject({ code: 'WRITE_TIMEOUT' });
+
+  // Each node owns some of these.
+  const names = Array.from({ length: 6 }, (_, i) => `p${i}@serial`);
+  const versions = new Map<string, unknown>();
+  let stages = 0;
+  const runStage = async () => {
+    stages++;
+    const run = async (name: string) => {
+      const partitions = [oldClient, newClient].map((client) => client.partition(name));
+      const sums = await Promise.all(partitions.map((partition) => increment(partition, 'shared')));
+      expect(new Set(sums)).toEqual(new Set([2 * stages - 1, 2 * stages]));
+      // The write of this stage is new. Those of all earlier stages are repeated.
+      for (const stage of counters(1, stages))
+        for (const partition of partitions) {
+          const idempotencyKey = `${name}-${stage}`;
+          const written = await partition.writeAll(
+            [{ append: stage }, { put: `k${stage}`, value: stage, ifAbsent: true }],
+            { idempotencyKey },
+          );
+          const found = written.map(({ version }) => version);
+          if (!versions.has(idempotencyKey)) versions.set(idempotencyKey, found);
+          expect(found).toEqual(versions.get(idempotencyKey));
+        }
+    };
+    await Promise.all(names.map(run));
+  };
+  const upgrade = async (id: string) => {
+    upgraded.add(id);
+    await mixed.start(id);
+    await mixed.allSeen();
+  };
+
+  await runStage();
+  for (const id of ['n1', 'n2']) {
+    await mixed.stop(id);
+    await runStage();
+    await upgrade(id);
+    await runStage();
+  }
+  expect(await sharedRecords()).not.toContain(0);
+  await mixed.stop('n3');
+  await runStage();
+  // Unlike a scan, a get does not ask the owner, which would complete the batch.
+  expect(await stranded.get('k')).toBeUndefined();
+
+  // The registers move while they are in use.
+  await using counting = startCounting(
+    names.flatMap((name) => [oldClient.partition(name), newClient.partition(name)]),
+  );
+  await counting.progress();
+  await upgrade('n3');
+  await runStage();
+  await eventually('the shared partition to be empty', sharedRecords, (counts) =>
+    counts.every((count) => count === 0),
+  );
+  await counting.progress();
+  expect(await counting.stop()).toEqual([]);
+  await runStage();
+
+  expect(await stranded.get('k')).toMatchObject({ value: 1 });
+  const completed = ['decided', 'k=1', 'published'];
+  expect(await mixed.contents(stranded.name, 'ALL')).toEqual(completed);
+  expect(await strand()).toMatchObject([{ id: 2 }, { id: 3 }]);
+  expect(await keepIdle()).toMatchObject({ version });
+  for (const name of names) {
+    const appended = (await mixed.contents(name, 'ALL')).filter((record) => !record.includes('='));
+    expect(appended.map(Number)).toEqual(counters(1, stages));
+  }
+  expect(await sharedRecords()).toEqual([0, 0, 0]);
+}, 180_000);

@@ -17,6 +17,7 @@ import {
   MendlogError,
   NOTHING_LOADED,
   type PackedGroup,
+  toMendlogError,
   type Version,
 } from '@mendlog/core';
 import {
@@ -48,6 +49,9 @@ export interface EvaluatedBatch {
   readonly outcomes: readonly SerialOutcome[];
 }
 
+/** The codes of a put that has stored nothing. */
+const REFUSALS = ['DISK_FULL', 'DISK_FAILED', 'UNAVAILABLE'];
+
 export class OwnedBallot {
   readonly #ports: OwnerPorts;
   readonly #partition: string;
@@ -60,6 +64,7 @@ export class OwnedBallot {
   /** Whether states of lower ballots may remain. */
   #followsOthers: boolean;
   #isRetired = false;
+  #isRefused = false;
 
   private constructor(ports: OwnerPorts, partition: string, ballot: SerialBallot, state: BatchState) {
     this.#ports = ports;
@@ -117,6 +122,11 @@ export class OwnedBallot {
   /** The highest counter. All records up to it are published. */
   get head(): number {
     return this.#head;
+  }
+
+  /** Whether the ballot has ended with a proposal that no replica stored, and that therefore never takes effect. */
+  get isRefused(): boolean {
+    return this.#isRefused;
   }
 
   /** Whether `cleanUp()` has anything to remove. */
@@ -231,7 +241,10 @@ export class OwnedBallot {
   async #decide(state: BatchState): Promise<void> {
     this.#state = state;
     // @mutation confirm-before-propose
-    await this.#ballot.propose(state);
+    await this.#ballot.propose(state).catch((thrown: unknown) => {
+      this.#isRefused = REFUSALS.includes(toMendlogError(thrown).code);
+      throw thrown;
+    });
     // @mutation batch-not-confirmed
     await this.#ballot.confirm();
   }

@@ -260,7 +260,10 @@ export class PartitionOwner {
       const passed = writes.filter((_, i) => outcomes[i]?.ok && outcomes[i].firstCounter > state.head);
       batch.proposal = { queued: new Set(passed), first: frameVersion(itemAt(state.runs[0], 0)), answer };
     }
-    await ballot.commit(state, requests);
+    await ballot.commit(state, requests).catch((thrown: unknown) => {
+      if (ballot.isRefused) batch.proposal = undefined;
+      throw thrown;
+    });
     if (heads.some(({ empties }) => empties)) await ballot.cleanUp();
     this.#confirmedMs = runtime.now();
     answer();

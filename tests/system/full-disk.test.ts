@@ -1,8 +1,10 @@
 // A disk that is really full: a small file system, mounted for the test.
+
 import { randomBytes } from 'node:crypto';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { bytesCodec, createClient } from '@mendlog/client';
+import { toMendlogError } from '@mendlog/core';
 import { createNode } from '@mendlog/node';
 import { expectNothingRuns, expectOneSentence } from '@mendlog/test-support/account';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
@@ -10,6 +12,7 @@ import { all } from '@mendlog/test-support/collect';
 import { type Command, mendlog, runMendlog } from '@mendlog/test-support/command';
 import { eventually } from '@mendlog/test-support/eventually';
 import { awkwardLog } from '@mendlog/test-support/logs';
+import { increment, PARTITION_KINDS } from '@mendlog/test-support/partition-kinds';
 import { freeBasePort } from '@mendlog/test-support/ports';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { describe, expect, test } from 'vitest';
@@ -118,28 +121,39 @@ describe('full disk', () => {
     expectOneSentence(await runMendlog(args), `cannot use the data directory ${data}: the disk is full`);
   });
 
-  test('full disk: writes are refused, reads continue, and freed space is enough to write again (disk=8 MiB)', async () => {
-    using disk = smallDisk(8 * MIB);
-    await using node = await servedFrom(disk);
-    await using orders = ordersOf(node.url);
-    await orders.append();
-    await orders.append();
-    disk.fill();
-    expect(await orders.appendUntilRefused()).toMatchObject({ code: 'DISK_FULL' });
-    await expect(orders.append()).rejects.toMatchObject({ code: 'DISK_FULL' });
-    await orders.expectAll();
-
-    disk.free();
-    for (let i = 0; i < 10; i++) await orders.append();
-    await orders.expectAll();
-  });
-
-  test.each([{ others: 'fill the disk' }, { others: 'use no space' }])(
-    'full disk: writes succeed again after a trim frees space (disk=8 MiB, others=$others)',
-    async ({ others }) => {
+  test.each(PARTITION_KINDS)(
+    'full disk: writes are refused, reads continue, and freed space is enough to write again (disk=8 MiB, $kind)',
+    async ({ suffix }) => {
       using disk = smallDisk(8 * MIB);
       await using node = await servedFrom(disk);
-      await using orders = ordersOf(node.url);
+      await using orders = ordersOf(node.url, suffix);
+      await orders.append();
+      await orders.append();
+      disk.fill();
+      for (let i = 0; i < 2; i++) await expect(orders.append()).rejects.toMatchObject({ code: 'DISK_FULL' });
+      await orders.expectAll();
+
+      disk.free();
+      // These fit in the journal, which takes a serial partition's records twice.
+      for (let i = 0; i < (suffix === '' ? 10 : 5); i++) await orders.append();
+      // More need the checkpoint that has failed, and is tried again after a second.
+      const health = async () => (await fetch(`${node.url}/api/health`)).json();
+      await eventually('the node to resume', health, ({ status }) => status === 'UP');
+      for (let i = 0; i < 20; i++) await orders.append();
+      await orders.expectAll();
+    },
+  );
+
+  test.each(
+    PARTITION_KINDS.flatMap((kind) =>
+      ['fill the disk', 'use no space'].map((others) => ({ ...kind, others })),
+    ),
+  )(
+    'full disk: writes succeed again after a trim frees space (disk=8 MiB, others=$others, $kind)',
+    async ({ others, suffix }) => {
+      using disk = smallDisk(8 * MIB);
+      await using node = await servedFrom(disk);
+      await using orders = ordersOf(node.url, suffix);
       for (let i = 0; i < 100; i++) await orders.append();
       if (others === 'fill the disk') disk.fill();
       // The same space is free after each round.
@@ -152,26 +166,47 @@ describe('full disk', () => {
     },
   );
 
-  test('full disk: a killed node restarts, serves reads and accepts a trim (free=0)', async () => {
-    using disk = smallDisk(8 * MIB);
-    const stored: Stored = new Map();
-    for (let round = 0; round < 3; round++) {
-      {
-        await using node = await servedFrom(disk);
-        await using orders = ordersOf(node.url, stored);
-        await orders.expectAll();
-        if (round > 0) {
-          await orders.trim();
-        }
-        for (let i = 0; i < (round === 0 ? 100 : 50); i++) await orders.append();
-        if (round === 0) disk.fill();
+  test.each(PARTITION_KINDS)(
+    'full disk: a drop frees the space of the partition that has filled it (disk=8 MiB, $kind)',
+    async ({ suffix }) => {
+      using disk = smallDisk(8 * MIB);
+      await using node = await servedFrom(disk);
+      await using orders = ordersOf(node.url, suffix);
+      for (let round = 0; round < 2; round++) {
         expect(await orders.appendUntilRefused()).toMatchObject({ code: 'DISK_FULL' });
-        node.kill('SIGKILL');
+        disk.fill();
+        await orders.drop();
+        for (let i = 0; i < 50; i++) await orders.append();
+        await orders.expectAll();
       }
-      // It may have left a file that went with it.
-      disk.fill();
-    }
-  });
+      await using client = createClient({ nodes: [node.url] });
+      expect(await increment(client.partition(`orders${suffix}`), 'count')).toBe(1);
+    },
+  );
+
+  test.each(PARTITION_KINDS)(
+    'full disk: a killed node restarts, serves reads and accepts a trim (free=0, $kind)',
+    async ({ suffix }) => {
+      using disk = smallDisk(8 * MIB);
+      const stored = new Stored();
+      for (let round = 0; round < 3; round++) {
+        {
+          await using node = await servedFrom(disk);
+          await using orders = ordersOf(node.url, suffix, stored);
+          await orders.expectAll();
+          if (round > 0) {
+            await orders.trim();
+          }
+          for (let i = 0; i < (round === 0 ? 100 : 50); i++) await orders.append();
+          if (round === 0) disk.fill();
+          expect(await orders.appendUntilRefused()).toMatchObject({ code: 'DISK_FULL' });
+          node.kill('SIGKILL');
+        }
+        // It may have left a file that went with it.
+        disk.fill();
+      }
+    },
+  );
 });
 
 type Served = Command & { readonly url: string };
@@ -189,42 +224,61 @@ async function servedFrom(disk: SmallDisk): Promise<Served> {
   return Object.assign(node, { url });
 }
 
-/** Acknowledged records, by version. */
-type Stored = Map<string, string>;
+class Stored {
+  /** By version. */
+  readonly acknowledged = new Map<string, string>();
+  /** The values of appends with an unknown outcome, which may each appear once. */
+  readonly unknown = new Set<string>();
+}
 
 /** Returns helpers for the `orders` partition, which is expected to hold `stored`. */
-function ordersOf(url: string, stored: Stored = new Map()) {
+function ordersOf(url: string, suffix: string, stored = new Stored()) {
   const client = createClient({ nodes: [url] });
-  const partition = client.partition('orders', { codec: bytesCodec });
-  const append = async () => {
-    const value = randomBytes(VALUE_BYTES);
+  const partition = client.partition(`orders${suffix}`, { codec: bytesCodec });
+  const append = async (value = randomBytes(VALUE_BYTES)) => {
     const { version } = await partition.append(value);
-    stored.set(version, value.toString('base64'));
+    stored.acknowledged.set(version, value.toString('base64'));
   };
   return {
     append,
     /** Resolves to the error that rejects the write. */
     appendUntilRefused: async (): Promise<unknown> => {
-      try {
-        for (let i = 0; i < APPENDS_MAX; i++) await append();
-        return undefined;
-      } catch (error) {
-        return error;
+      for (let i = 0; i < APPENDS_MAX; i++) {
+        const value = randomBytes(VALUE_BYTES);
+        const error = await append(value).catch(toMendlogError);
+        if (error === undefined) continue;
+        // The disk can fill up between the decision of a serial batch and its publication.
+        if (suffix === '' || error.code !== 'WRITE_TIMEOUT') return error;
+        expect(error.message).toContain('the disk is full');
+        stored.unknown.add(value.toString('base64'));
       }
+      return undefined;
     },
     expectAll: async () => {
       const found: [string, string][] = [];
       for await (const { version, value } of partition.scan())
         found.push([version, Buffer.from(value).toString('base64')]);
-      expect(found).toEqual([...stored]);
+      const unknown = new Set(stored.unknown);
+      expect(found.filter(([, value]) => !unknown.delete(value))).toEqual([...stored.acknowledged]);
     },
     /** Removes all records. Resolves once writes are accepted again. */
     trim: async () => {
       const body = JSON.stringify({ to: Number.MAX_SAFE_INTEGER });
       const headers = { 'content-type': 'application/json' };
-      const response = await fetch(`${url}/api/partitions/orders/trim`, { method: 'POST', headers, body });
+      const response = await fetch(`${url}/api/partitions/${partition.name}/trim`, {
+        method: 'POST',
+        headers,
+        body,
+      });
       expect({ status: response.status, said: await response.text() }).toMatchObject({ status: 200 });
-      stored.clear();
+      stored.acknowledged.clear();
+      await eventually('the first write', append, () => true);
+    },
+    /** Like `trim`, but drops the partition. */
+    drop: async () => {
+      await partition.drop();
+      stored.acknowledged.clear();
+      stored.unknown.clear();
       await eventually('the first write', append, () => true);
     },
     [Symbol.asyncDispose]: () => client[Symbol.asyncDispose](),

@@ -1,4 +1,5 @@
 // The whole client API over every route, while the nodes' processes pause in turn (SIGSTOP, SIGCONT). No call may fail.
+
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -6,6 +7,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { createClient } from '@mendlog/client';
 import { CASE_NAMES, type Connect, runCase } from '@mendlog/test-support/client-api';
 import { FirewalledCluster, NODE_IDS } from '@mendlog/test-support/firewalled-cluster';
+import { increment, PARTITION_KINDS } from '@mendlog/test-support/partition-kinds';
 import { expect, onTestFinished, test } from 'vitest';
 
 /** Somewhat less than the 1.2 s that must fail no call, because a busy machine lengthens a pause. */
@@ -30,10 +32,11 @@ function through(url: string): Connect {
 }
 
 /** Writes that cannot be repeated, to partitions of every coordinator. A key is put again before its last put ends. */
-async function writeKeys(connect: Connect, route: string): Promise<void> {
+async function writeKeys(connect: Connect, route: string, suffix: string): Promise<void> {
   await using client = connect();
   const write = async (name: string, consistency: 'QUORUM' | 'ALL'): Promise<void> => {
-    const log = client.partition(`keys-${route.replaceAll(' ', '-')}-${name}`);
+    const log = client.partition(`keys-${route.replaceAll(' ', '-')}-${name}${suffix}`);
+    const count = Number((await log.get('count'))?.value ?? 0);
     const writes = Array.from({ length: 8 }, async (_, i) => {
       await delay(100 * i);
       await Promise.all([
@@ -42,14 +45,15 @@ async function writeKeys(connect: Connect, route: string): Promise<void> {
         log.delete('other', { consistency }),
       ]);
     });
-    await Promise.all(writes);
+    const [sum] = await Promise.all([increment(log, 'count'), ...writes]);
+    expect(sum).toBe(count + 1);
     expect(await log.get('key', { consistency })).toMatchObject({ value: 7 });
   };
   await Promise.all([...'abcdef'].map((name) => write(name, name === 'f' ? 'ALL' : 'QUORUM')));
 }
 
 /** Puts and deletes over REST and tRPC, to partitions of every coordinator. */
-async function writeOverHttp(url: string): Promise<void> {
+async function writeOverHttp(url: string, suffix: string): Promise<void> {
   const send = async (method: string, path: string, body?: object): Promise<void> => {
     const headers = { 'content-type': 'application/json' };
     const response = await fetch(url + path, {
@@ -60,9 +64,9 @@ async function writeOverHttp(url: string): Promise<void> {
   };
   await Promise.all(
     [...'abcdef'].flatMap((name) => [
-      send('PUT', `/api/keys/http-${name}/rest`, { message: 'a' }),
-      send('DELETE', `/api/keys/http-${name}/other`),
-      send('POST', '/trpc/records.put', { partitionId: `http-${name}`, key: 'trpc', message: 'a' }),
+      send('PUT', `/api/keys/http-${name}${suffix}/rest`, { message: 'a' }),
+      send('DELETE', `/api/keys/http-${name}${suffix}/other`),
+      send('POST', '/trpc/records.put', { partitionId: `http-${name}${suffix}`, key: 'trpc', message: 'a' }),
     ]),
   );
 }
@@ -86,8 +90,12 @@ async function failuresOf(
     ]);
   const loops: Work[][] = [
     ...CASE_NAMES.filter((methods) => !EXCLUSIVE.includes(methods)).map(onEachRoute),
-    ...Object.entries(routes).map(([route, connect]): Work[] => [[route, () => writeKeys(connect, route)]]),
-    ...urls.map((url): Work[] => [[url, () => writeOverHttp(url)]]),
+    ...PARTITION_KINDS.flatMap(({ kind, suffix }) => [
+      ...Object.entries(routes).map(([route, connect]): Work[] => [
+        [`${route} (${kind})`, () => writeKeys(connect, route, suffix)],
+      ]),
+      ...urls.map((url): Work[] => [[`${url} (${kind})`, () => writeOverHttp(url, suffix)]]),
+    ]),
   ];
   let isPausing = true;
   const running = loops.map(async (works) => {

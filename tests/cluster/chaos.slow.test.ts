@@ -40,7 +40,7 @@ function lastLine(stdout: string): string {
 
 describe('chaos', () => {
   test(
-    'chaos: no call fails in a rolling restart, except for writes that the handover of a serial partition interrupts',
+    'chaos: no call fails in a rolling restart, in an ordinary or a serial partition',
     async () => {
       using folder = temporaryFolder();
       const history = join(folder.path, 'history.jsonl');
@@ -52,7 +52,7 @@ describe('chaos', () => {
         / ok, 0 fail, \d+ unknown, \d+ conflict\).* restart [1-9].*; 0 violations$/,
       );
       const unknown = readFileSync(history, 'utf8').match(/^\{"client".*"outcome":"unknown"\}$/gm) ?? [];
-      expect(unknown.filter((line) => !line.includes('@serial'))).toEqual([]);
+      expect(unknown).toEqual([]);
     },
     TIMEOUT_MS,
   );

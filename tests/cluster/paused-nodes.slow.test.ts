@@ -7,7 +7,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { createClient } from '@mendlog/client';
 import { CASE_NAMES, type Connect, runCase } from '@mendlog/test-support/client-api';
 import { FirewalledCluster, NODE_IDS } from '@mendlog/test-support/firewalled-cluster';
-import { increment, PARTITION_KINDS } from '@mendlog/test-support/partition-kinds';
+import { increment, PARTITION_KINDS, startCounting } from '@mendlog/test-support/partition-kinds';
 import { expect, onTestFinished, test } from 'vitest';
 
 /** Somewhat less than the 1.2 s that must fail no call, because a busy machine lengthens a pause. */
@@ -122,6 +122,37 @@ test(
     const cluster = await clusterOf({ processes: NODE_IDS });
     const routes = { direct: through(String(cluster.peers.n1)) };
     expect(await failuresOf(cluster, { paused: NODE_IDS, routes })).toEqual([]);
+  },
+  TIMEOUT_MS,
+);
+
+test.each(PARTITION_KINDS)(
+  'paused nodes: no write in flight fails, although new ones go to another node ($kind)',
+  async ({ suffix }) => {
+    const cluster = await clusterOf({ processes: NODE_IDS });
+    await using busy = through(cluster.urlOf('n1'))();
+    await using other = through(cluster.urlOf('n2'))();
+    const names = [...'abcdefgh'].map((name) => name + suffix);
+    await using counting = startCounting(names.map((name) => busy.partition(name)));
+    const arrivals: Promise<unknown>[] = [];
+    for (const id of NODE_IDS) {
+      await cluster.untilUp();
+      await counting.progress();
+      cluster.signal(id, 'SIGSTOP');
+      const arriving = setInterval(() => {
+        const put = (name: string) =>
+          other
+            .partition(name)
+            .put(`k${arrivals.length}`, 0)
+            .then(() => [], String);
+        arrivals.push(...names.map(put));
+      }, 100);
+      await delay(PAUSE_MS);
+      cluster.signal(id, 'SIGCONT');
+      clearInterval(arriving);
+    }
+    await counting.progress();
+    expect([...(await counting.stop()), ...(await Promise.all(arrivals)).flat()]).toEqual([]);
   },
   TIMEOUT_MS,
 );

@@ -18,7 +18,10 @@ export async function increment(partition: Partition<unknown>, key: string): Pro
   return sum;
 }
 
-/** Each caller increments a key of its own until `stop()`. A call that fails, or counts wrongly, ends its caller. */
+/**
+ * Each caller counts in a key of its own until `stop()`. Two of three steps are plain puts, which no client retries after
+ * an unknown outcome. A call that fails, or counts wrongly, ends its caller.
+ */
 export function startCounting(partitions: readonly Partition<unknown>[]) {
   const counts = partitions.map(() => 0);
   const failures: string[] = [];
@@ -26,7 +29,11 @@ export function startCounting(partitions: readonly Partition<unknown>[]) {
   const callers = partitions.map(async (partition, i) => {
     try {
       for (let count = 1; !isStopped; count++) {
-        const sum = await increment(partition, `count${i}`);
+        const key = `count${i}`;
+        const sum =
+          (count + i) % 3 === 0
+            ? await increment(partition, key)
+            : await partition.put(key, count).then(() => count);
         if (sum !== count) throw new Error(`counted ${sum} instead of ${count}`);
         counts[i] = count;
       }

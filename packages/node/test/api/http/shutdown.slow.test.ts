@@ -156,7 +156,7 @@ test.each(PARTITION_KINDS)(
   async ({ suffix }) => {
     await using cluster = await BareCluster.start(3);
     // Each client learns of a restart at its own time, so two nodes get writes for one partition.
-    const clients = cluster.ids.map((id) => cluster.client(id));
+    const clients = [...cluster.ids, ...cluster.ids].map((id) => cluster.client(id));
     await using counting = startCounting(
       clients.flatMap((client) => [...'abcdef'].map((name) => client.partition(name + suffix))),
     );

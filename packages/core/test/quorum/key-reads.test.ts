@@ -766,6 +766,15 @@ describe('key reads: bounds', () => {
     expect(ports.timers.size).toBe(0);
   });
 
+  test('key reads: the first key is returned although a later one has filled the response', () => {
+    const { events, read } = setUp();
+    const outcomes = read({ keys: [K, K], bytesMax: 1 });
+    events.answer('a', NEW);
+    events.answer('b', (place) => (place === 0 ? OLD : NEW));
+    events.accept('b');
+    expect(outcomes[0]).toMatchObject(found(NEW, true));
+  });
+
   test('key reads: omitted records are not fetched once the request has reached its byte limit', () => {
     const { ports, events, read } = setUp();
     const outcomes = read({ keys: [K, K, K], bytesMax: 1 });

@@ -45,9 +45,10 @@ export class KeyReadQueue {
     const outcomes = new Array<KeyOutcome>(questions.length);
     let open = questions.length;
     let bytes = 0;
-    const isOverfull = () => bytes >= bytesMax;
     if (open === 0) respond(outcomes);
     for (const [index, question] of questions.entries()) {
+      // Reads end in any order. The first key always fits, so that a caller who reads the rest again makes progress.
+      const isOverfull = () => index > 0 && bytes >= bytesMax;
       const finish = (outcome: KeyOutcome) => {
         const length = outcome.ok ? (outcome.frame?.length ?? 0) : 0;
         outcomes[index] = length > 0 && isOverfull() ? TOO_MUCH : outcome;

@@ -50,4 +50,5 @@ export type { MendlogNode, ReadinessOptions } from './process/lifecycle/mendlog-
 export type { Loss } from './protocol/loss-messages.js';
 export type { DeepProgress, MerkleTreePair, ProofStatus, Verification } from './protocol/proof-messages.js';
 export type { ReadOutcome } from './protocol/record-service.js';
+export type { LastRecords, LastRecordsRequest } from './replica/extension-host.js';
 export type { LimitOptions } from './settings/server-settings.js';

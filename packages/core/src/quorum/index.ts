@@ -29,7 +29,7 @@ export type {
 export { RangeReadCoordinator } from './range-reads/range-read-coordinator.js';
 export type { RangeQuery, RangeReadPorts } from './range-reads/range-read-ports.js';
 export type { RangeReadResult } from './range-reads/range-read-state.js';
-export type { RangeOutcome } from './range-reads/range-task.js';
+export { cutPage, type RangeOutcome } from './range-reads/range-task.js';
 export { framesOf, PAGE_BYTES_MAX, serveRangeRequest } from './range-reads/serve-range-request.js';
 export { exclusionFor, isRepairRefused, type ReplicaPorts } from './replica-selection.js';
 export { jointSet, type ReplicaSet } from './replica-set.js';

@@ -2,7 +2,7 @@
 import { decodePacked, encodePacked, LIMITS, MendlogError } from '@mendlog/core';
 import type { ConditionalWrite } from '@mendlog/core/extensions';
 import { z } from 'zod';
-import { AnyWriteLevel, Bytes, Counter, IdempotencyKey } from './schemas.js';
+import { AnyWriteLevel, Bytes, Counter, IdempotencyKey, PartitionId } from './schemas.js';
 
 const Versions = z.array(z.string().max(40)).max(LIMITS.conditionVersionsMax).readonly();
 const Expected = z.union([z.enum(['absent', 'present']), Versions, z.strictObject({ noneOf: Versions })]);
@@ -31,6 +31,13 @@ export const ConditionalWritesInput = z.strictObject({
       }),
     )
     .max(LIMITS.conditionalWritesMax),
+});
+
+/** The previous release ignores `pin`, and so returns all records or none. */
+export const LastRecordsInput = z.object({
+  partition: PartitionId,
+  after: Counter,
+  pin: z.union([z.literal(true), z.string().max(100)]).optional(),
 });
 
 type PackedWrites = z.infer<typeof ConditionalWritesInput>;

@@ -110,11 +110,20 @@ export interface RepairAccess {
 
 export type DropListener = (partitions: readonly string[]) => Promise<void>;
 
+export interface LastRecordsRequest {
+  readonly partition: string;
+  readonly after: number;
+  /** `true` accepts the records in several pages. A string, from `rest`, asks for the next one. */
+  readonly pin?: true | string | undefined;
+}
+
 /** The end of a serial partition at one moment between two batches. */
 export interface LastRecords {
   readonly head: number;
-  /** All requested records up to the head. Missing if they could not be read in one page. */
+  /** The requested records up to the head, or up to `rest`. Missing if the owner could not read them. */
   readonly packed?: Uint8Array | undefined;
+  /** The request for the next page at the same head. */
+  readonly rest?: { readonly after: number; readonly pin: string } | undefined;
 }
 
 /** Serves the serial partitions, whose writes go through their owner, and whose trims and drops must wait for it. */
@@ -127,7 +136,7 @@ export interface SerialPartitions extends PartitionGuard, Pick<RecordService, 'w
    */
   load(partition: string, frames: readonly Uint8Array[], head: number): Promise<Loaded>;
   /** Has the owner read the records above a counter. */
-  lastRecords(partition: string, after: number, caller: RequestCaller): Promise<LastRecords>;
+  lastRecords(request: LastRecordsRequest, caller: RequestCaller): Promise<LastRecords>;
   /** Completes the writes in flight. Called while the coordinator still takes writes. */
   close(): Promise<void>;
 }

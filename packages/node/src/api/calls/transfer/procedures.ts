@@ -6,6 +6,7 @@ import type { PartitionOptions, TokenEntry } from '@mendlog/core/cluster';
 import { TokenEntryShape } from '@mendlog/storage/formats';
 import { z } from 'zod';
 import { mutation, query } from '../../../protocol/binary-call.js';
+import { LastRecordsInput } from '../../../protocol/conditional-writes.js';
 import { Bytes, Counter, Level, PartitionId, RangeShape } from '../../../protocol/schemas.js';
 import type { LostRun } from '../../../quorum/find-lost.js';
 import type { LastRecords } from '../../../replica/extension-host.js';
@@ -50,7 +51,7 @@ export const transfer = {
    */
   segments: query(AtLevel.extend({ from: Counter }), READ).returns<Segments>(),
   /** Returns the records of a serial partition above a counter, as they are at one moment. */
-  lastRecords: query(z.object({ partition: PartitionId, after: Counter }), READ).returns<LastRecords>(),
+  lastRecords: query(LastRecordsInput, READ).returns<LastRecords>(),
   /** Returns the run of lost records at the start of a range: those of which no live replica has an intact copy. */
   lost: query(z.object({ partition: PartitionId, range: RangeShape }), READ).returns<LostRun>(),
   /**

@@ -205,6 +205,24 @@ test('snapshot: starts again after a trim, and gives up if one overtakes each at
   expect(requests.count).toBe(20);
 });
 
+test.each([{}, { reverse: true }, { to: 2501 }])(
+  'snapshot: a trim or drop that would leave a hole in a scan is a CONFLICT (%o)',
+  async (options) => {
+    const scanBeside = async (change: (partition: Partition<unknown>) => Promise<unknown>) => {
+      const partition = client.partition(`events${++partitions}@serial`);
+      await partition.put('state', 0);
+      await partition.appendAll(KEYS);
+      return await allBeside(partition.scan(options), () => change(partition));
+    };
+    await expect(scanBeside((partition) => partition.trim(2000))).rejects.toMatchObject({ code: 'CONFLICT' });
+    await expect(scanBeside((partition) => partition.drop())).rejects.toMatchObject({ code: 'CONFLICT' });
+    // Going forward, these records have been read. In reverse, the scan ends earlier, also for the key.
+    expect(await scanBeside((partition) => partition.trim(10))).toHaveLength(
+      'reverse' in options ? 2491 : 2501,
+    );
+  },
+);
+
 test.each([false, true])(
   'scan up to a head: has the state there, or throws CONFLICT (reverse: %s)',
   async (reverse) => {

@@ -7,7 +7,7 @@ import {
   type Version,
   type VersionRange,
 } from '@mendlog/core';
-import type { Described, NodeCalls } from '@mendlog/node';
+import type { Described, LastRecords, LastRecordsRequest, NodeCalls } from '@mendlog/node';
 import { untilAborted } from '@mendlog/transport/abort-signals';
 import type { CallOptions, EntriesOptions } from '../call-options.js';
 import type { NodePool } from '../connections/node-pool.js';
@@ -58,10 +58,8 @@ export class PartitionReads {
     }
   }
 
-  lastRecords(after: number): Promise<{ head: number; packed?: Uint8Array | undefined }> {
-    return this.#read((call, how) =>
-      call.transfer.lastRecords.query({ partition: this.partition, after }, how),
-    );
+  lastRecords(request: LastRecordsRequest): Promise<LastRecords> {
+    return this.#read((call, how) => call.transfer.lastRecords.query(request, how));
   }
 
   describe(): Promise<Described> {

@@ -12,7 +12,6 @@ import {
   frameVersion,
   HELD_KEYS_BYTES_MAX,
   heldBytesOf,
-  MendlogError,
   ORIGIN_HIGHEST,
   putKey,
   type VersionRange,
@@ -26,6 +25,8 @@ const ATTEMPTS_MAX = 5;
 export class Snapshot {
   readonly #reads: PartitionReads;
   readonly #log: SerialLog;
+  /** The trim watermark that was last read. */
+  #trimmedTo = 0;
 
   constructor(reads: PartitionReads) {
     this.#reads = reads;
@@ -40,16 +41,23 @@ export class Snapshot {
       return yield keys.slice(0, query.limit).map(({ frame }) => frame);
     }
     const head = await this.#log.readHead();
+    let lowest = Number.POSITIVE_INFINITY;
     for await (const frames of this.#reads.entries(query)) {
       await this.#expectUnchanged(head, query);
+      lowest = Math.min(lowest, ...frames.map(frameCounter));
+      if (lowest <= this.#trimmedTo) throw this.#log.conflict('has had listed keys trimmed: try again');
       yield frames;
     }
   }
 
-  /** Yields the appends from the log, merged with the keys from memory. */
   async *scan(range: VersionRange): FramePages {
     const held = await this.#hold({});
     if (held === undefined) return yield* this.scanTo(range);
+    yield* this.#log.withoutHoles(this.#merged(range, held), { ...range, first: this.#trimmedTo + 1 });
+  }
+
+  /** Yields the appends from the log, merged with the keys from memory. */
+  async *#merged(range: VersionRange, held: ReadonlyMap<string, Uint8Array>): FramePages {
     const sign = range.descending ? -1 : 1;
     const order = (a: Uint8Array, b: Uint8Array) =>
       sign * (frameCounter(a) - frameCounter(b) || compareVersions(frameVersion(a), frameVersion(b)));
@@ -71,7 +79,8 @@ export class Snapshot {
     const [first, step] = range.descending ? [head, -1] : [trimmedTo + 1, 1];
     let [count, hasGap] = [0, false];
     this.#log.head = head;
-    for await (const frames of this.#reads.scan(upTo(head, range))) {
+    const pages = this.#reads.scan(upTo(head, range));
+    for await (const frames of this.#log.withoutHoles(pages, { ...range, first: trimmedTo + 1 })) {
       hasGap ||= frames.some((frame) => frameCounter(frame) !== first + step * count++);
       if (hasGap) await this.#expectUnchanged(head, {});
       yield frames;
@@ -97,10 +106,11 @@ export class Snapshot {
         if (bytes > HELD_KEYS_BYTES_MAX) return undefined;
       }
       const { trimmedTo, purgedTo } = await this.#reads.describe();
+      this.#trimmedTo = trimmedTo;
       const isTrimmed = [...held.values()].some((frame) => frameCounter(frame) <= trimmedTo);
       if (!isTrimmed && Math.max(trimmedTo, purgedTo) <= start) return held;
     }
-    throw this.#conflict('was trimmed or purged during each attempt at a snapshot: try again');
+    throw this.#log.conflict('was trimmed or purged during each attempt at a snapshot: try again');
   }
 
   /** Yields the listed keys, and then their later records. If deletes leave too few in `held`, it lists more. */
@@ -133,16 +143,13 @@ export class Snapshot {
     // @mutation later-writes-overlooked
     for await (const frames of this.#log.catchUp(this.#log.head))
       if (frames.map(framePutKey).some((key) => key !== undefined && isWanted(key)))
-        throw this.#conflict(`has had a put or delete since ${head}, so its state there is lost: ${advice}`);
+        throw this.#log.conflict(
+          `has had a put or delete since ${head}, so its state there is lost: ${advice}`,
+        );
     const { trimmedTo, purgedTo } = await this.#reads.describe();
+    this.#trimmedTo = trimmedTo;
     if (Math.max(trimmedTo, purgedTo) > head)
-      throw this.#conflict(`is trimmed or purged beyond ${head}, so its state there is lost: ${advice}`);
-  }
-
-  #conflict(why: string): MendlogError {
-    return new MendlogError('CONFLICT', `${this.#reads.partition} ${why}`, {
-      details: { head: this.#log.head },
-    });
+      throw this.#log.conflict(`is trimmed or purged beyond ${head}, so its state there is lost: ${advice}`);
   }
 }
 

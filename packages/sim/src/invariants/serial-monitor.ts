@@ -285,7 +285,7 @@ function holdsAt(
   });
 }
 
-/** Whether a snapshot has exactly the live records at a head. It may lack trimmed ones. */
+/** Whether a snapshot has exactly the live records at a head. It may lack trimmed ones, but none above one that it has. */
 function isStateAt(
   head: number,
   log: readonly LogEntry[],
@@ -294,11 +294,11 @@ function isStateAt(
   const last = new Map(
     log.filter(({ counter }) => counter <= head).map((one) => [one.key ?? one.counter, one]),
   );
+  const lowest = Math.min(
+    ...log.flatMap(({ counter, record }) => (found.includes(record.name ?? '') ? counter : [])),
+  );
   const state = [...last.values()]
-    .filter(
-      ({ value, counter, record }) =>
-        value !== null && (counter > trimmedTo || found.includes(record.name ?? '')),
-    )
+    .filter(({ value, counter }) => value !== null && (counter > trimmedTo || counter >= lowest))
     .filter(({ key }) => keys === undefined || (key !== null && key > (keys.after ?? '')))
     .sort((a, b) => (keys === undefined ? a.counter - b.counter : `${a.key}` < `${b.key}` ? -1 : 1));
   return (

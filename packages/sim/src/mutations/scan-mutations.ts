@@ -25,4 +25,16 @@ export const SCAN_MUTATIONS: readonly Mutation[] = [
   },
   { name: 'snapshot-skips-log', breaks: 'a snapshot ignores the writes during its listing', ...WHOLE },
   { name: 'later-writes-overlooked', breaks: 'a scan up to a head lacks overwritten keys', ...WHOLE },
+  {
+    name: 'pin-keeps-nothing',
+    breaks: 'an owner forgets the records that it replaces below a pinned head',
+    ...WHOLE,
+    script: 'a snapshot ends beside writes that outrun it',
+  },
+  {
+    name: 'snapshot-keeps-hole',
+    breaks: 'a snapshot continues after a trim has overtaken it',
+    ...WHOLE,
+    script: 'a trim leaves no hole in a snapshot',
+  },
 ];

@@ -1,5 +1,7 @@
 /** Scripts of scans and searches whose replicas disagree, or that run beside writes. */
 import { textCodec } from '@mendlog/client';
+import { poolOf } from '@mendlog/client/internal';
+import { toMendlogError } from '@mendlog/core';
 import type { ScannedRecord } from '../checkers/scan-judge.js';
 import { versionOf } from '../workloads/recorder.js';
 import { delay, leaveBehind, putAt, startUnhealed, writeOnlyOnA } from './replica-steps.js';
@@ -99,6 +101,39 @@ export const SCAN_SCRIPTS: Scripts = {
       if (sum !== 0 || old.length < KEYS.length)
         world.violated('I39', `the sum is ${sum}, of ${old.length} keys`);
     });
+  },
+
+  async 'a snapshot ends beside writes that outrun it'(world) {
+    const s = await startUnhealed(world);
+    const [reader, documents] = [s.connect('reader'), s.connect('writer').partition('documents@serial')];
+    let round = 0;
+    // Together, the documents fill more than a page. All are replaced after each request of the reader.
+    const replaceAll = async () => {
+      if (++round > 20) world.violated('I39', 'a snapshot keeps following the log');
+      for (const key of 'abcd') await documents.put(key, `${round}`.padEnd(800_000));
+    };
+    await replaceAll();
+    const pool = poolOf(reader);
+    const read = pool.read.bind(pool);
+    pool.read = (...call) => read(...call).finally(replaceAll);
+    const rounds = (await collect(reader.partition(documents.name).entries())).map(({ value }) =>
+      Number(value),
+    );
+    if (rounds.length !== 4 || new Set(rounds).size !== 1)
+      world.violated('I39', `a snapshot has documents of the rounds ${rounds}`);
+  },
+
+  async 'a trim leaves no hole in a snapshot'(world) {
+    const partition = (await startUnhealed(world)).connect('reader').partition<string>('events@serial');
+    await partition.appendAll(KEYS);
+    const ids: number[] = [];
+    try {
+      for await (const { id } of partition.scan()) if (ids.push(id) === 1) await partition.trim(1050);
+    } catch (thrown) {
+      if (toMendlogError(thrown).code === 'CONFLICT') return;
+      throw thrown;
+    }
+    world.violated('I39', `a snapshot has ${ids.length} of the records from 1 to ${ids.at(-1)}`);
   },
 };
 

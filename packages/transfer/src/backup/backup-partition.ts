@@ -24,10 +24,16 @@ export interface PartitionBackupParts {
 /** The most segments in one range: a quarter of the number that a node lists per request. */
 const RANGE_SEGMENTS_MAX = 256;
 
+/** How often the backup of a serial partition starts, if purges keep overtaking it. */
+const ATTEMPTS_MAX = 3;
+
 export async function backupPartition(
-  { name, records, bytes }: PartitionTotals,
-  { source, writer, previous, onFrames, onChunk, onWarning }: PartitionBackupParts,
+  totals: PartitionTotals,
+  parts: PartitionBackupParts,
+  attempt = 1,
 ): Promise<BackedUpPartition> {
+  const { name, records, bytes } = totals;
+  const { source, writer, previous, onFrames, onChunk, onWarning } = parts;
   const start = await source.begin();
   const { head, options } = start;
   let { trimmedTo } = start;
@@ -37,7 +43,9 @@ export async function backupPartition(
     if (listed.trimmedTo >= from) trimmedTo = Math.max(trimmedTo, listed.trimmedTo);
     return listed.segments;
   };
-  async function* pagesOf(counters: IndexRange): AsyncGenerator<Uint8Array[]> {
+  async function* pagesOf({ from, to }: IndexRange): AsyncGenerator<Uint8Array[]> {
+    // The later records of a serial partition follow anyway. A range that lacks them is not whole, and so not reused.
+    const counters = { from, to: Math.min(to, source.snapshotHead ?? to) };
     for await (const frames of source.pages(counters, { withErasers: true })) {
       await onFrames(frames);
       yield frames;
@@ -90,10 +98,19 @@ export async function backupPartition(
     const rest = from;
     [segments, isFresh] = [segments.filter((segment) => segment.from >= rest), false];
   }
+  let end = await source.describe();
+  const rewritten = await writer.write(source.rewrittenKeys(start, end), onChunk);
+  if (source.snapshotHead !== undefined) {
+    // A trim or purge may have removed later records of a serial partition, and left the keys that they replace.
+    end = await source.describe();
+    if (end.trimmedTo > head) trimmedTo = Math.max(trimmedTo, Math.min(end.trimmedTo, source.snapshotHead));
+    const purge = source.purgeAfter(Math.max(head, trimmedTo), end);
+    if (purge !== undefined && attempt === ATTEMPTS_MAX) throw purge;
+    if (purge !== undefined)
+      return await backupPartition(totals, { ...parts, previous: ranges }, attempt + 1);
+  }
   if (trimmedTo > start.trimmedTo)
     onWarning(`${name} was trimmed during the backup, which lacks its records up to ${trimmedTo}`);
-  const end = await source.describe();
-  const rewritten = await writer.write(source.rewrittenKeys(start, end), onChunk);
   return {
     name,
     options,

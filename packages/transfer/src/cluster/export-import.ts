@@ -39,7 +39,8 @@ const EXPORT_NAMES = namesOf<ClusterExportOptions>({ signal: true, onProgress: t
  * Exports a partition of a running cluster as JSON Lines. Yields chunks of complete lines, with everything
  * that was acknowledged before the call. A key that exists throughout appears once, unless the partition is
  * serial or `onWarning` says otherwise; then its higher version is the current one. Throws NOT_FOUND. If records have
- * no intact copy, it yields all the others, and then throws READ_TIMEOUT instead of yielding the end marker.
+ * no intact copy, it yields all the others, and then throws READ_TIMEOUT instead of yielding the end marker. In a serial
+ * partition, it throws CONFLICT if a trim, a drop or a purge of deleted keys overtakes it.
  */
 export async function* exportFromCluster(
   client: Client,
@@ -62,7 +63,8 @@ export async function* exportFromCluster(
   const isWanted = (frame: Uint8Array) =>
     isSerialPartition(partition) || frameIsTombstone(frame) || keys.add(framePutKey(frame));
   const rewritten = source.rewrittenKeys(start);
-  for (const pages of [source.pages({ from: trimmedTo + 1, to: head }), rewritten])
+  const parts = [source.pages({ from: trimmedTo + 1, to: head }, { withErasers: true }), rewritten];
+  for (const pages of source.withoutHoles(parts, start))
     for await (const page of pages) {
       const frames = withoutErasers(page).filter(isWanted);
       mayRepeat ||= pages === rewritten && keys.isFull && frames.length > 0;
@@ -75,6 +77,8 @@ export async function* exportFromCluster(
       `${partition} has over 64 MiB of keys, so the export may list twice those that were written meanwhile`,
     );
   const end = await source.describe();
+  const purge = source.purgeAfter(head, end);
+  if (purge !== undefined) throw purge;
   if (end.trimmedTo > trimmedTo)
     onWarning(`${partition} was trimmed during the export, which may lack records up to ${end.trimmedTo}`);
   if (source.lostRecords > 0)

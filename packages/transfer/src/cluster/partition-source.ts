@@ -67,8 +67,7 @@ export class PartitionSource {
     if (isSerialPartition(partition))
       this.#log = new SerialLog({
         partition,
-        lastRecords: (after) =>
-          calls.call(partition, (call) => call.transfer.lastRecords.query({ partition, after })),
+        lastRecords: (request) => calls.call(partition, (call) => call.transfer.lastRecords.query(request)),
         describe: () => this.describe(),
         pages: (counters) => this.pages(counters, { withErasers: true }),
       });
@@ -95,7 +94,7 @@ export class PartitionSource {
     return `no live replica has an intact copy of ${which} of ${this.#partition}${keys && ` (keys include ${keys})`}`;
   }
 
-  /** After `rewrittenKeys()` of a serial partition: the head at which the records that were read are a snapshot. */
+  /** A serial partition's head at `begin()`, and after `rewrittenKeys()` that at which its records are a snapshot. */
   get snapshotHead(): number | undefined {
     return this.#log?.head;
   }
@@ -192,6 +191,28 @@ export class PartitionSource {
     if (this.#log !== undefined) return yield* this.#log.catchUp(start.head);
     if (start.digest !== undefined && start.digest === (end ?? (await this.describe())).digest) return;
     yield* this.keys({ since: { counter: start.head, timeMs: start.settledMs } });
+  }
+
+  /** Joins the parts of a serial partition's read, and throws CONFLICT if a trim leaves a hole. Returns others as they are. */
+  withoutHoles(
+    parts: AsyncIterable<Uint8Array[]>[],
+    { trimmedTo }: Described,
+  ): AsyncIterable<Uint8Array[]>[] {
+    async function* joined() {
+      for (const part of parts) yield* part;
+    }
+    return this.#log === undefined ? parts : [this.#log.withoutHoles(joined(), { first: trimmedTo + 1 })];
+  }
+
+  /**
+   * Returns a CONFLICT error if a serial partition may have lost a delete above `counter` before `rewrittenKeys()` has
+   * read it. `end` must come from a describe() after that.
+   */
+  purgeAfter(counter: number, end: Described): MendlogError | undefined {
+    if (this.#log === undefined || Math.min(end.purgedTo, this.#log.head) <= counter) return undefined;
+    return this.#log.conflict(
+      'has had deletes purged that were written while it was read, so the copy could split a writeAll: try again, or raise tombstones.purgeIntervalMs above the time that the read takes',
+    );
   }
 
   /** Pages of the live keys' frames, without the lost ones that `pages` has met. */

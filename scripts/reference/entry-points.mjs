@@ -97,7 +97,7 @@ export const ENTRY_POINTS = [
 export const LOW_LEVEL = new Set(
   `ApiServer ApiServerOptions AppRouter AppRouterError clusterSecret ConsumerState createApiServer Described DEVELOPMENT_SECRET
   DigestKernel Disks Health HintStats Jobs JobsQuery Layout Loaded MembershipNote MembershipRequest NewTokenInput NodeCalls
-  DemoAction DemoState
+  DemoAction DemoState LastRecords LastRecordsRequest
   MemoryDisk parseListen Partitions PeerService peerToken Preview Processes ReadOutcome SearchPage Segment Segments
   MerkleTreePair Service Summary TailEvent TokenFacts Trigger`.split(/\s+/),
 );

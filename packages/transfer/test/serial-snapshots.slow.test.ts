@@ -116,6 +116,45 @@ test('export: continues without a repeated record after its pin has ended with t
   expect(numbersOf(await all(client.partition('copy@serial').scan()))).toEqual(stateAfter(2));
 });
 
+test('export: continues to a later head if a record below its pin is erased', async () => {
+  await using cluster = await startCluster({ nodes: 1 });
+  const { client } = cluster;
+  const partition = client.partition<string>(NAME);
+  await partition.append('first');
+  let version = '';
+  beforeCatchUps(1, async () => {
+    await step(partition, 0);
+    ({ version } = await partition.append('secret'));
+  });
+  const chunks: string[] = [];
+  for await (const chunk of exportFromCluster(client, NAME)) {
+    if (chunks.push(chunk) !== 3) continue;
+    await partition.erase([version]);
+    await partition.append('later');
+  }
+  expect(chunks.join('')).toContain(btoa('"later"'));
+  expect(chunks.join('')).not.toContain(btoa('"secret"'));
+});
+
+test('backup: does not reuse a range that it has read only up to its head', async () => {
+  using folder = temporaryFolder();
+  await using cluster = await startCluster({ nodes: 1 });
+  const { client } = cluster;
+  await move(client, 1);
+  const { segments } = PartitionSource.prototype;
+  vi.spyOn(PartitionSource.prototype, 'segments').mockImplementationOnce(async function (
+    this: PartitionSource,
+    from,
+  ) {
+    await move(client, 2);
+    return await segments.call(this, from);
+  });
+  for (let backups = 0; backups < 2; backups++) {
+    await backupCluster(client, { to: folder.path });
+    expect(await restored(folder.path, keysOf)).toEqual(['2']);
+  }
+});
+
 test('log: gives up after 200 rounds if the owner pins no head, like one of the previous release', async () => {
   const scanned: number[] = [];
   const log = new SerialLog({

@@ -97,7 +97,7 @@ export class PinnedHeads {
     const { partition } = run;
     if (this.#pinsOf(partition).length === 0) return;
     const frames = [...itemsOf(run)];
-    // What is erased must not stay in memory.
+    // An erased append cannot be kept, so the reader must continue to a head that includes its eraser.
     if (frames.some((frame) => frameIsEraser(frame))) return this.endAll(partition);
     const isNeeded = (key: string) => this.#pinsOf(partition).some(({ kept }) => !kept.has(key));
     let keys = [...new Set(frames.flatMap((frame) => framePutKey(frame) ?? []))].filter(isNeeded);

@@ -24,16 +24,18 @@ import type { KeyedAppend, KeyedResult } from '../../protocol/record-service.js'
 import { forwardedFor, LOCAL_CALLER, type RequestCaller } from '../../protocol/request-caller.js';
 import { rerouted } from '../../quorum/reroute.js';
 import { routeWrites } from '../../quorum/route-writes.js';
-import type { LastRecords, SerialPartitions, Uses } from '../../replica/extension-host.js';
+import type { LastRecords, LastRecordsRequest, SerialPartitions, Uses } from '../../replica/extension-host.js';
 import type { OwnerPorts } from './owner-ports.js';
 import type { PartitionOwners } from './partition-owners.js';
 import type { ConditionPeers } from './peer-calls.js';
+import type { PinnedHeads } from './pinned-heads.js';
 import type { RegisterSweeper } from './register-sweeper.js';
 import type { SerialWrites } from './serial-writes.js';
 
 interface ConditionsOptions extends Uses<'log' | 'store' | 'placement' | 'coordinator'> {
   readonly ports: OwnerPorts;
   readonly owners: PartitionOwners;
+  readonly pins: PinnedHeads;
   readonly writes: SerialWrites;
   readonly peers: ConditionPeers;
   readonly sweeper: RegisterSweeper;
@@ -132,24 +134,28 @@ export class ConditionalWrites implements SerialPartitions {
     return total;
   }
 
-  lastRecords(partition: string, after: number, caller: RequestCaller): Promise<LastRecords> {
+  lastRecords(request: LastRecordsRequest, caller: RequestCaller): Promise<LastRecords> {
     const { peers } = this.#options;
     return rerouted(async () => {
-      const nodeId = this.#ownerOf(partition);
-      if (nodeId === peers.self) return await this.lastRecordsHere(partition, after, caller);
-      return await peers
-        .connectionTo(nodeId)
-        .call.peer.lastRecords.query({ partition, after }, forwardedFor(caller));
+      const nodeId = this.#ownerOf(request.partition);
+      if (nodeId === peers.self) return await this.lastRecordsHere(request, caller);
+      return await peers.connectionTo(nodeId).call.peer.lastRecords.query(request, forwardedFor(caller));
     });
   }
 
-  async lastRecordsHere(partition: string, after: number, caller: RequestCaller): Promise<LastRecords> {
+  async lastRecordsHere(request: LastRecordsRequest, caller: RequestCaller): Promise<LastRecords> {
+    const [{ partition, after, pin }, { pins }] = [request, this.#options];
+    const page = await pins.read(request);
+    if (page !== undefined) return page;
     const head = await this.headHere(partition, caller, { empties: false });
     if (head <= after) return { head, packed: encodeItems(partition, []) };
     return await this.#options.owners.run<LastRecords>(partition, {
       caller,
       bytes: 0,
-      run: (ballot) => ballot.readAfter(after),
+      async run(ballot) {
+        const last = await ballot.readAfter(after);
+        return last.packed === undefined && pin === true ? pins.add(request, ballot) : last;
+      },
     });
   }
 

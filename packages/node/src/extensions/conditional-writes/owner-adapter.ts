@@ -23,12 +23,14 @@ import { stateKeyOf } from '../../quorum/key-register.js';
 import type { Uses } from '../../replica/extension-host.js';
 import type { Idempotency } from '../idempotency/start.js';
 import type { OwnerPorts } from './owner-ports.js';
+import type { PinnedHeads } from './pinned-heads.js';
 import { errorOf, type RegisterStores, written } from './register-stores.js';
 
 export interface OwnerAdapterOptions
   extends Uses<'runtime' | 'incarnation' | 'writeTimeoutMs' | 'store' | 'catalog' | 'clocks' | 'losses'>,
     Uses<'peers' | 'placement' | 'records' | 'loadFrames' | 'coordinator' | 'survey'>,
     Pick<OwnerPorts, 'registers'> {
+  readonly pins: PinnedHeads;
   readonly stores: RegisterStores;
   readonly idempotency: Pick<Idempotency, 'registersIn' | 'drops'>;
   readonly idempotencyKeysMs: number;
@@ -96,12 +98,16 @@ export function ownerPorts(options: OwnerAdapterOptions): OwnerPorts {
       counter <= (await idempotency.drops.droppedTo(partition)),
 
     async publish(run, level) {
+      await options.pins.keepReplaced(run);
       const send = (runs: readonly PackedGroup[]) =>
         coordinator.write(runs, { level, areDecided: true, isAdmitted: true });
       return written(await publications.submit(levelText(level), run, send));
     },
 
-    publishImported: (records) => options.loadFrames(records.partition, [...itemsOf(records)]),
+    publishImported(records) {
+      options.pins.endAll(records.partition);
+      return options.loadFrames(records.partition, [...itemsOf(records)]);
+    },
 
     async readPage(partition, counters) {
       const range = { ...rangeOfCounters(counters), withErasers: true };

@@ -128,16 +128,15 @@ export class PartitionOwner {
     return new Promise((end) => this.#enqueue({ request, caller, end }, write.bytes.length));
   }
 
-  /** Resolves to the head, once every batch that may have been decided is published. Throws OVERLOADED. */
+  /** Resolves to the head, once every batch that may have been decided is published. */
   head(caller: Caller, { empties }: { readonly empties: boolean }): Promise<number> {
-    this.#expectCapacity(0);
     return new Promise((resolve, reject) => this.#enqueue({ caller, empties, resolve, reject }, 0));
   }
 
-  /** Runs a task while no batch is in flight. Throws OVERLOADED. */
+  /** Runs a task while no batch is in flight. Throws OVERLOADED if it writes: a queue of writes refuses no reader. */
   run<Result>(task: OwnerTask<Result>): Promise<Result> {
     const { caller, bytes } = task;
-    this.#expectCapacity(bytes);
+    if (bytes > 0) this.#expectCapacity(bytes);
     return new Promise((resolve, reject) => {
       const run = async (ballot: OwnedBallot): Promise<void> => {
         const result = await task.run(ballot);

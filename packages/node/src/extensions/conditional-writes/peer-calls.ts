@@ -3,7 +3,7 @@
 import type { Loaded } from '@mendlog/core';
 import type { SerialOutcome } from '@mendlog/core/extensions';
 import { z } from 'zod';
-import { ConditionalWritesInput } from '../../protocol/conditional-writes.js';
+import { ConditionalWritesInput, LastRecordsInput } from '../../protocol/conditional-writes.js';
 import { mutation, query } from '../../protocol/peer-call.js';
 import { FORWARDED } from '../../protocol/peer-calls/shapes.js';
 import { Bytes, Counter, NoInput, PartitionId } from '../../protocol/schemas.js';
@@ -18,7 +18,7 @@ export const conditionCalls = {
     FORWARDED,
   ).returns<Loaded>(),
   /** The records above a counter, read between two batches. */
-  lastRecords: query(z.object({ partition: PartitionId, after: Counter }), FORWARDED).returns<LastRecords>(),
+  lastRecords: query(LastRecordsInput, FORWARDED).returns<LastRecords>(),
   /** Empties the registers in the companions whose first replica is the called node. */
   emptyRegisters: mutation(NoInput, FORWARDED).returns<void>(),
   /** The partition's published head. With `empties`, its register then holds no values. */

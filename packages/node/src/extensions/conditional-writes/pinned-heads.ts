@@ -104,7 +104,7 @@ export class PinnedHeads {
     for (let reads = 0; keys.length > 0; reads++) {
       if (reads === READS_MAX) return this.endAll(partition);
       const queries = keys.slice(0, LIMITS.rangesMax).map((key) => ({ partition, key: putKey(key) }));
-      const how = { repair: 'off', bytesMax: KEYS_BYTES_MAX } as const;
+      const how = { repair: 'off', bytesMax: KEYS_BYTES_MAX, isAdmitted: true } as const;
       const outcomes = await this.#options.coordinator.readKeys(queries, 'QUORUM', how);
       for (const [i, outcome] of outcomes.entries()) {
         if (!outcome.ok && outcome.error.code !== 'TOO_LARGE') return this.endAll(partition);

@@ -11,6 +11,7 @@ import { ConditionalWrites } from './conditional-writes.js';
 import { ownerPorts } from './owner-adapter.js';
 import { PartitionOwners } from './partition-owners.js';
 import type { conditionCalls } from './peer-calls.js';
+import { PinnedHeads } from './pinned-heads.js';
 import { RegisterStores } from './register-stores.js';
 import { RegisterSweeper } from './register-sweeper.js';
 import { SerialRegisters } from './serial-registers.js';
@@ -31,8 +32,10 @@ export function startConditions(
   const parts = { ...host.process, ...host.local, ...host.cluster, ...host.quorum, ...host.repair };
   const stores = new RegisterStores(parts);
   const shared = new SharedBallots(parts);
+  const pins = new PinnedHeads(parts);
   const ports = ownerPorts({
     ...parts,
+    pins,
     stores,
     registers: new SerialRegisters(stores, shared),
     idempotency,
@@ -43,7 +46,7 @@ export function startConditions(
   const writes = new SerialWrites({ ...parts, owners, ports, registerNameOf: idempotency.registerNameOf });
   const settle = (partition: string) => conditions.head(partition, LOCAL_CALLER, { empties: true });
   const sweeper: RegisterSweeper = new RegisterSweeper({ ...parts, ports, owners, stores, shared, settle });
-  const conditions: ConditionalWrites = new ConditionalWrites({ ...parts, ports, owners, writes, sweeper });
+  const conditions: ConditionalWrites = new ConditionalWrites({ ...parts, ports, owners, pins, writes, sweeper });
   host.hooks.closeOnStop(sweeper);
   host.hooks.serveSerialPartitions(conditions);
   idempotency.divert((append, caller) => conditions.appendOnceHere(append, caller));
@@ -54,7 +57,7 @@ export function startConditions(
         await conditions.writeAllHere(unpackConditionalWrites(input), caller),
       serialLoad: async ({ partition, packed, head }) =>
         await conditions.loadHere(partition, decodeItems(packed), head),
-      lastRecords: ({ partition, after }, caller) => conditions.lastRecordsHere(partition, after, caller),
+      lastRecords: (request, caller) => conditions.lastRecordsHere(request, caller),
       emptyRegisters: () => sweeper.emptyHere(),
       serialHead: ({ partition, empties }, caller) => conditions.headHere(partition, caller, { empties }),
     },

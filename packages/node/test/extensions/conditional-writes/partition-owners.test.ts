@@ -1,9 +1,16 @@
 // The bounds of a node's owners, on ports whose takeovers wait until the test ends them.
-import { decodePacked, draftOf, encodeDrafts, MendlogError, type PackedGroup } from '@mendlog/core';
+import {
+  BoundedQueue,
+  decodePacked,
+  draftOf,
+  encodeDrafts,
+  MendlogError,
+  type PackedGroup,
+} from '@mendlog/core';
 import { draftKeysOf } from '@mendlog/core/extensions';
 import { NO_DEADLINE } from '@mendlog/core/quorum';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import type { OwnerPorts } from '../../../src/extensions/conditional-writes/owner-ports.js';
 import { PartitionOwners } from '../../../src/extensions/conditional-writes/partition-owners.js';
 
@@ -70,4 +77,15 @@ test('owners: a stalled partition does not hold up another, and closing refuses 
     'CLOSED',
   ]);
   await closed;
+});
+
+test('owners: a queue that refuses writes admits readers', async () => {
+  const { owners, write, fail } = stalledOwners({});
+  using _full = vi.spyOn(BoundedQueue.prototype, 'hasCapacity').mockReturnValue(false);
+  expect(await write('a@serial')).toBe('OVERLOADED');
+  const task = owners.run('a@serial', { caller: NO_DEADLINE, bytes: 0, run: async () => 0 });
+  const codes = [task, owners.head('a@serial', NO_DEADLINE)].map((read) => read.catch(({ code }) => code));
+  await fail(1);
+  await owners.close();
+  expect(await Promise.all(codes)).not.toContain('OVERLOADED');
 });

@@ -74,7 +74,7 @@ export function transferOnNode(replica: Replica): Handlers<typeof transfer> {
       }
     },
 
-    lastRecords: ({ partition, after }, caller) => replica.serial().lastRecords(partition, after, caller),
+    lastRecords: (request, caller) => replica.serial().lastRecords(request, caller),
     lost: ({ partition, range }) => findLost(replica, partition, range),
     founders: () => replica.lineage?.cluster?.founders ?? [],
 

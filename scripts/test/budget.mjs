@@ -9,7 +9,7 @@ export async function runWithin({ jobs, first, minutes, nowMs }, runJob) {
   const endMs = nowMs() + minutes * 60_000;
   const order = jobs.map((_, i) => jobs[(first + i) % jobs.length]);
   const tookMs = new Map();
-  for (let hasRun = true; hasRun; ) {
+  for (let hasRun = true; hasRun;) {
     hasRun = false;
     for (const job of order) {
       const startMs = nowMs();

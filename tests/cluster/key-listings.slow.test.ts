@@ -118,7 +118,7 @@ test.each(Object.entries(THIRD_NODES))(
       }
       const paged: string[] = [];
       const url = `${cluster.urlOf(random.of(cluster.ids))}/api/keys/${partition}?consistency=ALL&limit=20`;
-      for (let after: string | undefined = 'k'; after !== undefined; ) {
+      for (let after: string | undefined = 'k'; after !== undefined;) {
         const response = await fetch(`${url}&after=${after}`);
         const page = (await response.json()) as { records: { key: string; id: number }[]; next?: string };
         expect(page.records.length, where).toBeLessThanOrEqual(20);

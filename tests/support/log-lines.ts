@@ -49,7 +49,7 @@ export const joined = (frames: readonly Uint8Array[]) => `${frames.length} ${hex
 
 export function arrivedAfter(store: Store, range: Pick<TailRange, 'after' | 'partitions'> = {}) {
   const records = [];
-  for (let more = range; ; ) {
+  for (let more = range; ;) {
     const page = store.tail({ ...more, recordsMax: 700, bytesMax: UNBOUNDED });
     records.push(...page.records);
     if (page.atEnd) return records;

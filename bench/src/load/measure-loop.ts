@@ -64,7 +64,7 @@ export async function measureLoop(loop: Loop, context: LoopContext): Promise<Loo
     const { slot } = context;
     const { count, seconds } =
       slot === undefined ? windowsOf(context.seconds) : windowsInSlots(slot, context.seconds);
-    for (let before = read(); windows.length < count; ) {
+    for (let before = read(); windows.length < count;) {
       if (slot !== undefined) {
         await delay(untilWindowMs(slot, Date.now()), undefined, { signal });
         before = read();

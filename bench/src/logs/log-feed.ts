@@ -34,7 +34,7 @@ export class LogFeed implements AsyncDisposable {
     const startedMs = performance.now();
     let lines = 0;
     const sender = async (url: string, index: number): Promise<void> => {
-      for (let own = 0; !isDone(lines); ) {
+      for (let own = 0; !isDone(lines);) {
         const { value: body } = await this.#bodies.next();
         const partition = this.#partitions[this.#requests++ % this.#partitions.length];
         const sent = await sendBody(`${url}/api/ingest/${partition}`, body);

@@ -60,7 +60,7 @@ function singly(...calls: SingleCall[]): Turn {
   return async (contender, seconds) => {
     const latencies = new Map(calls.map((call): [SingleCall, number[]] => [call, []]));
     const before = (await contender.repairs()) ?? 0;
-    for (const endMs = performance.now() + 1000 * seconds; performance.now() < endMs; )
+    for (const endMs = performance.now() + 1000 * seconds; performance.now() < endMs;)
       for (const [call, latenciesMs] of latencies) {
         if (call !== 'append') await contender.makeStale();
         latenciesMs.push((await timed(contender[call]))[0]);

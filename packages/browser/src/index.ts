@@ -288,7 +288,7 @@ export class BrowserPartition {
   async *#scanned(options: ScanOptions): AsyncGenerator<BrowserRecord[]> {
     const { from, to, limit = Number.POSITIVE_INFINITY, reverse = false } = options;
     let range = { from, to };
-    for (let left = limit; left > 0; ) {
+    for (let left = limit; left > 0;) {
       const page = await this.#page({ ...range, reverse, limit: Math.min(left, PAGE) });
       const live = page.records.filter(({ deleted }) => deleted !== true);
       yield live.map(recordOf);

@@ -77,7 +77,7 @@ export function searchOver(caller: SocketCaller): BrowserSearch {
       } = options;
       const input = { partition, q, fromTime: fromTimeMs, toTime: toTimeMs };
       let cursor: string | undefined;
-      for (let left = limit; left > 0; ) {
+      for (let left = limit; left > 0;) {
         const request = { ...input, cursor, limit: Math.min(left, PAGE) };
         const {
           records,

@@ -70,18 +70,15 @@ export class Tally {
     this.#isRolling = isRolling;
   }
 
-  /** In a serial partition, a handover may leave a write's outcome unknown (docs/internals/conditions.md). */
-  failed(kind: CalledKind, error: MendlogError, { isSerial = false } = {}): void {
+  failed(kind: CalledKind, error: MendlogError): void {
     this.codes.set(error.code, (this.codes.get(error.code) ?? 0) + 1);
-    const isHandover = isSerial && error.code === 'WRITE_TIMEOUT' && error.message.includes(TAKEN_OVER);
-    const isExplained = isExpected(kind, error.code) && (!this.#isRolling || kind === 'change' || isHandover);
+    const isExplained = isExpected(kind, error.code) && (!this.#isRolling || kind === 'change');
     if (!isExplained && this.unexpected.length < UNEXPECTED_KEPT_MAX)
       this.unexpected.push(`${kind}: ${error.code}: ${error.message}`);
   }
 }
 
 const UNEXPECTED_KEPT_MAX = 20;
-const TAKEN_OVER = 'another node has taken over the partition';
 
 export class ChaosClient {
   readonly #options: ChaosClientOptions;
@@ -147,7 +144,7 @@ export class ChaosClient {
       const outcome = isConflict ? 'fail' : outcomeOf(kind, error.code);
       ended = { value, version: null, end: recorder.now(), outcome };
       if (kind !== 'get') judge.end(name, write, outcome);
-      if (!isConflict) tally.failed(kind, error, { isSerial: name === SERIAL });
+      if (!isConflict) tally.failed(kind, error);
     }
     const condition = expectedVersion === undefined ? {} : { condition: { expectedVersion, isConflict } };
     await recorder.add({ ...common, ...ended, ...condition, start });

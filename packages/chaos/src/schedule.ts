@@ -48,7 +48,7 @@ export function randomSchedule(seed: number, lengthMs: number, kinds: readonly F
   const seeded = new Seeded(seed);
   const faults: Fault[] = [];
   if (kinds.length === 0) return faults;
-  for (let nowMs = CALM_MS; nowMs < lengthMs && faults.length < FAULTS_MAX; ) {
+  for (let nowMs = CALM_MS; nowMs < lengthMs && faults.length < FAULTS_MAX;) {
     const fault = nextFault(seeded, faults, { nowMs, lengthMs, kinds });
     if (fault === undefined) nowMs += RECOVERY_MS;
     else {

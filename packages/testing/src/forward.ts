@@ -36,7 +36,7 @@ export async function forward(source: Socket, sink: Socket, gate: LinkGate): Pro
 async function* burstsOf(source: Socket, gate: LinkGate): AsyncGenerator<Uint8Array> {
   // Keep the socket open after its last read, because the other direction may still write to it.
   for await (const chunk of source.iterator({ destroyOnReturn: false }))
-    for (let rest: Uint8Array = chunk; rest.length > 0; ) {
+    for (let rest: Uint8Array = chunk; rest.length > 0;) {
       const burst = rest.subarray(0, gate.burstBytes);
       rest = rest.subarray(burst.length);
       yield burst;

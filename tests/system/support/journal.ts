@@ -21,7 +21,7 @@ interface Operation {
 export function readJournal(path: string): Operation[] {
   const bytes = readFileSync(path);
   const operations: Operation[] = [];
-  for (let at = 0; at + HEAD_BYTES <= bytes.length; ) {
+  for (let at = 0; at + HEAD_BYTES <= bytes.length;) {
     const pathBytes = bytes.readUInt16LE(at + 2);
     const dataBytes = bytes.readUInt32LE(at + 4);
     const dataAt = at + HEAD_BYTES + pathBytes;

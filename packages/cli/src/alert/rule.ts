@@ -29,8 +29,7 @@ type Failure = Checked & { readonly error: MendlogError };
 export type Reading = Count | Failure;
 
 export type Finding =
-  | (Count & { readonly state: 'ok' | 'pending' | 'firing' })
-  | (Failure & { readonly state: 'unknown' });
+  (Count & { readonly state: 'ok' | 'pending' | 'firing' }) | (Failure & { readonly state: 'unknown' });
 
 /**
  * A notification about late matches: their number and the range of their event times, or the error that prevented

@@ -185,7 +185,7 @@ async function expectErased(
   const left = new Set(versions);
   // An eraser's counter exceeds that of its victim.
   const all = rangeOfCounters({ from: Number.parseInt(versions[0] ?? '1', 10), to: Number.MAX_SAFE_INTEGER });
-  for (let from: Version | undefined = all.from; from !== undefined && left.size > 0; ) {
+  for (let from: Version | undefined = all.from; from !== undefined && left.size > 0;) {
     const input: Parameters<NodeCalls['batches']['scan']['query']>[0] = {
       partition,
       range: { ...all, from },

@@ -24,13 +24,7 @@ export interface SettingsCommandOptions extends ClusterOptions, LogFormat {
 }
 
 type Setting =
-  | 'consistency'
-  | 'maxAge'
-  | 'maxRecords'
-  | 'maxBytes'
-  | 'waitFor'
-  | 'timeZone'
-  | keyof LogFormat;
+  'consistency' | 'maxAge' | 'maxRecords' | 'maxBytes' | 'waitFor' | 'timeZone' | keyof LogFormat;
 
 /** The options of `partitions update`. A flag given in its `--no-` form has the value false. */
 export type UpdateCommandOptions = ClusterOptions &

@@ -83,7 +83,7 @@ export class PartitionTails implements Disposable {
   }
 
   async #discover(): Promise<never> {
-    for (let listingMs = 0; ; ) {
+    for (let listingMs = 0; ;) {
       // A long list of partitions is requested less often.
       await delay(DISCOVERY_INTERVAL_MS + 10 * Math.min(listingMs, 3000), undefined, {
         signal: this.#signal,

@@ -67,7 +67,7 @@ export async function runQuery(
   async function* pages(client: Client, total: number | undefined): AsyncGenerator<readonly QueryRow[]> {
     const warnings = new PageWarnings();
     let cursor: string | undefined;
-    for (let left = total ?? Number.POSITIVE_INFINITY; left > 0; ) {
+    for (let left = total ?? Number.POSITIVE_INFINITY; left > 0;) {
       const size = paging === undefined ? total : Math.min(left, LIMITS.searchPageRecordsMax);
       const page = await client.query(patterns, query, {
         fromTimeMs,

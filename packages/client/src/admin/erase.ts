@@ -269,7 +269,7 @@ export async function eraseMatches(
     if (doubts.length > 0) throw refusal(doubts, 'erase by version');
   }
   const keys: ErasedMatches['keys'][number][] = [];
-  for (let [erased, isComplete] = [0, true]; ; ) {
+  for (let [erased, isComplete] = [0, true]; ;) {
     // Search for the next page while this one is erased. If the erasure fails first, the search's error is irrelevant.
     const next = page.next === undefined ? undefined : pageAt(page.next);
     next?.catch(() => {});

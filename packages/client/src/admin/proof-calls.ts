@@ -48,7 +48,7 @@ const TIMEOUT_MS = 120_000;
  */
 export async function verifyReplicas(pool: NodePool, options: VerifyOptions): Promise<Verification> {
   const { partition: partitionId, limit, deep, bytesPerSecondMax, onProgress, signal } = options;
-  for (let cursor: string | undefined; ; ) {
+  for (let cursor: string | undefined; ;) {
     const input = { partitionId, limit, bytesPerSecondMax, ...(deep && { deep, cursor, waitMs: 0 }) };
     const result = await callProof(pool, ({ verify }, how) => verify.query(input, how), signal);
     if (result.deep !== undefined) onProgress?.(result.deep);

@@ -24,7 +24,7 @@ export async function wipeCluster(pool: NodePool, options: WipeOptions): Promise
   if (!(waitMs >= 0))
     throw new MendlogError('BAD_REQUEST', `waitMs is ${waitMs}: expected a number of milliseconds`);
   let cursor: string | undefined;
-  for (let waitedMs = 0; ; ) {
+  for (let waitedMs = 0; ;) {
     const startMs = runtime.now();
     const status = await readAny(
       pool,

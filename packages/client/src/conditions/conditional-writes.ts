@@ -61,7 +61,7 @@ export class ConditionalWrites {
     const { runtime, timeoutMs } = this.#pool;
     /** The time after which no node starts any of the sends with an unknown outcome. */
     let expiryMs = Number.NEGATIVE_INFINITY;
-    for (let send = FIRST_SEND; ; ) {
+    for (let send = FIRST_SEND; ;) {
       signal?.throwIfAborted();
       const isLastSend = runtime.now() >= expiryMs;
       try {

@@ -322,7 +322,7 @@ export class NodePool {
   ): Promise<Result> {
     await this.ready();
     const tried: NodeConnection[] = [];
-    for (let connection = this.pick(partition); ; ) {
+    for (let connection = this.pick(partition); ;) {
       try {
         const result = await send(connection);
         this.recordOutcome({ connection });

@@ -31,7 +31,7 @@ export async function awaitFirstRun(
   settings: GroupSettings,
   { partitions, signal }: { readonly partitions: readonly string[]; readonly signal: AbortSignal },
 ): Promise<void> {
-  for (let before = Number.POSITIVE_INFINITY; !signal.aborted; ) {
+  for (let before = Number.POSITIVE_INFINITY; !signal.aborted;) {
     const known = await positioned(pool, settings, signal);
     const left = partitions.filter((name) => !known.has(name)).length;
     if (left === 0 || left >= before) return;

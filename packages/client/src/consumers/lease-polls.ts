@@ -86,7 +86,7 @@ class LeasePoll<Lease, State> {
 
   /** Polls repeatedly and passes the results to the waiters, until the signal aborts. Never rejects. */
   async #run(signal: AbortSignal): Promise<void> {
-    for (let pauseMs = this.#intervalMs; !signal.aborted; ) {
+    for (let pauseMs = this.#intervalMs; !signal.aborted;) {
       await this.#pool.runtime.pause(pauseMs, signal);
       const waiters = signal.aborted ? [] : [...this.#waiters.keys()];
       try {

@@ -53,7 +53,7 @@ export class SerialBatches {
 
   async *#read(start: TailCursor | undefined): AsyncGenerator<Batch, never, undefined> {
     const { batchRecordsMax, batchBytesMax } = this.#parts.settings;
-    for (let passed = start; ; ) {
+    for (let passed = start; ;) {
       const { records: arrivals, cursor: end, isFlushed } = await this.#parts.arrivals.next(this.#isWanted);
       const ahead = arrivals.toReversed();
       let [records, bytes]: [TailedFrame[], number] = [[], 0];

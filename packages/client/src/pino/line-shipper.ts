@@ -234,7 +234,7 @@ export class LineShipper {
 
   async #ship(): Promise<void> {
     const { runtime } = this.#options;
-    for (let failures = 0; !this.#isClosed; ) {
+    for (let failures = 0; !this.#isClosed;) {
       const [batch] = this.#buffer;
       if (batch === undefined) break;
       await this.#send(batch);

@@ -67,7 +67,7 @@ export class Spool {
     const file = fs.openSync(this.#pathOf(id), fs.constants.O_WRONLY | fs.constants.O_CREAT, 0o600);
     this.#sizes.set(id, size);
     try {
-      for (let at = 0; at < bytes.length; ) at += fs.writeSync(file, bytes, at, bytes.length - at, size + at);
+      for (let at = 0; at < bytes.length;) at += fs.writeSync(file, bytes, at, bytes.length - at, size + at);
     } finally {
       fs.closeSync(file);
     }

@@ -36,7 +36,7 @@ export class PartitionReads {
   /** Scans a range of counters, with its tombstones. */
   async *pages(counters: IndexRange): FramePages {
     const range = rangeOfCounters(counters);
-    for (let from: Version | undefined = range.from; from !== undefined; ) {
+    for (let from: Version | undefined = range.from; from !== undefined;) {
       const { frames, next }: ScanPage = await this.#page({ ...range, from });
       yield frames;
       from = next;

@@ -59,7 +59,7 @@ export class AppendRecovery {
     const { retries, isSerial } = run.how;
     const { pause } = retries === undefined ? this.#pauses : retryPolicyOf(this.#pool.runtime, retries);
     const isInDoubt = mayHaveStored(failure) && !failure.details.isOutOfOrder;
-    for (let error = failure; ; ) {
+    for (let error = failure; ;) {
       const failures = run.send.sends - 1;
       // Later appends are waiting, so the first unknown outcome is settled without a pause.
       if (failures > 1 || !isOutcomeUnknown(error)) await pause(failures, error);

@@ -6,8 +6,7 @@ import type { WriteResult } from './write-run.js';
 
 /** The result of one write of `appendAll()` or `putMany()`. */
 export type WriteSettled =
-  | ({ readonly ok: true } & WriteResult)
-  | { readonly ok: false; readonly error: MendlogError };
+  ({ readonly ok: true } & WriteResult) | { readonly ok: false; readonly error: MendlogError };
 
 /**
  * The rejection of `appendAll()` and `putMany()`. Its code is that of the first value whose outcome is unknown, or else of the first

@@ -31,7 +31,7 @@ export function partsOf(value: Uint8Array): Uint8Array[] {
 function longestString(json: Uint8Array): { from: number; to: number } {
   let longest = { from: 0, to: 0 };
   for (let from = json.indexOf(QUOTE) + 1, to = 0; from > 0; from = json.indexOf(QUOTE, to + 1) + 1) {
-    for (to = from; to < json.length && json[to] !== QUOTE; ) to += json[to] === BACKSLASH ? 2 : 1;
+    for (to = from; to < json.length && json[to] !== QUOTE;) to += json[to] === BACKSLASH ? 2 : 1;
     if (to < json.length && to - from > longest.to - longest.from) longest = { from, to };
   }
   return longest;

@@ -50,7 +50,7 @@ export function mergeAppendClaims(a: Uint8Array, b: Uint8Array): Uint8Array {
 /** Finds the claim on an append key, given without its namespace. */
 export function findAppendClaim(packed: Uint8Array, id: Uint8Array): AppendClaim | undefined {
   let from = 0;
-  for (let to = packed.length / CLAIM_BYTES; from < to; ) {
+  for (let to = packed.length / CLAIM_BYTES; from < to;) {
     const middle = Math.floor((from + to) / 2);
     const claim = claimAt(packed, middle);
     const order = compareBytes(claim.id, id);

@@ -165,7 +165,7 @@ test('flap damper: doubles up to 30 s while the fault keeps returning, and start
   let nowMs = 0;
   const heldSeconds = () => {
     const fromMs = nowMs;
-    for (damper.observe(true, nowMs); damper.observe(false, nowMs); ) nowMs += 1000;
+    for (damper.observe(true, nowMs); damper.observe(false, nowMs);) nowMs += 1000;
     return (nowMs - fromMs) / 1000;
   };
   expect(Array.from({ length: 6 }, heldSeconds)).toEqual([2, 4, 8, 16, 30, 30]);

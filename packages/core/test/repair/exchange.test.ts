@@ -53,7 +53,7 @@ async function run(
 ): Promise<Run> {
   const exchange = new Exchange(partitions);
   const steps: ExchangeStep['need'][] = [];
-  for (let step = exchange.start(); ; ) {
+  for (let step = exchange.start(); ;) {
     steps.push(step.need);
     meanwhile();
     switch (step.need) {

@@ -50,7 +50,7 @@ test.each([0, 1, 5, 40])(
     const isDamaged = ({ counter }: Version) => counter <= damaged;
     const found: string[] = [];
     const unread: string[] = [];
-    for (let at = 0; at < versions.length; ) {
+    for (let at = 0; at < versions.length;) {
       const { store, read } = storeWith(isDamaged);
       const answer = framesOf(store, 'p', versions.slice(at));
       const bytes = answer.frames.reduce((sum, { length }) => sum + length, 0);

@@ -157,7 +157,7 @@ export class Splitter {
   #objectsEnd(ending: number): number | undefined {
     const [bytes, { offset }] = [this.#bytes, this];
     const start = offset + skipSpace(bytes.subarray(offset, ending), 0);
-    for (let at = start; bytes[at] === OBJECT && this.#scanBytesLeft > 0; ) {
+    for (let at = start; bytes[at] === OBJECT && this.#scanBytesLeft > 0;) {
       const rest = bytes.subarray(at, offset === 0 ? undefined : at + OBJECT_BYTES_MAX);
       const length = valueEnd(rest, 0);
       this.#scanBytesLeft -= length < 0 ? rest.length : length;

@@ -42,7 +42,7 @@ export async function serveRanges<Request extends RangeRequest>(
   const items = request.ask === 'frames' ? request.versions.length : request.ranges.length;
   const parts: RangeResponse[] = [];
   let [records, bytes] = [0, 0];
-  for (let at = 0, size = SLICE_ITEMS_MIN, sizeMax = SLICE_ITEMS_MAX; ; ) {
+  for (let at = 0, size = SLICE_ITEMS_MIN, sizeMax = SLICE_ITEMS_MAX; ;) {
     const part = serveRangeRequest(store, kernel, sliceOf(request, at, size));
     for (const { frames } of part.ask === 'pages' ? part.pages : part.ask === 'frames' ? [part] : []) {
       records += frames.length;

@@ -44,7 +44,7 @@ function textOf(outcome: KeyOutcome): string | undefined {
 /** All that a scan shows. A page may end early, where a record on it was replaced between listing and reading. */
 async function allPages(service: Service): Promise<LogRecord[]> {
   const records: LogRecord[] = [];
-  for (let from: Version | undefined = VERSION_LOWEST; from !== undefined; ) {
+  for (let from: Version | undefined = VERSION_LOWEST; from !== undefined;) {
     const page = await service.scan('settings', { ...EVERYTHING, from }, 'QUORUM');
     records.push(...page.frames.map((frame) => decodeFrame(frame)));
     from = page.next;

@@ -85,7 +85,7 @@ export function unpackScan(result: Uint8Array, goal: SearchGoal): ColumnMatches 
   if (next === undefined) return undefined;
   const outcomes = numbersOf(next());
   const wanted: number[][] = [];
-  for (let at = 0; at < outcomes.length; ) {
+  for (let at = 0; at < outcomes.length;) {
     const extents: number[] = [];
     for (let left = 2 * (outcomes[at++] as number); left > 0; left--) extents.push(outcomes[at++] as number);
     wanted.push(extents);

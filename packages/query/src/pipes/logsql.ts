@@ -41,7 +41,7 @@ export function logsql(
 /** Blanks out quoted text, regular expressions and escapes, so that what remains is structure. */
 function withoutLiterals(text: string): string {
   let structure = '';
-  for (let at = 0; at < text.length; ) {
+  for (let at = 0; at < text.length;) {
     LITERAL.lastIndex = at;
     const isDivision = text[at] === '/' && MATH.test(lastPipe(structure) ?? '');
     const found = isDivision ? undefined : LITERAL.exec(text)?.[0];

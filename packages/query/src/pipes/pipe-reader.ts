@@ -88,7 +88,7 @@ export class PipeReader extends QueryReader {
   /** Reads a filter, which ends at a lone `|` or at a closing parenthesis that it did not open. */
   filter(): Query {
     const start = this.next();
-    for (let depth = 0; !this.peek(/\|(?!\|)|$/y) && !(depth === 0 && this.peek(/\)/y)); ) {
+    for (let depth = 0; !this.peek(/\|(?!\|)|$/y) && !(depth === 0 && this.peek(/\)/y));) {
       const part = this.take(FILTER_PART)?.[0];
       if (part === '(') depth++;
       if (part === ')') depth--;

@@ -44,9 +44,7 @@ export interface MathPipe {
 }
 
 export type MathStep =
-  | { readonly number: number }
-  | { readonly field: string }
-  | { readonly operation: string };
+  { readonly number: number } | { readonly field: string } | { readonly operation: string };
 
 /** `stream_context`, which the coordinator runs on a page of matches. */
 export interface ContextPipe {

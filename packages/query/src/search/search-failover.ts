@@ -21,7 +21,7 @@ export async function onAnyNode<Node, Result>(
   send: (node: Node) => Promise<Result>,
 ): Promise<Result> {
   const tried: Node[] = [];
-  for (let node = first; ; ) {
+  for (let node = first; ;) {
     tried.push(node);
     try {
       return await send(node);

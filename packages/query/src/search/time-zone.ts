@@ -78,7 +78,7 @@ function changesOf(name: string): number[] {
   const changes = [0, offsetAt(0)];
   for (let timeMs = STEP_MS; timeMs < END_MS; timeMs += STEP_MS) {
     if (offsetAt(timeMs) === changes.at(-1)) continue;
-    for (let beforeMs = timeMs - STEP_MS; timeMs - beforeMs > MINUTE_MS; ) {
+    for (let beforeMs = timeMs - STEP_MS; timeMs - beforeMs > MINUTE_MS;) {
       const middleMs = Math.floor((beforeMs + timeMs) / 2 / MINUTE_MS) * MINUTE_MS;
       if (offsetAt(middleMs) === changes.at(-1)) beforeMs = middleMs;
       else timeMs = middleMs;

@@ -101,7 +101,7 @@ function fewestParts<Part>(
 ): Part[] {
   let kept = [...parts];
   for (let size = Math.ceil(kept.length / 2); size > 0; size = size === 1 ? 0 : Math.ceil(size / 2)) {
-    for (let at = 0; at < kept.length; ) {
+    for (let at = 0; at < kept.length;) {
       if (trials.left === 0) return kept;
       trials.left -= 1;
       const fewer = kept.toSpliced(at, size);

@@ -70,7 +70,7 @@ export class Deletes {
   }
 
   takeEnabled(bound: number): Unit | undefined {
-    for (let unit = this.#units[this.#next]; unit !== undefined && unit.start <= bound; ) {
+    for (let unit = this.#units[this.#next]; unit !== undefined && unit.start <= bound;) {
       (Number.isFinite(unit.end) ? this.#enabled : this.#unknown).push(unit);
       this.#next += 1;
       unit = this.#units[this.#next];

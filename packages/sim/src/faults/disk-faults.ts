@@ -17,11 +17,7 @@ import { canTakeOut, type Fault, type FaultContext, isolate, lasting, type Snaps
 import type { DATA_LOSS_FAULTS } from './fault-kinds.js';
 
 type DiskFaultKind =
-  | 'slow disk'
-  | 'hung disk'
-  | 'disk full'
-  | 'corrupt records'
-  | (typeof DATA_LOSS_FAULTS)[number];
+  'slow disk' | 'hung disk' | 'disk full' | 'corrupt records' | (typeof DATA_LOSS_FAULTS)[number];
 
 export const diskFaults: Record<DiskFaultKind, Fault> = {
   'slow disk'(context) {

@@ -21,9 +21,7 @@ export type Scripts = Readonly<Record<string, (world: World) => Promise<void>>>;
 
 export type Settings = Partial<Omit<Scenario, 'node'>> & { readonly node?: Partial<Scenario['node']> };
 export type CallName =
-  | `peer.${keyof NodeHandlers['peer']}`
-  | `batches.${keyof NodeHandlers['batches']}`
-  | 'cluster.layout';
+  `peer.${keyof NodeHandlers['peer']}` | `batches.${keyof NodeHandlers['batches']}` | 'cluster.layout';
 /** Runs instead of a handler. `serve` calls the handler. */
 export type Interceptor = (serve: () => Promise<unknown>, input: never) => Promise<unknown>;
 

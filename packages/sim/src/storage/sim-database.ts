@@ -156,7 +156,7 @@ export class SimDatabase {
   #find(table: string, key: Buffer): [rows: StoredRow[], at: number, isThere: boolean] {
     const rows = this.#rows(table);
     let low = 0;
-    for (let high = rows.length; low < high; ) {
+    for (let high = rows.length; low < high;) {
       const middle = (low + high) >> 1;
       const order = Buffer.compare((rows[middle] as StoredRow).key, key);
       if (order === 0) return [rows, middle, true];

@@ -150,7 +150,7 @@ export class StoreRig {
     if (this.damage === 'block') return undefined;
     const placeOf = ({ partition, frame, arrival, ordinal }: TailRecord): string =>
       `${partition}/${formatVersion(frameVersion(frame))} at ${arrival}.${ordinal}`;
-    for (let atEnd = false; !atEnd; ) {
+    for (let atEnd = false; !atEnd;) {
       const after = this.#cursor && { after: { ...this.#cursor, storeId: store.storeId } };
       const page = store.tail({
         ...after,

@@ -156,7 +156,7 @@ export class ConsumersWorkload implements Workload {
     const listed: string[] = [];
     const { outcome } = await recorder.attempt('scan', async () => {
       // List the keys in pages of two, until a page is empty.
-      for (let count = -1; count < listed.length; ) {
+      for (let count = -1; count < listed.length;) {
         count = listed.length;
         for await (const { key } of this.#operator
           .partition(LISTED)

@@ -45,7 +45,7 @@ export class OpenMeta {
   }
 
   async #writeNotes(): Promise<void> {
-    for (let written: StoreMeta | undefined; written !== this.#current; ) {
+    for (let written: StoreMeta | undefined; written !== this.#current;) {
       const updates = this.#updates;
       written = this.#current;
       await writeMetaInBackground(this.#dataDir, written, () => this.#updates > updates)

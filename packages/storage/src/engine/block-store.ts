@@ -194,7 +194,7 @@ export class BlockStore extends StoreReads implements Store {
 
   async purge(name: string, counter: number): Promise<void> {
     checkCounterJump(this.head(name), counter);
-    for (let reached = -1; reached < counter; ) {
+    for (let reached = -1; reached < counter;) {
       const partition = this.state.partitions.get(name);
       reached =
         partition === undefined ? counter : purgeStepEnd(partition, counter, this.#options.settings.stepRows);

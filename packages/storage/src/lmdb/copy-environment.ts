@@ -26,7 +26,7 @@ export async function copyEnvironment(
   try {
     await target.appendFile(metas);
     const chunk = Buffer.allocUnsafeSlow(CHUNK_BYTES);
-    for (let at = metas.length; at < end; ) {
+    for (let at = metas.length; at < end;) {
       signal?.throwIfAborted();
       const { bytesRead } = await source.read(chunk, 0, Math.min(CHUNK_BYTES, end - at), at);
       // The last pages may be free, and never have been written.

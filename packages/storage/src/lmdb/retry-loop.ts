@@ -32,7 +32,7 @@ export class RetryLoop {
   }
 
   async #run(attempt: () => Promise<boolean>): Promise<void> {
-    for (let isOver = false; !isOver; ) {
+    for (let isOver = false; !isOver;) {
       const waiting = this.#waiting.splice(0);
       isOver = (await attempt()) || this.#isStopped;
       if (isOver) waiting.push(...this.#waiting.splice(0));

@@ -100,7 +100,7 @@ export function decodeRangeRow(row: Buffer, range: number): IndexedRun[] {
  */
 export function decodeAppendRow(row: Buffer, hasRuns: boolean): AppendClaim[] {
   const claims: AppendClaim[] = [];
-  for (let at = 0; at + 35 <= row.length; ) {
+  for (let at = 0; at + 35 <= row.length;) {
     const { counter, origin } = readVersion(viewOf(row), at + 16);
     const field = hasRuns ? row.readUInt16BE(at + 33) : 1;
     let end = at + (hasRuns ? 35 : 39);

@@ -113,7 +113,7 @@ function decodeBatch(bytes: Uint8Array, checksum: Checksum): Batch | undefined {
   const expected = checksum(bytes.subarray(POSITION_AT, length));
   if (Buffer.compare(expected, bytes.subarray(0, POSITION_AT)) !== 0) return undefined;
   const entries: NumberedEntry[] = [];
-  for (let at = HEADER_BYTES; at < length; ) {
+  for (let at = HEADER_BYTES; at < length;) {
     const start = at + ENTRY_HEADER_BYTES;
     const end = start + view.getUint32(at + 8);
     entries.push({ arrival: readCounter(view, at), bytes: bytes.subarray(start, end) });

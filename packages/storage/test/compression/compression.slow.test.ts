@@ -256,7 +256,7 @@ test.for([{ lines: LINES }, { lines: 1900 }])(
     expect(missed.length).toBeGreaterThan(500);
     const marked = () => opened.store.integrity.damaged()[0]?.versions.map(({ counter }) => counter);
     const named: number[] = [];
-    for (let page: TailPage | undefined; page?.atEnd !== true; ) {
+    for (let page: TailPage | undefined; page?.atEnd !== true;) {
       page = opened.store.tail({ recordsMax: 100, bytesMax: 1e6, ...(page && { after: page.cursor }) });
       for (const { versions } of page.unreadable ?? []) named.push(...versions.map(({ counter }) => counter));
     }

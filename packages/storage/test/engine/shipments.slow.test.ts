@@ -35,7 +35,7 @@ async function source(lines = LINES) {
 /** Returns the number of records that were sent. */
 async function ship(sender: TestStore, { store }: TestStore, range = ALL) {
   let sent = 0;
-  for (let from: number | undefined = range.from; from !== undefined; ) {
+  for (let from: number | undefined = range.from; from !== undefined;) {
     const shipment: Shipment | undefined = sender.store.shipping?.read('p', { ...range, from });
     const page: StreamedPage = streamedPage(sender.store, 'p', { ...range, from });
     const groups = (shipment && store.shipping?.unpack('p', shipment.packed)) ?? [page.records];

@@ -18,7 +18,7 @@ async function retain(store: Store, retention: Retention) {
     isInSync: () => true,
     nowMs: () => LINES,
   });
-  for (let step = pass.start(); step.need !== 'nothing'; ) {
+  for (let step = pass.start(); step.need !== 'nothing';) {
     if (step.need === 'trim') step = await store.trim('p', step.counter).then(() => pass.trimmed());
     else if (step.need === 'cleaned') step = await store.cleaned().then(() => pass.cleaned());
     else if (step.need === 'level') step = pass.synced(true);

@@ -244,7 +244,7 @@ export class ClusterTarget implements ImportTarget {
   async #present(keys: readonly string[]): Promise<Map<string, LogRecord>> {
     const name = this.#partition;
     const present = new Map<string, LogRecord>();
-    for (let left = keys; left.length > 0; ) {
+    for (let left = keys; left.length > 0;) {
       const input = {
         packed: encodePacked([packItems(name, left.map(putKey))]),
         consistency: 'QUORUM',

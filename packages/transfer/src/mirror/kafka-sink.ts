@@ -97,7 +97,7 @@ export class KafkaSink implements Sink {
       MESSAGE_BYTES + partition.length + key.length + (value?.length ?? 0);
     const first = records[0] as SinkRecord;
     const candidates = this.#refused.get(partition) === first.version ? [first] : records;
-    for (let bytesMax = this.#requestBytes; ; ) {
+    for (let bytesMax = this.#requestBytes; ;) {
       signal.throwIfAborted();
       let [count, bytes] = [0, 0];
       for (const record of candidates) {

@@ -110,7 +110,7 @@ class Mirror {
       patterns,
       this.#name,
       async (records, context) => {
-        for (let done = 0; done < records.length; ) {
+        for (let done = 0; done < records.length;) {
           const count = await this.#write(context.partition, records.slice(done), context.signal);
           // Backwards, so that a stop takes effect only when all that were written are marked.
           for (const record of records.slice(done, done + count).reverse()) context.markHandled(record);

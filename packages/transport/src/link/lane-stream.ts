@@ -74,7 +74,7 @@ export class LaneReader {
   read(bytes: Uint8Array, nowMs: number): Uint8Array[] {
     const chunk = asBuffer(bytes);
     const messages: Uint8Array[] = [];
-    for (let at = 0; at < chunk.length; ) {
+    for (let at = 0; at < chunk.length;) {
       if (this.#partial === undefined) {
         const length = chunk.readUInt32LE(at);
         if (length === 0 || length > LIMITS.messageBytesMax)

@@ -19,7 +19,7 @@ const FIRST = { from: VERSION_LOWEST, to: VERSION_HIGHEST, limit: 1 };
 export async function counterBefore(sinceMs: number, scan: Scan): Promise<number> {
   // Read the last record first: if the search by time then finds nothing, that record is known to be older.
   const [last] = (await scan({ ...FIRST, descending: true })).frames;
-  for (let from: Version | undefined = VERSION_LOWEST; from !== undefined; ) {
+  for (let from: Version | undefined = VERSION_LOWEST; from !== undefined;) {
     const page: Awaited<ReturnType<Scan>> = await scan({ ...FIRST, from, time: { fromMs: sinceMs } });
     if (page.frames[0] !== undefined) return frameCounter(page.frames[0]) - 1;
     from = page.next;

@@ -38,7 +38,7 @@ export class GzipReader implements Disposable {
   }
 
   *#compressed(fd: number): Generator<Buffer> {
-    for (let offset = 0; !this.#stream.destroyed; ) {
+    for (let offset = 0; !this.#stream.destroyed;) {
       const chunk = readAt(fd, offset, CHUNK_BYTES);
       if (chunk.length === 0) return;
       offset += chunk.length;

@@ -32,7 +32,7 @@ export class Holes {
 
   /** Records the holes found in `bytes`, which were read at `offset` of the file. */
   note(bytes: Buffer, offset: number, path: string): void {
-    for (let from = bytes.indexOf(SHORTEST_HOLE); from !== -1; ) {
+    for (let from = bytes.indexOf(SHORTEST_HOLE); from !== -1;) {
       let to = from;
       while (to < bytes.length && bytes[to] === 0) to++;
       const adjacent = this.ranges.at(-1)?.[1] === offset + from ? this.ranges.pop() : undefined;

@@ -49,7 +49,7 @@ export function contentEnd(fd: number, size: number): number {
  * contentEnd(), but misses content behind a long run of zeros.
  */
 export function contentEndAfter(fd: number, earlier: number, size: number): number {
-  for (let end = earlier; ; ) {
+  for (let end = earlier; ;) {
     const length = lengthWithoutZeros(readAt(fd, end, Math.min(ZEROS.length, Math.max(0, size - end))));
     if (length === 0) return characterEnd(readAt(fd, 0, SAMPLE_BYTES), end, size);
     end += length;

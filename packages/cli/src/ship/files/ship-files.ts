@@ -69,7 +69,7 @@ export async function shipFiles(
   const reader = new BatchReader(options);
   // The first batch is empty, so that a wrong address or token is reported before there is a line to send.
   const nothing: BatchPart = { partition: options.partition, values: [], ends: new Map() };
-  for (let batch = [nothing]; ; ) {
+  for (let batch = [nothing]; ;) {
     const write = new PendingWrite(
       batch.map(({ values, partition }) => writer.write(values, () => signal.aborted, partition)),
     );

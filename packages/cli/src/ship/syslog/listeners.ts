@@ -153,7 +153,7 @@ function keepUntilClosed(sockets: Set<Socket>, socket: Socket): void {
  * `received` returns undefined while input is waiting to be read.
  */
 async function untilQuiet(received: () => number | undefined): Promise<boolean> {
-  for (const endMs = performance.now() + CLOSE_MS_MAX; performance.now() < endMs; ) {
+  for (const endMs = performance.now() + CLOSE_MS_MAX; performance.now() < endMs;) {
     const before = received();
     await delay(QUIET_MS);
     if (before !== undefined && before === received()) return true;

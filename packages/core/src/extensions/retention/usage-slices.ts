@@ -96,7 +96,7 @@ function* piecesOf(
   limitBytes: number,
 ): Generator<BlockExtent> {
   const counterBytes = bytes / (to - from + 1);
-  for (let last = to; last >= from; ) {
+  for (let last = to; last >= from;) {
     const first = (to - last) * counterBytes > limitBytes ? from : Math.max(from, last - step + 1);
     yield { from: first, to: last, bytes: (last - first + 1) * counterBytes };
     last = first - 1;

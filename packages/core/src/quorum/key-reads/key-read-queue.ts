@@ -94,7 +94,7 @@ export class KeyReadQueue {
    */
   takeAlike(): Iterable<PendingRead[]> {
     const rounds = new Map<string, PendingRead[]>();
-    for (let count = 0; count < LIMITS.rangesMax; ) {
+    for (let count = 0; count < LIMITS.rangesMax;) {
       const read = this.#queue.takeOldest();
       if (read === undefined) break;
       if (read.isOverfull() || read.caller.isCancelled) {

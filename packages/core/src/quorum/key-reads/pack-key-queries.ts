@@ -5,7 +5,7 @@ import type { KeyQuery } from './key-read-ports.js';
 /** Packs consecutive queries for the same partition into one group, preserving order. */
 export function packKeyQueries(queries: readonly KeyQuery[]): PackedGroup[] {
   const groups: PackedGroup[] = [];
-  for (let from = 0; from < queries.length; ) {
+  for (let from = 0; from < queries.length;) {
     const partition = (queries[from] as KeyQuery).partition;
     let to = from + 1;
     while (queries[to]?.partition === partition) to++;

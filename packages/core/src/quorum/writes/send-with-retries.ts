@@ -15,7 +15,7 @@ export async function sendWithRetries<Result>(
   write: (send: AppendSend) => Promise<Result>,
   signal?: { throwIfAborted(): void },
 ): Promise<Result> {
-  for (let send = FIRST_SEND; ; ) {
+  for (let send = FIRST_SEND; ;) {
     signal?.throwIfAborted();
     try {
       return await write(send);

@@ -30,8 +30,7 @@ import type { HeldRecords, SymbolsResponse } from './serve-symbols.js';
 
 /** The input that comparing segments needs from the replicas. */
 export type CompareStep =
-  | SketchStep
-  | { readonly need: 'listings'; readonly ranges: readonly VersionRange[] };
+  SketchStep | { readonly need: 'listings'; readonly ranges: readonly VersionRange[] };
 
 export type RoundStep =
   | CompareStep

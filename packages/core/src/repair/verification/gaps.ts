@@ -85,7 +85,7 @@ function without(entries: Uint8Array, others: Uint8Array): Uint8Array {
     return order;
   };
   const kept: number[] = [];
-  for (let i = 0, j = 0; i < entries.length; ) {
+  for (let i = 0, j = 0; i < entries.length;) {
     const order = j < others.length ? compare(i, j) : -1;
     if (order < 0) kept.push(i);
     if (order <= 0) i += LISTING_ENTRY_BYTES;

@@ -65,7 +65,7 @@ function contentBytesMax(sent: Buffer): number {
     if (magic !== FRAME_MAGIC) throw new Error(`no frame starts at byte ${at - 4}`);
     const descriptor = read(1);
     skip(headerBytesAfter(descriptor));
-    for (let isLast = false; !isLast; ) {
+    for (let isLast = false; !isLast;) {
       const header = read(3);
       const type = (header >> 1) & 3;
       const size = header >> 3;

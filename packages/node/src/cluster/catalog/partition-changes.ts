@@ -203,7 +203,7 @@ export class PartitionChanges {
    */
   async trimReplicas(partition: string, counter: number): Promise<void> {
     // On a full disk, a first step may free the space that the guard needs to allow the rest.
-    for (let done = 0; done < counter; ) {
+    for (let done = 0; done < counter;) {
       const step = await this.removableTo(partition, counter);
       if (step <= done) return;
       await this.#options.peers.view.retried((epoch) => this.#trimReplicas(partition, step, epoch));

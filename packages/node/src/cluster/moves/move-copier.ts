@@ -168,7 +168,7 @@ export class MoveCopier {
    */
   async #copyArrivals(source: string, partition: string, start: ArrivalCursor): Promise<void> {
     const { arrivals } = this.#peers.connectionTo(source).call.peer;
-    for (let after = start; ; ) {
+    for (let after = start; ;) {
       const { packed, purgedTo, cursor, atEnd } = await arrivals.query({ partition, after });
       await this.#options.store.apply(decodePacked(packed), [], { purgedTo });
       if (atEnd) return;

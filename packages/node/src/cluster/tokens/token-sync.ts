@@ -188,7 +188,7 @@ export class TokenSync {
     const { digest, summary, isComplete } = await calls.tokenSummary.query({ unless: peer.merged });
     const unknown = summary === undefined ? [] : this.#onSummary(nodeId, peer, summary);
     const entries: TokenEntry[] = [];
-    for (let at = 0; at < unknown.length; ) {
+    for (let at = 0; at < unknown.length;) {
       const page = await calls.tokenPage.query({ ids: unknown.slice(at, at + LIMITS.tokensMax) });
       entries.push(...page.tokens);
       at += Math.max(1, page.count);

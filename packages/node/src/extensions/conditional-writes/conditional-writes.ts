@@ -24,7 +24,12 @@ import type { KeyedAppend, KeyedResult } from '../../protocol/record-service.js'
 import { forwardedFor, LOCAL_CALLER, type RequestCaller } from '../../protocol/request-caller.js';
 import { rerouted } from '../../quorum/reroute.js';
 import { routeWrites } from '../../quorum/route-writes.js';
-import type { LastRecords, LastRecordsRequest, SerialPartitions, Uses } from '../../replica/extension-host.js';
+import type {
+  LastRecords,
+  LastRecordsRequest,
+  SerialPartitions,
+  Uses,
+} from '../../replica/extension-host.js';
 import type { OwnerPorts } from './owner-ports.js';
 import type { PartitionOwners } from './partition-owners.js';
 import type { ConditionPeers } from './peer-calls.js';

@@ -134,7 +134,7 @@ export class RegisterStores {
   async lostKeys(partition: string): Promise<string[]> {
     const { records, findLost } = this.#parts;
     const keys: string[] = [];
-    for (let from: Version | undefined = VERSION_LOWEST; from !== undefined; ) {
+    for (let from: Version | undefined = VERSION_LOWEST; from !== undefined;) {
       const range = { from, to: VERSION_HIGHEST, limit: LIMITS.rangesMax };
       try {
         from = (await records.scan(partition, range, 'QUORUM')).next as Version | undefined;

@@ -46,7 +46,14 @@ export function startConditions(
   const writes = new SerialWrites({ ...parts, owners, ports, registerNameOf: idempotency.registerNameOf });
   const settle = (partition: string) => conditions.head(partition, LOCAL_CALLER, { empties: true });
   const sweeper: RegisterSweeper = new RegisterSweeper({ ...parts, ports, owners, stores, shared, settle });
-  const conditions: ConditionalWrites = new ConditionalWrites({ ...parts, ports, owners, pins, writes, sweeper });
+  const conditions: ConditionalWrites = new ConditionalWrites({
+    ...parts,
+    ports,
+    owners,
+    pins,
+    writes,
+    sweeper,
+  });
   host.hooks.closeOnStop(sweeper);
   host.hooks.serveSerialPartitions(conditions);
   idempotency.divert((append, caller) => conditions.appendOnceHere(append, caller));

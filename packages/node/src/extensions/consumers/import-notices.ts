@@ -29,7 +29,7 @@ async function publishAll(
   { runtime, lineage, stored, clocks, log }: ImportNoticesOptions,
   signal: AbortSignal,
 ): Promise<void> {
-  for (let failures = 0; !signal.aborted; ) {
+  for (let failures = 0; !signal.aborted;) {
     const [partition] = lineage?.importedInto ?? [];
     if (partition === undefined) return;
     try {

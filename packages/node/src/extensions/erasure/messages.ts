@@ -89,6 +89,4 @@ export interface WipeState {
  * record that would remove it. For a put, it is the key. Null if the replica holds neither.
  */
 export type Victim =
-  | { readonly id: Uint8Array; readonly value: Uint8Array }
-  | { readonly key: string }
-  | null;
+  { readonly id: Uint8Array; readonly value: Uint8Array } | { readonly key: string } | null;

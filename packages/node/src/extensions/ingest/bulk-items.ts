@@ -61,7 +61,7 @@ export async function parseBulk(
   const items: BulkItem[] = [];
   const nextLine = (): Buffer => asBuffer(lines.next() ?? NO_DOCUMENT);
   let last: { readonly line: Buffer; readonly target: Target } | undefined;
-  for (let sliceStart = 0; skipSpace(body, lines.offset) < body.length; ) {
+  for (let sliceStart = 0; skipSpace(body, lines.offset) < body.length;) {
     lines.offset = skipSpace(body, lines.offset);
     if (items.length === bulkItemsMax)
       throw new MendlogError(

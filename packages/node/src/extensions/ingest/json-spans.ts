@@ -39,7 +39,7 @@ export function* childrenOf(
   const expected = (what: string, at: number) => malformedBody(`expected ${what} at byte ${at} of the JSON`);
   if (bytes[span.start] !== kind) throw expected(kind === ARRAY ? 'an array' : 'an object', span.start);
   let at = skipSpace(bytes, span.start + 1);
-  for (let isKey = kind === OBJECT, hasMore = bytes[at] !== kind + TO_CLOSING; hasMore; ) {
+  for (let isKey = kind === OBJECT, hasMore = bytes[at] !== kind + TO_CLOSING; hasMore;) {
     const end = isKey && bytes[at] !== QUOTE ? -1 : valueEnd(bytes, at);
     if (end === -1) throw expected(isKey ? 'a key' : 'a complete value', at);
     yield { start: at, end };

@@ -10,8 +10,7 @@ import { pairsWarning, recordWarning } from './otlp-warnings.js';
 
 /** What the log records of a resource, or of one of its scopes, have in common. */
 export type Origin =
-  | { readonly partition: string; readonly members: string; readonly warning: string | undefined }
-  | Rejection;
+  { readonly partition: string; readonly members: string; readonly warning: string | undefined } | Rejection;
 type Parse = (bytes: Buffer) => unknown;
 
 /** The OTLP severity names. Each covers four severity numbers, starting at 1. */

@@ -19,7 +19,7 @@ function scan({ definition, blocks }: ScanJob): ScanResult {
   const searchFor = prepared.get(key) ?? prepareSearch(matcher, definition);
   prepared.set(key, searchFor);
   const search = searchFor(goal);
-  for (const steps = scanColumns(search, blocks); ; ) {
+  for (const steps = scanColumns(search, blocks); ;) {
     const step = steps.next();
     if (step.done === true) return { wanted: step.value, collected: search.collector.collected };
   }

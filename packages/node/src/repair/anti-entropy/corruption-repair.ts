@@ -158,7 +158,7 @@ export class CorruptionRepair {
   /** The versions that the store holds and cannot read. */
   #unreadable(partition: string, versions: readonly Version[]): Version[] {
     const found: Version[] = [];
-    for (let at = 0; at < versions.length; ) {
+    for (let at = 0; at < versions.length;) {
       const { unread, reached } = framesOf(this.#options.store, partition, versions.slice(at));
       found.push(...unread);
       at += reached;

@@ -11,7 +11,7 @@ export async function* framePages(
   partition: string,
   versions: readonly Version[],
 ): AsyncGenerator<Pick<FramesResponse, 'frames' | 'unread'>> {
-  for (let at = 0; at < versions.length; ) {
+  for (let at = 0; at < versions.length;) {
     const page = await framePage(peer, {
       partition,
       versions: versions.slice(at, at + LIMITS.fillPageRecords),

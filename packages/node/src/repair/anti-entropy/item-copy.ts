@@ -44,7 +44,7 @@ export async function pullItems(
 ): Promise<Shortfall> {
   const total = { unread: 0, vanished: 0 };
   let countMax: number = LIMITS.recordItemsMax;
-  for (const rest = [...items]; rest.length > 0; ) {
+  for (const rest = [...items]; rest.length > 0;) {
     const next = rest.splice(0, countMax);
     const reservation = await link.intake.reserve(new Map([[partition, counterSpan(next)]]), signal);
     try {
@@ -99,10 +99,10 @@ export async function pushItems(
   { partition, items, purgedTo }: Moved,
 ): Promise<number> {
   let unread = 0;
-  for (let at = 0; at < items.length; ) {
+  for (let at = 0; at < items.length;) {
     const slices = link.intake.pacer.begin();
     const page: PartitionFrame[] = [];
-    for (let bytesLeft = link.pushBytesMax; bytesLeft > 0 && at < items.length; ) {
+    for (let bytesLeft = link.pushBytesMax; bytesLeft > 0 && at < items.length;) {
       const bytesMax = Math.min(bytesLeft, slices.bytesMax());
       const { frames, answered, vanished } = serveItems(
         store,

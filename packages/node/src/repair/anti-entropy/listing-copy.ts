@@ -54,7 +54,7 @@ export async function copyByListing(
   const { store, partition, purgedTo } = source;
   let fetched = 0;
   let extraPages = 0;
-  for (let from: Version | undefined = VERSION_LOWEST; from !== undefined; ) {
+  for (let from: Version | undefined = VERSION_LOWEST; from !== undefined;) {
     source.link.intake.checkOpen();
     const range: VersionRange = { from, to: VERSION_HIGHEST, limit: LIMITS.batchRecordsMax };
     const remote = await remoteListing(source, range);
@@ -112,7 +112,7 @@ async function fetchVersions(
   const { store, partition, peer, link, purgedTo, corruptRecords, signal, onProgress } = source;
   onProgress?.({ missingAtLeast: { here: wanted.length, there: 0 } });
   const total = { found: 0, added: 0 };
-  for (const rest = [...wanted]; rest.length > 0; ) {
+  for (const rest = [...wanted]; rest.length > 0;) {
     const next = rest.splice(0, LIMITS.fillPageRecords);
     const reservation = await link.intake.reserve(new Map([[partition, counterSpan(next)]]), signal);
     try {

@@ -76,7 +76,7 @@ async function streamRange(replicas: RepairPeers, partition: string, range: Inde
   let storing: Promise<void> | undefined;
   let emptyGaps = 0;
   try {
-    for (let { from } = range; from <= to && emptyGaps < EMPTY_GAPS_MAX; ) {
+    for (let { from } = range; from <= to && emptyGaps < EMPTY_GAPS_MAX;) {
       const reservation = await link.intake.reserve(new Map([[partition, { from, to }]]), signal);
       try {
         const { gap, next } = firstGap(store, partition, { from, to });

@@ -56,7 +56,7 @@ export async function* summariesOf(
   peers: Pick<Peers, 'connectionTo'>,
   peerId: string,
 ): AsyncGenerator<[partition: string, summary: ReplicaSummary], void, undefined> {
-  for (let after = ''; ; ) {
+  for (let after = ''; ;) {
     const { roots } = await peers.connectionTo(peerId).call.peer.roots.query({ after, limit: PAGE });
     for (const { partition, ...summary } of roots) yield [partition, summary];
     const last = roots.at(-1)?.partition;

@@ -85,7 +85,7 @@ export class HealingLink {
     const { runtime } = this.#options;
     const slices = this.intake.pacer.begin(isUrgent);
     let reach = 1;
-    for (let rest = records; rest.length > 0; ) {
+    for (let rest = records; rest.length > 0;) {
       this.intake.checkOpen();
       checkOpen?.();
       const reservation = runtime.randomUUID();

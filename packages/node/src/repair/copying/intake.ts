@@ -166,6 +166,6 @@ export class Intake {
 }
 
 function* sliced(groups: readonly PackedGroup[], bytesMax: () => number): Generator<PackedGroup[]> {
-  for (const rest = partitionFrames(groups); rest.length > 0; )
+  for (const rest = partitionFrames(groups); rest.length > 0;)
     yield packFrames(rest.splice(0, firstPage(rest, bytesMax()).length));
 }

@@ -28,7 +28,7 @@ export class DueHints {
     this.hints.push(hint);
     if (hint.payload !== undefined) return await this.#take(partitionFrames(decodePacked(hint.payload)));
     for (const { partition, versions } of hint.groups) {
-      for (let at = 0; at < versions.length; ) {
+      for (let at = 0; at < versions.length;) {
         const slice = versions.subarray(at, at + recordsIn(this.#slices.bytesMax()) * VERSION_BYTES);
         at += slice.length;
         await this.#take(this.#read(partition, slice));

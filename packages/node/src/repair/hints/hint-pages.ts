@@ -13,7 +13,7 @@ export function* hintPages(
   target: string,
   after = 0,
 ): Generator<StoredHintBatch[]> {
-  for (let last = after; ; ) {
+  for (let last = after; ;) {
     const page = store.hints({ target, after: last, limit: BATCHES_PER_READ });
     const end = page.at(-1);
     if (end === undefined) return;

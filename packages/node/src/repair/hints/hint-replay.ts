@@ -87,7 +87,7 @@ export class HintReplay {
 
   /** Runs until no hint is due, the target accepts no more, or `isOver` is true. */
   async run(target: string, isOver: () => boolean): Promise<void> {
-    for (let isUrgent = false; !isOver(); ) {
+    for (let isUrgent = false; !isOver();) {
       const round: Round = { target, isUrgent, isOver };
       const pending = this.#counts.pendingFor(target);
       const due = await this.#collect(round);
@@ -185,7 +185,7 @@ export class HintReplay {
     const { store, copier, requestRepair } = this.#options;
     const slices = copier.intake.pacer.begin(isUrgent);
     try {
-      for (const rest = [...hints]; rest.length > 0; ) {
+      for (const rest = [...hints]; rest.length > 0;) {
         const slice = rest.splice(0, recordsIn(slices.bytesMax()));
         await store.deleteHints(slice);
         for (const hint of slice) this.#counts.ended(hint, as);

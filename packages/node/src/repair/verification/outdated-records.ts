@@ -54,7 +54,7 @@ export class OutdatedRecords {
 
   async #unreadableOn(node: string, partition: string, versions: readonly Version[]): Promise<Version[]> {
     const [readers, found]: [ReplicaReaders, Version[]] = [this.#readers, []];
-    for (let at = 0; at < versions.length && this.#pages++ < PAGES_MAX; ) {
+    for (let at = 0; at < versions.length && this.#pages++ < PAGES_MAX;) {
       const wanted = versions.slice(at, at + LIMITS.rangesMax);
       const [page] = (await readers.fromEach([node], () => readers.frames(node, partition, wanted))).values();
       if (page === undefined) break;
@@ -88,7 +88,7 @@ export class OutdatedRecords {
     const [readers, { partition }] = [this.#readers, check];
     const found = new Map<string, string>();
     const versions = versionsOf(check, heldBy, missingOn);
-    for (let at = 0; at < versions.length; ) {
+    for (let at = 0; at < versions.length;) {
       if (this.#pages++ >= PAGES_MAX) {
         check.mayCountOutdated = true;
         break;

@@ -135,7 +135,7 @@ export class ProofExchange {
   ): Promise<PartitionProof[]> {
     const found: PartitionProof[] = [];
     // Consecutive pages share one entry.
-    for (let from = only ?? ''; ; ) {
+    for (let from = only ?? ''; ;) {
       const request = { from, limit: only === undefined ? PROOFS_PER_PAGE : 1 };
       const page =
         (await readers.remote(node)?.proofs.query(request))?.proofs ?? this.#parts.proofs.page(request);

@@ -95,7 +95,7 @@ test.each(['', 't.'])('permissions: pages of a list reveal no hidden name (prefi
   for (const url of [cluster.urlOf('n1'), gateway.url])
     for (const limit of [1, 2, 100]) {
       const names: string[] = [];
-      for (let cursor: string | undefined = ''; cursor !== undefined; ) {
+      for (let cursor: string | undefined = ''; cursor !== undefined;) {
         const response = await fetch(`${url}/api/partitions?limit=${limit}&cursor=${cursor}`, { headers });
         const text: string = await response.text();
         expect(text).not.toMatch(/hidden|audit|counters/);

@@ -121,7 +121,7 @@ describe('partitions: options', () => {
     for (const name of names) await append(service, name);
     await cluster.converged();
     const seen: string[] = [];
-    for (let cursor: string | undefined; ; ) {
+    for (let cursor: string | undefined; ;) {
       const page = await service.partitions({ limit: 3, cursor });
       seen.push(...page.partitions.map(({ partitionId }) => partitionId));
       if (page.next === undefined) break;

@@ -56,7 +56,7 @@ function pinnedLog(limits: object = {}) {
   /** The counters of each remaining page, or undefined if the pin ends first. */
   const pagesOf = async (first: LastRecords): Promise<number[][] | undefined> => {
     const pages: number[][] = [];
-    for (let { rest } = first; rest !== undefined; ) {
+    for (let { rest } = first; rest !== undefined;) {
       const page = await pins.read({ partition, ...rest });
       if (page?.packed === undefined) return undefined;
       pages.push(decodeItems(page.packed).map(frameCounter));

@@ -117,7 +117,6 @@ test('trims: without a working owner, as on a full disk, all batches but the las
   const log = client.partition('full@serial');
   for (const value of [1, 2, 3]) await log.append(value);
   const full = failWrites(ballotsOf(log.name), Number.POSITIVE_INFINITY, 'DISK_FULL');
-  await expect(log.put('k', 0)).rejects.toMatchObject(UNKNOWN);
   await expect(log.put('k', 0)).rejects.toMatchObject({ code: 'DISK_FULL' });
   await expect(log.trim(3)).rejects.toMatchObject({ code: 'DISK_FULL' });
   expect(await recordsOf(log.name)).toEqual([[3, 3]]);

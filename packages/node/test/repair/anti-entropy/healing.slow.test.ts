@@ -330,7 +330,7 @@ describe('anti-entropy', () => {
       await service.trigger({ partitionId: `p${i}` });
     }
     const seen: string[] = [];
-    for (let cursor: string | undefined; ; ) {
+    for (let cursor: string | undefined; ;) {
       const page = await service.jobs({ limit: 3, cursor, status: 'PENDING' });
       seen.push(...page.jobs.map(({ partitionId }) => partitionId));
       if (page.next === undefined) break;

@@ -28,7 +28,7 @@ test('a watch gets its records in arrival order from any cursor, without reading
     const last = all[skipped - 1];
     using watch = new ArrivalWatch(store, 'mine', last && { ...last, storeId: store.storeId });
     const found: number[] = [];
-    for (let isAtEnd = false; !isAtEnd; ) {
+    for (let isAtEnd = false; !isAtEnd;) {
       const page = watch.next({ recordsMax: 3, bytesMax: 1e6 });
       found.push(...page.records.map((record) => frameCounter(record.frame)));
       isAtEnd = page.atEnd;

@@ -25,7 +25,7 @@ const BROTLI_WINDOW = 1;
 const matcher = loadMatcher();
 
 export function* findBlocks(bytes: Buffer): Generator<{ offset: number; frames: Frames }> {
-  for (let offset = 0; offset + BLOCK_BYTES_MIN <= bytes.length; ) {
+  for (let offset = 0; offset + BLOCK_BYTES_MIN <= bytes.length;) {
     const found =
       valid(rawAt, bytes, offset) ?? valid(columnsAt, bytes, offset) ?? valid(brotliAt, bytes, offset);
     if (found?.frames !== undefined) yield { offset, frames: found.frames };

@@ -72,7 +72,7 @@ export class HintRows {
   #allStarts(): Map<string, number> {
     if (this.#starts !== undefined) return this.#starts;
     const starts = new Map<string, number>();
-    for (let [key] = this.#hints.keys('', 1); key !== undefined; ) {
+    for (let [key] = this.#hints.keys('', 1); key !== undefined;) {
       const { target, sequence } = this.#hints.expect(key).hint;
       starts.set(target, sequence);
       [key] = this.#hints.keys(keyOf({ target, sequence: Number.MAX_SAFE_INTEGER }), 1);

@@ -153,7 +153,7 @@ export function encodeCommand(
 export function decodeCommands(encoded: Uint8Array): DecodedCommand[] {
   const view = viewOf(encoded);
   const commands: DecodedCommand[] = [];
-  for (let at = 0; at < encoded.length; ) {
+  for (let at = 0; at < encoded.length;) {
     const endsAt = at + HEAD_BYTES + view.getUint32(at);
     const command = FIELDS.decode(encoded.subarray(at + HEAD_BYTES, endsAt));
     const ends = new Uint32Array(view.getUint32(at + 4));

@@ -75,7 +75,7 @@ function indexBlock(
   const contents = partition.storage.contents(partition, block, 'scan');
   const indexFrames = (frames: HashedFrames, arePlaceholders: boolean): void => {
     const runs = new FrameRuns(frames, [...frames.ends.keys()], arePlaceholders);
-    for (let from = 0; from < frames.ends.length; ) {
+    for (let from = 0; from < frames.ends.length;) {
       const run = runs.at(from, frames.ends.length);
       const { putName } = run;
       const holder = putName === undefined ? undefined : partition.puts.get(putName);

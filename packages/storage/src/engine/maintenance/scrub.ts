@@ -100,7 +100,7 @@ function* scrubTable(
   table: TableSchema,
   name: string,
 ): Generator<IntegrityStep, boolean> {
-  for (let from = Buffer.alloc(1), rows = STEP_ROWS; rows === STEP_ROWS; ) {
+  for (let from = Buffer.alloc(1), rows = STEP_ROWS; rows === STEP_ROWS;) {
     let bytes = 0;
     rows = 0;
     for (const key of database.keys(name, from, 1)) {

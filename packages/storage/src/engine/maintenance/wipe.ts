@@ -113,7 +113,7 @@ async function compactFiles({ state, checkpointer, report }: WipeParts): Promise
   const { segments } = state.storage;
   await checkpointer.runFresh();
   segments.markForWipe();
-  for (let [files, stalls] = [segments.toWipe(), 0]; files[0] !== undefined; ) {
+  for (let [files, stalls] = [segments.toWipe(), 0]; files[0] !== undefined;) {
     report({ step: 'files', left: files.length });
     if (segments.isHeld())
       throw new MendlogError('OVERLOADED', 'a backup of the node is reading its files: wait for it to end');

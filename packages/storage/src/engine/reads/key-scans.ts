@@ -98,7 +98,7 @@ class Scanner {
     const cache = this.#usesCache ? runCache.runsOf(id) : [];
     let from = start;
     let at = lowerBound(cache.length, (i) => (cache[i] as KeyRun).first < start);
-    for (let batch = FIRST_BATCH_ROWS; ; ) {
+    for (let batch = FIRST_BATCH_ROWS; ;) {
       const candidate = cache[at];
       const cached = candidate !== undefined && includes(candidate.last) ? candidate : undefined;
       if (cached === undefined || cached.from > from) {

@@ -122,7 +122,7 @@ export class SystemFiles implements Files {
     try {
       const descriptor = openSync(join(this.#folder, name), constants.O_WRONLY | constants.O_CREAT, 0o600);
       try {
-        for (let done = 0; done < bytes.length; )
+        for (let done = 0; done < bytes.length;)
           done += writeSync(descriptor, bytes, done, bytes.length - done, offset + done);
         fsyncSync(descriptor);
       } finally {

@@ -8,7 +8,7 @@ import type { FrameRun } from './frame-runs.js';
 export function storeRun(partition: Partition, added: FrameRun): void {
   const { frames, run, to } = added;
   const row = indexRun(partition, added);
-  for (let { from } = added; from < to; ) {
+  for (let { from } = added; from < to;) {
     const rest = partOfRun(run, from - added.from, to - from);
     const appended = partition.storage.memtable.append(partition, rest, { frames, from, to });
     linkBlock(row, appended.block);

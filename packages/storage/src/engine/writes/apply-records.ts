@@ -121,7 +121,7 @@ class PartitionWrite {
   }
 
   addAll(runs: FrameRuns, start: number, end: number): void {
-    for (let from = start; from < end; ) {
+    for (let from = start; from < end;) {
       const run = runs.at(from, end);
       if (run.putName !== undefined || run.run.placeholder !== undefined) this.#contest(run);
       else if (this.#isUncontested(run)) this.#add(run);

@@ -64,7 +64,7 @@ export function transferOnNode(replica: Replica): Handlers<typeof transfer> {
       };
       // Counters can have large gaps. If a window has no segments, use the next level of the digest tree to find where
       // records continue.
-      for (let from = input.from; ; ) {
+      for (let from = input.from; ;) {
         const segments = await rowsFrom(from, 0, WINDOW_SEGMENTS);
         if (segments.length > 0) return { segments, trimmedTo };
         const start = from;

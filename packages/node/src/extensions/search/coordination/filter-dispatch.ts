@@ -82,7 +82,7 @@ export class FilterDispatch {
 
   async #finish(nodes: readonly string[], batch: AgreedRow[], confirmed: Set<AgreedRow>): Promise<void> {
     const { collector } = this.#request;
-    for (let left = batch; ; ) {
+    for (let left = batch; ;) {
       left = left.filter((segment) => collector.wants(segment));
       if (left.length === 0) return;
       const response = await this.#firstResponse(nodes, this.#requestFor(left));

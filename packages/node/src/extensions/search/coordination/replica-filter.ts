@@ -179,7 +179,7 @@ export class ReplicaFilter {
 
   async #run<Result>(work: SearchSteps<Result>, caller: Caller): Promise<Result> {
     await this.turn(caller);
-    for (let awaited: unknown; ; ) {
+    for (let awaited: unknown; ;) {
       const step = work.next(awaited);
       this.#workedMs = this.#options.runtime.now();
       if (step.done === true) return step.value;

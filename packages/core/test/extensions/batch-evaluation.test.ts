@@ -59,7 +59,10 @@ function judge(requests: SerialRequest[], read: KeyState = 'absent') {
 
 test('serial batch: an expired request writes nothing', () => {
   const expired = request([put('k')], {}, { caller: { isCancelled: true, deadlineMs: 0 } });
-  expect(judge([expired])).toEqual({ results: ['REQUEST_TIMEOUT'], state: { head: 10, runs: [], keys: [] } });
+  expect(judge([expired])).toEqual({
+    results: ['REQUEST_TIMEOUT'],
+    state: { head: 10, runs: [], keys: [], origins: [] },
+  });
 });
 
 test('serial batch: a first attempt that arrives after its retry stores nothing', () => {

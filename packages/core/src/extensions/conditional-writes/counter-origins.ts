@@ -11,7 +11,7 @@ export type CounterOrigins = readonly (readonly [from: number, origin: string])[
 export const UNKNOWN_ORIGIN = '';
 export const IMPORTED_ORIGIN = 'imported';
 /** So many fit in the space that a batch leaves free in its state (`SERIAL_BATCH_BYTES_MAX`). */
-export const COUNTER_ORIGINS_MAX = 10;
+const COUNTER_ORIGINS_MAX = 10;
 
 export function originAt(origins: CounterOrigins, counter: number): string {
   return origins.findLast(([from]) => from <= counter)?.[1] ?? UNKNOWN_ORIGIN;

@@ -23,7 +23,7 @@ test('companions: have the replicas of their partition, also after a drop and an
   for (const replicationFactor of [4, 1]) {
     await client.createPartition(LONGEST, { replicationFactor });
     expect(await partition.append(1, { idempotencyKey: 'k' })).toMatchObject({ isRepeat: false });
-    const { primaries } = await partition.details();
+    const primaries = (await partition.details())?.primaries;
     expect(primaries).toHaveLength(replicationFactor);
     for (const name of companionsOf(LONGEST))
       expect(await client.partition(name).details()).toMatchObject({ primaries });

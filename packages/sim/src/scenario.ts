@@ -116,6 +116,8 @@ export interface Scenario {
   readonly blocked: readonly (readonly [string, string])[];
   /** The share of conditional writes and `head()` calls that a node sends to a random member instead of the owner. */
   readonly rivalRate?: number;
+  /** Until this virtual time, heartbeats name no release, as in a rolling upgrade. Each node ends that up to 30% later. */
+  readonly upgradeMs?: number | undefined;
   /** Extra network latency that applies for the whole run. */
   readonly latency: Partial<Latency> | undefined;
   /** A minority of nodes whose clocks are wrong by days. */

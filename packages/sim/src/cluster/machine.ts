@@ -41,6 +41,7 @@ export interface MachineOptions {
    * Nodes that reach different peers then keep coordinating the same partition at once.
    */
   readonly hidesCondition: boolean;
+  readonly upgradeMs: number | undefined;
   readonly world: World;
   readonly network: Network;
   readonly node: NodeOptions;
@@ -72,11 +73,14 @@ export class Machine {
   blockStore: BlockStore | undefined;
   /** While true, `start` does nothing, so the end of a fault cannot restart the node. */
   isHeldDown = false;
+  /** Until this virtual time, the node's heartbeat responses name no release, like those of the previous one. */
+  upgradeMs: number;
   readonly #options: MachineOptions;
 
   constructor(options: MachineOptions) {
     this.id = options.node.id;
     this.disk = new Disk(options.world);
+    this.upgradeMs = options.upgradeMs ?? 0;
     this.#options = options;
   }
 
@@ -134,7 +138,7 @@ export class Machine {
         }),
         createServer: (options) => {
           if ('peer' in options.answers) observer.serving(this, options.answers);
-          if ('peer' in options.answers && this.#options.hidesCondition) hideCondition(options.answers.peer);
+          if ('peer' in options.answers) this.#editHeartbeats(options.answers.peer);
           return createServer(options, { network, process, grant: { calls: callsMax, bytes: 2 ** 26 } });
         },
       },
@@ -212,6 +216,19 @@ export class Machine {
     return Promise.race([work, new Promise<void>((resolve) => this.process?.onExit(resolve))]);
   }
 
+  #editHeartbeats(handlers: NodeHandlers['peer']): void {
+    const { world, hidesCondition } = this.#options;
+    const { heartbeat } = handlers;
+    if (!hidesCondition && this.upgradeMs === 0) return;
+    Object.assign(handlers, {
+      heartbeat: async (...call: Parameters<typeof heartbeat>) => ({
+        ...(await heartbeat(...call)),
+        ...(hidesCondition && { condition: undefined }),
+        ...(world.scheduler.nowMs < this.upgradeMs && { release: undefined }),
+      }),
+    });
+  }
+
   #log(): Log {
     const { world } = this.#options;
     const note: Log['info'] = (message, fields = {}) => {
@@ -223,14 +240,4 @@ export class Machine {
     };
     return { debug: note, info: note, warn: note };
   }
-}
-
-function hideCondition(handlers: NodeHandlers['peer']): void {
-  const { heartbeat } = handlers;
-  Object.assign(handlers, {
-    heartbeat: async (...call: Parameters<typeof heartbeat>) => ({
-      ...(await heartbeat(...call)),
-      condition: undefined,
-    }),
-  });
 }

@@ -13,6 +13,7 @@ import { withFlippedBit } from '../storage/sim-drive.js';
 import { findingsOf } from '../storage/store-damage.js';
 import { SimProcess } from '../world/process.js';
 import type { Random } from '../world/random.js';
+import type { World } from '../world/world.js';
 import { canTakeOut, type Fault, type FaultContext, isolate, lasting, type Snapshot } from './fault.js';
 import type { DATA_LOSS_FAULTS } from './fault-kinds.js';
 
@@ -68,14 +69,7 @@ export const diskFaults: Record<DiskFaultKind, Fault> = {
 
   'disk lost': (context) => loseData(context, () => new Disk(context.cluster.world)),
 
-  restore: (context) =>
-    loseData(context, () => {
-      const { disk, takenMs } = copyOfSnapshot(context);
-      disk.renew();
-      disk.sideFiles.clear();
-      Object.assign(disk.meta, { isRenewed: false, backupMs: takenMs, trustedMs: undefined });
-      return disk;
-    }),
+  restore: (context) => loseData(context, () => restored(context.cluster.world, anySnapshot(context))),
 
   /**
    * Puts a node back on an old snapshot of its disk, which its peers have to detect. If none of them has seen a later
@@ -86,7 +80,7 @@ export const diskFaults: Record<DiskFaultKind, Fault> = {
       const { cluster, machine, begin } = context;
       if (!cluster.members.every(({ isRunning }) => isRunning) || !canLoseData(cluster, machine)) return;
       begin();
-      const { disk } = copyOfSnapshot(context);
+      const disk = copyOf(cluster.world, anySnapshot(context));
       const { storeId, runs, changes } = disk.meta;
       const isNoticed = cluster.othersThan(machine).some((other) => {
         const seen = other.disk.meta.seen?.peers[machine.id];
@@ -219,12 +213,24 @@ function canLoseData(cluster: Cluster, machine: Machine): boolean {
   );
 }
 
-function copyOfSnapshot({ cluster: { world }, random, machine, snapshots }: FaultContext): Snapshot {
-  const { disk, takenMs } = random.of(snapshots.get(machine) ?? []);
+function anySnapshot({ random, machine, snapshots }: FaultContext): Snapshot {
+  return random.of(snapshots.get(machine) ?? []);
+}
+
+function copyOf(world: World, { disk }: Snapshot): Disk {
   const copy = new Disk(world, disk);
   // Snapshots come from a healthy medium.
   copy.corrupt.clear();
-  return { disk: copy, takenMs };
+  return copy;
+}
+
+/** Returns the data directory that restoring a backup creates. */
+export function restored(world: World, snapshot: Snapshot): Disk {
+  const disk = copyOf(world, snapshot);
+  disk.renew();
+  disk.sideFiles.clear();
+  Object.assign(disk.meta, { isRenewed: false, backupMs: snapshot.takenMs, trustedMs: undefined });
+  return disk;
 }
 
 function recordsOf({ contents }: Disk): StoredRecord[] {

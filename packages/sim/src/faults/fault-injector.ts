@@ -1,11 +1,10 @@
 /** Begins faults at random times and ends each after a while, or when the run heals. */
 import type { Cluster } from '../cluster/cluster.js';
-import { Disk } from '../cluster/disk.js';
 import type { Machine } from '../cluster/machine.js';
 import type { Link } from '../world/network.js';
 import type { Random } from '../world/random.js';
 import { diskFaults } from './disk-faults.js';
-import type { Fault, Snapshot } from './fault.js';
+import { type Fault, type Snapshot, snapshotOf } from './fault.js';
 import type { FaultKind } from './fault-kinds.js';
 import { networkFaults } from './network-faults.js';
 import { processFaults } from './process-faults.js';
@@ -16,8 +15,8 @@ const POLL_MS = 20;
 const SNAPSHOT_MS = 400;
 
 export class FaultInjector {
+  readonly snapshots = new Map<Machine, Snapshot[]>();
   readonly #cluster: Cluster;
-  readonly #snapshots = new Map<Machine, Snapshot[]>();
   /** The functions that end the injected faults. */
   readonly #ends = new Set<() => void>();
   #active = 0;
@@ -78,7 +77,7 @@ export class FaultInjector {
       cluster: this.#cluster,
       random,
       machine,
-      snapshots: this.#snapshots,
+      snapshots: this.snapshots,
       over,
       when: (isPossible) => this.#when(isPossible),
       exclusively: (task) => this.#exclusively(task),
@@ -117,13 +116,8 @@ export class FaultInjector {
   async #takeSnapshots(): Promise<void> {
     const { world, machines } = this.#cluster;
     while (!this.#isHealed) {
-      for (const machine of machines) {
-        const snapshot = {
-          disk: new Disk(world, machine.disk),
-          takenMs: Math.floor(world.trueMs + machine.clock.offsetMs),
-        };
-        this.#snapshots.set(machine, [...(this.#snapshots.get(machine) ?? []), snapshot]);
-      }
+      for (const machine of machines)
+        this.snapshots.set(machine, [...(this.snapshots.get(machine) ?? []), snapshotOf(world, machine)]);
       await world.scheduler.sleep(world.randomOf('snapshots').below(2 * SNAPSHOT_MS));
     }
   }

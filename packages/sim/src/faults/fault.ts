@@ -1,8 +1,9 @@
 import type { Cluster } from '../cluster/cluster.js';
-import type { Disk } from '../cluster/disk.js';
+import { Disk } from '../cluster/disk.js';
 import type { Machine } from '../cluster/machine.js';
 import type { Link } from '../world/network.js';
 import type { Random } from '../world/random.js';
+import type { World } from '../world/world.js';
 
 export interface FaultContext {
   readonly cluster: Cluster;
@@ -61,4 +62,8 @@ export function isolate({ network, scenario, clientHosts }: Cluster, { id }: Mac
  */
 export function canTakeOut({ members }: Cluster, machine: Machine): boolean {
   return machine.isRunning && members.filter(({ isRunning }) => !isRunning).length < 2;
+}
+
+export function snapshotOf(world: World, { disk, clock }: Machine): Snapshot {
+  return { disk: new Disk(world, disk), takenMs: Math.floor(world.trueMs + clock.offsetMs) };
 }

@@ -15,7 +15,14 @@ import { decodeFrame, formatVersion } from '@mendlog/core';
 import { majorityOf } from '@mendlog/core/quorum';
 import type { Cluster } from '../cluster/cluster.js';
 import type { LedgerRecord, RecordLedger } from './record-ledger.js';
-import { describeCall, isAnswered, positionOf, type SerialCall, type SerialWrite } from './serial-call.js';
+import {
+  describeCall,
+  isAnswered,
+  positionOf,
+  type SerialCall,
+  type SerialRequest,
+  type SerialWrite,
+} from './serial-call.js';
 
 interface LogEntry extends Pick<SerialWrite, 'key' | 'value'> {
   readonly record: LedgerRecord;
@@ -106,6 +113,32 @@ export class SerialMonitor {
     const current = Math.max(0, ...counters.filter((counter) => counter <= publishedTo));
     const trimmedTo = this.#trimmedTo();
     return counters.some((counter) => counter >= current && counter <= trimmedTo);
+  }
+
+  /** The requests with an idempotency key that were acknowledged. */
+  keyedRequests(): SerialRequest[] {
+    return this.#calls.filter(
+      ({ idempotencyKey, outcome }) => idempotencyKey !== undefined && outcome === 'ok',
+    );
+  }
+
+  /**
+   * Call this before a restore. The returned function says whether the versions of a scan after it are the partition's
+   * state at a head between two writes. The takeover may have added a batch that was in doubt at the time of a backup.
+   */
+  rewinding(): (head: number, found: readonly string[]) => boolean {
+    const before = [...this.#log()];
+    return (head, found) => {
+      const added = this.#log().slice(before.length);
+      const from = Math.min(...added.map(({ counter }) => counter));
+      const log = [...before.filter(({ counter }) => counter < from), ...added];
+      const names = new Set(log.flatMap(({ counter, record }) => (counter <= head ? record.name : [])));
+      const isCut = this.#calls.some(
+        ({ versions = [] }) => new Set(versions.map((one) => names.has(formatVersion(one)))).size > 1,
+      );
+      log.sort((a, b) => a.counter - b.counter);
+      return !isCut && isStateAt(head, log, { found, keys: undefined, trimmedTo: 0 });
+    };
   }
 
   checkEnd(): void {

@@ -14,6 +14,7 @@ import { LATE_PUT_SCRIPTS } from './late-put-scripts.js';
 import { MEMBERSHIP_SCRIPTS } from './membership-scripts.js';
 import { PURGE_SCRIPTS } from './purge-scripts.js';
 import { READ_SCRIPTS } from './read-scripts.js';
+import { REGISTER_SCRIPTS } from './register-scripts.js';
 import { REGRESSION_SCRIPTS } from './regression-scripts.js';
 import { RETENTION_SCRIPTS } from './retention-scripts.js';
 import { SCAN_SCRIPTS } from './scan-scripts.js';
@@ -36,6 +37,7 @@ export const SCRIPTS: Scripts = {
   ...ERASURE_SCRIPTS,
   ...IDEMPOTENCY_SCRIPTS,
   ...SERIAL_SCRIPTS,
+  ...REGISTER_SCRIPTS,
   ...STORAGE_SCRIPTS,
   ...CATALOG_SCRIPTS,
   ...RETENTION_SCRIPTS,

@@ -1,28 +1,25 @@
 /** Scripts of serial partitions: an owner that is replaced between two of its steps, and requests that arrive late. */
-import { serialize } from 'node:v8';
-import { textCodec } from '@mendlog/client';
-import { MendlogError } from '@mendlog/core';
+import { MendlogError, toMendlogError } from '@mendlog/core';
 import { ballotsOf } from '@mendlog/core/extensions';
-import type { SerialCall, SerialRequest } from '../invariants/serial-call.js';
-import { SerialClient } from '../workloads/serial-client.js';
-import type { World } from '../world/world.js';
+import type { SerialRequest } from '../invariants/serial-call.js';
 import { HEALING_CALLS, refuseRecords } from './replica-steps.js';
+import { type CallName, required, type ScriptedCluster, type Scripts } from './scripted-cluster.js';
 import {
-  type CallName,
-  type HeldCalls,
-  NO_HEALING,
-  required,
-  ScriptedCluster,
-  type Scripts,
-} from './scripted-cluster.js';
-
-/** The preference list of both is a, b, c. */
-const SERIAL = 'strict-3@serial';
-const TRIMMED_SERIAL = 'trimmed-2@serial';
-const STORES: readonly CallName[] = ['peer.store', 'peer.propose'];
-const TIMEOUT_MS = 2000;
-/** Longer than an owner is idle before it cleans up its register. */
-const IDLE_MS = 1300;
+  append,
+  clientOf,
+  expectOk,
+  holdMentions,
+  IDLE_MS,
+  put,
+  refusePublishing,
+  releaseToPropose,
+  SERIAL,
+  STORES,
+  startRivals,
+  startSerial,
+  TIMEOUT_MS,
+  TRIMMED_SERIAL,
+} from './serial-steps.js';
 
 export const SERIAL_SCRIPTS: Scripts = {
   async 'a proposal that arrives after a takeover never reaches the partition'(world) {
@@ -47,8 +44,8 @@ export const SERIAL_SCRIPTS: Scripts = {
     s.intercept('bc', HEALING_CALLS, (serve) => serve());
     await s.repair('a', ballotsOf(SERIAL));
     await s.sleep(300);
-    held.release();
-    required((await late).outcome === 'unknown', 'the late write was not proposed');
+    await releaseToPropose(s, held, 'late');
+    await late;
     await end();
   },
 
@@ -99,11 +96,7 @@ export const SERIAL_SCRIPTS: Scripts = {
 
   async 'no write, trim or head passes a batch that only one replica has'(world) {
     const { s, atA, atB, end } = await startRivals(world, { partitions: [TRIMMED_SERIAL] });
-    const endRefusal = s.intercept('bc', STORES, (serve, input) =>
-      mentions(input, 'unpublished') && !mentions(input, ballotsOf(TRIMMED_SERIAL))
-        ? Promise.reject(refusal())
-        : serve(),
-    );
+    const endRefusal = refusePublishing(s, 'bc', 'unpublished');
     const writes = [1, 2, 3].map((i) => ({ key: `key${i}`, value: `unpublished${i}` }));
     const first = atA.lastHead + 1;
     required((await atA.write({ writes })).outcome === 'unknown', 'the batch was published');
@@ -158,6 +151,20 @@ export const SERIAL_SCRIPTS: Scripts = {
     await end();
   },
 
+  async 'a refused creation leaves the register with the keys that it carries'(world) {
+    const { s, client } = await startSerial(world);
+    const stop = s.intercept('a', ['batches.writeAll'], async (serve) => {
+      stop();
+      await serve();
+      const creating = s.connect('operator', 'a').createPartition(SERIAL, { replicationFactor: 3 });
+      const code = await creating.then(String, (thrown) => toMendlogError(thrown).code);
+      required(code === 'PARTITION_EXISTS', `the creation ends with ${code}`);
+      throw new MendlogError('CONNECTION_LOST', 'a gateway has lost the reply: the outcome is unknown');
+    });
+    s.expect('I41', (await client.modify('key')) === 'ok', 'one lost reply fails a modify()');
+    await s.checkAll();
+  },
+
   async 'an abandoned write does not replace the next one, whether either is plain or atomic'(world) {
     const { s, client } = await startSerial(world);
     const plain = (): SerialRequest => put('key', client.newValue());
@@ -188,85 +195,6 @@ export const SERIAL_SCRIPTS: Scripts = {
     s.checkHistories();
   },
 };
-
-function put(key: string, value: string | null): SerialRequest {
-  return { writes: [{ key, value }] };
-}
-
-function append(value: string): SerialRequest {
-  return { writes: [{ key: null, value }] };
-}
-
-async function expectOk(call: Promise<SerialCall>): Promise<void> {
-  const { outcome, writes } = await call;
-  required(outcome === 'ok', `the outcome of ${JSON.stringify(writes)} is ${outcome}`);
-}
-
-function clientOf(s: ScriptedCluster, number: number, ids?: string): SerialClient {
-  const [name = ''] = s.cluster.scenario.partitions;
-  return new SerialClient(number, s.connect(`client${number}`, ids).partition(name, { codec: textCodec }), s);
-}
-
-async function startSerial(world: World): Promise<{ s: ScriptedCluster; client: SerialClient }> {
-  const s = await ScriptedCluster.start(world, 'abc', { partitions: [SERIAL], clientTimeoutMs: TIMEOUT_MS });
-  const client = clientOf(s, 1);
-  await expectOk(client.write(append('first')));
-  return { s, client };
-}
-
-interface Rivals {
-  readonly s: ScriptedCluster;
-  readonly atA: SerialClient;
-  readonly atB: SerialClient;
-  /** Has a take the partition over, heals the replicas, and checks everything. */
-  end(): Promise<void>;
-}
-
-/** Starts three nodes of which b cannot connect to a, so that each owns the partition for its clients. a has just written. */
-async function startRivals(
-  world: World,
-  settings: { readonly partitions?: readonly string[]; readonly clientTimeoutMs?: number } = {},
-): Promise<Rivals> {
-  const s = await ScriptedCluster.start(world, 'abc', {
-    partitions: [SERIAL],
-    node: NO_HEALING,
-    blocked: [['b', 'a']],
-    ...settings,
-  });
-  const endSplit = s.cluster.network.refuse(['b=>a']);
-  const endRefusal = s.refuse('abc', ...HEALING_CALLS);
-  const [atA, atB] = [clientOf(s, 1, 'a'), clientOf(s, 2, 'b')];
-  await s.sleep(4000);
-  required(await atB.get('key'), 'b does not answer');
-  await expectOk(atA.write(append('at a')));
-  const end = async (): Promise<void> => {
-    required(await atA.head(), 'a has not taken over');
-    endSplit();
-    endRefusal();
-    await s.sleep(3000);
-    await s.repair('a', atA.partition.name);
-    await s.checkAll();
-  };
-  return { s, atA, atB, end };
-}
-
-function mentions(input: unknown, text: string): boolean {
-  return serialize(input).includes(text);
-}
-
-function refusal(): MendlogError {
-  return new MendlogError('OVERLOADED', 'refused by a script');
-}
-
-/** Holds the calls to b and c that contain a text, until they are released. */
-function holdMentions(
-  s: ScriptedCluster,
-  what: 'requests' | 'responses',
-  calls: readonly CallName[],
-  text: string,
-): HeldCalls {
-  return s.holdIf('bc', what, calls, (input) => mentions(input, text));
-}
 
 /** Has a answer its next call with an unknown outcome. Returns a function that serves the call after all. */
 function delayNext(s: ScriptedCluster, call: CallName): () => Promise<unknown> {

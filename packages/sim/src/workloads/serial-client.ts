@@ -263,7 +263,7 @@ function conditionOf({ expected }: SerialWrite): { ifAbsent?: true; ifVersion?: 
   return expected === null ? { ifAbsent: true } : { ifVersion: expected };
 }
 
-function atomicWriteOf(write: SerialWrite, ifHead: number | undefined): AtomicWrite<string> {
+export function atomicWriteOf(write: SerialWrite, ifHead: number | undefined): AtomicWrite<string> {
   const { key, value } = write;
   if (key === null) return { append: value ?? '', ...(ifHead !== undefined && { ifHead }) };
   return value === null ? { delete: key, ...conditionOf(write) } : { put: key, value, ...conditionOf(write) };

@@ -1,0 +1,98 @@
+/** Scripts of a serial partition's register: its move in an upgrade, and restores that set it apart from the records. */
+import { BALLOTS_PARTITION, ballotsOf, usedKeysOf } from '@mendlog/core/extensions';
+import { snapshotOf } from '../faults/fault.js';
+import { checkRestore } from '../invariants/serial-restore.js';
+import type { World } from '../world/world.js';
+import { HEALING_CALLS } from './replica-steps.js';
+import { NO_HEALING, required, type ScriptedCluster, type Scripts } from './scripted-cluster.js';
+import {
+  append,
+  expectOk,
+  mentions,
+  put,
+  refusal,
+  refusePublishing,
+  refuseStores,
+  SERIAL,
+  STORES,
+  startRivals,
+  startSerial,
+} from './serial-steps.js';
+
+export const REGISTER_SCRIPTS: Scripts = {
+  async 'a register that moves keeps the batch that only one replica has'(world) {
+    const { s, atA, atB, end } = await startRivals(world, UPGRADING);
+    const endRefusal = refusePublishing(s, 'bc', 'unpublished');
+    required((await atA.write(put('key', 'unpublished'))).outcome === 'unknown', 'the batch was published');
+    await upgrade(s);
+    await atB.write(append('next'));
+    endRefusal();
+    await end();
+  },
+
+  async 'a ballot that starts in the shared partition after its closing is not used'(world) {
+    const { s, atA, atB, end } = await startRivals(world, UPGRADING);
+    const held = s.holdIf(
+      'c',
+      'requests',
+      ['peer.heads', ...STORES],
+      (input): boolean => held.count === 0 && mentions(input, BALLOTS_PARTITION),
+    );
+    const late = atB.write(put('key', 'late'));
+    await s.until("b's ballot is held", () => held.count > 0);
+    await upgrade(s);
+    await expectOk(atA.write(append('moved')));
+    held.release();
+    await late;
+    await atA.write(append('next'));
+    await end();
+  },
+
+  async 'a restored register that is ahead of the records publishes nothing'(world) {
+    const { s, client, restore } = await startBackup(world);
+    const endRefusal = refusePublishing(s, 'b', 'lost');
+    for (const value of ['lost first', 'lost second']) await expectOk(client.write(append(value)));
+    await restore(endRefusal, ballotsOf(SERIAL));
+  },
+
+  async 'a restored idempotency key counts only if its write has survived'(world) {
+    const { s, client, restore } = await startBackup(world);
+    const endRefusal = refuseStores(s, 'b', (input) => mentions(input, 'lost'));
+    await expectOk(client.write({ ...append('lost'), idempotencyKey: 'once' }));
+    await restore(endRefusal, usedKeysOf(SERIAL));
+  },
+};
+
+const UPGRADING = { upgradeMs: Number.POSITIVE_INFINITY };
+
+/** Ends the upgrade, and waits until a knows that the shared partition is closed. */
+async function upgrade(s: ScriptedCluster): Promise<void> {
+  required(s.monitors.ledger.all(BALLOTS_PARTITION).length > 0, 'the shared partition is not in use');
+  for (const machine of s.cluster.machines) machine.upgradeMs = 0;
+  await s.until('the shared partition is closed', () =>
+    s.node('a').replica.catalog.exists(BALLOTS_PARTITION),
+  );
+}
+
+/** Backs up a and c now. `restore` backs up b, which must be ahead of them only in `ahead`, and restores all three. */
+async function startBackup(world: World) {
+  const { s, client } = await startSerial(world, { node: NO_HEALING });
+  await s.sleep(3000);
+  const early = new Map(s.cluster.machines.map((machine) => [machine.id, snapshotOf(world, machine)]));
+  s.refuse('abc', ...HEALING_CALLS);
+  const restore = async (endRefusal: () => void, ahead: string): Promise<void> => {
+    const endIsolation = s.intercept('abc', HEALING_CALLS, (serve, input) =>
+      mentions(input, ahead) && !mentions(input, SERIAL) ? serve() : Promise.reject(refusal()),
+    );
+    await s.repair('a', ahead);
+    await s.sleep(300);
+    const late = snapshotOf(world, s.machine('b'));
+    const isAhead = (name: string) =>
+      late.disk.flushed.head(name) > (early.get('a')?.disk.flushed.head(name) ?? 0);
+    required(isAhead(ahead) && !isAhead(SERIAL), `b is not ahead only in ${ahead}`);
+    endRefusal();
+    endIsolation();
+    await checkRestore(s, ({ id }) => (id === 'b' ? late : required(early.get(id), `${id} has no backup`)));
+  };
+  return { s, client, restore };
+}

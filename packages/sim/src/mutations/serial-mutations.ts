@@ -177,6 +177,13 @@ const BUGS: readonly Mutation[] = [
     script: 'a refused creation leaves the register with the keys that it carries',
   },
   {
+    name: 'retired-proposal-adopted',
+    breaks: 'a takeover adopts the proposal of a ballot from before the removal of the register',
+    change: { value: 'frame' },
+    invariants: ['I34', 'I35'],
+    script: 'a proposal that arrives after a drop has removed the register stays hidden',
+  },
+  {
     name: 'shared-register-ignored',
     breaks: 'the first takeover after an upgrade starts with an empty register',
     change: { condition: 'true' },

@@ -165,6 +165,23 @@ export const SERIAL_SCRIPTS: Scripts = {
     await s.checkAll();
   },
 
+  async 'a proposal that arrives after a drop has removed the register stays hidden'(world) {
+    const { s, atA, atB, end } = await startRivals(world, { partitions: [TRIMMED_SERIAL] });
+    const held = holdMentions(s, 'responses', ['peer.keys'], 'slow-key');
+    const late = atA.write({ writes: [{ key: 'slow-key', value: 'late', expected: null }] });
+    await s.until('the evaluation is held', () => held.count > 0);
+    await expectOk(atB.write(put('slow-key', 'new')));
+    await atB.partition.drop();
+    const register = ballotsOf(TRIMMED_SERIAL);
+    s.intercept('bc', HEALING_CALLS, (serve) => serve());
+    await s.repair('a', register);
+    await s.until('a has removed the register', () => s.machine('a').disk.flushed.trimmedTo(register) > 0);
+    await releaseToPropose(s, held, 'late');
+    await late;
+    await expectOk(atA.write(append('next')));
+    await end();
+  },
+
   async 'an abandoned write does not replace the next one, whether either is plain or atomic'(world) {
     const { s, client } = await startSerial(world);
     const plain = (): SerialRequest => put('key', client.newValue());

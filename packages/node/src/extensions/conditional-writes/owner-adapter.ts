@@ -1,13 +1,5 @@
 /** Implements the owners' ports on a replica. */
-import {
-  allRows,
-  itemsOf,
-  LIMITS,
-  type PackedGroup,
-  type RecordKey,
-  rangeOfCounters,
-  readFrame,
-} from '@mendlog/core';
+import { itemsOf, LIMITS, type PackedGroup, type RecordKey, rangeOfCounters, readFrame } from '@mendlog/core';
 import {
   expiryOf,
   IDEMPOTENCY_PARTITION,
@@ -24,7 +16,7 @@ import type { Uses } from '../../replica/extension-host.js';
 import type { Idempotency } from '../idempotency/start.js';
 import type { OwnerPorts } from './owner-ports.js';
 import type { PinnedHeads } from './pinned-heads.js';
-import { errorOf, type RegisterStores, written } from './register-stores.js';
+import { errorOf, LAST_ROW, type RegisterStores, written } from './register-stores.js';
 
 export interface OwnerAdapterOptions
   extends Uses<'runtime' | 'incarnation' | 'writeTimeoutMs' | 'store' | 'catalog' | 'clocks' | 'losses'>,
@@ -37,9 +29,6 @@ export interface OwnerAdapterOptions
   /** Tells a partition's consumers that records with timestamps up to this time have arrived late. */
   readonly noteImport: (partition: string, untilMs: number) => Promise<void>;
 }
-
-/** Covers no records, for an outline that is read only for its head and watermark. */
-const LAST_ROW = { level: 1, range: { from: allRows(1).to, to: allRows(1).to } };
 
 export function ownerPorts(options: OwnerAdapterOptions): OwnerPorts {
   const { runtime, store, peers, placement, catalog, coordinator, survey, records, stores, idempotency } =

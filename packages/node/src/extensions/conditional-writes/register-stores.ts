@@ -4,6 +4,7 @@
  * owners have admitted the requests, so no step is refused for lack of capacity.
  */
 import {
+  allRows,
   cursorPages,
   type Draft,
   decodePacked,
@@ -51,6 +52,8 @@ export interface StoreView extends RegisterStore {
 /** The keys that one step of a listing reads or deletes. */
 const PAGE_KEYS = 64;
 const NO_VALUE = new Uint8Array(0);
+/** Covers no records, for an outline that is read only for its head and watermark. */
+export const LAST_ROW = { level: 1, range: { from: allRows(1).to, to: allRows(1).to } };
 
 export class RegisterStores {
   /** Reads keys at QUORUM. Only keys after the first can fail with TOO_LARGE. */
@@ -122,6 +125,11 @@ export class RegisterStores {
       return { keys, next: last && keyText(last.subarray(1)) };
     }, start);
     for await (const { keys } of pages) yield keys.map((key) => keyText(key.subarray(1)));
+  }
+
+  async trimmedTo(partition: string): Promise<number> {
+    const outlines = await this.#parts.survey.outlines({ partition, ...LAST_ROW }, 'QUORUM', LOCAL_CALLER);
+    return Math.max(...Array.from(outlines.values(), ({ trimmedTo }) => trimmedTo));
   }
 
   /** Deletes the keys with a prefix that sort after `start`. */

@@ -2,7 +2,7 @@
  * Opens the register of a serial partition, which lives in a companion on the partition's own replicas. A register of
  * store format 14 is taken over from the shared partition (shared-ballots.ts).
  */
-import { readFrame, toMendlogError } from '@mendlog/core';
+import { ORIGIN_HIGHEST, readFrame, toMendlogError } from '@mendlog/core';
 import {
   BALLOTS_PARTITION,
   type BatchState,
@@ -10,7 +10,7 @@ import {
   decodeBatchState,
   encodeBatchState,
 } from '@mendlog/core/extensions';
-import { type Ballot, KeyRegister, type RegisterStore } from '../../quorum/key-register.js';
+import { type Ballot, KeyRegister, type RegisterStore, stateKeyOf } from '../../quorum/key-register.js';
 import type { RegisterStores, StoreView } from './register-stores.js';
 import type { SharedBallots } from './shared-ballots.js';
 
@@ -97,7 +97,16 @@ export class SerialRegisters {
         isLost = lost.some((key) => intact === undefined || key < (readFrame(intact).key ?? ''));
         return isLost ? undefined : intact;
       });
-    const ballot = await new KeyRegister<BatchState>({ ...store, first }, partition, CODEC).takeOver();
+    const firstUnretired: RegisterStore['first'] = async (prefix) => {
+      const frame = await first(prefix);
+      if (frame === undefined || home === BALLOTS_PARTITION) return frame;
+      // A removal trims the state that hid undecided ones, and a replaced owner's proposal can still arrive above it.
+      const retired = { counter: await this.#stores.trimmedTo(home), origin: ORIGIN_HIGHEST };
+      // @mutation retired-proposal-adopted
+      return (readFrame(frame).key ?? '') < stateKeyOf(partition, retired) ? frame : undefined;
+    };
+    const register = new KeyRegister<BatchState>({ ...store, first: firstUnretired }, partition, CODEC);
+    const ballot = await register.takeOver();
     const deleteStatesAfter = (key: string) => this.#stores.deleteAll(home, `${partition}/`, key);
     return { ...ballot, store, isShared: home === BALLOTS_PARTITION, isLost, deleteStatesAfter };
   }

@@ -72,6 +72,9 @@ export function textOf(value: unknown): string {
 
 function* pairsOf(store: BlockStore, oracle: MemoryStore, comparison: Comparison): Generator<Pair> {
   const both = (what: string, read: (one: Store) => unknown): Pair => [what, read(store), read(oracle)];
+  // This throws if a corrupt row has interrupted a command. The store then shows a part of that command, which is in its
+  // journal, and the oracle gets it only from the replay.
+  store.list('', EVERYTHING);
   yield both('partitions', (one) =>
     one
       .partitions()

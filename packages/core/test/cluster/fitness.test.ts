@@ -183,6 +183,16 @@ test('blame: the far end of one link is reported from its second silence', () =>
   expect([0, 5000].map(afterSilence)).toEqual([undefined, 'reported']);
 });
 
+test('link: one that reopens after an outage is avoided only if it was silent before, too', () => {
+  const judge = new LinkJudge('b');
+  const afterOutage = (nowMs: number) => {
+    judge.judge({ isAlive: true, isSuspected: true, stableMs: 0 }, nowMs);
+    judge.judge({ isAlive: false, isSuspected: false, stableMs: 0 }, nowMs + 100);
+    return judge.judge({ isAlive: true, isSuspected: false, stableMs: 0 }, nowMs + 1900).isAvoided;
+  };
+  expect([0, 5000].map(afterOutage)).toEqual([false, true]);
+});
+
 test.each([
   ['one long wait', [[900, 900]], 'up'],
   [

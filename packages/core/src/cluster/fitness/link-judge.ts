@@ -52,6 +52,7 @@ export class LinkJudge {
   #latencyMs = 0;
   #backlogMs = 0;
   #shortWaits = 0;
+  #wasDown = false;
   #presence: 'unknown' | 'present' | 'returning' = 'unknown';
   #slowUntilMs = Number.NEGATIVE_INFINITY;
 
@@ -107,7 +108,11 @@ export class LinkJudge {
   judge({ isAlive, isSuspected, stableMs, lacksRecords }: LinkObservation, nowMs: number): LinkCondition {
     const working: LinkState = nowMs < this.#slowUntilMs ? 'slow' : 'up';
     const state = !isAlive ? 'down' : isSuspected ? 'silent' : working;
-    const wasSilent = this.#silence.observe(state === 'silent', nowMs);
+    const isDamped = this.#silence.observe(state === 'silent', nowMs);
+    if (state !== working) this.#wasDown = state === 'down';
+    // One silence that led to an outage is over with it. Otherwise the returning node would coordinate until its peers
+    // reach it again, and then step aside for what is left of the damping time.
+    const wasSilent = isDamped && !(state === working && this.#wasDown && !this.#silence.hasRecurred);
     const wasSlow = this.#slowness.observe(state === 'slow', nowMs);
     const isAvoided = wasSilent || wasSlow || (state === 'down' && stableMs > RECONNECT_MS);
     if (isAlive && !lacksRecords) this.#presence = 'present';

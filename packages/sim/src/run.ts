@@ -18,6 +18,7 @@ import { differenceOf, finalReadOf } from './invariants/final-state.js';
 import { Monitors } from './invariants/monitors.js';
 import { checkReconnection } from './invariants/reconnection.js';
 import type { LedgerRecord } from './invariants/record-ledger.js';
+import { checkRestore } from './invariants/serial-restore.js';
 import type { Mutation } from './mutations/mutation.js';
 import { kindOfPartition, type Scenario, type Simulation, scenarioOf } from './scenario.js';
 import { runScript } from './scripts/script-list.js';
@@ -74,7 +75,7 @@ const FAILOVER_MS = 20_000;
 /** The simulations of one store, without a cluster. */
 const STORE_RUNS: Partial<Record<Simulation, typeof runStorage>> = { storage: runStorage, wipes: runWipes };
 /** The simulations whose clients replace the usual ones. */
-const OWN_CLIENTS: Partial<Record<Simulation, typeof erasureWorkloads>> = {
+const OWN_CLIENTS: Partial<Record<Simulation, typeof serialWorkloads>> = {
   idempotency: idempotencyWorkloads,
   erasure: erasureWorkloads,
   serial: serialWorkloads,
@@ -128,6 +129,7 @@ function simulate(world: World, scenario: Scenario): Promise<void> {
 async function runCluster(world: World, scenario: Scenario): Promise<void> {
   world.count(scenario.healing);
   world.count(`${scenario.node.replicationFactor} replicas`);
+  if (scenario.upgradeMs !== undefined) world.count('upgrade');
   const { scheduler } = world;
   const cluster = new Cluster(world, scenario);
   const monitors = new Monitors(cluster);
@@ -203,6 +205,11 @@ async function runCluster(world: World, scenario: Scenario): Promise<void> {
     if (await succeed('write', FAILOVER_MS)) await world.eventually('I16', tailBehind('begin'), FAILOVER_MS);
   } else if (scenario.epilogue === 'no epilogue') {
     for (const workload of workloads) await workload.epilogue?.();
+  } else if (scenario.epilogue === 'restore of all') {
+    await Promise.all(workloads.map((workload) => workload.close()));
+    await checkRestore(context, (machine) =>
+      world.randomOf('epilogue').of(injector.snapshots.get(machine) ?? []),
+    );
   } else {
     await Promise.all(workloads.map((workload) => workload.close()));
     cluster.observeWith(new Monitors(cluster));

@@ -132,6 +132,7 @@ export interface Scenario {
     | 'lost record'
     | 'old store returns'
     | 'late job'
+    | 'restore of all'
     | 'reconnection';
 }
 
@@ -432,8 +433,10 @@ export const SCENARIOS: Record<Simulation, (random: Random) => Scenario> = {
       areHintsSafe: false,
       wrongClocks: [],
       clockSkewMs: random.of([0, base.clockSkewMs]),
+      upgradeMs: random.chance(0.3) ? random.between(300, 3000) : undefined,
       epilogue: base.epilogue === 'minority down' ? base.epilogue : 'no epilogue',
     };
+    if (base.members === undefined && random.chance(0.25)) return { ...scenario, epilogue: 'restore of all' };
     return random.chance(0.05) ? onBlockStores(scenario, random) : scenario;
   },
 

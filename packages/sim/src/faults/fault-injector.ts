@@ -43,7 +43,10 @@ export class FaultInjector {
     if (scenario.blocked.length > 0)
       this.#ends.add(network.cut(scenario.blocked.map(([a, b]): Link => `${a}=>${b}`)));
     if (scenario.latency !== undefined) this.#ends.add(network.degrade(scenario.latency));
-    if (scenario.faultKinds.some((kind) => kind === 'restore' || kind === 'rollback'))
+    if (
+      scenario.epilogue === 'restore of all' ||
+      scenario.faultKinds.some((kind) => kind === 'restore' || kind === 'rollback')
+    )
       void this.#takeSnapshots();
     for (let i = 0; i < scenario.faults; i++) void this.#inject(world.randomOf(`fault ${i}`));
   }

@@ -14,8 +14,10 @@ import {
   compareVersions,
   decodePacked,
   formatVersion,
+  frameAppendKeyAt,
   frameKey,
   frameVersion,
+  isSerialPartition,
   itemsOf,
   type PackedGroup,
 } from '@mendlog/core';
@@ -86,7 +88,13 @@ export class ReplicaMonitor {
     const requestedMs = this.#cluster.world.scheduler.nowMs;
     const epoch = machine.node?.replica.view.epoch;
     const { trueMs } = this.#cluster.world;
-    const isRetry = settles || [...itemsOf(group)].some((draft) => (frameKey(draft)?.attempt ?? 0) > 0);
+    // A serial partition also answers the copy of an acknowledged first attempt with that attempt's version.
+    const isCopy = (draft: Uint8Array): boolean =>
+      isSerialPartition(partition) &&
+      frameAppendKeyAt(draft, 0) > 0 &&
+      this.#ledger.acknowledgedMs(partition, draft) <= requestedMs;
+    const isRetry =
+      settles || [...itemsOf(group)].some((draft) => (frameKey(draft)?.attempt ?? 0) > 0 || isCopy(draft));
     return (outcome) => {
       if (!outcome.ok) {
         // The coordinator has filled in the versions in place, so the ledger can recognize these records if one is stored.

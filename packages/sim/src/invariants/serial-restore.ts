@@ -5,12 +5,15 @@
  *   I34  the repeat of a write with an idempotency key is acknowledged only if the partition then has that write
  */
 import { textCodec } from '@mendlog/client';
-import { toMendlogError } from '@mendlog/core';
-import type { Machine } from '../cluster/machine.js';
+import { itemsOf, toMendlogError } from '@mendlog/core';
+import type { Machine, NodeObserver } from '../cluster/machine.js';
 import { restored } from '../faults/disk-faults.js';
 import type { Snapshot } from '../faults/fault.js';
 import { atomicWriteOf } from '../workloads/serial-client.js';
 import type { WorkloadContext } from '../workloads/workload.js';
+import type { RecordLedger } from './record-ledger.js';
+
+const ATTEMPTS_MAX = 50;
 
 export async function checkRestore(
   { cluster, monitors }: WorkloadContext,
@@ -21,6 +24,7 @@ export async function checkRestore(
   const monitor = monitors.serial.get(name);
   if (monitor === undefined) throw new TypeError(`${name} is not serial`);
   const isInHistory = monitor.rewinding();
+  cluster.observeWith(recordingIn(monitors.ledger));
   for (const machine of machines) machine.replaceDisk(restored(world, backupOf(machine)));
   await Promise.all(machines.map((machine) => machine.start()));
   const partition = cluster.connect('restorer').partition(name, { codec: textCodec });
@@ -29,26 +33,59 @@ export async function checkRestore(
     for await (const { version } of partition.scan()) versions.push(version);
     return versions;
   };
-  let head = 0;
-  const isBack = await world.eventually('I16', async () => {
-    if (!machines.every(({ disk }) => disk.isInSync)) return 'a restored node is not in sync';
-    return await partition.head().then((found) => void (head = found), String);
-  });
-  if (!isBack) return;
-  const found = await scan();
+  /** The cluster may still be starting, or be short of capacity. */
+  const retried = async <Result>(call: () => Promise<Result>): Promise<Result> => {
+    for (let left = ATTEMPTS_MAX; ; left--) {
+      try {
+        return await call();
+      } catch (thrown) {
+        if (left === 1) throw thrown;
+        await world.scheduler.sleep(200);
+      }
+    }
+  };
+  const unrecovered = () => machines.find(({ disk }) => !disk.isInSync)?.id.concat(' is not in sync');
+  if (!(await world.eventually('I16', unrecovered))) return;
+  const head = await retried(() => partition.head());
+  const found = await retried(scan);
   if (!isInHistory(head, found))
     world.violated('I35', `after a restore, [${found}] is no state at ${head}`, name);
 
   const answered: string[] = [];
   for (const { writes, ifHead, idempotencyKey = '' } of monitor.keyedRequests()) {
     const atomic = writes.map((write) => atomicWriteOf(write, ifHead));
-    const results = await partition.writeAll(atomic, { idempotencyKey }).catch((thrown: unknown) => {
-      if (toMendlogError(thrown).code !== 'CONFLICT') throw thrown;
-      return [];
-    });
+    const results = await retried(() =>
+      partition.writeAll(atomic, { idempotencyKey }).catch((thrown: unknown) => {
+        if (toMendlogError(thrown).code !== 'CONFLICT') throw thrown;
+        return [];
+      }),
+    );
     answered.push(...results.flatMap(({ version }, i) => (writes[i]?.key === null ? version : [])));
   }
-  const stored = await scan();
+  const stored = await retried(scan);
   for (const version of answered.filter((one) => !stored.includes(one)))
     world.violated('I34', `after a restore, a repeat is acknowledged at ${version}, which is lost`, name);
+}
+
+/** Takes the place of the monitors, which assume that nothing acknowledged is ever lost. */
+function recordingIn(ledger: RecordLedger): NodeObserver {
+  const ignore = (): void => {};
+  return {
+    stored(_, groups) {
+      for (const group of groups) for (const frame of itemsOf(group)) ledger.offered(group.partition, frame);
+    },
+    writing: () => ignore,
+    removing: () => ignore,
+    discarded: ignore,
+    adopted: ignore,
+    membershipStored: ignore,
+    catalogStored: ignore,
+    inSyncStored: ignore,
+    decisionsOf: () => ({
+      catalogChange: () => ({ step: ignore, promised: ignore, abandoned: ignore }),
+      retentionPass: () => ignore,
+      rulePass: () => ignore,
+    }),
+    serving: ignore,
+  };
 }

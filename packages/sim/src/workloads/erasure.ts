@@ -15,7 +15,6 @@ import type { Random } from '../world/random.js';
 import { attempt } from './attempt.js';
 import type { Workload, WorkloadContext } from './workload.js';
 
-const PARTITION = 'keyed-1';
 const QUORUM = { consistency: 'QUORUM' } as const;
 
 interface Appended {
@@ -25,9 +24,12 @@ interface Appended {
   state: 'live' | 'in doubt' | 'erased';
 }
 
-export function erasureWorkloads({ cluster }: WorkloadContext): Workload[] {
-  const calls = new ErasingCalls(cluster);
-  return Array.from({ length: cluster.scenario.clients }, (_, i) => {
+export function erasureWorkloads(
+  { cluster }: WorkloadContext,
+  { partition = 'keyed-1', clients = cluster.scenario.clients } = {},
+): Workload[] {
+  const calls = new ErasingCalls(cluster, partition);
+  return Array.from({ length: clients }, (_, i) => {
     const client = cluster.connect(`client${i + 1}`);
     const random = cluster.world.randomOf(`client${i + 1}`);
     if (i === 0) void calls.follow(client);
@@ -42,12 +44,14 @@ export function erasureWorkloads({ cluster }: WorkloadContext): Workload[] {
 
 class ErasingCalls {
   readonly #cluster: WorkloadContext['cluster'];
+  readonly #partition: string;
   readonly #records: Appended[] = [];
   readonly #tailed = new Set<string>();
   #serial = 0;
 
-  constructor(cluster: WorkloadContext['cluster']) {
+  constructor(cluster: WorkloadContext['cluster'], partition: string) {
     this.#cluster = cluster;
+    this.#partition = partition;
   }
 
   async step(client: Client, random: Random): Promise<void> {
@@ -82,7 +86,7 @@ class ErasingCalls {
   async follow(client: Client): Promise<void> {
     const follow = async (): Promise<void> => {
       for await (const { value = '' } of client
-        .partition(PARTITION, { codec: textCodec })
+        .partition(this.#partition, { codec: textCodec })
         .tail({ from: 'start', onGap() {}, onLost() {} })) {
         this.#expectNoEraser(value);
         this.#tailed.add(value);
@@ -105,12 +109,12 @@ class ErasingCalls {
       const skipped = this.#records.find(({ state, value }) => state === 'live' && !this.#tailed.has(value));
       return skipped && `a tail has skipped ${skipped.version}`;
     });
-    const stale = world.randomOf('epilogue').of(cluster.replicasOf(PARTITION));
+    const stale = world.randomOf('epilogue').of(cluster.replicasOf(this.#partition));
     await attempt(world, 'pause', client.cluster.pauseRepair());
     await stale.shutDown();
     for (const record of this.#records.filter(({ state }) => state === 'live').slice(0, 4))
       await this.#erase(client, record, false);
-    for (const { connection } of poolOf(client).nodesFor(PARTITION))
+    for (const { connection } of poolOf(client).nodesFor(this.#partition))
       await attempt(world, 'hint drop', connection.call.hints.drop.mutate({}));
     await stale.start();
     await world.scheduler.sleep(2000);
@@ -148,8 +152,8 @@ class ErasingCalls {
       world,
       'append',
       hasKey
-        ? client.partition(PARTITION, { codec: textCodec }).append(value, QUORUM)
-        : appendUnkeyed(client, { partition: PARTITION, value, ...QUORUM }),
+        ? client.partition(this.#partition, { codec: textCodec }).append(value, QUORUM)
+        : appendUnkeyed(client, { partition: this.#partition, value, ...QUORUM }),
     );
     if (written !== undefined) this.#records.push({ value, version: written.version, hasKey, state: 'live' });
   }
@@ -157,7 +161,7 @@ class ErasingCalls {
   async #erase(client: Client, record: Appended, sendsLateAttempt: boolean): Promise<void> {
     const { world } = this.#cluster;
     if (record.state === 'live') record.state = 'in doubt';
-    const result = await attempt(world, 'erase', client.partition(PARTITION).erase([record.version]));
+    const result = await attempt(world, 'erase', client.partition(this.#partition).erase([record.version]));
     if (result?.isComplete) record.state = 'erased';
     const appendKey = result?.erased[0]?.appendKey;
     if (appendKey === undefined || !record.hasKey || !sendsLateAttempt) return;
@@ -166,20 +170,26 @@ class ErasingCalls {
       attempt: world.randomOf('late attempts').of([0, 1, 2, 254, 255]),
     };
     const packed = encodeDrafts([
-      { partition: PARTITION, drafts: [draftOf({ value: Buffer.from(record.value), append })], floor: 0 },
+      {
+        partition: this.#partition,
+        drafts: [draftOf({ value: Buffer.from(record.value), append })],
+        floor: 0,
+      },
     ]);
     await attempt(
       world,
       'late attempt',
-      poolOf(client).request(PARTITION, ({ call }) => call.batches.write.mutate({ packed, ...QUORUM })),
+      poolOf(client).request(this.#partition, ({ call }) => call.batches.write.mutate({ packed, ...QUORUM })),
     );
   }
 
   async #valuesOf(client: Client): Promise<Set<string>> {
     const random = this.#cluster.world.randomOf('reads');
     const records = random.chance(0.3)
-      ? client.search(PARTITION, '', { ...QUORUM, codec: textCodec })
-      : client.partition(PARTITION, { codec: textCodec }).scan({ ...QUORUM, reverse: random.chance(0.3) });
+      ? client.search(this.#partition, '', { ...QUORUM, codec: textCodec })
+      : client
+          .partition(this.#partition, { codec: textCodec })
+          .scan({ ...QUORUM, reverse: random.chance(0.3) });
     const values = new Set<string>();
     for await (const { value } of records) values.add(value);
     return values;
@@ -190,6 +200,6 @@ class ErasingCalls {
   }
 
   #violated(message: string): void {
-    this.#cluster.world.violated('I30', message, PARTITION);
+    this.#cluster.world.violated('I30', message, this.#partition);
   }
 }

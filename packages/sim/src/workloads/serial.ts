@@ -4,7 +4,9 @@ import { MendlogError } from '@mendlog/core';
 import type { SerialRequest, SerialWrite } from '../invariants/serial-call.js';
 import { kindOfPartition } from '../scenario.js';
 import type { Random } from '../world/random.js';
+import { erasureWorkloads } from './erasure.js';
 import { SerialClient } from './serial-client.js';
+import { serialImportWorkloads } from './serial-imports.js';
 import type { Workload, WorkloadContext } from './workload.js';
 
 interface SharedState {
@@ -25,6 +27,10 @@ export function serialWorkloads(context: WorkloadContext): Workload[] {
   return [
     ...Array.from({ length: scenario.clients }, (_, i) => new SerialWorkload(i + 1, context, shared)),
     ...scenario.partitions.filter(isTrimmed).map((name) => removals(name, context, shared)),
+    ...(world.randomOf('erasers').chance(0.2)
+      ? erasureWorkloads(context, { partition: 'erased@serial', clients: 2 })
+      : []),
+    ...(world.randomOf('imports').chance(0.3) ? serialImportWorkloads(context) : []),
   ];
 }
 

@@ -18,7 +18,7 @@ import { differenceOf, finalReadOf } from './invariants/final-state.js';
 import { Monitors } from './invariants/monitors.js';
 import { checkReconnection } from './invariants/reconnection.js';
 import type { LedgerRecord } from './invariants/record-ledger.js';
-import { checkRestore } from './invariants/serial-restore.js';
+import { backupsWithoutHole, checkRestore } from './invariants/serial-restore.js';
 import type { Mutation } from './mutations/mutation.js';
 import { kindOfPartition, type Scenario, type Simulation, scenarioOf } from './scenario.js';
 import { runScript } from './scripts/script-list.js';
@@ -207,9 +207,7 @@ async function runCluster(world: World, scenario: Scenario): Promise<void> {
     for (const workload of workloads) await workload.epilogue?.();
   } else if (scenario.epilogue === 'restore of all') {
     await Promise.all(workloads.map((workload) => workload.close()));
-    await checkRestore(context, (machine) =>
-      world.randomOf('epilogue').of(injector.snapshots.get(machine) ?? []),
-    );
+    await checkRestore(context, backupsWithoutHole(context, injector.snapshots));
   } else {
     await Promise.all(workloads.map((workload) => workload.close()));
     cluster.observeWith(new Monitors(cluster));

@@ -423,8 +423,12 @@ export const SCENARIOS: Record<Simulation, (random: Random) => Scenario> = {
       ...base,
       simulation: 'serial',
       node: { ...base.node, access: 'open', readRepair: 'blocking', retention: { intervalMs: 400 } },
-      // A register's state is larger than the smallest write queues.
-      limits: { ...base.limits, writeQueueBytesMax: 8000 },
+      // A register's state is larger than the smallest write queues, and a listing reads its four keys at once.
+      limits: {
+        ...base.limits,
+        writeQueueBytesMax: 8000,
+        ...(base.limits.readQueueMax && { readQueueMax: Math.max(4, base.limits.readQueueMax) }),
+      },
       partitions: partitions.slice(0, random.between(1, 2)),
       keys: [...'uxyz'].slice(-random.of([1, 2, 4])),
       durationMs: Math.min(base.durationMs, 4000),

@@ -11,7 +11,7 @@ import { restored } from '../faults/disk-faults.js';
 import type { Snapshot } from '../faults/fault.js';
 import { atomicWriteOf } from '../workloads/serial-client.js';
 import type { WorkloadContext } from '../workloads/workload.js';
-import type { RecordLedger } from './record-ledger.js';
+import type { LedgerRecord, RecordLedger } from './record-ledger.js';
 
 const ATTEMPTS_MAX = 50;
 
@@ -65,6 +65,33 @@ export async function checkRestore(
   const stored = await retried(scan);
   for (const version of answered.filter((one) => !stored.includes(one)))
     world.violated('I34', `after a restore, a repeat is acknowledged at ${version}, which is lost`, name);
+}
+
+/**
+ * Chooses a backup of each node at random. Together they have no hole below their highest record. A hole is a loss that
+ * the cluster cannot notice, because counters may jump and keys be overwritten.
+ */
+export function backupsWithoutHole(
+  { cluster, monitors }: WorkloadContext,
+  snapshots: ReadonlyMap<Machine, readonly Snapshot[]>,
+): (machine: Machine) => Snapshot {
+  const [name = ''] = cluster.scenario.partitions;
+  const random = cluster.world.randomOf('backups');
+  // The first snapshots are empty, so there is such a choice.
+  for (;;) {
+    const chosen = new Map([...snapshots].map(([machine, all]) => [machine, random.of(all)]));
+    const disks = [...chosen.values()].map(({ disk }) => disk);
+    const head = Math.max(...disks.map(({ flushed }) => flushed.head(name)));
+    const isCovered = (record: LedgerRecord): boolean =>
+      disks.some((disk) => disk.holds(record) || record.version.counter <= disk.flushed.purgedTo(name));
+    const hasHole = monitors.ledger
+      .all(name)
+      .some(
+        ({ version: { counter }, rivals }) =>
+          counter <= head && !rivals.some((rival) => rival.version.counter >= counter && isCovered(rival)),
+      );
+    if (!hasHole) return (machine) => chosen.get(machine) as Snapshot;
+  }
 }
 
 /** Takes the place of the monitors, which assume that nothing acknowledged is ever lost. */

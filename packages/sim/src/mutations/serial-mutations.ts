@@ -184,6 +184,13 @@ const BUGS: readonly Mutation[] = [
     script: 'a proposal that arrives after a drop has removed the register stays hidden',
   },
   {
+    name: 'removed-register-moved-again',
+    breaks: 'a takeover after a drop goes back to what is left in the shared partition',
+    change: { condition: 'false' },
+    invariants: ['I34', 'I35'],
+    script: 'a drop just after an upgrade does not bring back the shared register',
+  },
+  {
     name: 'shared-register-ignored',
     breaks: 'the first takeover after an upgrade starts with an empty register',
     change: { condition: 'true' },

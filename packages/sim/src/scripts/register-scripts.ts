@@ -8,15 +8,18 @@ import { NO_HEALING, required, type ScriptedCluster, type Scripts } from './scri
 import {
   append,
   expectOk,
+  holdMentions,
   mentions,
   put,
   refusal,
   refusePublishing,
   refuseStores,
+  releaseToPropose,
   SERIAL,
   STORES,
   startRivals,
   startSerial,
+  TRIMMED_SERIAL,
 } from './serial-steps.js';
 
 export const REGISTER_SCRIPTS: Scripts = {
@@ -45,6 +48,25 @@ export const REGISTER_SCRIPTS: Scripts = {
     held.release();
     await late;
     await atA.write(append('next'));
+    await end();
+  },
+
+  async 'a drop just after an upgrade does not bring back the shared register'(world) {
+    const { s, atA, atB, end } = await startRivals(world, { ...UPGRADING, partitions: [TRIMMED_SERIAL] });
+    // The sweeper cannot list the shared partition, so the register stays there.
+    const endRefusal = s.intercept('abc', ['peer.listKeys'], (serve, input) =>
+      mentions(input, TRIMMED_SERIAL) ? serve() : Promise.reject(refusal()),
+    );
+    const held = holdMentions(s, 'responses', ['peer.keys'], 'slow-key');
+    const late = atA.write({ writes: [{ key: 'slow-key', value: 'late', expected: null }] });
+    await s.until('the evaluation is held', () => held.count > 0);
+    await upgrade(s);
+    await expectOk(atB.write(put('slow-key', 'new')));
+    await atB.partition.drop();
+    await releaseToPropose(s, held, 'late', BALLOTS_PARTITION);
+    await late;
+    await expectOk(atA.write(append('next')));
+    endRefusal();
     await end();
   },
 

@@ -57,6 +57,9 @@ export class SerialRegisters {
     const own = await this.#takeOverIn(ballotsOf(partition), partition);
     // @mutation shared-register-ignored
     if (own.found !== null || own.isLost || !(await this.#isInShared(partition))) return own;
+    // Only a register that has moved is removed, so what is left in the shared partition is outdated.
+    // @mutation removed-register-moved-again
+    if ((await this.#stores.trimmedTo(ballotsOf(partition))) > 0) return own;
     const { found, isLost } = await this.#takeOverIn(BALLOTS_PARTITION, partition);
     return { ...own, found, isLost, isMoved: true };
   }

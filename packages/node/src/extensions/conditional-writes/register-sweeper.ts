@@ -125,6 +125,8 @@ export class RegisterSweeper {
     // An owner that has not heard of the closing has answered from the shared partition.
     if ((await ports.registers.highestIn(ballotsOf(partition), partition)) === null)
       await owners.head(partition, LOCAL_CALLER, { empties: true });
+    // The state there may be undecided, while a later ballot has yet to read the shared partition.
+    else await settle(partition);
     await stores.deleteAll(BALLOTS_PARTITION, `${partition}/`);
     await stores.delete(BALLOTS_PARTITION, partition);
   }

@@ -128,6 +128,6 @@ export function isReplaced({ code, message }: MendlogError): boolean {
 
 const REPLACED = 'another append with this idempotency key is in flight; retry later';
 
-function replaced(): MendlogError {
+export function replaced(): MendlogError {
   return new MendlogError('OVERLOADED', REPLACED);
 }

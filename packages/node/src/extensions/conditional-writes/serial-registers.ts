@@ -2,7 +2,7 @@
  * Opens the register of a serial partition, which lives in a companion on the partition's own replicas. A register of
  * store format 14 is taken over from the shared partition (shared-ballots.ts).
  */
-import { ORIGIN_HIGHEST, readFrame, toMendlogError } from '@mendlog/core';
+import { frameCounter, ORIGIN_HIGHEST, readFrame, toMendlogError } from '@mendlog/core';
 import {
   BALLOTS_PARTITION,
   type BatchState,
@@ -10,7 +10,13 @@ import {
   decodeBatchState,
   encodeBatchState,
 } from '@mendlog/core/extensions';
-import { type Ballot, KeyRegister, type RegisterStore, stateKeyOf } from '../../quorum/key-register.js';
+import {
+  type Ballot,
+  KeyRegister,
+  type RegisterStore,
+  replaced,
+  stateKeyOf,
+} from '../../quorum/key-register.js';
 import type { RegisterStores, StoreView } from './register-stores.js';
 import type { SharedBallots } from './shared-ballots.js';
 
@@ -101,8 +107,12 @@ export class SerialRegisters {
         return isLost ? undefined : intact;
       });
     const firstUnretired: RegisterStore['first'] = async (prefix) => {
+      const ballotCounter = store.counter;
       const frame = await first(prefix);
       if (frame === undefined || home === BALLOTS_PARTITION) return frame;
+      // The register may be trimmed up to an empty state, which must not void this ballot.
+      if (frameCounter(frame) >= ballotCounter && decodeBatchState(readFrame(frame).value).runs.length === 0)
+        throw replaced();
       // A removal trims the state that hid undecided ones, and a replaced owner's proposal can still arrive above it.
       const retired = { counter: await this.#stores.trimmedTo(home), origin: ORIGIN_HIGHEST };
       // @mutation retired-proposal-adopted

@@ -4,6 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { LASTING_FAULTS } from '../src/degraded/degradation.js';
 import { FAULT_KINDS } from '../src/faults/fault-kinds.js';
 import { HEALINGS } from '../src/scenario.js';
+import { runOnThreads } from '../src/seed-threads.js';
 import { sweep } from './run-seeds.js';
 
 /** These wait until all other faults have ended, or all other nodes are in sync. */
@@ -31,6 +32,16 @@ describe('simulator', { timeout: 1_200_000 }, () => {
         expect(perRun(name), name).toBeGreaterThan(0.02);
       expect(perRun('rollback without --recover')).toBeGreaterThan(0);
     });
+  });
+
+  test('simulator: an append is not settled on a node that is cut off (I24)', async () => {
+    const found: unknown[] = [];
+    await runOnThreads(
+      [910_748],
+      { threads: 1, simulation: 'degraded' },
+      ({ violations }) => void found.push(violations),
+    );
+    expect(found).toEqual([[]]);
   });
 
   test('simulator: calls and healing make progress during one lasting fault of each kind (I24)', async () => {

@@ -5,7 +5,7 @@ import { frameAppendKeyAt } from '../record/record.js';
  * Whether an RPC, named by its path, can be abandoned. A write must also be repeatable.
  */
 export function canFailOver(path: string): boolean {
-  return /^(peer\.(write|appendOnce|propose)|batches\.(write|appendOnce|appendEachOnce|get|read|scan|entries)|search\.\w+|erasure\.wipe)$/.test(
+  return /^(peer\.(write|appendOnce|propose)|batches\.(write|writeAll|settle|appendOnce|appendEachOnce|get|read|scan|entries)|search\.\w+|erasure\.wipe)$/.test(
     path,
   );
 }

@@ -45,9 +45,10 @@ export function gatewayRecords(runtime: Runtime, nodes: Nodes, placement: Placem
         peers: nodes.peers,
         coordinatorOf,
         send: async (nodeId, part) =>
-          await nodes
-            .callTo(nodeId)
-            .batches.writeAll.mutate(packConditionalWrites(part), forwardedFor(caller)),
+          await nodes.callTo(nodeId).batches.writeAll.mutate(packConditionalWrites(part), {
+            ...forwardedFor(caller),
+            mayAbandon: false,
+          }),
       }),
 
     head: (partition, caller = LOCAL_CALLER) =>

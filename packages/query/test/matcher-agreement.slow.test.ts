@@ -7,7 +7,7 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { combined, damaged, intact, joined, of, RUNS, search, term } from './arbitraries.js';
 import { compiledFilter } from './column-search.js';
-import { OracleRecord } from './search-oracle.js';
+import { OracleRecord, regexOf } from './search-oracle.js';
 
 // JavaScript's expressions are the oracle. The optimizer of Node.js 26 gets some wrong: after a few other texts,
 // /(?:[^а-я]+?a\B|a)^|a/u finds nothing in "a".
@@ -132,7 +132,7 @@ test.for(MATCHERS)(
           ignoresCase,
           offset: 0,
         }).match(packItems('p', frames));
-        const regex = new RegExp(source, ignoresCase ? 'iu' : 'u');
+        const regex = regexOf(source, ignoresCase);
         expect([...positions].map((position) => lines[position])).toEqual(
           lines.filter((line) => regex.test(line)),
         );

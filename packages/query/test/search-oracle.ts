@@ -77,7 +77,7 @@ function holds(term: Exclude<Query, { kind: 'and' | 'or' | 'not' }>, text: strin
       return !isNull;
     case 'regex':
       // In JavaScript the Kelvin sign folds to k. Its neighbour stands in for it.
-      return new RegExp(term.source, term.ignoresCase ? 'iu' : 'u').test(text.replaceAll('\u212a', '\u212b'));
+      return regexOf(term.source, term.ignoresCase).test(text.replaceAll('\u212a', '\u212b'));
     case 'text': {
       const isExact = isBare && !term.isOpenStart && !term.isOpenEnd;
       const order = isExact ? compareNumbers(text, term.text) : undefined;
@@ -96,6 +96,11 @@ function holds(term: Exclude<Query, { kind: 'and' | 'or' | 'not' }>, text: strin
       return term.operator.includes(order < 0 ? '<' : order > 0 ? '>' : '=');
     }
   }
+}
+
+/** The alternative never matches. Without it, Node.js 26 does not find /[^a]$/u in an emoji. */
+export function regexOf(source: string, ignoresCase: boolean): RegExp {
+  return new RegExp(`${source}|(?!)`, ignoresCase ? 'iu' : 'u');
 }
 
 function hasPhrase(text: string, term: TextTerm): boolean {

@@ -42,13 +42,14 @@ function held(): { requests: number; letGo: () => void } {
   const { promise: isFree, resolve: letGo } = Promise.withResolvers<void>();
   const state = { requests: 0, letGo };
   vi.spyOn(NodeCoordinator.prototype, 'write').mockImplementation(async (groups, _options, caller) => {
-    state.requests++;
+    // The client expects the counters of later requests to be higher.
+    const firstCounter = ++state.requests * LIMITS.batchRecordsMax;
     const gone = new Promise<void>((resolve) => caller?.signal?.addEventListener('abort', () => resolve()));
     await Promise.race([isFree, gone]);
     return groups.map(
       (): WriteOutcome => ({
         ok: true,
-        firstCounter: 1,
+        firstCounter,
         origin: version(1, 9).origin,
         acks: 1,
         level: 'ONE',

@@ -44,7 +44,7 @@ async function onBoth(
     });
     const text = JSON.stringify(
       result,
-      (key, value) => (['timeMs', 'cursor'].includes(key) ? undefined : value),
+      (key, value) => (['timeMs', 'cursor', 'uid'].includes(key) ? undefined : value),
       1,
     );
     results.push(

@@ -241,4 +241,13 @@ test('upgrade: serial writes stay exact at every stage, and the shared registers
     expect(appended.map(Number)).toEqual(counters(1, stages));
   }
   expect(await sharedRecords()).toEqual([0, 0, 0]);
+
+  // A node of the previous release would own partitions by registers that the others no longer read.
+  await mixed.stop('n3');
+  mixed.wipe('n3');
+  upgraded.delete('n3');
+  await mixed.start('n3');
+  const health = async () => JSON.stringify(await newClient.cluster.health());
+  await expect.poll(health, { timeout: 30_000 }).toContain("the cluster's upgrade is complete");
+  expect((await fetch(`${mixed.urlOf('n3')}/readyz?synced=true`)).ok).toBe(false);
 }, 180_000);

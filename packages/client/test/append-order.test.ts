@@ -269,3 +269,16 @@ test('append order: if no node is known an append rejects, and later ones are st
   pool.ready = async () => {};
   expect(await ended(append())).toBe(1);
 });
+
+test('append order: in a serial partition, no write overtakes a put that waits behind appends', async () => {
+  const { append, put, batcher } = setUp({ isSerial: true, delayMs: () => 900 });
+  const how = { level: undefined, order: undefined, isSerial: true };
+  const other = () =>
+    batcher.write('p', draftOf({ key: 'other', value: Buffer.from('x') }), how).then(({ id }) => id);
+  const calls: Promise<unknown>[] = [];
+  for (const call of [append, append, put, put, other]) {
+    calls.push(call());
+    await vi.advanceTimersByTimeAsync(30);
+  }
+  expect(await ended(Promise.all(calls))).toEqual([1, 2, 3, 4, 5]);
+});

@@ -39,9 +39,19 @@ export function errorIn(protocol: string, error: ErrorShape): ErrorShape {
   return isPrevious && error.code === 'RATE_LIMITED' ? { ...error, code: 'OVERLOADED' } : error;
 }
 
-/** Throws BAD_CONFIG if the sender of a heartbeat or its response is too old. */
-export function expectSupportedRelease(sender: ReleaseFields & { readonly node: string }): void {
-  if (sender.release === undefined && !sender.hasConditions) throw tooOld('BAD_CONFIG', sender.node);
+/**
+ * Throws BAD_CONFIG if the sender of a heartbeat or its response is too old. Once the registers of serial partitions have
+ * begun to move, that includes the previous release, whose owners would not see them.
+ */
+export function expectSupportedRelease(
+  sender: ReleaseFields & { readonly node: string },
+  haveRegistersMoved = false,
+): void {
+  if (sender.release !== undefined) return;
+  if (!sender.hasConditions) throw tooOld('BAD_CONFIG', sender.node);
+  if (!haveRegistersMoved) return;
+  const why = `${sender.node} runs d24c9eb, but the cluster's upgrade is complete: upgrade it (docs/upgrade.md)`;
+  throw new MendlogError('BAD_CONFIG', why, { details: { refused: 'release' } });
 }
 
 /** Returns the refusal of a caller or server, `who`, if the protocol versions that it lists are too old. */

@@ -27,7 +27,7 @@ interface WaitingRuns {
 
 /**
  * How long a partition's other writes stay behind a held put, counted from when the awaited one was sent. They keep
- * their call order until a paused node would be avoided, and then overtake it.
+ * their call order until a paused node would be avoided, and then overtake it, except in a serial partition.
  */
 export const STRICT_MS = 600;
 
@@ -99,6 +99,7 @@ export class PutOrder {
         const sentMs = this.#unsettled.get(partition)?.get(blocker)?.sentMs;
         if (sentMs !== undefined) hold.strictUntilMs = Math.max(hold.strictUntilMs, sentMs + STRICT_MS);
       }
+      if (run.how.isSerial) hold.strictUntilMs = Number.POSITIVE_INFINITY;
       for (const key of keys) if (!isBefore(earlier.get(key) ?? run, run)) earlier.set(key, run);
       hold.runs.push(run);
       hold.first = Math.min(hold.first, run.sequence);

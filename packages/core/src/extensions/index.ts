@@ -85,11 +85,10 @@ export {
   BALLOTS_PARTITION,
   ballotsOf,
   companionsOf,
-  expectNotKeptByOwners,
+  expectNotBallots,
   holdsBallots,
   holdsUsedKeys,
   isInternalPartition,
-  isKeptByOwners,
   usedKeysOf,
 } from './internal-partitions.js';
 export { type ExpirySources, expiryOf } from './key-expiry.js';

@@ -24,17 +24,12 @@ export function holdsUsedKeys(name: string): boolean {
   return name === IDEMPOTENCY_PARTITION || name === usedKeysOf(placedAs(name));
 }
 
-/** Whether only the owners of serial partitions may change the partition. */
-export function isKeptByOwners(name: string): boolean {
-  return name === BALLOTS_PARTITION || placedAs(name) !== name;
-}
-
 export function isInternalPartition(name: string): boolean {
-  return name === CONSUMERS_PARTITION || name === IDEMPOTENCY_PARTITION || isKeptByOwners(name);
+  return name === CONSUMERS_PARTITION || holdsUsedKeys(name) || holdsBallots(name);
 }
 
-/** Throws BAD_REQUEST for a partition that only the owners may change. */
-export function expectNotKeptByOwners(partition: string): void {
-  if (isKeptByOwners(partition))
+/** Throws BAD_REQUEST for a partition of registers, which only their owners may change. */
+export function expectNotBallots(partition: string): void {
+  if (holdsBallots(partition))
     throw new MendlogError('BAD_REQUEST', `${partition} is internal, and cannot be changed`);
 }

@@ -1,7 +1,7 @@
 /** Separates the writes of serial partitions, which an extension serves, from ordinary ones. */
 
 import { isSerialPartition, MendlogError, type PackedGroup } from '@mendlog/core';
-import { isKeptByOwners } from '@mendlog/core/extensions';
+import { holdsBallots } from '@mendlog/core/extensions';
 import { refusedWrite, type WriteOptions, type WriteOutcome } from '@mendlog/core/quorum';
 import type { RequestCaller } from '../protocol/request-caller.js';
 import type { NodeCoordinator } from '../quorum/node-coordinator.js';
@@ -32,7 +32,7 @@ export function writeHere(
 }
 
 function isOrdinary({ partition }: PackedGroup): boolean {
-  return !isSerialPartition(partition) && !isKeptByOwners(partition);
+  return !isSerialPartition(partition) && !holdsBallots(partition);
 }
 
 /** Stands in until an extension serves serial partitions, and refuses every write to one. */

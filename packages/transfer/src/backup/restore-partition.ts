@@ -52,7 +52,8 @@ export interface PartitionRestoreOptions extends Omit<ClusterRestoreOptions, 'to
 /** A retention without effect. It exempts a partition from retention rules, which skip any that has its own. */
 const UNLIMITED: Retention = { maxRecords: Number.MAX_SAFE_INTEGER };
 const SEARCHED_BACKUPS_MAX = 100;
-const ANOTHER_NAME = 'restore under another name with --into (into)';
+const ANOTHER_NAME =
+  'restore under another name with --into (into), which ends in @serial if the original does';
 
 const OPTION_NAMES = namesOf<PartitionRestoreOptions>({
   from: true,

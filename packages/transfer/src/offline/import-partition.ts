@@ -13,7 +13,7 @@ import {
   readFrame,
 } from '@mendlog/core';
 import { updatedEntry } from '@mendlog/core/cluster';
-import { CONSUMERS_PARTITION, expectNotKeptByOwners, RULES_ENTRY, ruleFor } from '@mendlog/core/extensions';
+import { CONSUMERS_PARTITION, expectNotBallots, RULES_ENTRY, ruleFor } from '@mendlog/core/extensions';
 import type { Chunks } from '@mendlog/node/decoded-input';
 import { ExpiredRecords } from '../backup/expired-records.js';
 import { ImportConflictResolver } from './import-conflicts.js';
@@ -52,7 +52,7 @@ export async function importPartition(
 ): Promise<ImportResult> {
   checkNames('importPartition', options, OPTION_NAMES);
   const open = (partition: string, head: number): ImportTarget => {
-    expectNotKeptByOwners(partition);
+    expectNotBallots(partition);
     if (isSerialPartition(partition))
       throw new MendlogError(
         'BAD_REQUEST',

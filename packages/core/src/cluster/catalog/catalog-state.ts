@@ -356,7 +356,8 @@ export class CatalogState {
 
   /** The change in replica count under this entry. A partition's replica sets are prefixes of one list. */
   #growth({ partition, options }: CatalogEntry): number {
-    return this.#ports.replicas(options) - this.replicasOf(partition);
+    // A companion's entry only has its floor.
+    return placedAs(partition) === partition ? this.#ports.replicas(options) - this.replicasOf(partition) : 0;
   }
 
   #moves(entry: CatalogEntry): boolean {

@@ -6,7 +6,6 @@
 import {
   type CompleteStore,
   compareVersions,
-  isSerialPartition,
   MendlogError,
   ORIGIN_HIGHEST,
   placedAs,
@@ -26,7 +25,7 @@ import {
   type PartitionOptions,
   type ProposedEntry,
 } from '@mendlog/core/cluster';
-import { ballotsOf, companionsOf, type RetentionRule, RULES_ENTRY } from '@mendlog/core/extensions';
+import { BALLOTS_PARTITION, companionsOf, type RetentionRule, RULES_ENTRY } from '@mendlog/core/extensions';
 import { partitionKey } from '@mendlog/merkle';
 import type { CommonParts } from '../../peers/common-parts.js';
 import type { MembershipView } from '../../peers/membership-view.js';
@@ -70,7 +69,7 @@ export class Catalog {
           placement.isReplica(self, partition, replicationFactor),
         holdsAbove: (partition, counter) =>
           holdsAbove(store, partition, counter) ||
-          (isSerialPartition(partition) && holdsAbove(store, ballotsOf(partition), 0)),
+          companionsOf(partition).some((name) => holdsAbove(store, name, 0)),
       },
       store.catalog(),
     );
@@ -92,6 +91,11 @@ export class Catalog {
   /** The partition's own replication factor, if it has one. A companion has that of its partition. */
   factorOf(partition: string): number | undefined {
     return this.optionsOf(placedAs(partition)).replicationFactor;
+  }
+
+  /** Whether the shared partition of registers is closed (extensions/conditional-writes/shared-ballots.ts). */
+  get haveRegistersMoved(): boolean {
+    return this.exists(BALLOTS_PARTITION);
   }
 
   /** The retention rules as this node knows them, which may be stale. */

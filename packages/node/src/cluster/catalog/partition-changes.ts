@@ -23,7 +23,7 @@ import {
   type SettingsPatch,
   updatedEntry,
 } from '@mendlog/core/cluster';
-import { expectNotKeptByOwners, RULES_ENTRY } from '@mendlog/core/extensions';
+import { expectNotBallots, RULES_ENTRY } from '@mendlog/core/extensions';
 import { majorityOf, NO_VOTE, type ReplicaSet } from '@mendlog/core/quorum';
 import { compileFormat, timeZoneNamed } from '@mendlog/query';
 import { KeyedMutex } from '../../common/keyed-mutex.js';
@@ -51,8 +51,8 @@ export interface PartitionGuard {
   removableTo(partition: string, counter: number): Promise<number>;
   /** Resolves to the counter up to which a drop removes the partition. `readHead` reads the highest on its replicas. */
   headToDrop(partition: string, readHead: () => Promise<number>): Promise<number>;
-  /** Removes what the feature keeps for an empty partition, so that its replicas can change. Never rejects. */
-  release(partition: string): Promise<void>;
+  /** Removes what the feature keeps for an empty partition, and all of it if its replicas may change. Never rejects. */
+  release(partition: string, how: { readonly mayMove: boolean }): Promise<void>;
 }
 
 export class PartitionChanges {
@@ -67,7 +67,7 @@ export class PartitionChanges {
   async execute(change: PartitionChange): Promise<PartitionDetails> {
     if (change.partition === RULES_ENTRY)
       throw new MendlogError('BAD_REQUEST', `${RULES_ENTRY} is internal, and cannot be changed`);
-    expectNotKeptByOwners(change.partition);
+    expectNotBallots(change.partition);
     switch (change.change) {
       case 'create':
         return await this.create(change.partition, change.options);
@@ -87,7 +87,8 @@ export class PartitionChanges {
     this.#checkOptions(partition, options);
     checkTimeZone(options);
     return await this.#mutex.run(partition, async () => {
-      if (options.replicationFactor !== undefined) await this.#options.guard().release(partition);
+      if (options.replicationFactor !== undefined)
+        await this.#options.guard().release(partition, { mayMove: true });
       await this.#options.entries.change(partition, async (before) => {
         if (await this.isKnown(partition))
           throw new MendlogError('PARTITION_EXISTS', `partition ${partition} already exists`);
@@ -166,9 +167,9 @@ export class PartitionChanges {
         await this.#fence(partition, head, replicas);
         return droppedEntry(before, head);
       });
-      await this.#options.guard().release(partition);
-      if (catalog.optionsOf(partition).replicationFactor !== undefined)
-        await entries.forgetOptions(partition);
+      const mayMove = catalog.factorOf(partition) !== undefined;
+      await this.#options.guard().release(partition, { mayMove });
+      if (mayMove) await entries.forgetOptions(partition);
       return this.#details(partition);
     });
   }

@@ -30,7 +30,7 @@ import { summed } from './move-sources.js';
 interface MembershipAdminOptions extends NetworkPorts, CommonParts<'peers' | 'view'> {
   readonly keys: readonly ConnectionKey[];
   readonly proposer: EpochProposer;
-  readonly catalog: { existing(): CatalogEntry[] };
+  readonly catalog: { existing(): CatalogEntry[]; readonly haveRegistersMoved: boolean };
   readonly ownReport: () => MemberReport;
   readonly ownPlannedCopies: (move: Pick<Move, 'to' | 'gone'>) => PlannedCopy[];
 }
@@ -152,7 +152,7 @@ export class MembershipAdmin {
     } finally {
       connection.close();
     }
-    expectSupportedRelease(heartbeat);
+    expectSupportedRelease(heartbeat, this.#options.catalog.haveRegistersMoved);
     // A node that an aborted change has removed may still be listed as waiting, as announcements expire with a delay.
     if ((heartbeat.membership?.epoch ?? 0) > 0)
       throw new MendlogError(

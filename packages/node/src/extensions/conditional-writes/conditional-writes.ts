@@ -13,8 +13,8 @@ import {
   type ConditionalWrite,
   expectSerialPartition,
   headAfter,
+  holdsBallots,
   importBatches,
-  isKeptByOwners,
   type SerialOutcome,
 } from '@mendlog/core/extensions';
 import { refusedWrite, type WriteLevel, type WriteOptions, type WriteOutcome } from '@mendlog/core/quorum';
@@ -99,7 +99,7 @@ export class ConditionalWrites implements SerialPartitions {
   }
 
   async writeGroup(group: PackedGroup, how: WriteOptions, caller: RequestCaller): Promise<WriteOutcome> {
-    if (isKeptByOwners(group.partition)) return refusedWrite(isInternal(group.partition));
+    if (holdsBallots(group.partition)) return refusedWrite(isInternal(group.partition));
     return await this.#options.writes.writePlain(group, how, caller);
   }
 
@@ -166,7 +166,7 @@ export class ConditionalWrites implements SerialPartitions {
 
   /** Executes an append with an idempotency key. Returns undefined for an ordinary partition. */
   appendOnceHere(append: KeyedAppend, caller: RequestCaller): Promise<KeyedResult> | undefined {
-    if (isKeptByOwners(append.partition)) return Promise.reject(isInternal(append.partition));
+    if (holdsBallots(append.partition)) return Promise.reject(isInternal(append.partition));
     return isSerialPartition(append.partition) ? this.#options.writes.appendOnce(append, caller) : undefined;
   }
 
@@ -199,9 +199,9 @@ export class ConditionalWrites implements SerialPartitions {
     }
   }
 
-  async release(partition: string): Promise<void> {
+  async release(partition: string, how: { readonly mayMove: boolean }): Promise<void> {
     if (!isSerialPartition(partition)) return;
-    await this.#options.sweeper.remove(partition).catch((error: unknown) => {
+    await this.#options.sweeper.remove(partition, how).catch((error: unknown) => {
       this.#options.log.info('the register of a partition is removed later', { partition, error });
     });
   }

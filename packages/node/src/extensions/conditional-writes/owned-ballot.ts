@@ -234,6 +234,7 @@ export class OwnedBallot {
   /** Ends the ballot. Resolves to a counter up to which the register can be trimmed: later ballots write above it. */
   async retire(): Promise<number> {
     this.#isRetired = true;
+    await this.#usedKeys.flush();
     await this.#decide({ ...this.#state, head: this.#head, runs: [], keys: [] });
     return this.#ballot.store.counter;
   }

@@ -1,6 +1,13 @@
 /** Empties and removes registers: those in the shared partition, those of dropped partitions, and all before a wipe. */
 import { forEachConcurrently, LIMITS, placedAs, readFrame } from '@mendlog/core';
-import { BALLOTS_PARTITION, ballotsOf, decodeBatchState, holdsBallots } from '@mendlog/core/extensions';
+import { droppedEntry } from '@mendlog/core/cluster';
+import {
+  BALLOTS_PARTITION,
+  ballotsOf,
+  decodeBatchState,
+  holdsBallots,
+  usedKeysOf,
+} from '@mendlog/core/extensions';
 import { tasksOf } from '@mendlog/transport/tasks';
 import { heldPartitions } from '../../common/held-partitions.js';
 import { reportUnlessCoded } from '../../common/task-errors.js';
@@ -13,7 +20,7 @@ import type { ConditionPeers } from './peer-calls.js';
 import type { RegisterStores } from './register-stores.js';
 import type { SharedBallots } from './shared-ballots.js';
 
-interface SweeperParts extends Uses<'runtime' | 'store' | 'placement' | 'catalog' | 'changes'> {
+interface SweeperParts extends Uses<'runtime' | 'store' | 'placement' | 'catalog' | 'entries' | 'changes'> {
   readonly peers: ConditionPeers;
   readonly ports: OwnerPorts;
   readonly owners: PartitionOwners;
@@ -45,18 +52,34 @@ export class RegisterSweeper {
     return this.#task.close();
   }
 
-  /** Removes the register of a partition that has had no write since its drop, or none at all. */
-  async remove(partition: string): Promise<void> {
-    const { ports, owners, catalog, changes } = this.#parts;
-    if (!(await ports.registers.mayExist(partition)) || !ports.registers.haveMoved) return;
-    const counter = await owners.run<number>(partition, {
-      caller: LOCAL_CALLER,
-      bytes: 0,
-      // @mutation register-in-use-removed
-      run: async (ballot) =>
-        ballot.head > (catalog.entry(partition)?.floor ?? 0) ? 0 : await ballot.retire(),
-    });
-    await changes.trimReplicas(ballotsOf(partition), counter);
+  /**
+   * Removes the register of a partition that has no records and was dropped or never created. Its idempotency keys normally
+   * stay, for a repeated `modify()`. If its replicas may change, they go too, and every node learns both watermarks.
+   */
+  async remove(partition: string, { mayMove }: { readonly mayMove: boolean }): Promise<void> {
+    const { ports, owners, stores, catalog, entries, changes, shared } = this.#parts;
+    if (catalog.exists(partition) || !(await shared.isClosedByNow())) return;
+    const [ballots, keys] = [ballotsOf(partition), usedKeysOf(partition)];
+    // The companions are read first, so that these counters cover nothing of a later write.
+    const heads = await Promise.all([ports.readHead(ballots), ports.readHead(keys)]);
+    const removedTo = Math.max(catalog.entry(partition)?.floor ?? 0, await stores.trimmedTo(partition));
+    const hasRecords = (await ports.readHead(partition)) > removedTo;
+    if (await ports.registers.mayExist(partition)) {
+      heads[0] = await owners.run<number>(partition, {
+        caller: LOCAL_CALLER,
+        bytes: 0,
+        // @mutation register-in-use-removed
+        run: async (ballot) => (ballot.head > removedTo ? 0 : await ballot.retire()),
+      });
+      if (heads[0] === 0) return;
+      await changes.trimReplicas(ballots, heads[0]);
+    } else if (hasRecords) return;
+    if (!mayMove) return;
+    for (const [companion, head] of [
+      [ballots, heads[0]],
+      [keys, heads[1]],
+    ] as const)
+      if (head > 0) await entries.change(companion, async (before) => droppedEntry(before, head));
   }
 
   /** Empties every register that holds records, in the state of any ballot. The replicas must agree. */
@@ -98,11 +121,13 @@ export class RegisterSweeper {
       await shared.noteEmpty();
     }
     if (++this.#sweeps % SWEEPS_PER_SEARCH > 0 || !shared.isClosed) return;
-    for (const partition of this.#companions().map(placedAs)) {
-      const entry = catalog.entry(partition);
-      if (entry?.exists === false && store.head(partition) <= entry.floor && this.#leads(partition))
-        await this.remove(partition);
-    }
+    for (const partition of this.#companions().map(placedAs))
+      if (
+        !catalog.exists(partition) &&
+        store.head(partition) <= store.trimmedTo(partition) &&
+        this.#leads(partition)
+      )
+        await this.remove(partition, { mayMove: false });
   }
 
   /** Moves all registers out of the shared partition. It tries each, and then rejects if one has failed. */

@@ -24,7 +24,7 @@ export class SharedBallots {
   }
 
   get isClosed(): boolean {
-    return this.#parts.catalog.exists(BALLOTS_PARTITION);
+    return this.#parts.catalog.haveRegistersMoved;
   }
 
   get isEmpty(): boolean {

@@ -32,7 +32,7 @@ import {
   type Version,
   victimOf,
 } from '@mendlog/core';
-import { CONSUMERS_PARTITION, expectNotKeptByOwners, RECEIPT_PREFIX } from '@mendlog/core/extensions';
+import { CONSUMERS_PARTITION, expectNotBallots, RECEIPT_PREFIX } from '@mendlog/core/extensions';
 import { majorityOf } from '@mendlog/core/quorum';
 import type { RequestCaller } from '../../protocol/request-caller.js';
 import type { Uses } from '../../replica/extension-host.js';
@@ -75,7 +75,7 @@ export async function eraseRecords(
 ): Promise<Erasure> {
   parts.peers.erasers.expect(parts.store);
   const { partitionId } = request;
-  expectNotKeptByOwners(partitionId);
+  expectNotBallots(partitionId);
   if (
     parts.store.head(partitionId) === 0 &&
     !parts.catalog.exists(partitionId) &&

@@ -3,7 +3,7 @@
  * drop's floor (the highest counter that it removed) only until the catalog is cleaned up. The floor is then stored in
  * the partition of the idempotency keys, so it expires later than the keys that it frees.
  */
-import { draftOf, LIMITS, readFrame } from '@mendlog/core';
+import { draftOf, isSerialPartition, LIMITS, readFrame } from '@mendlog/core';
 import { IDEMPOTENCY_PARTITION } from '@mendlog/core/extensions';
 import { asBuffer } from '@mendlog/transport/as-buffer';
 import { LOCAL_CALLER } from '../../protocol/request-caller.js';
@@ -41,7 +41,12 @@ export class RecordedDrops {
       const floor = catalog.entry(partition)?.floor ?? 0;
       return floor === 0 ? [] : draftOf({ key: keyOf(partition), value: Buffer.from(String(floor)) });
     });
-    if (drafts.length === 0 || !(await survey.isKnown(IDEMPOTENCY_PARTITION))) return;
+    // A serial partition has its keys in a companion.
+    if (
+      drafts.length === 0 ||
+      !(partitions.some(isSerialPartition) || (await survey.isKnown(IDEMPOTENCY_PARTITION)))
+    )
+      return;
     const how = { partition: IDEMPOTENCY_PARTITION, level: 'QUORUM', caller: LOCAL_CALLER } as const;
     while (drafts.length > 0) await writer.write(drafts.splice(0, LIMITS.rangesMax), how);
   }

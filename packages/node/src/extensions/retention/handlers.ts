@@ -1,6 +1,6 @@
 /** Handlers for retention rules. */
 
-import { expectNotKeptByOwners, type RetentionRule } from '@mendlog/core/extensions';
+import { expectNotBallots, type RetentionRule } from '@mendlog/core/extensions';
 import type { Handlers } from '../../protocol/handler-types.js';
 import type { Deletion } from './messages.js';
 import { PREVIEWED_MAX, type retention } from './procedures.js';
@@ -9,7 +9,7 @@ import { previewChange } from './rule-preview.js';
 
 export function retentionOnNode(parts: PreviewParts): Handlers<typeof retention> {
   const change = async (rule: RetentionRule): Promise<RetentionRule> => {
-    expectNotKeptByOwners(rule.pattern);
+    expectNotBallots(rule.pattern);
     await parts.rules.change(rule);
     return rule;
   };

@@ -3,6 +3,7 @@
  * only the changed partitions from the store.
  */
 import type { Store } from '@mendlog/core';
+import { isInternalPartition } from '@mendlog/core/extensions';
 
 export class ChangedPartitions {
   readonly #store: Pick<Store, 'summary'>;
@@ -39,10 +40,11 @@ export class ChangedPartitions {
     return { revision: this.#revision, partitions };
   }
 
-  /** Returns the number of non-empty partitions, and of their records. */
+  /** Returns the number of non-empty partitions, and of their records, without the internal ones. */
   totals(): { readonly partitions: number; readonly records: number } {
     const { revision, partitions } = this.changedSince(this.#countedTo);
     for (const partition of partitions) {
+      if (isInternalPartition(partition)) continue;
       const records = this.#store.summary(partition)?.records ?? 0;
       this.#records += records - (this.#counted.get(partition) ?? 0);
       if (records === 0) this.#counted.delete(partition);

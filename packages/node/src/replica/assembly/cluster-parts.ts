@@ -2,7 +2,7 @@
 
 import { originFromBits } from '@mendlog/core';
 import type { Level, WriteLevel } from '@mendlog/core/quorum';
-import { REQUEST_FIELDS } from '@mendlog/transport/previous-release';
+import { expectSupportedRelease, REQUEST_FIELDS } from '@mendlog/transport/previous-release';
 import { Catalog } from '../../cluster/catalog/catalog.js';
 import { CatalogSync } from '../../cluster/catalog/catalog-sync.js';
 import { StoredMembership } from '../../cluster/moves/stored-membership.js';
@@ -123,7 +123,10 @@ export function startClusterParts<Calls extends PeerCalls>(context: ReplicationC
       ...recovery.greeting,
       ...lineageChecks?.fieldsFor(nodeId),
     }),
-    admit: (heartbeat) => lineageChecks?.onResponse(heartbeat),
+    admit(heartbeat) {
+      expectSupportedRelease(heartbeat, catalog.haveRegistersMoved);
+      lineageChecks?.onResponse(heartbeat);
+    },
     admitEpoch(heartbeat, membership) {
       lineageChecks?.cluster.admit(heartbeat, 'response');
       rejoinGuard.admit(heartbeat, membership);

@@ -40,7 +40,7 @@ export function statusHandlers(
    */
   const follow = (sender: HeartbeatRequest, state: Membership | undefined): void => {
     try {
-      expectSupportedRelease(sender);
+      expectSupportedRelease(sender, catalog.haveRegistersMoved);
       admission.expectCompatible(sender);
       if (state === undefined || !view.isNews(state)) return;
       if (lineageChecks?.cluster.admit(sender, 'request') === false) return;

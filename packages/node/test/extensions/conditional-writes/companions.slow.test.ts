@@ -5,6 +5,7 @@ import { ballotsOf, companionsOf, usedKeysOf } from '@mendlog/core/extensions';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { all } from '@mendlog/test-support/collect';
 import { afterEach, expect, test, vi } from 'vitest';
+import { Catalog } from '../../../src/cluster/catalog/catalog.js';
 import { RegisterSweeper } from '../../../src/extensions/conditional-writes/register-sweeper.js';
 
 const WAIT = { timeout: 30_000 };
@@ -32,6 +33,35 @@ test('companions: have the replicas of their partition, also after a drop and an
     await partition.drop();
     expect(await recordsIn(cluster, ballotsOf(LONGEST))).toEqual([]);
   }
+});
+
+test('companions: are not counted, and leave nothing that blocks a wipe when their factor shrinks', async () => {
+  await using cluster = await BareCluster.start(3, { replicationFactor: 2 });
+  const client = cluster.client('n1');
+  const partition = client.partition('wide@serial');
+  await client.createPartition(partition.name, { replicationFactor: 3 });
+  await partition.append(1, { idempotencyKey: 'k', consistency: 'ALL' });
+  expect(await cluster.metric('n1', 'mendlog_records')).toBe(1);
+  await partition.drop();
+  await client.cluster.wipe({ signal: AbortSignal.timeout(WAIT.timeout) });
+  expect(await partition.append(1, { idempotencyKey: 'k' })).toMatchObject({ id: 2, isRepeat: false });
+});
+
+test('companions: a drop frees the keys and the name, also once the catalog has forgotten it', async () => {
+  await using cluster = await BareCluster.start(1);
+  const client = cluster.client('n1');
+  const forgetting = vi.spyOn(Catalog.prototype, 'forgetDropped');
+  const partitions = Array.from({ length: 64 }, (_, i) => client.partition(`many${i}@serial`));
+  for (const partition of partitions) {
+    await partition.append(1, { idempotencyKey: 'k' });
+    await partition.drop();
+  }
+  await expect.poll(() => forgetting.mock.settledResults, WAIT).toMatchObject([{ type: 'fulfilled' }]);
+  const again = client.partition('many0@serial');
+  expect(await again.append(1, { idempotencyKey: 'k' })).toMatchObject({ id: 2, isRepeat: false });
+  await expect(client.partition('many1@serial').append(1, { ifHead: 9 })).rejects.toThrow('the head is 1');
+  await client.createPartition('many1@serial', { replicationFactor: 1 });
+  expect(await recordsIn(cluster, ballotsOf('many1@serial'))).toEqual([]);
 });
 
 test('companions: a register that a drop could not remove is removed later', async () => {

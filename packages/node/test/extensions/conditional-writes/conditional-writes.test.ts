@@ -1,7 +1,7 @@
 // Conditional writes on real nodes, through the typed client. takeovers.test.ts covers failures.
 
 import { bytesCodec, type Client, createClient, type MendlogError } from '@mendlog/client';
-import { BALLOTS_PARTITION, companionsOf } from '@mendlog/core/extensions';
+import { BALLOTS_PARTITION, ballotsOf } from '@mendlog/core/extensions';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { all } from '@mendlog/test-support/collect';
 import { countOf } from '@mendlog/test-support/count';
@@ -248,7 +248,7 @@ test('serial partitions: their names work in lists and queries, and the register
     expect(() => client.partition(name)).toThrow('partition name');
 });
 
-test.each([BALLOTS_PARTITION, ...companionsOf('guarded@serial')])(
+test.each([BALLOTS_PARTITION, ballotsOf('guarded@serial')])(
   'serial partitions: nothing writes around the owner, or changes %s',
   async (name) => {
     const { version } = await client.partition('guarded@serial').append(1);

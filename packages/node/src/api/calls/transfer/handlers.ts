@@ -10,7 +10,7 @@ import {
   rowIndexOf,
 } from '@mendlog/core';
 import { CLOCKS_APART_MS } from '@mendlog/core/cluster';
-import { expectNotKeptByOwners } from '@mendlog/core/extensions';
+import { expectNotBallots } from '@mendlog/core/extensions';
 import type { Level } from '@mendlog/core/quorum';
 import { compareOutlines } from '@mendlog/query';
 import { addToken } from '../../../cluster/tokens/create-revoke.js';
@@ -79,7 +79,7 @@ export function transferOnNode(replica: Replica): Handlers<typeof transfer> {
     founders: () => replica.lineage?.cluster?.founders ?? [],
 
     async load({ partition, packed, trimTo = 0 }) {
-      expectNotKeptByOwners(partition);
+      expectNotBallots(partition);
       const frames = decodeItems(packed);
       if (frames.some((frame) => frameIsEraser(frame))) replica.peers.erasers.expect(replica.store);
       if (isSerialPartition(partition)) {

@@ -247,7 +247,7 @@ test('upgrade: serial writes stay exact at every stage, and the shared registers
   mixed.wipe('n3');
   upgraded.delete('n3');
   await mixed.start('n3');
-  const health = async () => JSON.stringify(await newClient.cluster.health());
+  const health = async () => await (await fetch(`${mixed.urlOf('n1')}/api/health`)).text();
   await expect.poll(health, { timeout: 30_000 }).toContain("the cluster's upgrade is complete");
   expect((await fetch(`${mixed.urlOf('n3')}/readyz?synced=true`)).ok).toBe(false);
 }, 180_000);

@@ -71,7 +71,8 @@ describe('shutdown', () => {
       const args = ['--base-port', String(basePort), '--input', awkwardLog(folder.path, 'made.log')];
       await using command = startCommand('npm', ['start', '--silent', '--', ...args], {
         cwd: resolve(import.meta.dirname, '../..'),
-        env: { TMPDIR: temporary.path },
+        // npm would put its compile cache into the temporary directory.
+        env: { TMPDIR: temporary.path, NODE_COMPILE_CACHE: folder.path },
       });
       await untilPrinted(command, said);
       command.killGroup('SIGINT');

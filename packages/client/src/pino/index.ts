@@ -122,8 +122,14 @@ export default function pinoTransport(options: PinoTransportOptions = {}): Writa
     },
   });
   async function flush(): Promise<void> {
-    // A paused stream holds a few more lines, which the first flush releases.
-    if (stream.isPaused()) await shipper.flush();
+    // A paused stream holds more lines, which each flush releases in part.
+    for (
+      const endMs = systemRuntime.now() + flushTimeoutMs;
+      stream.isPaused() && systemRuntime.now() < endMs;
+    ) {
+      await shipper.flush();
+      await systemRuntime.nextIteration();
+    }
     await shipper.flush();
   }
   return Object.assign(stream, { flush });

@@ -76,7 +76,8 @@ export class BatchEvaluation {
     if (once === undefined || used === undefined) return undefined;
     if (used instanceof MendlogError) return unread(used);
     const areBothBatches = once.batchHash !== undefined && used.batchHash !== undefined;
-    if (used.hash !== once.hash || (areBothBatches && used.batchHash !== once.batchHash))
+    const differs = used.hash !== once.hash && used.hash !== '' && once.hash !== '';
+    if (differs || (areBothBatches && used.batchHash !== once.batchHash))
       return refusedWrite(idempotencyConflict(used));
     return { ...used.written, isRepeat: true, isSameBatch: areBothBatches };
   }

@@ -27,6 +27,8 @@ export interface BatchState {
 
 const STATE_FORMAT = 1;
 const JSON_AT = 5;
+declare const TextEncoder: new () => { encodeInto(text: string, bytes: Uint8Array): unknown };
+const ENCODER = new TextEncoder();
 
 export function emptyBatch(head: number): BatchState {
   return { head, runs: [], keys: [], origins: [] };
@@ -49,7 +51,7 @@ export function encodeBatchState({ runs, ...fields }: BatchState): Uint8Array {
   const bytes = new Uint8Array(JSON_AT + json.length + packed.length);
   bytes[0] = STATE_FORMAT;
   for (let i = 1; i < JSON_AT; i++) bytes[i] = json.length >>> (8 * (JSON_AT - 1 - i));
-  for (let i = 0; i < json.length; i++) bytes[JSON_AT + i] = json.charCodeAt(i);
+  ENCODER.encodeInto(json, bytes.subarray(JSON_AT));
   bytes.set(packed, JSON_AT + json.length);
   return bytes;
 }

@@ -23,10 +23,11 @@ export interface SerialRequest {
 /** A write's idempotency key: the name of its register, and the hashes of the write's content. */
 export interface KeyUse {
   readonly name: string;
+  /** Empty if the content is not compared, because the key was generated for it. */
   readonly hash: string;
   readonly batchHash?: string | undefined;
-  /** Set for a key of `modify()`. `slot` is the name of the slot's register. */
-  readonly position?: SlotPosition | undefined;
+  /** Set for a key of `modify()`. `slot` is the name of the slot's register, and `ownName` that of the key's own. */
+  readonly position?: (SlotPosition & { ownName(): string }) | undefined;
 }
 
 export interface DraftKey {

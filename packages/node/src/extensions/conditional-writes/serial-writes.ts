@@ -39,7 +39,7 @@ import type { OwnerPorts } from './owner-ports.js';
 import { outcomeUnknown } from './partition-owner.js';
 import type { PartitionOwners } from './partition-owners.js';
 
-export interface SerialWritesOptions extends Uses<'peers' | 'placement' | 'records' | 'levelOf'> {
+export interface SerialWritesOptions extends Uses<'catalog' | 'peers' | 'placement' | 'records' | 'levelOf'> {
   readonly owners: PartitionOwners;
   readonly ports: Pick<OwnerPorts, 'runtime' | 'publish'>;
   readonly registerNameOf: (key: Pick<KeyedAppend, 'partition' | 'token' | 'key'>) => string;
@@ -108,7 +108,14 @@ export class SerialWrites {
     const { partition, token } = write;
     const nameOf = (one: string) => this.#options.registerNameOf({ partition, token, key: one });
     const given = slotPositionOf(key);
-    const position = given && { slot: nameOf(given.slot), sequence: given.sequence };
+    const position = given && {
+      slot: nameOf(given.slot),
+      sequence: given.sequence,
+      ownName: () => nameOf(key),
+    };
+    // Such a key is then stored only in its slot, which saves two hashes.
+    if (position !== undefined && this.#options.catalog.haveRegistersMoved)
+      return { name: `${position.slot}:${position.sequence}`, hash: '', position };
     return { name: nameOf(key), hash: hashOf(write), batchHash, position };
   }
 

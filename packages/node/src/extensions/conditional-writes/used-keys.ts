@@ -45,7 +45,9 @@ export class UsedKeys {
     const known = this.#known.get(position.slot);
     // During an upgrade, an owner may have stored the key under its own name.
     // @mutation slot-not-read
-    const [own, latest] = known ? [undefined, known] : await Promise.all([read(name), read(position.slot)]);
+    const [own, latest] = known
+      ? [undefined, known]
+      : await Promise.all([read(position.ownName()), read(position.slot)]);
     if (own !== undefined || latest === undefined || latest instanceof MendlogError) return own ?? latest;
     if (latest.attempt > position.sequence)
       return new MendlogError('CONFLICT', 'its client has already made a later write');

@@ -129,7 +129,11 @@ test('modify: an owner carries keys for a bounded time and size, and remembers a
     { read: readUsedKey, put: putUsedKey, hasSlots: true },
     { counter: 1, origin: 'a' },
   );
-  const useOf = (i: number) => ({ name: `key${i}`, hash: '', position: { slot: `slot${i}`, sequence: 1 } });
+  const useOf = (i: number) => ({
+    name: `key${i}`,
+    hash: '',
+    position: { slot: `slot${i}`, sequence: 1, ownName: () => `key${i}` },
+  });
   const carried = async (slots: number[], bytes = 0): Promise<number> => {
     const write = { partition: 'p', bytes: new Uint8Array(bytes), ends: [] };
     const requests = [{ write }, ...slots.map((i) => ({ write, once: useOf(i) }))];

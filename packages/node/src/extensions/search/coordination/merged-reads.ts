@@ -67,14 +67,15 @@ export class MergedReads {
     await forEachConcurrently(scans, SCANS_MAX, (scan) => this.#finish(scan, ATTEMPTS_MAX));
   }
 
-  /** Collects the matches among the partitions' keys, each once. `search()` then skips their puts. */
+  /** Collects the matches among the partitions' keys, each once. From this call on, `search()` skips their puts. */
   async listKeys(partitions: readonly string[]): Promise<void> {
     const { entries, replicaFilter } = this.#parts;
     const { level, caller } = this.#request;
     if (entries === undefined) return;
-    await forEachConcurrently(partitions, SCANS_MAX, async (partition) => {
-      const spans = new Set<number>();
-      this.listed.set(partition, spans);
+    const concurrency = Math.max(SCANS_MAX, this.#parts.requestsMax());
+    const listings = partitions.map((partition) => [partition, new Set<number>()] as const);
+    for (const listing of listings) this.listed.set(...listing);
+    await forEachConcurrently(listings, concurrency, async ([partition, spans]) => {
       for await (const { frames } of cursorPages((after) =>
         entries(partition, { prefix: '', after, limit: LIMITS.rangesMax }, level, caller),
       )) {

@@ -97,10 +97,12 @@ export class SearchRun {
     const { collector } = this.#request;
     const outlined = await this.#outlineSpans(partitions);
     const unknown = partitions.filter((_, i) => outlined[i] === undefined);
-    await this.#merged.listKeys(unknown);
-    await this.#merged.search(
-      unknown.map((partition) => ({ partition, counters: ALL_COUNTERS, times: ALL_TIME })),
-    );
+    await Promise.all([
+      this.#merged.listKeys(unknown),
+      this.#merged.search(
+        unknown.map((partition) => ({ partition, counters: ALL_COUNTERS, times: ALL_TIME })),
+      ),
+    ]);
     const spans = outlined.flatMap((some) => some ?? []);
     await this.#searchInPasses(spans.filter(({ hasKeys }) => !hasKeys));
     const keyed = spans.filter(({ hasKeys }) => hasKeys);

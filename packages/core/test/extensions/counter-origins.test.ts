@@ -1,9 +1,11 @@
 import {
+  decodeBatchState,
   emptyBatch,
   encodeBatchState,
   hasHad,
   originsAbove,
   SERIAL_BATCH_BYTES_MAX,
+  type StoredKey,
 } from '@mendlog/core/extensions';
 import { expect, test } from 'vitest';
 import { LIMITS } from '../../src/common/limits.js';
@@ -25,4 +27,26 @@ test('counter origins: a version is judged rightly or not at all, and the list f
   expect(judged(30, 29)).toBe(false);
   const state = { ...emptyBatch(head), origins, isImported: true, sharedKeysUntilMs: head } as const;
   expect(encodeBatchState(state).length + SERIAL_BATCH_BYTES_MAX).toBeLessThanOrEqual(LIMITS.valueBytesMax);
+});
+
+test('batch state: keys of modify() are encoded in short, and all keys come back as they were', () => {
+  const written = { ok: true, firstCounter: 7, origin: originOf(1), acks: 2, level: 'QUORUM' } as const;
+  const slot = {
+    step: 'stored',
+    partition: 'p@serial',
+    hash: '',
+    appendKeys: [''],
+    attempt: 3,
+    written,
+  } as const;
+  const stateOf = (...keys: StoredKey[]) => ({
+    ...emptyBatch(9),
+    keys: keys.map((key, i) => [`k${i}`, key] as const),
+  });
+  const state = stateOf({ ...slot, hash: 'h' }, { ...slot, appendKeys: ['a'] }, slot, {
+    ...slot,
+    attempt: 4,
+  });
+  expect(decodeBatchState(encodeBatchState(state))).toEqual(state);
+  expect(encodeBatchState(stateOf(...Array(100).fill(slot))).length).toBeLessThan(100 * 40);
 });

@@ -44,7 +44,17 @@ export function headAfter({ head, runs, isImported }: BatchState): number {
   return last === undefined ? head : frameCounter(last.bytes) + last.ends.length - 1;
 }
 
-export function encodeBatchState({ runs, ...fields }: BatchState): Uint8Array {
+/** The short form of a key of `modify()`, which has one put and no hash. A busy state has many. */
+type SlotRow = [name: string, sequence: number, firstCounter: number, origin: string, acks: number];
+
+export function encodeBatchState({ runs, keys: all, ...others }: BatchState): Uint8Array {
+  const [keys, slots]: [BatchState['keys'][number][], SlotRow[]] = [[], []];
+  for (const entry of all) {
+    const [name, { hash, attempt, written, appendKeys }] = entry;
+    if (hash !== '' || appendKeys.join() !== '') keys.push(entry);
+    else slots.push([name, attempt, written.firstCounter, written.origin, written.acks]);
+  }
+  const fields = { ...others, keys, ...(slots.length > 0 && { slots, partition: all[0]?.[1].partition }) };
   // Names and hashes are ASCII.
   const json = JSON.stringify(fields);
   const packed = encodePacked(runs);
@@ -64,6 +74,10 @@ export function decodeBatchState(bytes: Uint8Array): BatchState {
       `a serial partition's register has the unknown format ${bytes[0]}`,
     );
   const packedAt = JSON_AT + new DataView(bytes.buffer, bytes.byteOffset).getUint32(1);
-  const fields = JSON.parse(keyText(bytes.subarray(JSON_AT, packedAt)));
+  const { slots = [], partition, ...fields } = JSON.parse(keyText(bytes.subarray(JSON_AT, packedAt)));
+  for (const [name, attempt, firstCounter, origin, acks] of slots as SlotRow[]) {
+    const written = { ok: true, firstCounter, origin, acks, level: 'QUORUM' };
+    fields.keys.push([name, { step: 'stored', partition, hash: '', appendKeys: [''], attempt, written }]);
+  }
   return { origins: [], ...fields, runs: decodePacked(bytes.subarray(packedAt)) };
 }

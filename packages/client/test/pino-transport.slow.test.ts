@@ -16,6 +16,7 @@ function loseResponses(count: number): { lost: number } {
   const state = { lost: 0 };
   const spy = vi.spyOn(NodePool.prototype, 'pick').mockImplementation(function (this: NodePool, partition) {
     const connection = pick.call(this, partition);
+    if (state.lost === count) return connection;
     const lossy = (name: 'write' | 'settle') => ({
       async mutate(input: never) {
         const response = await connection.call.batches[name].mutate(input);

@@ -174,7 +174,7 @@ const BUGS: readonly Mutation[] = [
     breaks: 'the register of a partition that has records is removed',
     change: { find: 'ballot.head >', replace: '0 >' },
     invariants: ['I41'],
-    script: 'a refused creation leaves the register with the keys that it carries',
+    script: 'a refused creation leaves the register and the idempotency keys',
   },
   {
     name: 'retired-proposal-adopted',

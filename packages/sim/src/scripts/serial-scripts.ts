@@ -151,11 +151,12 @@ export const SERIAL_SCRIPTS: Scripts = {
     await end();
   },
 
-  async 'a refused creation leaves the register with the keys that it carries'(world) {
+  async 'a refused creation leaves the register and the idempotency keys'(world) {
     const { s, client } = await startSerial(world);
     const stop = s.intercept('a', ['batches.writeAll'], async (serve) => {
       stop();
       await serve();
+      await s.sleep(IDLE_MS);
       const creating = s.connect('operator', 'a').createPartition(SERIAL, { replicationFactor: 3 });
       const code = await creating.then(String, (thrown) => toMendlogError(thrown).code);
       required(code === 'PARTITION_EXISTS', `the creation ends with ${code}`);

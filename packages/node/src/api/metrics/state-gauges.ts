@@ -58,7 +58,7 @@ export function stateGauges(replica: Replica, { totals, disk, forecast, gate, fa
     gaugeBy(
       'partition',
       'mendlog_partition_stored_bytes',
-      'Disk space of each partition; the largest 1,000',
+      'Disk space of each partition, including internal ones; the largest 1,000',
       () =>
         heldPartitions(store)
           .map(({ partition }): [string, number] => [partition, storedBytesIn(store, partition)])
@@ -91,8 +91,16 @@ export function stateGauges(replica: Replica, { totals, disk, forecast, gate, fa
       const { stored, replayed, expired, dropped, failed } = hints.stats();
       return Object.entries({ stored, replayed, expired, dropped, failed });
     }),
-    gauge('mendlog_partitions', 'Partitions on this replica', () => totals().partitions),
-    gauge('mendlog_records', 'Records on this replica', () => totals().records),
+    gauge(
+      'mendlog_partitions',
+      'Partitions on this replica, without internal ones',
+      () => totals().partitions,
+    ),
+    gauge(
+      'mendlog_records',
+      'Records on this replica, without those of internal partitions',
+      () => totals().records,
+    ),
     gauge(
       'mendlog_store_votes',
       '1 if all partitions on this node are in sync, 0 while it is recovering',

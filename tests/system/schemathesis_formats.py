@@ -30,12 +30,13 @@ def filter_case(context, case):
 
 @schemathesis.hook
 def filter_failure(context, failure, case, response):
-    """A condition may be false. It also needs a serial partition, and must agree with the request's other conditions."""
+    """A condition may be false. It needs a serial partition, as does a put's idempotency key, and must agree with the
+    request's other conditions."""
     if not isinstance(failure, RejectedPositiveData):
         return True
     if response.status_code == 412:
         return False
     request = f"{case.path} {case.query} {case.headers} {case.body}"
-    has_condition = re.search(r"/api/(head|write-all)/|if-?(match|none-match|absent|version|head)", request, re.I)
+    has_condition = re.search(r"/api/(head|write-all)/|if-?(match|none-match|absent|version|head)|idempotency-?key", request, re.I)
     is_about_it = re.search(r"@serial|If-(None-)?Match|if(Absent|Version|Head)", response.text)
     return not (response.status_code == 400 and has_condition and is_about_it)

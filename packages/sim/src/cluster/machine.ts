@@ -221,11 +221,15 @@ export class Machine {
     const { heartbeat } = handlers;
     if (!hidesCondition && this.upgradeMs === 0) return;
     Object.assign(handlers, {
-      heartbeat: async (...call: Parameters<typeof heartbeat>) => ({
-        ...(await heartbeat(...call)),
-        ...(hidesCondition && { condition: undefined }),
-        ...(world.scheduler.nowMs < this.upgradeMs && { release: undefined }),
-      }),
+      heartbeat: async (...call: Parameters<typeof heartbeat>) => {
+        // The cluster may refuse a new node of the previous release.
+        if (this.node !== undefined && this.node.replica.peers.view.standing !== 'member') this.upgradeMs = 0;
+        return {
+          ...(await heartbeat(...call)),
+          ...(hidesCondition && { condition: undefined }),
+          ...(world.scheduler.nowMs < this.upgradeMs && { release: undefined }),
+        };
+      },
     });
   }
 

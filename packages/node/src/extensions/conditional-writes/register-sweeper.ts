@@ -1,5 +1,5 @@
 /** Empties and removes registers: those in the shared partition, those of dropped partitions, and all before a wipe. */
-import { forEachConcurrently, LIMITS, placedAs, readFrame } from '@mendlog/core';
+import { forEachConcurrently, frameIsTombstone, placedAs, readFrame } from '@mendlog/core';
 import { droppedEntry } from '@mendlog/core/cluster';
 import {
   BALLOTS_PARTITION,
@@ -100,16 +100,13 @@ export class RegisterSweeper {
 
   async #emptyIn(home: string): Promise<void> {
     const { stores, settle } = this.#parts;
-    for await (const { frames } of stores.entries(home, { prefix: '', limit: LIMITS.rangesMax })) {
-      const states = frames.map(readFrame).filter(({ key }) => key?.includes('/'));
-      const filled = states.filter(({ value }) => decodeBatchState(value).runs.length > 0);
-      await forEachConcurrently(
-        partitionsOf(filled.map(({ key = '' }) => key)),
-        PARALLEL_REGISTERS,
-        async (partition) => {
-          await settle(partition);
-        },
-      );
+    for await (const keys of stores.keys(home, '')) {
+      const states = keys.filter((key) => key.includes('/'));
+      const frames = await Promise.all(states.map((key) => stores.view(home).get(key)));
+      const filled = states.filter((_, i) => holdsRecords(frames[i]));
+      await forEachConcurrently(partitionsOf(filled), PARALLEL_REGISTERS, async (partition) => {
+        await settle(partition);
+      });
     }
   }
 
@@ -166,6 +163,14 @@ export class RegisterSweeper {
     const { peers, placement } = this.#parts;
     return coordinatorAmong(peers, placement.replicaSet(partition)) === peers.self;
   }
+}
+
+function holdsRecords(state: Uint8Array | undefined): boolean {
+  return (
+    state !== undefined &&
+    !frameIsTombstone(state) &&
+    decodeBatchState(readFrame(state).value).runs.length > 0
+  );
 }
 
 /** The partitions to whose registers these keys belong. */

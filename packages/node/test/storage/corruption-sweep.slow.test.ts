@@ -57,8 +57,8 @@ type Sweep = Awaited<ReturnType<typeof prepare>>;
 type Round = ReturnType<typeof damage>;
 
 async function prepare(cluster: BareCluster, factor: number, zones: string) {
-  // Zones take effect with a membership change.
-  if (zones) await cluster.withClient((client) => client.cluster.change({ replicationFactor: factor }));
+  // A new cluster is ready once its zones are in effect.
+  await Promise.all(cluster.running.map((node) => node.ready()));
   const replicas = await build(cluster, factor);
   await cluster.withClient(async (client) => {
     await vi.waitFor(async () => expect((await client.cluster.verify()).isEqual).toBe(true), PATIENCE);

@@ -255,6 +255,8 @@ async function check(sweep: Sweep, round: Round, seed: number): Promise<string[]
     for (const one of await Promise.allSettled(ids.map((id) => start(cluster, id, round))))
       if (one.status === 'rejected') throw one.reason;
   await cluster.allSeen();
+  // If all stores were lost, the new cluster applies its zones first.
+  await Promise.all(cluster.running.map((node) => node.ready()));
   await using client = createClient({ nodes: Object.values(cluster.urls) });
   if (isMinority && seed % 3 === 0) await expectReads(sweep, round, client);
   const losses = await expectRules(sweep, round, client);

@@ -427,7 +427,7 @@ export const SCENARIOS: Record<Simulation, (random: Random) => Scenario> = {
       limits: {
         ...base.limits,
         writeQueueBytesMax: 8000,
-        ...(base.limits.readQueueMax && { readQueueMax: Math.max(4, base.limits.readQueueMax) }),
+        ...(base.limits.readQueueMax && { readQueueMax: Math.max(8, base.limits.readQueueMax) }),
       },
       partitions: partitions.slice(0, random.between(1, 2)),
       keys: [...'uxyz'].slice(-random.of([1, 2, 4])),

@@ -98,7 +98,7 @@ test.each(PARTITION_KINDS)(
   'damage: a replica that has lost its blocks is repaired, and no update is lost or repeated ($kind)',
   async ({ suffix }) => {
     await using cluster = await BareCluster.start(3, QUIET);
-    const app = cluster.client('n1').partition(`app${suffix}`);
+    let app = cluster.client('n1').partition(`app${suffix}`);
     const appendOnce = () => app.append('once', { idempotencyKey: 'once' });
     const { version } = await appendOnce();
     await append(cluster, 1000, app.name);
@@ -106,6 +106,8 @@ test.each(PARTITION_KINDS)(
       expect(await increment(app, 'count')).toBe(2 * i + 1);
       await cluster.converged();
       await restart(cluster, loseSegments, [id]);
+      // The earlier client may not have reconnected yet.
+      app = cluster.client('n1').partition(app.name);
       expect(await increment(app, 'count')).toBe(2 * i + 2);
       expect(await appendOnce()).toMatchObject({ version });
       await expect
@@ -125,8 +127,8 @@ test.each([
   'loss: a register with no intact copy is reported, and stops no write or backup (nodes=$nodes, first=$first)',
   async ({ nodes, first }) => {
     await using cluster = await BareCluster.start(nodes, { ...QUIET, compression: 'none' });
-    const client = cluster.client('n1');
-    const visits = client.partition('visits@serial');
+    let client = cluster.client('n1');
+    let visits = client.partition('visits@serial');
     await append(cluster, 3);
     for (let i = 0; i < 5; i++) await increment(visits, 'count');
     // This is how the register's state begins once it is emptied.
@@ -134,6 +136,8 @@ test.each([
     // A wipe empties the register on every replica.
     await client.cluster.wipe();
     await restart(cluster, (dataDir) => spoilFrames(dataDir, [state], 3));
+    client = cluster.client('n1');
+    visits = client.partition(visits.name);
     const count = first === 'write' ? await increment(visits, 'count') : 5;
     const to = cluster.dataDirOf('backups');
     expect(await backupCluster(client, { to, allowIncomplete: true })).toMatchObject({

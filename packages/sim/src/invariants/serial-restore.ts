@@ -11,7 +11,7 @@ import { restored } from '../faults/disk-faults.js';
 import type { Snapshot } from '../faults/fault.js';
 import { atomicWriteOf } from '../workloads/serial-client.js';
 import type { WorkloadContext } from '../workloads/workload.js';
-import type { LedgerRecord, RecordLedger } from './record-ledger.js';
+import { type LedgerRecord, RecordLedger } from './record-ledger.js';
 
 const ATTEMPTS_MAX = 50;
 
@@ -24,7 +24,11 @@ export async function checkRestore(
   const monitor = monitors.serial.get(name);
   if (monitor === undefined) throw new TypeError(`${name} is not serial`);
   const isInHistory = monitor.rewinding();
-  cluster.observeWith(recordingIn(monitors.ledger));
+  // A proposal that the undone history had replaced may now be decided, under the version of a record that is gone.
+  const ledger = new RecordLedger(world);
+  for (const record of monitors.ledger.all(name))
+    if (machines.some((machine) => backupOf(machine).disk.holds(record))) ledger.offered(name, record.frame);
+  cluster.observeWith(recordingIn(ledger));
   for (const machine of machines) machine.replaceDisk(restored(world, backupOf(machine)));
   await Promise.all(machines.map((machine) => machine.start()));
   const partition = cluster.connect('restorer').partition(name, { codec: textCodec });

@@ -16,12 +16,17 @@ export function companionsOf(partition: string): string[] {
   return isSerialPartition(partition) ? [ballotsOf(partition), usedKeysOf(partition)] : [];
 }
 
+/** Whether the name is that of a shared partition, or of a companion of its kind. Every write asks this. */
+function isOfKind(name: string, shared: string): boolean {
+  return name.startsWith(shared) && (name === shared || placedAs(name) !== name);
+}
+
 export function holdsBallots(name: string): boolean {
-  return name === BALLOTS_PARTITION || name === ballotsOf(placedAs(name));
+  return isOfKind(name, BALLOTS_PARTITION);
 }
 
 export function holdsUsedKeys(name: string): boolean {
-  return name === IDEMPOTENCY_PARTITION || name === usedKeysOf(placedAs(name));
+  return isOfKind(name, IDEMPOTENCY_PARTITION);
 }
 
 export function isInternalPartition(name: string): boolean {

@@ -10,17 +10,16 @@ import {
 import { levelText, majorityOf, type WriteOutcome } from '@mendlog/core/quorum';
 import { asBuffer } from '@mendlog/transport/as-buffer';
 import { SharedCalls } from '@mendlog/transport/shared-calls';
-import { LOCAL_CALLER } from '../../protocol/request-caller.js';
 import { stateKeyOf } from '../../quorum/key-register.js';
 import type { Uses } from '../../replica/extension-host.js';
 import type { Idempotency } from '../idempotency/start.js';
 import type { OwnerPorts } from './owner-ports.js';
 import type { PinnedHeads } from './pinned-heads.js';
-import { errorOf, LAST_ROW, type RegisterStores, written } from './register-stores.js';
+import { errorOf, type RegisterStores, written } from './register-stores.js';
 
 export interface OwnerAdapterOptions
   extends Uses<'runtime' | 'incarnation' | 'writeTimeoutMs' | 'store' | 'catalog' | 'clocks' | 'losses'>,
-    Uses<'peers' | 'placement' | 'records' | 'loadFrames' | 'coordinator' | 'survey'>,
+    Uses<'peers' | 'placement' | 'records' | 'loadFrames' | 'coordinator'>,
     Pick<OwnerPorts, 'registers'> {
   readonly pins: PinnedHeads;
   readonly stores: RegisterStores;
@@ -31,15 +30,11 @@ export interface OwnerAdapterOptions
 }
 
 export function ownerPorts(options: OwnerAdapterOptions): OwnerPorts {
-  const { runtime, store, peers, placement, catalog, coordinator, survey, records, stores, idempotency } =
-    options;
+  const { runtime, store, peers, placement, catalog, coordinator, records, stores, idempotency } = options;
   const stampMs = () => options.clocks.stampMs();
   const publications = new SharedCalls<PackedGroup, WriteOutcome>({
     itemsMax: LIMITS.batchGroupsMax,
   });
-  const outlines = async (partition: string, level: 'QUORUM' | 'ALL' = 'QUORUM') => [
-    ...(await survey.outlines({ partition, ...LAST_ROW }, level, LOCAL_CALLER)).values(),
-  ];
 
   const ports: OwnerPorts = {
     runtime,
@@ -104,8 +99,7 @@ export function ownerPorts(options: OwnerAdapterOptions): OwnerPorts {
       return page?.next === undefined ? page?.frames : undefined;
     },
 
-    readHead: async (partition, level) =>
-      Math.max(...(await outlines(partition, level)).map(({ head }) => head)),
+    readHead: async (partition, level) => (await stores.bounds(partition, level)).head,
 
     async readWatermark(partition) {
       const fenceAt = async (node: string): Promise<number> =>
@@ -113,11 +107,11 @@ export function ownerPorts(options: OwnerAdapterOptions): OwnerPorts {
           ? (store.summary(partition)?.fencedTo ?? 0)
           : (await peers.connectionTo(node).call.peer.purgeDigest.query({ partition })).fencedTo;
       const live = peers.worthWaitingFor(placement.replicaSet(partition));
-      const [found, fences] = await Promise.all([
-        outlines(partition),
+      const [{ trimmedTo }, fences] = await Promise.all([
+        stores.bounds(partition),
         Promise.all(live.map((node) => fenceAt(node).catch(() => 0))),
       ]);
-      return Math.max(...found.map(({ trimmedTo }) => trimmedTo), ...fences);
+      return Math.max(trimmedTo, ...fences);
     },
 
     reportLoss(cause, partitionId, fromId) {

@@ -53,7 +53,7 @@ export interface StoreView extends RegisterStore {
 const PAGE_KEYS = 64;
 const NO_VALUE = new Uint8Array(0);
 /** Covers no records, for an outline that is read only for its head and watermark. */
-export const LAST_ROW = { level: 1, range: { from: allRows(1).to, to: allRows(1).to } };
+const LAST_ROW = { level: 1, range: { from: allRows(1).to, to: allRows(1).to } };
 
 export class RegisterStores {
   /** Reads keys at QUORUM. Only keys after the first can fail with TOO_LARGE. */
@@ -83,7 +83,9 @@ export class RegisterStores {
         throw errorOf(outcome);
       },
       first: async (prefix: string, except?: readonly string[]) => {
-        for await (const { frames } of this.entries(partition, { prefix, except, limit: 1 })) {
+        const page = (after: string | undefined) =>
+          this.#parts.records.entries(partition, { prefix, except, after, limit: 1 }, 'QUORUM');
+        for await (const { frames } of cursorPages(page)) {
           if (frames[0] === undefined) continue;
           view.counter = Math.max(view.counter, frameCounter(frames[0]));
           return frames[0];
@@ -109,13 +111,6 @@ export class RegisterStores {
     return this.#write({ partition, drafts, floor: 0 }, 'real-time');
   }
 
-  entries(
-    partition: string,
-    range: { prefix: string; limit: number; except?: readonly string[] | undefined },
-  ) {
-    return cursorPages((after) => this.#parts.records.entries(partition, { ...range, after }, 'QUORUM'));
-  }
-
   /** Yields pages of the keys that may be live. It reads no value, so a corrupt one does no harm. */
   async *keys(partition: string, prefix: string, start?: string): AsyncGenerator<string[]> {
     const how = { level: 'QUORUM', caller: LOCAL_CALLER, scans: true } as const;
@@ -127,9 +122,18 @@ export class RegisterStores {
     for await (const { keys } of pages) yield keys.map((key) => keyText(key.subarray(1)));
   }
 
-  async trimmedTo(partition: string): Promise<number> {
-    const outlines = await this.#parts.survey.outlines({ partition, ...LAST_ROW }, 'QUORUM', LOCAL_CALLER);
-    return Math.max(...Array.from(outlines.values(), ({ trimmedTo }) => trimmedTo));
+  /** The highest head and watermark among the replicas that the level needs. */
+  async bounds(
+    partition: string,
+    level: 'QUORUM' | 'ALL' = 'QUORUM',
+  ): Promise<{ head: number; trimmedTo: number }> {
+    const outlines = [
+      ...(await this.#parts.survey.outlines({ partition, ...LAST_ROW }, level, LOCAL_CALLER)).values(),
+    ];
+    return {
+      head: Math.max(...outlines.map(({ head }) => head)),
+      trimmedTo: Math.max(...outlines.map(({ trimmedTo }) => trimmedTo)),
+    };
   }
 
   /** Deletes the keys with a prefix that sort after `start`. */

@@ -62,8 +62,8 @@ export class RegisterSweeper {
     const [ballots, keys] = [ballotsOf(partition), usedKeysOf(partition)];
     // The companions are read first, so that these counters cover nothing of a later write.
     const heads = await Promise.all([ports.readHead(ballots), ports.readHead(keys)]);
-    const removedTo = Math.max(catalog.entry(partition)?.floor ?? 0, await stores.trimmedTo(partition));
-    const hasRecords = (await ports.readHead(partition)) > removedTo;
+    const { head, trimmedTo } = await stores.bounds(partition);
+    const removedTo = Math.max(catalog.entry(partition)?.floor ?? 0, trimmedTo);
     if (await ports.registers.mayExist(partition)) {
       heads[0] = await owners.run<number>(partition, {
         caller: LOCAL_CALLER,
@@ -73,13 +73,13 @@ export class RegisterSweeper {
       });
       if (heads[0] === 0) return;
       await changes.trimReplicas(ballots, heads[0]);
-    } else if (hasRecords) return;
+    } else if (head > removedTo) return;
     if (!mayMove) return;
-    for (const [companion, head] of [
+    for (const [companion, floor] of [
       [ballots, heads[0]],
       [keys, heads[1]],
     ] as const)
-      if (head > 0) await entries.change(companion, async (before) => droppedEntry(before, head));
+      if (floor > 0) await entries.change(companion, async (before) => droppedEntry(before, floor));
   }
 
   /** Empties every register that holds records, in the state of any ballot. The replicas must agree. */

@@ -65,7 +65,7 @@ export class SerialRegisters {
     if (own.found !== null || own.isLost || !(await this.#isInShared(partition))) return own;
     // Only a register that has moved is removed, so what is left in the shared partition is outdated.
     // @mutation removed-register-moved-again
-    if ((await this.#stores.trimmedTo(ballotsOf(partition))) > 0) return own;
+    if ((await this.#stores.bounds(ballotsOf(partition))).trimmedTo > 0) return own;
     const { found, isLost } = await this.#takeOverIn(BALLOTS_PARTITION, partition);
     return { ...own, found, isLost, isMoved: true };
   }
@@ -114,7 +114,7 @@ export class SerialRegisters {
       if (frameCounter(frame) >= ballotCounter && decodeBatchState(readFrame(frame).value).runs.length === 0)
         throw replaced();
       // A removal trims the state that hid undecided ones, and a replaced owner's proposal can still arrive above it.
-      const retired = { counter: await this.#stores.trimmedTo(home), origin: ORIGIN_HIGHEST };
+      const retired = { counter: (await this.#stores.bounds(home)).trimmedTo, origin: ORIGIN_HIGHEST };
       // @mutation retired-proposal-adopted
       return (readFrame(frame).key ?? '') < stateKeyOf(partition, retired) ? frame : undefined;
     };

@@ -10,6 +10,7 @@ import { setImmediate } from 'node:timers/promises';
 import { DIGEST_LAYOUT, LIMITS } from '@mendlog/core';
 import { Cluster } from './cluster/cluster.js';
 import { DegradedRun } from './degraded/degraded-run.js';
+import type { Snapshot } from './faults/fault.js';
 import { isolate, linksBetween } from './faults/fault.js';
 import { FaultInjector } from './faults/fault-injector.js';
 import { checkLateJob, checkLostRecord, checkOldStore, checkSecondCluster } from './invariants/epilogues.js';
@@ -18,7 +19,7 @@ import { differenceOf, finalReadOf } from './invariants/final-state.js';
 import { Monitors } from './invariants/monitors.js';
 import { checkReconnection } from './invariants/reconnection.js';
 import type { LedgerRecord } from './invariants/record-ledger.js';
-import { backupsWithoutHole, checkRestore } from './invariants/serial-restore.js';
+import { checkRestore } from './invariants/serial-restore.js';
 import type { Mutation } from './mutations/mutation.js';
 import { kindOfPartition, type Scenario, type Simulation, scenarioOf } from './scenario.js';
 import { runScript } from './scripts/script-list.js';
@@ -207,7 +208,9 @@ async function runCluster(world: World, scenario: Scenario): Promise<void> {
     for (const workload of workloads) await workload.epilogue?.();
   } else if (scenario.epilogue === 'restore of all') {
     await Promise.all(workloads.map((workload) => workload.close()));
-    await checkRestore(context, backupsWithoutHole(context, injector.snapshots));
+    const random = world.randomOf('backups');
+    const backups = new Map([...injector.snapshots].map(([machine, all]) => [machine, random.of(all)]));
+    await checkRestore(context, (machine) => backups.get(machine) as Snapshot);
   } else {
     await Promise.all(workloads.map((workload) => workload.close()));
     cluster.observeWith(new Monitors(cluster));

@@ -1,6 +1,12 @@
 /** `@mendlog/core/repair`: hints, anti-entropy and the recovery of a replica. */
 
-export type { ClusterIdentity, SeenPositions, StorePosition, VoteNote } from '../ports/stored/recovery.js';
+export type {
+  ClusterIdentity,
+  SeenPositions,
+  StorePosition,
+  UndoneWindow,
+  VoteNote,
+} from '../ports/stored/recovery.js';
 export {
   type HintState,
   JOB_REASONS,

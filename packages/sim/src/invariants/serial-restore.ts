@@ -1,7 +1,7 @@
 /**
  * Restores all nodes, each from a backup of another time, and checks the first partition, which is serial and untrimmed.
  *
- *   I35  it is at some point of its history
+ *   I35  it is at some point of its history, or a loss is reported
  *   I34  the repeat of a write with an idempotency key is acknowledged only if the partition then has that write
  */
 import { textCodec } from '@mendlog/client';
@@ -11,7 +11,7 @@ import { restored } from '../faults/disk-faults.js';
 import type { Snapshot } from '../faults/fault.js';
 import { atomicWriteOf } from '../workloads/serial-client.js';
 import type { WorkloadContext } from '../workloads/workload.js';
-import { type LedgerRecord, RecordLedger } from './record-ledger.js';
+import { RecordLedger } from './record-ledger.js';
 
 const ATTEMPTS_MAX = 50;
 
@@ -31,7 +31,8 @@ export async function checkRestore(
   cluster.observeWith(recordingIn(ledger));
   for (const machine of machines) machine.replaceDisk(restored(world, backupOf(machine)));
   await Promise.all(machines.map((machine) => machine.start()));
-  const partition = cluster.connect('restorer').partition(name, { codec: textCodec });
+  const client = cluster.connect('restorer');
+  const partition = client.partition(name, { codec: textCodec });
   const scan = async (): Promise<string[]> => {
     const versions: string[] = [];
     for await (const { version } of partition.scan()) versions.push(version);
@@ -52,8 +53,13 @@ export async function checkRestore(
   if (!(await world.eventually('I16', unrecovered))) return;
   const head = await retried(() => partition.head());
   const found = await retried(scan);
-  if (!isInHistory(head, found))
+  if (!isInHistory(head, found)) {
+    const { losses } = await retried(() => client.cluster.losses());
+    const ranges = losses.flatMap(({ partitions }) => partitions);
+    if (ranges.some(({ partitionId, fromId }) => partitionId === name && fromId === null))
+      return world.count('hole after a restore');
     world.violated('I35', `after a restore, [${found}] is no state at ${head}`, name);
+  }
 
   const answered: string[] = [];
   for (const { writes, ifHead, idempotencyKey = '' } of monitor.keyedRequests()) {
@@ -69,33 +75,6 @@ export async function checkRestore(
   const stored = await retried(scan);
   for (const version of answered.filter((one) => !stored.includes(one)))
     world.violated('I34', `after a restore, a repeat is acknowledged at ${version}, which is lost`, name);
-}
-
-/**
- * Chooses a backup of each node at random. Together they have no hole below their highest record. A hole is a loss that
- * the cluster cannot notice, because counters may jump and keys be overwritten.
- */
-export function backupsWithoutHole(
-  { cluster, monitors }: WorkloadContext,
-  snapshots: ReadonlyMap<Machine, readonly Snapshot[]>,
-): (machine: Machine) => Snapshot {
-  const [name = ''] = cluster.scenario.partitions;
-  const random = cluster.world.randomOf('backups');
-  // The first snapshots are empty, so there is such a choice.
-  for (;;) {
-    const chosen = new Map([...snapshots].map(([machine, all]) => [machine, random.of(all)]));
-    const disks = [...chosen.values()].map(({ disk }) => disk);
-    const head = Math.max(...disks.map(({ flushed }) => flushed.head(name)));
-    const isCovered = (record: LedgerRecord): boolean =>
-      disks.some((disk) => disk.holds(record) || record.version.counter <= disk.flushed.purgedTo(name));
-    const hasHole = monitors.ledger
-      .all(name)
-      .some(
-        ({ version: { counter }, rivals }) =>
-          counter <= head && !rivals.some((rival) => rival.version.counter >= counter && isCovered(rival)),
-      );
-    if (!hasHole) return (machine) => chosen.get(machine) as Snapshot;
-  }
 }
 
 /** Takes the place of the monitors, which assume that nothing acknowledged is ever lost. */

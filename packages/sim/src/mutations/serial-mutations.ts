@@ -212,6 +212,13 @@ const BUGS: readonly Mutation[] = [
     script: 'a restored register that is ahead of the records publishes nothing',
   },
   {
+    name: 'hole-not-reported',
+    breaks: 'a restore of all nodes leaves a hole, and no loss is reported',
+    change: { condition: 'false' },
+    invariants: ['I35'],
+    script: 'a hole that a restore of all nodes leaves is reported',
+  },
+  {
     name: 'key-of-lost-write-honoured',
     breaks: 'a repeat is acknowledged although a restore has undone its write',
     change: { condition: 'false' },

@@ -77,6 +77,21 @@ export const REGISTER_SCRIPTS: Scripts = {
     await restore(endRefusal, ballotsOf(SERIAL));
   },
 
+  async 'a hole that a restore of all nodes leaves is reported'(world) {
+    const { s, client } = await startSerial(world, { node: NO_HEALING });
+    await s.sleep(3000);
+    const backups = new Map(s.cluster.machines.map((machine) => [machine.id, snapshotOf(world, machine)]));
+    const endRefusals = [
+      s.refuse('abc', ...HEALING_CALLS),
+      refuseStores(s, 'b', (input) => mentions(input, 'missed')),
+    ];
+    for (const value of ['missed', 'kept']) await expectOk(client.write(put(value, value)));
+    await s.sleep(300);
+    backups.set('b', snapshotOf(world, s.machine('b')));
+    for (const end of endRefusals) end();
+    await checkRestore(s, ({ id }) => required(backups.get(id), `${id} has no backup`));
+  },
+
   async 'a restored idempotency key counts only if its write has survived'(world) {
     const { s, client, restore } = await startBackup(world);
     const endRefusal = refuseStores(s, 'b', (input) => mentions(input, 'lost'));

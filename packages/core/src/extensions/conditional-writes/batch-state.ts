@@ -23,6 +23,8 @@ export interface BatchState {
   readonly origins: CounterOrigins;
   /** Until this time, the shared partition of idempotency keys may have some of this one's, from format 14 or a restore. */
   readonly sharedKeysUntilMs?: number | undefined;
+  /** Names the latest restore of all nodes after which an owner has looked for holes, by the start of its undone period. */
+  readonly checkedRestoreMs?: number | undefined;
 }
 
 const STATE_FORMAT = 1;

@@ -21,7 +21,12 @@ export interface ClusterIdentity {
    * The periods whose writes were discarded by restoring all nodes to an earlier state. Their counters have been reused
    * since.
    */
-  readonly undone: readonly TimeWindow[];
+  readonly undone: readonly UndoneWindow[];
+}
+
+export interface UndoneWindow extends TimeWindow {
+  /** The time of the second oldest backup. Whatever two nodes had stored by then is in some backup. */
+  readonly completeToMs?: number | undefined;
 }
 
 /**

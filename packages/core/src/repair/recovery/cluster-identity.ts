@@ -2,7 +2,7 @@
  * The identity of a cluster is the set of stores that founded it. Any two majorities of the same stores intersect, so
  * founders need no agreement: identities that share a store belong to one cluster, and are merged on contact.
  */
-import type { ClusterIdentity } from '../../ports/stored/recovery.js';
+import type { ClusterIdentity, UndoneWindow } from '../../ports/stored/recovery.js';
 
 /** What a node reports to its peers about the lineage of its store. */
 export interface IdentityReport {
@@ -45,17 +45,22 @@ export function clusterRelation(own: IdentityReport, peer: IdentityReport): Clus
 export function mergeIdentities(own: ClusterIdentity, peer: ClusterIdentity): ClusterIdentity {
   // A shortcut for the usual case, since this runs for every heartbeat request and response.
   if (isSameIdentity(own, peer)) return own;
-  const undone = new Map<number, number>();
-  for (const { fromMs, toMs } of [...own.undone, ...peer.undone])
-    undone.set(fromMs, Math.max(toMs, undone.get(fromMs) ?? 0));
+  const undone = new Map<number, UndoneWindow>();
+  for (const window of [...own.undone, ...peer.undone]) {
+    const known = undone.get(window.fromMs);
+    undone.set(window.fromMs, known === undefined ? window : mergeWindows(known, window));
+  }
   return {
     founders: [...new Set([...own.founders, ...peer.founders])].sort().slice(0, FOUNDERS_MAX),
     origin: own.origin === peer.origin ? own.origin : 'upgraded',
-    undone: [...undone]
-      .sort(([a], [b]) => a - b)
-      .slice(-UNDONE_MAX)
-      .map(([fromMs, toMs]) => ({ fromMs, toMs })),
+    undone: [...undone.values()].sort((a, b) => a.fromMs - b.fromMs).slice(-UNDONE_MAX),
   };
+}
+
+function mergeWindows(a: UndoneWindow, b: UndoneWindow): UndoneWindow {
+  const times = [a, b].flatMap(({ completeToMs }) => completeToMs ?? []);
+  const toMs = Math.max(a.toMs, b.toMs);
+  return { fromMs: a.fromMs, toMs, ...(times.length > 0 && { completeToMs: Math.min(...times) }) };
 }
 
 export function isSameIdentity(a: ClusterIdentity, b: ClusterIdentity): boolean {
@@ -64,7 +69,10 @@ export function isSameIdentity(a: ClusterIdentity, b: ClusterIdentity): boolean 
     a.founders.length === b.founders.length &&
     a.founders.every((founder, i) => founder === b.founders[i]) &&
     a.undone.length === b.undone.length &&
-    a.undone.every(({ fromMs, toMs }, i) => fromMs === b.undone[i]?.fromMs && toMs === b.undone[i].toMs)
+    a.undone.every(({ fromMs, toMs, completeToMs }, i) => {
+      const other = b.undone[i];
+      return fromMs === other?.fromMs && toMs === other.toMs && completeToMs === other.completeToMs;
+    })
   );
 }
 

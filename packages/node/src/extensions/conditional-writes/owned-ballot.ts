@@ -40,6 +40,7 @@ import { asBuffer } from '@mendlog/transport/as-buffer';
 import type { LastRecords } from '../../replica/extension-host.js';
 import { KeyHomes } from './key-homes.js';
 import type { OwnerPorts } from './owner-ports.js';
+import { mayHaveHole } from './restored-holes.js';
 import type { SerialBallot } from './serial-registers.js';
 import { UsedKeys } from './used-keys.js';
 
@@ -96,8 +97,10 @@ export class OwnedBallot {
     // @mutation takeover-skips-deciding
     await owned.#decide(state);
     if (ballot.isLost) ports.reportLoss('corrupt register', partition, storedHead + 1);
-    if (isAheadOf(found, storedHead)) ports.reportLoss('outdated files', partition, storedHead + 1);
+    const isAhead = isAheadOf(found, storedHead);
+    if (isAhead) ports.reportLoss('outdated files', partition, storedHead + 1);
     await owned.#publishFound(state);
+    await owned.#checkRestore(!isAhead && storedHead <= headAfter(found));
     return owned;
   }
 
@@ -111,7 +114,8 @@ export class OwnedBallot {
 
   /** Whether the next request needs a new ballot. */
   get isOver(): boolean {
-    return this.#isRetired || (this.isShared && this.#ports.registers.haveMoved);
+    const isRestored = this.#ports.lastRestore()?.fromMs !== this.#state.checkedRestoreMs;
+    return this.#isRetired || isRestored || (this.isShared && this.#ports.registers.haveMoved);
   }
 
   /** Whether the partition has had this version, even if its record is gone. Undefined if that is not known. */
@@ -181,6 +185,7 @@ export class OwnedBallot {
       ...(await this.#usedKeys.carry(batch, requests)),
       origins: originsAbove(this.#state.origins, this.#head, this.#ports.origin),
       sharedKeysUntilMs: this.sharedKeysUntilMs,
+      checkedRestoreMs: this.#state.checkedRestoreMs,
     };
     // @mutation publish-while-deciding
     await this.#decide(state);
@@ -206,6 +211,7 @@ export class OwnedBallot {
       head: Math.max(batch.head, this.#head),
       origins,
       ...keysAreShared(this.#ports),
+      checkedRestoreMs: this.#state.checkedRestoreMs,
     };
     await this.#decide(state);
     const [records] = state.runs;
@@ -248,6 +254,19 @@ export class OwnedBallot {
     });
     // @mutation batch-not-confirmed
     await this.#ballot.confirm();
+  }
+
+  /** Reports a loss if a restore of all nodes may have left a hole. The next state records that this was checked. */
+  async #checkRestore(isLastBatchWhole: boolean): Promise<void> {
+    const [ports, partition, { checkedRestoreMs, isImported }] = [this.#ports, this.#partition, this.#state];
+    const { fromMs, completeToMs } = ports.lastRestore() ?? {};
+    const isDue = fromMs !== checkedRestoreMs && completeToMs !== undefined;
+    if (isDue && !isImported && ports.majorityOf(partition) > 1) {
+      // @mutation hole-not-reported
+      if (await mayHaveHole(ports, { partition, head: this.#head, isLastBatchWhole, completeToMs }))
+        ports.reportLoss('outdated files', partition, null);
+    }
+    this.#state = { ...this.#state, checkedRestoreMs: fromMs };
   }
 
   async #publishFound(found: BatchState): Promise<void> {

@@ -19,7 +19,7 @@ import { errorOf, type RegisterStores, written } from './register-stores.js';
 
 export interface OwnerAdapterOptions
   extends Uses<'runtime' | 'incarnation' | 'writeTimeoutMs' | 'store' | 'catalog' | 'clocks' | 'losses'>,
-    Uses<'peers' | 'placement' | 'records' | 'loadFrames' | 'coordinator'>,
+    Uses<'lineage' | 'peers' | 'placement' | 'records' | 'loadFrames' | 'coordinator'>,
     Pick<OwnerPorts, 'registers'> {
   readonly pins: PinnedHeads;
   readonly stores: RegisterStores;
@@ -98,6 +98,13 @@ export function ownerPorts(options: OwnerAdapterOptions): OwnerPorts {
       const page = await records.scan(partition, range, 'QUORUM').catch(() => undefined);
       return page?.next === undefined ? page?.frames : undefined;
     },
+
+    async readPageDown(partition, to) {
+      const range = { ...rangeOfCounters({ from: 1, to }), descending: true, withErasers: true };
+      return (await records.scan(partition, range, 'QUORUM')).frames;
+    },
+
+    lastRestore: () => options.lineage?.cluster?.undone.at(-1),
 
     readHead: async (partition, level) => (await stores.bounds(partition, level)).head,
 

@@ -2,6 +2,7 @@
 import type { IndexRange, Loaded, PackedGroup, RecordKey, Version } from '@mendlog/core';
 import type { KeyState, StoredKey } from '@mendlog/core/extensions';
 import type { WriteLevel } from '@mendlog/core/quorum';
+import type { UndoneWindow } from '@mendlog/core/repair';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { WrittenGroup } from '../../protocol/record-service.js';
 import type { SerialRegisters } from './serial-registers.js';
@@ -31,12 +32,16 @@ export interface OwnerPorts {
   publishImported(records: PackedGroup): Promise<Loaded>;
   /** Reads counters at QUORUM, with erasers. Resolves to undefined if that fails, or needs more than one page. */
   readPage(partition: string, counters: IndexRange): Promise<readonly Uint8Array[] | undefined>;
+  /** Reads the first records at or below a counter, in descending order, at QUORUM, with erasers. */
+  readPageDown(partition: string, from: number): Promise<readonly Uint8Array[]>;
+  /** The latest restore of all nodes. */
+  lastRestore(): UndoneWindow | undefined;
   /** The highest counter on a majority of the replicas, or on all. */
   readHead(partition: string, level?: 'ALL'): Promise<number>;
   /** The highest trim watermark or fence among the replicas that respond. */
   readWatermark(partition: string): Promise<number>;
-  /** Reports that records of the partition may be lost, from this counter on. */
-  reportLoss(cause: 'outdated files' | 'corrupt register', partition: string, fromId: number): void;
+  /** Reports that records of the partition may be lost, from this counter on, if that is known. */
+  reportLoss(cause: 'outdated files' | 'corrupt register', partition: string, fromId: number | null): void;
   /** Tells the partition's consumers that records with this timestamp have only now been published, if that is late. */
   notePublished(partition: string, timeMs: number): Promise<void>;
 }

@@ -152,9 +152,9 @@ export class ClusterGuard {
     const times = [this.#stateMs, ...recovering.flatMap((peer) => peer.cluster?.stateMs ?? [])];
     const fromMs = Math.max(...times);
     if (times.length < peers.nodeIds.length || fromMs === 0 || this.#options.isInSync()) return;
-    this.#persist(
-      mergeIdentities(cluster, { ...cluster, undone: [{ fromMs, toMs: this.#options.runtime.wallMs() }] }),
-    );
+    const [, completeToMs = fromMs] = times.sort((a, b) => a - b);
+    const undone = [{ fromMs, toMs: this.#options.runtime.wallMs(), completeToMs }];
+    this.#persist(mergeIdentities(cluster, { ...cluster, undone }));
     this.#hasUndone = true;
   }
 

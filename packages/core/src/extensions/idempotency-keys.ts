@@ -30,6 +30,21 @@ export interface StoredKey extends Omit<SendingKey, 'step'> {
 
 export type IdempotencyState = SendingKey | StoredKey;
 
+/** Starts the name of a partition's register for unused keys. No key's own register has a colon in its name. */
+export const BATCH_PREFIX = 'batch:';
+
+/** The state of that register: the keys whose first attempts were sent last, or are about to be. */
+export interface KeyBatch {
+  readonly partition: string;
+  readonly keys: readonly BatchedKey[];
+}
+
+export type BatchedKey = readonly [name: string, hash: string, appendKey: string, batchHash?: string];
+
+export function sendingKeyOf(partition: string, [, hash, appendKey, batchHash]: BatchedKey): SendingKey {
+  return { step: 'sending', partition, hash, batchHash, appendKeys: [appendKey], attempt: 0 };
+}
+
 export function isIdempotencyKey(key: unknown): key is string {
   if (typeof key !== 'string' || key === '' || key.length > IDEMPOTENCY_KEY_LENGTH_MAX) return false;
   // UTF-8 cannot tell one lone surrogate from another.

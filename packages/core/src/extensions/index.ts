@@ -71,6 +71,8 @@ export {
 export { type Handled, handledRecords } from './consumers/handled-records.js';
 export { type LeaseVote, type LeaseVoteRequest, LeaseVotes } from './consumers/lease-votes.js';
 export {
+  BATCH_PREFIX,
+  type BatchedKey,
   checkIdempotencyKey,
   IDEMPOTENCY_KEY_LENGTH_MAX,
   IDEMPOTENCY_PARTITION,
@@ -78,8 +80,10 @@ export {
   type IdempotencyState,
   idempotencyConflict,
   isIdempotencyKey,
+  type KeyBatch,
   type SendingKey,
   type StoredKey,
+  sendingKeyOf,
 } from './idempotency-keys.js';
 export {
   BALLOTS_PARTITION,

@@ -130,6 +130,7 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
   readonly #ticks: Task;
   readonly #aliveListeners: ((nodeId: string) => void)[] = [];
   readonly #heartbeatListeners: HeartbeatListener[] = [];
+  readonly #upgraded = new Set<string>();
   #announced = false;
   #ticksSinceAnnounced = 0;
   readonly #timeouts: FailureTimeouts;
@@ -225,6 +226,11 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
   /** Calls back each time a peer has become alive. */
   onAlive(listener: (nodeId: string) => void): void {
     this.#aliveListeners.push(listener);
+  }
+
+  /** Whether every peer has said, since this process started, that it runs this release. */
+  get areAllUpgraded(): boolean {
+    return this.nodeIds.every((node) => node === this.self || this.#upgraded.has(node));
   }
 
   onHeartbeat(listener: HeartbeatListener): void {
@@ -464,6 +470,7 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
       this.fitness.reported(peer, heartbeat, sentMs);
       peer.detector.responded();
       this.#setAlive(peer, peer.connection.isOpen && !this.#hasDuplicateId);
+      this.#upgraded[heartbeat.release === undefined ? 'delete' : 'add'](peer.id);
       for (const listener of this.#heartbeatListeners) listener(peer.id, heartbeat, sentMs);
     } catch (error) {
       // Rejections must be logged. Timeouts are handled by deadAfterMs.

@@ -25,6 +25,28 @@ const BUGS: readonly Pick<Mutation, 'name' | 'breaks' | 'change' | 'script' | 'n
     change: { condition: 'true' },
   },
   {
+    name: 'batch-not-registered',
+    breaks: 'the records of a batch are sent before the register of its partition has their keys',
+    change: { statement: '' },
+  },
+  {
+    name: 'last-batch-forgotten',
+    breaks: 'a takeover treats the keys of an unfinished batch as unused',
+    change: { value: '[]' },
+  },
+  {
+    name: 'batch-result-not-confirmed',
+    breaks: 'a batch is acknowledged although another node may have begun to repeat its appends',
+    change: { statement: '' },
+    script: 'a batch of idempotency keys is not acknowledged after another node has repeated its append',
+  },
+  {
+    name: 'key-ballot-ignores-batches',
+    breaks: "a key gets a ballot of its own although another node's batch has it",
+    change: { statement: '' },
+    script: "an idempotency key gets no ballot of its own while another node's batch has it",
+  },
+  {
     name: 'result-not-registered',
     breaks: 'an append is acknowledged before its idempotency key has the result',
     change: { statement: 'void ballot.set(stored).catch(() => {});' },

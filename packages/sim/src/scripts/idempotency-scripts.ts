@@ -2,7 +2,16 @@
 import { decodePacked, formatVersion, MendlogError } from '@mendlog/core';
 import { asBuffer } from '@mendlog/transport/as-buffer';
 import { differenceOf, finalReadOf } from '../invariants/final-state.js';
-import { NO_HEALING, PARTITION, required, ScriptedCluster, type Scripts } from './scripted-cluster.js';
+import type { World } from '../world/world.js';
+import {
+  type HeldCalls,
+  NO_HEALING,
+  PARTITION,
+  required,
+  ScriptedCluster,
+  type Scripts,
+} from './scripted-cluster.js';
+import { refusal, STORES } from './serial-steps.js';
 
 const KEYED = { idempotencyKey: 'key' };
 
@@ -65,7 +74,51 @@ export const IDEMPOTENCY_SCRIPTS: Scripts = {
       `the key has the versions ${acknowledged?.version} and ${version}`,
     );
   },
+
+  async "an idempotency key gets no ballot of its own while another node's batch has it"(world) {
+    const { atA, end } = await startHeldBatch(world);
+    await end(await atA.append('keyed', { ...KEYED, consistency: 'ALL' }));
+  },
+
+  async 'a batch of idempotency keys is not acknowledged after another node has repeated its append'(world) {
+    const { s, atA, end } = await startHeldBatch(world);
+    // The first retry only completes the record. The second replaces it.
+    const endRefusal = s.intercept('bc', ['peer.write', ...STORES], (serve, { packed }: Batch) =>
+      asBuffer(packed).includes('"attempt":1,"written"') ? Promise.reject(refusal()) : serve(),
+    );
+    const repeated = await atA.append('keyed', KEYED);
+    endRefusal();
+    await end(repeated);
+  },
 };
+
+/** Has b, which cannot connect to a, take the partition's ballot from a. Its batch then waits for a replica's response. */
+async function startHeldBatch(world: World) {
+  const s = await ScriptedCluster.start(world, 'abc', { node: NO_HEALING, blocked: [['b', 'a']] });
+  const endCut = s.cluster.network.refuse(['b=>a']);
+  const [atA, atB] = [s.client('a').partition, s.client('b').partition];
+  await s.sleep(4000);
+  await atA.append('first', { idempotencyKey: 'first' });
+  const held: HeldCalls = s.holdIf(
+    'c',
+    'responses',
+    STORES,
+    (input) => held.count === 0 && isOfLog((input as Batch).packed),
+  );
+  const batched = atB.append('keyed', KEYED);
+  await s.until('c has the record of the batch', () => held.count > 0);
+  const end = async (repeated: { readonly version: string }): Promise<void> => {
+    held.release();
+    const { version } = await batched;
+    endCut();
+    s.expect(
+      'I25',
+      version === repeated.version,
+      `the key has the versions ${version} and ${repeated.version}`,
+    );
+  };
+  return { s, atA, end };
+}
 
 interface Batch {
   readonly packed: Uint8Array;

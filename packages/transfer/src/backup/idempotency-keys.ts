@@ -8,7 +8,14 @@
  */
 import { bytesCodec, jsonCodec } from '@mendlog/client';
 import { forEachConcurrently, formatVersion, isSerialPartition, readFrame } from '@mendlog/core';
-import { IDEMPOTENCY_PARTITION, type IdempotencyState, usedKeysOf } from '@mendlog/core/extensions';
+import {
+  BATCH_PREFIX,
+  IDEMPOTENCY_PARTITION,
+  type IdempotencyState,
+  type KeyBatch,
+  sendingKeyOf,
+  usedKeysOf,
+} from '@mendlog/core/extensions';
 import type { ClusterCalls } from '../cluster/cluster-calls.js';
 import { loadFrames } from '../cluster/load-frames.js';
 import { PartitionSource } from '../cluster/partition-source.js';
@@ -48,22 +55,26 @@ export async function backupIdempotencyKeys(
   writer: ChunkWriter,
 ): Promise<InternalChunk[]> {
   await forEachConcurrently(sources, PARALLEL_COMPANIONS, (source) => source.findLost());
-  // A key in a companion replaces that in the shared partition, so they are restored from different chunks.
+  // The batches are read first, because a key has a state of its own before it leaves its batch. That state replaces
+  // the batch's, and a key in a companion replaces that in the shared partition, so they are in different chunks.
   const [shared, companions] = [sources.slice(0, 1), sources.slice(1)];
   const chunks = [
+    ...(await writer.write(latestStates(shared, BATCH_PREFIX), () => {})),
     ...(await writer.write(latestStates(shared), () => {})),
     ...(await writer.write(latestStates(companions), () => {})),
   ];
   return chunks.map((chunk) => ({ ...chunk, hasIdempotencyKeys: true }));
 }
 
-async function* latestStates(sources: readonly PartitionSource[]): AsyncGenerator<Uint8Array[]> {
+/** Yields the states of the keys' registers, or with BATCH_PREFIX those of the partitions' registers. */
+async function* latestStates(sources: readonly PartitionSource[], prefix = ''): AsyncGenerator<Uint8Array[]> {
   let previous: string | undefined;
   for (const source of sources)
-    for await (const frames of source.keys())
+    for await (const frames of source.keys({ prefix }))
       yield frames.filter((frame) => {
         const name = registerOf(frame);
-        if (name === undefined || name === previous) return false;
+        if (name === undefined || name === previous || (prefix === '' && name.startsWith(BATCH_PREFIX)))
+          return false;
         previous = name;
         return true;
       });
@@ -88,15 +99,26 @@ export async function restoreIdempotencyKeys(manifest: Manifest, parts: RestoreP
     receipts.set(partition, erased);
     return erased;
   };
-  for (const chunk of manifest.consumers.filter(({ hasIdempotencyKeys }) => hasIdempotencyKeys))
-    await forEachConcurrently(await readChunk(store, chunk, calls.signal), PARALLEL_KEYS, async (frame) => {
-      const saved: IdempotencyState | null = JSON.parse(Buffer.from(readFrame(frame).value).toString());
-      const state =
-        saved &&
-        (await restoredState(saved, partitions.get(saved.partition), { ...parts, manifest, erasedIn }));
-      if (state !== null)
-        await calls.retried(() => registers.put(`${registerOf(frame)}/restored`, state, QUORUM));
+  for (const chunk of manifest.consumers.filter(({ hasIdempotencyKeys }) => hasIdempotencyKeys)) {
+    const keys = (await readChunk(store, chunk, calls.signal)).flatMap(keysIn);
+    await forEachConcurrently(keys, PARALLEL_KEYS, async ([name, saved]) => {
+      const state = await restoredState(saved, partitions.get(saved.partition), {
+        ...parts,
+        manifest,
+        erasedIn,
+      });
+      if (state !== null) await calls.retried(() => registers.put(`${name}/restored`, state, QUORUM));
     });
+  }
+}
+
+function keysIn(frame: Uint8Array): [name: string, state: IdempotencyState][] {
+  const saved: IdempotencyState | KeyBatch | null = JSON.parse(
+    Buffer.from(readFrame(frame).value).toString(),
+  );
+  if (saved === null) return [];
+  if ('step' in saved) return [[registerOf(frame) as string, saved]];
+  return saved.keys.map((key) => [key[0], sendingKeyOf(saved.partition, key)]);
 }
 
 /** Returns the state that a key has in the restored cluster, or null if its records were trimmed or dropped. */

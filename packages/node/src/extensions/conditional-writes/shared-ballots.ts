@@ -13,14 +13,10 @@ import type { Uses } from '../../replica/extension-host.js';
 
 export class SharedBallots {
   readonly #parts: Uses<'peers' | 'catalog' | 'entries'>;
-  readonly #upgraded = new Set<string>();
   #closing: Promise<unknown> | undefined;
 
   constructor(parts: Uses<'peers' | 'catalog' | 'entries'>) {
     this.#parts = parts;
-    parts.peers.onHeartbeat((node, { release }) =>
-      this.#upgraded[release === undefined ? 'delete' : 'add'](node),
-    );
   }
 
   get isClosed(): boolean {
@@ -34,8 +30,7 @@ export class SharedBallots {
   /** Tries to close it, if every node has been upgraded. Resolves to whether it is closed. */
   async close(): Promise<boolean> {
     const { peers, entries } = this.#parts;
-    if (this.isClosed || !peers.nodeIds.every((node) => node === peers.self || this.#upgraded.has(node)))
-      return this.isClosed;
+    if (this.isClosed || !peers.areAllUpgraded) return this.isClosed;
     this.#closing ??= Promise.allSettled([
       entries.change(BALLOTS_PARTITION, async (before) =>
         before?.exists ? undefined : createdEntry(before, {}),

@@ -5,10 +5,11 @@
  *   unused --> sending attempt 0 --> sending attempt 1 --> ... --> stored --> unused, once its partition is dropped
  *
  * An attempt is sent, and a result is returned, only after it is stored in the register. So no record can appear later
- * that supersedes the acknowledged one. Any number of nodes may do this at once.
+ * that supersedes the acknowledged one. Any number of nodes may do this at once. Most keys take the first and
+ * the last step in a batch (first-uses.ts).
  */
 
-import { createHash, hash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import type { Draft } from '@mendlog/core';
 import { draftOf, MendlogError, newAppendKey, readFrame, toMendlogError } from '@mendlog/core';
 import {
@@ -32,12 +33,14 @@ import { LOCAL_CALLER, type RequestCaller } from '../../protocol/request-caller.
 import type { GroupOptions, GroupWriter } from '../../quorum/group-writer.js';
 import { type Ballot, KeyRegister, type RegisterStore } from '../../quorum/key-register.js';
 import type { Uses } from '../../replica/extension-host.js';
+import { type FirstUses, unconfirmed } from './first-uses.js';
 import type { RecordedDrops } from './recorded-drops.js';
 
-export interface KeyedAppendsOptions extends Uses<'runtime' | 'placement' | 'records' | 'levelOf'> {
+export interface KeyedAppendsOptions extends Uses<'runtime' | 'peers' | 'placement' | 'records' | 'levelOf'> {
   readonly writer: GroupWriter;
   readonly registers: RegisterStore;
   readonly drops: RecordedDrops;
+  readonly firstUses: FirstUses;
 }
 
 /**
@@ -45,6 +48,7 @@ export interface KeyedAppendsOptions extends Uses<'runtime' | 'placement' | 'rec
  * record to consumers twice.
  */
 const YIELD_MS = 100;
+const HASH_LENGTH = 24;
 
 export class KeyedAppends {
   readonly #options: KeyedAppendsOptions;
@@ -59,29 +63,43 @@ export class KeyedAppends {
    * caller disconnects, so that a caller with a short timeout also makes progress.
    */
   execute(append: KeyedAppend, caller: RequestCaller): Promise<KeyedResult> {
-    const { values, batchHash } = append;
+    const { partition, values, batchHash } = append;
+    const { peers, firstUses } = this.#options;
     const name = registerNameOf(append);
-    const register = new KeyRegister<IdempotencyState>(this.#options.registers, name);
     return this.#mutex.run(name, async () => {
       if (caller.isCancelled) throw requestAbandoned();
-      const hash = hashOf(values);
-      let state = await register.peek();
-      if (state !== undefined && state?.step !== 'stored') {
-        // @mutation keyed-append-left-with-caller
-        await this.#options.runtime.pause(YIELD_MS);
-        state = await register.peek();
+      const [hash, value] = [hashOf(values), values[0] as Uint8Array];
+      // The previous release starts a key's ballot without regard to batches. A higher level could hold up a batch.
+      if (peers.areAllUpgraded && values.length === 1 && this.#levelOf(append) === 'QUORUM') {
+        const written = await firstUses.append(partition, { name, value, hash, batchHash, caller });
+        if (written !== undefined)
+          return { ...written, isRepeat: false, isSameBatch: batchHash !== undefined };
       }
-      let isRepeat = true;
-      if (state?.step !== 'stored' || (await this.#wasDropped(state))) {
-        const ballot = await register.takeOver();
-        state = await this.#complete(ballot, append, hash);
-        isRepeat = state === ballot.found;
-      }
-      const areBothBatches = batchHash !== undefined && state.batchHash !== undefined;
-      if (state.hash !== hash || (areBothBatches && state.batchHash !== batchHash))
-        throw idempotencyConflict(state);
-      return { ...state.written, isRepeat, isSameBatch: areBothBatches };
+      return await this.#executeAlone(append, name, hash);
     });
+  }
+
+  async #executeAlone(append: KeyedAppend, name: string, hash: string): Promise<KeyedResult> {
+    const { partition, batchHash } = append;
+    const { runtime, registers, firstUses } = this.#options;
+    const register = new KeyRegister<IdempotencyState>(registers, name);
+    let state = await register.peek();
+    if (state === undefined) state = await firstUses.resultOf(name);
+    else if (state?.step !== 'stored') {
+      // @mutation keyed-append-left-with-caller
+      await runtime.pause(YIELD_MS);
+      state = await register.peek();
+    }
+    let isRepeat = true;
+    if (state?.step !== 'stored' || (await this.#wasDropped(state))) {
+      const ballot = await firstUses.startBeside(partition, () => register.takeOver());
+      state = await this.#complete(ballot, append, hash);
+      isRepeat = state === ballot.found;
+    }
+    const areBothBatches = batchHash !== undefined && state.batchHash !== undefined;
+    if (state.hash !== hash || (areBothBatches && state.batchHash !== batchHash))
+      throw idempotencyConflict(state);
+    return { ...state.written, isRepeat, isSameBatch: areBothBatches };
   }
 
   async #complete(ballot: Ballot<IdempotencyState>, append: KeyedAppend, hash: string): Promise<StoredKey> {
@@ -194,11 +212,6 @@ function nextAttempt(last: SendingKey, { values }: KeyedAppend, hash: string): S
   return { ...last, attempt: last.attempt + 1 };
 }
 
-function unconfirmed(cause: unknown): never {
-  const why = `the append is not confirmed (${toMendlogError(cause).code}): repeat it with the same idempotency key`;
-  throw new MendlogError('WRITE_TIMEOUT', why, { cause });
-}
-
 /** The name of an idempotency key's register. */
 export function registerNameOf({
   partition,
@@ -206,12 +219,11 @@ export function registerNameOf({
   key,
 }: Pick<KeyedAppend, 'partition' | 'token' | 'key'>): string {
   const text = JSON.stringify([partition, token ?? null, key]);
-  // The same as hashOf(), at a fraction of the cost.
-  return hash('sha256', `${Buffer.byteLength(text)}:${text}`, 'base64url').slice(0, 24);
+  // The same as hashOf(), without the copies.
+  return hash('sha256', `${Buffer.byteLength(text)}:${text}`, 'base64url').slice(0, HASH_LENGTH);
 }
 
 function hashOf(parts: readonly Uint8Array[]): string {
-  const digest = createHash('sha256');
-  for (const part of parts) digest.update(`${part.length}:`).update(part);
-  return digest.digest().toString('base64url', 0, 18);
+  const joined = Buffer.concat(parts.flatMap((part) => [Buffer.from(`${part.length}:`), part]));
+  return hash('sha256', joined, 'base64url').slice(0, HASH_LENGTH);
 }

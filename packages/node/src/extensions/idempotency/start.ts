@@ -7,6 +7,7 @@ import { LOCAL_CALLER, type RequestCaller } from '../../protocol/request-caller.
 import { GroupWriter } from '../../quorum/group-writer.js';
 import type { RegisterStore } from '../../quorum/key-register.js';
 import type { HostWith } from '../../replica/extension-host.js';
+import { FirstUses } from './first-uses.js';
 import { KeyedAppends, registerNameOf } from './keyed-appends.js';
 import type { idempotencyCalls } from './peer-calls.js';
 import { RecordedDrops } from './recorded-drops.js';
@@ -33,7 +34,18 @@ export function startIdempotency(host: HostWith<typeof idempotencyCalls>): Idemp
   const registersIn = registerStores({ runtime, writer, records, coordinator, survey });
   const registers = registersIn(IDEMPOTENCY_PARTITION);
   const drops = new RecordedDrops({ catalog, entries, survey, writer, registers });
-  const keyedAppends = new KeyedAppends({ runtime, records, writer, registers, placement, drops, levelOf });
+  const firstUses = new FirstUses({ runtime, survey, writer, registers });
+  const keyedAppends = new KeyedAppends({
+    runtime,
+    peers,
+    firstUses,
+    records,
+    writer,
+    registers,
+    placement,
+    drops,
+    levelOf,
+  });
   let diverted: Diversion | undefined;
   const execute: KeyedAppends['execute'] = (append, caller) =>
     diverted?.(append, caller) ?? keyedAppends.execute(append, caller);

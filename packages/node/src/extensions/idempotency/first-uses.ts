@@ -1,0 +1,252 @@
+/**
+ * Executes the first use of idempotency keys in batches. Each partition has one register (key-register.ts), whose ballot
+ * covers all of its unused keys. A key then costs one lookup and one put, instead of a ballot of its own:
+ *
+ *   takeover   start a ballot --> give the unfinished keys of the last batch the state "sending"
+ *   batch      find the unused keys --> set them as the register's state --> append --> put the results --> confirm
+ *
+ * These states sort after those of a key's own ballots (keyed-appends.ts), which therefore start from them.
+ *
+ * Invariant: a record is sent only after its key is in a confirmed batch, and a key's own ballot is used only if the
+ * partition's was confirmed after it began. So either a batch's lookup finds the key's ballot, or that ballot finds the
+ * batch's state. The caller submits a key only while no other call with it is in flight on this node.
+ */
+import {
+  appendKeyOf,
+  BoundedQueue,
+  type Draft,
+  draftOf,
+  LIMITS,
+  lruCache,
+  MendlogError,
+  newAppendDrafts,
+  readFrame,
+  toMendlogError,
+  tooMany,
+} from '@mendlog/core';
+import {
+  BATCH_PREFIX,
+  type BatchedKey,
+  IDEMPOTENCY_PARTITION,
+  type IdempotencyState,
+  type KeyBatch,
+  type StoredKey,
+  sendingKeyOf,
+} from '@mendlog/core/extensions';
+import { mayHaveStored, requestAbandoned } from '@mendlog/core/quorum';
+import { asBuffer } from '@mendlog/transport/as-buffer';
+import { tasksOf } from '@mendlog/transport/tasks';
+import type { WrittenGroup } from '../../protocol/record-service.js';
+import { LOCAL_CALLER, type RequestCaller } from '../../protocol/request-caller.js';
+import type { GroupWriter } from '../../quorum/group-writer.js';
+import { type Ballot, isReplaced, KeyRegister, type RegisterStore } from '../../quorum/key-register.js';
+import type { Uses } from '../../replica/extension-host.js';
+
+interface FirstUsesParts extends Uses<'runtime' | 'survey'> {
+  readonly writer: Pick<GroupWriter, 'write'>;
+  readonly registers: RegisterStore;
+}
+
+export interface FirstUse {
+  /** The name of the key's register. */
+  readonly name: string;
+  readonly value: Uint8Array;
+  readonly hash: string;
+  readonly batchHash: string | undefined;
+  readonly caller: RequestCaller;
+}
+
+interface Queued {
+  readonly use: FirstUse;
+  resolve(written: WrittenGroup | undefined): void;
+  reject(cause: unknown): void;
+}
+
+type BatchBallot = Ballot<KeyBatch>;
+
+const BATCH_BYTES_MAX = 4 * LIMITS.batchBytesTarget;
+const BALLOTS_MAX = 10_000;
+const QUEUE_BOUNDS = {
+  itemsMax: LIMITS.writeQueueGroupsMax,
+  bytesMax: LIMITS.writeQueueBytesMax,
+  waitMsMax: Number.POSITIVE_INFINITY,
+  refusal: tooMany('appends with an idempotency key'),
+};
+const QUORUM = { level: 'QUORUM', caller: LOCAL_CALLER } as const;
+
+export class FirstUses {
+  readonly #parts: FirstUsesParts;
+  /** The waiting appends of the partitions that have a batch in flight. */
+  readonly #queues = new Map<string, BoundedQueue<Queued>>();
+  readonly #ballots = lruCache<string, Promise<BatchBallot>>(BALLOTS_MAX);
+
+  constructor(parts: FirstUsesParts) {
+    this.#parts = parts;
+  }
+
+  /** Appends a value at QUORUM if its key is unused. Resolves to undefined if the key needs a ballot of its own. */
+  append(partition: string, use: FirstUse): Promise<WrittenGroup | undefined> {
+    return new Promise((resolve, reject) => {
+      const { runtime } = this.#parts;
+      const running = this.#queues.get(partition);
+      const queue = running ?? new BoundedQueue<Queued>(QUEUE_BOUNDS);
+      if (!queue.hasCapacity(use.value.length)) throw queue.refusal(runtime.now());
+      queue.add({ use, resolve, reject }, use.value.length, runtime.now());
+      if (running !== undefined) return;
+      this.#queues.set(partition, queue);
+      tasksOf(runtime).watch('keyed-appends', this.#drain(partition, queue));
+    });
+  }
+
+  /** The result that a batch has stored for a key, unless the key has had a ballot of its own. */
+  async resultOf(name: string): Promise<StoredKey | undefined> {
+    const { registers } = this.#parts;
+    const frame = await registers.get(resultKeyOf(name));
+    if (frame === undefined || (await registers.get(name)) !== undefined) return undefined;
+    return JSON.parse(asBuffer(readFrame(frame).value).toString());
+  }
+
+  /** Starts the ballot of a single key, such that no batch has the key unknown to it. Rejects like a takeover. */
+  async startBeside<Result>(partition: string, start: () => Promise<Result>): Promise<Result> {
+    const ballot = this.#ballotOf(partition);
+    await this.#use(partition, ballot, async () => {});
+    const started = await start();
+    // @mutation key-ballot-ignores-batches
+    await this.#use(partition, ballot, ({ confirm }) => confirm());
+    return started;
+  }
+
+  async #drain(partition: string, queue: BoundedQueue<Queued>): Promise<void> {
+    while (queue.length > 0) {
+      await this.#parts.runtime.nextIteration();
+      const batch = takeBatch(queue);
+      queue.turned(this.#parts.runtime.now());
+      if (batch.length === 0) continue;
+      let hasBallot = false;
+      try {
+        await this.#use(partition, this.#ballotOf(partition), (ballot) => {
+          hasBallot = true;
+          return this.#run(partition, ballot, batch);
+        });
+      } catch (thrown) {
+        const error = toMendlogError(thrown);
+        // The keys continue singly after a rival's takeover. So they do on a full disk, where a repeat needs no write.
+        const goesOn = isReplaced(error) || (!hasBallot && !mayHaveStored(error));
+        for (const { resolve, reject } of batch)
+          if (goesOn) resolve(undefined);
+          else reject(error);
+      }
+    }
+    this.#queues.delete(partition);
+  }
+
+  #ballotOf(partition: string): Promise<BatchBallot> {
+    const ballot = this.#ballots.get(partition) ?? this.#takeOver(partition);
+    this.#ballots.set(partition, ballot);
+    return ballot;
+  }
+
+  /** Any failure ends the ballot, so that the next takeover completes its batch. */
+  async #use(
+    partition: string,
+    ballot: Promise<BatchBallot>,
+    work: (ballot: BatchBallot) => Promise<void>,
+  ): Promise<void> {
+    try {
+      await work(await ballot);
+    } catch (thrown) {
+      if (this.#ballots.peek(partition) === ballot) this.#ballots.delete(partition);
+      throw thrown;
+    }
+  }
+
+  async #takeOver(partition: string): Promise<BatchBallot> {
+    const { registers } = this.#parts;
+    const name = BATCH_PREFIX + partition;
+    const ballot = await new KeyRegister<KeyBatch>(registers, name).takeOver();
+    // @mutation last-batch-forgotten
+    const keys = ballot.found?.keys ?? [];
+    const results = await Promise.all(keys.map(([key]) => registers.get(resultKeyOf(key))));
+    const unfinished = keys.filter((_, i) => results[i] === undefined);
+    if (unfinished.length > 0) {
+      // A later takeover's state sorts first, because this one may have found a batch that was never confirmed.
+      const suffix = `/t${ballot.key.slice(name.length + 1)}`;
+      await this.#put(unfinished.map((key) => stateDraft(key[0] + suffix, sendingKeyOf(partition, key))));
+      // Each further takeover would otherwise put these states again, and the keys would not expire.
+      await ballot.set(null);
+    }
+    return { ...ballot, found: null };
+  }
+
+  async #run(partition: string, ballot: BatchBallot, batch: readonly Queued[]): Promise<void> {
+    const { runtime, survey, writer } = this.#parts;
+    // A name is a prefix of its register's ballot and states, and of nothing else.
+    const names = batch.map(({ use }) => use.name);
+    const isUsed = await survey.mayHavePrefixes(IDEMPOTENCY_PARTITION, names);
+    for (const [i, { resolve }] of batch.entries()) if (isUsed[i]) resolve(undefined);
+    const fresh = batch.filter((_, i) => !isUsed[i]);
+    if (fresh.length === 0) return;
+    const values = fresh.map(({ use }) => use.value);
+    const drafts = newAppendDrafts(runtime, partition, values);
+    const keys = fresh.map(({ use: { name, hash, batchHash } }, i): BatchedKey => {
+      const appendKey = asBuffer(appendKeyOf(drafts[i] as Draft)).toString('base64');
+      return batchHash === undefined ? [name, hash, appendKey] : [name, hash, appendKey, batchHash];
+    });
+    // @mutation batch-not-registered
+    await ballot.set({ partition, keys });
+    const group = await writer
+      .write(drafts, { ...QUORUM, partition, isRetried: true })
+      .catch(async (thrown: unknown) => {
+        if (!mayHaveStored(toMendlogError(thrown))) await Promise.allSettled([ballot.set(null)]);
+        throw thrown;
+      });
+    const results = keys.map((_, i) => ({ ...group, firstCounter: group.firstCounter + i }));
+    const states = keys.map((key, i) =>
+      stateDraft(resultKeyOf(key[0]), {
+        ...sendingKeyOf(partition, key),
+        step: 'stored',
+        written: results[i] as WrittenGroup,
+      }),
+    );
+    try {
+      await this.#put(states);
+      // @mutation batch-result-not-confirmed
+      await ballot.confirm();
+    } catch (thrown) {
+      unconfirmed(thrown);
+    }
+    for (const [i, { resolve }] of fresh.entries()) resolve(results[i]);
+  }
+
+  #put(drafts: readonly Draft[]): Promise<unknown> {
+    return this.#parts.writer.write(drafts, { ...QUORUM, partition: IDEMPOTENCY_PARTITION, isRetried: true });
+  }
+}
+
+/** Throws the error for a record that is stored, although its key may not have the result. */
+export function unconfirmed(cause: unknown): never {
+  const why = `the append is not confirmed (${toMendlogError(cause).code}): repeat it with the same idempotency key`;
+  throw new MendlogError('WRITE_TIMEOUT', why, { cause });
+}
+
+/** A result sorts after a restored state, and before the states that takeovers put. */
+function resultKeyOf(name: string): string {
+  return `${name}/s`;
+}
+
+function stateDraft(key: string, state: IdempotencyState): Draft {
+  return draftOf({ key, value: Buffer.from(JSON.stringify(state)) });
+}
+
+/** Takes the oldest appends, and rejects those whose callers have left. */
+function takeBatch(queue: BoundedQueue<Queued>): Queued[] {
+  const batch: Queued[] = [];
+  for (let bytes = 0; batch.length < LIMITS.rangesMax && bytes < BATCH_BYTES_MAX;) {
+    const queued = queue.takeOldest();
+    if (queued === undefined) break;
+    bytes += queued.use.value.length;
+    if (queued.use.caller.isCancelled) queued.reject(requestAbandoned());
+    else batch.push(queued);
+  }
+  return batch;
+}

@@ -162,7 +162,9 @@ export {
   packedRunsBytes,
   packItems,
   packRuns,
+  viewOrEncodePacked,
 } from './protocol/packed.js';
+export { mayKeep, noteReceived } from './protocol/received-buffers.js';
 export { packRecordItems, type RecordItem, unpackRecordItems } from './protocol/record-items.js';
 export {
   AppendKeys,

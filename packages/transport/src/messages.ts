@@ -18,7 +18,7 @@
  * the connection (connection-limits.ts).
  */
 
-import { type ErrorShape, isErrorCode, MendlogError } from '@mendlog/core';
+import { type ErrorShape, isErrorCode, MendlogError, noteReceived } from '@mendlog/core';
 import { Packr, Unpackr } from 'msgpackr';
 import { asBuffer } from './as-buffer.js';
 import { isTraceparent } from './tracing.js';
@@ -122,6 +122,7 @@ export function encodeResponse(message: ResponseMessage): Uint8Array {
 
 /** Decodes a caller's message. Throws MALFORMED if it is invalid. */
 export function decodeRequest(bytes: Uint8Array): RequestMessage {
+  noteReceived(bytes);
   const { id, fields } = unpack(bytes);
   const [, kind, path, input, amount] = fields;
   if (typeof path === 'string' && isPositive(amount)) {

@@ -81,6 +81,18 @@ export function encodePacked(groups: readonly PackedGroup[]): Uint8Array {
   return out;
 }
 
+/** Like encodePacked(), but returns a view if there is one group, and it still follows its header, as when decoded. */
+export function viewOrEncodePacked(groups: readonly PackedGroup[]): Uint8Array {
+  const [group] = groups;
+  if (group === undefined || groups.length > 1) return encodePacked(groups);
+  const { partition, bytes, ends } = group;
+  const head = encodePacked([{ partition, bytes: bytes.subarray(0, 0), ends }]);
+  if (bytes.byteOffset < head.length) return encodePacked(groups);
+  const whole = new Uint8Array(bytes.buffer, bytes.byteOffset - head.length, head.length + bytes.length);
+  for (let i = 0; i < head.length; i++) if (head[i] !== whole[i]) return encodePacked(groups);
+  return whole;
+}
+
 /** Encodes a single group, copying each item only once. */
 export function encodeItems(partition: string, items: readonly Uint8Array[]): Uint8Array {
   const itemsAt = HEAD_BYTES + groupHeadBytes(partition, items.length);

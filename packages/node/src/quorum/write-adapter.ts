@@ -2,12 +2,12 @@
 
 import {
   type ApplyResult,
-  encodePacked,
   type HintBatch,
   MendlogError,
   type PackedGroup,
   type Store,
   toMendlogError,
+  viewOrEncodePacked,
 } from '@mendlog/core';
 import { type Coordinator, isRepeatableWrite, type WritePorts } from '@mendlog/core/quorum';
 import type { Runtime, Timer } from '@mendlog/transport/runtime';
@@ -102,7 +102,7 @@ export function writePorts(
   const packedOnce = (groups: readonly PackedGroup[]) => {
     if (last?.groups === groups) return last.input;
     const replicas = groups.map(({ partition }) => placement.replicasCounted(partition));
-    const input = { packed: encodePacked(groups), replicas };
+    const input = { packed: viewOrEncodePacked(groups), replicas };
     last = { groups, input };
     runtime.queueMicrotask(() => {
       last = undefined;

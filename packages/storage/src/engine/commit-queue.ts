@@ -26,7 +26,7 @@ interface CommitQueueOptions {
 }
 
 interface Waiting extends DecodedCommand {
-  readonly encoded: Uint8Array;
+  readonly encoded: readonly Uint8Array[];
   readonly hasRecords: boolean;
   readonly resolve: (outcome: Outcome) => void;
   readonly reject: (cause: unknown) => void;
@@ -67,7 +67,7 @@ export class CommitQueue {
         resolve,
         reject,
       });
-      this.#waitingBytes += encoded.length + COMMAND_BYTES;
+      this.#waitingBytes += totalBytes(encoded) + COMMAND_BYTES;
       this.#draining ??= this.#drain();
     });
   }
@@ -112,7 +112,7 @@ export class CommitQueue {
     const bytesMax = this.#options.state.settings.checkpointBytes / 4;
     let [count, bytes] = [0, 0];
     while (count < this.#waiting.length && bytes < bytesMax)
-      bytes += (this.#waiting[count++] as Waiting).encoded.length;
+      bytes += totalBytes((this.#waiting[count++] as Waiting).encoded);
     this.#waitingBytes -= bytes + count * COMMAND_BYTES;
     return this.#waiting.splice(0, count);
   }
@@ -132,7 +132,7 @@ export class CommitQueue {
    */
   async #admit(batch: readonly Waiting[]): Promise<void> {
     const { state, checkpointer, reserve, watch } = this.#options;
-    const bytes = totalBytes(batch.map(({ encoded }) => encoded));
+    const bytes = totalBytes(batch.flatMap(({ encoded }) => encoded));
     const rows = batch.map(loadOf).reduce(sumOfLoads);
     const fits = (): boolean => reserve.admits(bytes, rows);
     if (fits()) return;
@@ -197,7 +197,10 @@ export class CommitQueue {
 
   async #write(batch: readonly Waiting[]): Promise<number> {
     const { state, journal, checkpointer, reserve } = this.#options;
-    const [commands, hasRecords] = [batch.map(({ encoded }) => encoded), batch.some((one) => one.hasRecords)];
+    const [commands, hasRecords] = [
+      batch.flatMap(({ encoded }) => encoded),
+      batch.some((one) => one.hasRecords),
+    ];
     try {
       return await reserve.beforeShrink(() => journal.write(commands, hasRecords));
     } catch (cause) {

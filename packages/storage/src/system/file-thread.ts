@@ -3,6 +3,7 @@
  * receives the bytes to write: a message would add to the latency of every append.
  */
 import { Worker } from 'node:worker_threads';
+import { asBuffer } from '@mendlog/transport/as-buffer';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 
 /** A function of node:fs, and its arguments. */
@@ -112,7 +113,8 @@ export class FileThread {
     for (const chunk of chunks) {
       const part =
         length + chunk.length > WRITE_BYTES_MAX ? chunk.subarray(0, WRITE_BYTES_MAX - length) : chunk;
-      this.#shared.bytes.set(part, length);
+      // set() copies into shared memory in atomic steps, and copy() with memmove().
+      asBuffer(part).copy(this.#shared.bytes, length);
       length += part.length;
     }
     return length;

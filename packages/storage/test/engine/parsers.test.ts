@@ -62,7 +62,7 @@ test('raw block: a flipped bit loses at most one record and never alters one', (
   const frames = [frame(1, 'one'), frame(2), frame(3, 'three')];
   const packed = packItems('p', frames);
   const hashed = { ...packed, tags: Buffer.concat(frames.map((one) => tagOfFrame('p', one))) };
-  const stored = Buffer.concat(encodeRaw(hashed, [{ frames: hashed, from: 0, to: 3 }], 7).chunks);
+  const stored = Buffer.concat(encodeRaw([{ frames: hashed, from: 0, to: 3 }], 7).chunks);
   const read = (bytes: Buffer, id = 7) => {
     const opened = RAW_ENCODING.open?.({
       id,

@@ -50,14 +50,15 @@ const matcher = loadMatcher();
 export function isWorthCompressing(frames: Frames): boolean {
   const { bytes, ends } = frames;
   if (bytes.length > MEAN_FRAME_BYTES_MAX * ends.length) return false;
-  if (isBinary(frames)) return false;
+  if (isBinary(bytes)) return false;
   let puts = 0;
   for (let i = 0, start = 0; i < ends.length; start = ends[i++] as number)
     if (frameHasKey(bytes, start) && frameAppendKeyAt(bytes, start) === 0) puts++;
   return puts <= PUT_SHARE_MAX * ends.length;
 }
 
-function isBinary({ bytes }: Frames): boolean {
+/** Whether the last bytes look like random or compressed data. */
+export function isBinary(bytes: Uint8Array): boolean {
   return distinctBytes(bytes.subarray(-SAMPLE_BYTES)) > DISTINCT_MAX;
 }
 
@@ -66,7 +67,7 @@ function isBinary({ bytes }: Frames): boolean {
  * which are not worth the cost of about 5 ms per MiB.
  */
 export function findEventTimes(frames: Frames): Uint8Array | undefined {
-  if (isBinary(frames)) return undefined;
+  if (isBinary(frames.bytes)) return undefined;
   return packEventTimes({ ...matcher.summarize(frames, { wantsColumns: false }), rules: SUMMARY_RULES });
 }
 

@@ -43,10 +43,9 @@ export function plainView({ buffer, byteOffset, length }: Uint8Array): Uint8Arra
   return new Uint8Array(buffer, byteOffset, length);
 }
 
-/** Concatenates slices of frames with their record hashes. The resulting frames may share memory with the input. */
-export function joinSlices(slices: readonly FrameSlice[]): HashedFrames {
-  const { bytes, ends } = joinFrames(slices);
-  const tags = uninitialized(ends.length * TAG_BYTES);
+/** Concatenates the record hashes of slices. */
+export function joinTags(slices: readonly FrameSlice[]): Uint8Array {
+  const tags = uninitialized(countFrames(slices) * TAG_BYTES);
   let at = 0;
   for (const { frames, from, to } of slices) {
     // For a few records, a view costs more than a loop.
@@ -56,19 +55,32 @@ export function joinSlices(slices: readonly FrameSlice[]): HashedFrames {
         tags[at + i] = frames.tags[from * TAG_BYTES + i] as number;
     at += (to - from) * TAG_BYTES;
   }
-  return { bytes, ends, tags };
+  return tags;
 }
 
+/** Concatenates slices of frames. The result may share memory with the input. */
 export function joinFrames(slices: readonly FrameSlice<Frames>[]): Frames {
-  const ends = new Uint32Array(slices.reduce((sum, { from, to }) => sum + to - from, 0));
   const chunks = slices.map(sliceView);
+  return {
+    bytes: chunks.length === 1 ? (chunks[0] as Uint8Array) : joinChunks(chunks),
+    ends: joinEnds(slices),
+  };
+}
+
+/** The end of each frame, once the slices are concatenated. */
+export function joinEnds(slices: readonly FrameSlice<Frames>[]): Uint32Array {
+  const ends = new Uint32Array(countFrames(slices));
   let [place, end] = [0, 0];
   for (const { frames, from, to } of slices) {
     const start = itemStart(frames, from);
     for (let i = from; i < to; i++) ends[place++] = end + (frames.ends[i] as number) - start;
     end += itemStart(frames, to) - start;
   }
-  return { bytes: chunks.length === 1 ? (chunks[0] as Uint8Array) : joinChunks(chunks), ends };
+  return ends;
+}
+
+function countFrames(slices: readonly FrameSlice<Frames>[]): number {
+  return slices.reduce((sum, { from, to }) => sum + to - from, 0);
 }
 
 /** Concatenates single frames. If there is only one, the result shares its memory. */

@@ -12,7 +12,7 @@ import { compareTags, itemAt, itemStart, TAG_BYTES } from '@mendlog/core';
 import { viewOf } from '../../bytes/view-of.js';
 import { type BlockContents, type BlockEncoding, type EncodedBlock, UNREADABLE } from './block-encoding.js';
 import { checksumOf } from './checksums.js';
-import { type FrameSlice, type HashedFrames, sliceView, tagAt, totalBytes } from './frames.js';
+import { type FrameSlice, joinEnds, joinFrames, joinTags, sliceView, tagAt, totalBytes } from './frames.js';
 
 const CRC_BYTES = 4;
 const SLICES_MAX = 4;
@@ -59,15 +59,12 @@ export const RAW_ENCODING: BlockEncoding = {
   },
 };
 
-/** Encodes frames as an uncompressed block. `slices` are the slices that the frames were joined from. */
-export function encodeRaw(
-  { bytes, ends, tags }: HashedFrames,
-  slices: readonly FrameSlice[],
-  id: number,
-): EncodedBlock {
+/** Encodes consecutive slices of frames as an uncompressed block. */
+export function encodeRaw(slices: readonly FrameSlice[], id: number): EncodedBlock {
+  const [ends, tags] = [joinEnds(slices), joinTags(slices)];
   const table = new Uint8Array(ends.buffer, ends.byteOffset, ends.byteLength);
   // Large slices have cached checksums, and small ones are faster to write in one piece.
-  const body = slices.length <= SLICES_MAX ? slices.map(sliceView) : [bytes];
+  const body = slices.length <= SLICES_MAX ? slices.map(sliceView) : [joinFrames(slices).bytes];
   const chunks = [sealed([table, tags], id), ...body, sealed([table], id)];
   const format = {
     encoding: RAW_ENCODING.version,

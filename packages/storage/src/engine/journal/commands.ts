@@ -6,7 +6,7 @@
  */
 
 import type { HintBatch, RecordKey, RecordSource, StoredHintBatch, Version } from '@mendlog/core';
-import { LIMITS, MendlogError, type PartitionSummary } from '@mendlog/core';
+import { LIMITS, MendlogError, mayKeep, type PartitionSummary } from '@mendlog/core';
 import { viewOf } from '../../bytes/view-of.js';
 import type { EncodedBlock } from '../encoding/block-encoding.js';
 import { cacheChecksums } from '../encoding/checksums.js';
@@ -116,11 +116,14 @@ const FIELDS = tupleFormat(
   (fields): Command => (fields.kind === 'apply' ? { ...fields, groups: JSON.parse(fields.groups) } : fields),
 );
 
-/** Encodes a command and its frames for the journal. Copies everything, so that the caller may reuse its buffers. */
+/**
+ * Encodes a command and its frames for the journal. Copies everything, so that the caller may reuse its buffers, except
+ * for one group that is a whole message from the network.
+ */
 export function encodeCommand(
   command: Command,
   groups: readonly Frames[] = [],
-): DecodedCommand & { readonly encoded: Uint8Array } {
+): DecodedCommand & { readonly encoded: readonly Uint8Array[] } {
   const fields = FIELDS.encode(command);
   let [records, frameBytes] = [0, 0];
   for (const { bytes, ends } of groups) {
@@ -129,7 +132,8 @@ export function encodeCommand(
   }
   const endsAt = HEAD_BYTES + fields.length;
   const framesAt = endsAt + 4 * records;
-  const encoded = uninitialized(framesAt + frameBytes);
+  const kept = groups.length === 1 && groups[0] && mayKeep(groups[0].bytes) ? groups[0].bytes : undefined;
+  const encoded = uninitialized(kept ? framesAt : framesAt + frameBytes);
   const [view, allEnds] = [viewOf(encoded), new Uint32Array(records)];
   view.setUint32(0, fields.length);
   view.setUint32(4, records);
@@ -140,13 +144,14 @@ export function encodeCommand(
       allEnds[place] = start + (ends[i] as number);
       view.setUint32(endsAt + 4 * place, start + (ends[i] as number));
     }
-    encoded.set(bytes, framesAt + start);
+    if (kept === undefined) encoded.set(bytes, framesAt + start);
     start += bytes.length;
   }
-  cacheChecksums(encoded);
+  cacheChecksums(kept ? new Uint8Array(kept.buffer) : encoded);
   // Decoding the fields copies them. A write without hints needs no copy, since it shares nothing with the caller.
   const own = command.kind === 'apply' && command.hints.length === 0 ? command : FIELDS.decode(fields);
-  return { encoded, command: own, frames: { bytes: encoded.subarray(framesAt), ends: allEnds } };
+  const frames = { bytes: kept ?? encoded.subarray(framesAt), ends: allEnds };
+  return { encoded: kept ? [encoded, kept] : [encoded], command: own, frames };
 }
 
 /** Decodes consecutive commands, whose checksum was verified. */

@@ -3,8 +3,8 @@ import { holdsUsedKeys, isInternalPartition } from '@mendlog/core/extensions';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { MemoryBlock, Memtable } from '../blocks/memtable.js';
 import type { EncodedBlock } from '../encoding/block-encoding.js';
-import { compressAsRows, findEventTimes, isWorthCompressing } from '../encoding/compress-blocks.js';
-import { type Frames, joinSlices } from '../encoding/frames.js';
+import { compressAsRows, findEventTimes, isBinary, isWorthCompressing } from '../encoding/compress-blocks.js';
+import { type Frames, joinFrames, sliceView } from '../encoding/frames.js';
 import { encodeRaw } from '../encoding/raw-encoding.js';
 import type { Partition } from '../index/partition.js';
 import { type EncodedPending, inParts, type PendingBlock } from './place-blocks.js';
@@ -76,30 +76,36 @@ async function encodePart(
     partition,
     block,
     contents,
-    frames: joinSlices(contents.encoded ? [] : contents.slices),
+    frames: framesToExamine(contents),
   }));
   // Blocks with placeholders stay uncompressed: a token filter would let a search skip a placeholder, and so hide that
   // its record is lost.
   const wanted = joined.filter(
-    ({ partition, block, contents, frames }) =>
-      compress &&
-      needsSummary(partition, frames) &&
-      !contents.encoded &&
-      isWorthCompressing(frames) &&
-      !hasPlaceholders(block),
+    (one): one is typeof one & { frames: Frames } =>
+      compress !== undefined &&
+      one.frames !== undefined &&
+      needsSummary(one.partition, one.frames) &&
+      isWorthCompressing(one.frames) &&
+      !hasPlaceholders(one.block),
   );
   const results = wanted.length === 0 ? [] : await compress?.(wanted.map(({ frames }) => frames));
   for (const [i, { contents }] of wanted.entries()) contents.encoded = results?.[i];
   return joined.map(({ partition, block, contents, frames }) => {
     if (contents.encoded) return { partition, block, ...contents.encoded };
     // Other puts stay raw because they are read one at a time, but few idempotency keys are ever read again.
-    if (compress && holdsUsedKeys(partition.row.name) && !hasPlaceholders(block))
+    if (compress && frames && holdsUsedKeys(partition.row.name) && !hasPlaceholders(block))
       return { partition, block, ...compressAsRows(frames) };
-    const { format, chunks } = encodeRaw(frames, contents.slices, block.id);
+    const { format, chunks } = encodeRaw(contents.slices, block.id);
     const eventTimes =
-      contents.eventTimes ?? (needsSummary(partition, frames) ? findEventTimes(frames) : undefined);
+      contents.eventTimes ?? (frames && needsSummary(partition, frames) ? findEventTimes(frames) : undefined);
     return { partition, block, format: { ...format, eventTimes }, chunks };
   });
+}
+
+/** Joins a block's frames, unless it is encoded or binary. A binary block is written as it is, which needs no copy. */
+function framesToExamine({ encoded, slices }: Unwritten['contents']): Frames | undefined {
+  const last = slices.at(-1);
+  return encoded || (last && isBinary(sliceView(last))) ? undefined : joinFrames(slices);
 }
 
 function hasPlaceholders({ runs }: Unwritten['block']): boolean {

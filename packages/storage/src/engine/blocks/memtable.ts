@@ -33,6 +33,8 @@ export class MemoryBlock<Owner> implements BlockContents {
   compressing: Promise<unknown> | undefined;
   /** Whether the block will be compressed, and so may grow larger. */
   isLarge = false;
+  /** Whether no record has been added since the last call of `Memtable.closeIdle`. */
+  isIdle = false;
 
   constructor(owner: Owner, eventTimes: Uint8Array | undefined) {
     this.owner = owner;
@@ -41,6 +43,7 @@ export class MemoryBlock<Owner> implements BlockContents {
 
   add({ frames, from, to }: FrameSlice): void {
     const last = this.slices.at(-1);
+    this.isIdle = false;
     if (last?.frames === frames && last.to === from) last.to = to;
     else
       this.slices.push({
@@ -157,6 +160,22 @@ export class Memtable<Owner extends BlockOwner> {
     if (contents === undefined) return;
     contents.encoded = encoded;
     this.close(owner);
+  }
+
+  /**
+   * Counts as full each large block that has received no record since the last call, so that searches need not parse its
+   * records until the next checkpoint.
+   */
+  closeIdle(): void {
+    for (const [owner, { id }] of this.#open) {
+      const contents = this.blocks.get(id);
+      if (!contents?.isLarge) continue;
+      if (contents.isIdle) {
+        this.full.push(id);
+        this.close(owner);
+      }
+      contents.isIdle = true;
+    }
   }
 
   /** Closes all open blocks, so that later records go to new ones. */

@@ -87,11 +87,13 @@ export class Checkpointer {
   }
 
   /**
-   * Starts a checkpoint if changes have waited too long, the last one failed, or disk space needs attention. Call every
-   * second.
+   * Compresses idle blocks. Starts a checkpoint if changes have waited too long, the last one failed, or disk space needs
+   * attention. Call every second.
    */
   runIfDue(): void {
-    const { reserve } = this.#options;
+    const { reserve, state } = this.#options;
+    state.storage.memtable.closeIdle();
+    if (!this.#isStopped) compressFullBlocks(this.#options, state.storage.memtable);
     const isOld = this.#hasChanges && (this.#isTimeUp || this.#isShort || reserve.isExposed);
     if (isOld || this.#failure !== undefined || reserve.needsAdjusting || this.#hasGarbage) this.#start();
   }

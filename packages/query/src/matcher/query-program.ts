@@ -10,7 +10,18 @@ const QUOTED = 8;
 export type Part = number | string;
 
 export function encodeParts(parts: readonly Part[]): Uint8Array {
-  return Buffer.concat(parts.map(encodePart));
+  const bytes = Buffer.allocUnsafe(
+    parts.reduce(
+      (sum: number, part) => sum + 4 + (typeof part === 'string' ? Buffer.byteLength(part) : 0),
+      0,
+    ),
+  );
+  let at = 0;
+  for (const part of parts) {
+    const length = typeof part === 'string' ? bytes.write(part, at + 4) : 0;
+    at = bytes.writeUInt32LE(typeof part === 'string' ? length : part, at) + length;
+  }
+  return bytes;
 }
 
 export function partsOf(query: Query): Part[] {
@@ -48,12 +59,4 @@ export function partsOf(query: Query): Part[] {
     case 'compare':
       return [kind, query.field, query.value, ORDERINGS[query.operator] + (query.isQuoted ? QUOTED : 0)];
   }
-}
-
-function encodePart(part: Part): Uint8Array {
-  if (typeof part === 'string')
-    return Buffer.concat([encodePart(Buffer.byteLength(part)), Buffer.from(part)]);
-  const bytes = Buffer.alloc(4);
-  bytes.writeUInt32LE(part);
-  return bytes;
 }

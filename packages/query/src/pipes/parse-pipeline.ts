@@ -1,5 +1,6 @@
 /** Parses a filter and the pipes after it. The pipes have the syntax of VictoriaLogs' LogsQL. */
 
+import { lruCache } from '@mendlog/core';
 import { QUERY_LIMITS, type Query, queryError } from '../filters/query.js';
 import type { OnTimeTerm } from '../filters/query-reader.js';
 import { parseExtract, parseRegexp, parseUnpack } from './parse-extract.js';
@@ -52,25 +53,41 @@ const ALIASES = [
   ['rm', 'delete'],
 ] as const;
 
+interface Parsed {
+  readonly pipeline: Pipeline;
+  /** Where the filter and each pipe end in the text. */
+  readonly ends: readonly number[];
+}
+
+/** The latest queries, by the length of their text. One call needs its own several times, and those of its warnings. */
+const recent = lruCache<string, Parsed>(4 * QUERY_LIMITS.lengthMax);
+const ENTRY_LENGTH = 64;
+
 /** Parses a query into its filter and its pipes. Throws like parseQuery(). */
 export function parsePipeline(text: string, onTimeTerm?: OnTimeTerm): Pipeline {
-  return parse(text, onTimeTerm).pipeline;
+  return (onTimeTerm === undefined ? parseOnce(text) : parse(text, onTimeTerm)).pipeline;
 }
 
 /** Parses a query that may have no pipes, because it selects whole records. Throws like parseQuery(). */
 export function parseFilter(text: string): Query {
-  const { pipeline, ends } = parse(text);
+  const { pipeline, ends } = parseOnce(text);
   if (pipeline.pipes.length > 0) throw queryError(ends[0] ?? 0, 'expected a filter without pipes');
   return pipeline.filter;
 }
 
 /** Splits a query into the text of its filter, followed by that of each pipe. Throws like parseQuery(). */
 export function splitPipeline(text: string): string[] {
-  const { ends } = parse(text);
+  const { ends } = parseOnce(text);
   return ends.map((end, i) => text.slice((ends[i - 1] ?? -1) + 1, end));
 }
 
-function parse(text: string, onTimeTerm?: OnTimeTerm): { pipeline: Pipeline; ends: number[] } {
+function parseOnce(text: string): Parsed {
+  const parsed = recent.get(text) ?? parse(text);
+  recent.set(text, parsed, { size: text.length + ENTRY_LENGTH });
+  return parsed;
+}
+
+function parse(text: string, onTimeTerm?: OnTimeTerm): Parsed {
   const { lengthMax, pipesMax, regexesMax, termsMax } = QUERY_LIMITS;
   if (text.length > lengthMax) throw queryError(lengthMax, `a query is limited to ${lengthMax} characters`);
   const reader = new PipeReader(text, onTimeTerm);

@@ -6,7 +6,7 @@
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;
-use mendlog_search::{Batch, ColumnScan, decode_columns, scan_columns, search, summarize};
+use mendlog_search::{Batch, ColumnScan, decode_columns, forget_streams, scan_columns, search, summarize};
 
 fn numbers(values: &[usize]) -> Vec<u8> {
     values.iter().flat_map(|&value| (value as u32).to_le_bytes()).collect()
@@ -63,7 +63,8 @@ fuzz_target!(|input: &[u8]| {
 
     let (mut head, body) = split(block);
     let scan = |program: &[u8], head: &[u8], limit: f64| {
-        let blocks = [string(head), numbers(&[1, 0, lines.len(), 1, 0]), string(body)].concat();
+        forget_streams();
+        let blocks = [numbers(&[1, 0]), string(head), numbers(&[1, 0, lines.len(), 1, 0]), string(body)].concat();
         scan_columns(program, &ColumnScan::new("p", &blocks, &[0.0, 1e15, limit, 0.0, 3.6e6]))
     };
     let count = |program: &[u8], frames: &[u8], ends: &[u32]| {

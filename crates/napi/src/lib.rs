@@ -316,3 +316,8 @@ pub fn scan_columns(
 pub fn seed_hashes(seed: f64) {
     mendlog_search::seed_hashes(seed as u64);
 }
+
+#[napi]
+pub fn forget_streams() {
+    mendlog_search::forget_streams();
+}

@@ -5,7 +5,8 @@
 //! little-endian `u32`, a list starts with its count, and bytes start with their length.
 //!
 //! ```text
-//! input   = for each block: head, list of (first place, end) of its wanted rows, list of (offset, bytes of its body)
+//! input   = for each block: u64 serial number (see stream_cache.rs), head,
+//!           list of (first place, end) of its wanted rows, list of (offset, bytes of its body)
 //! result  = sections (see lib.rs): outcomes | frames | their ends | partial result
 //! outcome = list of (offset, end) in its body, which is empty if the block is done
 //! ```
@@ -88,11 +89,12 @@ pub fn scan(Program { query, pipeline, format }: &mut Program, request: &ColumnS
         && frames.bytes.len() < REBUILT_BYTES_MAX
         && frames.len() < rebuilt_max
     {
+        let serial = u64::from(input.number()?) | u64::from(input.number()?) << 32;
         let (head, _) = split_head(input.slice()?)?;
         let places = input.list(|input| Ok(input.number()? as usize..input.number()? as usize))?;
         let block = Block::open(
             parse(&head)?,
-            Body::new(input.list(|input| Ok((input.number()?, input.slice()?)))?),
+            Body::new(input.list(|input| Ok((input.number()?, input.slice()?)))?).cached_as(serial),
         )?;
         let view = View::new(&block, request, places)?;
         let wanted = match goal.add(&view, query, &mut frames) {

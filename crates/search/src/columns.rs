@@ -24,6 +24,7 @@ mod legacy;
 pub mod rebuild;
 mod split;
 pub mod stream;
+pub mod stream_cache;
 pub mod template_set;
 mod templates;
 pub mod times;

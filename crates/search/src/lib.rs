@@ -53,6 +53,7 @@ use std::cell::RefCell;
 use std::ops::{Range, RangeInclusive};
 
 pub use column_scan::ColumnScan;
+pub use columns::stream_cache::forget_streams;
 use format::custom::CustomFormat;
 use program::Program;
 use query::require_words;

@@ -35,6 +35,7 @@ const CALLS = [
   'summarize',
   'decodeColumns',
   'scanColumns',
+  'forgetStreams',
   'seedHashes',
   'crc32',
 ] as const;

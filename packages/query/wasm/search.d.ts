@@ -3,6 +3,8 @@
 
 export function decodeColumns(block: Uint8Array | number[], start: number, end: number): Uint8Array;
 
+export function forgetStreams(): void;
+
 export function mergePartials(program: Uint8Array | number[], partials: Uint8Array | number[], finishes: boolean): Uint8Array;
 
 export function requiredTokens(program: Uint8Array | number[]): Uint8Array;
@@ -24,6 +26,7 @@ export type InitInput = RequestInfo | URL | Response | BufferSource | WebAssembl
 export interface InitOutput {
     readonly memory: WebAssembly.Memory;
     readonly decodeColumns: (a: number, b: number, c: number, d: number) => [number, number];
+    readonly forgetStreams: () => void;
     readonly mergePartials: (a: number, b: number, c: number, d: number, e: number) => [number, number];
     readonly requiredTokens: (a: number, b: number) => [number, number];
     readonly scanColumns: (a: number, b: number, c: number, d: number, e: number, f: number, g: number, h: number) => [number, number];

@@ -17,6 +17,10 @@ export function decodeColumns(block, start, end) {
     return v4;
 }
 
+export function forgetStreams() {
+    wasm.forgetStreams();
+}
+
 /**
  * @param {Uint8Array | number[]} program
  * @param {Uint8Array | number[]} partials

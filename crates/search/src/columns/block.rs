@@ -195,6 +195,13 @@ impl<'a> Block<'a> {
     /// the index of its value's entry plus one.
     pub fn codes(&self, column: &Stored) -> Result<Vec<u32>> {
         let (values, has, mut count) = (self.values(column)?, self.has(&column.templates), 0);
+        // The classes of the rows are not needed for a column that all have.
+        if !has.contains(&false) {
+            return Ok(match &values.references {
+                Some(references) => references.iter().map(|entry| entry + 1).collect(),
+                None => (1..values.entries() as u32 + 1).collect(),
+            });
+        }
         let mut next = |has: bool| {
             count += u32::from(has);
             count * u32::from(has)

@@ -9,7 +9,7 @@ use xxhash_rust::xxh3::xxh3_64;
 use zlib_rs::{Deflate, DeflateFlush, Inflate, InflateFlush, Status};
 
 use super::ints::Ints;
-use super::{Fault, Head, Result, ensure};
+use super::{Fault, Head, Result, ensure, stream_cache};
 use crate::texts::Texts;
 
 pub type Bytes<'a> = Cow<'a, [u8]>;
@@ -139,12 +139,18 @@ pub fn split_head(block: &[u8]) -> Result<(Bytes<'_>, &[u8])> {
 pub struct Body<'a> {
     /// The supplied byte ranges, each with its offset in the body.
     extents: Vec<(u32, &'a [u8])>,
+    /// A number that no other block has had. If it is set, the streams are cached.
+    serial: Option<u64>,
     pub decoded_bytes: Cell<usize>,
 }
 
 impl<'a> Body<'a> {
     pub fn new(extents: Vec<(u32, &'a [u8])>) -> Self {
-        Self { extents, decoded_bytes: Cell::new(0) }
+        Self { extents, serial: None, decoded_bytes: Cell::new(0) }
+    }
+
+    pub fn cached_as(self, serial: u64) -> Self {
+        Self { serial: Some(serial), ..self }
     }
 
     /// Counts `bytes` against the block's decoding budget, and fails if that is exceeded. Call before
@@ -155,8 +161,15 @@ impl<'a> Body<'a> {
     }
 
     pub fn read<'b>(&'b self, stream: &'b Stream) -> Result<Bytes<'b>> {
+        let id = self.serial.zip(stream.extent().map(|extent| extent.start));
+        if let Some(plain) = id.and_then(stream_cache::get) {
+            self.charge(plain.len())?;
+            return Ok(plain.into());
+        }
         let (stored, plain_size) = self.verified(stream)?;
-        inflated(stored, plain_size)
+        let plain = inflated(stored, plain_size)?;
+        id.into_iter().for_each(|id| stream_cache::keep(id, &plain));
+        Ok(plain)
     }
 
     /// Inflates only as much of a stream as `visit` needs. That gets ever longer prefixes, until it returns

@@ -50,3 +50,8 @@ pub fn scan_columns(program: &[u8], partition: &str, blocks: &[u8], numbers: &[f
 pub fn seed_hashes(seed: f64) {
     mendlog_search::seed_hashes(seed as u64);
 }
+
+#[wasm_bindgen(js_name = forgetStreams)]
+pub fn forget_streams() {
+    mendlog_search::forget_streams();
+}

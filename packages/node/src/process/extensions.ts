@@ -107,7 +107,7 @@ export function start(host: HostWith<PeerCalls>, ports: ExtensionPorts): Running
   const conditions = startConditions(host, idempotency, consumers, ports.settings.retention);
   const retention = startRetention(host, ports.settings.retention, consumers.limit);
   const search = startSearch(host, ports);
-  const erasure = startErasure(host, conditions.conditions, ports.diskTrouble);
+  const erasure = startErasure(host, conditions.conditions, { ...ports, ...search });
   return {
     consumers,
     retention,

@@ -24,6 +24,8 @@ export interface Matcher {
    * Decodes the frames of a column block, or those from index `start` up to `end`. Undefined if the block is corrupt.
    */
   decodeColumns(block: Uint8Array, start?: number, end?: number): Frames | undefined;
+  /** Empties this thread's cache of the column values that scans have inflated. */
+  forgetStreams(): void;
 }
 
 type Frames = Pick<PackedGroup, 'bytes' | 'ends'>;

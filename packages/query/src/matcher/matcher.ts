@@ -20,10 +20,7 @@ import {
 import { builtInFieldsOf, encodePlan } from './plan-program.js';
 import { encodeParts } from './query-program.js';
 
-export type Search = Pick<
-  typeof glue,
-  'search' | 'mergePartials' | 'requiredTokens' | 'summarize' | 'decodeColumns' | 'scanColumns' | 'seedHashes'
->;
+export type Search = Omit<typeof glue, 'default' | 'initSync'>;
 
 export function matcherOf(load: () => Search): Matcher {
   let loaded: Search | undefined;
@@ -40,6 +37,7 @@ export function matcherOf(load: () => Search): Matcher {
       unpackSummary(checked(module().summarize(bytes, ends, wantsColumns))),
     decodeColumns: (block, start = 0, end = 2 ** 31) =>
       unpackFrames(module().decodeColumns(block, start, end)),
+    forgetStreams: () => loaded?.forgetStreams(),
   };
 }
 

@@ -76,8 +76,18 @@ export function splitBlocks(blocks: PackedBlocks, count: number): [PackedBlocks,
   ];
 }
 
+const serials = new WeakMap<Uint8Array, number>();
+/** It starts at random, because two copies of this module may share one native addon. */
+let lastSerial = Math.floor(Math.random() * 2 ** 52);
+
+/** The number under which the matcher caches a block's streams. It lasts as long as the store keeps this head. */
+function serialOf(head: Uint8Array): number {
+  if (!serials.has(head)) serials.set(head, ++lastSerial);
+  return serials.get(head) as number;
+}
+
 export function packedBytesOf({ head, places, body }: ColumnParts): number {
-  return body.reduce((sum, { bytes }) => sum + 8 + bytes.length, 12 + head.length + 4 * places.length);
+  return body.reduce((sum, { bytes }) => sum + 8 + bytes.length, 20 + head.length + 4 * places.length);
 }
 
 /**
@@ -97,6 +107,9 @@ export function packColumnParts(blocks: readonly ColumnParts[]): PackedBlocks {
     at += part.length;
   };
   for (const [i, { head, places, body }] of blocks.entries()) {
+    const serial = serialOf(head);
+    putNumber(serial % 2 ** 32);
+    putNumber(serial / 2 ** 32);
     putBytes(head);
     putNumber(places.length / 2);
     places.forEach(putNumber);

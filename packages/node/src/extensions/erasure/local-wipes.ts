@@ -10,6 +10,8 @@ interface LocalWipesParts {
   readonly self: string;
   readonly runtime: Runtime;
   readonly store: CompleteStore;
+  /** Empties the caches outside the store. */
+  readonly forgetValues: () => Promise<void>;
 }
 
 interface Wipe {
@@ -63,7 +65,7 @@ export class LocalWipes {
   }
 
   async #run(id: string, wipe: Wipe): Promise<void> {
-    const { self: node, runtime, store } = this.#parts;
+    const { self: node, runtime, store, forgetValues } = this.#parts;
     try {
       await store.wipe((progress) => {
         wipe.report = { node, state: 'wiping', progress };
@@ -71,6 +73,7 @@ export class LocalWipes {
         this.#wipes.delete(id);
         throw new MendlogError('REQUEST_TIMEOUT', 'nobody is waiting for the wipe');
       });
+      await forgetValues();
       wipe.report = { node, state: 'wiped' };
     } catch (thrown) {
       wipe.report = { node, state: 'failed', error: messageOf(thrown) };

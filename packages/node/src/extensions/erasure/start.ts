@@ -3,6 +3,7 @@
 import type { Handlers } from '../../protocol/handler-types.js';
 import type { HostWith } from '../../replica/extension-host.js';
 import type { ConditionalWrites } from '../conditional-writes/conditional-writes.js';
+import type { Search } from '../search/start.js';
 import { eraseRecords, victimsHere } from './erase-records.js';
 import { erasureOnNode } from './handlers.js';
 import { LocalWipes } from './local-wipes.js';
@@ -13,14 +14,14 @@ import { type WipingParts, wipeStateOf } from './wipe-cluster.js';
 export function startErasure(
   host: HostWith<typeof erasureCalls>,
   conditions: Pick<ConditionalWrites, 'writeErasersHere' | 'emptyRegisters'>,
-  diskTrouble: WipingParts['diskTrouble'],
+  { diskTrouble, forgetValues }: Pick<WipingParts, 'diskTrouble'> & Pick<Search, 'forgetValues'>,
 ): { readonly handlers: Handlers<typeof erasure>; readonly peerHandlers: Handlers<typeof erasureCalls> } {
   const { runtime, log, incarnation } = host.process;
   const { store, recovery, diskMonitor } = host.local;
   const { peers, placement, catalog } = host.cluster;
   const { survey, records } = host.quorum;
   const { antiEntropy, hints, verifier, recorder } = host.repair;
-  const wipes = new LocalWipes({ self: peers.self, runtime, store });
+  const wipes = new LocalWipes({ self: peers.self, runtime, store, forgetValues });
   const shared = { runtime, store, peers, placement, catalog, conditions };
   const erasing = { ...shared, recovery, survey, recorder, records };
   const wiping = {

@@ -21,4 +21,6 @@ export interface ScanHelper {
    * which resolves to undefined if the helper has failed, and rejects with BAD_REQUEST or TOO_LARGE.
    */
   offer(job: ScanJob, isCallerBusy: boolean): Promise<ScanResult | undefined> | undefined;
+  /** Has the helper empty its cache, after the jobs that it holds. */
+  forgetStreams?(): Promise<void>;
 }

@@ -25,4 +25,4 @@ function scan({ definition, blocks }: ScanJob): ScanResult {
   }
 }
 
-if (parentPort !== null) new ThreadCalls(parentPort, { start, scan });
+if (parentPort !== null) new ThreadCalls(parentPort, { start, scan, forget: matcher.forgetStreams });

@@ -14,7 +14,11 @@ const START_BYTES = 2 * 1024 * 1024;
 const JOBS_MAX = 3;
 
 export class ScanThread implements ScanHelper {
-  readonly #thread: HelperThread<{ scan(job: ScanJob): ScanResult; start(input: undefined): void }>;
+  readonly #thread: HelperThread<{
+    scan(job: ScanJob): ScanResult;
+    start(input: undefined): void;
+    forget(input: undefined): void;
+  }>;
   #declinedBytes = 0;
 
   constructor(main: URL) {
@@ -35,6 +39,12 @@ export class ScanThread implements ScanHelper {
         if (codeOf(thrown) === 'CLOSED') return undefined;
         throw thrown;
       });
+  }
+
+  async forgetStreams(): Promise<void> {
+    // A thread that has failed has no cache.
+    if (this.#thread.isReady)
+      await this.#thread.send((calls) => calls.call('forget', undefined)).catch(() => {});
   }
 
   #decline(bytes: number): undefined {

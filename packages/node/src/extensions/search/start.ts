@@ -19,10 +19,17 @@ export interface SearchPorts {
   readonly bytesNow: () => Record<'compressed' | 'written', number>;
 }
 
+export interface Search {
+  readonly handlers: Handlers<typeof search>;
+  readonly peerHandlers: Handlers<typeof searchCalls>;
+  /** Drops the stored values that searches have cached in memory. */
+  forgetValues(): Promise<void>;
+}
+
 export function startSearch(
   host: HostWith<typeof searchCalls>,
   { matcher, scanHelper, bytesNow }: SearchPorts,
-): { readonly handlers: Handlers<typeof search>; readonly peerHandlers: Handlers<typeof searchCalls> } {
+): Search {
   const { runtime, log, kernel, metrics, consistency, readTimeoutMs } = host.process;
   const { store, recovery, load } = host.local;
   const { peers, placement, catalog } = host.cluster;
@@ -42,6 +49,10 @@ export function startSearch(
   const sources = { ...shared, searches, store, recovery, consistency, losses: host.repair.losses };
   host.hooks.closeOnStop(scheduleWarmUp(sources, bytesNow));
   return {
+    async forgetValues() {
+      matcher.forgetStreams();
+      await scanHelper?.forgetStreams?.();
+    },
     handlers: searchOnNode(sources),
     peerHandlers: {
       names: ({ wildcards }) => localNames({ store, catalog, recovery }, wildcards),

@@ -270,7 +270,7 @@ export function decodeBlock(block: Readonly<Block>, source: BlockSource): BlockC
 }
 
 /**
- * Returns the bytes and caches them if their checksum matches, and otherwise returns undefined. The cache gets a copy,
+ * Caches and returns the bytes if their checksum matches, and otherwise returns undefined. They are copied,
  * because a small read is a view of a shared buffer.
  */
 function keepIfIntact(
@@ -280,8 +280,9 @@ function keepIfIntact(
   checksum: number | undefined,
 ): Uint8Array | undefined {
   if (checksumOf([bytes]) !== checksum) return undefined;
-  cache.set(id, new Uint8Array(bytes), { size: bytes.length + ENTRY_BYTES / 2 });
-  return bytes;
+  const copy = new Uint8Array(bytes);
+  cache.set(id, copy, { size: bytes.length + ENTRY_BYTES / 2 });
+  return copy;
 }
 
 function tryDecode(

@@ -94,6 +94,8 @@ test.each([
   );
   expect(await service.health()).toMatchObject({ status: 'UP' });
   const ofToday = cluster.ids.find((id) => !old.includes(id)) ?? '';
+  const { nodes } = await cluster.node(ofToday).service.health();
+  expect(nodes.filter(({ kernel }) => kernel === undefined).map(({ id }) => id)).toEqual(old);
   const compared = await cluster.ask(ofToday, (call) => call.cluster.replicas.query());
   expect(compared).toEqual({ total: 7, differing: 0, partitions: expect.any(Array) });
 });

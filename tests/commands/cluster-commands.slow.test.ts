@@ -57,6 +57,16 @@ describe('shells', () => {
   });
 });
 
+test('status: names the kernel of each node, in a pipe after the earlier columns', async () => {
+  // These nodes run the bundle, which has an addon only once it is packed.
+  const kind = 'wasm';
+  await expect
+    .poll(async () => (await runScript('mendlog status | cut -f 1,6-')).stdout, { timeout: 30_000 })
+    .toBe(NODE_IDS.map((id) => `${id}\t\t${kind}\n`).join(''));
+  const { stdout } = await runScript('mendlog status --json');
+  expect(JSON.parse(stdout).nodes).toMatchObject(NODE_IDS.map((id) => ({ id, kernel: kind })));
+});
+
 describe('append', () => {
   test('append: input is split into the same lines regardless of line endings', async () => {
     const input = join(folder.path, 'dos.log');

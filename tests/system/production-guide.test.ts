@@ -11,7 +11,7 @@ import { Machine } from './support/systemd-machine.js';
 
 const WEBHOOK = `node -e "http.createServer((request, response) =>
   request.on('end', () => response.end()).pipe(process.stdout)).listen(9000, '127.0.0.1')"`;
-const ALL_UP = /(node\d\tUP\t.*\t\n){3}/;
+const ALL_UP = /(node\d\tUP\t.*\t\twasm\n){3}/;
 
 test('production guide: its commands work on three machines, and on one', async () => {
   using folder = temporaryFolder();

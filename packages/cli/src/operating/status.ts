@@ -32,7 +32,10 @@ export async function runStatus(
     const nodes = health.nodes.map((node) => ({ ...node, url: shownUrl(node.url, isSecured) }));
     const problem = (node: NodeHealth): string =>
       [...problems(node), ...repairProblems(node, nodes)].join('; ');
-    printRows(nodes, { ...COLUMNS, problem }, options);
+    const kernel = (node: NodeHealth) => node.kernel;
+    // Scripts rely on the order of the columns. On a terminal, the longest one is last.
+    const lastColumns = process.stdout.isTTY ? { kernel, problem } : { problem, kernel };
+    printRows(nodes, { ...COLUMNS, ...lastColumns }, options);
     warnOfLosses(health);
     warnIfPaused(health);
     warnOfTokens(nodes);

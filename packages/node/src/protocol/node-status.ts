@@ -24,6 +24,8 @@ export type RefusedCallers = z.infer<typeof RefusedCallers>;
 export const NodeTotalsShape = z.object({
   partitions: z.int(),
   records: z.int(),
+  /** What hashes and searches records: `native` or `wasm`. Nodes of earlier releases do not report it. */
+  kernel: z.string().optional(),
   /**
    * Present while the node is recovering. The node counts toward a partition's quorums once it has caught up on it.
    */

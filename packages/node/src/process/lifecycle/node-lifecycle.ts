@@ -102,6 +102,7 @@ export async function startNode<Server extends NodeServer>(
   const tailLimits = (): LimitUsage[] => [records.tailUsage(), relayedTails.usage];
   const totals = withFailingTasks(tasks, () => ({
     ...replica.changedPartitions.totals(),
+    kernel: replica.kernel.kind,
     withoutVote: replica.recovery.withoutVote(),
     ...replica.repairPause.status,
     disk: disk.diskTrouble,

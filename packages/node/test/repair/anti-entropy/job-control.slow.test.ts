@@ -268,7 +268,7 @@ describe('job control', { timeout: 90_000 }, () => {
       output.push(ending.stdout);
     }
     expect(output[0]).toMatch(new RegExp(`\\t\\d+ % of 5000, \\d+/s, \\d+ min left\\t${jobId}\\n`));
-    expect(output[2]).toMatch(/^n2\tUP\t.*repair is paused$/m);
+    expect(output[2]).toMatch(/^n2\tUP\t.*repair is paused\t(native|wasm)$/m);
     await cluster.converged();
   });
 });

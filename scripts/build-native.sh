@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Builds the native addon from crates/napi into packages/merkle/native, for this platform.
+# Builds the native addon from crates/napi into $ADDON_DIR, by default packages/merkle/native, for this platform.
 #
 # The addon is optional: without it, the checked-in WASM kernel is used. Requires the Rust version in
 # crates/Cargo.toml and a C compiler for linking. To cross-compile, pass a Rust target.
@@ -11,7 +11,7 @@ set -euo pipefail
 NAPI_CLI_VERSION=3.13.0
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
-outdir=$root/packages/merkle/native
+outdir=${ADDON_DIR:-$root/packages/merkle/native}
 export PATH="$PATH:${CARGO_HOME:-$HOME/.cargo}/bin"
 
 command -v cargo >/dev/null || {

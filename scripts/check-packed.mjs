@@ -139,7 +139,8 @@ function checkPackages(folder, whole) {
 
 const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'mendlog-packed-'));
 try {
-  const whole = node('packing', [path.join(root, 'scripts/pack.mjs'), path.join(folder, 'whole')]).trim();
+  const pack = [path.join(root, 'scripts/pack.mjs'), '--no-native', path.join(folder, 'whole')];
+  const whole = node('packing', pack).trim();
   if (process.argv.includes('--examples')) checkExamples(path.join(folder, 'examples'), whole);
   else checkPackages(folder, whole);
 } catch (error) {

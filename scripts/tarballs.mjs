@@ -40,14 +40,17 @@ export function packFiles(manifest, files, target) {
   }
 }
 
-/** Packs a package of the workspace, with `more` in its manifest. All packages have one version. */
-export function packPackage(folder, target, more = {}) {
+/**
+ * Packs a package of the workspace, with `more` in its manifest. Each of the `overlays` is a folder whose files are added
+ * to the package's folder of that name. All packages have one version.
+ */
+export function packPackage(folder, target, { overlays = [], ...more } = {}) {
   const { scripts, devDependencies, packageManager, ...manifest } = manifestOf(folder);
   const pinned = JSON.parse(JSON.stringify(manifest).replaceAll('workspace:*', manifest.version));
   const names = ['README.md', ...manifest.files.filter((name) => !name.startsWith('!'))];
   return packFiles(
     { ...pinned, files: [...new Set([...manifest.files, NOTICES_FILE])], ...more },
-    names.map((name) => path.join(folder, name)),
+    [...names.map((name) => path.join(folder, name)), ...overlays],
     target,
   );
 }

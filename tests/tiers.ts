@@ -57,7 +57,7 @@ export const SHARDS: Record<string, string[]> = {
   checkout: system('fresh-checkout'),
   packaging: [
     'bench/test/**',
-    ...system('installed', 'release', 'helm-chart', 'production-guide', 'supervisors'),
+    ...system('installed', 'pack', 'release', 'helm-chart', 'production-guide', 'supervisors'),
   ],
   integrations: [
     'packages/console/test/**',

@@ -18,7 +18,7 @@ const packed = new Project();
 let tarball: string;
 
 beforeAll(async () => {
-  tarball = await packed.run(`node '${ROOT}/scripts/pack.mjs'`);
+  tarball = await packed.run(`node '${ROOT}/scripts/pack.mjs' --no-native`);
 });
 afterAll(() => packed[Symbol.dispose]());
 

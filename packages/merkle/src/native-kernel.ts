@@ -1,8 +1,8 @@
 /**
  * The digest kernel as a native addon: crates/napi, built by scripts/build-native.sh.
  *
- * The addon is optional. It is loaded from the build output, or else from a platform package, following
- * the layout of @napi-rs/cli:
+ * The addon is optional. It is loaded from the build output, which `npm run pack` puts in dist/native, or else from a
+ * platform package, following the layout of @napi-rs/cli:
  *
  *   native/mendlog-merkle.linux-x64-gnu.node, or the package @mendlog/merkle-linux-x64-gnu
  */
@@ -75,7 +75,8 @@ export function loadAddon<Functions extends Addon>(): Functions {
   }
   throw new MendlogError(
     'KERNEL_UNAVAILABLE',
-    `the native digest kernel is not built for ${platform}: build it with \`pnpm build:native\`, ` +
+    `the native digest kernel is not built for ${platform}: with Rust on this platform, ` +
+      'run `npm run pack` for a package or `npm run build:native` for `npm start` and tests; or ' +
       "use loadKernel({ kind: 'wasm' }), or omit kind to use the fastest available kernel",
     { cause: new AggregateError(causes, 'no native addon could be loaded') },
   );

@@ -5,7 +5,9 @@ import { Project, ROOT } from './project.js';
 export async function packedProject(more: string): Promise<Project> {
   const project = new Project();
   try {
-    await project.run(`npm install --prefer-offline "$(node '${ROOT}/scripts/pack.mjs')" ${more}`);
+    await project.run(
+      `npm install --prefer-offline "$(node '${ROOT}/scripts/pack.mjs' --no-native)" ${more}`,
+    );
     return project;
   } catch (cause) {
     project[Symbol.dispose]();

@@ -2,8 +2,8 @@
 #
 #   docker build --tag mendlog --file ops/Dockerfile .
 #
-# Both installations depend only on the manifests, so a change to the sources downloads nothing. No install script has
-# to run, because the native dependencies come prebuilt.
+# Both npm installations depend only on the manifests, so a change to the TypeScript downloads nothing. No install script
+# has to run, because the native dependencies come prebuilt.
 FROM node:26-bookworm-slim AS dependencies
 WORKDIR /mendlog
 COPY package.json package-lock.json ./
@@ -16,11 +16,23 @@ WORKDIR /checkout
 COPY package.json package-lock.json ./
 RUN npm ci --ignore-scripts
 
+# The same Debian release as the final image, since the addon needs the glibc that it was built with.
+FROM rust:1.100-slim-bookworm AS kernel
+WORKDIR /crates
+COPY crates .
+RUN cargo build --release --locked --package mendlog-merkle-napi && \
+  mv target/release/libmendlog_merkle_napi.so /addon.node && rm --recursive target
+
 FROM tools AS build
 COPY LICENSE THIRD-PARTY-NOTICES.txt README.md tsconfig.base.json tsconfig.json ./
 COPY scripts scripts
 COPY packages packages
-RUN npm run prepare && node scripts/pack.mjs && tar --extract --file mendlog-*.tgz && chmod +x package/dist/cli/main.js
+RUN npm run prepare && node scripts/pack.mjs --no-native && tar --extract --file mendlog-*.tgz && \
+  chmod +x package/dist/cli/main.js
+COPY --from=kernel /addon.node .
+# Loading the addon fails the build where a node would silently fall back to WebAssembly.
+RUN install -D addon.node "package/dist/native/mendlog-merkle.linux-$(node --print process.arch)-gnu.node" && \
+  node --eval "require('./package/dist/node/engine.js').loadKernel({ kind: 'native' })"
 
 FROM node:26-bookworm-slim
 COPY --from=dependencies /mendlog/node_modules /mendlog/node_modules

@@ -57,10 +57,13 @@ build_collector() (
   go run go.opentelemetry.io/collector/cmd/builder@v0.166.0 --config "$modules"
 )
 
-base_image() {
+base_images() {
   need debootstrap debootstrap
   conda_environment "$cache/node/26" nodejs=26
-  cached "$cache/base-image" "$(cat scripts/make-base-image.sh)" scripts/make-base-image.sh "$cache/base-image" "$cache/node/26"
+  cached "$cache/base-image" "$(cat scripts/make-base-image.sh)" scripts/make-base-image.sh "$cache/base-image" node "$cache/node/26"
+  command -v cargo >/dev/null || die 'install Rust from https://rustup.rs'
+  cached "$cache/rust-image" "$(rustc --version; cat scripts/make-base-image.sh crates/Cargo.lock | sha256sum)" \
+    scripts/make-base-image.sh "$cache/rust-image" rust "$(rustc --print sysroot)"
 }
 
 # The release from which the tests of Docker and Kubernetes upgrade.
@@ -106,13 +109,13 @@ install() {
       ;;
     buildah)
       need buildah buildah
-      base_image
+      base_images
       ;;
     docker)
       need ip iproute2
       need curl curl
       need openssl openssl
-      base_image
+      base_images
       cached "$cache/engines" "$(cat /etc/debian_version scripts/unpack-engines.sh)" scripts/unpack-engines.sh "$cache/engines"
       cached "$cache/previous-release" $previous_release unpack_previous_release
       cached "$cache/image-npm" "$previous_release $(grep -h '' package{,-lock}.json ops/Dockerfile scripts/fill-npm-cache.sh | sha256sum)" \

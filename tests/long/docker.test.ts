@@ -77,6 +77,7 @@ test('compose: builds, serves with tokens, and survives a killed node and a rest
   expect(await inGateway('stat --format %a /secret/cluster /secret/token')).toBe('600\n600');
   expect(await machine.run(`${COMPOSE} logs tokens`)).not.toContain('mendlog_');
   expect(await inGateway('mendlog status')).toMatch(/node1.*node2.*node3/s);
+  await machine.until(`${COMPOSE} exec -T gateway mendlog status`, /(node\d\t.*\tnative\n?){3}/);
   for (const command of ['hints', 'jobs', 'load-test --seconds 0.1']) await inGateway(`mendlog ${command}`);
 
   const application = new Application(machine, GATEWAY, await inGateway('cat /secret/token'));

@@ -8,11 +8,7 @@ import { ROOT } from './project.js';
 
 type Environment = Readonly<Record<string, string>>;
 
-const BASE_NAME = 'node:26-bookworm-slim';
-const BASE_FILES = join(
-  process.env.XDG_CACHE_HOME || join(homedir(), '.cache'),
-  'mendlog/base-image/root.tar',
-);
+const CACHE = join(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'mendlog');
 const NAME = 'mendlog';
 /** Buildah's default limits may be above those that this process is allowed. */
 const ISOLATION = ['--isolation=chroot', '--ulimit=nofile=4096:4096', '--ulimit=nproc=4096:4096'];
@@ -27,10 +23,11 @@ export class Image {
     this.#buildah = [...CONTAINED, 'buildah', `--root=${folder}/images`, `--runroot=${folder}/run`];
   }
 
-  /** Only the stages that install dependencies get a network, since the others are rarely cached. */
+  /** Only the stages that install npm packages get a network, since the others are rarely cached. */
   static async build(folder: string): Promise<Image> {
     const image = new Image(folder);
-    image.#importBase();
+    image.#importBase('node:26-bookworm-slim', 'base-image');
+    image.#importBase('rust:1.100-slim-bookworm', 'rust-image');
     const build = [
       ...[...image.#buildah, 'build', ...ISOLATION, '--layers', '--pull-never', '--format=docker'],
       ...[`--file=${OPS}/Dockerfile`, `--ignorefile=${OPS}/Dockerfile.dockerignore`],
@@ -59,13 +56,13 @@ export class Image {
     return startCommand('unshare', [...this.#buildah, ...args]);
   }
 
-  #importBase(): void {
+  #importBase(name: string, folder: string): void {
     const container = this.#call('from', 'scratch');
-    this.#call('add', container, BASE_FILES, '/');
+    this.#call('add', container, join(CACHE, folder, 'root.tar'), '/');
     this.#call('config', '--env=PATH=/usr/local/bin:/usr/sbin:/usr/bin', container);
     // conda-forge's OpenSSL would look in the directory where it was installed.
     this.#call('config', '--env=OPENSSL_CONF=/dev/null', container);
-    this.#call('commit', '--rm', '--format=docker', container, BASE_NAME);
+    this.#call('commit', '--rm', '--format=docker', container, name);
   }
 
   #call(...args: string[]): string {

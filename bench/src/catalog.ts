@@ -33,7 +33,7 @@ const ENTRIES: Readonly<Record<string, Entry>> = {
   },
   api: { summary: 'the throughput of the client, REST and tRPC', load: () => import('./suites/api.js') },
   floor: {
-    summary: 'single calls, read repair and HTTP writes beside a bare program',
+    summary: 'single calls, HTTP writes and bulk appends beside a bare program',
     load: () => import('./suites/floor.js'),
   },
   load: {

@@ -59,7 +59,7 @@ const ROWS: Readonly<Record<string, readonly string[]>> = {
   recovery: ['the node is in sync', 'repair traffic'],
   'logs-live': ['one request', 'long query', 'one node down'],
   'logs-partitions': ['count, ms'],
-  floor: ['get with read repair, p99', 'append, p50'],
+  floor: ['get with read repair, p99', 'append, p50', 'appends/s, 256 random bytes, 1,024 in flight'],
   takeover: ['none'],
   failover: ['killed', 'frozen', 'hung-disk | left out'],
   detection: ['appends'],

@@ -8,11 +8,14 @@ import { importClient } from '../cluster/checkout.js';
 import { metricSum } from '../cluster/gauges.js';
 import { StaleReplicas } from '../cluster/stale-replicas.js';
 import type { Run } from '../harness/run.js';
+import { startBulkFloor } from './bulk-client.js';
 import { dialFloor } from './floor-calls.js';
 
 export type SingleCall = 'get' | 'repair' | 'append';
 
 export interface Contender extends Readonly<Record<SingleCall, () => Promise<unknown>>> {
+  /** Appends to one partition. Concurrent calls share a batch. */
+  readonly appendInBulk: (value: Buffer) => Promise<unknown>;
   /** Leaves a replica without the key of the next repair. It precedes a plain get too, so that both follow writes. */
   makeStale(): Promise<void>;
   /** How many reads have repaired a replica. Undefined for the bare program. */
@@ -39,6 +42,7 @@ export async function startFloor(run: Run): Promise<Contender> {
     get: () => call('get'),
     repair: () => call('repair'),
     append: () => call('append'),
+    appendInBulk: await startBulkFloor(run),
     makeStale: async () => {},
     repairs: async () => undefined,
     urls: { node: url, gateway: url },
@@ -68,7 +72,7 @@ export async function startCluster(run: Run, checkout: string, profiles?: string
     if (record === undefined || !expected.equals(record.value))
       throw new Error(`${keyOf(key)} has a stale value`);
   };
-  const appended = partitionOf(0);
+  const [appended, bulk] = [partitionOf(0), client.partition('bulk', { codec: bytesCodec })];
   return {
     get: () => expectValue(2 * n, value),
     makeStale() {
@@ -78,6 +82,7 @@ export async function startCluster(run: Run, checkout: string, profiles?: string
     repair: () => expectValue(2 * n + 1, newer),
     repairs: () => metricSum(nodes.urls, 'read_repairs_triggered_total', run.signal),
     append: () => appended.append(value),
+    appendInBulk: (random) => bulk.append(random),
     urls: { node: nodes.coordinatorUrl('posts-1'), gateway: await nodes.startGateway() },
   };
 }

@@ -1,11 +1,17 @@
-/** Times single calls and HTTP writes on three nodes, in turns with a bare program that makes the same hops and flushes. */
+/**
+ * Times single calls, HTTP writes and bulk appends on three nodes, in turns with a bare program that makes the same hops
+ * and flushes.
+ */
+import { setTimeout as delay } from 'node:timers/promises';
 import { THIS_CHECKOUT } from '../cluster/checkout.js';
+import { randomValues } from '../comparison/random-values.js';
 import { type Contender, type SingleCall, startCluster, startFloor } from '../floor/contenders.js';
 import { CHECKOUT, COUNT, flag, listOf, oneOf, optional, PATH, SECONDS } from '../harness/flags.js';
 import { Series } from '../harness/series.js';
 import { quantile, timed } from '../harness/statistics.js';
 import { defineSuite } from '../harness/suite.js';
 import { printTable } from '../harness/table.js';
+import { ClosedLoop } from '../load/closed-loop.js';
 import { type HttpRequest, httpLoad } from '../load/http-load.js';
 
 type Turn = (contender: Contender, seconds: number) => Promise<[measurement: string, figure: number][]>;
@@ -21,11 +27,12 @@ const POSTS = [
   { to: 'gateway', connections: 256, partitions: 1 },
   { to: 'node', connections: 64, partitions: 64 },
 ] as const;
-const TURNS = { get: singly('get', 'repair'), append: singly('append'), post };
+const BULK = { valueBytes: 256, inFlight: 1024, settleMs: 400 } as const;
+const TURNS = { get: singly('get', 'repair'), append: singly('append'), post, bulk };
 
 const FLAGS = {
-  only: flag(listOf(oneOf(['get', 'append', 'post'] as const)), 'the calls to time', {
-    default: 'get,append,post',
+  only: flag(listOf(oneOf(['get', 'append', 'post', 'bulk'] as const)), 'the calls to time', {
+    default: 'get,append,post,bulk',
   }),
   seconds: flag(SECONDS, 'duration of a turn', { default: 3, smoke: 0.1 }),
   rounds: flag(COUNT, 'turns of each contender', { default: 5, smoke: 1 }),
@@ -96,4 +103,16 @@ async function post({ urls }: Contender, seconds: number): ReturnType<Turn> {
     figures.push([`POST/s to a ${to}, ${connections} connections${spread}`, perSecond]);
   }
   return figures;
+}
+
+async function bulk({ appendInBulk }: Contender, seconds: number): ReturnType<Turn> {
+  const nextValue = randomValues(BULK.valueBytes);
+  const loop = new ClosedLoop(() => appendInBulk(nextValue()), BULK.inFlight);
+  setTimeout(() => loop.stop(), 1000 * seconds).unref();
+  const [elapsedMs] = await timed(() => loop.run());
+  if (loop.errors.size > 0) throw new Error(`appends failed with ${[...loop.errors.keys()].join(', ')}`);
+  // Keeps the work that a contender has postponed out of the next turn.
+  await delay(BULK.settleMs);
+  const label = `appends/s, ${BULK.valueBytes} random bytes, ${BULK.inFlight.toLocaleString('en')} in flight`;
+  return [[label, (1000 * loop.latencies.count) / elapsedMs]];
 }

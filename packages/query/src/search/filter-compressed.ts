@@ -67,7 +67,7 @@ function timesIn(zone: TimeZone, detected: DetectedTimes | undefined): TimeWindo
 /** Collects the matches in a compressed range. Returns false, having collected nothing, if a block cannot be read. */
 export function* filterCompressed(
   search: PartitionSearch,
-  { blocks }: CompressedRange,
+  { blocks }: Pick<CompressedRange, 'blocks'>,
   scanner: ColumnScanner = scanColumns,
 ): SearchSteps<boolean> {
   if (blocks.length === 0) return true;

@@ -44,6 +44,8 @@ const SLICE_MS_MAX = 20;
 const PAUSE_MS = 1;
 /** The pauses continue this long after a write, because its writer is likely to send the next. */
 const AFTER_WRITE_MS = 5;
+/** A scan of this many blocks is split even if the helper has work, or this thread would only wait for it. */
+const SPLIT_BLOCKS_MIN = 16;
 
 export class ReplicaFilter {
   readonly #options: ReplicaFilterOptions;
@@ -121,11 +123,15 @@ export class ReplicaFilter {
   /** Returns the compressed ranges of a span, or none unless this node's records match the span's digest. */
   rangesOf(
     { partition, compiled }: PartitionSearch,
-    span: { index: number; digest: Uint8Array },
+    { index, digest }: { index: number; digest: Uint8Array },
   ): CompressedRange[] {
     return withTimesOf(
       compiled,
-      this.#options.store.compressedRanges?.(partition, { level: 1, ...span }, compiled.requiredTokens()),
+      this.#options.store.compressedRanges?.(
+        partition,
+        { level: 1, index, digest },
+        compiled.requiredTokens(),
+      ),
     );
   }
 
@@ -135,9 +141,12 @@ export class ReplicaFilter {
     ranges: readonly CompressedRange[],
     caller: Caller,
   ): Promise<readonly CompressedRange[]> {
-    if (!this.#isSliceOver && ranges.every(({ blocks }) => blocks.length === 0)) return ranges;
+    const blocks = ranges.flatMap((range) => range.blocks);
+    if (blocks.length === 0 && !this.#isSliceOver) return ranges;
     const scanner = this.#scannerFor(search);
-    function* work(): SearchSteps<CompressedRange[]> {
+    function* work(): SearchSteps<readonly CompressedRange[]> {
+      if (ranges.length > 1 && (yield* filterCompressed(search, { blocks }, scanner))) return ranges;
+      // An unreadable block must cost only its own range.
       const done: CompressedRange[] = [];
       for (const range of ranges) if (yield* filterCompressed(search, range, scanner)) done.push(range);
       return done;
@@ -159,7 +168,8 @@ export class ReplicaFilter {
     return function* (search, blocks) {
       const { partition, collector } = search;
       // A search for a page of hits is not split between the threads, because its first hits rule out the other blocks.
-      const sharesHalf = scanHelper?.isIdle && !isBusy() && collector.goal.kind !== 'hits';
+      const isWorthSplitting = scanHelper?.isIdle || blocks.ends.length >= SPLIT_BLOCKS_MIN;
+      const sharesHalf = isWorthSplitting && !isBusy() && collector.goal.kind !== 'hits';
       const [offered, kept] = splitBlocks(blocks, sharesHalf ? blocks.ends.length >> 1 : 0);
       const bytes = offered.bytes.length;
       const helping = scanHelper?.offer(

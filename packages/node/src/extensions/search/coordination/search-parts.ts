@@ -37,6 +37,6 @@ export type AgreedRow = Row & { readonly digest: Uint8Array };
  */
 export const SCANS_MAX = 6;
 
-export function isAgreed(row: Row): row is AgreedRow {
+export function isAgreed<One extends Row>(row: One): row is One & AgreedRow {
   return row.digest !== undefined;
 }

@@ -74,6 +74,7 @@ const OUTLINE_BATCHES_MAX = 32;
  */
 const FIRST_PASS_SEGMENTS_PER_PARTITION = 8;
 const PASS_GROWTH = 16;
+const SPANS_PER_SCAN = 8;
 
 export class SearchRun {
   readonly #parts: SearchParts;
@@ -160,7 +161,7 @@ export class SearchRun {
       return first;
     // Compressed ranges must match the digests from before the listing, so they have no key that it has not seen.
     const keyless = spans.filter(({ partition, index }) => !listed.get(partition)?.has(index));
-    await forEachConcurrently(keyless, SCANS_MAX, (span) => run.#searchCompressed(span));
+    await run.#searchCompressed(keyless);
     await run.#merged.search(spans.flatMap((span) => run.#wantedOf(span)));
     return second;
   }
@@ -241,7 +242,7 @@ export class SearchRun {
       spans.filter(({ isHeldHere }) => isHeldHere),
     ];
     await forEachConcurrently(shares, shares.length, async (share) => {
-      await forEachConcurrently(share, SCANS_MAX, (span) => this.#searchCompressed(span));
+      await this.#searchCompressed(share);
       await this.#searchSegments(share);
     });
     // Compare differing segments once more: records that were in flight have arrived by now, and a trim in progress has
@@ -258,12 +259,26 @@ export class SearchRun {
       .filter((extent) => this.#request.collector.wants(extent));
   }
 
-  async #searchCompressed(span: Span): Promise<void> {
-    const { partition, index, counters, exactTimes, digest } = span;
+  #searchCompressed(spans: readonly Span[]): Promise<void> {
+    // A page of hits fills soonest from the newest span. An aggregate needs them all, and has a cost for each scan.
+    const size = this.#request.collector.goal.kind === 'hits' ? 1 : SPANS_PER_SCAN;
+    const runs: Span[][] = [];
+    for (const span of spans) {
+      const last = runs.at(-1);
+      if (last?.[0]?.partition === span.partition && last.length < size) last.push(span);
+      else runs.push([span]);
+    }
+    return forEachConcurrently(runs, SCANS_MAX, (run) => this.#scanTogether(run));
+  }
+
+  /** Filters the compressed ranges of one partition's spans on this node, and leaves the rest in `span.rest`. */
+  async #scanTogether(spans: readonly Span[]): Promise<void> {
     const { query, detection, collector, caller } = this.#request;
     const { replicaFilter, spanTimes } = this.#parts;
-    if (digest === undefined || !span.isHeldHere || !collector.wants(span)) return;
+    const wanted = spans.filter(isAgreed).filter((span) => span.isHeldHere && collector.wants(span));
+    if (wanted[0] === undefined) return;
     await replicaFilter.pace(caller);
+    const { partition } = wanted[0];
     const search = {
       partition,
       collector,
@@ -271,17 +286,20 @@ export class SearchRun {
       query,
       detection: detectionOn(partition, detection),
     };
-    const ranges = replicaFilter.rangesOf(search, { index, digest });
-    if (ranges.length === 0) return;
-    const done = await replicaFilter.filterRanges(search, ranges.reverse(), caller);
-    const isComplete = done.reduce((sum, { records }) => sum + records, 0) === rowCount(digest);
-    span.rest = isComplete ? [] : without(counters, done);
-    if (isComplete && exactTimes === undefined)
-      spanTimes.set(
-        digest,
-        done.map(({ times }) => times).reduce(joinTimes, NO_TIME),
-        this.#zoneOf(partition),
-      );
+    const ranges = wanted.map((span) => replicaFilter.rangesOf(search, span).reverse());
+    const filtered = new Set(await replicaFilter.filterRanges(search, ranges.flat(), caller));
+    for (const [i, span] of wanted.entries()) {
+      const done = ranges[i]?.filter((range) => filtered.has(range)) ?? [];
+      if (done.length === 0) continue;
+      const isComplete = done.reduce((sum, { records }) => sum + records, 0) === rowCount(span.digest);
+      span.rest = isComplete ? [] : without(span.counters, done);
+      if (isComplete && span.exactTimes === undefined)
+        spanTimes.set(
+          span.digest,
+          done.map(({ times }) => times).reduce(joinTimes, NO_TIME),
+          this.#zoneOf(partition),
+        );
+    }
   }
 
   /**

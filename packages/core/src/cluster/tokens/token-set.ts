@@ -41,8 +41,8 @@ export class TokenSet {
 
   /** An unknown issuer counts as revoked. */
   stateOf(token: TokenEntry, nowMs: number): TokenState {
-    const isRevoked = [...token.issuers, token.id].some((id) => this.#tokens.get(id)?.revoked !== false);
-    if (isRevoked) return 'revoked';
+    const isRevoked = (id: string): boolean => this.#tokens.get(id)?.revoked !== false;
+    if (isRevoked(token.id) || token.issuers.some(isRevoked)) return 'revoked';
     return nowMs >= token.expiresMs ? 'expired' : 'valid';
   }
 

@@ -8,7 +8,7 @@ import type { Runtime } from '@mendlog/transport/runtime';
 
 const ID_BYTES = 6;
 const SECRET_BYTES = 20;
-const TOKEN = /^mendlog_([0-9a-f]{12})_([0-9a-f]{40})$/;
+const TOKEN = /^mendlog_([0-9a-f]{12})_[0-9a-f]{40}$/;
 
 interface NewToken {
   readonly id: string;
@@ -28,15 +28,18 @@ export function tokenIdOf(text: string): string | undefined {
   return TOKEN.exec(text)?.[1];
 }
 
-/** Like `tokenIdOf`, but also hashes the secret. */
-export function readToken(text: string): { readonly id: string; readonly hash: string } | undefined {
-  const [, id, secret] = TOKEN.exec(text) ?? [];
-  return id === undefined || secret === undefined ? undefined : { id, hash: hashOf(secret) };
-}
+/** The token strings that have matched an entry's hash. Hashing each would take a tenth of a small request's time. */
+const matched = new WeakMap<object, Uint8Array>();
 
-/** Compares in constant time. */
-export function isSameHash(a: string, b: string): boolean {
-  return a.length === b.length && timingSafeEqual(Buffer.from(a), Buffer.from(b));
+/** Whether a string, of which `tokenIdOf` has returned the entry's ID, is that token. It compares in constant time. */
+export function isTokenOf(entry: { readonly hash: string }, text: string): boolean {
+  const [known, presented] = [matched.get(entry), Buffer.from(text)];
+  if (known !== undefined) return timingSafeEqual(known, presented);
+  const [expected, actual] = [Buffer.from(entry.hash), Buffer.from(hashOf(text.slice(-2 * SECRET_BYTES)))];
+  if (expected.length !== actual.length || !timingSafeEqual(expected, actual)) return false;
+  // A copy, because a small buffer is a view of a shared one.
+  matched.set(entry, new Uint8Array(presented));
+  return true;
 }
 
 function hashOf(secret: string): string {

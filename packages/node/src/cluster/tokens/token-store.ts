@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import type { NodeNotes } from '@mendlog/core';
 import { type TokenEntry, TokenSet, type TokenState, type TokenStatus } from '@mendlog/core/cluster';
 import type { Clocks } from '../../peers/clocks.js';
-import { isSameHash, readToken } from './token-format.js';
+import { isTokenOf, tokenIdOf } from './token-format.js';
 
 export interface TokenStoreOptions {
   readonly clocks: Pick<Clocks, 'stampMs' | 'ownTrustedMs'>;
@@ -91,9 +91,9 @@ export class TokenStore {
 
   /** Finds the entry for a token string, even if it is expired or revoked. Undefined if it is unknown. */
   recognize(text: string): TokenEntry | undefined {
-    const read = readToken(text);
-    const token = read && this.find(read.id);
-    return token !== undefined && isSameHash(token.hash, read?.hash ?? '') ? token : undefined;
+    const id = tokenIdOf(text);
+    const token = id === undefined ? undefined : this.find(id);
+    return token !== undefined && isTokenOf(token, text) ? token : undefined;
   }
 
   limitReached(issuers: readonly string[]): string | undefined {

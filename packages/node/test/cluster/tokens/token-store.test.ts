@@ -7,6 +7,7 @@ import { TokenEntryShape } from '@mendlog/storage/formats';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { expect, test } from 'vitest';
 import { tokenHandlers } from '../../../src/api/calls/tokens/handlers.js';
+import { newToken } from '../../../src/cluster/tokens/token-format.js';
 import { TokenStore } from '../../../src/cluster/tokens/token-store.js';
 import { MembershipView } from '../../../src/peers/membership-view.js';
 import type { Peers } from '../../../src/peers/peers.js';
@@ -88,4 +89,20 @@ test('tokens: a page of the largest tokens fits in a message', () => {
   expect(tokens.map(({ id }) => id)).toEqual(ids.slice(0, count));
   expect(count).toBeGreaterThan(0);
   expect(JSON.stringify(tokens).length).toBeLessThan(LIMITS.messageBytesMax / 4);
+});
+
+test('tokens: only the right secret is recognized, before and after it has been presented', () => {
+  const tokenStore = tokenStoreWith(() => {});
+  const [own, other] = [newToken(systemRuntime), newToken(systemRuntime)];
+  tokenStore.learn([own, other].map(({ id, hash }) => ({ ...token, id, hash })));
+  const wrong = [
+    own.text.replace(own.id, other.id),
+    other.text.replace(other.id, own.id),
+    `${own.text}0`,
+    own.text.slice(0, -1),
+  ];
+  for (let round = 0; round < 2; round++) {
+    expect(wrong.filter((text) => tokenStore.recognize(text))).toEqual([]);
+    for (const { id, text } of [own, other]) expect(tokenStore.recognize(text)?.id).toBe(id);
+  }
 });

@@ -34,10 +34,11 @@ export function onRows({ compiled, collector }: PartitionSearch, frames: PackedG
   return answerOf(collector);
 }
 
-/** Each list of places is searched like a block of its own. Also reports how many bytes of the body it has read, and how many records it has rebuilt. */
+/** Each list of places is searched like a block of its own. Also reports how many bytes of the body it has read, and how many records it has rebuilt. Searches with the same `head` share cached streams. */
 export function onColumns(
   search: PartitionSearch,
   { bytes, headBytes, places }: ReturnType<typeof columnsOf>,
+  head = bytes.subarray(0, headBytes),
 ) {
   const cost = { read: 0, rebuilt: 0 };
   const readerOf = (places: number[]) => (extents: readonly number[]) => {
@@ -45,7 +46,7 @@ export function onColumns(
       i % 2 ? [] : { offset, bytes: bytes.subarray(headBytes).subarray(offset, extents[i + 1]) },
     );
     for (const extent of body) cost.read += extent.bytes.length;
-    return { head: bytes.subarray(0, headBytes), places, body };
+    return { head, places, body };
   };
   const match: typeof search.compiled.match = (frames, options) => {
     cost.rebuilt += frames.ends.length;
@@ -55,8 +56,6 @@ export function onColumns(
   const steps = filterCompressed(
     { ...search, compiled: { ...search.compiled, match } },
     {
-      ...extent,
-      records: 0,
       blocks: places.map((own) => ({ ...extent, read: () => undefined, readColumns: readerOf(own) })),
     },
   );

@@ -104,6 +104,24 @@ describe.for(MATCHERS)('columns ($kind)', ({ matcher }) => {
     expect(onColumns(searchOf(inArray), columns).answer).toMatchObject({ rows: [{ n: 1 }] });
   });
 
+  test('a query reads no stream that an earlier one has read of that block, until the cache is emptied', () => {
+    const blocks = [0, 1].map((shift) => {
+      const frames = framesOf(2000, (n) => json(n + shift));
+      const columns = columnsOf(matcher, frames);
+      return { frames, columns, head: columns.bytes.subarray(0, columns.headBytes) };
+    });
+    const haveRead = (query: string) =>
+      blocks.map(({ frames, columns, head }) => {
+        const { answer, read } = onColumns(searchOf(query), columns, head);
+        expect(answer).toEqual(onRows(searchOf(query), frames));
+        return read > 0;
+      });
+    expect(haveRead('* | stats sum(took_ms)')).toEqual([true, true]);
+    expect(haveRead('took_ms:>100 | stats max(took_ms)')).toEqual([false, false]);
+    matcher.forgetStreams();
+    expect(haveRead('* | stats sum(took_ms)')).toEqual([true, true]);
+  });
+
   test('counts by time and level need only the head of a wide block', () => {
     const frames = framesOf(2000, (n) => JSON.stringify({ ...eventOf(n), [`kind${n % 301}`]: n }));
     const query = '* | stats by (_time:1d, _level) count()';

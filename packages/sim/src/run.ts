@@ -9,6 +9,7 @@
 import { setImmediate } from 'node:timers/promises';
 import { DIGEST_LAYOUT, LIMITS } from '@mendlog/core';
 import { Cluster } from './cluster/cluster.js';
+import { matcher } from './cluster/machine.js';
 import { DegradedRun } from './degraded/degraded-run.js';
 import type { Snapshot } from './faults/fault.js';
 import { isolate, linksBetween } from './faults/fault.js';
@@ -95,6 +96,7 @@ export async function runSeed(
   { trace = false, simulation = 'records', script, bug }: RunOptions = {},
 ): Promise<RunResult> {
   const world = new World(seed, trace);
+  matcher.forgetStreams();
   const onThrown = (error: unknown): void =>
     world.violated('I8', `uncaught: ${error instanceof Error ? error.stack : error}`);
   const defaults = { ...LIMITS };

@@ -1,5 +1,5 @@
 // A request that is retried after a restore leaves one record, whether or not the backup had it.
-import type { Client } from '@mendlog/client';
+import { bytesCodec, type Client } from '@mendlog/client';
 import { IDEMPOTENCY_PARTITION } from '@mendlog/core/extensions';
 import { all } from '@mendlog/test-support/collect';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
@@ -35,6 +35,24 @@ test('restore: idempotency keys match the restored records, also those written d
   for (const key of [...keys, ...keys]) await append(target.client, key);
   const stored = await all(target.client.partition('audit').scan());
   expect(stored.map(({ value }) => value).sort()).toEqual(keys.sort());
+});
+
+test('restore: a key that only its unfinished batch names is restored too', async () => {
+  using folder = temporaryFolder();
+  await using source = await startCluster({ nodes: 1 });
+  const keys = ['finished', 'unfinished'];
+  for (const key of keys) await append(source.client, key);
+  // What a crash leaves between the batch's records and its results.
+  const registers = source.client.partition(IDEMPOTENCY_PARTITION, { codec: bytesCodec });
+  const last = (await all(registers.scan())).at(-1)?.key ?? '';
+  expect(last).toMatch(/\/s$/);
+  await registers.delete(last);
+  await backupCluster(source.client, { to: folder.path });
+
+  await using target = await startCluster({ nodes: 1 });
+  await restoreCluster(target.client, { from: folder.path });
+  for (const key of keys) await append(target.client, key);
+  expect((await all(target.client.partition('audit').scan())).map(({ value }) => value)).toEqual(keys);
 });
 
 test('restore: a retry does not revive an erased record that was written during the backup', async () => {

@@ -13,6 +13,7 @@ import {
   packedRunsBytes,
   packItems,
   packRuns,
+  viewOrEncodePacked,
 } from '../../src/protocol/packed.js';
 import { type Draft, draftFloor, draftOf, encodeDraft, writeDraft } from '../../src/record/record.js';
 import { fromHex, hex, utf8 } from '../support/bytes.js';
@@ -208,4 +209,29 @@ describe('packed groups', () => {
       { numRuns: 2000 },
     );
   });
+});
+
+test('packed groups: any decoded groups encode to the same bytes with or without a copy', () => {
+  const group = fc.tuple(
+    fc.constantFrom('a', 'orders'),
+    fc.array(fc.uint8Array({ maxLength: 12 }), { maxLength: 4 }),
+  );
+  fc.assert(
+    fc.property(
+      fc.array(group, { maxLength: 3 }),
+      fc.nat(3),
+      fc.nat(3),
+      fc.boolean(),
+      (all, from, count, isRenamed) => {
+        const message = encodePacked(all.map(([name, items]) => packItems(name, items)));
+        const groups = decodePacked(message)
+          .slice(from, from + count)
+          .map((one) => (isRenamed ? { ...one, partition: 'b' } : one));
+        const encoded = viewOrEncodePacked(groups);
+        expect(hex(encoded)).toBe(hex(encodePacked(groups)));
+        if (all.length === 1 && groups.length === 1)
+          expect(encoded.buffer === message.buffer).toBe(!isRenamed);
+      },
+    ),
+  );
 });

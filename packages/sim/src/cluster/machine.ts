@@ -28,6 +28,9 @@ import { createServer } from './server.js';
 import { sideFilesOn } from './side-files.js';
 import { SimStore, type StoreObserver } from './store.js';
 
+/** The matcher of all simulated nodes. Its cache must be emptied before a run, or a replay could differ. */
+export const matcher = loadMatcher();
+
 /** The hooks through which the invariant checks observe a node. */
 export interface NodeObserver extends StoreObserver {
   decisionsOf(machine: Machine): ReplicationObserver;
@@ -125,7 +128,7 @@ export class Machine {
         isStrict: true,
         hostname: this.id,
         kernel,
-        matcher: loadMatcher(),
+        matcher,
         observer: observer.decisionsOf(this),
         openStorage: async ({ secrets }) => ({
           ...storage,

@@ -1,3 +1,4 @@
+import { lineFrame } from '@mendlog/test-support/log-lines';
 import { counters, frameOf, groupOf } from '@mendlog/test-support/records';
 import { TestStore } from '@mendlog/test-support/test-store';
 import { afterEach, expect, test, vi } from 'vitest';
@@ -32,4 +33,17 @@ test.each([
 test('checkpoints: the intervals of stores are spread over the last third of the longest one', () => {
   const seconds = counters(1, 200).map((n) => Math.floor(checkpointIntervalMs(`store ${n}`, 30_000) / 1000));
   expect(new Set(seconds)).toEqual(new Set(counters(20, 29)));
+});
+
+test('blocks: a large one is compressed once it is idle, ahead of its checkpoint, and a small one is not', async () => {
+  await using opened = new TestStore();
+  const runs = vi.spyOn(Checkpointer.prototype, 'run');
+  const lines = (count: number) => counters(1, count).map((n) => lineFrame(n));
+  await opened.store.apply([groupOf('large', lines(3000)), groupOf('small', lines(250))], []);
+  const compressedIn = (partition: string) =>
+    opened.store
+      .compressedWithin(partition, { from: 0, to: 5000 }, { kind: 'all', operands: [] })
+      .reduce((sum, { records }) => sum + records, 0);
+  await expect.poll(() => compressedIn('large'), { timeout: 15_000 }).toBe(3000);
+  expect([compressedIn('small'), runs.mock.calls.length]).toEqual([0, 0]);
 });

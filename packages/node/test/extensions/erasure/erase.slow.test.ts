@@ -15,6 +15,7 @@ import { CLOSED, gatewayOf, ownerOf } from '@mendlog/test-support/token-requests
 import { appendJson } from '@mendlog/test-support/unkeyed';
 import { expect, test, vi } from 'vitest';
 import { OwnedBallot } from '../../../src/extensions/conditional-writes/owned-ballot.js';
+import { ScanThread, scanThread } from '../../../src/extensions/search/scan-thread.js';
 import { stateKeyOf } from '../../../src/quorum/key-register.js';
 import { NodeCoordinator } from '../../../src/quorum/node-coordinator.js';
 
@@ -68,7 +69,10 @@ test.each([
     cluster.wipe('n3');
     await cluster.restore('before', 'n3');
     await cluster.start('n3');
+    const forgotten = vi.spyOn(ScanThread.prototype, 'forgetStreams');
     await client.cluster.wipe();
+    expect(forgotten).toHaveBeenCalledTimes(scanThread === undefined ? 0 : 3);
+    forgotten.mockRestore();
     expect(filesWithSecret(cluster)).toEqual([]);
 
     const ALL = { consistency: 'ALL' } as const;

@@ -200,3 +200,20 @@ test('idempotency keys: a drop frees them, also once the catalog has forgotten i
   await expect.poll(() => new Set(haveForgotten()).size, { timeout: 20_000 }).toBeGreaterThanOrEqual(2);
   await load();
 });
+
+test('idempotency keys: unused ones share the puts of their register, and a repeat writes nothing', async () => {
+  await using own = await BareCluster.start(3);
+  const client = own.client('n1');
+  const appendAll = () =>
+    Promise.all(
+      Array.from({ length: 300 }, (_, n) => client.partition('shared').append(n, { idempotencyKey: `${n}` })),
+    );
+  const puts = async () => (await client.partition(IDEMPOTENCY_PARTITION).details())?.head ?? 0;
+  const first = await appendAll();
+  const afterFirst = await puts();
+  expect(afterFirst).toBeLessThan(320);
+  expect((await appendAll()).map(({ version, isRepeat }) => [version, isRepeat])).toEqual(
+    first.map(({ version }) => [version, true]),
+  );
+  expect(await puts()).toBe(afterFirst);
+});

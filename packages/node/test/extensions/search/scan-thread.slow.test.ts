@@ -56,6 +56,23 @@ test('scan thread: starts on demand, and accepts only jobs that it can start soo
   await expect(thread.offer(jobOf('('), false)).rejects.toMatchObject({ code: 'BAD_REQUEST' });
 });
 
+test('scan thread: keeps the streams of a block until it is told to forget them', async () => {
+  const thread = await started(
+    new URL('../../../dist/extensions/search/scan-thread-main.js', import.meta.url),
+  );
+  const head = bytes.subarray(0, headBytes);
+  const lacksStreams = async (body: Uint8Array) => {
+    const block = { head, places: [0, LINES], body: [{ offset: 0, bytes: body }] };
+    // Enough blocks to be worth a job.
+    const job = { ...jobOf('err:timeout'), blocks: packColumnParts(Array(8).fill(block)) };
+    return (await thread.offer(job, true))?.wanted?.some(({ length }) => length > 0);
+  };
+  expect(await lacksStreams(bytes.subarray(headBytes))).toBe(false);
+  expect(await lacksStreams(Buffer.of())).toBe(false);
+  await thread.forgetStreams();
+  expect(await lacksStreams(Buffer.of())).toBe(true);
+});
+
 test('scan thread: if it dies, its job has no result and later jobs run on the calling thread', async () => {
   const source = `import { parentPort } from 'node:worker_threads';
     import { ThreadCalls } from '${new URL('../../../../transport/dist/threads/index.js', import.meta.url)}';

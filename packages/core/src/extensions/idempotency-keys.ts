@@ -35,7 +35,8 @@ export const BATCH_PREFIX = 'batch:';
 
 /** The state of that register: the keys whose first attempts were sent last, or are about to be. */
 export interface KeyBatch {
-  readonly partition: string;
+  /** The partition. Earlier releases restore any state with a field `partition` as that of a key. */
+  readonly of: string;
   readonly keys: readonly BatchedKey[];
 }
 

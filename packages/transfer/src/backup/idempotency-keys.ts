@@ -118,7 +118,7 @@ function keysIn(frame: Uint8Array): [name: string, state: IdempotencyState][] {
   );
   if (saved === null) return [];
   if ('step' in saved) return [[registerOf(frame) as string, saved]];
-  return saved.keys.map((key) => [key[0], sendingKeyOf(saved.partition, key)]);
+  return saved.keys.map((key) => [key[0], sendingKeyOf(saved.of, key)]);
 }
 
 /** Returns the state that a key has in the restored cluster, or null if its records were trimmed or dropped. */

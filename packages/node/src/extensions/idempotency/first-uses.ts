@@ -40,6 +40,7 @@ import type { WrittenGroup } from '../../protocol/record-service.js';
 import { LOCAL_CALLER, type RequestCaller } from '../../protocol/request-caller.js';
 import type { GroupWriter } from '../../quorum/group-writer.js';
 import { type Ballot, isReplaced, KeyRegister, type RegisterStore } from '../../quorum/key-register.js';
+import { coalescingRequests } from '../../quorum/request-coalescer.js';
 import type { Uses } from '../../replica/extension-host.js';
 
 interface FirstUsesParts extends Uses<'runtime' | 'survey'> {
@@ -58,11 +59,18 @@ export interface FirstUse {
 
 interface Queued {
   readonly use: FirstUse;
+  /** The ballot that this node held when it found the key unused. */
+  readonly lookedUpIn: BatchBallot | undefined;
   resolve(written: WrittenGroup | undefined): void;
   reject(cause: unknown): void;
 }
 
 type BatchBallot = Ballot<KeyBatch>;
+
+interface HeldBallot {
+  readonly starting: Promise<BatchBallot>;
+  started?: BatchBallot;
+}
 
 const BATCH_BYTES_MAX = 4 * LIMITS.batchBytesTarget;
 const BALLOTS_MAX = 10_000;
@@ -72,26 +80,38 @@ const QUEUE_BOUNDS = {
   waitMsMax: Number.POSITIVE_INFINITY,
   refusal: tooMany('appends with an idempotency key'),
 };
-const QUORUM = { level: 'QUORUM', caller: LOCAL_CALLER } as const;
+const KEYS = { partition: IDEMPOTENCY_PARTITION, level: 'QUORUM' } as const;
+const WRITE = { level: 'QUORUM', caller: LOCAL_CALLER, isRetried: true } as const;
 
 export class FirstUses {
   readonly #parts: FirstUsesParts;
   /** The waiting appends of the partitions that have a batch in flight. */
   readonly #queues = new Map<string, BoundedQueue<Queued>>();
-  readonly #ballots = lruCache<string, Promise<BatchBallot>>(BALLOTS_MAX);
+  readonly #ballots = lruCache<string, HeldBallot>(BALLOTS_MAX);
+  readonly #isUsed: (name: string) => Promise<boolean>;
 
   constructor(parts: FirstUsesParts) {
     this.#parts = parts;
+    const lookUp = coalescingRequests<'QUORUM', string, boolean>({
+      runtime: parts.runtime,
+      bytesOf: (name) => name.length,
+      // A name is a prefix of its register's ballot and states, and of nothing else.
+      execute: ({ partition }, names) => parts.survey.mayHavePrefixes(partition, names),
+    });
+    this.#isUsed = (name) => lookUp(KEYS, name, LOCAL_CALLER);
   }
 
   /** Appends a value at QUORUM if its key is unused. Resolves to undefined if the key needs a ballot of its own. */
-  append(partition: string, use: FirstUse): Promise<WrittenGroup | undefined> {
-    return new Promise((resolve, reject) => {
-      const { runtime } = this.#parts;
-      const running = this.#queues.get(partition);
-      const queue = running ?? new BoundedQueue<Queued>(QUEUE_BOUNDS);
-      if (!queue.hasCapacity(use.value.length)) throw queue.refusal(runtime.now());
-      queue.add({ use, resolve, reject }, use.value.length, runtime.now());
+  async append(partition: string, use: FirstUse): Promise<WrittenGroup | undefined> {
+    const { runtime } = this.#parts;
+    const lookedUpIn = this.#ballots.peek(partition)?.started;
+    // A repeat waits for no batch and no takeover, so it is answered even while writes fail.
+    if (await this.#isUsed(use.name)) return undefined;
+    const running = this.#queues.get(partition);
+    const queue = running ?? new BoundedQueue<Queued>(QUEUE_BOUNDS);
+    if (!queue.hasCapacity(use.value.length)) throw queue.refusal(runtime.now());
+    return await new Promise((resolve, reject) => {
+      queue.add({ use, lookedUpIn, resolve, reject }, use.value.length, runtime.now());
       if (running !== undefined) return;
       this.#queues.set(partition, queue);
       tasksOf(runtime).watch('keyed-appends', this.#drain(partition, queue));
@@ -122,40 +142,38 @@ export class FirstUses {
       const batch = takeBatch(queue);
       queue.turned(this.#parts.runtime.now());
       if (batch.length === 0) continue;
-      let hasBallot = false;
       try {
-        await this.#use(partition, this.#ballotOf(partition), (ballot) => {
-          hasBallot = true;
-          return this.#run(partition, ballot, batch);
-        });
+        await this.#use(partition, this.#ballotOf(partition), (ballot) =>
+          this.#run(partition, ballot, batch),
+        );
       } catch (thrown) {
-        const error = toMendlogError(thrown);
-        // The keys continue singly after a rival's takeover. So they do on a full disk, where a repeat needs no write.
-        const goesOn = isReplaced(error) || (!hasBallot && !mayHaveStored(error));
+        // After a rival's takeover, nothing was sent, and the keys continue singly.
+        const goesOn = isReplaced(toMendlogError(thrown));
         for (const { resolve, reject } of batch)
           if (goesOn) resolve(undefined);
-          else reject(error);
+          else reject(thrown);
       }
     }
     this.#queues.delete(partition);
   }
 
-  #ballotOf(partition: string): Promise<BatchBallot> {
-    const ballot = this.#ballots.get(partition) ?? this.#takeOver(partition);
-    this.#ballots.set(partition, ballot);
-    return ballot;
+  #ballotOf(partition: string): HeldBallot {
+    const held = this.#ballots.get(partition) ?? { starting: this.#takeOver(partition) };
+    this.#ballots.set(partition, held);
+    return held;
   }
 
   /** Any failure ends the ballot, so that the next takeover completes its batch. */
   async #use(
     partition: string,
-    ballot: Promise<BatchBallot>,
+    held: HeldBallot,
     work: (ballot: BatchBallot) => Promise<void>,
   ): Promise<void> {
     try {
-      await work(await ballot);
+      held.started = await held.starting;
+      await work(held.started);
     } catch (thrown) {
-      if (this.#ballots.peek(partition) === ballot) this.#ballots.delete(partition);
+      if (this.#ballots.peek(partition) === held) this.#ballots.delete(partition);
       throw thrown;
     }
   }
@@ -179,10 +197,11 @@ export class FirstUses {
   }
 
   async #run(partition: string, ballot: BatchBallot, batch: readonly Queued[]): Promise<void> {
-    const { runtime, survey, writer } = this.#parts;
-    // A name is a prefix of its register's ballot and states, and of nothing else.
-    const names = batch.map(({ use }) => use.name);
-    const isUsed = await survey.mayHavePrefixes(IDEMPOTENCY_PARTITION, names);
+    const { runtime, writer } = this.#parts;
+    // A lookup counts only if it began after the takeover.
+    const isUsed = await Promise.all(
+      batch.map(({ use, lookedUpIn }) => lookedUpIn !== ballot && this.#isUsed(use.name)),
+    );
     for (const [i, { resolve }] of batch.entries()) if (isUsed[i]) resolve(undefined);
     const fresh = batch.filter((_, i) => !isUsed[i]);
     if (fresh.length === 0) return;
@@ -193,13 +212,11 @@ export class FirstUses {
       return batchHash === undefined ? [name, hash, appendKey] : [name, hash, appendKey, batchHash];
     });
     // @mutation batch-not-registered
-    await ballot.set({ partition, keys });
-    const group = await writer
-      .write(drafts, { ...QUORUM, partition, isRetried: true })
-      .catch(async (thrown: unknown) => {
-        if (!mayHaveStored(toMendlogError(thrown))) await Promise.allSettled([ballot.set(null)]);
-        throw thrown;
-      });
+    await ballot.set({ of: partition, keys });
+    const group = await writer.write(drafts, { ...WRITE, partition }).catch(async (thrown: unknown) => {
+      if (!mayHaveStored(toMendlogError(thrown))) await Promise.allSettled([ballot.set(null)]);
+      throw thrown;
+    });
     const results = keys.map((_, i) => ({ ...group, firstCounter: group.firstCounter + i }));
     const states = keys.map((key, i) =>
       stateDraft(resultKeyOf(key[0]), {
@@ -208,18 +225,20 @@ export class FirstUses {
         written: results[i] as WrittenGroup,
       }),
     );
-    try {
-      await this.#put(states);
-      // @mutation batch-result-not-confirmed
-      await ballot.confirm();
-    } catch (thrown) {
+    await this.#put(states).catch(unconfirmed);
+    // @mutation batch-result-not-confirmed
+    await ballot.confirm().catch(async (thrown: unknown) => {
+      // The ballot may only have expired. A result stands unless its key has had a ballot of its own.
+      await Promise.allSettled(
+        fresh.map(async ({ use, resolve }, i) => (await this.resultOf(use.name)) && resolve(results[i])),
+      );
       unconfirmed(thrown);
-    }
+    });
     for (const [i, { resolve }] of fresh.entries()) resolve(results[i]);
   }
 
   #put(drafts: readonly Draft[]): Promise<unknown> {
-    return this.#parts.writer.write(drafts, { ...QUORUM, partition: IDEMPOTENCY_PARTITION, isRetried: true });
+    return this.#parts.writer.write(drafts, { ...WRITE, ...KEYS });
   }
 }
 

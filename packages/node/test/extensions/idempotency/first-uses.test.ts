@@ -5,16 +5,23 @@ import { expect, test } from 'vitest';
 import { FirstUses } from '../../../src/extensions/idempotency/first-uses.js';
 import { LOCAL_CALLER } from '../../../src/protocol/request-caller.js';
 
-test('first uses: a full queue refuses appends, and a takeover that is refused leaves each key to its own register', async () => {
+test('first uses: a full queue refuses appends, and a repeat does not wait for it', async () => {
   const takeover = Promise.withResolvers<never>();
-  const parts = { runtime: systemRuntime, registers: { put: () => takeover.promise } };
+  const parts = {
+    runtime: systemRuntime,
+    registers: { put: () => takeover.promise },
+    survey: { mayHavePrefixes: async (_: string, names: string[]) => names.map((name) => name === 'used') },
+  };
   const firstUses = new FirstUses(parts as never);
   const value = new Uint8Array(LIMITS.valueBytesMax);
   const append = (name: string) =>
     firstUses.append('p', { name, value, hash: '', batchHash: undefined, caller: LOCAL_CALLER });
   const waiting = Array.from({ length: LIMITS.writeQueueBytesMax / value.length }, (_, i) => append(`${i}`));
   await expect(append('over')).rejects.toMatchObject({ code: 'OVERLOADED' });
+  expect(await append('used')).toBeUndefined();
   await systemRuntime.nextIteration();
   takeover.reject(new MendlogError('DISK_FULL', 'planted'));
-  expect(new Set(await Promise.all(waiting))).toEqual(new Set([undefined]));
+  expect(new Set(await Promise.all(waiting.map((one) => one.catch(({ code }) => code))))).toEqual(
+    new Set(['DISK_FULL']),
+  );
 });

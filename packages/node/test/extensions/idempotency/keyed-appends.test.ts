@@ -5,6 +5,7 @@ import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { CLOSED, gatewayOf, ownerOf } from '@mendlog/test-support/token-requests';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { Catalog } from '../../../src/cluster/catalog/catalog.js';
+import { GroupWriter } from '../../../src/quorum/group-writer.js';
 
 const once = { idempotencyKey: 'k' };
 let cluster: BareCluster;
@@ -216,4 +217,24 @@ test('idempotency keys: unused ones share the puts of their register, and a repe
     first.map(({ version }) => [version, true]),
   );
   expect(await puts()).toBe(afterFirst);
+});
+
+test("idempotency keys: a first use is no repeat, although the partition's ballot expires during its batch", async () => {
+  await using own = await BareCluster.start(1);
+  const client = own.client('n1');
+  const append = (key: string) => client.partition('expiring').append(key, { idempotencyKey: key });
+  await append('first');
+  const { write } = GroupWriter.prototype;
+  const writes = vi.spyOn(GroupWriter.prototype, 'write').mockImplementation(async function (
+    this: GroupWriter,
+    drafts,
+    options,
+  ) {
+    if (options.partition === 'expiring')
+      await client.partition(IDEMPOTENCY_PARTITION).delete('batch:expiring');
+    return await write.call(this, drafts, options);
+  });
+  onTestFinished(() => writes.mockRestore());
+  for (const [i, key] of ['second', 'third'].entries())
+    expect(await append(key)).toMatchObject({ id: 2 + i, isRepeat: false });
 });

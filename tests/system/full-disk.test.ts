@@ -64,9 +64,9 @@ describe('full disk', () => {
     await blobs.append(randomBytes(VALUE_BYTES), { consistency: 'ALL' });
     disk.fill();
     const written = await eventually(
-      'a put to be stored only by n1',
+      'a put to be stored only by n1, and refused by the others before its deadline',
       () => blobs.put('key', randomBytes(VALUE_BYTES)).catch((error) => error),
-      (outcome) => outcome.code === 'WRITE_TIMEOUT',
+      (outcome) => outcome.code === 'WRITE_TIMEOUT' && !outcome.message.endsWith('(timed out)'),
     );
     expect(written.message).toContain('the disk is full');
     await expect(blobs.get('key', { consistency: 'ALL' })).rejects.toMatchObject({

@@ -77,7 +77,7 @@ export function loadAddon<Functions extends Addon>(): Functions {
     'KERNEL_UNAVAILABLE',
     `the native digest kernel is not built for ${platform}: with Rust on this platform, ` +
       'run `npm run pack` for a package or `npm run build:native` for `npm start` and tests; or ' +
-      "use loadKernel({ kind: 'wasm' }), or omit kind to use the fastest available kernel",
+      'unset MENDLOG_KERNEL, or omit the option kind, to use the fastest available kernel',
     { cause: new AggregateError(causes, 'no native addon could be loaded') },
   );
 }

@@ -41,7 +41,5 @@ export async function printDisks(
     options,
   );
   if (partitions.length > partitionsMax)
-    process.stdout.write(
-      `and ${partitions.length - partitionsMax} smaller ones: see mendlog status --disk\n`,
-    );
+    process.stdout.write(`and ${partitions.length - partitionsMax} more: see mendlog status --disk\n`);
 }

@@ -24,6 +24,7 @@ export const LOSS_CAUSES = [
   'replaced store',
   'corrupt hint',
   'corrupt register',
+  'restored backups',
   'unreadable loss file',
 ] as const;
 type LossCause = (typeof LOSS_CAUSES)[number];

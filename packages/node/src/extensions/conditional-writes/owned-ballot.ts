@@ -96,9 +96,9 @@ export class OwnedBallot {
     // Even an empty state is proposed, because it hides the undecided states of lower ballots.
     // @mutation takeover-skips-deciding
     await owned.#decide(state);
-    if (ballot.isLost) ports.reportLoss('corrupt register', partition, storedHead + 1);
+    if (ballot.isLost) ports.reportLoss('corrupt register', partition, { fromId: storedHead + 1 });
     const isAhead = isAheadOf(found, storedHead);
-    if (isAhead) ports.reportLoss('outdated files', partition, storedHead + 1);
+    if (isAhead) ports.reportLoss('outdated files', partition, { fromId: storedHead + 1 });
     await owned.#publishFound(state);
     await owned.#checkRestore(!isAhead && storedHead <= headAfter(found));
     return owned;
@@ -114,7 +114,7 @@ export class OwnedBallot {
 
   /** Whether the next request needs a new ballot. */
   get isOver(): boolean {
-    const isRestored = this.#ports.lastRestore()?.fromMs !== this.#state.checkedRestoreMs;
+    const isRestored = this.#ports.restores().at(-1)?.fromMs !== this.#state.checkedRestoreMs;
     return this.#isRetired || isRestored || (this.isShared && this.#ports.registers.haveMoved);
   }
 
@@ -259,14 +259,23 @@ export class OwnedBallot {
   /** Reports a loss if a restore of all nodes may have left a hole. The next state records that this was checked. */
   async #checkRestore(isLastBatchWhole: boolean): Promise<void> {
     const [ports, partition, { checkedRestoreMs, isImported }] = [this.#ports, this.#partition, this.#state];
-    const { fromMs, completeToMs } = ports.lastRestore() ?? {};
-    const isDue = fromMs !== checkedRestoreMs && completeToMs !== undefined;
-    if (isDue && !isImported && ports.majorityOf(partition) > 1) {
+    const restores = ports.restores();
+    const unchecked = restores.filter(({ fromMs }) => fromMs > (checkedRestoreMs ?? 0));
+    const completeToMs = Math.min(...unchecked.flatMap((restore) => restore.completeToMs ?? []));
+    const toMs = restores.at(-1)?.fromMs;
+    if (
+      toMs !== undefined &&
+      Number.isFinite(completeToMs) &&
+      !isImported &&
+      ports.majorityOf(partition) > 1
+    ) {
+      // While registers are shared, a node may run the previous release, which could not read the exact cause.
+      const cause = this.isShared ? 'outdated files' : 'restored backups';
       // @mutation hole-not-reported
       if (await mayHaveHole(ports, { partition, head: this.#head, isLastBatchWhole, completeToMs }))
-        ports.reportLoss('outdated files', partition, null);
+        ports.reportLoss(cause, partition, { toMs });
     }
-    this.#state = { ...this.#state, checkedRestoreMs: fromMs };
+    this.#state = { ...this.#state, checkedRestoreMs: toMs };
   }
 
   async #publishFound(found: BatchState): Promise<void> {

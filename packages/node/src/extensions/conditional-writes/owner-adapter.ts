@@ -104,7 +104,7 @@ export function ownerPorts(options: OwnerAdapterOptions): OwnerPorts {
       return (await records.scan(partition, range, 'QUORUM')).frames;
     },
 
-    lastRestore: () => options.lineage?.cluster?.undone.at(-1),
+    restores: () => options.lineage?.cluster?.undone ?? [],
 
     readHead: async (partition, level) => (await stores.bounds(partition, level)).head,
 
@@ -121,9 +121,9 @@ export function ownerPorts(options: OwnerAdapterOptions): OwnerPorts {
       return Math.max(trimmedTo, ...fences);
     },
 
-    reportLoss(cause, partitionId, fromId) {
+    reportLoss(cause, partitionId, { fromId = null, ...times }) {
       const partitions = [{ partitionId, records: 0, fromId, toId: null }];
-      options.losses.add({ cause, status: 'lost', partitions, hasMorePartitions: false });
+      options.losses.add({ ...times, cause, status: 'lost', partitions, hasMorePartitions: false });
     },
 
     async notePublished(partition, timeMs) {

@@ -2,7 +2,7 @@
 import type { IndexRange, Loaded, PackedGroup, RecordKey, Version } from '@mendlog/core';
 import type { KeyState, StoredKey } from '@mendlog/core/extensions';
 import type { WriteLevel } from '@mendlog/core/quorum';
-import type { UndoneWindow } from '@mendlog/core/repair';
+import type { LossEntry, UndoneWindow } from '@mendlog/core/repair';
 import type { Runtime } from '@mendlog/transport/runtime';
 import type { WrittenGroup } from '../../protocol/record-service.js';
 import type { SerialRegisters } from './serial-registers.js';
@@ -34,14 +34,14 @@ export interface OwnerPorts {
   readPage(partition: string, counters: IndexRange): Promise<readonly Uint8Array[] | undefined>;
   /** Reads the first records at or below a counter, in descending order, at QUORUM, with erasers. */
   readPageDown(partition: string, from: number): Promise<readonly Uint8Array[]>;
-  /** The latest restore of all nodes. */
-  lastRestore(): UndoneWindow | undefined;
+  /** The restores of all nodes, oldest first. */
+  restores(): readonly UndoneWindow[];
   /** The highest counter on a majority of the replicas, or on all. */
   readHead(partition: string, level?: 'ALL'): Promise<number>;
   /** The highest trim watermark or fence among the replicas that respond. */
   readWatermark(partition: string): Promise<number>;
-  /** Reports that records of the partition may be lost, from this counter on, if that is known. */
-  reportLoss(cause: 'outdated files' | 'corrupt register', partition: string, fromId: number | null): void;
+  /** Reports that records of the partition may be lost: from a counter on, or from before a time. */
+  reportLoss(cause: LossEntry['cause'], partition: string, bounds: { fromId?: number; toMs?: number }): void;
   /** Tells the partition's consumers that records with this timestamp have only now been published, if that is late. */
   notePublished(partition: string, timeMs: number): Promise<void>;
 }

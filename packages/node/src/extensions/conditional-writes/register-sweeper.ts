@@ -1,4 +1,7 @@
-/** Empties and removes registers: those in the shared partition, those of dropped partitions, and all before a wipe. */
+/**
+ * Empties and removes registers: those in the shared partition, those of dropped partitions, all before a wipe, and all
+ * after a restore, so that a loss is reported even if nobody uses its partition.
+ */
 import { forEachConcurrently, frameIsTombstone, placedAs, readFrame } from '@mendlog/core';
 import { droppedEntry } from '@mendlog/core/cluster';
 import {
@@ -39,6 +42,8 @@ export class RegisterSweeper {
   readonly #parts: SweeperParts;
   readonly #task: { close(): Promise<void> };
   #sweeps = 0;
+  /** The latest restore of all nodes, and the companions that may not have had a takeover since. */
+  #restore: { readonly fromMs: number; readonly unchecked: Set<string> } | undefined;
 
   constructor(parts: SweeperParts) {
     this.#parts = parts;
@@ -117,6 +122,7 @@ export class RegisterSweeper {
       await this.#moveShared();
       await shared.noteEmpty();
     }
+    await this.#settleRestored();
     if (++this.#sweeps % SWEEPS_PER_SEARCH > 0 || !shared.isClosed) return;
     for (const partition of this.#companions().map(placedAs))
       if (
@@ -125,6 +131,25 @@ export class RegisterSweeper {
         this.#leads(partition)
       )
         await this.remove(partition, { mayMove: false });
+  }
+
+  async #settleRestored(): Promise<void> {
+    const { runtime, ports, store, settle } = this.#parts;
+    const fromMs = ports.restores().at(-1)?.fromMs;
+    if (fromMs === undefined) return;
+    if (this.#restore?.fromMs !== fromMs) this.#restore = { fromMs, unchecked: new Set(this.#companions()) };
+    const { unchecked } = this.#restore;
+    await forEachConcurrently([...unchecked], PARALLEL_REGISTERS, async (home) => {
+      const partition = placedAs(home);
+      try {
+        const state = await ports.registers.highestIn(home, partition);
+        const hasRecords = store.head(partition) > store.trimmedTo(partition);
+        if (hasRecords && state?.checkedRestoreMs !== fromMs) await settle(partition);
+        unchecked.delete(home);
+      } catch (thrown) {
+        reportUnlessCoded(runtime, 'serial-registers', thrown);
+      }
+    });
   }
 
   /** Moves all registers out of the shared partition. It tries each, and then rejects if one has failed. */

@@ -16,6 +16,8 @@ const CAUSES: Record<Loss['cause'], (nodes: string) => string> = {
   'corrupt hint': (nodes) => `A hint on ${nodes} was corrupt, and held writes at the level ANY.`,
   'corrupt register': (nodes) =>
     `The register of a serial partition that ${nodes} took over had no intact copy.`,
+  'restored backups': () =>
+    'All nodes were restored from backups of different times, and the records from between them have a gap. An overwritten key leaves one too, so nothing may be missing.',
   'unreadable loss file': (nodes) => `The record of earlier losses on ${nodes}, losses.json, was unreadable.`,
 };
 
@@ -52,8 +54,12 @@ export function lossAdvice({ id, cause, status, setAside, missingFiles = [] }: L
     missingFiles.length === 1
       ? 'Put the complete file back, and restart its node.'
       : 'Put the complete files back, each on its own node, and restart those nodes.';
+  const getBack =
+    cause === 'restored backups'
+      ? `Check the latest writes. If any are missing and you have a later cluster backup, ${RESTORE}`
+      : `To get the records back, ${RESTORE}`;
   return [
-    missingFiles.length > 0 ? `${putBack} Otherwise, ${RESTORE}` : `To get the records back, ${RESTORE}`,
+    missingFiles.length > 0 ? `${putBack} Otherwise, ${RESTORE}` : getBack,
     isCorrupt && REPLACE_CORRUPT,
     setAside.length > 0 &&
       `You can also run "mendlog salvage" on ${pathsOf(setAside)}, and import its exports under new names.`,

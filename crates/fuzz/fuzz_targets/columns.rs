@@ -64,7 +64,8 @@ fuzz_target!(|input: &[u8]| {
     let (mut head, body) = split(block);
     let scan = |program: &[u8], head: &[u8], limit: f64| {
         forget_streams();
-        let blocks = [numbers(&[1, 0]), string(head), numbers(&[1, 0, lines.len(), 1, 0]), string(body)].concat();
+        let blocks =
+            [numbers(&[1, 0]), string(head), numbers(&[1, 0, lines.len(), 1, 0]), string(body)].concat();
         scan_columns(program, &ColumnScan::new("p", &blocks, &[0.0, 1e15, limit, 0.0, 3.6e6]))
     };
     let count = |program: &[u8], frames: &[u8], ends: &[u32]| {

@@ -1,7 +1,7 @@
 /**
  * Restores all nodes, each from a backup of another time, and checks the first partition, which is serial and untrimmed.
  *
- *   I35  it is at some point of its history, or a loss is reported
+ *   I35  it is at some point of its history, or the backups may have a hole and a loss is reported
  *   I34  the repeat of a write with an idempotency key is acknowledged only if the partition then has that write
  */
 import { textCodec } from '@mendlog/client';
@@ -18,6 +18,7 @@ const ATTEMPTS_MAX = 50;
 export async function checkRestore(
   { cluster, monitors }: WorkloadContext,
   backupOf: (machine: Machine) => Snapshot,
+  { mayHaveHole = true } = {},
 ): Promise<void> {
   const { world, machines, scenario } = cluster;
   const [name = ''] = scenario.partitions;
@@ -56,7 +57,7 @@ export async function checkRestore(
   if (!isInHistory(head, found)) {
     const { losses } = await retried(() => client.cluster.losses());
     const ranges = losses.flatMap(({ partitions }) => partitions);
-    if (ranges.some(({ partitionId, fromId }) => partitionId === name && fromId === null))
+    if (mayHaveHole && ranges.some(({ partitionId, fromId }) => partitionId === name && fromId === null))
       return world.count('hole after a restore');
     world.violated('I35', `after a restore, [${found}] is no state at ${head}`, name);
   }

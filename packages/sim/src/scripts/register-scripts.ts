@@ -129,7 +129,9 @@ async function startBackup(world: World) {
     required(isAhead(ahead) && !isAhead(SERIAL), `b is not ahead only in ${ahead}`);
     endRefusal();
     endIsolation();
-    await checkRestore(s, ({ id }) => (id === 'b' ? late : required(early.get(id), `${id} has no backup`)));
+    await checkRestore(s, ({ id }) => (id === 'b' ? late : required(early.get(id), `${id} has no backup`)), {
+      mayHaveHole: false,
+    });
   };
   return { s, client, restore };
 }

@@ -131,37 +131,43 @@ export const REGRESSION_SCRIPTS: Scripts = {
 
   async 'a client with a short timeout completes an append that another left unfinished'(world) {
     const s = await ScriptedCluster.start(world);
-    const append = ({ partition }: ScriptedClient, leave: Promise<void>): Promise<boolean> => {
-      const leaving = new AbortController();
-      void leave.then(() => leaving.abort());
-      return partition.append(VALUE, { idempotencyKey: 'key', signal: leaving.signal }).then(
-        () => true,
-        () => false,
+    // Only at QUORUM does the first use of a key go in a batch.
+    for (const consistency of ['ALL', 'QUORUM'] as const) {
+      const append = ({ partition }: ScriptedClient, leave: Promise<void>): Promise<boolean> => {
+        const leaving = new AbortController();
+        void leave.then(() => leaving.abort());
+        return partition
+          .append(VALUE, { idempotencyKey: consistency, consistency, signal: leaving.signal })
+          .then(
+            () => true,
+            () => false,
+          );
+      };
+      // The key's register is written first, and does not contain the value.
+      let isSent = false;
+      const end = s.intercept('bc', ['peer.store', 'peer.propose'], (serve, input: object) => {
+        if (!Object.values(input).some(holdsValue)) return serve();
+        isSent = true;
+        return new Promise(() => {});
+      });
+      required(
+        !(await append(
+          s.client('a'),
+          s.until('the record is sent', () => isSent),
+        )),
+        'the append has ended',
       );
-    };
-    // The key's register is written first, and does not contain the value.
-    let isSent = false;
-    const end = s.intercept('bc', ['peer.store', 'peer.propose'], (serve, input: object) => {
-      if (!Object.values(input).some(holdsValue)) return serve();
-      isSent = true;
-      return new Promise(() => {});
-    });
-    required(
-      !(await append(
-        s.client('a'),
-        s.until('the record is sent', () => isSent),
-      )),
-      'the append has ended',
-    );
-    await s.stop('a', 'crash', 0);
-    end();
-    await s.start('a');
-    const impatient = s.client('a');
-    await world.eventually(
-      'I16',
-      async () => ((await append(impatient, s.sleep(SHORT_TIMEOUT_MS))) ? undefined : 'the append times out'),
-      5000,
-    );
+      await s.stop('a', 'crash', 0);
+      end();
+      await s.start('a');
+      const impatient = s.client('a');
+      await world.eventually(
+        'I16',
+        async () =>
+          (await append(impatient, s.sleep(SHORT_TIMEOUT_MS))) ? undefined : 'the append times out',
+        5000,
+      );
+    }
   },
 
   async 'a lost node is not removed while a partition change needs it'(world) {

@@ -16,8 +16,9 @@
  *
  * Quorum reads return only records that a majority holds, and trimming such a record leaves a majority that remembers
  * it. So a trimmed record that only a minority can have held was never consumed, and is rewritten. If the quorum's
- * responses do not show whether a majority held it, all replicas are queried. If that is inconclusive too, the outcome
- * is unknown.
+ * responses do not show whether a majority held it, all replicas are queried. If that is inconclusive too, as after a
+ * change of members, settling and a first retry report an unknown outcome. Later retries write a new record, as they do
+ * beside one that is not trimmed. Otherwise an idempotency key could never be used again.
  */
 
 import { type ErrorDetails, MendlogError, reasonOf } from '../../errors/mendlog-error.js';
@@ -152,7 +153,7 @@ export class AppendDeduplication {
       for (const [i, append] of appends.entries()) {
         const found = this.#foundOf(outcomes[i] as KeyOutcome, append, request);
         if (found === 'unclear' && !ofAll) unclear.push(append);
-        else end(append, found);
+        else end(append, found === 'unclear' && append.completes === undefined ? 'rewrite' : found);
       }
       if (unclear.length > 0) this.#query(request, unclear, { repair, ofAll: true }, end);
     });

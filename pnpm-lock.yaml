@@ -600,6 +600,9 @@ importers:
       '@trpc/server':
         specifier: ^11.37.2
         version: 11.37.2(@types/express@5.0.6)(@types/ws@8.18.2)(fastify@5.12.10)(typescript@7.1.2)
+      csv-stringify:
+        specifier: ^6.9.0
+        version: 6.9.0
       hysnappy:
         specifier: ^1.1.2
         version: 1.1.2

@@ -63,7 +63,14 @@ export const SHARDS: Record<string, string[]> = {
     'packages/console/test/**',
     ...system('browser-client', 'chromium-*', 'console*', 'dashboards', 'log-alerts', 'openapi'),
     ...system('http-clients', 'mirror', 'backups-s3', 'ship', 'syslog-ng', 'elasticsearch-senders', 'zstd'),
-    ...system('documented-senders', 'real-loggers', 'collector', 'client-issuers', 'client-routes'),
+    ...system(
+      'victorialogs',
+      'documented-senders',
+      'real-loggers',
+      'collector',
+      'client-issuers',
+      'client-routes',
+    ),
   ],
 };
 

@@ -55,7 +55,18 @@ export const SHARDS = {
     },
   },
   integrations: {
-    tools: ['chromium', 'curl', 'prometheus', 'java', 'nginx', 'senders', 'collector', 'python', 'conda'],
+    tools: [
+      'chromium',
+      'curl',
+      'prometheus',
+      'java',
+      'nginx',
+      'senders',
+      'collector',
+      'go',
+      'python',
+      'conda',
+    ],
     steps: onlyTests,
   },
 };

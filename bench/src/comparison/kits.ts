@@ -19,6 +19,7 @@ const COMMANDS = {
   npm: ['npm', 'ci', '--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error'],
   go: ['go', 'build', '-buildvcs=false', '-o', 'bin/', 'tool', './load'],
   victorialogs: ['go', 'build', '-buildvcs=false', '-o', 'bin/', 'tool'],
+  vmalert: ['go', 'build', '-buildvcs=false', '-o', 'bin/', 'tool'],
   kafka: MAVEN,
   cassandra: MAVEN,
 } as const;

@@ -48,15 +48,24 @@ pub struct ColumnScan<'a> {
     pub zone: &'a [f64],
     pub blocks: &'a [u8],
     pub window: RangeInclusive<f64>,
-    /// The size of a page of the newest records, or 0 for an aggregate.
+    /// The size of a page of records, or 0 for an aggregate.
     pub limit: usize,
+    pub is_oldest_first: bool,
 }
 
 impl<'a> ColumnScan<'a> {
     /// Builds a request from `numbers`, which holds the start and end of the window, `limit`, and then the time zone.
+    /// A negative `limit` asks for the oldest records.
     pub fn new(partition: &'a str, blocks: &'a [u8], numbers: &'a [f64]) -> Self {
         let (&[from_ms, to_ms, limit], zone) = numbers.split_first_chunk().unwrap_or((&[0.0; 3], &[]));
-        Self { partition, zone, blocks, window: from_ms..=to_ms, limit: limit as usize }
+        Self {
+            partition,
+            zone,
+            blocks,
+            window: from_ms..=to_ms,
+            limit: limit.abs() as usize,
+            is_oldest_first: limit < 0.0,
+        }
     }
 }
 
@@ -122,7 +131,7 @@ impl Goal<'_> {
             Self::Aggregate(aggregator) => aggregator.add(view, selection, frames),
             Self::Hits { has_filters } => {
                 if !*has_filters {
-                    keep_newest(view, &mut selection)?;
+                    keep_first(view, &mut selection)?;
                 }
                 selection.doubt_all();
                 rebuild_undecided(view, &selection, frames)
@@ -142,20 +151,21 @@ fn rebuild_undecided(view: &View, selection: &Selection, frames: &mut Texts) -> 
     rebuild(view.block, &rows.items(Verdict::Maybe), frames)
 }
 
-/// Deselects the matching rows that are older than the newest `limit` matches. Matches at the very end of the
-/// window do not count towards the limit, because they may be on the previous page.
-fn keep_newest(view: &View, selection: &mut Selection) -> Result<()> {
+/// Deselects the matching rows that follow the first `limit` matches in the result. Matches at the very edge of
+/// the window do not count towards the limit, because they may be on the previous page.
+fn keep_first(view: &View, selection: &mut Selection) -> Result<()> {
     selection.refine(view.block, Grain::Row)?;
-    let (times, ColumnScan { limit, window, .. }) = (view.times.of_rows()?, view.request);
+    let (times, ColumnScan { limit, window, is_oldest_first, .. }) = (view.times.of_rows()?, view.request);
+    // The higher a row's rank, the earlier it comes.
+    let (sign, edge) = if *is_oldest_first { (-1, -*window.start()) } else { (1, *window.end()) };
+    let rank = |&row: &u32| sign * times[row as usize];
     let matches = selection.items(Verdict::Yes);
-    let mut certain = Vec::from_iter(
-        matches.iter().map(|&row| times[row as usize]).filter(|&ms| (ms as f64) < *window.end()),
-    );
+    let mut certain = Vec::from_iter(matches.iter().map(rank).filter(|&own| (own as f64) < edge));
     let Some(excess) = certain.len().checked_sub(*limit) else { return Ok(()) };
-    let oldest = *certain.select_nth_unstable(excess).1;
+    let lowest = *certain.select_nth_unstable(excess).1;
     matches
         .iter()
-        .filter(|&&row| times[row as usize] < oldest)
+        .filter(|row| rank(row) < lowest)
         .for_each(|&row| selection.verdicts[row as usize] = Verdict::No);
     Ok(())
 }

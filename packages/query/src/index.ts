@@ -1,12 +1,16 @@
 /** The query language, its plans, and the steps of a distributed search. It does no I/O, and runs in browsers. */
 
+export { amountOf, DURATION } from './filters/amounts.js';
 export { describeFilter } from './filters/describe-filter.js';
 export { highlightPattern, highlightTerms } from './filters/highlight.js';
 export { noMatchHint } from './filters/no-match-hint.js';
-export { QUERY_LIMITS, type Query, type TextTerm } from './filters/query.js';
+export { ALL_RECORDS, QUERY_LIMITS, type Query, type TextTerm } from './filters/query.js';
 export { fieldEquals, quote, quotedName, unquote } from './filters/query-reader.js';
+export { escapeRegex } from './filters/regex-source.js';
 export { compileFormat, reportingFormat } from './log-format/compile-format.js';
 export { LEVELS } from './log-format/level-scale.js';
+export { normalizeLogsql } from './logsql/normalize.js';
+export { type LogsqlScope, type Translation, translateLogsql } from './logsql/translate.js';
 export type {
   ColumnMatches,
   CompiledPlan,
@@ -25,12 +29,14 @@ export { FUNCTIONS as STATS_FUNCTIONS } from './pipes/parse-stats.js';
 export {
   BUILT_IN_FIELDS,
   type ContextPipe,
+  isAggregate,
   keepsRecords,
   NO_LIMIT,
   type Pipe,
   type Pipeline,
   type QueryRow,
   type StatsFunction,
+  type StatsPipe,
 } from './pipes/pipe.js';
 export {
   addedFields,
@@ -56,6 +62,7 @@ export {
   type Hit,
   joinTimes,
   NO_TIME,
+  wantsOldestFirst,
 } from './search/collector.js';
 export {
   type Detection,
@@ -92,6 +99,6 @@ export {
 } from './search/scan-blocks.js';
 export { onAnyNode, SEARCH_TIMEOUT_MS } from './search/search-failover.js';
 export { timeZoneNamed } from './search/time-zone.js';
-export { firstPositionOf, TopHits } from './search/top-hits.js';
+export { inResultOrder, TopHits } from './search/top-hits.js';
 export { compareZones, type ZoneComparison } from './search/zone-change.js';
 export { zoneWarning } from './search/zone-warning.js';

@@ -32,6 +32,7 @@ import type { Retention } from '../extensions/retention/start.js';
 import { startRetention } from '../extensions/retention/start.js';
 import { authorizedSearch } from '../extensions/search/authorization.js';
 import { searchOnGateway } from '../extensions/search/gateway-handlers.js';
+import { LOGSQL_API } from '../extensions/search/logsql/routes.js';
 import { searchCalls } from '../extensions/search/peer-calls.js';
 import { search } from '../extensions/search/procedures.js';
 import { QUERY_ROUTE } from '../extensions/search/query-request.js';
@@ -79,7 +80,7 @@ type ClientCalls = JsonCalls & Omit<BinaryCalls, 'peer'>;
 
 export const rest: RestAdditions = {
   routes: INGEST_ROUTES,
-  subtrees: [ELASTICSEARCH_API],
+  subtrees: [ELASTICSEARCH_API, LOGSQL_API],
   overrides: QUERY_ROUTE,
 };
 

@@ -4,29 +4,29 @@
  *   or      = and { OR and }
  *   and     = unary { [AND] unary }
  *   unary   = (NOT | - | !) unary | [field:] primary
- *   primary = ( or ) | * | word | "phrase" | /regex/ | operator value | [low TO high] | range
+ *   primary = ( or ) | * | word | "phrase" | /regex/ | operator value | [low TO high] | range | a form of LogsQL
  */
 
+import { hasValue, parseInterval, parseLogsqlFilter } from './parse-logsql.js';
 import { parseRange } from './parse-range.js';
-import { type Operator, QUERY_LIMITS, type Query, queryError } from './query.js';
-import { FIELD, type OnTimeTerm, QueryReader } from './query-reader.js';
+import { ALL_RECORDS, joined, not, type Operator, QUERY_LIMITS, type Query, queryError } from './query.js';
+import { FIELD, type Listeners, QueryReader } from './query-reader.js';
 import { withPeriods } from './time-periods.js';
 
 const OR = /(?:OR(?=[\s("]|$)|\|\|)/y;
 const AND = /(?:AND(?=[\s("]|$)|&&)/y;
-const NOT = /NOT(?=[\s("]|$)|[!-](?=[^\s)>=-])/y;
+const NOT = /NOT(?=[\s("]|$)|[!-](?=[^\s)>=-])|!(?==")/y;
 /** The start of a negative number. In `field:(-1 OR -2)`, a minus is a sign and does not mean NOT. */
 const NEGATIVE = /-\.?\d/y;
 const END = /\)|$/y;
 const OPERATOR = /[<>]=?|=/y;
-export const ALL_RECORDS: Query = { kind: 'and', operands: [] };
 
 /**
  * Parses a filter. An empty query matches every record. Throws BAD_REQUEST, with the position in `details.position`.
  */
-export function parseQuery(text: string, onTimeTerm?: OnTimeTerm): Query {
+export function parseQuery(text: string, listeners?: Listeners): Query {
   if (text.trim() === '') return ALL_RECORDS;
-  const reader = new QueryReader(text, onTimeTerm);
+  const reader = new QueryReader(text, listeners);
   const query = new Parser(reader).or(undefined, 0);
   if (reader.next() < text.length) throw queryError(reader.next(), 'this parenthesis was not opened');
   return query;
@@ -61,12 +61,12 @@ class Parser {
     const { depthMax } = QUERY_LIMITS;
     if (depth > depthMax) throw queryError(start, `a query is limited to ${depthMax} levels of nesting`);
     const isSign = field !== undefined && reader.peek(NEGATIVE);
-    if (!isSign && reader.take(NOT)) return { kind: 'not', operand: this.#unary(field, depth + 1) };
+    if (!isSign && reader.take(NOT)) return not(this.#unary(field, depth + 1));
     reader.take(/\+(?=[\p{L}_@"(])/uy);
     if (field !== undefined) return this.#primary(field, depth);
     const named = reader.field();
     const lowercase = named === undefined ? reader.peek(/(and|or|not)\s/y)?.[1] : undefined;
-    const query = this.#primary(named, depth);
+    const query = this.#primary(named === '_msg' ? '_message' : named, depth);
     // "not found" is two words, but before a field or a group the word was meant as an operator.
     if (lowercase !== undefined && (reader.peek(FIELD) || reader.peek(/\(/y)))
       throw queryError(start, `write ${lowercase.toUpperCase()} in capitals, or quote it to find the word`);
@@ -76,6 +76,9 @@ class Parser {
   #primary(field: string | undefined, depth: number): Query {
     const reader = this.#reader;
     const start = reader.next();
+    const interval = field === '_time' ? parseInterval(reader, field) : undefined;
+    if (interval !== undefined) return this.#timeTerm(interval, start);
+    if (field !== undefined && reader.take(/!(?=[^\s)])/y)) return this.#negated(field, depth + 1);
     if (reader.take(/\(/y)) {
       const query = this.or(field, depth + 1);
       if (!reader.take(/\)/y)) throw queryError(start, 'this parenthesis is not closed');
@@ -89,11 +92,24 @@ class Parser {
     const { termsMax } = QUERY_LIMITS;
     if (++this.#terms > termsMax) throw queryError(start, `a query is limited to ${termsMax} terms`);
     if (reader.take(/\*+(?=[\s)]|$)/y)) return field === undefined ? ALL_RECORDS : { kind: 'exists', field };
-    const range = parseRange(reader, field);
-    if (range !== undefined) return range;
+    const form = parseRange(reader, field) ?? parseLogsqlFilter(reader, field);
+    if (form !== undefined) return form;
     const term = this.#term(field, start);
-    if (field !== '_time') return term;
-    reader.onTimeTerm?.(term, start, reader.next());
+    return field === '_time' ? this.#timeTerm(term, start) : term;
+  }
+
+  /** Parses what follows `field:!`. */
+  #negated(field: string, depth: number): Query {
+    // `field:!=""` asks for a value, so unlike `NOT field:=""` it does not match a missing field.
+    if (this.#reader.take(/=\s*""/y)) return not(hasValue(field, ''));
+    return not(this.#unary(field, depth));
+  }
+
+  #timeTerm(term: Query, start: number): Query {
+    const reader = this.#reader;
+    if (reader.peek(/offset\s+-?\d/iy))
+      throw queryError(reader.next(), 'offset can only follow an age, as in _time:1h offset 1d');
+    reader.listeners.onTimeTerm?.(term, start, reader.next());
     return withPeriods(term);
   }
 
@@ -135,8 +151,4 @@ class Parser {
       bounds.push({ kind: 'compare', field, operator: close[0] === ']' ? '<=' : '<', value: high });
     return bounds.length === 0 ? { kind: 'exists', field } : joined('and', bounds);
   }
-}
-
-function joined(kind: 'and' | 'or', operands: readonly Query[]): Query {
-  return operands.length === 1 ? (operands[0] as Query) : { kind, operands };
 }

@@ -13,6 +13,8 @@ export const FIELD = new RegExp(
   String.raw`(${NAME})(?::(?!//|:)|:(?=::[\da-f.:]*/\d)|\s*(?=[<>]=?\s*["\d.-])|\s+:(?=\s))`,
   'uy',
 );
+/** Matches a range of LogsQL, whose brackets need not pair, as in `[1, 5)`. */
+export const INTERVAL = String.raw`([[(])\s*"?([^\s,()[\]"|]+)"?\s*,\s*"?([^\s,()[\]"|]+)"?\s*([\])])`;
 const QUOTED = /"((?:[^"\\]|\\.)*)"/sy;
 const WORD = /(?:[^\s()"\\]|\\.?)+/sy;
 const BOUND = /(?:[^\s()"\\\]}]|\\.)+/sy;
@@ -22,17 +24,25 @@ const REGEX = new RegExp(String.raw`/(${REGEX_BODY})/(i?)(?=[\s)]|$)`, 'sy');
 const PATH = /\/[\p{L}\p{N}_./~%@:?=&-]*\*?(?=[\s)]|$)/uy;
 const CONTROLS: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t' };
 
-/** Receives each term on `_time` as it is written, and its place in the text. */
-export type OnTimeTerm = (term: Query, start: number, end: number) => void;
+const STRING = /"((?:[^"\\]|\\.)*)"|'((?:[^'\\]|\\.)*)'|`([^`]*)`/sy;
+
+/** Functions that receive parts of a query with their places in its text, in order to rewrite it. */
+export interface Listeners {
+  /** Receives each term on `_time` as it is written. */
+  readonly onTimeTerm?: (term: Query, start: number, end: number) => void;
+  readonly onFilter?: (filter: Query, start: number, end: number) => void;
+  /** Receives each name of a field in a pipe, outside filters and patterns. */
+  readonly onName?: (name: string, start: number, end: number) => void;
+}
 
 export class QueryReader {
   readonly text: string;
-  readonly onTimeTerm: OnTimeTerm | undefined;
+  readonly listeners: Listeners;
   #at = 0;
 
-  constructor(text: string, onTimeTerm?: OnTimeTerm) {
+  constructor(text: string, listeners: Listeners = {}) {
     this.text = text;
-    this.onTimeTerm = onTimeTerm;
+    this.listeners = listeners;
   }
 
   /** Skips white space and returns the offset of what follows. */
@@ -57,6 +67,17 @@ export class QueryReader {
     const name = this.take(FIELD)?.[1];
     if (name === undefined) return undefined;
     return name.startsWith('"') ? unquote(name.slice(1, -1)) : unescapeWord(name);
+  }
+
+  string(): string | undefined {
+    const [, double, single = double, raw] = this.take(STRING) ?? [];
+    return single === undefined ? raw : unquote(single);
+  }
+
+  /** Reads a quoted regular expression. Its backslashes may be doubled, as LogsQL requires, or single. */
+  regexp(): string | undefined {
+    const [, double, single = double, raw] = this.take(STRING) ?? [];
+    return single === undefined ? raw : single.replaceAll('\\\\', '\\');
   }
 
   /** Reads the value of a comparison or, with `isInRange`, one end of a range. */

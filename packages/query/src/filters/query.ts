@@ -70,6 +70,18 @@ export type RangeTerm = { readonly kind: 'range'; readonly field: string } & (
   | { readonly of: 'address'; readonly low: string; readonly high: string }
 );
 
+export const ALL_RECORDS: Query = { kind: 'and', operands: [] };
+
+export function not(operand: Query): Query {
+  return { kind: 'not', operand };
+}
+
+/** Joins filters with AND or OR. */
+export function joined(kind: 'and' | 'or', operands: readonly Query[]): Query {
+  if (kind === 'or' && operands.length === 0) return not(ALL_RECORDS);
+  return operands.length === 1 ? (operands[0] as Query) : { kind, operands };
+}
+
 /** BAD_REQUEST for the character at `offset`. `details.position` counts from 1, in UTF-16 code units. */
 export function queryError(offset: number, problem: string): MendlogError {
   const position = offset + 1;

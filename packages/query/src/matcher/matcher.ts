@@ -2,7 +2,7 @@
 import { hash, randomInt } from 'node:crypto';
 import type { PackedGroup } from '@mendlog/core';
 import type * as glue from '../../wasm/search.js';
-import { ALL_RECORDS } from '../filters/parse-query.js';
+import { ALL_RECORDS } from '../filters/query.js';
 import type { CompiledFormat } from '../log-format/compile-format.js';
 import type { QueryRow } from '../pipes/pipe.js';
 import type { Plan } from '../pipes/plan.js';
@@ -54,7 +54,7 @@ function compiledQuery(module: Search, program: Uint8Array): CompiledPlan['on'] 
     },
     scan(blocks, goal) {
       const { fromMs, toMs } = goal.window;
-      const limit = goal.kind === 'hits' ? goal.limit : 0;
+      const limit = goal.kind === 'hits' ? goal.limit * (goal.isOldestFirst ? -1 : 1) : 0;
       const numbers = new Float64Array([fromMs, toMs, limit].concat(zone.changes));
       return unpackScan(module.scanColumns(program, name, blocks, numbers), goal);
     },

@@ -3,12 +3,13 @@
  * which the node runs on the stored records to decide whether the hint applies.
  */
 
+import { filterText } from '../filters/filter-text.js';
 import { rangeOfWord } from '../filters/parse-range.js';
 import type { Query, TextTerm } from '../filters/query.js';
 import { quote, quotedName } from '../filters/query-reader.js';
 import { BUILT_IN_FIELDS } from './pipe.js';
 
-const LEVEL =
+export const LEVEL =
   /^(trace|debug|info(rmation)?|notice|warn(ing)?|err(or)?|severe|crit(ical)?|alert|emerg(ency)?|fatal|panic)$/i;
 /**
  * Matches a number with a unit, such as `500ms`. No unit may match two alternatives, or a long value would take
@@ -42,7 +43,7 @@ type Comparison = Extract<Query, { kind: 'compare' }>;
 
 /** The syntax of other query languages, which is plain text here. */
 const FIELD_HABITS: readonly (readonly [RegExp, string])[] = [
-  [/^(?:!|<>)/, 'to exclude a value, write NOT field:value'],
+  [/^<>/, 'to exclude a value, write NOT field:value'],
   [/^~/, 'write a regular expression as field:/pattern/'],
   [/^[^\s,]+,/, 'write a list as field:(a OR b)'],
   [/^\d+(?:\.\.|-)\d+$/, 'write a range as field:[1 TO 5]'],
@@ -54,7 +55,6 @@ const FIELD_HABITS: readonly (readonly [RegExp, string])[] = [
   [/^%|\D%$/, 'the wildcard is *'],
 ];
 const HABITS: readonly (readonly [RegExp, string])[] = [
-  [/^\{[\w.]+[!=]/, 'filters have no stream selectors: write field:=value'],
   [/^[\w.@]*[=!]~/, 'write a regular expression as field:/pattern/'],
   [/^'/, 'put a phrase in "double quotes"'],
   [/\?$|~\d?$/, '? and ~ are not wildcards: use prefix* or a /regular expression/'],
@@ -89,7 +89,7 @@ function termHints(term: Query, context: Context): FilterHint[] {
   if (term.field === '_time') return timeHints(term);
   if (term.field === '_level') return levelHints(term);
   return [
-    ...(term.kind === 'text' ? textHints(term, context) : comparisonHints(term, context)),
+    ...(term.kind === 'text' ? textHints(term, context) : comparisonHints(term)),
     ...levelFieldHints(term),
     ...quotedBlockHints(term, context),
   ];
@@ -126,7 +126,7 @@ function levelHints(term: TextTerm | Comparison): FilterHint[] {
   const value = term.kind === 'text' ? term.text : term.value;
   if (LEVEL.test(value) || /^\d+$/.test(value)) return [UNKNOWN_SCALE];
   const message = `${value} is not a level; the levels are trace, debug, info, warn, error and fatal`;
-  return [{ message, unless: term.kind === 'text' ? spelled(term) : `_level:=${quote(value)}` }];
+  return [{ message, unless: term.kind === 'text' ? filterText(term) : `_level:=${quote(value)}` }];
 }
 
 function levelFieldHints(term: TextTerm | Comparison): FilterHint[] {
@@ -145,7 +145,7 @@ function levelFieldHints(term: TextTerm | Comparison): FilterHint[] {
 
 function textHints(term: TextTerm, context: Context): FilterHint[] {
   const { field, text } = term;
-  const unless = spelled(term);
+  const unless = filterText(term);
   if (/[\n\r\t]/.test(text))
     return [
       {
@@ -165,9 +165,9 @@ function textHints(term: TextTerm, context: Context): FilterHint[] {
       },
     ];
   if (name !== undefined) return [assignmentHint({ name, operator, value }, context)];
-  if (/^(?:in|i|re|range|exact|seq|contains\w*|\w+_range)$/.test(text) && context.text.includes(`${text}(`)) {
+  if (/^(?:contains\w*|\w+_range)$/.test(text) && context.text.includes(`${text}(`)) {
     const message = `${text}() is not a filter; write field:(a OR b) for a list, and field:[1 TO 5] for a range`;
-    return [{ message, unless: spelled({ ...term, text: `${text}(` }) }];
+    return [{ message, unless: filterText({ ...term, text: `${text}(` }) }];
   }
   const habit = [...(field === undefined ? [] : FIELD_HABITS), ...HABITS].find(([form]) => form.test(text));
   if (habit === undefined) return [];
@@ -228,11 +228,9 @@ function wordOf(term: Query | undefined): string {
   return term?.kind === 'text' && term.field === undefined ? term.text : '';
 }
 
-function comparisonHints({ field, operator, value, isQuoted }: Comparison, { text }: Context): FilterHint[] {
+function comparisonHints({ field, operator, value, isQuoted }: Comparison): FilterHint[] {
   const name = quotedName(field);
   if (operator !== '=') return rangeHints(name, value);
-  if (isQuoted && text.includes(`=${quote(value)}*`))
-    return [{ message: 'write a prefix as field:"text"*, without =' }];
   if (!isQuoted && rangeOfWord(field, value))
     return [
       {
@@ -279,9 +277,4 @@ function rangeHints(name: string, value: string): FilterHint[] {
       excuse: `${name}:((${comparable}) NOT =0)`,
     },
   ];
-}
-
-function spelled({ field, text, isOpenStart, isOpenEnd }: TextTerm): string {
-  const phrase = `${isOpenStart ? '*' : ''}${quote(text)}${isOpenEnd ? '*' : ''}`;
-  return field === undefined ? phrase : `${quotedName(field)}:${phrase}`;
 }

@@ -11,12 +11,13 @@ export function withTimesIn(timeZone: string | undefined, text: string): string 
   if (timeZone === undefined) return text;
   const zone = timeZoneNamed(timeZone);
   let [rewritten, at] = ['', 0];
-  parsePipeline(text, (term, start, end) => {
+  const onTimeTerm = (term: Query, start: number, end: number): void => {
     const bounds = withPeriods(term, (ms) => instantOf(zone, ms));
     if (bounds === term || start < at) return;
     rewritten += `${text.slice(at, start)}(${textOf(bounds)}) `;
     at = end;
-  });
+  };
+  parsePipeline(text, { onTimeTerm });
   return rewritten + text.slice(at);
 }
 

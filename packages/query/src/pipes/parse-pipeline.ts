@@ -2,7 +2,7 @@
 
 import { lruCache } from '@mendlog/core';
 import { QUERY_LIMITS, type Query, queryError } from '../filters/query.js';
-import type { OnTimeTerm } from '../filters/query-reader.js';
+import type { Listeners } from '../filters/query-reader.js';
 import { parseExtract, parseRegexp, parseUnpack } from './parse-extract.js';
 import { parseMath } from './parse-math.js';
 import { FUNCTIONS, parseFieldNames, parsePatterns, parseStats, parseTop, parseUniq } from './parse-stats.js';
@@ -64,8 +64,8 @@ const recent = lruCache<string, Parsed>(4 * QUERY_LIMITS.lengthMax);
 const ENTRY_LENGTH = 64;
 
 /** Parses a query into its filter and its pipes. Throws like parseQuery(). */
-export function parsePipeline(text: string, onTimeTerm?: OnTimeTerm): Pipeline {
-  return (onTimeTerm === undefined ? parseOnce(text) : parse(text, onTimeTerm)).pipeline;
+export function parsePipeline(text: string, listeners?: Listeners): Pipeline {
+  return (listeners === undefined ? parseOnce(text) : parse(text, listeners)).pipeline;
 }
 
 /** Parses a query that may have no pipes, because it selects whole records. Throws like parseQuery(). */
@@ -87,10 +87,10 @@ function parseOnce(text: string): Parsed {
   return parsed;
 }
 
-function parse(text: string, onTimeTerm?: OnTimeTerm): Parsed {
+function parse(text: string, listeners?: Listeners): Parsed {
   const { lengthMax, pipesMax, regexesMax, termsMax } = QUERY_LIMITS;
   if (text.length > lengthMax) throw queryError(lengthMax, `a query is limited to ${lengthMax} characters`);
-  const reader = new PipeReader(text, onTimeTerm);
+  const reader = new PipeReader(text, listeners);
   const filter = reader.filter();
   const pipes: Pipe[] = [];
   const ends = [reader.next()];

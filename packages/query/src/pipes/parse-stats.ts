@@ -1,8 +1,7 @@
 /** Parses the pipes that form groups. */
 
 import { amountOf } from '../filters/amounts.js';
-import { ALL_RECORDS } from '../filters/parse-query.js';
-import { queryError } from '../filters/query.js';
+import { ALL_RECORDS, queryError } from '../filters/query.js';
 import { type GroupKey, NO_LIMIT, type StatsFunction, type StatsPipe } from './pipe.js';
 import type { PipeReader } from './pipe-reader.js';
 

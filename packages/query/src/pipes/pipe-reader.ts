@@ -1,19 +1,18 @@
 /** Reads the parts that pipes share: keywords, names, lists, numbers and filters. */
 
 import { similarName } from '@mendlog/core';
-import { ALL_RECORDS, parseQuery } from '../filters/parse-query.js';
-import { QUERY_LIMITS, type Query, queryError } from '../filters/query.js';
-import { QueryReader, REGEX_BODY, unquote } from '../filters/query-reader.js';
+import { parseQuery } from '../filters/parse-query.js';
+import { ALL_RECORDS, QUERY_LIMITS, type Query, queryError } from '../filters/query.js';
+import { INTERVAL, QueryReader, REGEX_BODY } from '../filters/query-reader.js';
 import { NO_LIMIT } from './pipe.js';
 
-const STRING = /"((?:[^"\\]|\\.)*)"|'((?:[^'\\]|\\.)*)'|`([^`]*)`/sy;
 const WORD = /[^\s,():|"'`]+/y;
 /**
- * Matches the next piece of a filter: a phrase, regular expression, escape or `||`, in which a `|` or a parenthesis
- * does not end the filter, or else one character.
+ * Matches the next piece of a filter: a phrase, regular expression, range, escape or `||`, in which a `|` or a
+ * parenthesis does not end the filter, or else one character.
  */
 const FILTER_PART = new RegExp(
-  String.raw`"(?:[^"\\]|\\.)*"?|(?<=^|[\s(:!-])/${REGEX_BODY}/i?(?=[\s)|]|$)|\\.|\|\||.`,
+  String.raw`"(?:[^"\\]|\\.)*"?|(?<=^|[\s(:!-])/${REGEX_BODY}/i?(?=[\s)|]|$)|(?<=(?:\b_time:\s*|\brange))${INTERVAL}|\\.|\|\||.`,
   'sy',
 );
 
@@ -45,21 +44,11 @@ export class PipeReader extends QueryReader {
     );
   }
 
-  string(): string | undefined {
-    const [, double, single = double, raw] = this.take(STRING) ?? [];
-    return single === undefined ? raw : unquote(single);
-  }
-
-  /** Reads a quoted regular expression. Its backslashes may be doubled, as LogsQL requires, or single. */
-  regexp(): string | undefined {
-    const [, double, single = double, raw] = this.take(STRING) ?? [];
-    return single === undefined ? raw : single.replaceAll('\\\\', '\\');
-  }
-
   name(): string {
     const start = this.next();
     const name = this.string() ?? this.expect(WORD, 'the name of a field');
     if (name === '') throw queryError(start, 'expected the name of a field');
+    this.listeners.onName?.(name, start, this.next());
     return name;
   }
 
@@ -96,7 +85,9 @@ export class PipeReader extends QueryReader {
         throw queryError(this.next(), 'a pipe cannot be inside parentheses; for alternatives, write OR');
     }
     // Pad with spaces, so that the positions in errors refer to the whole query.
-    return parseQuery(' '.repeat(start) + this.text.slice(start, this.next()), this.onTimeTerm);
+    const filter = parseQuery(' '.repeat(start) + this.text.slice(start, this.next()), this.listeners);
+    this.listeners.onFilter?.(filter, start, this.next());
+    return filter;
   }
 
   /** Reads an optional `if (filter)`. Without one, returns a filter that matches every record. */

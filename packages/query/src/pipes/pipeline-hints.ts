@@ -3,7 +3,7 @@
  * rows that the earlier pipes produce.
  */
 
-import { ALL_RECORDS } from '../filters/parse-query.js';
+import { ALL_RECORDS } from '../filters/query.js';
 import { quotedName } from '../filters/query-reader.js';
 import { type FilterHint, filterHints } from './filter-hints.js';
 import { numberHints } from './number-hints.js';

@@ -1,4 +1,4 @@
-/** Decides how a query runs: as pages of the newest records, or as one aggregate over all of them. */
+/** Decides how a query runs: as pages of records in time order, or as one aggregate over all of them. */
 
 import { MendlogError, type TimeWindow } from '@mendlog/core';
 import type { Query } from '../filters/query.js';
@@ -25,6 +25,7 @@ export interface Plan extends Pipeline {
   readonly paging?: {
     /** The maximum number of records in all pages together. */
     readonly limit: number;
+    readonly isOldestFirst?: boolean;
     /** The pipes that turn a page's records into rows. */
     readonly pipes: readonly Pipe[];
     readonly context?: ContextPipe;
@@ -72,6 +73,7 @@ function planPipeline(pipeline: Pipeline, options: PlanOptions): Plan {
   const isFilter = ({ kind }: Pipe): boolean => kind === 'filter';
   if (
     paging === undefined ||
+    paging.isOldestFirst ||
     repeated ||
     later.some(isAggregate) ||
     paging.pipes.slice(plan.pipes.length).some(isFilter)
@@ -91,8 +93,13 @@ function planMatches({ filter, pipes }: Pipeline, { timeZone, limit = NO_LIMIT }
   const [first, second] = fused.filter(isAggregate);
   if (first === undefined) return { filter, pipes, bucketZone, paging: { limit: NO_LIMIT, pipes } };
   const before = fused.slice(0, fused.indexOf(first));
-  if (second === undefined && first.kind === 'sort' && keepsOrder(first, before)) {
-    const paging = { limit: first.limit, pipes: fused.filter((pipe) => pipe !== first) };
+  if (second === undefined && first.kind === 'sort' && isInTimeOrder(first, before)) {
+    const isOldestFirst = first.keys[0]?.isDescending === false;
+    const paging = {
+      limit: first.limit,
+      ...(isOldestFirst && { isOldestFirst }),
+      pipes: fused.filter((pipe) => pipe !== first),
+    };
     return { filter, pipes: before, bucketZone, paging };
   }
   const last: Pipe[] = limit === NO_LIMIT ? [] : [{ kind: 'sort', keys: [], offset: 0, limit }];
@@ -120,14 +127,11 @@ function withLimitsFused(pipes: readonly Pipe[]): Pipe[] {
   return fused;
 }
 
-/** Whether the sort leaves the newest records first. */
-function keepsOrder({ keys, offset }: SortPipe, before: readonly Pipe[]): boolean {
+/** Whether the sort leaves the records in the order of their own times, in either direction. */
+function isInTimeOrder({ keys, offset }: SortPipe, before: readonly Pipe[]): boolean {
   // Unpacking never sets a built-in field.
   const changed = before.flatMap((pipe) =>
     pipe.kind === 'unpack' ? [] : [...addedFields(pipe), ...removedFields(pipe)],
   );
-  return (
-    offset === 0 &&
-    keys.every(({ field, isDescending }) => field === '_time' && isDescending && !hasField(changed, field))
-  );
+  return offset === 0 && keys.every(({ field }) => field === '_time' && !hasField(changed, field));
 }

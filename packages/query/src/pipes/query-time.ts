@@ -25,7 +25,7 @@ export function withTimes({ filter, pipes }: Pipeline, nowMs: number): Pipeline 
   };
 }
 
-function filterAt(query: Query, nowMs: number): Query {
+export function filterAt(query: Query, nowMs: number): Query {
   if (query.kind === 'not') return { ...query, operand: filterAt(query.operand, nowMs) };
   if ('operands' in query) return { ...query, operands: query.operands.map((one) => filterAt(one, nowMs)) };
   if (query.kind !== 'range' || query.of !== 'age') return query;

@@ -30,6 +30,7 @@ export interface HitsGoal {
   readonly kind: 'hits';
   readonly window: TimeWindow;
   readonly limit: number;
+  readonly isOldestFirst?: boolean | undefined;
   /** Only hits between these two positions are wanted. */
   readonly after?: HitPosition | undefined;
   readonly before?: HitPosition | undefined;
@@ -41,6 +42,10 @@ export interface AggregateGoal {
 }
 
 export type SearchGoal = HitsGoal | AggregateGoal;
+
+export function wantsOldestFirst(goal: SearchGoal): boolean {
+  return goal.kind === 'hits' && goal.isOldestFirst === true;
+}
 
 export interface Hit extends HitPosition {
   readonly frame: Uint8Array;

@@ -2,7 +2,7 @@
 
 import type { ColumnParts, CompressedBlock, CompressedRange, DetectedTimes, TimeWindow } from '@mendlog/core';
 import type { CompiledQuery } from '../matcher/compiled-query.js';
-import { ALL_TIME, joinTimes } from './collector.js';
+import { ALL_TIME, joinTimes, wantsOldestFirst } from './collector.js';
 import {
   type ColumnScanner,
   type PartitionSearch,
@@ -74,6 +74,8 @@ export function* filterCompressed(
   const part = { ...search, collector: search.collector.fork() };
   // The blocks form a stack, with the next one to scan at the end.
   const stack = blocks.map((block): Pending => ({ block, extents: [], attempts: 0 })).reverse();
+  if (wantsOldestFirst(part.collector.goal))
+    stack.sort((a, b) => b.block.times.fromMs - a.block.times.fromMs);
   for (let next = nextWanted(part, stack); next !== undefined; next = nextWanted(part, stack)) {
     if (next.block.readColumns !== undefined) {
       if (!(yield* filterColumns(part, stack, scanner))) return false;

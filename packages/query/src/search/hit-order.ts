@@ -18,6 +18,11 @@ export function compareHits(a: HitPosition, b: HitPosition): number {
   return compareVersions(b.version, a.version);
 }
 
+/** Returns the comparison for results that come newest first, or in exactly the opposite order. */
+export function hitOrder(isOldestFirst: boolean | undefined): typeof compareHits {
+  return isOldestFirst ? (a, b) => compareHits(b, a) : compareHits;
+}
+
 const CURSOR =
   /^(-?[0-9]{1,16})(?:\.([0-9]{6}))?_([0-9]{1,16})-([0-9a-f][0-9a-hjkmnp-tv-z]{12})_([A-Za-z0-9._-]{1,200}(?:@serial)?)$/;
 

@@ -7,21 +7,30 @@ import {
   type Extent,
   type Hit,
   type HitsGoal,
+  type SearchGoal,
   timesOverlap,
+  wantsOldestFirst,
 } from './collector.js';
-import { compareHits, type HitPosition } from './hit-order.js';
+import { type compareHits, type HitPosition, hitOrder } from './hit-order.js';
 
-/** The earliest position that a record of the extent can have in the results. */
-export function firstPositionOf({ partition, counters, times }: Extent): HitPosition {
+/** Sorts extents by the earliest position that their records can have in the results. */
+export function inResultOrder<Item extends Extent>(extents: Item[], goal: SearchGoal): Item[] {
+  const isOldestFirst = wantsOldestFirst(goal);
+  const [compare, firstOf] = [hitOrder(isOldestFirst), isOldestFirst ? oldestPositionOf : newestPositionOf];
+  return extents.sort((a, b) => compare(firstOf(a), firstOf(b)));
+}
+
+function newestPositionOf({ partition, counters, times }: Extent): HitPosition {
   return { eventTimeMs: times.toMs, partition, version: { counter: counters.to, origin: ORIGIN_HIGHEST } };
 }
 
-function lastPositionOf({ partition, counters, times }: Extent): HitPosition {
+function oldestPositionOf({ partition, counters, times }: Extent): HitPosition {
   return { eventTimeMs: times.fromMs, partition, version: { counter: counters.from, origin: ORIGIN_LOWEST } };
 }
 
 export class TopHits implements Collector {
   readonly #goal: HitsGoal;
+  readonly #compare: typeof compareHits;
   /** The hits kept so far, in result order. */
   readonly #hits: Hit[] = [];
   #bytes = 0;
@@ -30,6 +39,7 @@ export class TopHits implements Collector {
 
   constructor(goal: HitsGoal) {
     this.#goal = goal;
+    this.#compare = hitOrder(goal.isOldestFirst);
   }
 
   get hits(): readonly Hit[] {
@@ -51,10 +61,11 @@ export class TopHits implements Collector {
   }
 
   #narrow(): HitsGoal {
-    const { window, after } = this.#goal;
+    const { window, after, isOldestFirst } = this.#goal;
     const before = this.#last ?? this.#goal.before;
-    const fromMs = Math.max(window.fromMs, before?.eventTimeMs ?? window.fromMs);
-    const toMs = Math.min(window.toMs, after?.eventTimeMs ?? window.toMs);
+    const [oldest, newest] = isOldestFirst ? [after, before] : [before, after];
+    const fromMs = Math.max(window.fromMs, oldest?.eventTimeMs ?? window.fromMs);
+    const toMs = Math.min(window.toMs, newest?.eventTimeMs ?? window.toMs);
     return { ...this.#goal, window: { fromMs, toMs }, before };
   }
 
@@ -63,10 +74,11 @@ export class TopHits implements Collector {
   }
 
   wants(extent: Extent): boolean {
-    return (
-      timesOverlap(extent.times, this.#goal.window) &&
-      this.#isOpenBetween(firstPositionOf(extent), lastPositionOf(extent))
-    );
+    if (!timesOverlap(extent.times, this.#goal.window)) return false;
+    const [newest, oldest] = [newestPositionOf(extent), oldestPositionOf(extent)];
+    return this.#goal.isOldestFirst
+      ? this.#isOpenBetween(oldest, newest)
+      : this.#isOpenBetween(newest, oldest);
   }
 
   add(frames: PackedGroup, { positions, timesMs, nanos }: Matches): void {
@@ -93,15 +105,16 @@ export class TopHits implements Collector {
   }
 
   #insert(found: readonly Hit[], needsCopy: (frame: Uint8Array) => boolean): void {
-    const wanted = found.filter((hit) => this.#isOpenBetween(hit, hit)).sort(compareHits);
+    const compare = this.#compare;
+    const wanted = found.filter((hit) => this.#isOpenBetween(hit, hit)).sort(compare);
     const [first] = wanted;
     if (first === undefined) return;
     const hits = this.#hits;
     // New hits mostly belong at the end, so only the ones after them are sorted again.
-    const later = hits.splice(hits.findLastIndex((hit) => compareHits(hit, first) < 0) + 1);
+    const later = hits.splice(hits.findLastIndex((hit) => compare(hit, first) < 0) + 1);
     for (const { frame } of later) this.#bytes -= frame.length;
     const copied = new Set(later);
-    for (const hit of later.length === 0 ? wanted : later.concat(wanted).sort(compareHits)) {
+    for (const hit of later.length === 0 ? wanted : later.concat(wanted).sort(compare)) {
       const { eventTimeMs, nanos, partition, version, frame } = hit;
       const isView = !copied.has(hit) && needsCopy(frame);
       hits.push(isView ? { eventTimeMs, nanos, partition, version, frame: new Uint8Array(frame) } : hit);
@@ -118,8 +131,8 @@ export class TopHits implements Collector {
     const { after } = this.#goal;
     const before = this.#last ?? this.#goal.before;
     return (
-      (after === undefined || compareHits(after, last) < 0) &&
-      (before === undefined || compareHits(first, before) < 0)
+      (after === undefined || this.#compare(after, last) < 0) &&
+      (before === undefined || this.#compare(first, before) < 0)
     );
   }
 }

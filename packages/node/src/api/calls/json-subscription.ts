@@ -56,7 +56,10 @@ export function subscription<Data>(take: (data: Data) => Data) {
  * that the upstream generators retain, and a large event is followed by an empty one, which replaces it in tRPC's
  * generators.
  */
-async function* paced<Data>(events: Events<Data>, { ctx, signal, take }: Subscriber<Data>): Tracked<Data> {
+export async function* paced<Data>(
+  events: Events<Data>,
+  { ctx, signal, take }: Subscriber<Data>,
+): Tracked<Data> {
   try {
     if (++open > LIMITS.jsonSubscriptionsMax)
       throw new MendlogError('OVERLOADED', `too many subscriptions (limit ${LIMITS.jsonSubscriptionsMax})`);
@@ -65,13 +68,18 @@ async function* paced<Data>(events: Events<Data>, { ctx, signal, take }: Subscri
       ctx.responses?.charge(bytes);
       yield tracked(id, take(data));
       if (bytes > LARGE_EVENT_BYTES) yield tracked(id, data);
-      while (!signal.aborted && isRateLimited(ctx)) await systemRuntime.pause(RATE_LIMITED_MS, signal);
+      await withinRateLimit(ctx, signal);
     }
   } catch (thrown) {
     if (!signal.aborted) throw trpcErrorOf(thrown);
   } finally {
     open--;
   }
+}
+
+/** Charges one request to the rate limiter, and waits while that is refused. Throws if the token is invalid. */
+export async function withinRateLimit(ctx: CallContext, signal: AbortSignal): Promise<void> {
+  while (!signal.aborted && isRateLimited(ctx)) await systemRuntime.pause(RATE_LIMITED_MS, signal);
 }
 
 /** Charges one request to the rate limiter, and returns whether that was refused. Throws if the token is invalid. */

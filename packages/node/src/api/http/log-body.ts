@@ -17,6 +17,11 @@ export interface Exchange {
   readonly response: ServerResponse;
   readonly context: CallContext;
   readonly intake: Intake;
+  /**
+   * Returns the context for a response that is sent in parts, and holds each only until it has left the process. A
+   * shutdown does not wait for an `endless` one.
+   */
+  readonly streamed: (length: 'finite' | 'endless') => CallContext;
 }
 
 export interface LogBodyOptions {

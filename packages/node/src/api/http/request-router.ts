@@ -256,7 +256,11 @@ export function createRequestRouter(
         if (isTrpc && calls === undefined) return trpcHttp(request, response);
         const output = { responses: accounts.sinkOf(response, isTrpc ? TRPC_RESPONSE_COPIES : 1) };
         const context = httpContextOf(request, disconnection(response), output);
-        const exchange = { request, response, intake, context };
+        const streamed = (length: 'finite' | 'endless'): CallContext => {
+          if (length === 'endless') responses.markEndless(response);
+          return { ...context, ...eventStreamOutput(response) };
+        };
+        const exchange = { request, response, intake, context, streamed };
         if (calls === undefined) tasksOf(runtime).watch('rest-requests', serveRest(api.rest, exchange));
         else tasksOf(runtime).watch('trpc-requests', serveTrpc(exchange, calls));
       });

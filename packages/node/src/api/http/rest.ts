@@ -20,7 +20,7 @@ export async function serveRest(table: RouteTable, exchange: Exchange): Promise<
   const { request, response } = exchange;
   const context = withIdempotencyHeader(exchange.context, request);
   try {
-    const { path, query } = targetOf(request.url ?? '/');
+    const { path, parameters: inQuery } = targetOf(request.url ?? '/');
     // Node.js omits the body of a response to HEAD.
     const method = request.method === 'HEAD' ? 'GET' : (request.method ?? 'GET');
     if (path === DOCUMENT_PATH) {
@@ -31,8 +31,9 @@ export async function serveRest(table: RouteTable, exchange: Exchange): Promise<
     const subtree = table.subtreeOf(path);
     if (subtree !== undefined) {
       const segments = path.split('/').slice(2).filter(Boolean).map(decodeSegment);
-      return await subtree.serve(exchange, { method, segments, query });
+      return await subtree.serve(exchange, { method, segments, query: inQuery ?? new URLSearchParams() });
     }
+    const query = inQuery === undefined ? {} : withoutRepeats(inQuery);
     const { route, parameters } = table.find(method, path);
     const inputOf = (given: Record<string, unknown>) => {
       checkNotContradicted(parameters, given);
@@ -112,22 +113,21 @@ function checkNotContradicted(inPath: Record<string, string>, given: Record<stri
     throw new MendlogError('BAD_REQUEST', `${name} in the path conflicts with ${name} in the query or body`);
 }
 
-function targetOf(target: string): { path: string; query: Record<string, string> } {
+function targetOf(target: string): { path: string; parameters?: URLSearchParams } {
   // Fast path for the common case: no query and no escapes.
-  if (/^\/[\w./~@-]*$/.test(target)) return { path: target, query: {} };
-  return { query: queryIn(target), path: pathIn(target) };
-}
-
-/** Parses the query string. Throws BAD_REQUEST, also for a repeated parameter. */
-function queryIn(target: string): Record<string, string> {
+  if (/^\/[\w./~@-]*$/.test(target)) return { path: target };
   // A leading // must not be parsed as a host.
   const url = target.startsWith('/') ? `http://node${target}` : target;
   if (!URL.canParse(url)) throw new MendlogError('BAD_REQUEST', 'the request target is not a path');
-  const parameters = [...new URL(url).searchParams];
-  const query = Object.fromEntries(parameters);
+  return { path: pathIn(target), parameters: new URL(url).searchParams };
+}
+
+/** Throws BAD_REQUEST for a repeated parameter. */
+export function withoutRepeats(query: URLSearchParams): Record<string, string> {
+  const parameters = [...query];
   const twice = parameters.find(([name], i) => parameters.findIndex(([other]) => other === name) !== i);
   if (twice !== undefined) throw new MendlogError('BAD_REQUEST', `${twice[0]} is given twice`);
-  return query;
+  return Object.fromEntries(parameters);
 }
 
 /** Returns the raw path. URL would remove the segments `.` and `..`, which are valid keys. */

@@ -61,7 +61,7 @@ export interface Subtree {
   readonly path: RegExp;
   serve(
     exchange: Exchange,
-    target: { method: string; segments: string[]; query: Record<string, string> },
+    target: { method: string; segments: string[]; query: URLSearchParams },
   ): Promise<void>;
   readonly sendError: SendError;
 }

@@ -6,6 +6,7 @@ import { admitRequest } from '../../api/calls/call-pipeline.js';
 import { unsupportedCondition } from '../../api/calls/condition-headers.js';
 import { valid } from '../../api/calls/error-shape.js';
 import { asText, type Exchange } from '../../api/http/log-body.js';
+import { withoutRepeats } from '../../api/http/rest.js';
 import { refuse, sendJson } from '../../api/http/rest-responses.js';
 import { WriteLevel } from '../../protocol/schemas.js';
 import { parseBulk } from './bulk-items.js';
@@ -22,7 +23,7 @@ interface Target {
   readonly method: string;
   /** The decoded path below /elasticsearch. */
   readonly segments: readonly string[];
-  readonly query: Record<string, string>;
+  readonly query: URLSearchParams;
 }
 
 /** Serves a request under /elasticsearch. Always sends a response, and never throws. */
@@ -47,7 +48,8 @@ export async function serveElasticsearch(exchange: Exchange, target: Target): Pr
   }
 }
 
-async function serveBulk(exchange: Exchange, { method, segments, query }: Target): Promise<void> {
+async function serveBulk(exchange: Exchange, { method, segments, ...target }: Target): Promise<void> {
+  const query = withoutRepeats(target.query);
   const { response, context, intake } = exchange;
   if (method !== 'POST' && method !== 'PUT')
     throw new MendlogError('METHOD_NOT_ALLOWED', '_bulk takes POST, PUT', {

@@ -54,6 +54,7 @@ const OwnRulesInput = z.object({
       kind: z.literal('hits'),
       window,
       limit: z.int().min(1).max(LIMITS.searchPageRecordsMax),
+      isOldestFirst: z.boolean().optional(),
       after: Position.optional(),
       before: Position.optional(),
     }),

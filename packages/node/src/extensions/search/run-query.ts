@@ -1,13 +1,13 @@
-/** Answers one call of `query`: a page of the newest matching rows, or a whole aggregate. */
+/** Answers one call of `query`: a page of matching rows, or a whole aggregate. */
 
 import { LIMITS, MendlogError, packItems } from '@mendlog/core';
 import {
   Aggregation,
   type CompiledPlan,
-  type ContextPipe,
   formatSearchCursor,
   type Hit,
   NO_LIMIT,
+  type Plan,
   type PlanOptions,
   parseSearchCursor,
   planOnCoordinator,
@@ -50,13 +50,7 @@ export async function runQuery(called: QueryScope, given: QueryInput): Promise<Q
   };
   const compiled = scope.matcher.compilePlan(plan);
   let result: Found;
-  if (plan.paging !== undefined)
-    result = await pageOf(scope, compiled, {
-      ...input,
-      nowMs,
-      total: plan.paging.limit,
-      context: plan.paging.context,
-    });
+  if (plan.paging !== undefined) result = await pageOf(scope, compiled, { ...input, nowMs }, plan.paging);
   else if (cursor !== undefined)
     throw new MendlogError('BAD_REQUEST', 'this query returns all its rows at once, and takes no cursor');
   else {
@@ -84,14 +78,8 @@ export async function runQuery(called: QueryScope, given: QueryInput): Promise<Q
 async function pageOf(
   scope: QueryScope,
   compiled: CompiledPlan,
-  {
-    q,
-    cursor,
-    limit,
-    nowMs,
-    total,
-    context,
-  }: QueryInput & { total: number; context: ContextPipe | undefined },
+  { q, cursor, limit, nowMs }: QueryInput,
+  { limit: total, context, isOldestFirst }: NonNullable<Plan['paging']>,
 ): Promise<Found> {
   const [, returned = 0, , position = ''] = CURSOR.exec(cursor ?? '') ?? [];
   const last = cursor === undefined ? undefined : parseSearchCursor(position);
@@ -104,6 +92,7 @@ async function pageOf(
     window: scope.window,
     limit: Math.min(size + 1, LIMITS.searchPageRecordsMax),
     after,
+    isOldestFirst,
   });
   const partitions = await scope.search(q, page, {});
   const hits = page.hits.slice(0, size);

@@ -16,7 +16,7 @@ import {
 import { mutation, query } from '../json-call.js';
 import { subscription } from '../json-subscription.js';
 import { Position, Time } from '../time-input.js';
-import type { TailEvent } from './tail-events.js';
+import { takeTailEvent } from './tail-events.js';
 
 const messageOfWrite = {
   /** The value as text. */
@@ -342,11 +342,7 @@ export const records = {
     errors: ['NOT_FOUND', 'TOO_FEW_NODES', 'READ_TIMEOUT', 'TOO_LARGE'],
   }),
 
-  tail: subscription<TailEvent>(({ records, gaps, lost }) => ({
-    records: records.splice(0),
-    gaps: gaps.splice(0),
-    ...(lost && { lost: lost.splice(0) }),
-  }))({
+  tail: subscription(takeTailEvent)({
     summary: 'Follow a partition',
     needs: 'read',
     route: 'local',

@@ -1,7 +1,15 @@
 /** The JSON tail subscription. The process follows the partition as a client would, on the subscriber's behalf. */
 
 import { MendlogError, packItems } from '@mendlog/core';
-import { cachedReadings, hasAges, parseFilter, planQuery, type ReadingOptions } from '@mendlog/query';
+import {
+  cachedReadings,
+  hasAges,
+  parseFilter,
+  parsePipeline,
+  planQuery,
+  type QueryRow,
+  type ReadingOptions,
+} from '@mendlog/query';
 import { loadMatcher } from '@mendlog/query/matcher';
 import { uidOf } from '@mendlog/transport/record-uid';
 import type { LostRecord } from '@mendlog/transport/tail';
@@ -24,6 +32,9 @@ interface TailRecord extends RecordJson {
   readonly eventTimeNanos?: number | undefined;
 }
 
+/** A record of a tail with `wantsRows`. */
+export type TailRow = TailRecord & { readonly row: QueryRow | undefined };
+
 export interface TailEvent {
   /** The records, in arrival order. May be empty, as in the first event, which signals that the tail has begun. */
   readonly records: TailRecord[];
@@ -33,11 +44,18 @@ export interface TailEvent {
   readonly lost?: LostRecord[];
 }
 
+/** Moves the contents of an event to a new one. */
+export function takeTailEvent({ records, gaps, lost }: TailEvent): TailEvent {
+  return { records: records.splice(0), gaps: gaps.splice(0), ...(lost && { lost: lost.splice(0) }) };
+}
+
 export interface TailRequest {
   readonly partitionId: string;
   readonly from: 'now' | 'start' | number;
   readonly query?: string | undefined;
   readonly lastEventId?: string | null | undefined;
+  /** Lets the query have pipes that work on single records, and adds each record's row. */
+  readonly wantsRows?: boolean;
 }
 
 interface TailSources {
@@ -94,21 +112,24 @@ async function startOf({ from, lastEventId }: TailRequest, scan: Scan): Promise<
  * Throws BAD_REQUEST for an invalid query.
  */
 function selectorOf(
-  { partitionId, query }: TailRequest,
+  { partitionId, query, wantsRows }: TailRequest,
   { nodes, readingOptions }: TailSources,
 ): (frames: readonly Uint8Array[]) => TailRecord[] | Promise<TailRecord[]> {
   if (query === undefined) return (frames) => frames.map(tailRecordOf);
-  if (hasAges({ filter: parseFilter(query), pipes: [] }))
+  if (hasAges(wantsRows ? parsePipeline(query) : { filter: parseFilter(query), pipes: [] }))
     throw new MendlogError('BAD_REQUEST', 'a tail takes no age such as _time:5m; start it at a time instead');
   const plan = loadMatcher().compilePlan(planQuery(query));
   const readingOf = cachedReadings(() => nodes.runtime.now(), readingOptions);
   return async (frames) => {
-    const compiled = plan.on(partitionId, await readingOf(partitionId));
-    const { positions, timesMs, nanos } = compiled.match(packItems(partitionId, frames));
+    const reading = await readingOf(partitionId);
+    const { positions, timesMs, nanos } = plan.on(partitionId, reading).match(packItems(partitionId, frames));
     return Array.from(positions, (position, i) => ({
       ...tailRecordOf(frames[position] as Uint8Array),
       eventTimeMs: timesMs[i] as number,
       ...(nanos[i] ? { eventTimeNanos: nanos[i] } : {}),
+      ...(wantsRows && {
+        row: plan.rows(packItems(partitionId, [frames[position] as Uint8Array]), reading).rows[0],
+      }),
     }));
   };
 }

@@ -10,7 +10,7 @@
  *
  * If this node holds an agreed span, it first filters the span's compressed ranges, without listing segments.
  * Segments that differ are compared once more, since most only had records in flight.
- * Ranges are visited latest first, and skipped if their cached event times cannot change the result.
+ * Ranges are visited in result order, and skipped if their cached event times cannot change the result.
  * Whatever the digests do not prove goes to the range read, which is slower, and which alone
  * decides that the consistency level cannot be met.
  *
@@ -36,16 +36,16 @@ import {
   ALL_TIME,
   type Collector,
   type CompiledQuery,
-  compareHits,
   compareOutlines,
   type Extent,
-  firstPositionOf,
+  inResultOrder,
   isSameDigest,
   joinTimes,
   NO_TIME,
   type Outline,
   type OutlineRequest,
   TopHits,
+  wantsOldestFirst,
 } from '@mendlog/query';
 import { FilterDispatch } from './filter-dispatch.js';
 import { MergedReads } from './merged-reads.js';
@@ -123,7 +123,7 @@ export class SearchRun {
 
   async #searchInPasses(spans: Span[]): Promise<void> {
     const { collector } = this.#request;
-    let left = latestFirst(spans);
+    let left = inResultOrder(spans, collector.goal);
     let size =
       collector.goal.kind === 'hits'
         ? partitionsOf(spans).length * FIRST_PASS_SEGMENTS_PER_PARTITION
@@ -287,7 +287,8 @@ export class SearchRun {
       detection: detectionOn(partition, detection),
     };
     const ranges = wanted.map((span) => replicaFilter.rangesOf(search, span).reverse());
-    const filtered = new Set(await replicaFilter.filterRanges(search, ranges.flat(), caller));
+    const inOrder = wantsOldestFirst(collector.goal) ? ranges.flat().reverse() : ranges.flat();
+    const filtered = new Set(await replicaFilter.filterRanges(search, inOrder, caller));
     for (const [i, span] of wanted.entries()) {
       const done = ranges[i]?.filter((range) => filtered.has(range)) ?? [];
       if (done.length === 0) continue;
@@ -320,7 +321,7 @@ export class SearchRun {
       },
       (span, outlines) => {
         const rows = this.#segmentsOf(span, outlines);
-        const segments = latestFirst(rows.filter(isAgreed));
+        const segments = inResultOrder(rows.filter(isAgreed), collector.goal);
         return { span, rows, partition: span.partition, segments, holders: [...outlines.keys()] };
       },
     );
@@ -380,10 +381,6 @@ function isFullPageOfDistinctKeys(collector: Collector): boolean {
     JSON.stringify([partition, framePutKey(frame) ?? i]),
   );
   return new Set(keys).size === keys.length;
-}
-
-function latestFirst<Item extends Extent>(extents: Item[]): Item[] {
-  return extents.sort((a, b) => compareHits(firstPositionOf(a), firstPositionOf(b)));
 }
 
 /** Removes and returns the first span, and as many more as stay within a number of segments. */

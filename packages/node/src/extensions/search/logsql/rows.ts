@@ -1,0 +1,68 @@
+/** `/select/logsql/query`: all matching rows, as lines of JSON or as CSV. */
+
+import { ALL_RECORDS, fieldUse, NO_LIMIT, SPREADSHEET_CSV } from '@mendlog/query';
+import { stringify } from 'csv-stringify/sync';
+import { withinRateLimit } from '../../../api/calls/json-subscription.js';
+import { invalid } from './parameters.js';
+import type { LogsqlRequest, WrittenPipe } from './request.js';
+import { jsonLine, RowStream } from './row-stream.js';
+import { fieldNames } from './values.js';
+
+interface Format {
+  readonly type: string;
+  readonly header: string;
+  lineOf(entries: readonly [string, string][]): string;
+}
+
+export async function sendRows(request: LogsqlRequest): Promise<void> {
+  const { parameters, exchange } = request;
+  const limit = parameters.count('limit');
+  let [skipped, left] = limit === undefined ? [0, Infinity] : [parameters.count('offset') ?? 0, limit];
+  const query = request.translate(pipesOf(request, skipped + left));
+  const { type, header, lineOf } = await formatOf(request);
+  const [context, stream] = [exchange.streamed('finite'), new RowStream(exchange.response, type)];
+  for (let [cursor, start]: [string | undefined, string] = [undefined, header]; ; start = '') {
+    const { rows, next } = await request.run(query, context, cursor);
+    const shown = rows.slice(skipped, skipped + left);
+    [skipped, left, cursor] = [Math.max(0, skipped - rows.length), left - shown.length, next];
+    await stream.write(start + shown.map((row) => lineOf(query.names.entriesOf(row))).join(''));
+    if (cursor === undefined || left === 0) break;
+    await withinRateLimit(context, stream.signal);
+  }
+  exchange.response.end();
+}
+
+function pipesOf(
+  { parameters, pipes, recordPipes }: LogsqlRequest,
+  rowsMax: number,
+): (WrittenPipe | string)[] {
+  const direction = parameters.text('sort_direction') ?? 'desc';
+  if (direction !== 'asc' && direction !== 'desc') throw invalid('sort_direction must be asc or desc');
+  if (pipes.some(({ kind }) => kind === 'context')) return [...pipes];
+  const order = direction === 'asc' && recordPipes.length === pipes.length ? ['sort by (_time)'] : [];
+  // With a limit, however high, pages have their largest size.
+  return [...pipes, ...order, `limit ${Math.min(rowsMax, NO_LIMIT - 1)}`];
+}
+
+async function formatOf(request: LogsqlRequest): Promise<Format> {
+  const format = request.parameters.text('format');
+  if (format === undefined) return { type: 'application/stream+json', header: '', lineOf: jsonLine };
+  if (format !== 'csv') throw invalid('format must be csv, or left out for lines of JSON');
+  const { columns: named = ['*'] } = fieldUse({ filter: ALL_RECORDS, pipes: request.pipes });
+  const isFixed =
+    request.pipes.some(({ kind }) => kind === 'stats') && !named.some((name) => name.endsWith('*'));
+  // A name in `fields` also covers the fields below it.
+  const found = isFixed ? named : (await fieldNames(request)).values.map(({ value }) => value).sort();
+  const columns = [...new Set([...named.filter((name) => found.includes(name)), ...found])];
+  // A negative number is no formula.
+  const cellOf = (text = ''): string | number =>
+    text !== '' && String(Number(text)) === text ? Number(text) : text;
+  return {
+    type: 'text/csv; charset=utf-8',
+    header: stringify([columns], SPREADSHEET_CSV),
+    lineOf(entries) {
+      const row = new Map(entries);
+      return stringify([columns.map((name) => cellOf(row.get(name)))], SPREADSHEET_CSV);
+    },
+  };
+}

@@ -1,0 +1,186 @@
+/** The LogsQL routes that return counts over time, and the results of `stats` in the format of Prometheus. */
+
+import { MendlogError, type TimeWindow } from '@mendlog/core';
+import {
+  ALL_RECORDS,
+  ALL_TIME,
+  addedFields,
+  fieldUse,
+  hasField,
+  NO_LIMIT,
+  quote,
+  type StatsPipe,
+} from '@mendlog/query';
+import { invalid, type Parameters } from './parameters.js';
+import type { Aggregate, LogsqlRequest, WrittenPipe } from './request.js';
+import { HITS } from './values.js';
+
+const STEPS_MAX = 50_000;
+/** The limit of steps times series in `hits`, which also lists the steps without a match. */
+const POINTS_MAX = 250_000;
+/** Matches a `stats` pipe up to its first function. */
+const STATS_START = /^\s*(?:stats\b)?\s*(?:(?:by\s*)?\((?:"(?:[^"\\]|\\.)*"|[^")])*\))?/is;
+
+interface Steps {
+  readonly stepMs: number;
+  /** The requested range, widened to whole steps. */
+  readonly window: TimeWindow;
+  /** The key for `stats`. */
+  readonly key: string;
+}
+
+interface Sample {
+  readonly metric: Record<string, string>;
+  readonly time: string | undefined;
+  readonly value: string;
+}
+
+export async function hits(request: LogsqlRequest): Promise<object> {
+  const { parameters } = request;
+  const [{ stepMs, window, key }, fields] = [stepsOf(parameters), [...new Set(parameters.list('field'))]];
+  const stats = `stats by (${[key, ...fields.map(quote)].join(', ')}) count() as ${HITS}`;
+  const { rows, warnings } = await request.aggregate([...request.recordPipes, stats], window);
+  const timeOf = (row: Aggregate['rows'][number]): number => Date.parse(row.get('_time') ?? '');
+  const totalOf = (own: Aggregate['rows']): number =>
+    own.reduce((sum, row) => sum + Number(row.get(HITS)), 0);
+  const groups = [
+    ...Map.groupBy(rows, (row) => JSON.stringify(fields.map((name) => [name, row.get(name) ?? '']))),
+  ]
+    .map(([id, own]) => ({ id, own, total: totalOf(own) }))
+    .sort((a, b) => b.total - a.total);
+  const others = groups.splice(parameters.count('fields_limit') ?? NO_LIMIT).flatMap(({ own }) => own);
+  if (others.length > 0) groups.push({ id: '[]', own: others, total: totalOf(others) });
+  // The rows are in the order of their times.
+  const [first, last] = [rows[0], rows.at(-1)];
+  if (first === undefined || last === undefined) return { hits: [], warnings };
+  const fromMs = window.fromMs > ALL_TIME.fromMs ? window.fromMs : timeOf(first);
+  const length = stepCount(
+    { fromMs, toMs: window.toMs < ALL_TIME.toMs ? window.toMs : timeOf(last) },
+    stepMs,
+  );
+  if (length * groups.length > POINTS_MAX)
+    throw new MendlogError(
+      'TOO_LARGE',
+      `the result has over ${POINTS_MAX} points; use a longer step or fields_limit`,
+    );
+  const timestamps = Array.from({ length }, (_, i) =>
+    new Date(fromMs + i * stepMs).toISOString().replace('.000', ''),
+  );
+  const series = groups
+    .sort((a, b) => (a.id < b.id ? -1 : 1))
+    .map(({ id, own, total }) => {
+      const values = timestamps.map(() => 0);
+      for (const row of own) {
+        const at = Math.floor((timeOf(row) - fromMs) / stepMs);
+        values[at] = (values[at] ?? 0) + Number(row.get(HITS));
+      }
+      return { fields: Object.fromEntries(JSON.parse(id)), timestamps, values, total };
+    });
+  return { hits: series, warnings };
+}
+
+export async function statsQuery(request: LogsqlRequest): Promise<object> {
+  const labels = labelsOf(request.pipes);
+  const { rows, warnings, mistakes = [] } = await request.aggregate(request.pipes);
+  // Alerts use this route, and a mistyped name must not look like a log without errors.
+  if (mistakes.length > 0) throw invalid(`the result would be wrong: ${mistakes.join('; ')}`);
+  const seconds = request.parameters.timeMs / 1000;
+  const result = samplesOf(rows, labels).map(({ metric, time, value }) => ({
+    metric: { ...metric, ...(time !== undefined && { _time: time }) },
+    value: [seconds, value],
+  }));
+  return { status: 'success', data: { resultType: 'vector', result }, warnings };
+}
+
+export async function statsQueryRange(request: LogsqlRequest): Promise<object> {
+  const { window, key } = stepsOf(request.parameters);
+  const labels = labelsOf(request.pipes);
+  const firstStats = request.pipes.findIndex(({ kind }) => kind === 'stats');
+  const pipes = request.pipes.map((pipe, i) => {
+    const keepsSteps =
+      pipe.kind === 'stats'
+        ? pipe.ranked === undefined && pipe.functions.length > 0
+        : i < firstStats
+          ? i < request.recordPipes.length
+          : pipe.kind !== 'sort' || (pipe.limit === NO_LIMIT && pipe.offset === 0);
+    if (!keepsSteps)
+      throw invalid(`the pipe "${pipe.text.trim()}" cannot be applied to each step of a range`);
+    return pipe.kind === 'stats'
+      ? `stats by (${[key, ...keysOf(pipe)].join(', ')}) ${pipe.text.replace(STATS_START, '')}`
+      : pipe;
+  });
+  const { rows, warnings } = await request.aggregate(pipes, window);
+  if (rows.some((row) => !row.has('_time'))) throw invalid('the pipes after stats must keep _time');
+  const result = [
+    ...Map.groupBy(samplesOf(rows, labels), ({ metric }) => JSON.stringify(metric)).values(),
+  ].map((samples) => ({
+    metric: samples[0]?.metric,
+    values: samples
+      .map(({ time = '', value }) => [Date.parse(time) / 1000, value] as const)
+      .sort(([a], [b]) => a - b),
+  }));
+  return { status: 'success', data: { resultType: 'matrix', result }, warnings };
+}
+
+function stepsOf(parameters: Parameters): Steps {
+  const [stepMs, offsetMs] = [parameters.durationMs('step'), parameters.durationMs('offset', '0')];
+  if (stepMs < 1) throw invalid('step must be at least 1ms');
+  const startOf = (ms: number): number => Math.floor((ms + offsetMs) / stepMs) * stepMs - offsetMs;
+  const { fromMs, toMs } = parameters.window;
+  const [hasStart, hasEnd] = [fromMs > ALL_TIME.fromMs, toMs < ALL_TIME.toMs];
+  const window = {
+    fromMs: hasStart ? startOf(fromMs) : fromMs,
+    toMs: hasEnd ? startOf(toMs) + stepMs - 1 : toMs,
+  };
+  if (hasStart && hasEnd) stepCount(window, stepMs);
+  return { stepMs, window, key: `_time:${stepMs}ms offset ${offsetMs}ms` };
+}
+
+/** Throws TOO_LARGE. */
+function stepCount({ fromMs, toMs }: TimeWindow, stepMs: number): number {
+  const count = Math.floor((toMs - fromMs) / stepMs) + 1;
+  if (count <= STEPS_MAX) return count;
+  throw new MendlogError(
+    'TOO_LARGE',
+    `the range has ${count} steps, and the limit is ${STEPS_MAX}; use a longer step`,
+  );
+}
+
+/** The text of a pipe's keys, except that of its time. */
+function keysOf({ keys }: StatsPipe): string[] {
+  return keys
+    .filter(({ field }) => field !== '_time')
+    .map((key) => quote(key.field) + ('step' in key ? `:${key.step} offset ${key.offset ?? 0}` : ''));
+}
+
+/** The fields that tell the series apart: the keys of the last `stats`, as later pipes leave them. */
+function labelsOf(pipes: readonly WrittenPipe[]): string[] {
+  const at = pipes.findLastIndex(({ kind }) => kind === 'stats');
+  const stats = pipes[at];
+  if (stats?.kind !== 'stats' || stats.functions.length === 0)
+    throw invalid('the query needs a pipe such as "| stats count()"');
+  let labels = stats.keys.map(({ name }) => name);
+  for (const pipe of pipes.slice(at + 1)) {
+    if (pipe.kind === 'rename' && !pipe.text.includes('*'))
+      for (const { from, to } of pipe.pairs) labels = labels.map((name) => (name === from ? to : name));
+    else if (!['filter', 'sort', 'math', 'fields', 'delete'].includes(pipe.kind))
+      throw invalid(`the pipe "${pipe.text.trim()}" cannot follow stats here`);
+    else labels = labels.filter((name) => !addedFields(pipe).includes(name));
+  }
+  const { columns = [] } = fieldUse({ filter: ALL_RECORDS, pipes });
+  return labels.filter((name) => name !== '_time' && hasField(columns, name));
+}
+
+/** One sample for each result in each row. */
+function samplesOf(rows: Aggregate['rows'], labels: readonly string[]): Sample[] {
+  return rows.flatMap((row) => {
+    const own = Object.fromEntries(labels.map((name) => [name, row.get(name) ?? '']));
+    return [...row]
+      .filter(([name]) => name !== '_time' && !labels.includes(name))
+      .map(([name, value]) => ({
+        metric: { __name__: name, ...own },
+        time: row.get('_time'),
+        value: value || 'NaN',
+      }));
+  });
+}

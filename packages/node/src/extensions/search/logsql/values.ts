@@ -1,0 +1,67 @@
+/** The LogsQL routes that list names and values with their counts. A partition is a stream, whose one field is `partition`. */
+
+import { escapeRegex, quote } from '@mendlog/query';
+import type { LogsqlRequest } from './request.js';
+
+interface Counted {
+  readonly value: string;
+  readonly hits: number;
+}
+
+interface Values {
+  readonly values: Counted[];
+  readonly warnings?: readonly string[] | undefined;
+}
+
+/** The name of the count, which must differ from that of every field. */
+export const HITS = '_mendlog_hits';
+
+export async function fieldNames(request: LogsqlRequest): Promise<Values> {
+  const { rows, warnings } = await request.aggregate([...request.pipes, 'field_names']);
+  const { names } = request.translate(request.pipes);
+  const values = rows.flatMap((row) =>
+    names.namesOf(row.get('name') ?? '').map((value) => ({ value, hits: Number(row.get('hits')) })),
+  );
+  return { values: mostFirst(containing(request, values)), warnings };
+}
+
+export function fieldValues(request: LogsqlRequest): Promise<Values> {
+  return valuesOf(request, request.parameters.required('field'), request.parameters.count('limit'));
+}
+
+export function streams(request: LogsqlRequest): Promise<Values> {
+  return valuesOf(request, '_stream', request.parameters.count('limit'));
+}
+
+export async function streamFieldNames(request: LogsqlRequest): Promise<Values> {
+  const { rows, warnings } = await request.aggregate([...request.pipes, `stats count() as ${HITS}`]);
+  const hits = Number(rows[0]?.get(HITS));
+  return { values: containing(request, hits > 0 ? [{ value: 'partition', hits }] : []), warnings };
+}
+
+export async function streamFieldValues(request: LogsqlRequest): Promise<Values> {
+  return request.parameters.required('field') === 'partition' ? await fieldValues(request) : { values: [] };
+}
+
+/** Without a limit, too many values are refused instead of being left out. */
+async function valuesOf(request: LogsqlRequest, field: string, limit: number | undefined): Promise<Values> {
+  const [name, part] = [quote(field), request.parameters.text('filter')];
+  const { rows, warnings } = await request.aggregate([
+    ...request.pipes,
+    ...(part === undefined || field === '_stream' ? [] : [`filter ${name}:/${escapeRegex(part)}/`]),
+    limit === undefined
+      ? `stats by (${name}) count() as ${HITS}`
+      : `top ${limit} by (${name}) hits as ${HITS}`,
+  ]);
+  const values = rows.map((row) => ({ value: row.get(field) ?? '', hits: Number(row.get(HITS)) }));
+  return { values: mostFirst(containing(request, values)), warnings };
+}
+
+function containing({ parameters }: LogsqlRequest, values: Counted[]): Counted[] {
+  const part = parameters.text('filter') ?? '';
+  return values.filter(({ value }) => value.includes(part));
+}
+
+function mostFirst(values: Counted[]): Counted[] {
+  return values.sort((a, b) => b.hits - a.hits || (a.value < b.value ? -1 : 1));
+}

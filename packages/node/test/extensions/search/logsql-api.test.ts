@@ -1,0 +1,226 @@
+// The API of VictoriaLogs where it meets tokens, gateways, mounts and limits. tests/system/victorialogs.test.ts compares
+// its responses with those of the real one.
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import { type Client, createClient } from '@mendlog/client';
+import { createGateway, type Gateway } from '@mendlog/node';
+import { BareCluster } from '@mendlog/test-support/bare-cluster';
+import { soon } from '@mendlog/test-support/eventually';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+
+const START_MS = 1_798_000_000_000;
+const EVENTS = Array.from({ length: 2500 }, (_, n) => ({
+  time: START_MS + n * 1000,
+  level: n % 10 === 0 ? 50 : 30,
+  n,
+  msg: `=line ${n}`,
+}));
+
+let cluster: BareCluster;
+let gateway: Gateway;
+let client: Client;
+
+beforeAll(async () => {
+  cluster = await BareCluster.start();
+  gateway = await createGateway({ listen: ['127.0.0.1:0'], nodes: cluster.urls });
+  client = createClient({ nodes: Object.values(cluster.urls) });
+  await client.partition('api').appendAll(EVENTS);
+});
+
+afterAll(async () => {
+  await client.close();
+  await gateway.close();
+  await cluster[Symbol.asyncDispose]();
+});
+
+function send(
+  route: string,
+  parameters,
+  { url = gateway.urls[0], token = '', headers = {}, signal = undefined } = {},
+) {
+  return fetch(`${url}/select/logsql/${route}`, {
+    method: 'POST',
+    body: new URLSearchParams(parameters),
+    headers: { ...headers, ...(token && { authorization: `Bearer ${token}` }) },
+    signal,
+  });
+}
+
+async function ask(route: string, parameters, options = {}) {
+  const response = await send(route, parameters, options);
+  const text = await response.text();
+  if (!response.ok) return `${response.status} ${text}`;
+  return route === 'query'
+    ? text
+        .split('\n')
+        .filter(Boolean)
+        .map((line) => JSON.parse(line))
+    : JSON.parse(text);
+}
+
+async function tail(parameters, options = {}) {
+  const leaving = new AbortController();
+  const response = await send('tail', parameters, { ...options, signal: leaving.signal });
+  expect(response.status).toBe(200);
+  let text = '';
+  const ended = (async () => {
+    for await (const part of response.body.pipeThrough(new TextDecoderStream())) text += part;
+  })().catch(() => 'broken');
+  const rows = () =>
+    text
+      .split('\n')
+      .slice(0, -1)
+      .map((line) => JSON.parse(line));
+  return {
+    ended,
+    until: (count: number) => soon('the rows of a tail', rows, ({ length }) => length >= count),
+    [Symbol.dispose]: () => leaving.abort(),
+  };
+}
+
+test('LogsQL API: a row has the names that Grafana shows, and its health check passes', async () => {
+  expect(await ask('query', { query: '{partition="api"} n:=0' })).toEqual([
+    {
+      _time: expect.stringMatching(/^2026-12-23T04:26:40/),
+      _msg: '=line 0',
+      _stream: '{partition="api"}',
+      partition: 'api',
+      level: 'error',
+      level_extracted: '50',
+      msg: '=line 0',
+      n: '0',
+      time: String(START_MS),
+    },
+  ]);
+  const url = cluster.urlOf('n1');
+  expect((await fetch(`${url}/select/logsql/query?query=*&limit=1&start=-5m&end=now`)).status).toBe(200);
+  const { data } = await (await fetch(`${url}/select/buildinfo`)).json();
+  expect(data.version).toMatch(/^v1\.54\.0-/);
+});
+
+test('LogsQL API: rows span pages, in both directions', async () => {
+  const numbers = async (parameters) =>
+    (await ask('query', { query: '{partition="api"}', ...parameters })).map(({ n }) => Number(n));
+  const all = EVENTS.map(({ n }) => n);
+  expect(await numbers({})).toEqual(all.toReversed());
+  expect(await numbers({ query: '{partition="api"} | sort by (_time)' })).toEqual(all);
+  expect(await numbers({ sort_direction: 'asc', offset: 1100, limit: 1200 })).toEqual(all.slice(1100, 2300));
+  expect(await numbers({ start: `${START_MS}000001`, end: `${START_MS + 2000}000001` })).toEqual([2, 1]);
+  expect(await numbers({ query: 'n:=7 {partition="api"} | stream_context after 1', limit: 9 })).toEqual([
+    7, 8,
+  ]);
+});
+
+test('LogsQL API: CSV has every column, and no formula', async () => {
+  const csv = async (query: string) => await (await send('query', { query, format: 'csv' })).text();
+  expect(await csv('{partition="api"} n:<2 | math 0 - n as m | fields _msg, level, m')).toBe(
+    "_msg,level,m\n'=line 1,info,-1\n'=line 0,error,0\n",
+  );
+  expect(await csv('{partition="api"} | stats by (level) count() c')).toBe('level,c\ninfo,2250\nerror,250\n');
+  expect((await csv('{partition="api"}')).split('\n')).toHaveLength(2502);
+});
+
+test('LogsQL API: a token sees only its own partitions on every route, by their short names', async () => {
+  for (const name of ['t1.web', 't1.secret', 't2.web'])
+    await client.partition(name).append({ owner: name.length });
+  const { token } = await client.createToken('tenant', { prefix: 't1.', read: ['we*'] });
+  const query = '* | stats by (partition) count() c';
+  for (const url of [gateway.urls[0], cluster.urlOf('n2')]) {
+    const requests = {
+      query: { query: '*' },
+      hits: { query: '*', step: '1h', field: '_stream' },
+      stats_query: { query },
+      stats_query_range: { query, step: '1h' },
+      field_values: { query: '*', field: 'partition' },
+      streams: { query: '*' },
+      stream_field_values: { query: '*', field: 'partition' },
+    };
+    for (const [route, parameters] of Object.entries(requests)) {
+      const text = JSON.stringify(await ask(route, parameters, { url, token }));
+      expect(text, route).toContain('web');
+      expect(text, route).not.toMatch(/t[12]\.|secret|api/);
+    }
+    for (const route of [...Object.keys(requests), 'field_names', 'stream_field_names', 'tail']) {
+      const parameters = {
+        query: route.startsWith('stats') ? query : '*',
+        extra_stream_filters: '{partition="secret"}',
+        step: '1h',
+        field: 'partition',
+      };
+      expect(await ask(route, parameters, { url, token }), route).toMatch(/^403 FORBIDDEN/);
+      expect(await ask(route, parameters, { url, token: `${token.slice(0, -6)}AAAAAA` }), route).toMatch(
+        /^401 /,
+      );
+    }
+  }
+});
+
+test('LogsQL API: no query escapes its extra filters', async () => {
+  const filters = [
+    ['extra_filters', '{"level":"error"}'],
+    ['extra_filters', 'n:<25'],
+  ];
+  expect(await ask('query', [['query', 'x or {partition="api"} | fields n'], ...filters])).toEqual(
+    ['20', '10', '0'].map((n) => ({ n })),
+  );
+  expect(await ask('query', [['query', '*) or (*'], ...filters])).toMatch(/^400 /);
+});
+
+test('LogsQL API: a tail follows new partitions, and ends with its token', async () => {
+  const { token, id } = await client.createToken('follower', { prefix: 'live.', read: ['*'] });
+  await client.partition('live.a').append('level=error n=1');
+  using rows = await tail(
+    { query: '_time:5m level:error | fields n, _stream', start_offset: '1h' },
+    { token },
+  );
+  await client.partition('live.b').appendAll(['level=info n=2', '2020-01-01T00:00:00Z ERROR n=3']);
+  await client.partition('other').append('level=error n=4');
+  expect(await rows.until(2)).toEqual([
+    { n: '1', _stream: '{partition="a"}' },
+    { n: '3', _stream: '{partition="b"}' },
+  ]);
+  await client.revokeToken(id);
+  expect(await rows.ended).toBe('broken');
+});
+
+test('LogsQL API: a mount serves it, and a tail does not hold up a shutdown', async () => {
+  await using own = await BareCluster.start(1);
+  await using server = createServer(own.node('n1').handler('/logs', { open: true })).listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  using rows = await tail(
+    { query: '{partition="later"}' },
+    { url: `http://127.0.0.1:${server.address().port}/logs` },
+  );
+  await own.client('n1').partition('later').append('hello');
+  expect(await rows.until(1)).toMatchObject([{ _msg: 'hello' }]);
+  await own.stopAll();
+  expect(await rows.ended).toBe('broken');
+});
+
+test.for([
+  ['query', {}, '400 .*query is required'],
+  ['query', { query: '* | format "x"' }, '400 .*unknown pipe format'],
+  ['query', { query: '*', start: 'yesterday' }, '400 .*start must be a time'],
+  ['query', { query: '*', limit: '-1' }, '400 .*limit must be'],
+  ['query', { query: '*', extra_filters: '{"a":1}' }, '400 .*extra filter in JSON'],
+  ['query', { query: '*', hidden_fields_filters: 'a' }, '400 .*hidden_fields_filters'],
+  ['facets', { query: '*' }, '404 .*facets is not supported'],
+  ['hits', { query: '*', step: '0s' }, '400 .*step'],
+  ['hits', { query: '*', step: '1s', start: '1798000000', end: '1799000000' }, '413 .*1000000 steps'],
+  ['hits', { query: '{partition="api"}', step: '1ms' }, '413 .*steps'],
+  ['hits', { query: '{partition="api"}', step: '1s', field: 'n' }, '413 .*points'],
+  ['stats_query', { query: '*' }, '400 .*needs a pipe'],
+  ['stats_query', { query: '{partition="apu"} | count()' }, '400 .*no partition'],
+  ['stats_query', { query: '{partition="api"} mssg:x | count()' }, '400 .*did you mean'],
+  ['stats_query_range', { query: '* | count() | limit 1', step: '1h' }, '400 .*each step'],
+  ['stats_query_range', { query: '* | fields n | count()', step: '1h' }, '400 .*each step'],
+  ['stats_query_range', { query: '* | count()', step: '1ms', start: '1h', end: 'now' }, '413 .*steps'],
+  ['tail', { query: '* | limit 1' }, '400 .*cannot have the pipe'],
+  ['tail', { query: '{partition="api"} _time:>1h' }, '400 .*no age'],
+])('LogsQL API: %s refuses %j', async ([route, parameters, error]) => {
+  expect(await ask(route, parameters)).toMatch(new RegExp(`^${error}`));
+});
+
+test('LogsQL API: another tenant is refused', async () => {
+  expect(await ask('query', { query: '*' }, { headers: { AccountID: '7' } })).toMatch(/^400 .*AccountID/);
+});

@@ -1,0 +1,140 @@
+/** Parses the filters that come from LogsQL, and refuses its other filters by name, which would otherwise be text. */
+
+import { ALL_RECORDS, joined, not, type Operator, QUERY_LIMITS, type Query, queryError } from './query.js';
+import { INTERVAL, type QueryReader } from './query-reader.js';
+import { escapeRegex, matchesEmpty, withDotAll } from './regex-source.js';
+
+const UNSUPPORTED =
+  /(?:seq|options|value_type|(?:eq|le|lt)_field|(?:eq|contains)_string|(?:len|string)_range|pattern_match\w*|equals_common_case|json_array_contains_any)(?=\()|(?:day|week)_range(?=[[(])/iy;
+const CALL = /(in|exact|re|i|contains_(?:any|all|common_case))\(/iy;
+const RANGE = new RegExp(INTERVAL, 'y');
+const WORD = /[^\s,(){}"'`*]+/y;
+const LABEL = String.raw`(?:[\w.@/-]+|"(?:[^"\\]|\\.)*")`;
+const SELECTOR = new RegExp(String.raw`\{(?=\s*(?:\}|${LABEL}\s*(?:[=!][=~]|=|\s(?:not_)?in\s*\()))`, 'y');
+
+/** Returns undefined and consumes nothing if the text is no filter of LogsQL. */
+export function parseLogsqlFilter(reader: QueryReader, named: string | undefined): Query | undefined {
+  const [start, field] = [reader.next(), named ?? '_message'];
+  if ((named === undefined || named === '_stream') && reader.take(SELECTOR)) return selector(reader);
+  const refused = named === '_stream' || named === '_stream_id' ? named : reader.peek(UNSUPPORTED)?.[0];
+  if (refused !== undefined) {
+    const remedy =
+      refused === named ? 'write {partition="name"}' : 'to find the text, put it in "double quotes"';
+    throw queryError(start, `LogsQL's ${refused} filter is not supported; ${remedy}`);
+  }
+  // Without a field, ~/.ssh is text.
+  if (reader.take(named === undefined ? /~(?=["'`\p{L}\p{N}])/uy : /~(?=[^\s)])/y))
+    return matching(reader, field);
+  if (named !== undefined && reader.take(/""(?=[\s)]|$)/y)) return hasValue(field, '');
+  if (reader.take(named === undefined ? /=(?=["\p{L}])/uy : /=(?="(?:[^"\\]|\\.)*"\*)/y))
+    return exact(reader, field);
+  if (reader.take(/range(?=[[(])/iy))
+    return parseInterval(reader, field) ?? fail(reader, 'two bounds, as in range[1, 5)');
+  const name = reader.take(CALL)?.[1]?.toLowerCase();
+  if (name === undefined) return undefined;
+  if (name === 're')
+    return joined(
+      'or',
+      list(reader, () => matching(reader, field)),
+    );
+  const read = name === 'in' || name === 'exact' ? () => exact(reader, field) : () => phrase(reader, named);
+  return joined(name === 'contains_all' ? 'and' : 'or', list(reader, read));
+}
+
+/** Parses a range such as `[1, 5)`. Returns undefined and consumes nothing if there is none. */
+export function parseInterval(reader: QueryReader, field: string): Query | undefined {
+  const [, open, low = '', high = '', close] = reader.take(RANGE) ?? [];
+  if (open === undefined) return undefined;
+  const bound = (operator: Operator, value: string): Query[] => {
+    if (/^[+-]?inf$/i.test(value)) return [];
+    if (field !== '_time' || !/^\d{10}(?:\d{3})?$/.test(value))
+      return [{ kind: 'compare', field, operator, value }];
+    // Unix seconds or milliseconds. An included end covers its whole unit.
+    const ms = (Number(value) + Number(operator === '<=')) * (value.length === 10 ? 1000 : 1);
+    const exclusive = operator === '<=' ? '<' : operator;
+    return [{ kind: 'compare', field, operator: exclusive, value: new Date(ms).toISOString() }];
+  };
+  const bounds = [...bound(open === '[' ? '>=' : '>', low), ...bound(close === ']' ? '<=' : '<', high)];
+  return bounds.length === 0 ? { kind: 'exists', field } : joined('and', bounds);
+}
+
+/** Tests for an exact value. As in LogsQL, a missing field counts as empty. */
+export function hasValue(field: string, value: string, isQuoted = true): Query {
+  const equals: Query = { kind: 'compare', field, operator: '=', value, ...(isQuoted && { isQuoted }) };
+  return value === '' ? orMissing(field, equals) : equals;
+}
+
+export function hasPrefix(field: string, prefix: string): Query {
+  return { kind: 'regex', field, source: `^${escapeRegex(prefix)}`, ignoresCase: false, offset: 0 };
+}
+
+function orMissing(field: string, test: Query): Query {
+  return joined('or', [test, not({ kind: 'exists', field })]);
+}
+
+/** Parses the rest of `{a="x", b!~"y" or c in ("z")}`. A partition is a stream, and any other label is a field. */
+function selector(reader: QueryReader): Query {
+  const alternatives: Query[][] = [[]];
+  while (!reader.take(/\}/y)) {
+    const label = reader.string() ?? reader.take(/[\w.@/-]+/y)?.[0] ?? fail(reader, 'a label or }');
+    const field = label === 'partition' ? '_partition' : label;
+    const operator =
+      reader.take(/[=!]~|!?=|(?:not_)?in\s*\(/y)?.[0] ?? fail(reader, '=, !=, =~, !~, in or not_in');
+    const read = (): Query => (operator.endsWith('~') ? matching(reader, field, true) : exact(reader, field));
+    const test = operator.endsWith('(') ? joined('or', list(reader, read)) : read();
+    alternatives.at(-1)?.push(/^[!n]/.test(operator) ? not(test) : test);
+    if (reader.take(/or\b/iy)) alternatives.push([]);
+    else if (!reader.take(/,|(?=\})/y)) fail(reader, 'a comma or }');
+  }
+  return joined(
+    'or',
+    alternatives.map((tests) => joined('and', tests)),
+  );
+}
+
+/** Reads the arguments after an opening parenthesis. `*` stands for any value, which Grafana sends for "All". */
+function list(reader: QueryReader, read: () => Query): Query[] {
+  const tests: Query[] = [];
+  const { termsMax } = QUERY_LIMITS;
+  while (!reader.take(/\)/y)) {
+    if (tests.length === termsMax) throw queryError(reader.next(), `a query is limited to ${termsMax} terms`);
+    tests.push(reader.take(/\*(?=\s*[,)])/y) ? ALL_RECORDS : read());
+    if (!reader.take(/,|(?=\))/y)) fail(reader, 'a comma or a closing parenthesis');
+  }
+  return tests;
+}
+
+/** Reads a word or a string, and whether a `*` follows it. */
+function argument(reader: QueryReader): { text: string; isQuoted: boolean; isOpenEnd: boolean } {
+  const quoted = reader.string();
+  const text = quoted ?? reader.take(WORD)?.[0] ?? fail(reader, 'a word or a "string"');
+  return { text, isQuoted: quoted !== undefined, isOpenEnd: reader.take(/(?<!\s)\*/y) !== null };
+}
+
+function exact(reader: QueryReader, field: string): Query {
+  const { text, isQuoted, isOpenEnd } = argument(reader);
+  return isOpenEnd ? hasPrefix(field, text) : hasValue(field, text, isQuoted);
+}
+
+function phrase(reader: QueryReader, field: string | undefined): Query {
+  const { text, isOpenEnd } = argument(reader);
+  if (text === '') return ALL_RECORDS;
+  return { kind: 'text', ...(field !== undefined && { field }), text, isOpenStart: false, isOpenEnd };
+}
+
+function matching(reader: QueryReader, field: string, isWhole = false): Query {
+  const offset = reader.next() + 1;
+  const written =
+    reader.regexp() ?? reader.take(/[^\s,()}"'`]+/y)?.[0] ?? fail(reader, 'a "regular expression"');
+  const body = written.replace(/^\(\?i\)/, '');
+  if (/\[:\^?[a-z]+:\]/.test(body))
+    throw queryError(offset, 'classes such as [:alpha:] are not supported; write [a-zA-Z]');
+  if (body === '.*' || (body === '' && !isWhole)) return ALL_RECORDS;
+  const source = withDotAll(isWhole ? `^(?:${body})$` : body);
+  const test: Query = { kind: 'regex', field, source, ignoresCase: body !== written, offset };
+  return matchesEmpty(source) ? orMissing(field, test) : test;
+}
+
+function fail(reader: QueryReader, wanted: string): never {
+  throw queryError(reader.next(), `expected ${wanted}`);
+}

@@ -1,0 +1,34 @@
+/** Examines and rewrites the text of a regular expression. It never runs one, since that could take exponential time. */
+
+/** Matches an escape or a class, in which no other character has a special meaning. */
+const ATOM = String.raw`\\.|\[(?:\\.|[^\]\\])*\]`;
+const GROUP = /\((?:\?:)?([^()]*)\)/g;
+
+export function escapeRegex(text: string): string {
+  return text.replace(/[\\^$.*+?()[\]{}|/]/g, '\\$&');
+}
+
+/** Lets a dot match a line feed too, as it does in LogsQL. */
+export function withDotAll(source: string): string {
+  return source.replace(new RegExp(`${ATOM}|\\.`, 'gs'), (part) => (part === '.' ? '[\\s\\S]' : part));
+}
+
+/** Escapes the slashes that would end a /regular expression/. */
+export function withSlashesEscaped(source: string): string {
+  return source.replace(new RegExp(`${ATOM}|/`, 'gs'), (part) => (part === '/' ? '\\/' : part));
+}
+
+/** Whether a valid regular expression matches the empty text. */
+export function matchesEmpty(source: string): boolean {
+  const hasEmptyBranch = (flat: string): boolean =>
+    flat
+      .replace(/[\^$](?:[*+?]|\{[\d,]+\})?\??/g, '')
+      .replace(/.(?:[*?]|\{0(?:,\d*)?\})\??/gs, '')
+      .split('|')
+      .includes('');
+  // From the inside out, each part becomes ^ if it matches the empty text, and otherwise x.
+  let rest = source.replace(new RegExp(ATOM, 'gs'), (atom) => (atom === '\\B' ? '^' : 'x'));
+  for (let before = ''; before !== rest;)
+    [before, rest] = [rest, rest.replace(GROUP, (_, inner: string) => (hasEmptyBranch(inner) ? '^' : 'x'))];
+  return hasEmptyBranch(rest);
+}

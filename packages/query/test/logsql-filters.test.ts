@@ -1,0 +1,190 @@
+// The filters that come from LogsQL, and the translation of queries for the API of VictoriaLogs.
+import * as fc from 'fast-check';
+import { describe, expect, test } from 'vitest';
+import { filterText } from '../src/filters/filter-text.js';
+import { matchesEmpty } from '../src/filters/regex-source.js';
+import { ALL_TIME, normalizeLogsql, parseFilter, translateLogsql } from '../src/index.js';
+import { loadMatcher } from '../src/load-matcher.js';
+import { runnerOf } from './run-plan.js';
+
+const raw = String.raw;
+const run = runnerOf(loadMatcher());
+const START_MS = 1_798_000_000_000;
+const EVENTS = [
+  { host: 'web1', level: 50, status: 502, msg: 'disk full\nat /var (a|b)' },
+  { host: 'web10', level: 'WARNING', status: 200, msg: 'Disk slow or gone' },
+  { host: '', level: 30, status: '200', partition: 3, msg: 'café' },
+  { level: 60, msg: 'in(a) ~/.ssh' },
+].map((event, n) => ({ ...event, n, time: START_MS + 1000 * n }));
+const found = (query: string) =>
+  run(query, EVENTS)
+    .rows.map(({ n }) => n)
+    .join('');
+const translate = (query: string) =>
+  translateLogsql(normalizeLogsql(query), { filters: [], window: ALL_TIME, nowMs: START_MS + 3000 });
+
+const FILTERS = [
+  ['host:in(web1, "web10")', '01'],
+  ['host:in(web1,"")', '023'],
+  ['host:in(*)', '0123'],
+  ['host:in()', ''],
+  ['!host:IN(web1)', '123'],
+  ['status:in("200")', '12'],
+  ['host:!=web1', '123'],
+  ['host:!=""', '01'],
+  ['host:""', '23'],
+  ['host:!web1', '123'],
+  ['host:="web1"*', '01'],
+  ['host:exact(web1)', '0'],
+  [raw`host:~"b\\d$"`, '0'],
+  [raw`host:~"b\d$"`, '0'],
+  ['host:!~"0|1$"', '23'],
+  ['host:~"^(x|)$"', '23'],
+  ['host:~".*"', '0123'],
+  ['host:re("1.")', '1'],
+  ['~"^disk.*var"', '0'],
+  ['_msg:~"(?i)^disk"', '01'],
+  ['"in(a)"', '3'],
+  ['="café"', '2'],
+  ['_msg:i(DISK)', '01'],
+  ['contains_any(slow, "disk full")', '01'],
+  ['contains_all(disk, slow)', '1'],
+  ['status:range[200, 502)', '12'],
+  ['(status:range(200, inf])', '0'],
+  ['{partition="p"}', '0123'],
+  ['{partition!="p"}', ''],
+  ['{host=~"web."}', '0'],
+  ['_stream:{host not_in ("web1", "web10"), status="200" or n="0"}', '02'],
+  ['{host!~".+"} {}', '23'],
+  ['_time:[1798000001, 1798000002]', '12'],
+  ['_time:(2026-12-23T04:26:41Z, 2026-12-23T04:26:43Z) | filter *', '2'],
+  ['_time:[2026-12-23T04:26:41Z,2026-12-23T04:26:43Z) | filter *', '12'],
+];
+
+describe('LogsQL filters', () => {
+  test.for(FILTERS)('%s', ([query, expected]) => {
+    expect(found(query)).toBe(expected);
+    expect(found(translate(query).text)).toBe(expected);
+  });
+
+  test.for([
+    ['seq("a", "b")', 'seq'],
+    ['a:len_range(1, 2)', 'len_range'],
+    ['a:eq_field(b)', 'eq_field'],
+    ['!pattern_match_full("x")', 'pattern_match_full'],
+    ['options(concurrency=2) x', 'options'],
+    ['_time:day_range[08:00, 18:00)', 'day_range'],
+    ['_stream_id:0000', '_stream_id'],
+    ['_stream:api', '_stream filter'],
+    ['* | stats count() if (a:value_type(dict))', 'value_type'],
+    ['a:in(b | fields a)', 'a pipe cannot be inside'],
+    ['a:in(b c)', 'a comma'],
+    ['a:~"[[:alpha:]]"', '[:alpha:]'],
+    ['_time:2026-01-01 offset 1d', 'offset'],
+    ['{a="b"', 'a comma or }'],
+    [`a:in(${'x,'.repeat(129)})`, '128 terms'],
+    [`a:${'!'.repeat(2000)}x`, 'levels of nesting'],
+  ])('%s is refused', ([query, message]) => {
+    expect(() => found(query)).toThrow(message);
+  });
+
+  test('a path in a home directory is still text', () => {
+    expect(found('~/.ssh')).toBe('3');
+  });
+
+  test('matchesEmpty() agrees with a regular expression', () => {
+    const parts = [
+      'a',
+      '.',
+      '[b|)]',
+      '\\(',
+      '\\b',
+      '^',
+      '$',
+      '|',
+      '(',
+      '(?:',
+      ')',
+      '*',
+      '+',
+      '?',
+      '{0,2}',
+      '{1}',
+    ];
+    const source = fc.array(fc.constantFrom(...parts), { maxLength: 8 }).map((all) => all.join(''));
+    fc.assert(
+      fc.property(source, (text) => {
+        let pattern: RegExp;
+        try {
+          pattern = new RegExp(text, 'u');
+        } catch {
+          return;
+        }
+        expect(matchesEmpty(text)).toBe(pattern.test(''));
+      }),
+      { numRuns: 20_000 },
+    );
+  });
+
+  test.for([
+    'a:=1.10 a:="1.10" NOT (b:>5 OR NOT c:*) "x y":*"z \\" \\n"* /a[/]\\/b/i',
+    'ip:ipv4_range("10.0.0.1", "10.0.0.9") ip:ipv6_range("::1", "::2") _time:1h offset 1d _time:>=1w',
+  ])('the text of the filter %s parses to the same', (text) => {
+    const shape = (query: string) => JSON.stringify(parseFilter(query)).replace(/"offset":\d+/g, '');
+    expect(shape(filterText(parseFilter(text)))).toBe(shape(text));
+  });
+});
+
+describe('queries for the API of VictoriaLogs', () => {
+  test.for([
+    ['full or slow', '01'],
+    ['disk and not (slow)', '0'],
+    ['"slow or gone"', '1'],
+    ['(! _stream: {host="web1"})', '123'],
+    ['host:-web1', '123'],
+    ["host:='web1' # a comment | x\n;", '0'],
+    ['~`\\(a\\|b\\)`', '0'],
+    [raw`"caf\u00e9"`, '2'],
+    ['host:=web*', '01'],
+    ['host:=""', '23'],
+    ['level:error', '0'],
+    ['level:="warn"', '1'],
+    ['level:>=error', '03'],
+    ['level:in(50, 30)', '02'],
+    ['level:contains_common_case("Emerg","Fatal","Alert","Crit","Critical")', '3'],
+    ['level:contains_common_case("Warn","Warning")', '1'],
+    ['partition:p partition:3', '2'],
+    ['level_extracted:WARNING', '1'],
+    ['_time:1s', '23'],
+    ['* | extract "disk <level>\\n" | filter level:full', '0'],
+  ])('%s', ([query, expected]) => {
+    expect(found(translate(query).text)).toBe(expected);
+  });
+
+  test.for(['status=200', '>5', '*:foo', '_time:now', '_time:>now-1h', '_time:[yesterday, today]'])(
+    '%s is not text',
+    (query) => {
+      expect(() => translate(query)).toThrow('is not supported');
+    },
+  );
+
+  test('results have the names of the query', () => {
+    const { text, names } = translate(
+      'level:error | stats by (level, _stream) count(_msg), max(level_extracted) m',
+    );
+    expect(run(text, EVENTS).rows.map((row) => Object.fromEntries(names.entriesOf(row)))).toEqual([
+      { level: 'error', _stream: '{partition="p"}', 'count(_msg)': '1', m: '50' },
+    ]);
+  });
+
+  test.for([
+    ['{partition="a"} x', ['a']],
+    ['{partition in (a, b)} or partition:=c y', ['a', 'b', 'c']],
+    ['{partition="a"} or x', undefined],
+    ['{partition!="a"}', undefined],
+    ['{partition="a*"}', undefined],
+    ['{partition in (*)}', undefined],
+  ])('%s reads only the partitions %s', ([query, partitions]) => {
+    expect(translate(query).partitions).toEqual(partitions);
+  });
+});

@@ -22,6 +22,7 @@ import {
   t,
 } from './call-pipeline.js';
 import { trpcCodeOf } from './error-shape.js';
+import { isPaged, pageInputOf } from './infinite-queries.js';
 
 type Method = 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
 /** A REST route: an HTTP method and a path, in which `:name` stands for one path segment. */
@@ -67,10 +68,15 @@ export async function handleTrpc(
 ): Promise<unknown> {
   try {
     await admitRequest(ctx, path, declared);
-    return await handleAdmitted(ctx, { path, input: undefined, readInput: getRawInput }, declared);
+    const readInput = inputReaderOf(declared, getRawInput);
+    return await handleAdmitted(ctx, { path, input: undefined, readInput }, declared);
   } catch (thrown) {
     throw trpcErrorOf(thrown);
   }
+}
+
+function inputReaderOf(declared: Declaration, read: TrpcCall['getRawInput']): TrpcCall['getRawInput'] {
+  return isPaged(declared) ? async () => pageInputOf(await read()) : read;
 }
 
 export function trpcErrorOf(thrown: unknown): TRPCError {

@@ -158,7 +158,8 @@ export function recordHandlers(
       return { partitionId, ...record, repaired: outcome.repaired };
     },
 
-    async entries({ partitionId, consistency, ...range }, caller) {
+    async entries({ partitionId, consistency, cursor, ...range }, caller) {
+      if (cursor !== undefined) range.after = cursor;
       const { frames, next } = await service.entries(partitionId, range, consistency, caller);
       return { partitionId, records: frames.map(recordJson), next };
     },
@@ -170,7 +171,8 @@ export function recordHandlers(
       return { partitionId, ...theOnly(frames.map(recordJson), input), repaired };
     },
 
-    async scan({ partitionId, consistency, limit, reverse, ...bounds }, caller) {
+    async scan({ partitionId, consistency, limit, reverse, cursor, ...bounds }, caller) {
+      if (cursor !== undefined) bounds[reverse ? 'to' : 'from'] = cursor;
       const from =
         bounds.from === undefined ? VERSION_LOWEST : { origin: ORIGIN_LOWEST, ...parseRecordId(bounds.from) };
       const to =

@@ -287,13 +287,15 @@ export const records = {
       prefix: z.string().max(LIMITS.keyBytesMax).default(''),
       /** The listing begins after this key. */
       after: Key.optional(),
+      /** The `next` of the previous page. It replaces `after`. */
+      cursor: Key.optional(),
       limit: PageLimit.default(100),
       consistency: Level.optional(),
     }),
     output: z.object({
       partitionId: PartitionId,
       records: z.array(RecordJson),
-      /** The `after` of the next page, absent on the last. A page may hold fewer records than the limit, or none. */
+      /** The `cursor` of the next page, absent on the last. A page may hold fewer records than the limit, or none. */
       next: z.string().optional(),
     }),
     errors: ['TOO_FEW_NODES', 'READ_TIMEOUT'],
@@ -322,6 +324,8 @@ export const records = {
       /** First and last record id, both included. */
       from: RecordIdText.optional(),
       to: RecordIdText.optional(),
+      /** The `next` of the previous page. It replaces `from`, or `to` in reverse. */
+      cursor: RecordIdText.optional(),
       /** Restricts the scan to records written between these times, by their coordinators' clocks. */
       fromTime: Time,
       toTime: Time,
@@ -333,10 +337,7 @@ export const records = {
     output: z.object({
       partitionId: PartitionId,
       records: z.array(RecordJson),
-      /**
-       * The `from` of the next page (`to` in reverse), absent on the last page. A page may hold fewer records
-       * than the limit, or none.
-       */
+      /** The `cursor` of the next page, absent on the last. A page may hold fewer records than the limit, or none. */
       next: VersionText.optional(),
     }),
     errors: ['NOT_FOUND', 'TOO_FEW_NODES', 'READ_TIMEOUT', 'TOO_LARGE'],

@@ -76,6 +76,8 @@ export async function handleTrpc(
 }
 
 function inputReaderOf(declared: Declaration, read: TrpcCall['getRawInput']): TrpcCall['getRawInput'] {
+  // A probe has no input, and needs no token. Waiting for its body would let anyone occupy the node's capacity.
+  if (declared.isProbe) return async () => undefined;
   return isPaged(declared) ? async () => pageInputOf(await read()) : read;
 }
 

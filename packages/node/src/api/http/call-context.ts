@@ -51,3 +51,33 @@ export function withIdempotencyHeader(
   if (value === undefined) return context;
   return { ...context, idempotencyHeader: { value: String(value), isShared: calls > 1 } };
 }
+
+/** Returns the context that the calls of one tRPC request share. */
+export function trpcContext(context: CallContext, request: IncomingMessage, calls: number): CallContext {
+  const shared = calls > 1 && context.bytes > 0 ? withSharedBody(context) : context;
+  return withIdempotencyHeader(shared, request, calls);
+}
+
+/** Charges the body of a batch once, and not for each of its calls. It stays charged until the last call has ended. */
+function withSharedBody(context: CallContext): CallContext {
+  const { spend, gate } = context;
+  let isSpent = false;
+  let running = 0;
+  return {
+    ...context,
+    spend(bytes) {
+      spend(isSpent ? 0 : bytes);
+      isSpent = true;
+    },
+    gate: {
+      queries: gate.queries,
+      expectServed: gate.expectServed,
+      enter(call, bytes) {
+        gate.enter(call, running === 0 ? bytes : 0);
+        running++;
+      },
+      chargeInput: (inputBytes) => gate.chargeInput(inputBytes),
+      leave: (bytes, inputBytes) => gate.leave(--running === 0 ? bytes : 0, inputBytes),
+    },
+  };
+}

@@ -36,7 +36,7 @@ import { BodyBudget } from '../overload/body-budget.js';
 import { type ResponseAccount, ResponseBudget } from '../overload/response-budget.js';
 import { type Subscriber, TailPacer } from '../overload/tail-pacer.js';
 import { binaryEndpoint } from './binary-dispatch.js';
-import { type CallOutput, callContext, withIdempotencyHeader } from './call-context.js';
+import { type CallOutput, callContext, trpcContext } from './call-context.js';
 import { serveConsole } from './console-page.js';
 import { forbidCaching, letRead, protectReader, servePreflight } from './cors-headers.js';
 import { decodeScheduler } from './decode-scheduler.js';
@@ -163,6 +163,7 @@ export function createRequestRouter(
   const trpcHttp = createHTTPHandler({
     router: api.router,
     basePath: TRPC_PATH,
+    allowMethodOverride: true,
     maxBodySize: LIMITS.jsonBodyBytesMax,
     async createContext({ req, res, info }) {
       const abandonment = abandonmentOf(info.signal);
@@ -173,7 +174,7 @@ export function createRequestRouter(
           : { responses: accounts.sinkOf(res, TRPC_RESPONSE_COPIES) };
       const context = httpContextOf(req, abandonment, output);
       await untilChunksArrived(req, context, intake);
-      return withIdempotencyHeader(context, req, info.calls.length);
+      return trpcContext(context, req, info.calls.length);
     },
     responseMeta: ({ errors, info }) => ({
       headers: {

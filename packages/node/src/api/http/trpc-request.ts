@@ -13,7 +13,7 @@ import { isObject } from '../../common/is-object.js';
 import { type Declaration, t } from '../calls/call-pipeline.js';
 import { errorShapeOf } from '../calls/error-shape.js';
 import { handleTrpc, trpcErrorOf } from '../calls/json-call.js';
-import { withIdempotencyHeader } from './call-context.js';
+import { trpcContext } from './call-context.js';
 import type { Exchange } from './log-body.js';
 import { offHeap } from './off-heap.js';
 import { retryAfterOf } from './problem-details.js';
@@ -24,7 +24,7 @@ export const TRPC_PATH = '/trpc/';
 export interface TrpcRequest {
   readonly procedures: readonly { readonly path: string; readonly declared: Declaration }[];
   readonly isBatch: boolean;
-  /** The `input` parameter of a query. Undefined for a mutation, whose input is the body. */
+  /** The `input` parameter of a GET. Undefined for a POST, whose input is the body. */
   readonly input: string | undefined;
 }
 
@@ -42,25 +42,28 @@ export type Procedures = ReadonlyMap<string, Declaration>;
 /** Returns the calls of an ordinary request, or undefined if the request is for tRPC's adapter. */
 export function parseTrpcRequest(known: Procedures, request: IncomingMessage): TrpcRequest | undefined {
   const [, paths, query] = TARGET.exec(request.url ?? '') ?? [];
-  const type = callTypeOf(request);
-  if (paths === undefined || type === undefined || !isUnstreamed(request)) return undefined;
+  if (paths === undefined || !isJsonRequest(request) || !isUnstreamed(request)) return undefined;
   const parameters = query === undefined ? NO_PARAMETERS : new URLSearchParams(query);
   if (parameters.has('connectionParams')) return undefined;
   const isBatch = parameters.get('batch') === '1';
+  const isGet = request.method === 'GET';
+  // A GET calls only queries. A POST calls either queries or mutations.
+  let type: Declaration['type'] | undefined = isGet ? 'query' : undefined;
   const procedures = [];
   for (const path of isBatch ? paths.split(',') : [paths]) {
     const declared = known.get(path);
-    if (declared?.type !== type) return undefined;
+    type ??= declared?.type;
+    if (declared === undefined || declared.type !== type || type === 'subscription') return undefined;
     procedures.push({ path, declared });
   }
-  return { procedures, isBatch, input: type === 'query' ? (parameters.get('input') ?? '') : undefined };
+  return { procedures, isBatch, input: isGet ? (parameters.get('input') ?? '') : undefined };
 }
 
-/** Returns the type of procedure that the method and media type can call, if they are the usual ones. */
-function callTypeOf(request: IncomingMessage): 'query' | 'mutation' | undefined {
+/** Whether the method and media type are the usual ones. */
+function isJsonRequest(request: IncomingMessage): boolean {
   const mediaType = mediaTypeOf(request);
-  if (request.method === 'GET' && (mediaType === '' || mediaType === 'application/json')) return 'query';
-  return request.method === 'POST' && mediaType === 'application/json' ? 'mutation' : undefined;
+  if (request.method === 'GET') return mediaType === '' || mediaType === 'application/json';
+  return request.method === 'POST' && mediaType === 'application/json';
 }
 
 /** Whether the response is not streamed, and the body is unread and has a declared length within the limit. */
@@ -73,7 +76,7 @@ function isUnstreamed(request: IncomingMessage): boolean {
 
 /** Executes the calls, and responds in tRPC's format. */
 export async function serveTrpc({ request, response, context }: Exchange, calls: TrpcRequest): Promise<void> {
-  const ctx = withIdempotencyHeader(context, request, calls.procedures.length);
+  const ctx = trpcContext(context, request, calls.procedures.length);
   const errors: TRPCError[] = [];
   let inputs: Promise<Inputs> | undefined;
   const results = await Promise.all(

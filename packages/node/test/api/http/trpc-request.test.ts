@@ -107,9 +107,10 @@ const STRANGE_INPUTS = [
 ];
 
 function requests(authorization: fc.Arbitrary<string | undefined>): fc.Arbitrary<Request> {
-  return fc.boolean().chain((isQuery) => {
+  return fc.constantFrom('query', 'query by POST', 'mutation').chain((kind) => {
+    const isGet = kind === 'query';
     const call = often(
-      fc.constantFrom(...(isQuery ? QUERIES : MUTATIONS)),
+      fc.constantFrom(...(kind === 'mutation' ? MUTATIONS : QUERIES)),
       fc.tuple(
         fc.constantFrom(...STRANGE_PATHS, 'records.read', 'records.append'),
         fc.jsonValue({ maxDepth: 1 }),
@@ -118,7 +119,7 @@ function requests(authorization: fc.Arbitrary<string | undefined>): fc.Arbitrary
     const headers = fc.record({
       authorization,
       'content-type': mostly<string | undefined>(
-        isQuery ? undefined : 'application/json',
+        isGet ? undefined : 'application/json',
         ...[undefined, 'application/json', 'Application/JSON; charset=utf-8', 'text/plain'],
       ),
       'idempotency-key': mostly<string | undefined>(undefined, 'x'.repeat(300)),
@@ -140,7 +141,7 @@ function requests(authorization: fc.Arbitrary<string | undefined>): fc.Arbitrary
         ),
         extra: mostly('', 'input=7', 'other=1', 'connectionParams=7', 'a#b'),
         prefix: mostly<number[]>([], [0xef, 0xbb, 0xbf], [0xff]),
-        method: mostly(isQuery ? 'GET' : 'POST', isQuery ? 'POST' : 'GET', 'PUT'),
+        method: mostly(isGet ? 'GET' : 'POST', isGet ? 'POST' : 'GET', 'PUT'),
         headers,
       })
       .map(({ calls: all, batch, strangeInput, encode, extra, prefix, method, headers }) => {
@@ -148,14 +149,14 @@ function requests(authorization: fc.Arbitrary<string | undefined>): fc.Arbitrary
         const calls = isBatch ? all : all.slice(0, 1);
         const inputs = calls.map(([, input]) => input);
         const input = strangeInput ?? JSON.stringify(isBatch ? { ...inputs } : inputs[0]) ?? '';
-        const query = [batch, isQuery && input !== '' && `input=${encode(input)}`, extra]
+        const query = [batch, isGet && input !== '' && `input=${encode(input)}`, extra]
           .filter(Boolean)
           .join('&');
         return {
           method,
           target: `/trpc/${calls.map(([path]) => path)}${query && `?${query}`}`,
           headers: JSON.parse(JSON.stringify(headers)),
-          body: isQuery ? undefined : Buffer.concat([Buffer.from(prefix), Buffer.from(input)]),
+          body: isGet ? undefined : Buffer.concat([Buffer.from(prefix), Buffer.from(input)]),
         };
       });
   });

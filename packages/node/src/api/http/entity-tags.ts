@@ -13,6 +13,8 @@ import type { Route } from './routes.js';
 
 /** Matches one element of a list of tags, which may be empty, and the comma after it. */
 const ELEMENT = /[ \t]*(?:(W\/)?"([!#-~\x80-\xff]*)"[ \t]*)?(?:,|$)/gy;
+/** Matches a tag as a compressing proxy changes it: nginx makes it weak, and Apache and Caddy append the encoding. */
+const ALTERED_TAG = /W\/"([^"]*)"|"([^",]*)-(?:gzip|br|zstd|deflate)"/g;
 const Versioned = z.object({ version: z.string() });
 
 interface KeyRequest {
@@ -50,11 +52,26 @@ export async function serveTagged(
     if (route.method === 'PUT') response.setHeader('etag', `"${Versioned.parse(written).version}"`);
     sendJson(response, route.status, written);
   } catch (thrown) {
+    if (!(thrown instanceof MendlogError) || thrown.code !== 'CONFLICT') throw thrown;
     // The conflict of a token that may not read has no version.
-    const version = thrown instanceof MendlogError && thrown.code === 'CONFLICT' && thrown.details.version;
+    const { version } = thrown.details;
     if (typeof version === 'string') response.setHeader('etag', `"${version}"`);
-    throw thrown;
+    throw alteredTagError(headers['if-match'] ?? '', thrown) ?? thrown;
   }
+}
+
+/** Explains a conflict if `If-Match` has an altered tag of the key's version, or only altered tags. */
+function alteredTagError(ifMatch: string, { details }: MendlogError): MendlogError | undefined {
+  const altered = [...ifMatch.matchAll(ALTERED_TAG)].map(([tag, weak, encoded]) => ({
+    tag,
+    version: weak ?? encoded,
+  }));
+  const hasOthers = ifMatch.replace(ALTERED_TAG, '').includes('"');
+  const found =
+    altered.find(({ version }) => version === details.version) ?? (hasOthers ? undefined : altered[0]);
+  if (found === undefined) return undefined;
+  const message = `If-Match has the weakened tag ${found.tag}, which never matches: a proxy that compresses responses changes tags, so send "${found.version}"`;
+  return new MendlogError('CONFLICT', message, { details });
 }
 
 function preconditionsOfWrite(headers: IncomingHttpHeaders, partition: string): Preconditions | undefined {

@@ -77,6 +77,31 @@ test.each(['reads@serial', 'reads'])(
   },
 );
 
+test('entity tags: a tag that a proxy has changed gets an error that says so, and names the right one', async () => {
+  const path = '/api/keys/proxied@serial/k';
+  const stale = (await send(`PUT ${path}`, {}, message)).etag;
+  const etag = (await send(`PUT ${path}`, {}, message)).etag ?? '';
+  for (const [method, body] of [['GET'], ['PUT', message], ['DELETE']] as const) {
+    const detailFor = async (tags: string): Promise<string> => {
+      const response = await send(`${method} ${path}`, { 'if-match': tags }, body);
+      expect(response, `${method} ${tags}`).toMatchObject({ status: 412, etag });
+      return JSON.parse(response.text).detail;
+    };
+    for (const tags of [
+      `W/${etag}`,
+      `${stale}, W/${etag}`,
+      `W/${stale}, W/${etag}`,
+      etag.replace(/"$/, '-gzip"'),
+    ])
+      expect(await detailFor(tags)).toMatch(new RegExp(`weak.* proxy .* send ${etag}$`));
+    // The remedy must not turn a stale write into one that succeeds.
+    expect(await detailFor(`W/${stale}`)).toMatch(new RegExp(`weak.* send ${stale}$`));
+    for (const tags of [`${stale}`, `${stale}, W/"other"`])
+      expect(await detailFor(tags)).not.toContain('weak');
+  }
+  expect(await headOf('proxied@serial')).toBe(2);
+});
+
 test('entity tags: an invalid header or field is refused, and nothing is written', async () => {
   const path = '/api/keys/invalid@serial/k';
   const tags = (count: number) => Array.from({ length: count }, (_, i) => `"${i + 1}-0000000000000"`).join();

@@ -1,5 +1,5 @@
 /** Converts a thrown value to the error that callers see: code, message and details, never a stack trace. */
-import { type ErrorCode, type ErrorShape, MendlogError } from '@mendlog/core';
+import { type ErrorCode, type ErrorShape, LIMITS, MendlogError } from '@mendlog/core';
 import { TRPCError } from '@trpc/server';
 import { ZodError, type ZodType } from 'zod';
 
@@ -47,6 +47,12 @@ function shapeOfTrpcError(error: TRPCError): ErrorShape {
   if (error.cause instanceof MendlogError) return error.cause.toShape();
   const code = CODE_OF_TRPC_CODE[error.code];
   if (code === undefined) return { code: 'INTERNAL', message: 'internal error; see the node log' };
+  // tRPC's own message is only the name of its code.
+  if (code === 'TOO_LARGE')
+    return {
+      code,
+      message: `the body exceeds the limit of ${LIMITS.jsonBodyBytesMax} bytes; send smaller batches`,
+    };
   return { code, message: error.message };
 }
 

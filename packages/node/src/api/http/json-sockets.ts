@@ -5,7 +5,7 @@
 
 import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
-import { LIMITS } from '@mendlog/core';
+import { LIMITS, MendlogError } from '@mendlog/core';
 import type { ConnectionFaults } from '@mendlog/transport/connection-faults';
 import type { Runtime } from '@mendlog/transport/runtime';
 import { type Task, tasksOf } from '@mendlog/transport/tasks';
@@ -15,7 +15,7 @@ import { WebSocket, WebSocketServer } from 'ws';
 import type { CallContext } from '../calls/call-pipeline.js';
 import type { CallOutput } from './call-context.js';
 import { JsonSocketCalls } from './json-socket-calls.js';
-import { endWith } from './malformed-request.js';
+import { refuseSocket } from './malformed-request.js';
 import { offHeap } from './off-heap.js';
 
 export interface JsonSocketsOptions {
@@ -85,7 +85,7 @@ export class JsonSockets {
     const { remoteAddress } = request.socket;
     if (this.connections + otherClients() >= connectionsMax) {
       faults.record('too-many-connections', remoteAddress);
-      endWith(socket, 503, `too many connections (limit ${connectionsMax})\n`);
+      refuseSocket(new MendlogError('OVERLOADED', `too many connections (limit ${connectionsMax})`), socket);
       return;
     }
     this.#server.handleUpgrade(request, socket, head, (webSocket) => {

@@ -3,14 +3,14 @@ import type { Duplex } from 'node:stream';
 import type { ErrorShape, MendlogError } from '@mendlog/core';
 import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { PROBLEM_TYPE, problemOf } from './problem-details.js';
+import { trpcShapeOf } from './trpc-refusal.js';
 
 /** How long a rejected client has to read the response and disconnect. */
 const LINGER_MS = 1000;
 
 /** Rejects a WebSocket handshake. */
 export function refuseSocket(error: MendlogError, socket: Duplex): void {
-  const problem = problemOf(error.toShape());
-  endWith(socket, problem.status, `${JSON.stringify(problem)}\n`, PROBLEM_TYPE);
+  endWithError(socket, error.toShape());
 }
 
 export function refuseRequest(error: Error, socket: Duplex): void {
@@ -18,7 +18,12 @@ export function refuseRequest(error: Error, socket: Duplex): void {
     socket.destroy();
     return;
   }
-  const problem = problemOf(...refusalOf('code' in error ? error.code : undefined));
+  endWithError(socket, ...refusalOf('code' in error ? error.code : undefined));
+}
+
+/** The path may be unknown, so the body suits both REST and tRPC, whose clients read only its member `error`. */
+function endWithError(socket: Duplex, error: ErrorShape, status?: number): void {
+  const problem = { ...problemOf(error, status), error: trpcShapeOf(error, status) };
   endWith(socket, problem.status, `${JSON.stringify(problem)}\n`, PROBLEM_TYPE);
 }
 
@@ -52,7 +57,10 @@ const REASONS: Readonly<Record<number, string>> = {
 function refusalOf(code: unknown): [ErrorShape, number?] {
   switch (code) {
     case 'HPE_HEADER_OVERFLOW':
-      return [{ code: 'TOO_LARGE', message: 'the request headers are too large' }, 431];
+      return [
+        { code: 'TOO_LARGE', message: 'the URL and headers are too large; send a long tRPC query by POST' },
+        431,
+      ];
     case 'HPE_CHUNK_EXTENSIONS_OVERFLOW':
       return [{ code: 'TOO_LARGE', message: 'the chunk extensions are too large' }];
     case 'ERR_HTTP_REQUEST_TIMEOUT':

@@ -11,7 +11,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
-import { drainingError, LIMITS } from '@mendlog/core';
+import { drainingError, LIMITS, MendlogError } from '@mendlog/core';
 import { requestAbandoned } from '@mendlog/core/quorum';
 import { Abandonment } from '@mendlog/transport/abandonment';
 import { createBinaryAdapter } from '@mendlog/transport/adapter';
@@ -285,17 +285,24 @@ export function createRequestRouter(
         refuseSocket(plaintextError, socket);
         return;
       }
+      // The Mendlog client quotes the body of a refusal in its own error.
+      const turnAway = (error: MendlogError): void =>
+        path === '/trpc/binary'
+          ? endWith(socket, error.httpStatus, `${error.message}\n`)
+          : refuseSocket(error, socket);
       if (!guard.admitConnection(request)) {
         faults.record('too-many-connections', addressOf(socket));
-        endWith(socket, 429, 'too many connections from this address\n');
+        turnAway(new MendlogError('RATE_LIMITED', 'too many connections from this address'));
         return;
       }
       const accept = () => {
         if (draining.has(path === '/trpc/binary' && guard.isPeer(request) ? 'peers' : 'clients'))
-          endWith(socket, 503, 'the server is shutting down\n');
+          turnAway(
+            new MendlogError('UNAVAILABLE', 'the server is shutting down', { details: { isDraining: true } }),
+          );
         else if (path === '/trpc/binary') binary.handleUpgrade(request, socket, head);
         else if (path === '/trpc') json.handleUpgrade(request, socket, head);
-        else endWith(socket, 404, 'no WebSocket endpoint at this path\n');
+        else turnAway(new MendlogError('NOT_FOUND', 'no WebSocket endpoint at this path'));
       };
       if (path === '/trpc/binary') guard.afterLookup(request, accept);
       else accept();

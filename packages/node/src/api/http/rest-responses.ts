@@ -5,16 +5,17 @@ import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { errorShapeOf } from '../calls/error-shape.js';
 import { offHeap } from './off-heap.js';
 import { PROBLEM_TYPE, problemOf, retryAfterOf } from './problem-details.js';
+import { trpcErrorSender } from './trpc-refusal.js';
 
 const REFUSED_BODY_MS = 1000;
 const SHORT_BODY_BYTES = 64 * 1024;
 
-/** Sends an error response, even if the request body is still arriving. */
+/** Sends an error response, even if the request body is still arriving. Under /trpc, it is a tRPC error. */
 export function refuse(
   request: IncomingMessage,
   response: ServerResponse,
   thrown: unknown,
-  send = sendProblem,
+  send = trpcErrorSender(request) ?? sendProblem,
 ): void {
   // Drain the unread body (a long one only for a limited time), so that the client sees the response.
   if (!request.complete && Number(request.headers['content-length'] ?? Number.NaN) <= SHORT_BODY_BYTES)

@@ -8,6 +8,7 @@ import { refuseSocket } from '../../api/http/malformed-request.js';
 import { bodyConsumed } from '../../api/http/request-body.js';
 import type { RequestRouter } from '../../api/http/request-router.js';
 import { refuse } from '../../api/http/rest-responses.js';
+import { trpcErrorSender } from '../../api/http/trpc-refusal.js';
 import { requestHead } from '../../api/http/upgrade-offers.js';
 
 export interface ForwardTarget {
@@ -63,8 +64,10 @@ function forwardRequest(
     setHost: false,
     headers: { ...endToEnd, connection: 'keep-alive' },
   });
+  // The login gate restores the mount path in the URL of a request that stays open.
+  const send = trpcErrorSender(request);
   forwarded.on('error', () => {
-    if (!response.headersSent) refuse(request, response, target.failure());
+    if (!response.headersSent) refuse(request, response, target.failure(), send);
   });
   forwarded.once('response', (answer) => {
     const {

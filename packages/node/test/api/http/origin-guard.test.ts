@@ -168,12 +168,12 @@ test('origin guard: a node rejects other origins on every endpoint, and lets an 
     await fetch(`${node.url}${path}`, { ...init, headers: { origin, ...init.headers } });
   const write = { method: 'POST', body: JSON.stringify({ partitionId: 'p', message: 'x' }) };
 
-  for (const path of ['/api/write', '/trpc/records.append']) {
+  for (const [path, body] of [
+    ['/api/write', { code: 'FORBIDDEN' }],
+    ['/trpc/records.append', { error: { data: { code: 'FORBIDDEN' } } }],
+  ] as const) {
     const refused = await ask(path, FOREIGN, write);
-    expect([refused.status, await refused.json()]).toEqual([
-      403,
-      expect.objectContaining({ code: 'FORBIDDEN' }),
-    ]);
+    expect([refused.status, await refused.json()]).toMatchObject([403, body]);
     expect(refused.headers.get('access-control-allow-origin')).toBeNull();
   }
   expect((await ask('/api/scan/p', FOREIGN)).status).toBe(403);

@@ -202,6 +202,23 @@ describe('partition', () => {
         expect(Buffer.compare(record?.value ?? new Uint8Array(0), filled(i))).toBe(0);
   });
 
+  test.each([
+    [9000, 2000],
+    [20, 1_000_000],
+  ])(
+    'partition: a scan by time returns more than one response (%i values of %i bytes)',
+    async (count, size) => {
+      const busy = client.partition(`busy-${size}`, { codec: textCodec });
+      const written: number[] = [];
+      const values = Array<string>(count / 20).fill('x'.repeat(size));
+      for (let i = 0; i < 20; i++) written.push(...(await busy.appendAll(values)).map(({ id }) => id));
+      const ids = (reverse: boolean) =>
+        Array.fromAsync(busy.scan({ fromTimeMs: 1, reverse }), ({ id }) => id);
+      expect(await ids(false)).toEqual(written);
+      expect(await ids(true)).toEqual(written.toReversed());
+    },
+  );
+
   test.each(['flush', 'close'] as const)(
     'partition: %s() waits for every kind of pending write',
     async (call) => {

@@ -6,6 +6,7 @@ import {
   decodeFrame,
   frameVersion,
   type IndexRange,
+  LIMITS,
   laterVersion,
   MendlogError,
   ORIGIN_HIGHEST,
@@ -26,6 +27,8 @@ const READ_RECORDS = 1000;
 const READS_MAX = 16;
 /** The maximum number of requests for time ranges before a reverse scan can start. */
 const SURVEYS_MAX = 16;
+/** The size at which a page ends, so that it fits in a message even with the largest record after that. */
+const PAGE_BYTES = LIMITS.messageBytesMax / 2;
 
 interface TimedScan {
   readonly range: VersionRange;
@@ -55,26 +58,28 @@ export async function scanTime(
   const { ranges, next: later } = descending ? await allRanges(located, range.to.counter, locate) : located;
   const found: Uint8Array[] = [];
   let isRepaired = false;
-  let readCount = 0;
-  const page = (next: Version | undefined): ReadOutcome => {
-    const left = found[range.limit];
-    return {
-      frames: found.slice(0, range.limit),
-      next: left === undefined ? next : frameVersion(left),
-      isKnown,
-      repaired: isRepaired,
-    };
-  };
+  let [readCount, bytes] = [0, 0];
+  const isFull = (): boolean => found.length >= range.limit || bytes >= PAGE_BYTES;
+  const page = (next: Version | undefined): ReadOutcome => ({
+    frames: found,
+    next,
+    isKnown,
+    repaired: isRepaired,
+  });
   for (const given of descending ? ranges.toReversed() : ranges) {
     let part = partOf(range, given);
     while (part !== undefined) {
-      if (found.length >= range.limit || readCount >= READS_MAX)
-        return page(descending ? part.to : part.from);
+      if (isFull() || readCount >= READS_MAX) return page(descending ? part.to : part.from);
       readCount++;
       const [outcome]: ReadOutcome[] = await reads.read(partition, [part], level, caller);
       if (outcome === undefined) break;
-      for (const frame of outcome.frames) if (isWithin(frame, window)) found.push(frame);
       isRepaired ||= outcome.repaired;
+      for (const frame of outcome.frames) {
+        if (!isWithin(frame, window)) continue;
+        if (isFull()) return page(frameVersion(frame));
+        found.push(frame);
+        bytes += frame.length;
+      }
       const { next }: ReadOutcome = outcome;
       part = next && (descending ? { ...part, to: next } : { ...part, from: next });
     }

@@ -4,6 +4,7 @@
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Client } from '@mendlog/client';
+import { poolOf } from '@mendlog/client/internal';
 import { MendlogError } from '@mendlog/core';
 import type { ConsistencyLevel } from '@mendlog/core/quorum';
 import { type ClusterOptions, connectCluster, type RunningCluster } from '../connection/connect-cluster.js';
@@ -30,9 +31,9 @@ export class ClusterCalls implements AsyncDisposable {
     this.#signal = signal;
   }
 
-  /** The URL of the node or gateway that responded first, or undefined until one has responded. */
+  /** The URL of a node or gateway that is up, or else of the first that responded. Undefined until one has. */
   get url(): string | undefined {
-    return this.#cluster?.url;
+    return this.#cluster && (poolOf(this.#cluster.client).workingUrl ?? this.#cluster.url);
   }
 
   async send<Result>(call: Call<Result>, timeoutMs: number = this.#options.timeout): Promise<Result> {

@@ -269,6 +269,12 @@ export class NodePool {
     );
   }
 
+  /** The URL of a node that responds, preferably one without a fault. Seeds come first, in their order. */
+  get workingUrl(): string | undefined {
+    const open = this.#open;
+    return (open.find((one) => this.#isPreferred(one)) ?? open.find((one) => one.isResponsive))?.url;
+  }
+
   /** Throws UNREACHABLE for calls that were queued before their node was bypassed, so that they move too. */
   expectUsable(connection: NodeConnection, tried: readonly NodeConnection[] = []): void {
     if (tried.length === 0 && this.isBypassed(connection) && this.pickOther('', [connection]) !== undefined)

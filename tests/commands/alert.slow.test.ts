@@ -30,6 +30,9 @@ test(
     const [firing = ''] = await webhook.until(2);
     expect(firing).toContain('7 matches in 4s (threshold 1)');
     expect(firing.match(/(?<=declined )\d/g)?.join('')).toBe('65432');
+    const linked = /<(http[^#]+)\/#/.exec(firing)?.[1];
+    expect(linked).not.toBe(cluster.urls[0]);
+    expect((await fetch(`${linked}/api/health`)).ok).toBe(true);
     expect(firing).toMatch(
       /<http:\S+\/#\/search\?partition=api&amp;from=[^&]+&amp;to=[^&]+&amp;query=_level\S+\|/,
     );
@@ -282,6 +285,20 @@ test(
     renameSync(join(folder.path, saved), join(folder.path, `alert-${hash.slice(0, 16)}.state`));
     for (const webhook of [chat, pager, chat, pager]) await run(webhook);
     expect([chat.posts.length, pager.posts.length]).toEqual([1, 1]);
+  },
+  TIMEOUT_MS,
+);
+
+test(
+  'alert: a late line is found in a busy log',
+  async () => {
+    await using cluster = await startCluster({ nodes: 1 });
+    const app = cluster.client.partition('app');
+    for (let n = 0; n < 40; n++) await app.appendAll(Array(250).fill(`level=info msg=${'x'.repeat(2000)}`));
+    await app.append('2020-01-31T12:00:00Z FATAL out of memory');
+    const args = ['alert', 'app', '_level:fatal', '--once', '--json'];
+    const { stdout } = await runMendlog(args, { env: { MENDLOG_CLUSTER: cluster.urls[0] } });
+    expect(JSON.parse(stdout)).toMatchObject({ state: 'ok', late: 1 });
   },
   TIMEOUT_MS,
 );

@@ -63,7 +63,11 @@ test('alert: time that cannot be made up for is reported', async () => {
 
 const checkAt = (timeMs: number) =>
   new LateLines({ ...TIMING, timeMs, previousMs: timeMs - 30_000, countedFromMs: timeMs - 300_000 });
-const arrival = (writtenMs: number, eventMs: number) => ({ writtenMs, eventMs, text: () => 'line' });
+const arrival = (writtenMs: number, eventMs: number) => ({
+  writtenMs,
+  eventMs,
+  row: () => ({ _raw: 'line' }),
+});
 
 test.each([
   ['in the period', -10, -300, false],

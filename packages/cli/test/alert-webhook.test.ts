@@ -69,7 +69,10 @@ test('alert message: log text cannot become markup, and the length is bounded', 
     webhookBody(
       { patterns: ['api'], query: line, overMs: 300_000, above: 10 },
       { state: 'firing', count: 11, timeMs: 1e12 },
-      { samples: Array(5).fill(line), consoleUrl: 'http://console' },
+      {
+        samples: Array(5).fill({ _raw: line, _message: line, [`err${line}`]: line, err: line }),
+        consoleUrl: 'http://console',
+      },
     ),
   );
   expect(text.match(/`+|[<>]/g)).toEqual(['`', '`', '```', '```', '<', '>']);

@@ -18,7 +18,7 @@ export async function runAlert(
   const intervalMs = intervalMsOf(options);
   const consoleUrl = consoleUrlOf(options);
   const webhookUrl = webhookUrlOf(options);
-  const { once, json, timeout: timeoutMs, late: findsLateLines } = options;
+  const { once = false, json, timeout: timeoutMs, late: findsLateLines } = options;
 
   using stateFile = options.state === undefined ? undefined : new StateFile(options.state, rule, webhookUrl);
   const saved = stateFile?.load() ?? { progress: NO_PROGRESS, unsent: [] };
@@ -27,7 +27,14 @@ export async function runAlert(
   await using webhook = webhookUrl && new Webhook(webhookUrl, { signal, warn, retries: !once, onSent: save });
   for (const body of saved.unsent) webhook?.enqueue(body);
   await using calls = new ClusterCalls(options, signal);
-  const checker = new Checker(rule, progress, { calls, intervalMs, timeoutMs, findsLateLines, signal });
+  const checker = new Checker(rule, progress, {
+    calls,
+    intervalMs,
+    timeoutMs,
+    findsLateLines,
+    isOnlyCheck: once,
+    signal,
+  });
 
   for (let isFirst = true; ; isFirst = false) {
     const startMs = performance.now();

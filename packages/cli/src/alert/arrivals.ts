@@ -54,7 +54,7 @@ export class Arrivals {
     this.positions = new Map(positions);
     this.#rule = rule;
     this.#calls = calls;
-    this.#plan = loadMatcher().compilePlan(planQuery(`${rule.query} | fields _raw`));
+    this.#plan = loadMatcher().compilePlan(planQuery(rule.query));
   }
 
   /** Fetches each partition's highest counter and size. The result may include partitions outside the rule. */
@@ -126,9 +126,8 @@ export class Arrivals {
     for (const [match, index] of positions.entries()) {
       const [record, eventMs] = [batch[index], timesMs[match]];
       if (record === undefined || eventMs === undefined) continue;
-      const text = () =>
-        String(this.#plan.rows(packItems(name, [frameOf(record)]), reading).rows[0]?._raw ?? '');
-      yield { writtenMs: record.timeMs, eventMs, text };
+      const row = () => this.#plan.rows(packItems(name, [frameOf(record)]), reading).rows[0] ?? {};
+      yield { writtenMs: record.timeMs, eventMs, row };
     }
   }
 }

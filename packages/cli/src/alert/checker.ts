@@ -9,11 +9,12 @@
  * late.
  */
 import { MendlogError, toMendlogError } from '@mendlog/core';
+import type { QueryRow } from '@mendlog/query';
 import { warn } from '../terminal/standard-error.js';
 import { Arrivals, type Heads, type Position } from './arrivals.js';
 import type { ClusterCalls } from './cluster-calls.js';
 import { FIRST_JUDGEMENT, type Judgement, judge } from './judge.js';
-import { type Coverage, LateLines } from './late-lines.js';
+import { LateLines } from './late-lines.js';
 import { missedReadings } from './missed-checks.js';
 import { AlertQueries } from './queries.js';
 import { type AlertRule, type Finding, type LateNotice, periodOf, type Reading } from './rule.js';
@@ -33,7 +34,7 @@ export interface Progress {
 
 export interface News {
   readonly subject: Finding | LateNotice;
-  readonly samples: readonly string[];
+  readonly samples: readonly QueryRow[];
 }
 
 interface CheckerOptions {
@@ -41,6 +42,8 @@ interface CheckerOptions {
   readonly intervalMs: number;
   readonly timeoutMs: number;
   readonly findsLateLines: boolean;
+  /** No later check follows that could make up for this one. */
+  readonly isOnlyCheck: boolean;
   readonly signal: AbortSignal;
 }
 
@@ -52,11 +55,11 @@ export const NO_PROGRESS: Progress = { judgement: FIRST_JUDGEMENT, positions: []
  */
 const SAMPLED_FINDINGS_MAX = 10;
 /**
- * The time limit for fetching the partitions' highest counters, and separately for reading new records. Each of these
- * steps may delay a notification by this long.
+ * The time limit for fetching the partitions' highest counters, and separately for reading new records if a later check
+ * can continue. Each of these steps may delay a notification by this long.
  */
 const ARRIVALS_MS_MAX = 10_000;
-/** The number of consecutive checks that fail to read new records, after which the failure is announced. */
+/** The number of consecutive checks that fail to read all new records, after which the alert cannot be `ok`. */
 const ARRIVAL_FAILURES_MAX = 3;
 
 export class Checker {
@@ -107,16 +110,16 @@ export class Checker {
     const missed = await missedReadings(gap, (window, widthMs) =>
       this.#queries.countBuckets(window, widthMs),
     );
-    const { finding, news } = await this.#judge(missed, {
-      timeMs,
-      count: counted.count,
-      doubt: counted.doubt,
-    });
     const countedFromMs = (missed[0]?.timeMs ?? timeMs) - overMs;
     const coverage = { overMs, intervalMs, timeMs, previousMs, countedFromMs };
-    const late = heads === undefined ? [] : await this.#lateNews(heads, counted.partitions, coverage);
+    const late = new LateLines(coverage);
+    const unread = heads && (await this.#findLate(late, heads, counted.partitions));
+    const doubt = counted.doubt ?? unread;
+    const { finding, news } = await this.#judge(missed, { timeMs, count: counted.count, doubt });
     signal.throwIfAborted();
-    return { finding, news: [...news, ...late] };
+    const { notice, samples, continued } = late;
+    if (continued > 0) warn(`late matches are still arriving: ${continued} more`);
+    return { finding, news: notice === undefined ? news : [...news, { subject: notice, samples }] };
   }
 
   async #judge(missed: readonly Reading[], current: Reading): Promise<{ finding: Finding; news: News[] }> {
@@ -142,39 +145,36 @@ export class Checker {
   }
 
   /**
-   * Reads newly arrived records, and returns notifications about late matches. A failure does not change whether the
-   * alert is firing, and a later check resumes from the positions reached.
+   * Reads newly arrived records, and passes their matches to `late`. Returns an error if some remain unread, unless the
+   * next checks may still read them in time. Those resume from the positions reached.
    */
-  async #lateNews(
+  async #findLate(
+    late: LateLines,
     heads: Heads | MendlogError,
     partitions: readonly string[],
-    coverage: Coverage,
-  ): Promise<News[]> {
-    const { timeMs, previousMs } = coverage;
-    const { timeoutMs, signal } = this.#options;
-    const late = new LateLines(coverage);
-    const news: News[] = [];
+  ): Promise<MendlogError | undefined> {
+    const { timeMs, previousMs } = late.coverage;
+    const { timeoutMs, isOnlyCheck, signal } = this.#options;
     this.#listedMs ??= previousMs;
     try {
       if (heads instanceof MendlogError) throw heads;
       const sinceMs = periodOf(this.#rule, this.#listedMs).fromMs;
-      const untilMs = performance.now() + Math.min(timeoutMs / 2, ARRIVALS_MS_MAX);
+      const untilMs = performance.now() + Math.min(timeoutMs / 2, isOnlyCheck ? Infinity : ARRIVALS_MS_MAX);
       this.#listedMs = timeMs;
       const own = new Map(partitions.map((name) => [name, heads.get(name) ?? { head: 0, bytes: 0 }]));
       if (!(await this.#arrivals?.read(own, { late, sinceMs, untilMs })))
-        warn(
-          'more records have arrived than one check can read, so late lines among them are not reported yet',
+        throw new MendlogError(
+          'READ_TIMEOUT',
+          `more records have arrived than one check can read; use ${isOnlyCheck ? 'a longer --timeout' : 'a shorter --every'}, or --no-late`,
         );
       this.#arrivalFailures = 0;
+      return undefined;
     } catch (thrown) {
       signal.throwIfAborted();
-      const error = toMendlogError(thrown);
-      if (++this.#arrivalFailures === 1) warn(`cannot look for late lines: ${error.message}`);
-      if (this.#arrivalFailures === ARRIVAL_FAILURES_MAX)
-        news.push({ subject: { timeMs, error }, samples: [] });
+      const { code, message } = toMendlogError(thrown);
+      const error = new MendlogError(code, `cannot look for late lines: ${message}`, { cause: thrown });
+      if (++this.#arrivalFailures === 1) warn(error.message);
+      return isOnlyCheck || this.#arrivalFailures >= ARRIVAL_FAILURES_MAX ? error : undefined;
     }
-    const { notice, samples, continued } = late;
-    if (continued > 0) warn(`late matches are still arriving: ${continued} more`);
-    return notice === undefined ? news : [{ subject: notice, samples }, ...news];
   }
 }

@@ -3,13 +3,13 @@
  * check after its arrival counted. Late matches that arrive in one partition without a pause, such as an old file or a
  * sender's backlog, form a run, and each run gets one notification.
  */
-import { joinTimes, NO_TIME } from '@mendlog/query';
+import { joinTimes, NO_TIME, type QueryRow } from '@mendlog/query';
 import { type LateNotice, SAMPLES_MAX } from './rule.js';
 
 export interface Arrival {
   readonly writtenMs: number;
   readonly eventMs: number;
-  text(): string;
+  row(): QueryRow;
 }
 
 /**
@@ -45,20 +45,20 @@ const RUN_MS_MAX = 3_600_000;
 export class LateLines {
   /** The number of late lines that belong to runs that an earlier check has announced. */
   continued = 0;
-  readonly samples: string[] = [];
-  readonly #coverage: Coverage;
+  readonly samples: QueryRow[] = [];
+  readonly coverage: Coverage;
   readonly #noticed = new Set<string>();
   #count = 0;
   #dated = NO_TIME;
 
   constructor(coverage: Coverage) {
-    this.#coverage = coverage;
+    this.coverage = coverage;
   }
 
   get notice(): LateNotice | undefined {
     return this.#count === 0
       ? undefined
-      : { timeMs: this.#coverage.timeMs, late: this.#count, dated: this.#dated };
+      : { timeMs: this.coverage.timeMs, late: this.#count, dated: this.#dated };
   }
 
   /** Counts a match if it is late, and returns the partition's updated run of late matches. */
@@ -67,19 +67,19 @@ export class LateLines {
     const { writtenMs, eventMs } = arrival;
     const continues =
       run !== undefined &&
-      Math.abs(writtenMs - run.lastMs) < Math.min(this.#coverage.overMs, PAUSE_MS_MAX) &&
+      Math.abs(writtenMs - run.lastMs) < Math.min(this.coverage.overMs, PAUSE_MS_MAX) &&
       writtenMs - run.noticedMs < RUN_MS_MAX;
     if (!continues) this.#noticed.add(partition);
     if (this.#noticed.has(partition)) {
       this.#count++;
       this.#dated = joinTimes(this.#dated, { fromMs: eventMs, toMs: eventMs });
-      if (this.samples.length < SAMPLES_MAX) this.samples.push(arrival.text());
+      if (this.samples.length < SAMPLES_MAX) this.samples.push(arrival.row());
     } else this.continued++;
     return { noticedMs: continues ? run.noticedMs : writtenMs, lastMs: writtenMs };
   }
 
   #isLate({ writtenMs, eventMs }: Arrival): boolean {
-    const { overMs, intervalMs, timeMs, previousMs, countedFromMs } = this.#coverage;
+    const { overMs, intervalMs, timeMs, previousMs, countedFromMs } = this.coverage;
     if (eventMs >= countedFromMs) return eventMs > timeMs + Math.min(overMs, LEAD_MS_MAX);
     // The event time is before the counted window. A line written before the previous check is late only if it was
     // already too old, when written, to be counted within one interval.

@@ -2,9 +2,12 @@
  * Formats an alert's notifications for a terminal and for Slack. Text from logs, queries and errors is escaped, so that
  * it cannot become markup.
  */
+import type { QueryRow } from '@mendlog/query';
 import { durationText } from '../flags/value-parsers.js';
 import { safeJson, safeText } from '../terminal/terminal-text.js';
 import { type AlertRule, type Finding, type LateNotice, periodOf } from './rule.js';
+import { sampleOf } from './sample.js';
+import { literal } from './slack-text.js';
 
 type Subject = Finding | LateNotice;
 
@@ -19,11 +22,6 @@ const HEADINGS = {
   unknown: 'Cannot check',
   late: 'Late',
 } as const;
-/**
- * Escapes for Slack's markup. A backtick could end the code block and has no escape in Slack, so it is written as in
- * JSON.
- */
-const ESCAPES: Readonly<Record<string, string>> = { '&': '&amp;', '<': '&lt;', '>': '&gt;', '`': '\\u0060' };
 
 export function textLines(rule: AlertRule, subjects: readonly Subject[]): string {
   return subjects
@@ -39,11 +37,7 @@ export function jsonLines(subjects: readonly Subject[], current: Finding): strin
   const lines = new Map<Finding, object>();
   for (const one of subjects) {
     if ('state' in one) lines.set(one, { ...lines.get(one) });
-    else
-      lines.set(current, {
-        ...lines.get(current),
-        ...('late' in one ? { late: one.late } : { lateError: one.error }),
-      });
+    else lines.set(current, { late: one.late });
   }
   return [...lines]
     .map(
@@ -56,19 +50,21 @@ export function jsonLines(subjects: readonly Subject[], current: Finding): strin
 export function webhookBody(
   rule: AlertRule,
   subject: Subject,
-  { samples, consoleUrl }: { readonly samples: readonly string[]; readonly consoleUrl: string | undefined },
+  { samples, consoleUrl }: { readonly samples: readonly QueryRow[]; readonly consoleUrl: string | undefined },
 ): string {
   const summary = summaryOf(rule, subject);
   const hasFailed = 'error' in subject;
-  const details = hasFailed ? [summary] : samples;
+  const details = hasFailed
+    ? [literal(summary, LINE_LENGTH_MAX)]
+    : samples.map((row) => sampleOf(row, LINE_LENGTH_MAX));
   const lines = [
-    `*${HEADINGS[kindOf(subject)]}* \`${literal(`${rule.patterns.join(',')} ${rule.query}`)}\``,
+    `*${HEADINGS[kindOf(subject)]}* \`${literal(`${rule.patterns.join(',')} ${rule.query}`, LINE_LENGTH_MAX)}\``,
     `${hasFailed ? 'The query failed' : summary} at ${iso(subject.timeMs)}`,
     ...(subject.missed ? ['This message is late, because the check could not run at that time.'] : []),
     ...('late' in subject
       ? ['Late lines that follow these without a pause get no message of their own.']
       : []),
-    ...(details.length > 0 ? ['```', ...details.map(literal), '```'] : []),
+    ...(details.length > 0 ? ['```', ...details, '```'] : []),
   ];
   if (consoleUrl !== undefined) {
     const { fromMs, toMs } = 'dated' in subject ? subject.dated : periodOf(rule, subject.timeMs);
@@ -89,8 +85,7 @@ function kindOf(subject: Subject): keyof typeof HEADINGS {
 }
 
 function summaryOf({ overMs, above, below }: AlertRule, subject: Subject): string {
-  if ('error' in subject)
-    return `${'state' in subject ? '' : 'cannot look for late lines: '}${subject.error.code}: ${subject.error.message}`;
+  if ('error' in subject) return `${subject.error.code}: ${subject.error.message}`;
   const period = durationText(overMs);
   const count = 'late' in subject ? subject.late : subject.count;
   const matches = count === 1 ? '1 match' : `${count} matches`;
@@ -102,13 +97,4 @@ function summaryOf({ overMs, above, below }: AlertRule, subject: Subject): strin
 
 function iso(timeMs: number): string {
   return new Date(timeMs).toISOString();
-}
-
-function literal(text: string): string {
-  let line = '';
-  for (const character of text) {
-    if (line.length >= LINE_LENGTH_MAX) return `${line}…`;
-    line += ESCAPES[character] ?? safeText(character);
-  }
-  return line;
 }

@@ -1,5 +1,6 @@
 /** The queries of an alert, which select records by event time. */
 import { MendlogError, type TimeWindow } from '@mendlog/core';
+import type { QueryRow } from '@mendlog/query';
 import { kindOf } from '../search/query-warnings.js';
 import { warn } from '../terminal/standard-error.js';
 import type { ClusterCalls } from './cluster-calls.js';
@@ -52,13 +53,13 @@ export class AlertQueries {
     return new Map(rows.map(({ _time, matches }) => [Date.parse(String(_time)), Number(matches)]));
   }
 
-  async samples(timeMs: number): Promise<string[]> {
+  async samples(timeMs: number): Promise<readonly QueryRow[]> {
     const { patterns, query } = this.#rule;
     const range = rangeOf(periodOf(this.#rule, timeMs));
     const { rows } = await this.#calls.send((client, how) =>
-      client.query(patterns, `${query} | fields _raw`, { ...range, ...how, limit: SAMPLES_MAX }),
+      client.query(patterns, query, { ...range, ...how, limit: SAMPLES_MAX }),
     );
-    return rows.map(({ _raw = '' }) => String(_raw));
+    return rows;
   }
 }
 

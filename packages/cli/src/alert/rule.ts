@@ -31,11 +31,8 @@ export type Reading = Count | Failure;
 export type Finding =
   (Count & { readonly state: 'ok' | 'pending' | 'firing' }) | (Failure & { readonly state: 'unknown' });
 
-/**
- * A notification about late matches: their number and the range of their event times, or the error that prevented
- * looking for them. It does not affect the alert's state.
- */
-export type LateNotice = (Checked & { readonly late: number; readonly dated: TimeWindow }) | Failure;
+/** A notification about late matches: their number and the range of their event times. It does not affect the state. */
+export type LateNotice = Checked & { readonly late: number; readonly dated: TimeWindow };
 
 /** The maximum number of sample log lines in a notification. */
 export const SAMPLES_MAX = 5;

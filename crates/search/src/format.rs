@@ -5,6 +5,7 @@
 //! two. Stored block summaries depend on the result: raise SUMMARY_RULES and SEARCH_RULES with any change to
 //! it.
 
+mod added_fields;
 mod aliases;
 mod crashes;
 pub mod custom;
@@ -32,6 +33,7 @@ mod zones;
 
 use std::ops::Range;
 
+use crate::escapes::Decoded;
 use crate::fields::{Field, Fields, Source, Span, TextFields};
 use crate::json::is_json;
 use crate::octal::{self, Certainty};
@@ -80,18 +82,31 @@ pub fn is_layout_field(name: &[u8]) -> bool {
 /// Detects the format of a line and appends its fields to `fields`. Returns the detected event, and the span
 /// of the raw line in `fields`.
 pub fn detect(line: &[u8], fields: &mut Fields) -> (Event, Span) {
-    let raw = fields.store(line);
-    if !may_have_colours(line) {
-        return (read_record(Source { bytes: line, start: raw.start }, fields), raw);
+    let record = Source { bytes: line, start: fields.store(line).start };
+    let Some((text, labels)) = added_fields::split(line) else {
+        return (with_inferred(fields, |fields| read_coloured(record, fields)), record.span());
+    };
+    let mut decoded = Decoded::default();
+    let mut line = record.part(text.raw);
+    if text.has_escapes {
+        let (bytes, escaped) = (text.text(&mut decoded), line.span());
+        line = Source { bytes, start: fields.store(bytes).start };
+        fields.trace.unescaped.push((line.span(), escaped));
     }
-    fields.trace.has_colours = true;
-    let plain = without_colours(line);
-    let start = fields.store(&plain).start;
-    (read_record(Source { bytes: &plain, start }, fields), raw)
+    let read = |fields: &mut Fields| read_coloured(line, fields);
+    (with_inferred(fields, |fields| added_fields::read(record.part(labels), fields, read)), line.span())
 }
 
-fn read_record(line: Source, fields: &mut Fields) -> Event {
-    with_inferred(fields, |fields| read_line(line, fields, 0))
+/// Reads a whole line, which may have terminal colours.
+#[inline(always)]
+fn read_coloured(line: Source, fields: &mut Fields) -> Event {
+    if !may_have_colours(line.bytes) {
+        return read_line(line, fields, 0);
+    }
+    fields.trace.has_colours = true;
+    let plain = without_colours(line.bytes);
+    let start = fields.store(&plain).start;
+    read_line(Source { bytes: &plain, start }, fields, 0)
 }
 
 /// Calls `read`, then adds the inferred fields: aliases of the fields that were read, and the fields of a

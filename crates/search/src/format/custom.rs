@@ -16,8 +16,9 @@ mod time_layout;
 use super::level::{Level, Scale};
 use super::precedence::Holder;
 use super::stated_time::StatedTime;
-use super::{Event, detect, read_message, read_structured, with_inferred};
+use super::{Event, added_fields, detect, read_message, read_structured, with_inferred};
 use crate::Error;
+use crate::escapes::Decoded;
 use crate::fields::{Field, Fields, Kind, Source, Span, TextFields, is_within};
 use crate::json::Leaf;
 use crate::readable::{may_have_colours, without_colours};
@@ -76,6 +77,14 @@ impl CustomFormat {
     /// Appends the line's fields, using this format first and built-in detection for what it does not find.
     /// Returns the event and the span of the line itself.
     pub fn detect(&self, line: &[u8], fields: &mut Fields) -> (Event, Span) {
+        let Some((text, labels)) = added_fields::split(line) else { return self.detect_line(line, fields) };
+        let labels = Source { bytes: labels, start: fields.store(labels).start };
+        added_fields::read(labels, fields, |fields| {
+            self.detect_line(text.text(&mut Decoded::default()), fields)
+        })
+    }
+
+    fn detect_line(&self, line: &[u8], fields: &mut Fields) -> (Event, Span) {
         let first = fields.list.len();
         fields.trace.displaced.clear();
         fields.text_fields = self.text_fields;

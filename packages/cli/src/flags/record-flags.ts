@@ -7,6 +7,7 @@ import {
   clusterCommand,
   examples,
   exec,
+  field,
   multiline,
   outputFormat,
   readLevel,
@@ -29,6 +30,7 @@ export function addWriteCommands(program: Command): void {
       'store invalid lines as text or bytes, and skip overlong ones, instead of stopping',
     )
     .addOption(multiline())
+    .addOption(field())
     .option(
       '--if-head <counter>',
       `store the values, all or none, only if this is the highest counter ${CONDITION_NOTE}`,

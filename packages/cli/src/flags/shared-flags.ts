@@ -4,7 +4,7 @@ import { type Command, Help, Option } from 'commander';
 import { exitStatusOf } from '../common/exit-status.js';
 import { type CommandRun, run } from '../common/run-command.js';
 import { namingTokenSource } from '../connection/token-variable.js';
-import { listed, regularExpression } from './value-parsers.js';
+import { addedField, listed, regularExpression } from './value-parsers.js';
 
 export const SECRET_FILE = [
   '--secret-file <file>',
@@ -66,6 +66,12 @@ export function multiline(): Option {
     '--multiline <pattern>',
     'auto to join stack traces and lines without a time, or a regular expression for the first line of each record',
   ).argParser((text) => (text === 'auto' ? text : regularExpression(text)));
+}
+
+export function field(): Option {
+  return new Option('--field <name=value>', 'add a field to each line, for queries (repeatable)').argParser(
+    addedField,
+  );
 }
 
 export function readLevel(): Option {

@@ -1,6 +1,6 @@
 /** Defines `mendlog ship`. */
 import { type Command, Option } from 'commander';
-import { clusterCommand, examples, exec, multiline, writeLevel } from './shared-flags.js';
+import { clusterCommand, examples, exec, field, multiline, writeLevel } from './shared-flags.js';
 import { listed } from './value-parsers.js';
 
 export function addShipCommand(program: Command): void {
@@ -14,6 +14,7 @@ export function addShipCommand(program: Command): void {
     .description('follow log files through rotations and restarts, or receive syslog')
     .option('--state <dir>', 'directory for the positions in the files (created if missing)')
     .addOption(multiline().default('traces', 'join only stack traces and indented lines'))
+    .addOption(field())
     .option('--once', 'exit at the end of the files instead of following them')
     .addOption(
       new Option(

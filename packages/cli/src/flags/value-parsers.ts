@@ -1,6 +1,7 @@
 /** Argument parsers for commander. Each reports an invalid value in one sentence. */
 import { messageOf, UNITS_MS } from '@mendlog/core';
 import { InvalidArgumentError } from 'commander';
+import type { AddedFields } from '../records/field-envelope.js';
 
 export function numberFrom(least: number, most: number): (text: string) => number {
   return (text) => {
@@ -23,6 +24,24 @@ export function integerFrom(least: number, most: number): (text: string) => numb
 /** Collects the values of a repeatable option. Each occurrence may be a comma-separated list. */
 export function listed(text: string, before: readonly string[] = []): readonly string[] {
   return [...before, ...text.split(',').map((one) => one.trim())].filter((one) => one !== '');
+}
+
+/** Every record repeats the added fields. */
+const FIELDS_BYTES_MAX = 4096;
+
+/** Collects the values of a repeatable `NAME=VALUE` option. */
+export function addedField(text: string, before: AddedFields = {}): AddedFields {
+  const [, name, value] = /^([^=]*)=(.+)$/s.exec(text) ?? [];
+  if (name === undefined || value === undefined)
+    throw new InvalidArgumentError('expected a name and a value, such as host=web1');
+  if (!/^\p{L}[\p{L}\p{N}_-]*(\.[\p{L}\p{N}_-]+)*$/u.test(name))
+    throw new InvalidArgumentError(
+      'a name must start with a letter, and have only letters, digits, _, - and inner dots',
+    );
+  if (Object.hasOwn(before, name)) throw new InvalidArgumentError(`${name} is given twice`);
+  const fields = { ...before, [name]: value };
+  if (Buffer.byteLength(JSON.stringify(fields)) <= FIELDS_BYTES_MAX) return fields;
+  throw new InvalidArgumentError(`all fields together can have at most ${FIELDS_BYTES_MAX} bytes`);
 }
 
 export function regularExpression(text: string): RegExp {

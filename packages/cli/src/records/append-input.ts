@@ -9,6 +9,7 @@ import { counted } from '../terminal/format-numbers.js';
 import { Progress } from '../terminal/progress.js';
 import { say } from '../terminal/standard-error.js';
 import { BadLines } from './bad-lines.js';
+import type { AddedFields } from './field-envelope.js';
 import { inputLines } from './input-lines.js';
 import { type BatchTarget, LineAppender } from './line-appender.js';
 import { LineJoiner, type Multiline } from './line-joiner.js';
@@ -20,6 +21,7 @@ export interface InputOptions {
   readonly consistency?: WriteLevel;
   readonly keepGoing?: boolean;
   readonly multiline?: Multiline;
+  readonly field?: AddedFields;
   readonly json?: boolean;
 }
 
@@ -31,7 +33,7 @@ export async function appendInput(
   const { stdin } = process;
   const { keepGoing, multiline, json = false } = options;
   if (stdin.isTTY) say('Each line that you type becomes a record. Press Ctrl-D to finish.');
-  const bad = keepGoing ? new BadLines(say) : undefined;
+  const bad = keepGoing ? new BadLines(say, options.field) : undefined;
   const appender = new LineAppender(partition, {
     ...options,
     // When following a log the next line may take a long time, so stop reading immediately.

@@ -32,7 +32,7 @@ export async function runAppend(
       'BAD_REQUEST',
       '--if-head needs the values as arguments, because stdin is stored in several writes',
     );
-  const given = values.map((value) => storedValue(Buffer.from(value), options.format));
+  const given = values.map((value) => storedValue(Buffer.from(value), options.format, options.field));
   await using cluster = await connectCluster(options, signal, { timeoutMs: TIMEOUT_MS });
   const partition = cluster.client.partition(name, { codec: bytesCodec });
   if (given.length === 0) {

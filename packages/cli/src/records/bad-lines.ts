@@ -2,6 +2,7 @@
 import { isUtf8 } from 'node:buffer';
 import { LIMITS } from '@mendlog/core';
 import { counted } from '../terminal/format-numbers.js';
+import { type AddedFields, withFields } from './field-envelope.js';
 
 const OUTCOMES = {
   storedAsText: 'stored as text',
@@ -16,25 +17,32 @@ const REPORTED_MAX = 10;
 export class BadLines {
   readonly counts: Record<Outcome, number> = { storedAsText: 0, storedAsBytes: 0, skipped: 0 };
   readonly #warn: (message: string) => void;
+  readonly #fields: AddedFields | undefined;
 
   /** `warn` is called as bad lines are found, because a live pipe may never end and so never reach the summary. */
-  constructor(warn: (message: string) => void) {
+  constructor(warn: (message: string) => void, fields?: AddedFields) {
     this.#warn = warn;
+    this.#fields = fields;
   }
 
   /** Returns the value to store for a line that its format rejects, or undefined to skip the line. */
   salvage(line: Uint8Array, number: number): Uint8Array | undefined {
-    if (line.length > LIMITS.valueBytesMax) {
-      this.#count('skipped', number, `is longer than ${LIMITS.valueBytesMax} bytes`);
+    const wrapped = this.#fields && withFields(line, this.#fields);
+    if ((wrapped ?? line).length > LIMITS.valueBytesMax) {
+      this.#count(
+        'skipped',
+        number,
+        `is longer than ${LIMITS.valueBytesMax} bytes${wrapped ? ' with its fields' : ''}`,
+      );
       return undefined;
     }
     const quoted = isUtf8(line) ? Buffer.from(JSON.stringify(Buffer.from(line).toString())) : undefined;
     if (quoted !== undefined && quoted.length <= LIMITS.valueBytesMax) {
       this.#count('storedAsText', number, 'is not JSON');
-      return quoted;
+      return wrapped ?? quoted;
     }
     this.#count('storedAsBytes', number, quoted ? 'is too long for a JSON string' : 'is not UTF-8');
-    return line;
+    return wrapped ?? line;
   }
 
   /** Returns a phrase for each outcome that has occurred, such as `2 lines skipped`. */

@@ -8,6 +8,7 @@ import type { AppendRetries } from '@mendlog/client/internal';
 import { type Backoff, LIMITS, type MendlogError, toMendlogError } from '@mendlog/core';
 import { type AppendBudget, isOutcomeUnknown } from '@mendlog/core/quorum';
 import { isBlank } from '@mendlog/node/split-input';
+import type { AddedFields } from './field-envelope.js';
 import { storedValue, type ValueFormat } from './value-format.js';
 
 export interface BatchTarget {
@@ -43,6 +44,7 @@ const DRAIN_MS = 2000;
 
 export interface LineAppenderOptions {
   readonly format: ValueFormat;
+  readonly field?: AddedFields;
   /** Called when no more lines are wanted: at the first failure, or when the appender is stopped. */
   readonly onEnough?: () => void;
   /** Returns the value to store for an invalid line, or undefined to skip it. By default the line fails. */
@@ -54,6 +56,7 @@ export class LineAppender {
   unit: 'line' | 'element' = 'line';
   readonly #target: BatchTarget;
   readonly #format: ValueFormat;
+  readonly #fields: AddedFields | undefined;
   readonly #batches: Batch[] = [];
   readonly #onEnough: (() => void) | undefined;
   readonly #onInvalid: LineAppenderOptions['onInvalid'];
@@ -67,9 +70,10 @@ export class LineAppender {
   #isOver = false;
   #waiting: { readonly until: () => boolean; readonly resolve: () => void } | undefined;
 
-  constructor(target: BatchTarget, { format, onEnough, onInvalid }: LineAppenderOptions) {
+  constructor(target: BatchTarget, { format, field, onEnough, onInvalid }: LineAppenderOptions) {
     this.#target = target;
     this.#format = format;
+    this.#fields = field;
     this.#onEnough = onEnough;
     this.#onInvalid = onInvalid;
   }
@@ -145,7 +149,7 @@ export class LineAppender {
 
   #valueOf(line: Uint8Array, number: number): Uint8Array | undefined {
     try {
-      return storedValue(line, this.#format);
+      return storedValue(line, this.#format, this.#fields);
     } catch (thrown) {
       if (this.#onInvalid === undefined) this.#fail({ number, isInvalid: true }, thrown);
       return this.#onInvalid?.(line, number);

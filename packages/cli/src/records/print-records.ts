@@ -11,6 +11,7 @@
  */
 import { OutputLines } from '../terminal/output-lines.js';
 import { safeJson, safeText } from '../terminal/terminal-text.js';
+import { lineIn } from './field-envelope.js';
 import { rawValue, shownValue, storedForPerson, valueForPerson } from './shown-value.js';
 
 export interface PrintedRecord {
@@ -40,7 +41,9 @@ export class RecordPrinter {
     if (json) this.#lineOf = jsonLine;
     else if (format === 'bytes')
       this.#lineOf = ({ value = NO_VALUE }) => (isTTY ? storedForPerson(value) : value);
-    else if (raw) this.#lineOf = ({ value = NO_VALUE }) => (isTTY ? valueForPerson(value) : rawValue(value));
+    else if (raw)
+      this.#lineOf = ({ value = NO_VALUE }) =>
+        isTTY ? valueForPerson(lineIn(value) ?? value) : rawValue(value);
     else this.#lineOf = isTTY ? lineForPerson : tabbedLine;
   }
 

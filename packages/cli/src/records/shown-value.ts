@@ -1,6 +1,7 @@
 /** Formats stored values for display. */
 import { isUtf8 } from 'node:buffer';
 import { safeJson, safeText } from '../terminal/terminal-text.js';
+import { lineIn } from './field-envelope.js';
 
 export type ShownValue =
   /** The value as single-line JSON. Text that is not JSON becomes a JSON string. */
@@ -31,8 +32,10 @@ export function storedForPerson(bytes: Uint8Array): string {
   return isUtf8(bytes) ? safeText(Buffer.from(bytes).toString()) : valueForPerson(bytes);
 }
 
-/** Formats a value for another program: text is unquoted, binary data is unchanged. */
+/** Formats a value for another program: text is unquoted, a line loses its added fields, binary data is unchanged. */
 export function rawValue(bytes: Uint8Array): Uint8Array | string {
+  const line = lineIn(bytes);
+  if (line !== undefined) return line;
   const shown = shownValue(bytes);
   return 'base64' in shown ? bytes : (shown.text ?? shown.json);
 }

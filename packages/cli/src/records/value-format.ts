@@ -1,6 +1,7 @@
 /** Converts input values to the bytes that are stored. */
 import { isUtf8 } from 'node:buffer';
 import { LIMITS, MendlogError } from '@mendlog/core';
+import { type AddedFields, withFields } from './field-envelope.js';
 
 /**
  * The input formats of a value. `text` is stored as a JSON string, which the client's default codec decodes. `json` is
@@ -10,12 +11,13 @@ export const VALUE_FORMATS = ['text', 'json', 'bytes'] as const;
 export type ValueFormat = (typeof VALUE_FORMATS)[number];
 
 /** Returns the bytes to store for an input value. Throws BAD_REQUEST or TOO_LARGE if the value is invalid. */
-export function storedValue(given: Uint8Array, format: ValueFormat): Uint8Array {
+export function storedValue(given: Uint8Array, format: ValueFormat, fields?: AddedFields): Uint8Array {
   // Oversized input may have been truncated, so do not report it as invalid JSON.
   const isTooLong = given.length > LIMITS.valueBytesMax;
-  const value = format === 'bytes' || isTooLong ? given : Buffer.from(jsonOf(given, format));
+  const plain = format === 'bytes' || isTooLong ? given : Buffer.from(jsonOf(given, format));
+  const value = fields === undefined || isTooLong ? plain : withFields(given, fields);
   if (value.length <= LIMITS.valueBytesMax) return value;
-  const form = isTooLong ? '' : ' as a JSON string';
+  const form = isTooLong ? '' : fields ? ' with its fields' : ' as a JSON string';
   throw new MendlogError(
     'TOO_LARGE',
     `the value has ${value.length} bytes${form}, but the limit is ${LIMITS.valueBytesMax}`,

@@ -4,17 +4,27 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Client } from '@mendlog/client';
 import { appendBatch, poolOf } from '@mendlog/client/internal';
-import { type Backoff, backoffMs, type MendlogError, toMendlogError } from '@mendlog/core';
+import { type Backoff, backoffMs, LIMITS, type MendlogError, toMendlogError } from '@mendlog/core';
 import { type AppendBudget, isOutcomeUnknown, type WriteLevel } from '@mendlog/core/quorum';
 import { unlessAborted } from '../common/signals.js';
 import { type ClusterOptions, connectCluster, type RunningCluster } from '../connection/connect-cluster.js';
+import { type AddedFields, partsWithFields } from '../records/field-envelope.js';
 import { warn } from '../terminal/standard-error.js';
+import { warnRarely } from './messages.js';
 import { localZone, PartitionZones } from './partition-zones.js';
 
 export interface WriterOptions extends ClusterOptions {
   readonly partition: string;
   readonly consistency?: WriteLevel;
   readonly syslog?: readonly string[];
+  readonly field?: AddedFields;
+}
+
+interface Group {
+  readonly partition: string;
+  readonly values: readonly Uint8Array[];
+  /** The lines, without added fields, whose time zone is checked before the values are written. */
+  readonly lines: readonly Uint8Array[];
 }
 
 /**
@@ -63,6 +73,21 @@ export class BatchWriter implements AsyncDisposable {
     mayGiveUp: () => boolean,
     partition = this.#options.partition,
   ): Promise<boolean> {
+    const { field } = this.#options;
+    const groups = field === undefined ? [values] : groupsOf(values, field);
+    // Giving up on a later group would make the next start repeat the earlier ones.
+    for (const [i, group] of groups.entries())
+      if (
+        !(await this.#writeGroup(
+          { partition, values: group, lines: i === 0 ? values : [] },
+          () => i === 0 && mayGiveUp(),
+        ))
+      )
+        return false;
+    return true;
+  }
+
+  async #writeGroup({ partition, values, lines }: Group, mayGiveUp: () => boolean): Promise<boolean> {
     const { signal } = this.#ended;
     let failures = 0;
     let latest: MendlogError | undefined;
@@ -82,7 +107,7 @@ export class BatchWriter implements AsyncDisposable {
       try {
         signal.throwIfAborted();
         this.#client ??= await unlessAborted(signal, this.#connect());
-        if (this.#zones !== undefined) await unlessAborted(signal, this.#zones.settle(partition, values));
+        if (this.#zones !== undefined) await unlessAborted(signal, this.#zones.settle(partition, lines));
         sent = values.length;
         this.inDoubt += sent;
         if (sent > 0) await unlessAborted(signal, appendBatch(this.#client, batch));
@@ -144,4 +169,24 @@ export class BatchWriter implements AsyncDisposable {
       throw thrown;
     }
   }
+}
+
+/** Adds the fields to a batch's lines. That can multiply its size, so the result is divided into writes that fit. */
+function groupsOf(lines: readonly Uint8Array[], fields: AddedFields): Uint8Array[][] {
+  let [group, bytes]: [Uint8Array[], number] = [[], 0];
+  const groups = [group];
+  for (const line of lines) {
+    const parts = partsWithFields(line, fields);
+    if (parts.length > 1)
+      warnRarely('a line is over 1 MiB with its fields, and is stored as several records');
+    for (const part of parts) {
+      if (bytes >= LIMITS.messageBytesMax / 2 || group.length === LIMITS.batchRecordsMax) {
+        [group, bytes] = [[], 0];
+        groups.push(group);
+      }
+      group.push(part);
+      bytes += part.length;
+    }
+  }
+  return groups;
 }

@@ -2,7 +2,6 @@
 import { concat } from './bytes.js';
 import { LIMITS } from './limits.js';
 
-const { valueBytesMax } = LIMITS;
 const [QUOTE, BACKSLASH, OPEN, CLOSE, U] = [0x22, 0x5c, 0x7b, 0x7d, 0x75];
 /** The first two digits of an escape for the second half of a surrogate pair. */
 const LOW_SURROGATE = /^d[c-f]$/i;
@@ -11,7 +10,7 @@ const LOW_SURROGATE = /^d[c-f]$/i;
  * Cuts a value that exceeds the size limit of a record into several. A JSON object is cut within its longest string, and
  * each part repeats the rest. So the parts can be decoded, and a query or an erasure by a field finds them all.
  */
-export function partsOf(value: Uint8Array): Uint8Array[] {
+export function partsOf(value: Uint8Array, valueBytesMax: number = LIMITS.valueBytesMax): Uint8Array[] {
   if (value.length <= valueBytesMax) return [value];
   const text = value[0] === OPEN && value.at(-1) === CLOSE ? longestString(value) : undefined;
   const isJson = text !== undefined && value.length - (text.to - text.from) <= valueBytesMax / 2;

@@ -14,6 +14,9 @@ import { beforeAll, expect, test } from 'vitest';
 import { inKit, install } from '../../bench/src/comparison/kits.js';
 import { answerOf, victoriaLogs } from '../../bench/src/logs/stores.js';
 
+type Panel = { targets: [{ queryType: string; expr: string }] };
+type Alerts = { data: { alerts: { state: string; name: string; labels: Record<string, string> }[] } };
+
 const START_MS = 1_798_000_000_000;
 const COUNT = 3000;
 
@@ -68,8 +71,12 @@ const FILTERS = [
   '_time:[1798010000, 1798020000] contains_any("paid", "job 7")',
   '_time:>2026-12-23T09:00:00.000000000Z',
 ];
-const REQUESTS: [string, Record<string, string> | string[][]][] = [
-  ...FILTERS.flatMap((filter) => {
+type Parameters = Record<string, string> | [string, string][];
+/** A route, its parameters, and the query for VictoriaLogs if it needs another. */
+type Request = [route: string, parameters: Parameters, query?: string];
+
+const REQUESTS: Request[] = [
+  ...FILTERS.flatMap((filter): Request[] => {
     const query = `${APPS} (${filter})`;
     return [
       ['query', { query, limit: '1200', ...RANGE }],
@@ -86,7 +93,7 @@ const REQUESTS: [string, Record<string, string> | string[][]][] = [
       ['streams', { query, ...RANGE }],
       ['stream_field_names', { query, ...RANGE }],
       ['stream_field_values', { query, field: 'partition', ...RANGE }],
-    ] as const;
+    ];
   }),
   [
     'query',
@@ -159,7 +166,7 @@ function comparable(route: string, text: string): unknown {
     if (typeof value === 'string' && /^\d+\.\d+$/.test(value)) return Number(value).toPrecision(8);
     if (typeof value === 'number') return Math.round(value * 100) / 100;
     if (!Array.isArray(value) || typeof value[0] !== 'object' || Array.isArray(value[0])) return value;
-    const idOf = (one) =>
+    const idOf = (one: Record<string, object>) =>
       JSON.stringify(one.value ?? '') + JSON.stringify(Object.entries(one.metric ?? one.fields ?? {}).sort());
     return value.filter((one) => one.value !== '_stream_id').sort((a, b) => idOf(a).localeCompare(idOf(b)));
   };
@@ -195,7 +202,7 @@ test('VictoriaLogs API: every route responds as the real one does, also while a 
   await using _other = run(...victoriaLogs.command(join(folder.path, 'data'), address), folder.path);
   await using cluster = await BareCluster.start();
   const [ours, theirs] = [cluster.urlOf('n1'), `http://${address}`];
-  const ask = async (url: string, route: string, parameters) =>
+  const ask = async (url: string, route: string, parameters: Parameters) =>
     comparable(
       route,
       await answerOf(`${url}/select/logsql/${route}?${new URLSearchParams(parameters)}`, { method: 'POST' }),
@@ -211,7 +218,7 @@ test('VictoriaLogs API: every route responds as the real one does, also while a 
       body: events.map(([line]) => line).join('\n'),
     });
     const body = events
-      .map(([, fields], n) => JSON.stringify({ ...fields, _time: times[n], partition }))
+      .map(([, fields], n) => JSON.stringify({ ...Object(fields), _time: times[n], partition }))
       .join('\n');
     await answerOf(`${theirs}/insert/jsonline?_stream_fields=partition`, { method: 'POST', body });
   }
@@ -220,7 +227,7 @@ test('VictoriaLogs API: every route responds as the real one does, also while a 
   const dashboard = JSON.parse(
     readFileSync(join(import.meta.dirname, '../../ops/grafana/logs/dashboard.json'), 'utf8'),
   );
-  const panels = dashboard.panels.map(({ targets: [{ queryType, expr }] }) => {
+  const panels: Request[] = dashboard.panels.map(({ targets: [{ queryType, expr }] }: Panel): Request => {
     const query = expr.replace('$partition', '"api","worker"').replace(/\$\{filter:raw\}/, 'took:>20');
     // VictoriaLogs compares levels as text.
     const same = query.replace('level:>=error', 'level:in(error, fatal)');
@@ -266,7 +273,7 @@ test('VictoriaLogs API: while a node is killed, vmalert fires and resolves, and 
   ];
   await using vmalert = run(inKit('vmalert', 'bin/vmalert'), flags, folder.path);
   const firing = async () => {
-    const { data } = JSON.parse(await answerOf(`http://${address}/api/v1/alerts`));
+    const { data }: Alerts = JSON.parse(await answerOf(`http://${address}/api/v1/alerts`));
     return data.alerts
       .filter(({ state }) => state === 'firing')
       .map(({ name, labels }) => `${name} ${labels.hostname}`)

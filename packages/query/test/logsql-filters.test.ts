@@ -23,7 +23,7 @@ const found = (query: string) =>
 const translate = (query: string) =>
   translateLogsql(normalizeLogsql(query), { filters: [], window: ALL_TIME, nowMs: START_MS + 3000 });
 
-const FILTERS = [
+const FILTERS: [string, string][] = [
   ['host:in(web1, "web10")', '01'],
   ['host:in(web1,"")', '023'],
   ['host:in(*)', '0123'],
@@ -84,7 +84,7 @@ describe('LogsQL filters', () => {
     ['{a="b"', 'a comma or }'],
     [`a:in(${'x,'.repeat(129)})`, '128 terms'],
     [`a:${'!'.repeat(2000)}x`, 'levels of nesting'],
-  ])('%s is refused', ([query, message]) => {
+  ])('%s is refused', ([query = '', message]) => {
     expect(() => found(query)).toThrow(message);
   });
 
@@ -157,7 +157,7 @@ describe('queries for the API of VictoriaLogs', () => {
     ['level_extracted:WARNING', '1'],
     ['_time:1s', '23'],
     ['* | extract "disk <level>\\n" | filter level:full', '0'],
-  ])('%s', ([query, expected]) => {
+  ])('%s', ([query = '', expected]) => {
     expect(found(translate(query).text)).toBe(expected);
   });
 
@@ -185,6 +185,6 @@ describe('queries for the API of VictoriaLogs', () => {
     ['{partition="a*"}', undefined],
     ['{partition in (*)}', undefined],
   ])('%s reads only the partitions %s', ([query, partitions]) => {
-    expect(translate(query).partitions).toEqual(partitions);
+    expect(translate(String(query)).partitions).toEqual(partitions);
   });
 });

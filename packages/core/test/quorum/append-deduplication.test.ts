@@ -1,26 +1,28 @@
 import { expect, test } from 'vitest';
+import { packItems } from '../../src/protocol/packed.js';
 import { AppendDeduplication } from '../../src/quorum/writes/append-deduplication.js';
+import type { WriteRequest } from '../../src/quorum/writes/write-queue.js';
 
-/** Looks up a trimmed append that one of three replicas remembers. The others may have held it, and cannot tell. */
-function lookUpForgotten(completes, settles) {
+/** Looks up a trimmed append that one of three replicas remembers. Another may have held it, and cannot tell. */
+function lookUpForgotten(completes: number | undefined, settles: boolean) {
   const trimmed = { version: { counter: 7, origin: 'a' }, attempt: 0, holders: 1, strangers: 1 };
-  const levels = [];
-  const reads = {
-    submit({ levelOf }, respond) {
-      levels.push(levelOf('p'));
-      respond([{ ok: true, trimmed }]);
+  const levels: unknown[] = [];
+  const lookups = new AppendDeduplication(
+    {
+      submit({ levelOf }, respond) {
+        levels.push(levelOf('p'));
+        respond([{ ok: true, frame: undefined, repaired: false, trimmed }]);
+      },
     },
-  };
-  const request = { groups: [{ partition: 'p' }], levelOf: () => 'QUORUM', settles };
+    () => ['a', 'b', 'c'],
+  );
+  const request: Partial<WriteRequest> = { groups: [packItems('p', [])], levelOf: () => 'QUORUM', settles };
   const appends = [{ question: { partition: 'p', key: new Uint8Array(1) }, completes }];
   let outcome = 'no response';
-  new AppendDeduplication(reads, () => ['a', 'b', 'c']).lookUp(
-    request,
-    [{ group: 0, appends }],
-    (outcomes) => {
-      outcome = outcomes.get(0)?.error.code ?? 'written again';
-    },
-  );
+  lookups.lookUp(request as WriteRequest, [{ group: 0, appends }], (outcomes) => {
+    const own = outcomes.get(0);
+    outcome = own === undefined ? 'written again' : own.ok ? 'found' : own.error.code;
+  });
   return { levels, outcome };
 }
 

@@ -24,7 +24,7 @@ import { heapBytesOf, jsonBytesOf } from './value-sizes.js';
 export type HandlerTable = ReadonlyMap<string, (input: unknown, caller: RequestCaller) => unknown>;
 
 export interface CallContext {
-  readonly clock: Pick<Runtime, 'now' | 'nextIteration'>;
+  readonly clock: Pick<Runtime, 'now' | 'nextIteration' | 'pause'>;
   readonly handlers: HandlerTable;
   readonly log: Log;
   readonly identity: Identity;

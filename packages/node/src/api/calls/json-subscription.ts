@@ -1,7 +1,6 @@
 /** Declares a tRPC subscription, served over WebSockets and as server-sent events. It has no REST route. */
 
 import { LIMITS, MendlogError, toMendlogError } from '@mendlog/core';
-import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { tracked } from '@trpc/server';
 import { z } from 'zod';
 import { type DeclaredPolicy, policyOf } from '../../protocol/call-policy.js';
@@ -79,7 +78,7 @@ export async function* paced<Data>(
 
 /** Charges one request to the rate limiter, and waits while that is refused. Throws if the token is invalid. */
 export async function withinRateLimit(ctx: CallContext, signal: AbortSignal): Promise<void> {
-  while (!signal.aborted && isRateLimited(ctx)) await systemRuntime.pause(RATE_LIMITED_MS, signal);
+  while (!signal.aborted && isRateLimited(ctx)) await ctx.clock.pause(RATE_LIMITED_MS, signal);
 }
 
 /** Charges one request to the rate limiter, and returns whether that was refused. Throws if the token is invalid. */

@@ -2,11 +2,19 @@
 // its responses with those of the real one.
 import { once } from 'node:events';
 import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { type Client, createClient } from '@mendlog/client';
 import { createGateway, type Gateway } from '@mendlog/node';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { soon } from '@mendlog/test-support/eventually';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+
+interface Options {
+  url?: string | undefined;
+  token?: string;
+  headers?: object;
+  signal?: AbortSignal;
+}
 
 const START_MS = 1_798_000_000_000;
 const EVENTS = Array.from({ length: 2500 }, (_, n) => ({
@@ -35,18 +43,18 @@ afterAll(async () => {
 
 function send(
   route: string,
-  parameters,
-  { url = gateway.urls[0], token = '', headers = {}, signal = undefined } = {},
+  parameters: object,
+  { url = gateway.urls[0], token = '', headers = {}, signal }: Options = {},
 ) {
   return fetch(`${url}/select/logsql/${route}`, {
     method: 'POST',
-    body: new URLSearchParams(parameters),
+    body: new URLSearchParams(parameters as Record<string, string>),
     headers: { ...headers, ...(token && { authorization: `Bearer ${token}` }) },
-    signal,
+    signal: signal ?? null,
   });
 }
 
-async function ask(route: string, parameters, options = {}) {
+async function ask(route: string, parameters: object, options: Options = {}) {
   const response = await send(route, parameters, options);
   const text = await response.text();
   if (!response.ok) return `${response.status} ${text}`;
@@ -58,13 +66,13 @@ async function ask(route: string, parameters, options = {}) {
     : JSON.parse(text);
 }
 
-async function tail(parameters, options = {}) {
+async function tail(parameters: object, options: Options = {}) {
   const leaving = new AbortController();
   const response = await send('tail', parameters, { ...options, signal: leaving.signal });
   expect(response.status).toBe(200);
   let text = '';
   const ended = (async () => {
-    for await (const part of response.body.pipeThrough(new TextDecoderStream())) text += part;
+    for await (const part of response.body?.pipeThrough(new TextDecoderStream()) ?? []) text += part;
   })().catch(() => 'broken');
   const rows = () =>
     text
@@ -99,8 +107,10 @@ test('LogsQL API: a row has the names that Grafana shows, and its health check p
 });
 
 test('LogsQL API: rows span pages, in both directions', async () => {
-  const numbers = async (parameters) =>
-    (await ask('query', { query: '{partition="api"}', ...parameters })).map(({ n }) => Number(n));
+  const numbers = async (parameters: object) =>
+    (await ask('query', { query: '{partition="api"}', ...parameters })).map(({ n }: { n: string }) =>
+      Number(n),
+    );
   const all = EVENTS.map(({ n }) => n);
   expect(await numbers({})).toEqual(all.toReversed());
   expect(await numbers({ query: '{partition="api"} | sort by (_time)' })).toEqual(all);
@@ -189,7 +199,7 @@ test('LogsQL API: a mount serves it, and a tail does not hold up a shutdown', as
   await once(server, 'listening');
   using rows = await tail(
     { query: '{partition="later"}' },
-    { url: `http://127.0.0.1:${server.address().port}/logs` },
+    { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}/logs` },
   );
   await own.client('n1').partition('later').append('hello');
   expect(await rows.until(1)).toMatchObject([{ _msg: 'hello' }]);
@@ -197,7 +207,7 @@ test('LogsQL API: a mount serves it, and a tail does not hold up a shutdown', as
   expect(await rows.ended).toBe('broken');
 });
 
-test.for([
+test.for<[string, object, string]>([
   ['query', {}, '400 .*query is required'],
   ['query', { query: '* | format "x"' }, '400 .*unknown pipe format'],
   ['query', { query: '*', start: 'yesterday' }, '400 .*start must be a time'],

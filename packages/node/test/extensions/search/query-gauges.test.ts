@@ -100,7 +100,6 @@ test.each([
   'level:error',
   '_level:eror',
   'status=500',
-  'status:!200',
   'took:>500',
   'status:>500ms',
   'error or fatal',

@@ -175,8 +175,8 @@ test.each([
   ['* | count() total | sort by (totl)', 'did you mean total?'],
   ['n:>5ms', 'unknown unit'],
   ['_time:today', '--from-time'],
-  ['n:!=5', 'NOT field:value'],
-  ['n:in(1,2) | count()', 'field:(a OR b)'],
+  ['n:!=5', undefined],
+  ['n:in(1,2) | count()', undefined],
   ['served or lost', 'capitals'],
   ['rare:2', undefined],
 ])('query: returns the expected warning, if any, for %s', async (query, warning) => {

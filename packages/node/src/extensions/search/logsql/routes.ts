@@ -1,6 +1,5 @@
 /** Serves the read API of VictoriaLogs, for its Grafana data source, `vmalert` and `vlogscli`. */
 
-import type { IncomingMessage } from 'node:http';
 import { ERROR_CODES, MendlogError } from '@mendlog/core';
 import { admitRequest } from '../../../api/calls/call-pipeline.js';
 import { errorShapeOf } from '../../../api/calls/error-shape.js';
@@ -73,7 +72,7 @@ export const LOGSQL_API: Subtree = {
 };
 
 /** To ignore a tenant would show its users the logs of all. */
-function expectNoTenant({ headers: { accountid, projectid } }: IncomingMessage): void {
+function expectNoTenant({ headers: { accountid, projectid } }: Exchange['request']): void {
   if ([accountid, projectid].some((id) => id && id !== '0'))
     throw new MendlogError(
       'BAD_REQUEST',

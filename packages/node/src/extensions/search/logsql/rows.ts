@@ -3,9 +3,9 @@
 import { ALL_RECORDS, fieldUse, NO_LIMIT, SPREADSHEET_CSV } from '@mendlog/query';
 import { stringify } from 'csv-stringify/sync';
 import { withinRateLimit } from '../../../api/calls/json-subscription.js';
+import { StreamedResponse } from '../../../api/http/streamed-response.js';
 import { invalid } from './parameters.js';
 import type { LogsqlRequest, WrittenPipe } from './request.js';
-import { jsonLine, RowStream } from './row-stream.js';
 import { fieldNames } from './values.js';
 
 interface Format {
@@ -20,7 +20,7 @@ export async function sendRows(request: LogsqlRequest): Promise<void> {
   let [skipped, left] = limit === undefined ? [0, Infinity] : [parameters.count('offset') ?? 0, limit];
   const query = request.translate(pipesOf(request, skipped + left));
   const { type, header, lineOf } = await formatOf(request);
-  const [context, stream] = [exchange.streamed('finite'), new RowStream(exchange.response, type)];
+  const [context, stream] = [exchange.streamed('finite'), new StreamedResponse(exchange.response, type)];
   for (let [cursor, start]: [string | undefined, string] = [undefined, header]; ; start = '') {
     const { rows, next } = await request.run(query, context, cursor);
     const shown = rows.slice(skipped, skipped + left);
@@ -65,4 +65,12 @@ async function formatOf(request: LogsqlRequest): Promise<Format> {
       return stringify([columns.map((name) => cellOf(row.get(name)))], SPREADSHEET_CSV);
     },
   };
+}
+
+/** A row as a line of JSON. As in VictoriaLogs, empty values are left out, and so is a row that has no other. */
+export function jsonLine(entries: readonly [string, string][]): string {
+  let members = '';
+  for (const [name, value] of entries)
+    if (value !== '') members += `,${JSON.stringify(name)}:${JSON.stringify(value)}`;
+  return members && `{${members.slice(1)}}\n`;
 }

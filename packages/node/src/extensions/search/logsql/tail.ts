@@ -2,15 +2,15 @@
 
 import { MendlogError, RecentVersions, toMendlogError } from '@mendlog/core';
 import { isAggregate, type QueryRow } from '@mendlog/query';
-import { systemRuntime } from '@mendlog/transport/system-runtime';
 import { z } from 'zod';
 import { handleAdmitted } from '../../../api/calls/call-pipeline.js';
 import { paced, withinRateLimit } from '../../../api/calls/json-subscription.js';
 import { records } from '../../../api/calls/records/procedures.js';
 import { type TailEvent, type TailRow, takeTailEvent } from '../../../api/calls/records/tail-events.js';
+import { StreamedResponse } from '../../../api/http/streamed-response.js';
 import { invalid } from './parameters.js';
 import type { LogsqlRequest } from './request.js';
-import { jsonLine, RowStream } from './row-stream.js';
+import { jsonLine } from './rows.js';
 
 const PARTITIONS_MAX = 128;
 /** How often the partitions are listed. A new one is followed from the tail's start, so none of its records is missed. */
@@ -29,7 +29,7 @@ export async function sendTail(request: LogsqlRequest): Promise<never> {
   const from = Math.max(0, parameters.nowMs - parameters.durationMs('start_offset', '5s'));
   const [ctx, stream] = [
     exchange.streamed('endless'),
-    new RowStream(exchange.response, 'application/x-ndjson'),
+    new StreamedResponse(exchange.response, 'application/x-ndjson'),
   ];
   const { signal } = stream;
   const [sent, followed] = [new RecentVersions(REMEMBERED_MAX), new Set<string>()];
@@ -75,7 +75,7 @@ export async function sendTail(request: LogsqlRequest): Promise<never> {
         follow(name).then(() => failure.reject(signal.reason), failure.reject);
       }
       if (partitions !== undefined) return;
-      await systemRuntime.pause(LIST_MS, signal);
+      await ctx.clock.pause(LIST_MS, signal);
       await withinRateLimit(ctx, signal);
     }
   }

@@ -1,9 +1,9 @@
-/** Sends the rows of a LogsQL response as they are found, no faster than the client reads them. */
+/** Sends a response in parts, no faster than the client reads them. */
 
 import { once } from 'node:events';
 import type { ServerResponse } from 'node:http';
 
-export class RowStream {
+export class StreamedResponse {
   /** Aborts when the response has ended or its client has left. */
   readonly signal: AbortSignal;
   readonly #response: ServerResponse;
@@ -29,12 +29,4 @@ export class RowStream {
     });
     await this.#drained;
   }
-}
-
-/** A row as a line of JSON. As in VictoriaLogs, empty values are left out, and so is a row that has no other. */
-export function jsonLine(entries: readonly [string, string][]): string {
-  let members = '';
-  for (const [name, value] of entries)
-    if (value !== '') members += `,${JSON.stringify(name)}:${JSON.stringify(value)}`;
-  return members && `{${members.slice(1)}}\n`;
 }

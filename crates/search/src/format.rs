@@ -5,7 +5,7 @@
 //! two. Stored block summaries depend on the result: raise SUMMARY_RULES and SEARCH_RULES with any change to
 //! it.
 
-mod added_fields;
+pub mod added_fields;
 mod aliases;
 mod crashes;
 pub mod custom;

@@ -4,8 +4,8 @@ use crate::Error;
 use crate::bound::{Bound, EQUAL, Value};
 use crate::escapes::Decoded;
 use crate::format::custom::visit_detected;
-use crate::format::{DURATION, is_layout_field};
-use crate::json::Leaf;
+use crate::format::{DURATION, added_fields, is_layout_field};
+use crate::json::{Cursor, Leaf};
 use crate::needle::Needle;
 use crate::number::Number;
 use crate::occurrences::Occurrences;
@@ -97,9 +97,13 @@ impl Term {
             work.check()?;
             let stored = table.rows[row].stored.clone();
             if let (Some(record), Some(value)) = (&mut record, &stored) {
-                record.reset(value.clone());
+                // Around a line with added fields, the envelope is not searched. A word also finds their values.
+                let added = added_fields::split(&table.frames[value.clone()]);
+                let start = value.start + added_fields::START.len();
+                record.reset(added.map_or(value.clone(), |(line, _)| start..start + line.raw.len() + 2));
                 work.add(value.len() * if may_differ(record.value) { DECODING_COST } else { 1 });
-                let is_match = self.test.holds_for_record(record)?;
+                let is_match = self.test.holds_for_record(record)?
+                    || added.is_some_and(|(_, labels)| self.test.finds_word_in(labels, &mut decoded));
                 // The result is final, unless a phrase was missed that escapes may hide, as in logfmt.
                 if is_match
                     || !matches!(self.test, Test::Phrase(Phrase { number: None, .. }))
@@ -173,6 +177,13 @@ impl Test {
 
     fn holds_for_record(&mut self, record: &mut Record) -> Result<bool, Error> {
         Ok(self.holds_for_text(record.text())? || self.holds_for_any(record.readable_texts())?)
+    }
+
+    fn finds_word_in(&mut self, object: &[u8], decoded: &mut Decoded) -> bool {
+        let Self::Phrase(phrase) = self else { return false };
+        Cursor::new(object)
+            .leaves(&mut |leaf| (!phrase.occurs_in(leaf.text(decoded))).then_some(()))
+            .is_none()
     }
 
     pub fn holds_for_leaf(&mut self, leaf: Leaf, decoded: &mut Decoded) -> Result<bool, Error> {

@@ -47,6 +47,25 @@ describe.for(MATCHERS)('added fields ($kind)', ({ matcher }) => {
   });
 
   test.for([
+    'textPayload',
+    '_labels OR shipper',
+    'error OR "connection refused" OR msg',
+    '/^[A-Z][a-z]{2} /',
+    '/[0-9]$/',
+    '/^\\{"/',
+    '/"level":/',
+  ])('%s finds the same lines with and without them, in rows and in column blocks', (filter) => {
+    const goal = { kind: 'aggregate', window: ALL_TIME } as const;
+    const search = (text: string) => {
+      const query = `${text} | stats by (_version) count()`;
+      return prepareSearch(matcher, { partition: 'p', query, goal, detection: { name: 'p' } })(goal);
+    };
+    const [frames, expected] = [framesOf(LINES.map(wrapped)), onRows(search(filter), framesOf(LINES))];
+    expect(onRows(search(`web1 (${filter})`), frames)).toEqual(expected);
+    expect(onColumns(search(`web1 (${filter})`), columnsOf(matcher, frames)).answer).toEqual(expected);
+  });
+
+  test.for([
     '{"textPayload":"a"}',
     '{"textPayload":"a","labels":{"b":"c"}}',
     '{"textPayload":"a","_labels":{"b":"c"},"d":{}}',

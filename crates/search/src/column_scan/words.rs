@@ -2,12 +2,13 @@
 //! may span several pieces of a row, but none of its words does.
 
 use super::probe::{Pivot, Probe, phrase_on_mask};
-use super::select::Verdict::{self, Maybe, No};
+use super::select::Verdict::{self, Maybe, No, Yes};
 use super::select::{are_all, combine};
 use super::view::View;
 use crate::columns::block::Grain;
 use crate::columns::{Form, Result, letters_of};
 use crate::escapes::has_backslash;
+use crate::format::added_fields;
 use crate::phrase::Phrase;
 use crate::term::Test;
 use crate::unicode::{is_separator, starts_token};
@@ -101,9 +102,12 @@ impl View<'_> {
         let by_step = Vec::from_iter(layouts.literals.iter().map(holds));
         let is_in_literals = by_step.contains(&true);
         let by_class = block.by_class(|template| {
-            Verdict::of(
-                is_in_literals && layouts.steps_of(template).iter().any(|&step| by_step[step as usize]),
-            )
+            let steps = layouts.steps_of(template);
+            if !(is_in_literals && steps.iter().any(|&step| by_step[step as usize])) {
+                return No;
+            }
+            // The literals of a line with added fields include its envelope, which is not searched.
+            if layouts.literals.get(steps[0] as usize).starts_with(added_fields::START) { Maybe } else { Yes }
         });
         let columns = self.pieces()?.iter().filter(|column| letters & !column.letters == 0);
         self.test_columns(by_class, columns, &mut probe, grain)

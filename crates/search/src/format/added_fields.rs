@@ -6,10 +6,12 @@ use super::precedence::Holder;
 use crate::fields::{Fields, Source};
 use crate::json::{Cursor, Leaf};
 
+pub const START: &[u8] = br#"{"textPayload":"#;
+
 /// Returns the line and the object of labels, if `record` has exactly this shape.
 #[inline]
 pub fn split(record: &[u8]) -> Option<(Leaf<'_>, &[u8])> {
-    let mut cursor = Cursor::new(record.strip_prefix(br#"{"textPayload":"#)?);
+    let mut cursor = Cursor::new(record.strip_prefix(START)?);
     let line = cursor.leaf().filter(|leaf| leaf.is_string)?;
     let labels = cursor.rest().strip_prefix(br#","_labels":"#)?.strip_suffix(b"}")?;
     (labels.starts_with(b"{") && Cursor::new(labels).value_text()? == labels).then_some((line, labels))

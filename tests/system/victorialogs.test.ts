@@ -70,6 +70,7 @@ const FILTERS = [
   '_stream:{partition=~"a.+"} (! _stream: {partition="worker"})',
   '_time:[1798010000, 1798020000] contains_any("paid", "job 7")',
   '_time:>2026-12-23T09:00:00.000000000Z',
+  '_time:[2026-12-23T09Z, 2026-12-23T10:30Z] took:<0x1ff took:>1_0 took:<inf',
 ];
 type Parameters = Record<string, string> | [string, string][];
 /** A route, its parameters, and the query for VictoriaLogs if it needs another. */
@@ -104,6 +105,8 @@ const REQUESTS: Request[] = [
   ],
   ['query', { query: `${APPS} | sort by (_time) | limit 1500`, ...RANGE }],
   ['query', { query: APPS, limit: '20', offset: '1010' }],
+  ['query', { query: `host:="web1" | ${APPS} | "paid" | * | count() n` }],
+  ['stats_query', { query: `${APPS} | stats by (_msg) count() n`, ...RANGE }],
   ['query', { query: '* | top 3 by (_stream)' }],
   [
     'query',
@@ -251,10 +254,10 @@ test('VictoriaLogs API: while a node is killed, vmalert fires and resolves, and 
   const client = createClient({ nodes: Object.values(nodes.urls) });
   await using _closing = { [Symbol.asyncDispose]: () => client.close() };
   const api = client.partition('api');
-  const line = (hostname: string, level: number, responseTime: number, n = -1) => ({
+  const line = (host: string, level: number, responseTime: number, n = -1) => ({
     level,
     time: Date.now(),
-    hostname,
+    host,
     responseTime,
     msg: `line-${n}-`,
   });
@@ -276,7 +279,7 @@ test('VictoriaLogs API: while a node is killed, vmalert fires and resolves, and 
     const { data }: Alerts = JSON.parse(await answerOf(`http://${address}/api/v1/alerts`));
     return data.alerts
       .filter(({ state }) => state === 'firing')
-      .map(({ name, labels }) => `${name} ${labels.hostname}`)
+      .map(({ name, labels }) => `${name} ${labels.host}`)
       .sort();
   };
   await using cli = run(
@@ -286,7 +289,7 @@ test('VictoriaLogs API: while a node is killed, vmalert fires and resolves, and 
   );
   const printed = (text: string) =>
     eventually(`vlogscli to print ${text}`, cli.output, (output) => output.includes(text));
-  cli.type('{partition="api"} (level:info OR level:warn) hostname:~"web" | stats count() as lines;');
+  cli.type('{partition="api"} (level:info OR level:warn) host:~"web" | stats count() as lines;');
   await printed('"lines": "1"');
   cli.type(String.raw`\tail {partition="api"} | fields _time, _msg;`);
 

@@ -1,4 +1,4 @@
-# Needs the plugin victoriametrics-logs-datasource. See docs/grafana.md.
+# Needs the plugin victoriametrics-logs-datasource. Set MENDLOG_URL and MENDLOG_TOKEN in Grafana's environment. See docs/grafana.md.
 apiVersion: 1
 datasources:
   - name: Mendlog

@@ -9,6 +9,7 @@ export { fieldEquals, quote, quotedName, unquote } from './filters/query-reader.
 export { escapeRegex } from './filters/regex-source.js';
 export { compileFormat, reportingFormat } from './log-format/compile-format.js';
 export { LEVELS } from './log-format/level-scale.js';
+export { logsqlName } from './logsql/field-names.js';
 export { normalizeLogsql } from './logsql/normalize.js';
 export { type LogsqlScope, type Translation, translateLogsql } from './logsql/translate.js';
 export type {

@@ -19,3 +19,11 @@ export function amountOf(text: string): number {
     total += Number(digits) * (UNITS_MS[unit] ?? UNITS_BYTES[unit] ?? 1);
   return text.startsWith('-') ? -total : total;
 }
+
+/** Writes the numbers of LogsQL, such as `1_000`, `0xff` and `inf`, in plain digits. Other text stays as it is. */
+export function plainNumber(text: string): string {
+  if (/^[+-]?inf$/i.test(text)) return text.replace(/\+?inf/i, '1e308');
+  const joined = /^-?(?:0x[\da-f_]+|\d[\d_.]*[a-z]*)$/i.test(text) ? text.replaceAll('_', '') : text;
+  const [, sign, digits] = /^(-?)(0x[\da-f]+|0o[0-7]+|0b[01]+)$/.exec(joined) ?? [];
+  return digits === undefined ? joined : `${sign}${BigInt(digits)}`;
+}

@@ -1,5 +1,6 @@
 /** Parses the filters that come from LogsQL, and refuses its other filters by name, which would otherwise be text. */
 
+import { plainNumber } from './amounts.js';
 import { ALL_RECORDS, joined, not, type Operator, QUERY_LIMITS, type Query, queryError } from './query.js';
 import { INTERVAL, type QueryReader } from './query-reader.js';
 import { escapeRegex, matchesEmpty, withDotAll } from './regex-source.js';
@@ -8,6 +9,7 @@ const UNSUPPORTED =
   /(?:seq|options|value_type|(?:eq|le|lt)_field|(?:eq|contains)_string|(?:len|string)_range|pattern_match\w*|equals_common_case|json_array_contains_any)(?=\()|(?:day|week)_range(?=[[(])/iy;
 const CALL = /(in|exact|re|i|contains_(?:any|all|common_case))\(/iy;
 const RANGE = new RegExp(INTERVAL, 'y');
+const CLOCK = /^(\d{4}-\d\d-\d\dT\d\d)(:\d\d)?(:\d\d)?(?:\.(\d{1,9}))?(Z|[+-]\d\d:\d\d)?$/;
 const WORD = /[^\s,(){}"'`*]+/y;
 const LABEL = String.raw`(?:[\w.@/-]+|"(?:[^"\\]|\\.)*")`;
 const SELECTOR = new RegExp(String.raw`\{(?=\s*(?:\}|${LABEL}\s*(?:[=!][=~]|=|\s(?:not_)?in\s*\()))`, 'y');
@@ -18,9 +20,8 @@ export function parseLogsqlFilter(reader: QueryReader, named: string | undefined
   if ((named === undefined || named === '_stream') && reader.take(SELECTOR)) return selector(reader);
   const refused = named === '_stream' || named === '_stream_id' ? named : reader.peek(UNSUPPORTED)?.[0];
   if (refused !== undefined) {
-    const remedy =
-      refused === named ? 'write {partition="name"}' : 'to find the text, put it in "double quotes"';
-    throw queryError(start, `LogsQL's ${refused} filter is not supported; ${remedy}`);
+    const remedy = refused === named ? '; write {partition="name"}' : '';
+    throw queryError(start, `LogsQL's ${refused} filter is not supported${remedy}`);
   }
   // Without a field, ~/.ssh is text.
   if (reader.take(named === undefined ? /~(?=["'`\p{L}\p{N}])/uy : /~(?=[^\s)])/y))
@@ -47,15 +48,28 @@ export function parseInterval(reader: QueryReader, field: string): Query | undef
   if (open === undefined) return undefined;
   const bound = (operator: Operator, value: string): Query[] => {
     if (/^[+-]?inf$/i.test(value)) return [];
-    if (field !== '_time' || !/^\d{10}(?:\d{3})?$/.test(value))
-      return [{ kind: 'compare', field, operator, value }];
-    // Unix seconds or milliseconds. An included end covers its whole unit.
-    const ms = (Number(value) + Number(operator === '<=')) * (value.length === 10 ? 1000 : 1);
-    const exclusive = operator === '<=' ? '<' : operator;
-    return [{ kind: 'compare', field, operator: exclusive, value: new Date(ms).toISOString() }];
+    return [
+      {
+        kind: 'compare',
+        field,
+        operator,
+        value: field === '_time' ? instantOf(value, operator === '<=') : plainNumber(value),
+      },
+    ];
   };
   const bounds = [...bound(open === '[' ? '>=' : '>', low), ...bound(close === ']' ? '<=' : '<', high)];
   return bounds.length === 0 ? { kind: 'exists', field } : joined('and', bounds);
+}
+
+/** Completes a Unix time or a time of day to the first nanosecond of its last unit, or to the last one. */
+function instantOf(text: string, isLast: boolean): string {
+  const iso = /^\d{10}(?:\d{3})?$/.test(text) ? new Date(Number(text.padEnd(13, '0'))).toISOString() : text;
+  const [, hour, minute, second, fraction = '', zone = ''] =
+    CLOCK.exec(text.length === 10 ? iso.replace('.000', '') : iso) ?? [];
+  const [rest, digit] = isLast ? [':59', '9'] : [':00', '0'];
+  return hour === undefined
+    ? text
+    : `${hour}${minute ?? rest}${second ?? rest}.${fraction.padEnd(9, digit)}${zone}`;
 }
 
 /** Tests for an exact value. As in LogsQL, a missing field counts as empty. */

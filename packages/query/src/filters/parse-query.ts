@@ -7,6 +7,7 @@
  *   primary = ( or ) | * | word | "phrase" | /regex/ | operator value | [low TO high] | range | a form of LogsQL
  */
 
+import { plainNumber } from './amounts.js';
 import { hasValue, parseInterval, parseLogsqlFilter } from './parse-logsql.js';
 import { parseRange } from './parse-range.js';
 import { ALL_RECORDS, joined, not, type Operator, QUERY_LIMITS, type Query, queryError } from './query.js';
@@ -131,7 +132,9 @@ class Parser {
     if (operator !== undefined) {
       if (reader.peek(OPERATOR)) throw queryError(reader.next(), 'the comparisons are <, <=, =, >= and >');
       const isQuoted = reader.peek(/"/y) !== null;
-      return { kind: 'compare', field, operator, value: reader.value(), ...(isQuoted && { isQuoted }) };
+      // An ID such as 0xff or 1_2 must stay equal to itself.
+      const value = isQuoted || operator === '=' ? reader.value() : plainNumber(reader.value());
+      return { kind: 'compare', field, operator, value, ...(isQuoted && { isQuoted }) };
     }
     const open = reader.take(/[[{]/y);
     if (open === null) return undefined;

@@ -14,10 +14,17 @@ const NAMES = [
 ] as const;
 const HIDDEN = ['_raw', '_version'];
 
+/** The name of a column as it was written. The parser has already replaced `_msg`. */
+export function logsqlName(column: string): string {
+  return column === '_message' ? '_msg' : column;
+}
+
 export class LogsqlNames {
   readonly #fields: ReadonlyMap<string, string>;
   /** The names of the fields that are not shown under just their own. */
   readonly #shown = new Map<string, string[]>();
+  /** The column in which `field_names` lists the fields. */
+  readonly #listing: string | undefined;
 
   /** `pipeline` has the names of LogsQL. A name that its pipes set, as `extract "<level>"` does, keeps that meaning. */
   constructor(pipeline: Pipeline) {
@@ -27,10 +34,12 @@ export class LogsqlNames {
     const isMade = (name: string): boolean => made.some((one) => coversField(one, name));
     const names = NAMES.filter(([name]) => name.startsWith('_') || !isMade(name.replace('_extracted', '')));
     this.#fields = new Map(names);
+    const last = pipeline.pipes.findLast((pipe) => pipe.kind === 'stats');
+    this.#listing = last?.keys.find(({ kind }) => kind === 'fieldName')?.name;
     const { columns } = fieldUse(pipeline);
     for (const name of HIDDEN) if (!columns?.includes(name)) this.#shown.set(name, []);
     for (const [name, field] of names)
-      if (columns === undefined || columns.some((column) => coversField(column, name)))
+      if (columns === undefined || name === '_msg' || columns.some((column) => coversField(column, name)))
         this.#shown.set(field, [...(this.#shown.get(field) ?? []), name]);
   }
 
@@ -51,7 +60,9 @@ export class LogsqlNames {
   entriesOf(row: QueryRow): [string, string][] {
     const entries: [string, string][] = [];
     for (const [field, value] of Object.entries(row)) {
-      const text = typeof value === 'string' ? value : value === null ? '' : JSON.stringify(value);
+      const listed = field === this.#listing ? NAMES.find(([, own]) => own === value)?.[0] : undefined;
+      const text =
+        listed ?? (typeof value === 'string' ? value : value === null ? '' : JSON.stringify(value));
       for (const name of this.namesOf(field))
         entries.push([name, name === '_stream' ? `{partition=${quote(text)}}` : text]);
     }

@@ -8,6 +8,7 @@ const TOKEN = new RegExp(
     String.raw`(?<=^|[\s(:!-])/${REGEX_BODY}/i?(?=[\s)|]|$)`,
     String.raw`(?<operator>(?<=^|[\s()"}!])(?:and|or|not)(?=[\s(!]))`,
     String.raw`(?<negation>(?<=^|[\s(])!\s+|(?<=:)-(?=[\p{L}"(~=])(?!inf\b))`,
+    String.raw`(?<filter>(?<!\|)\|(?=\s*[*"'\x60{(!~-]))`,
     String.raw`(?<ignored>(?<=^|\s)#[^\n]*|;\s*$)`,
   ].join('|'),
   'gisu',
@@ -20,10 +21,11 @@ export function normalizeLogsql(text: string): string {
   const { lengthMax } = QUERY_LIMITS;
   if (text.length > lengthMax) throw queryError(lengthMax, `a query is limited to ${lengthMax} characters`);
   return text.replace(TOKEN, (token: string, ...rest: unknown[]) => {
-    const { string, operator, negation, ignored } = rest.at(-1) as Record<string, string | undefined>;
+    const { string, operator, negation, filter, ignored } = rest.at(-1) as Record<string, string | undefined>;
     if (string !== undefined) return doubleQuoted(string);
     if (operator !== undefined) return operator.toUpperCase();
     if (negation !== undefined) return '!';
+    if (filter !== undefined) return '| filter ';
     return ignored === undefined ? token : ' ';
   });
 }

@@ -4,7 +4,6 @@ import { filterText } from '../filters/filter-text.js';
 import { hasPrefix, hasValue } from '../filters/parse-logsql.js';
 import { ALL_RECORDS, joined, not, type Query } from '../filters/query.js';
 import { quote, quotedName } from '../filters/query-reader.js';
-import { LEVEL } from '../pipes/filter-hints.js';
 import { parseFilter, parsePipeline } from '../pipes/parse-pipeline.js';
 import type { Pipeline } from '../pipes/pipe.js';
 import { filterAt, windowOfAges } from '../pipes/query-time.js';
@@ -25,6 +24,9 @@ export interface Translation {
   readonly partitions: readonly string[] | undefined;
   readonly names: LogsqlNames;
 }
+
+/** The values that can only be those of a line's own `level` or `partition`: numbers, and Grafana's rarer spellings. */
+const OWN_VALUE = /^(?:\d+|eror|dbug|informational|unknown)$/i;
 
 type Term = Exclude<Query, { kind: 'and' | 'or' | 'not' }>;
 
@@ -54,7 +56,8 @@ export function translateLogsql(source: string, { filters, window, nowMs }: Logs
   });
   text += source.slice(at);
   const before = resultsOf(written);
-  for (const [i, name] of resultsOf(parsePipeline(text)).entries()) names.showAs(name, before[i] ?? name);
+  for (const [i, name] of resultsOf(parsePipeline(text)).entries())
+    if (name.includes('(')) names.showAs(name, (before[i] ?? name).replace(/(?<=[( ])_message(?=[,)])/g, '_msg'));
   return {
     text,
     names,
@@ -89,7 +92,7 @@ function checked(term: Term, source: string): Term {
   if (term.field === undefined && /^[:~{]|[=<>]/.test(value) && !source.includes(quote(value)))
     throw new MendlogError(
       'BAD_REQUEST',
-      `the filter ${value} is not supported; test a field as in field:=value, or put text in "double quotes"`,
+      `the filter ${term.kind === 'text' && term.isOpenStart ? '*' : ''}${value} is not supported; test a field as in field:=value, or put text in "double quotes"`,
     );
   return term;
 }
@@ -104,9 +107,7 @@ function inOwnFields(term: Term, names: LogsqlNames): Query {
   const isWord = term.kind === 'text' && !term.isOpenStart && !term.isOpenEnd;
   const value = isWord ? term.text : term.kind === 'compare' ? term.value : undefined;
   if (value === undefined || field === term.field) return { ...term, field };
-  // `level:50` and `partition:3` can only mean the line's own field.
-  if (field === '_level' ? !LEVEL.test(value) : term.field === 'partition' && /^\d+$/.test(value))
-    return term;
+  if (term.field.match(/^(?:level|partition)$/) && OWN_VALUE.test(value)) return term;
   return field === '_level' && isWord ? { kind: 'compare', field, operator: '=', value } : { ...term, field };
 }
 

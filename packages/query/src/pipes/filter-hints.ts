@@ -9,7 +9,7 @@ import type { Query, TextTerm } from '../filters/query.js';
 import { quote, quotedName } from '../filters/query-reader.js';
 import { BUILT_IN_FIELDS } from './pipe.js';
 
-export const LEVEL =
+const LEVEL =
   /^(trace|debug|info(rmation)?|notice|warn(ing)?|err(or)?|severe|crit(ical)?|alert|emerg(ency)?|fatal|panic)$/i;
 /**
  * Matches a number with a unit, such as `500ms`. No unit may match two alternatives, or a long value would take

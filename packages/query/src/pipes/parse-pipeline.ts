@@ -100,7 +100,11 @@ function parse(text: string, listeners?: Listeners): Parsed {
     ends.push(reader.next());
   }
   if (reader.peek(/\)/y)) throw queryError(reader.next(), 'this parenthesis was not opened');
-  reader.expect(/$/y, 'a comma, the next | or the end of the query');
+  const excessWord = reader.peek(/[a-z_]+/iy)?.[0];
+  reader.expect(
+    /$/y,
+    `a comma, the next | or the end of the query${excessWord ? `; ${excessWord} is not supported here` : ''}`,
+  );
   const terms = termsIn({ filter, pipes });
   // The limit is doubled because a range is one term for the parser, but two in the syntax tree.
   if (terms.length > 2 * termsMax) throw queryError(0, `a query is limited to ${termsMax} terms`);

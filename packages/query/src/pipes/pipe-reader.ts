@@ -49,7 +49,7 @@ export class PipeReader extends QueryReader {
     const name = this.string() ?? this.expect(WORD, 'the name of a field');
     if (name === '') throw queryError(start, 'expected the name of a field');
     this.listeners.onName?.(name, start, this.next());
-    return name;
+    return name === '_msg' ? '_message' : name;
   }
 
   count(): number {
@@ -82,7 +82,10 @@ export class PipeReader extends QueryReader {
       if (part === '(') depth++;
       if (part === ')') depth--;
       if (depth > 0 && this.peek(/\|(?!\|)/y))
-        throw queryError(this.next(), 'a pipe cannot be inside parentheses; for alternatives, write OR');
+        throw queryError(
+          this.next(),
+          'a pipe cannot be inside parentheses, because subqueries are not supported; for alternatives, write OR',
+        );
     }
     // Pad with spaces, so that the positions in errors refer to the whole query.
     const filter = parseQuery(' '.repeat(start) + this.text.slice(start, this.next()), this.listeners);

@@ -17,7 +17,6 @@ export interface FieldUse {
 
 /** Maps the usual field names of other log systems to the built-in fields, for suggestions. */
 const BUILT_IN_ALIASES: ReadonlyMap<string, string> = new Map([
-  ['_msg', '_message'],
   ['msg', '_message'],
   ['severity', '_level'],
   ['timestamp', '_time'],

@@ -100,6 +100,10 @@ test('LogsQL API: a row has the names that Grafana shows, and its health check p
       time: String(START_MS),
     },
   ]);
+  const listed = await ask('query', {
+    query: '{partition="api"} | fields _msg, level, n | field_names | fields name',
+  });
+  expect(listed.map(({ name }: { name: string }) => name).sort()).toEqual(['_msg', 'level', 'n']);
   const url = cluster.urlOf('n1');
   expect((await fetch(`${url}/select/logsql/query?query=*&limit=1&start=-5m&end=now`)).status).toBe(200);
   const { data } = await (await fetch(`${url}/select/buildinfo`)).json();
@@ -214,6 +218,8 @@ test.for<[string, object, string]>([
   ['query', { query: '*', limit: '-1' }, '400 .*limit must be'],
   ['query', { query: '*', extra_filters: '{"a":1}' }, '400 .*extra filter in JSON'],
   ['query', { query: '*', hidden_fields_filters: 'a' }, '400 .*hidden_fields_filters'],
+  ['query', { query: '{partition="api"} mssg:x' }, '400 .*nothing matches.*did you mean'],
+  ['stats_query', { query: '{partition="api"} level:erorr | count()' }, '400 .*not a level'],
   ['facets', { query: '*' }, '404 .*facets is not supported'],
   ['hits', { query: '*', step: '0s' }, '400 .*step'],
   ['hits', { query: '*', step: '1s', start: '1798000000', end: '1799000000' }, '413 .*1000000 steps'],

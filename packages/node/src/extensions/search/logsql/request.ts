@@ -22,7 +22,7 @@ import type { Parameters } from './parameters.js';
 /** A pipe of the request's query, with its text. */
 export type WrittenPipe = Pipe & { readonly text: string };
 
-export interface Aggregate extends Pick<QueryResult, 'warnings' | 'mistakes'>, Pick<Translation, 'names'> {
+export interface Aggregate extends Pick<QueryResult, 'warnings' | 'mistakes'> {
   /** The rows under the names of LogsQL. */
   readonly rows: ReadonlyMap<string, string>[];
 }
@@ -97,6 +97,6 @@ export class LogsqlRequest {
   async aggregate(pipes: readonly (WrittenPipe | string)[], range?: TimeWindow): Promise<Aggregate> {
     const { names, ...query } = this.translate(pipes, range);
     const { rows, warnings, mistakes } = await this.run(query, this.exchange.context);
-    return { names, warnings, mistakes, rows: rows.map((row) => new Map(names.entriesOf(row))) };
+    return { warnings, mistakes, rows: rows.map((row) => new Map(names.entriesOf(row))) };
   }
 }

@@ -1,6 +1,6 @@
 /** `/select/logsql/query`: all matching rows, as lines of JSON or as CSV. */
 
-import { ALL_RECORDS, fieldUse, NO_LIMIT, SPREADSHEET_CSV } from '@mendlog/query';
+import { ALL_RECORDS, fieldUse, logsqlName, NO_LIMIT, SPREADSHEET_CSV } from '@mendlog/query';
 import { stringify } from 'csv-stringify/sync';
 import { withinRateLimit } from '../../../api/calls/json-subscription.js';
 import { StreamedResponse } from '../../../api/http/streamed-response.js';
@@ -22,7 +22,10 @@ export async function sendRows(request: LogsqlRequest): Promise<void> {
   const { type, header, lineOf } = await formatOf(request);
   const [context, stream] = [exchange.streamed('finite'), new StreamedResponse(exchange.response, type)];
   for (let [cursor, start]: [string | undefined, string] = [undefined, header]; ; start = '') {
-    const { rows, next } = await request.run(query, context, cursor);
+    const { rows, next, mistakes, partitions } = await request.run(query, context, cursor);
+    // The response has no place for a warning, so an empty one would hide the mistake.
+    if (mistakes !== undefined && rows.length === 0 && next === undefined && partitions.length > 0)
+      throw invalid(`nothing matches: ${mistakes.join('; ')}`);
     const shown = rows.slice(skipped, skipped + left);
     [skipped, left, cursor] = [Math.max(0, skipped - rows.length), left - shown.length, next];
     await stream.write(start + shown.map((row) => lineOf(query.names.entriesOf(row))).join(''));
@@ -38,7 +41,9 @@ function pipesOf(
 ): (WrittenPipe | string)[] {
   const direction = parameters.text('sort_direction') ?? 'desc';
   if (direction !== 'asc' && direction !== 'desc') throw invalid('sort_direction must be asc or desc');
-  if (pipes.some(({ kind }) => kind === 'context')) return [...pipes];
+  // The lines around matches take no limit, and the node refuses to sort them.
+  if (pipes.some(({ kind }) => kind === 'context'))
+    return direction === 'asc' ? [...pipes, 'sort by (_time)'] : [...pipes];
   const order = direction === 'asc' && recordPipes.length === pipes.length ? ['sort by (_time)'] : [];
   // With a limit, however high, pages have their largest size.
   return [...pipes, ...order, `limit ${Math.min(rowsMax, NO_LIMIT - 1)}`];
@@ -48,7 +53,8 @@ async function formatOf(request: LogsqlRequest): Promise<Format> {
   const format = request.parameters.text('format');
   if (format === undefined) return { type: 'application/stream+json', header: '', lineOf: jsonLine };
   if (format !== 'csv') throw invalid('format must be csv, or left out for lines of JSON');
-  const { columns: named = ['*'] } = fieldUse({ filter: ALL_RECORDS, pipes: request.pipes });
+  const { columns: written = ['*'] } = fieldUse({ filter: ALL_RECORDS, pipes: request.pipes });
+  const named = written.map(logsqlName);
   const isFixed =
     request.pipes.some(({ kind }) => kind === 'stats') && !named.some((name) => name.endsWith('*'));
   // A name in `fields` also covers the fields below it.

@@ -7,6 +7,7 @@ import {
   addedFields,
   fieldUse,
   hasField,
+  logsqlName,
   NO_LIMIT,
   quote,
   type StatsPipe,
@@ -168,7 +169,7 @@ function labelsOf(pipes: readonly WrittenPipe[]): string[] {
     else labels = labels.filter((name) => !addedFields(pipe).includes(name));
   }
   const { columns = [] } = fieldUse({ filter: ALL_RECORDS, pipes });
-  return labels.filter((name) => name !== '_time' && hasField(columns, name));
+  return labels.filter((name) => name !== '_time' && hasField(columns, name)).map(logsqlName);
 }
 
 /** One sample for each result in each row. */

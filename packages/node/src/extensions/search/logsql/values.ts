@@ -17,10 +17,11 @@ interface Values {
 export const HITS = '_mendlog_hits';
 
 export async function fieldNames(request: LogsqlRequest): Promise<Values> {
-  const { rows, warnings } = await request.aggregate([...request.pipes, 'field_names']);
+  const query = request.translate([...request.pipes, 'field_names']);
+  const { rows, warnings } = await request.run(query, request.exchange.context);
   const { names } = request.translate(request.pipes);
   const values = rows.flatMap((row) =>
-    names.namesOf(row.get('name') ?? '').map((value) => ({ value, hits: Number(row.get('hits')) })),
+    names.namesOf(String(row.name)).map((value) => ({ value, hits: Number(row.hits) })),
   );
   return { values: mostFirst(containing(request, values)), warnings };
 }

@@ -26,6 +26,9 @@ const translate = (query: string) =>
 const FILTERS: [string, string][] = [
   ['host:in(web1, "web10")', '01'],
   ['host:in(web1,"")', '023'],
+  ['host:in (web1) host:~ "web"', '0'],
+  ['_time:>=2026-12-23T04Z _time:<2026-12-23T05Z', '0123'],
+  ['* | extract "disk <_msg>\\n" | filter ="full"', '0'],
   ['host:in(*)', '0123'],
   ['host:in()', ''],
   ['!host:IN(web1)', '123'],
@@ -78,8 +81,7 @@ describe('LogsQL filters', () => {
     ['!pattern_match_full("x")', 'pattern_match_full'],
     ['options(concurrency=2) x', 'options'],
     ['_time:day_range[08:00, 18:00)', 'day_range'],
-    ['_stream_id:0000', '_stream_id'],
-    ['_stream:api', '_stream filter'],
+    ['a:i("")', 'not supported'],
     ['* | stats count() if (a:value_type(dict))', 'value_type'],
     ['a:in(b | fields a)', 'a pipe cannot be inside'],
     ['a:in(b c)', 'a comma'],
@@ -152,6 +154,10 @@ describe('queries for the API of VictoriaLogs', () => {
     ['host:=web*', '01'],
     ['host:=""', '23'],
     ['level:error', '0'],
+    ['level:error | unpack_json | filter level:error partition:p', '0'],
+    ['level:error | extract if (level:error) "disk <level>\\n" | filter level:full', '0'],
+    ['level:~"WARNING|fatal"', '13'],
+    ['host:not web1 status:range (1, 300) host:*', '1'],
     ['n:<3 | {partition="p"} | "disk" | * | !full', '1'],
     ['level:="warn"', '1'],
     ['level:>=error', '03'],
@@ -166,12 +172,24 @@ describe('queries for the API of VictoriaLogs', () => {
     expect(found(translate(query).text)).toBe(expected);
   });
 
-  test.for(['status=200', '>5', '*:foo', '_time:now', '_time:>now-1h', '_time:[yesterday, today]'])(
-    '%s is not text',
-    (query) => {
-      expect(() => translate(query)).toThrow('is not supported');
-    },
-  );
+  test.for([
+    'status=200',
+    '>5',
+    '*:foo',
+    '1st:y',
+    '- error',
+    '--error',
+    'a#b',
+    '"ho*":a',
+    '"\\xc3\\xa9"',
+    '_stream_id:0000',
+    '_stream:api',
+    '_time:now',
+    '_time:>now-1h',
+    '_time:[yesterday, today]',
+  ])('%s is not text', (query) => {
+    expect(() => translate(query)).toThrow('is not supported');
+  });
 
   test('results have the names of the query', () => {
     const { text, names } = translate(

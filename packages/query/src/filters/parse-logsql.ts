@@ -6,39 +6,37 @@ import { INTERVAL, type QueryReader } from './query-reader.js';
 import { escapeRegex, matchesEmpty, withDotAll } from './regex-source.js';
 
 const UNSUPPORTED =
-  /(?:seq|options|value_type|(?:eq|le|lt)_field|(?:eq|contains)_string|(?:len|string)_range|pattern_match\w*|equals_common_case|json_array_contains_any)(?=\()|(?:day|week)_range(?=[[(])/iy;
+  /(?:seq|options|value_type|(?:eq|le|lt)_field|(?:eq|contains)_string|(?:len|string)_range|pattern_match\w*|equals_common_case|json_array_contains_any)(?=\()|(?:day|week)_range(?=[[(])|i\((?:""|\*)\)/iy;
 const CALL = /(in|exact|re|i|contains_(?:any|all|common_case))\(/iy;
 const RANGE = new RegExp(INTERVAL, 'y');
 const CLOCK = /^(\d{4}-\d\d-\d\dT\d\d)(:\d\d)?(:\d\d)?(?:\.(\d{1,9}))?(Z|[+-]\d\d:\d\d)?$/;
 const WORD = /[^\s,(){}"'`*]+/y;
-const LABEL = String.raw`(?:[\w.@/-]+|"(?:[^"\\]|\\.)*")`;
-const SELECTOR = new RegExp(String.raw`\{(?=\s*(?:\}|${LABEL}\s*(?:[=!][=~]|=|\s(?:not_)?in\s*\()))`, 'y');
+const LABEL = String.raw`(?:[\p{L}\d_.@/-]+|"(?:[^"\\]|\\.)*")`;
+const SELECTOR = new RegExp(String.raw`\{(?=\s*(?:\}|${LABEL}\s*(?:[=!][=~]|=|\s(?:not_)?in\s*\()))`, 'uy');
 
 /** Returns undefined and consumes nothing if the text is no filter of LogsQL. */
 export function parseLogsqlFilter(reader: QueryReader, named: string | undefined): Query | undefined {
   const [start, field] = [reader.next(), named ?? '_message'];
   if ((named === undefined || named === '_stream') && reader.take(SELECTOR)) return selector(reader);
-  const refused = named === '_stream' || named === '_stream_id' ? named : reader.peek(UNSUPPORTED)?.[0];
-  if (refused !== undefined) {
-    const remedy = refused === named ? '; write {partition="name"}' : '';
-    throw queryError(start, `LogsQL's ${refused} filter is not supported${remedy}`);
-  }
+  const refused = reader.peek(UNSUPPORTED)?.[0];
+  if (refused !== undefined) throw queryError(start, `LogsQL's ${refused} filter is not supported`);
   // Without a field, ~/.ssh is text.
-  if (reader.take(named === undefined ? /~(?=["'`\p{L}\p{N}])/uy : /~(?=[^\s)])/y))
+  if (reader.take(named === undefined ? /~(?=["'`\p{L}\p{N}])/uy : /~(?=[^\s)]|\s+")/y))
     return matching(reader, field);
   if (named !== undefined && reader.take(/""(?=[\s)]|$)/y)) return hasValue(field, '');
   if (reader.take(named === undefined ? /=(?=["\p{L}])/uy : /=(?="(?:[^"\\]|\\.)*"\*)/y))
     return exact(reader, field);
   if (reader.take(/range(?=[[(])/iy))
     return parseInterval(reader, field) ?? fail(reader, 'two bounds, as in range[1, 5)');
-  const name = reader.take(CALL)?.[1]?.toLowerCase();
+  const name = (reader.take(CALL) ??
+    (named === undefined ? null : reader.take(/(in)\s+\(/iy)))?.[1]?.toLowerCase();
   if (name === undefined) return undefined;
-  if (name === 're')
-    return joined(
-      'or',
-      list(reader, () => matching(reader, field)),
-    );
-  const read = name === 'in' || name === 'exact' ? () => exact(reader, field) : () => phrase(reader, named);
+  const read = (): Query =>
+    name === 're'
+      ? matching(reader, field)
+      : /^(?:in|exact)$/.test(name)
+        ? exact(reader, field)
+        : phrase(reader, named);
   return joined(name === 'contains_all' ? 'and' : 'or', list(reader, read));
 }
 
@@ -90,7 +88,7 @@ function orMissing(field: string, test: Query): Query {
 function selector(reader: QueryReader): Query {
   const alternatives: Query[][] = [[]];
   while (!reader.take(/\}/y)) {
-    const label = reader.string() ?? reader.take(/[\w.@/-]+/y)?.[0] ?? fail(reader, 'a label or }');
+    const label = reader.string() ?? reader.take(/[\p{L}\d_.@/-]+/uy)?.[0] ?? fail(reader, 'a label or }');
     const field = label === 'partition' ? '_partition' : label;
     const operator =
       reader.take(/[=!]~|!?=|(?:not_)?in\s*\(/y)?.[0] ?? fail(reader, '=, !=, =~, !~, in or not_in');

@@ -26,7 +26,12 @@ export function withPeriods(query: Query, toInstant?: ToInstant): Query {
       return { ...query, value: new Date(timeMs).toISOString().replace('.000', fraction) };
   }
   const period = periodOf(query.kind === 'text' ? query.text : query.value, toInstant);
-  if (period === undefined || (query.kind === 'compare' && period.hasClock)) return query;
+  if (period === undefined) return query;
+  // The matcher reads no time that ends with its hour.
+  if (query.kind === 'compare' && period.hasClock)
+    return /^.{13}(?:[Z+-]|$)/i.test(query.value)
+      ? { ...query, value: new Date(period.fromMs).toISOString() }
+      : query;
   const bound = (operator: Operator, ms: number): Query => ({
     kind: 'compare',
     field: '_time',

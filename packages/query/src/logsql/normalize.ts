@@ -7,7 +7,8 @@ const TOKEN = new RegExp(
     String.raw`(?<string>"(?:[^"\\]|\\.)*"|(?<![\p{L}\p{N}])(?:'(?:[^'\\]|\\.)*'|\x60[^\x60]*\x60))`,
     String.raw`(?<=^|[\s(:!-])/${REGEX_BODY}/i?(?=[\s)|]|$)`,
     String.raw`(?<operator>(?<=^|[\s()"}!])(?:and|or|not)(?=[\s(!]))`,
-    String.raw`(?<negation>(?<=^|[\s(])!\s+|(?<=:)-(?=[\p{L}"(~=])(?!inf\b))`,
+    String.raw`(?<negation>(?<=^|[\s(])!\s+|(?<=:)(?:not\s+|-(?=[\p{L}"(~=])(?!inf\b)))`,
+    String.raw`(?<call>(?<![\w.])(?:in|i|re|exact|range|seq|[a-z]+_[a-z_]+))\s+(?=\()`,
     String.raw`(?<filter>(?<!\|)\|(?=\s*[*"'\x60{(!~-]))`,
     String.raw`(?<ignored>(?<=^|\s)#[^\n]*|;\s*$)`,
   ].join('|'),
@@ -21,12 +22,15 @@ export function normalizeLogsql(text: string): string {
   const { lengthMax } = QUERY_LIMITS;
   if (text.length > lengthMax) throw queryError(lengthMax, `a query is limited to ${lengthMax} characters`);
   return text.replace(TOKEN, (token: string, ...rest: unknown[]) => {
-    const { string, operator, negation, filter, ignored } = rest.at(-1) as Record<string, string | undefined>;
+    const { string, operator, negation, call, filter, ignored } = rest.at(-1) as Record<
+      string,
+      string | undefined
+    >;
     if (string !== undefined) return doubleQuoted(string);
     if (operator !== undefined) return operator.toUpperCase();
     if (negation !== undefined) return '!';
     if (filter !== undefined) return '| filter ';
-    return ignored === undefined ? token : ' ';
+    return call ?? (ignored === undefined ? token : ' ');
   });
 }
 
@@ -35,6 +39,8 @@ function doubleQuoted(string: string): string {
   if (string.startsWith('`')) return quote(content);
   const decoded = content.replace(ESCAPE, (part: string, byte?: string, unit?: string, point?: string) => {
     const digits = byte ?? unit ?? point;
+    if (/^\\(?:x[89a-fA-F]|[0-7])/.test(part))
+      throw queryError(0, `the escape ${part} is not supported; write the character`);
     if (digits === undefined) return part === '"' ? '\\"' : part;
     return quote(String.fromCodePoint(Number.parseInt(digits, 16))).slice(1, -1);
   });

@@ -3,11 +3,11 @@ import { MendlogError, type TimeWindow } from '@mendlog/core';
 import { filterText } from '../filters/filter-text.js';
 import { hasPrefix, hasValue } from '../filters/parse-logsql.js';
 import { ALL_RECORDS, joined, not, type Query } from '../filters/query.js';
-import { quote, quotedName } from '../filters/query-reader.js';
-import { parseFilter, parsePipeline } from '../pipes/parse-pipeline.js';
-import type { Pipeline } from '../pipes/pipe.js';
+import { quote, quotedName, unquote } from '../filters/query-reader.js';
+import { parseFilter, parsePipeline, splitPipeline } from '../pipes/parse-pipeline.js';
+import type { Pipe } from '../pipes/pipe.js';
 import { filterAt, windowOfAges } from '../pipes/query-time.js';
-import { LogsqlNames } from './field-names.js';
+import { fieldAfter, type RowNames, rowNamesOf } from './field-names.js';
 
 export interface LogsqlScope {
   /** Filters that every record must match too. Like the query, they have been through normalizeLogsql(). */
@@ -22,26 +22,34 @@ export interface Translation {
   readonly window: TimeWindow;
   /** The only partitions that can match, if the filter names them. */
   readonly partitions: readonly string[] | undefined;
-  readonly names: LogsqlNames;
+  readonly names: RowNames;
 }
 
 /** The values that can only be those of a line's own `level` or `partition`: numbers, and Grafana's rarer spellings. */
 const OWN_VALUE = /^(?:\d+|eror|dbug|informational|unknown)$/i;
+/** What LogsQL allows in a word without quotes. Only the value of a field may have a colon, or start with a minus. */
+const BARE_WORD = /^(?!-(?![\d.]))[\p{L}\p{N}\p{M}_.@$/+:-]+$/u;
 
 type Term = Exclude<Query, { kind: 'and' | 'or' | 'not' }>;
 
 /** Throws BAD_REQUEST. */
 export function translateLogsql(source: string, { filters, window, nowMs }: LogsqlScope): Translation {
-  const written = parsePipeline(source);
-  const names = new LogsqlNames(written);
-  const whole = [source, ...filters].join(' ');
-  const translated = (filter: Query): Query =>
-    mapTerms(filter, (term) => withAges(inOwnFields(checked(term, whole), names), nowMs));
+  const [written, parts] = [parsePipeline(source), splitPipeline(source)];
+  const strings = [source, ...filters].join(' ').match(/"(?:[^"\\]|\\.)*"/gs) ?? [];
+  const quoted = new Set(strings.map((string) => unquote(string.slice(1, -1))));
+  const translated = (filter: Query, earlier: readonly Pipe[]): Query =>
+    mapTerms(filter, (term) => withAges(inOwnFields(checked(term, quoted), earlier), nowMs));
   // Quotes say that a name is not misspelled, which `level` beside `_level` would seem to be.
   const nameOf = (field: string): string =>
-    names.fieldOf(field) !== field || whole.includes(`${quote(field)}:`) ? quote(field) : quotedName(field);
+    fieldAfter([], field) !== field || quoted.has(field) ? quote(field) : quotedName(field);
+  /** The pipes that end before this offset, or also the one that has it. */
+  const pipesTo = (offset: number, withOwn: number): Pipe[] =>
+    written.pipes.slice(
+      0,
+      parts.findIndex((_, i) => parts.slice(0, i + 1).join('|').length >= offset) - 1 + withOwn,
+    );
   const first = joined('and', [written.filter, ...filters.map(parseFilter)]);
-  const own = translated(first);
+  const own = translated(first, []);
   let [text, at]: [string, number | undefined] = ['', undefined];
   const replace = (start: number, end: number, part: string): void => {
     text += `${source.slice(at ?? start, start)}${part} `;
@@ -49,65 +57,60 @@ export function translateLogsql(source: string, { filters, window, nowMs }: Logs
   };
   parsePipeline(source, {
     onFilter: (filter, start, end) =>
-      replace(start, end, filterText(at === undefined ? own : translated(filter), nameOf)),
+      replace(start, end, filterText(at === undefined ? own : translated(filter, pipesTo(start, 0)), nameOf)),
     onName(name, start, end) {
-      if (names.fieldOf(name) !== name) replace(start, end, names.fieldOf(name));
+      const field = fieldAfter(pipesTo(start, 1), name);
+      if (field !== name) replace(start, end, field);
     },
   });
   text += source.slice(at);
-  const before = resultsOf(written);
-  for (const [i, name] of resultsOf(parsePipeline(text)).entries())
-    if (name.includes('(')) names.showAs(name, (before[i] ?? name).replace(/(?<=[( ])_message(?=[,)])/g, '_msg'));
   return {
     text,
-    names,
+    names: rowNamesOf(written, parsePipeline(text)),
     window: nowMs === undefined ? window : windowOfAges(first, window, nowMs),
     partitions: partitionsIn(own),
   };
 }
 
-/** The names of the functions' results. One without an alias is named after its text, which translation changes. */
-function resultsOf({ pipes }: Pipeline): string[] {
-  return pipes.flatMap((pipe) => (pipe.kind === 'stats' ? pipe.functions.map(({ name }) => name) : []));
-}
-
 function mapTerms(query: Query, map: (term: Term) => Query): Query {
   if (query.kind === 'not') return not(mapTerms(query.operand, map));
   if (!('operands' in query)) return map(query);
-  return joined(
-    query.kind,
-    query.operands.map((operand) => mapTerms(operand, map)),
+  const operands = query.operands.map((operand) => mapTerms(operand, map));
+  return joined(query.kind, operands);
+}
+
+/** Refuses a term that LogsQL does not mean as text, or does not allow. `quoted` has the strings of the query. */
+function checked(term: Term, quoted: ReadonlySet<string>): Term {
+  const { field = '' } = term;
+  const value = term.kind === 'text' ? term.text : term.kind === 'compare' ? term.value : '';
+  const isOddWord = !BARE_WORD.test(value) || (field === '' && /^-|:/.test(value));
+  let remedy: string | undefined;
+  if (field === '_stream' || field === '_stream_id') remedy = 'write {partition="name"}';
+  else if (field.endsWith('*')) remedy = 'name one field';
+  else if (field === '_time' && value && !/^\d{4}-\d\d/.test(value))
+    remedy = 'write _time:5m or _time:[FROM, TO)';
+  else if (term.kind === 'text' && isOddWord && !quoted.has(value))
+    remedy = 'test a field as in "field":=value, or put text in "double quotes"';
+  if (remedy === undefined) return term;
+  throw new MendlogError(
+    'BAD_REQUEST',
+    `the filter ${filterText(term).replaceAll('"', '')} is not supported; ${remedy}`,
   );
 }
 
-/** Refuses a term that LogsQL does not mean as text, or does not allow. */
-function checked(term: Term, source: string): Term {
-  const value = term.kind === 'text' ? term.text : term.kind === 'compare' ? term.value : undefined;
-  if (value === undefined) return term;
-  if (term.field === '_time' && (term.kind === 'text' || !/^\d{4}-\d\d/.test(value)))
-    throw new MendlogError(
-      'BAD_REQUEST',
-      `_time:${value} is not supported; write _time:5m or _time:[FROM, TO)`,
-    );
-  if (term.field === undefined && /^[:~{]|[=<>]/.test(value) && !source.includes(quote(value)))
-    throw new MendlogError(
-      'BAD_REQUEST',
-      `the filter ${term.kind === 'text' && term.isOpenStart ? '*' : ''}${value} is not supported; test a field as in field:=value, or put text in "double quotes"`,
-    );
-  return term;
-}
-
-function inOwnFields(term: Term, names: LogsqlNames): Query {
+function inOwnFields(term: Term, earlier: readonly Pipe[]): Query {
   if (term.field === undefined) return term;
-  const field = names.fieldOf(term.field);
+  const field = fieldAfter(earlier, term.field);
+  if (term.kind === 'exists') return not(hasValue(field, ''));
   if (term.kind === 'compare' && term.operator === '=') {
     if (term.value === '') return hasValue(field, '');
     if (!term.isQuoted && term.value.endsWith('*')) return hasPrefix(field, term.value.slice(0, -1));
   }
   const isWord = term.kind === 'text' && !term.isOpenStart && !term.isOpenEnd;
   const value = isWord ? term.text : term.kind === 'compare' ? term.value : undefined;
-  if (value === undefined || field === term.field) return { ...term, field };
-  if (term.field.match(/^(?:level|partition)$/) && OWN_VALUE.test(value)) return term;
+  // A pattern may be written for the line's own spelling of a level.
+  if (value === undefined) return joined('or', [{ ...term, field }, ...(field === '_level' ? [term] : [])]);
+  if (/^(?:level|partition)$/.test(term.field) && OWN_VALUE.test(value)) return term;
   return field === '_level' && isWord ? { kind: 'compare', field, operator: '=', value } : { ...term, field };
 }
 

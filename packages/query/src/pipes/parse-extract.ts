@@ -18,7 +18,10 @@ export function parseExtract(reader: PipeReader): ExtractPipe {
     .map((part) => part.replace(/&\w+;/g, (entity) => ENTITIES[entity] ?? entity));
   const placeholders = Array.from({ length: parts.length / 2 }, (_, i) => {
     const [given = '', suffix = ''] = parts.slice(2 * i);
-    const name = given.replace(/^plain:/, '').trim();
+    const name = given
+      .replace(/^plain:/, '')
+      .trim()
+      .replace(/^_msg$/, '_message');
     return { name: name === '_' || name === '*' ? '' : name, unquotes: !given.startsWith('plain:'), suffix };
   });
   if (placeholders.every(({ name }) => name === '') || placeholders.length > QUERY_LIMITS.listMax)
@@ -43,7 +46,9 @@ export function parseRegexp(reader: PipeReader): RegexpPipe {
   const condition = reader.condition();
   const start = reader.next();
   const source = reader.regexp() ?? '';
-  const names = [...source.matchAll(GROUP)].flatMap(([, name]) => name ?? []);
+  const names = [...source.matchAll(GROUP)].flatMap(([, name]) =>
+    name === '_msg' ? '_message' : (name ?? []),
+  );
   const { listMax } = QUERY_LIMITS;
   if (names.length === 0 || names.length > listMax)
     throw queryError(

@@ -180,6 +180,16 @@ test('LogsQL API: no query escapes its extra filters', async () => {
   expect(await ask('query', [['query', '*) or (*'], ...filters])).toMatch(/^400 /);
 });
 
+test.for(['unpack_json', 'extract "zzz<partition>"', 'rename x* as *'])(
+  'LogsQL API: the pipe %s does not lift an extra filter',
+  async (pipe) => {
+    const query = `{partition="api"} n:=1 | ${pipe}`;
+    expect(await ask('query', { query })).toHaveLength(1);
+    expect(await ask('query', { query, extra_filters: '-partition:=api' })).toEqual([]);
+    expect(await ask('query', { query, extra_filters: '{"n":[]}' })).toEqual([]);
+  },
+);
+
 test('LogsQL API: a tail follows new partitions, and ends with its token', async () => {
   const { token, id } = await client.createToken('follower', { prefix: 'live.', read: ['*'] });
   await client.partition('live.a').append('level=error n=1');
@@ -220,6 +230,8 @@ test.for<[string, object, string]>([
   ['query', { query: '*', hidden_fields_filters: 'a' }, '400 .*hidden_fields_filters'],
   ['query', { query: '{partition="api"} mssg:x' }, '400 .*nothing matches.*did you mean'],
   ['stats_query', { query: '{partition="api"} level:erorr | count()' }, '400 .*not a level'],
+  ['query', { query: 'x | stream_context after 1', extra_filters: 'a:b' }, '400 .*extra filters'],
+  ['query', { query: '*', extra_filters: ' /['.repeat(2000) }, '400 .*4096 characters'],
   ['facets', { query: '*' }, '404 .*facets is not supported'],
   ['hits', { query: '*', step: '0s' }, '400 .*step'],
   ['hits', { query: '*', step: '1s', start: '1798000000', end: '1799000000' }, '413 .*1000000 steps'],

@@ -36,8 +36,9 @@ export class Parameters {
 
   list(name: string): string[] {
     const values = this.#all.getAll(name).filter(Boolean);
-    const { listMax } = QUERY_LIMITS;
-    if (values.length > listMax) throw invalid(`${name} can be given at most ${listMax} times`);
+    const { listMax, lengthMax } = QUERY_LIMITS;
+    if (values.length > listMax || values.join('').length > lengthMax)
+      throw invalid(`${name} is limited to ${listMax} values and ${lengthMax} characters`);
     return values;
   }
 
@@ -119,7 +120,6 @@ function filterOf(text: string, test: (field: string, list: string) => string): 
   if (!/^\{"(?:[^"\\]|\\.)*"\s*:/.test(text)) return normalizeLogsql(text);
   try {
     return Object.entries(JsonFilter.parse(JSON.parse(text)))
-      .filter(([, values]) => typeof values === 'string' || values.length > 0)
       .map(([field, values]) => test(quote(field), [values].flat().map(quote).join(',')))
       .join(' ');
   } catch {

@@ -41,11 +41,12 @@ function pipesOf(
 ): (WrittenPipe | string)[] {
   const direction = parameters.text('sort_direction') ?? 'desc';
   if (direction !== 'asc' && direction !== 'desc') throw invalid('sort_direction must be asc or desc');
-  // The lines around matches take no limit, and the node refuses to sort them.
-  if (pipes.some(({ kind }) => kind === 'context'))
-    return direction === 'asc' ? [...pipes, 'sort by (_time)'] : [...pipes];
+  const kinds = pipes.map(({ kind }) => kind);
+  if (kinds.includes('context') && (direction === 'asc' || parameters.extraFilters.length > 0))
+    throw invalid('stream_context cannot be combined with extra filters or sort_direction=asc');
+  // A limit would make these aggregates. Elsewhere even the highest is useful, because it gives pages their largest size.
+  if (/context|sort.*filter/.test(kinds.join())) return [...pipes];
   const order = direction === 'asc' && recordPipes.length === pipes.length ? ['sort by (_time)'] : [];
-  // With a limit, however high, pages have their largest size.
   return [...pipes, ...order, `limit ${Math.min(rowsMax, NO_LIMIT - 1)}`];
 }
 

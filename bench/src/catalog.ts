@@ -66,6 +66,10 @@ const ENTRIES: Readonly<Record<string, Entry>> = {
     summary: 'fetching all lines that match a search',
     load: () => import('./suites/logs-search.js'),
   },
+  'logs-api': {
+    summary: 'the routes for Grafana beside the same queries through /api/query',
+    load: () => import('./suites/logs-api.js'),
+  },
   'logs-restart': {
     summary: 'the start of a node with a large log',
     load: () => import('./suites/logs-restart.js'),

@@ -65,6 +65,7 @@ const ROWS: Readonly<Record<string, readonly string[]>> = {
   detection: ['appends'],
   logs: ['ingest, lines/s', 'disk, MB', 'top users', 'after a start'],
   'logs-restart': ['start after SIGTERM', 'start after SIGKILL'],
+  'logs-api': ['hits, ms', 'stream_field_values, ms'],
   'logs-search': ['"error"', 'level:>=50'],
   load: ['8', 'hints_pending'],
   store: ['trimmed keys: trim', 'logs: scan'],

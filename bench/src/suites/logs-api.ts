@@ -21,7 +21,7 @@ const ROUTES: readonly (readonly [string, Record<string, string>, string])[] = [
     { query: '* | stats by (level) count() n', step: '1h' },
     '* | stats by (_time:1h, _level) count() n',
   ],
-  ['field_names', { query: '*' }, '* | field_names'],
+  ['field_names', { query: 'level:error' }, '_level:error | field_names'],
   ['field_values', { query: '*', field: '_msg', limit: '100' }, '* | top 100 by (_message)'],
   ['streams', { query: '*' }, '* | stats by (_partition) count()'],
   ['stream_field_names', { query: '*' }, '* | stats count()'],

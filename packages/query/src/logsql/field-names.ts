@@ -59,9 +59,10 @@ export function rowNamesOf(written: Pipeline, translated: Pipeline): RowNames {
     namesOf,
     entriesOf(row) {
       const entries: [string, string][] = [];
-      for (const [field, own] of Object.entries(row)) {
+      for (const field of Object.keys(row)) {
+        const own = row[field];
         const value = (field === listing && NAMES.find(([, listed]) => listed === own)?.[0]) || (own ?? '');
-        const text = typeof value === 'string' ? value : JSON.stringify(value);
+        const text = typeof value === 'object' ? JSON.stringify(value) : String(value);
         for (const name of namesOf(field))
           entries.push([name, name === '_stream' ? `{partition=${quote(text)}}` : text]);
       }

@@ -47,7 +47,9 @@ function pipesOf(
   // A limit would make these aggregates. Elsewhere even the highest is useful, because it gives pages their largest size.
   if (/context|sort.*filter/.test(kinds.join())) return [...pipes];
   const order = direction === 'asc' && recordPipes.length === pipes.length ? ['sort by (_time)'] : [];
-  return [...pipes, ...order, `limit ${Math.min(rowsMax, NO_LIMIT - 1)}`];
+  // The whole line is half of a row, and is not shown unless `fields` names it.
+  const trimmed = kinds.includes('fields') || kinds.includes('stats') ? [] : ['delete _raw'];
+  return [...pipes, ...order, `limit ${Math.min(rowsMax, NO_LIMIT - 1)}`, ...trimmed];
 }
 
 async function formatOf(request: LogsqlRequest): Promise<Format> {

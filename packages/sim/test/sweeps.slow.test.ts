@@ -34,13 +34,12 @@ describe('simulator', { timeout: 1_200_000 }, () => {
     });
   });
 
-  test('simulator: an append is not settled on a node that is cut off (I24)', async () => {
+  test.for([
+    ['an append is not settled on a node that is cut off (I24)', 'degraded', 910_748],
+    ['hints for a node that is gone do not keep another from leaving (I16)', 'serial', 11_000_724],
+  ] as const)('simulator: %s', async ([, simulation, seed]) => {
     const found: unknown[] = [];
-    await runOnThreads(
-      [910_748],
-      { threads: 1, simulation: 'degraded' },
-      ({ violations }) => void found.push(violations),
-    );
+    await runOnThreads([seed], { threads: 1, simulation }, ({ violations }) => void found.push(violations));
     expect(found).toEqual([[]]);
   });
 

@@ -61,17 +61,16 @@ export async function serveTagged(
 }
 
 /** Explains a conflict if `If-Match` has an altered tag of the key's version, or only altered tags. */
-function alteredTagError(ifMatch: string, { details }: MendlogError): MendlogError | undefined {
-  const altered = [...ifMatch.matchAll(ALTERED_TAG)].map(([tag, weak, encoded]) => ({
-    tag,
-    version: weak ?? encoded,
-  }));
+function alteredTagError(ifMatch: string, { message, details }: MendlogError): MendlogError | undefined {
+  const versions = Array.from(ifMatch.matchAll(ALTERED_TAG), ([, weak, encoded]) => weak ?? encoded);
   const hasOthers = ifMatch.replace(ALTERED_TAG, '').includes('"');
-  const found =
-    altered.find(({ version }) => version === details.version) ?? (hasOthers ? undefined : altered[0]);
-  if (found === undefined) return undefined;
-  const message = `If-Match has the weakened tag ${found.tag}, which never matches: a proxy that compresses responses changes tags, so send "${found.version}"`;
-  return new MendlogError('CONFLICT', message, { details });
+  if (hasOthers ? !versions.some((version) => version === details.version) : versions.length === 0)
+    return undefined;
+  const cause =
+    'If-Match has a weakened tag, which never matches: a proxy that compresses responses changes tags';
+  return new MendlogError('CONFLICT', `${cause}, so send the version that you read, in quotes (${message})`, {
+    details,
+  });
 }
 
 function preconditionsOfWrite(headers: IncomingHttpHeaders, partition: string): Preconditions | undefined {

@@ -17,6 +17,9 @@ export class HintRedirect {
   isObsolete({ target, groups, payload, isDamaged }: StoredHintBatch): boolean {
     const { peers, placement } = this.#options;
     if (peers.view.epoch === 0 || isDamaged) return false;
+    // Hints are read in order. Those that waited for a node that is gone would hide the ones with records behind them,
+    // which a leaving node must hand over before the change can end.
+    if (peers.view.isJoint && peers.view.current.move?.gone.includes(target)) return true;
     // A hint that carries records may be their only copy, so its target must remain a replica whether the membership
     // change completes or is aborted.
     const needsBoth = payload !== undefined && peers.view.isJoint;

@@ -22,6 +22,9 @@ const HEALTH = 'cluster.health';
 const SUBTREE_REQUESTS = [
   { method: 'GET', path: '/elasticsearch' },
   { method: 'POST', path: '/elasticsearch/_bulk' },
+  { method: 'GET', path: '/select/buildinfo' },
+  { method: 'GET', path: '/select/logsql/query' },
+  { method: 'POST', path: '/select/logsql/tail' },
 ];
 /** Input is validated after access, so an open cluster admits these calls without executing them. */
 const INVALID = 'invalid';

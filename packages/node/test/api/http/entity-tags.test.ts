@@ -77,7 +77,7 @@ test.each(['reads@serial', 'reads'])(
   },
 );
 
-test('entity tags: a tag that a proxy has changed gets an error that says so, and names the right one', async () => {
+test('entity tags: a tag that a proxy has changed gets an error that says so', async () => {
   const path = '/api/keys/proxied@serial/k';
   const stale = (await send(`PUT ${path}`, {}, message)).etag;
   const etag = (await send(`PUT ${path}`, {}, message)).etag ?? '';
@@ -93,9 +93,9 @@ test('entity tags: a tag that a proxy has changed gets an error that says so, an
       `W/${stale}, W/${etag}`,
       etag.replace(/"$/, '-gzip"'),
     ])
-      expect(await detailFor(tags)).toMatch(new RegExp(`weak.* proxy .* send ${etag}$`));
+      expect(await detailFor(tags)).toMatch(/weak.* proxy .* send the version that you read/);
     // The remedy must not turn a stale write into one that succeeds.
-    expect(await detailFor(`W/${stale}`)).toMatch(new RegExp(`weak.* send ${stale}$`));
+    expect(await detailFor(`W/${stale}`)).toMatch(/weak.* send the version that you read/);
     for (const tags of [`${stale}`, `${stale}, W/"other"`])
       expect(await detailFor(tags)).not.toContain('weak');
   }

@@ -13,7 +13,8 @@ test.for([
     await using cluster = await BareCluster.start(nodes);
     const [log, other] = [cluster.client('n1').partition(name), cluster.client('n1').partition(name)];
     for (let round = 0; round < 50; round++) {
-      await log.append('earlier', { consistency });
+      // At ONE, the replicas that tell the tail its start may all lack this record.
+      await log.append('earlier', { consistency: 'QUORUM' });
       await using tail = log.tail();
       await (round % 2 === 0 ? log : other).append(round, { consistency });
       expect((await tail.next()).value?.value).toBe(round);

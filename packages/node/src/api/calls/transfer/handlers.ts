@@ -3,6 +3,7 @@
 import { createHash } from 'node:crypto';
 import {
   allRows,
+  codeOf,
   decodeItems,
   frameIsEraser,
   isSerialPartition,
@@ -39,7 +40,12 @@ export function transferOnNode(replica: Replica): Handlers<typeof transfer> {
       const settledMs = Math.floor(clocks.stampMs()) - writeTimeoutMs - CLOCKS_APART_MS;
       const found = await outlines(input, { level: 1, range: allRows(1) }, caller);
       const [digest, ...others] = found.map(({ rows }) => createHash('sha256').update(rows).digest('hex'));
-      if (!(await changes.hasCurrentOptions(partition)))
+      const isCurrent = await changes.hasCurrentOptions(partition).catch((thrown: unknown) => {
+        // This node could not store the change that it has missed. That must not fail a read on the others.
+        if (codeOf(thrown) === 'DISK_FULL' || codeOf(thrown) === 'DISK_FAILED') return false;
+        throw thrown;
+      });
+      if (!isCurrent)
         throw new MendlogError('UNAVAILABLE', `this node has missed a change of the options of ${partition}`);
       return {
         options: catalog.exists(partition) ? catalog.optionsOf(partition) : undefined,

@@ -16,8 +16,7 @@ A \`<duration>\` is a whole number followed by \`ms\`, \`s\`, \`m\`, \`h\`, \`d\
 
 /** The variables that are not settings, and so are not declared with a description. */
 const VARIABLES = {
-  MENDLOG_CLUSTER:
-    'Comma-separated node or gateway URLs. `backup`, `restore`, `export` and `import` ignore it, and need `--cluster`.',
+  MENDLOG_CLUSTER: 'Comma-separated node or gateway URLs.',
   MENDLOG_TOKEN:
     'An [access token](../access.md). It takes precedence over the cluster secret, except with `--secret-file`.',
   MENDLOG_CLUSTER_SECRET: 'The cluster secret, if no secret file is given.',

@@ -42,7 +42,7 @@ export interface PartitionTotals {
   readonly head: number;
   /** The trim watermark: records with a counter at or below it have been removed. */
   readonly trimmedTo: number;
-  /** IDs of the partition's replicas. The first live one is the coordinator. */
+  /** IDs of the partition's replicas. The first of the healthiest ones is the coordinator. */
   readonly primaries: readonly string[];
 }
 

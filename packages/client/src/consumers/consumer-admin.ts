@@ -21,7 +21,7 @@ export interface Consumer {
   /** An upper bound on the number of records after `position`. Absent while no replica responds. */
   readonly lag?: number | undefined;
   /**
-   * The IDs of the tokens that may run the consumer, as set by `restrict()`. Absent if any token with read access may.
+   * The IDs of the tokens that may run the consumer, as set by `restrict()`. Absent if it is not restricted.
    */
   readonly tokens?: readonly string[] | undefined;
 }

@@ -27,9 +27,12 @@ export interface MirrorOptions {
   readonly signal?: AbortSignal | undefined;
   /** Called with each error that the mirror retries or sets aside. By default, Node.js prints a warning. */
   readonly onError?: ((error: MendlogError) => void) | undefined;
-  /** Called when a trim or purge has removed records that were not mirrored. By default, Node.js prints a warning. */
+  /**
+   * Called when a trim or purge has removed records that were not mirrored. Without this callback, the mirror rejects
+   * with RECORDS_MISSED.
+   */
   readonly onGap?: ((gap: TailGap) => void) | undefined;
-  /** Called for each record of which no replica has an intact copy. By default, Node.js prints a warning. */
+  /** Like `onGap`, for each record of which no replica has an intact copy. */
   readonly onLost?: ((record: LostRecord) => void) | undefined;
   /** Called once the options are checked, with the name of the consumers. */
   readonly onStart?: ((started: { readonly name: string }) => void) | undefined;
@@ -64,8 +67,8 @@ const SILENCE_MS = 15_000;
 /**
  * Mirrors partitions to Kafka or S3. Copies every record of the matching partitions, including later ones, at
  * least once. `partitions` are names or `prefix*` patterns. It waits out outages of the cluster and the
- * target, and rejects only with BAD_CONFIG, BAD_REQUEST, UNAUTHORIZED, FORBIDDEN, TOO_LARGE or CLOSED, or if
- * it cannot commit when it stops.
+ * target, and rejects only with BAD_CONFIG, BAD_REQUEST, UNAUTHORIZED, FORBIDDEN, TOO_LARGE, RECORDS_MISSED or
+ * CLOSED, or if it cannot commit when it stops.
  */
 export async function mirror(
   client: Client,

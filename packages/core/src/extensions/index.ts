@@ -86,6 +86,7 @@ export {
   sendingKeyOf,
 } from './idempotency-keys.js';
 export {
+  BALLOTS_NAMES,
   BALLOTS_PARTITION,
   ballotsOf,
   companionsOf,

@@ -43,8 +43,8 @@ export interface JsonCall<Input extends z.ZodType, Output extends z.ZodType> ext
   readonly status?: number;
   /** Computes the status from the response. */
   readonly statusOf?: (response: unknown) => number;
-  /** The internal partitions that the call refuses to change, for the OpenAPI document. */
-  readonly refusedPartitions?: readonly string[];
+  /** JSON schemas of the internal partitions that the call refuses to change, for the OpenAPI document. */
+  readonly refusedPartitions?: readonly object[];
   /** Errors in addition to those of every route (http/problem-details.ts). */
   readonly errors?: readonly ErrorCode[];
 }

@@ -141,7 +141,10 @@ function inputOf(route: Route): ObjectSchema {
   if (partitionId === undefined || refused === undefined) return input;
   return {
     ...input,
-    properties: { ...input.properties, partitionId: { ...partitionId, not: { enum: refused } } },
+    properties: {
+      ...input.properties,
+      partitionId: { ...partitionId, not: { type: 'string', anyOf: refused } },
+    },
   };
 }
 

@@ -20,7 +20,7 @@ export interface Route {
   /** The input field that receives the lines of a plain-text body. */
   readonly linesAs?: string;
   readonly hasEntityTag?: true;
-  readonly refusedPartitions?: readonly string[] | undefined;
+  readonly refusedPartitions?: readonly object[] | undefined;
   /** Set if the body has a format of its own. `input` then describes the path and query. */
   readonly format?: BodyFormat;
   /** Executes the call and responds, in place of the usual JSON response. */

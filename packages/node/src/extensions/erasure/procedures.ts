@@ -1,5 +1,5 @@
 /** Calls that remove records for good. */
-import { BALLOTS_PARTITION } from '@mendlog/core/extensions';
+import { BALLOTS_NAMES } from '@mendlog/core/extensions';
 import { z } from 'zod';
 import { mutation } from '../../api/calls/json-call.js';
 import { WRITE_ERRORS } from '../../api/calls/records/procedures.js';
@@ -11,7 +11,7 @@ export const erasure = {
     at: 'POST /api/erase/:partitionId',
     summary: 'Erase appended records by version, so that no repair brings them back',
     needs: 'administer',
-    refusedPartitions: [BALLOTS_PARTITION],
+    refusedPartitions: [{ pattern: BALLOTS_NAMES.source }],
     route: 'local',
     scope: 'custom',
     audit: ({ partitionId, versions, dryRun }) =>

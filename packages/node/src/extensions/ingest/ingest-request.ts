@@ -1,6 +1,6 @@
 /** Serves a request to one of the routes that take logs in a sender's own format. */
 
-import { BALLOTS_PARTITION } from '@mendlog/core/extensions';
+import { BALLOTS_NAMES } from '@mendlog/core/extensions';
 import type { WriteLevel } from '@mendlog/core/quorum';
 import { z } from 'zod';
 import { admitRequest, handleAdmitted } from '../../api/calls/call-pipeline.js';
@@ -27,7 +27,7 @@ const SMALL_BODY_BYTES = 16 * 1024;
 /** The call behind all log ingest routes. It accepts any input, because each log format has a parser of its own. */
 export const INGEST: Pick<Route, 'call' | 'declared' | 'refusedPartitions'> = {
   call: 'records.ingest',
-  refusedPartitions: [BALLOTS_PARTITION],
+  refusedPartitions: [{ pattern: BALLOTS_NAMES.source }],
   declared: {
     ...policyOf('mutation', { needs: 'append', route: 'local', scope: 'custom' }),
     takesIdempotencyKey: true,

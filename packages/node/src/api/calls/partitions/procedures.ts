@@ -2,7 +2,7 @@
 
 import type { ErrorCode } from '@mendlog/core';
 import { MendlogError } from '@mendlog/core';
-import { BALLOTS_PARTITION, RULES_ENTRY } from '@mendlog/core/extensions';
+import { BALLOTS_NAMES, RULES_ENTRY } from '@mendlog/core/extensions';
 import { z } from 'zod';
 import { PartitionTotals } from '../../../protocol/partition-details.js';
 import {
@@ -51,7 +51,7 @@ const CHANGE = {
   scope: 'partition',
   audit: true,
   isCancellable: false,
-  refusedPartitions: [BALLOTS_PARTITION, RULES_ENTRY],
+  refusedPartitions: [{ pattern: BALLOTS_NAMES.source }, { const: RULES_ENTRY }],
 } as const;
 
 /** The paths of the fields that have a value in `current`, and none in `given`. */

@@ -1,7 +1,7 @@
 /** JSON record calls: single records, paged range scans and tails. */
 
 import { type ErrorCode, LIMITS } from '@mendlog/core';
-import { BALLOTS_PARTITION } from '@mendlog/core/extensions';
+import { BALLOTS_NAMES } from '@mendlog/core/extensions';
 import { z } from 'zod';
 import {
   Counter,
@@ -138,7 +138,7 @@ export const records = {
     at: 'POST /api/write',
     summary: 'Append a record',
     needs: 'append',
-    refusedPartitions: [BALLOTS_PARTITION],
+    refusedPartitions: [{ pattern: BALLOTS_NAMES.source }],
     route: 'local',
     scope: 'custom',
     audit: false,
@@ -162,7 +162,7 @@ export const records = {
     linesAs: 'messages',
     summary: 'Append one record per line, all or nothing',
     needs: 'append',
-    refusedPartitions: [BALLOTS_PARTITION],
+    refusedPartitions: [{ pattern: BALLOTS_NAMES.source }],
     route: 'local',
     scope: 'custom',
     audit: false,
@@ -190,7 +190,7 @@ export const records = {
     hasEntityTag: true,
     summary: 'Put a record under a key',
     needs: 'put',
-    refusedPartitions: [BALLOTS_PARTITION],
+    refusedPartitions: [{ pattern: BALLOTS_NAMES.source }],
     route: 'local',
     scope: 'custom',
     audit: false,
@@ -228,7 +228,7 @@ export const records = {
     hasEntityTag: true,
     summary: 'Delete a key',
     needs: 'delete',
-    refusedPartitions: [BALLOTS_PARTITION],
+    refusedPartitions: [{ pattern: BALLOTS_NAMES.source }],
     route: 'local',
     scope: 'custom',
     audit: false,

@@ -2,7 +2,13 @@
 
 import { bytesCodec, type Client, type PartitionDetails } from '@mendlog/client';
 import { MendlogError } from '@mendlog/core';
-import { hasLimits, type Retention, type RetentionRule, ruleFor } from '@mendlog/core/extensions';
+import {
+  hasLimits,
+  type LimitPatch,
+  limitChangeOf,
+  type RetentionRule,
+  ruleFor,
+} from '@mendlog/core/extensions';
 import type { RetentionPreview } from '@mendlog/node';
 import { type ClusterOptions, connectCluster } from '../connection/connect-cluster.js';
 import { durationText } from '../flags/value-parsers.js';
@@ -17,9 +23,6 @@ export interface RuleCommandOptions extends ClusterOptions {
   readonly dryRun?: boolean;
   readonly yes?: boolean;
 }
-
-/** Changes of a partition's own limits. Null removes a limit. */
-type LimitPatch = { readonly [Limit in keyof Retention]?: number | null | undefined };
 
 /** The request timeout, which is long because a preview examines every matching partition. */
 const TIMEOUT_MS = 60_000;
@@ -118,55 +121,30 @@ export async function isLimitChangeConfirmed(
   options: Pick<RuleCommandOptions, 'dryRun' | 'yes'>,
   signal: AbortSignal,
 ): Promise<boolean> {
-  const { name, records, retention: before } = details;
-  const changed = Object.entries(patch).filter(([, limit]) => limit !== undefined);
-  const hasOwn = Object.values({ ...before, ...Object.fromEntries(changed) }).some(
-    (limit) => typeof limit === 'number',
-  );
-  const rule = changed.length > 0 ? ruleFor(await client.retention.list({ signal }), name) : undefined;
-  const switches = rule !== undefined && (!hasOwn || before === undefined);
-  if (switches)
+  const { name, records } = details;
+  const { stopped, started, mayHaveRule, deleted, isHarmless } = await limitChangeOf(details, patch, {
+    rules: () => client.retention.list({ signal }),
+    tokens: () => client.tokens({ signal }),
+    async firstId(maxAgeMs) {
+      const range = { fromTimeMs: maxAgeMs && Math.max(0, Date.now() - maxAgeMs), limit: 1, signal };
+      return (await Array.fromAsync(client.partition(name, { codec: bytesCodec }).scan(range)))[0]?.id;
+    },
+  });
+  signal.throwIfAborted();
+  if (stopped)
     say(
-      hasOwn
-        ? `A partition with limits of its own follows no rule, so the rule for ${rule.pattern} will no longer delete ${limitsInWords(rule)} from ${name}.`
-        : `Without limits of its own, ${name} follows the rule for ${rule.pattern}, which deletes ${limitsInWords(rule)}. To keep its records, use --max-age 100y instead.`,
+      `A partition with limits of its own follows no rule, so the rule for ${stopped.pattern} will no longer delete ${limitsInWords(stopped)} from ${name}.`,
     );
-  // A token with a prefix is not shown the broader rules outside it, and lists only tokens with a prefix.
-  const isLastRemoved = rule === undefined && before !== undefined && !hasOwn;
-  const tokens = isLastRemoved ? await client.tokens({ signal }) : [];
-  const mayHaveRule = tokens.length > 0 && tokens.every(({ prefix }) => prefix !== undefined);
+  if (started)
+    say(
+      `Without limits of its own, ${name} follows the rule for ${started.pattern}, which deletes ${limitsInWords(started)}. To keep its records, use --max-age 100y instead.`,
+    );
   if (mayHaveRule) say(`Without limits of its own, ${name} follows any rule that covers its whole tenant.`);
-  const deleted = await recordsBeyond(client, details, hasOwn ? patch : { maxAgeMs: rule?.maxAgeMs }, signal);
   if (deleted > 0)
     say(
       `Of ${counted(records, 'record')} in ${name}, up to about ${deleted} will be permanently deleted now.`,
     );
-  return await isConfirmed({ yes: !switches && !mayHaveRule && deleted === 0, ...options }, signal);
-}
-
-/** Estimates how many of a partition's records exceed these limits. */
-async function recordsBeyond(
-  client: Client,
-  { name, records, bytes, head }: PartitionDetails,
-  { maxAgeMs, maxRecords, maxBytes }: LimitPatch,
-  signal: AbortSignal,
-): Promise<number> {
-  const firstId = async (fromTimeMs?: number): Promise<number> => {
-    for await (const { id } of client
-      .partition(name, { codec: bytesCodec })
-      .scan({ fromTimeMs, limit: 1, signal }))
-      return id;
-    return head + 1;
-  };
-  const byAge = !maxAgeMs
-    ? 0
-    : await Promise.all([firstId(), firstId(Math.max(0, Date.now() - maxAgeMs))]).then(
-        ([oldest, kept]) => kept - oldest,
-        // Without the permission to read, or with a corrupt record, any of them may be too old.
-        (thrown: unknown) => (signal.aborted ? Promise.reject(thrown) : records),
-      );
-  const bySize = bytes > (maxBytes ?? bytes) ? Math.ceil(records * (1 - (maxBytes ?? 0) / bytes)) : 0;
-  return Math.min(records, Math.max(byAge, bySize, records - (maxRecords ?? records)));
+  return await isConfirmed({ yes: isHarmless, ...options }, signal);
 }
 
 function printPreview({ total, partitions, unreachable }: RetentionPreview, options: ClusterOptions): void {

@@ -98,6 +98,7 @@ export {
 } from './internal-partitions.js';
 export { type ExpirySources, expiryOf } from './key-expiry.js';
 export { countTombstones, lastTombstone } from './retention/count-tombstones.js';
+export { areRulesHidden, type LimitPatch, limitChangeOf } from './retention/limit-change.js';
 export { RetentionPass, type RetentionStep } from './retention/retention-pass.js';
 export { excessErasersTo, keylessTo, olderTo } from './retention/rule-expiry.js';
 export { reachedBy, type SlicedPartition, sizeCuts } from './retention/rule-size-limit.js';

@@ -8,6 +8,7 @@ import {
   node,
   open,
   range,
+  request,
   texts,
   useConsoleNode,
   write,
@@ -67,6 +68,16 @@ test('console: following reports a gap, and starts over from the newest when it 
   await expect.poll(() => sockets, { timeout: 20_000 }).toBeGreaterThan(before);
   await write('slow', ['last']);
   await expectIds(page, [4, 3, 2, 1]);
+});
+
+test('console: a filtered partition shows a new line although hundreds are dated later', async () => {
+  await write('late', range(101, 400).map(request));
+  await using page = await open('partitions/late');
+  await page.getByLabel('Search').fill('done');
+  await page.locator('.records mark').first().waitFor();
+  await page.getByText(LIVE).waitFor();
+  await write('late', [request(7)]);
+  await expectIds(page, [301], '[aria-label="Late records"]');
 });
 
 test('console: the filter of a partition searches all of its records', async () => {

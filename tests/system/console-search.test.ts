@@ -25,7 +25,7 @@ import {
   write,
 } from './support/console-node.js';
 
-const FOLLOWING = 'Checking for new records regularly.';
+const FOLLOWING = 'The latest arrival is at the top.';
 const MESSAGES = '.line .message .value';
 const link = (page: Page, name: string) => page.getByRole('link', { name, exact: true });
 const search = (parameters: Record<string, string>, options?: BrowserContextOptions) =>
@@ -77,6 +77,13 @@ beforeAll(async () => {
   );
 });
 
+async function savedCsv(page: Page): Promise<string[]> {
+  const [download] = await Promise.all([page.waitForEvent('download'), button(page, 'Download CSV').click()]);
+  return readFileSync(await download.path(), 'utf8')
+    .trim()
+    .split('\n');
+}
+
 test('search: the keyboard corrects an invalid query, opens surrounding lines and goes back', async () => {
   await using page = await open('search?partition=api');
   const query = page.getByLabel('Query');
@@ -126,13 +133,13 @@ test('search: the histogram zooms by pointer and by keyboard, and the range can 
   await page.getByText('No records match.').waitFor();
 });
 
-test('search: following a pattern shows only matches, in the order of their own times, also of a new partition', async () => {
+test('search: following a pattern shows only matches, in order of arrival, also of a new partition', async () => {
   await write('web-1', [request(20)]);
   await using page = await open('search?partition=web-*&query=level:50');
   await button(page, 'Follow').click();
   await page.getByText(FOLLOWING).waitFor();
   await write('web-1', [30, 31, 10].map(request));
-  await expectRequests(page, [30, 20, 10]);
+  await expectRequests(page, [10, 30, 20]);
   await write('web-2', [request(40)]);
   await texts(page, '.line .partition').toEqual(['web-2', 'web-1', 'web-1', 'web-1']);
   await heading(page, '4 records, 2 partitions searched');
@@ -352,6 +359,39 @@ test('search: statistics are sorted, drawn, and saved as CSV without formulas', 
   await texts(page, '.u-label').toEqual(['Time', '<b>é', '=1+1', '@a']);
   await expectAccessible(page);
 });
+
+test('search: the link of a chart has its value, and the chart can be saved', async () => {
+  const query = '* | stats by (_level) count() lines, max(level) worst';
+  await using page = await search({ partition: 'api', query, view: 'chart' });
+  await page.getByLabel('Value', { exact: false }).and(page.locator('select')).selectOption('worst');
+  await texts(page, '.bars .number').toEqual(expect.arrayContaining(['30', '50']));
+  await using colleague = await openPage(browser, page.url());
+  await texts(colleague, '.bars .number').toEqual(expect.arrayContaining(['30', '50']));
+  expect((await savedCsv(colleague)).sort()).toEqual(['_level,lines,worst', 'error,120,50', 'info,1080,30']);
+});
+
+test.each([
+  ['* | fields _message', range(1200, 1)],
+  ['* | sort by (_time) | fields _message', range(1, 1200)],
+  ['* | sort by (time) | fields _message', range(1, 1200)],
+])('search: the CSV has all rows, not only those on screen (%s)', async (query, ids) => {
+  await using page = await search({ partition: 'api', query });
+  await page.getByText(/Showing (the newest|the oldest|only the first) [12]/).waitFor();
+  expect(await savedCsv(page)).toEqual(['_message', ...ids.map((i) => JSON.parse(request(i)).msg)]);
+  await page.getByText('Saved 1,200 rows.').waitFor();
+});
+
+test.each(['', '_time:100y', '* | fields _message'])(
+  'search: following shows a new line although hundreds are dated later (%s)',
+  async (query) => {
+    const partition = `late-${query.length}`;
+    await write(partition, range(101, 400).map(request));
+    await using page = await search({ partition, query, follow: '1' });
+    await page.getByText(FOLLOWING).waitFor();
+    await write(partition, [request(7)]);
+    await texts(page, '[data-index="0"]').toEqual([expect.stringContaining('done r7')]);
+  },
+);
 
 test('console: it starts in a browser whose language Intl refuses', async () => {
   await using page = await search({ partition: 'api' });

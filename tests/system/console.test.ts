@@ -189,7 +189,7 @@ test(
     await page.getByRole('link', { name: 'Search' }).click();
     await page.getByRole('heading', { name: '1 record, 1 partition searched' }).waitFor();
     await page.getByRole('button', { name: 'Follow' }).click();
-    await page.getByText('Checking for new records regularly.').waitFor();
+    await page.getByText('The latest arrival is at the top.').waitFor();
     await owner.partition('orders').append('pushed');
     await page.getByText('pushed').waitFor();
     expect(await page.getByText('not for your eyes').count()).toBe(0);

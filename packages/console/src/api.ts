@@ -12,11 +12,16 @@ const BATCH_CALLS_MAX = 10;
 /** The access token entered at sign-in. It is kept until the tab is closed. */
 export const token = {
   get: () => sessionStorage.getItem(TOKEN_KEY) ?? '',
+  /** The part of the token that identifies it in the list of tokens. */
+  id: (): string | undefined => token.get().split('_')[1],
   set(text: string): void {
     if (text === '') sessionStorage.removeItem(TOKEN_KEY);
     else sessionStorage.setItem(TOKEN_KEY, text);
   },
 };
+
+export const authorization = (): Record<string, string> =>
+  token.get() === '' ? {} : { authorization: `Bearer ${token.get()}` };
 
 // The responses of a batch are streamed, so that a fast call does not wait for a slow one.
 const clientOf = (maxItems: number) =>
@@ -25,7 +30,7 @@ const clientOf = (maxItems: number) =>
       httpBatchStreamLink({
         // Relative to the page, so that it works under any path.
         url: new URL('trpc', document.baseURI).href,
-        headers: () => (token.get() === '' ? {} : { authorization: `Bearer ${token.get()}` }),
+        headers: authorization,
         maxItems,
       }),
     ],

@@ -1,4 +1,6 @@
 /** The errors of calls, as the console shows them. */
+import { MendlogError } from '@mendlog/core';
+import { PARTITION_OPERATIONS } from '@mendlog/core/cluster';
 import { TRPCClientError } from '@trpc/client';
 
 export interface Failure {
@@ -11,11 +13,24 @@ export interface Failure {
   readonly details?: { readonly position?: unknown; readonly otherPartitions?: unknown } | undefined;
 }
 
-/** Returns the error that the cluster reported, or UNREACHABLE if the connection was lost. */
+/** The labels of the forms' inputs, by the names with which the cluster's messages start. */
+const LABELS: readonly (readonly [RegExp, string])[] = Object.entries({
+  'partitionId|name': 'Name',
+  [`(?:partition|${PARTITION_OPERATIONS.join('|')})(?:\\.\\d+)?`]: 'Partitions',
+  prefix: 'Prefix',
+  key: 'Key',
+  q: 'Query',
+}).map(([names, label]) => [new RegExp(`(?<=^|; )(?:${names})(?=: )`, 'g'), label]);
+
+/** Returns the error that the cluster or a form reported, or UNREACHABLE if the connection was lost. */
 export function failureOf(thrown: unknown): Failure {
+  if (thrown instanceof MendlogError) return thrown;
   if (thrown instanceof TRPCClientError) {
     const error: unknown = thrown.data?.mendlog;
-    if (isFailure(error)) return error;
+    if (isFailure(error)) {
+      const message = LABELS.reduce((text, [name, label]) => text.replace(name, label), error.message);
+      return { ...error, message };
+    }
   }
   return { code: 'UNREACHABLE', message: 'The server is not responding. It may have been stopped.' };
 }

@@ -31,6 +31,17 @@ export function duration(ms: number): string {
   return ms < 172_800_000 ? `${Math.round(ms / 3_600_000)} h` : `${Math.round(ms / 86_400_000)} days`;
 }
 
+const PERIODS = Object.entries({ day: 86_400_000, hour: 3_600_000, minute: 60_000 });
+
+/** Formats a duration that somebody has set, without rounding it: `2.5 days`, `100 minutes`. */
+export function period(ms: number): string {
+  const [unit, unitMs] = PERIODS.find(([, size]) => ms >= size && (100 * ms) % size === 0) ?? [
+    'second',
+    1000,
+  ];
+  return counted(ms / unitMs, unit);
+}
+
 /** Joins names as `a, b and c`. */
 export function listed(names: readonly string[]): string {
   return names.length < 2 ? names.join() : `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;

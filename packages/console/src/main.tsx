@@ -1,13 +1,13 @@
 /** The console's entry point: sign-in, navigation and routing. */
-import { render } from 'preact';
+import { type ComponentChildren, render } from 'preact';
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import { FirstLog } from './parts/first-log.tsx';
 import { forgetQueries } from './search/form/recent-queries.ts';
 import './style.css';
 import './search/search.css';
 import './healing/healing.css';
-import { api, token } from './api.ts';
-import { pause, useLive } from './live.ts';
+import { api, type Responses, token } from './api.ts';
+import { type Live, pause, useLive } from './live.ts';
 import { lossIn } from './losses.ts';
 import { AccessPage } from './pages/access.tsx';
 import { ClusterPage } from './pages/cluster.tsx';
@@ -17,7 +17,8 @@ import { PartitionsPage } from './pages/partitions.tsx';
 import { SearchPage } from './pages/search.tsx';
 import { FailureNote } from './parts/basics.tsx';
 import { OtherConsoles } from './parts/other-consoles.tsx';
-import { fetchGrants, PermissionsProvider, permissionsOf } from './permissions.ts';
+import { SignIn } from './parts/sign-in.tsx';
+import { fetchGrants, PermissionsProvider, permissionsOf, usePermissions } from './permissions.ts';
 import { badgeOf } from './problems.ts';
 
 /** Returns the current route, parsed from a URL hash of the form `#/page/name?parameters`. */
@@ -29,8 +30,12 @@ function useRoute(): { readonly path: readonly string[]; readonly parameters: st
     return () => window.removeEventListener('hashchange', change);
   }, []);
   const [path = '', ...parameters] = hash.replace(/^#\/?/, '').split('?');
-  return { path: path.split('/').map(decodeURIComponent), parameters: parameters.join('?') };
+  return { path: path.split('/').map(decoded), parameters: parameters.join('?') };
 }
+
+/** Decodes as forms are decoded, which leaves a stray `%` as it is instead of throwing. */
+const decoded = (text: string) =>
+  new URLSearchParams(`=${text.replace(/[&+]/g, encodeURIComponent)}`).get('') ?? '';
 
 const HEALTH_TIMEOUT_MS = 10_000;
 
@@ -42,77 +47,65 @@ function fetchHealth() {
   return Promise.race([api().cluster.health.query(undefined, { signal }), late]);
 }
 
+/** Each session starts from nothing, so that it shows no data of the one before. */
 function App() {
-  const [shown, setShown] = useState(token.get());
-  const grants = useLive(fetchGrants, 30_000, shown);
-  const permissions = useMemo(() => permissionsOf(grants.value ?? {}), [grants.value]);
-  const change = (text: string) => {
-    if (text === '') forgetQueries();
+  const [session, setSession] = useState<{ id: number; refusal?: string }>({ id: 0 });
+  const start = (text: string) => {
+    if (token.get() !== '') forgetQueries();
     token.set(text);
-    setShown(text);
+    setSession({ id: session.id + 1 });
   };
-  if (grants.value === undefined) {
-    if (grants.failure?.code === 'UNAUTHORIZED')
-      return <SignIn why={shown === '' ? '' : grants.failure.message} signIn={change} />;
+  const refuse = (why: string) => {
+    const refusal = token.get() === '' ? '' : why;
+    start('');
+    setSession({ id: session.id + 1, refusal });
+  };
+  if (session.refusal !== undefined) return <SignIn why={session.refusal} signIn={start} />;
+  const signOut = token.get() !== '' && (
+    <button type="button" class="plain" onClick={() => start('')}>
+      Sign out
+    </button>
+  );
+  return <Session key={session.id} signOut={signOut} refuse={refuse} />;
+}
+
+interface SessionProps {
+  readonly signOut: ComponentChildren;
+  readonly refuse: (why: string) => void;
+}
+
+function Session({ signOut, refuse }: SessionProps) {
+  const grants = useLive(fetchGrants, 30_000);
+  const health = useLive(fetchHealth, 2000);
+  const permissions = useMemo(() => permissionsOf(grants.value ?? {}), [grants.value]);
+  const refusal = [grants.failure, health.failure].find((failure) => failure?.code === 'UNAUTHORIZED');
+  useEffect(() => refusal && refuse(refusal.message), [refusal]);
+  if (refusal) return null;
+  if (grants.value === undefined)
     return (
       <main>
         <FailureNote failure={grants.failure} />
         <p role="status">{grants.failure ? 'Reconnecting automatically…' : 'Connecting…'}</p>
+        {signOut}
       </main>
     );
-  }
   return (
     <PermissionsProvider value={permissions}>
-      <Signed
-        signOut={shown === '' ? undefined : () => change('')}
-        isObserver={permissions.cluster('observe')}
-      />
+      <Pages health={health} signOut={signOut} />
     </PermissionsProvider>
   );
 }
 
-function SignIn({ why, signIn }: { why: string; signIn: (token: string) => void }) {
-  const [typed, setTyped] = useState('');
-  const submit = (event: Event) => {
-    event.preventDefault();
-    signIn(typed.trim());
-  };
-  return (
-    <main class="sign-in">
-      <h1>Mendlog</h1>
-      <form class="form tall" onSubmit={submit}>
-        <label>
-          Access token
-          <input
-            type="password"
-            value={typed}
-            autocomplete="off"
-            placeholder="mendlog_…"
-            onInput={({ currentTarget }) => setTyped(currentTarget.value)}
-          />
-        </label>
-        {why !== '' && (
-          <p class="note severe" role="alert">
-            {why}
-          </p>
-        )}
-        <div>
-          <button type="submit" disabled={typed.trim() === ''}>
-            Sign in
-          </button>
-        </div>
-        <p class="hint">
-          Create a token with <code>mendlog token create</code>. Closing this tab signs you out.
-        </p>
-      </form>
-    </main>
-  );
-}
-
-function Signed({ signOut, isObserver }: { signOut: (() => void) | undefined; isObserver: boolean }) {
+function Pages({
+  health,
+  signOut,
+}: {
+  health: Live<Responses['cluster']['health']>;
+  signOut: ComponentChildren;
+}) {
+  const isObserver = usePermissions().cluster('observe');
   const { path, parameters } = useRoute();
   const [page = '', name] = path;
-  const health = useLive(fetchHealth, 2000);
   const { value, failure } = health;
   const pages = [...(isObserver ? ['cluster'] : []), 'healing', 'partitions', 'search', 'access'];
   const current = pages.includes(page) ? page : isObserver ? 'cluster' : 'partitions';
@@ -136,11 +129,7 @@ function Signed({ signOut, isObserver }: { signOut: (() => void) | undefined; is
           ))}
         </nav>
         {badge && <span class={`status ${badge.kind}`}>{badge.text}</span>}
-        {signOut && (
-          <button type="button" class="plain" onClick={signOut}>
-            Sign out
-          </button>
-        )}
+        {signOut}
       </header>
       <main class={current}>
         <h1 class="unseen">{name ?? titleOf(current)}</h1>
@@ -155,7 +144,7 @@ function Signed({ signOut, isObserver }: { signOut: (() => void) | undefined; is
           (name === undefined ? (
             <PartitionsPage losses={losses} />
           ) : (
-            <PartitionPage name={name} loss={lossIn(losses, name)} />
+            <PartitionPage key={name} name={name} loss={lossIn(losses, name)} />
           ))}
         {current === 'search' && <SearchPage parameters={parameters} />}
         {current === 'access' && <AccessPage />}

@@ -14,20 +14,21 @@ import { api, token } from './api.ts';
 export interface Permissions {
   readonly cluster: (operation: ClusterOperation) => boolean;
   readonly partition: (operation: PartitionOperation, name: string) => boolean;
+  readonly somePartition: (operation: PartitionOperation) => boolean;
 }
 
 export function permissionsOf(grants: Grants): Permissions {
   return {
     cluster: (operation) => allowsCluster(grants, operation),
     partition: (operation, name) => allowsPartition(grants, operation, name),
+    somePartition: (operation) => (grants[operation] ?? []).length > 0,
   };
 }
 
 /** Fetches the current token's grants. Rejects if a token is required but missing, or if it is expired or revoked. */
 export async function fetchGrants(): Promise<Grants> {
   const { tokens, granted } = await api().tokens.list.query();
-  const [, id] = token.get().split('_');
-  return granted ?? tokens.find((one) => one.id === id) ?? ALL_GRANTS;
+  return granted ?? tokens.find((one) => one.id === token.id()) ?? ALL_GRANTS;
 }
 
 const Context = createContext<Permissions>(permissionsOf({}));

@@ -17,11 +17,11 @@ const entries = (from: number, to: number) => countdown(from, to).map((id) => en
 const idsOf = ({ records }: RecordList) => records.map(({ id }) => id);
 const fieldsIn = (message: string) => fieldsOf(valueIn(entry(1, { message })));
 
-test('list: arrivals are sorted in once, and one beyond the end is announced instead of shown', () => {
+test('list: arrivals are sorted in once, and one beyond the end is kept apart', () => {
   const page = withOlder(NO_RECORDS, { records: [entry(7), entry(5)], next: 'cursor' });
   const list = withArrivals(page, [entry(6), entry(8), entry(7), entry(6)]);
-  expect([idsOf(list), list.next, list.hasLate]).toEqual([[8, 7, 6, 5], 'cursor', false]);
-  expect(withArrivals(list, [entry(2)])).toMatchObject({ records: list.records, hasLate: true });
+  expect([idsOf(list), list.next, list.late]).toEqual([[8, 7, 6, 5], 'cursor', []]);
+  expect(withArrivals(list, [entry(2)])).toMatchObject({ records: list.records, late: [entry(2)] });
 });
 
 test('list: cutting the old end forgets the cursor, and cutting the new end is announced', () => {

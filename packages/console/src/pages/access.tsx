@@ -1,19 +1,27 @@
 /** The Access page: lists, creates and revokes tokens. */
+import { MendlogError } from '@mendlog/core';
 import { CLUSTER_OPERATIONS, PARTITION_OPERATIONS } from '@mendlog/core/cluster';
 import { useState } from 'preact/hooks';
-import { api, type Responses } from '../api.ts';
+import { api, token as ownToken, type Responses } from '../api.ts';
+import { counted, few, time } from '../format-numbers-and-times.ts';
 import { useLive } from '../live.ts';
-import { Action, Card, Dialog, FailureNote, Time } from '../parts/basics.tsx';
+import { Action, Card, Dialog, FailureNote, Input, Time } from '../parts/basics.tsx';
+import { DAY_MS, daysIn } from '../typed-numbers.ts';
 
 type Token = Responses['tokens']['list']['tokens'][number];
 
-const DAY_MS = 24 * 3600 * 1000;
+const LIFETIME_MS_MAX = 3650 * DAY_MS;
 
 export function AccessPage() {
   const tokens = useLive(() => api().tokens.list.query(), 5000);
   const [isCreating, setIsCreating] = useState(false);
-  const [unconfirmed, setUnconfirmed] = useState<readonly string[]>([]);
+  const [revoking, setRevoking] = useState<Token>();
   const all = tokens.value?.tokens ?? [];
+  const close = () => {
+    setIsCreating(false);
+    setRevoking(undefined);
+    tokens.refresh();
+  };
   return (
     <Card
       title="Tokens"
@@ -23,13 +31,7 @@ export function AccessPage() {
         </button>
       }
     >
-      <FailureNote failure={tokens.value === undefined ? tokens.failure : undefined} />
-      {unconfirmed.length > 0 && (
-        <p class="note severe" role="alert">
-          Not confirmed by {unconfirmed.join(', ')}. A node that is cut off may still accept the revoked
-          token.
-        </p>
-      )}
+      <FailureNote failure={tokens.failure} />
       {tokens.value && all.length === 0 && (
         <p>No tokens yet. Give each service its own, with only the permissions it needs.</p>
       )}
@@ -60,15 +62,9 @@ export function AccessPage() {
                   <td>{token.state}</td>
                   <td>
                     {token.state === 'valid' && (
-                      <Action
-                        label={`Revoke ${token.name}`}
-                        kind="danger"
-                        run={async () => {
-                          const revoked = await api().tokens.revoke.mutate({ id: token.id });
-                          setUnconfirmed(revoked.unconfirmed ?? []);
-                          tokens.refresh();
-                        }}
-                      />
+                      <button type="button" class="danger" onClick={() => setRevoking(token)}>
+                        Revoke {token.name}
+                      </button>
                     )}
                   </td>
                 </tr>
@@ -77,15 +73,53 @@ export function AccessPage() {
           </table>
         </div>
       )}
-      {isCreating && (
-        <CreateDialog
-          onClose={() => {
-            setIsCreating(false);
-            tokens.refresh();
-          }}
-        />
-      )}
+      {isCreating && <CreateDialog all={all} onClose={close} />}
+      {revoking && <RevokeDialog token={revoking} all={all} onClose={close} />}
     </Card>
+  );
+}
+
+interface DialogProps {
+  readonly all: readonly Token[];
+  readonly onClose: () => void;
+}
+
+/** The valid tokens that were issued from a token, directly or not. */
+function descendantsOf({ id }: Token, all: readonly Token[]): Token[] {
+  return all
+    .filter(({ issuer, state }) => issuer === id && state === 'valid')
+    .flatMap((child) => [child, ...descendantsOf(child, all)]);
+}
+
+function RevokeDialog({ token, all, onClose }: DialogProps & { token: Token }) {
+  const [unconfirmed, setUnconfirmed] = useState<readonly string[]>();
+  const issued = descendantsOf(token, all).map(({ name }) => name);
+  const revoke = async () => {
+    const revoked = await api().tokens.revoke.mutate({ id: token.id });
+    if (revoked.unconfirmed) setUnconfirmed(revoked.unconfirmed);
+    else onClose();
+  };
+  if (unconfirmed)
+    return (
+      <Dialog title={`Revoked ${token.name}`} onClose={onClose}>
+        <p class="note severe" role="alert">
+          Not confirmed by {unconfirmed.join(', ')}. A node that is cut off may still accept the token.
+        </p>
+      </Dialog>
+    );
+  return (
+    <Dialog title={`Revoke ${token.name}?`} onClose={onClose}>
+      <p>Whoever uses this token is refused from now on. This cannot be undone.</p>
+      {issued.length > 0 && (
+        <p class="note">
+          It also revokes {counted(issued.length, 'token')} issued from it: {few(issued)}.
+        </p>
+      )}
+      {token.id === ownToken.id() && (
+        <p class="note severe">You are signed in with this token, and will be signed out.</p>
+      )}
+      <Action label="Revoke token" kind="danger" run={revoke} />
+    </Dialog>
   );
 }
 
@@ -99,7 +133,9 @@ function grantsOf(token: Token): string {
   return [...partitionGrants, ...clusterGrants, ...within].join('; ');
 }
 
-function CreateDialog({ onClose }: { onClose: () => void }) {
+function CreateDialog({ all, onClose }: DialogProps) {
+  const own = all.find(({ id }) => id === ownToken.id());
+  const lastMs = own ? Date.parse(own.expiresAt) : Date.now() + LIFETIME_MS_MAX;
   const [name, setName] = useState('');
   const [partitions, setPartitions] = useState('*');
   const [days, setDays] = useState('');
@@ -116,13 +152,16 @@ function CreateDialog({ onClose }: { onClose: () => void }) {
     const grants = Object.fromEntries(
       PARTITION_OPERATIONS.filter((one) => chosen.has(one)).map((one) => [one, patterns]),
     );
+    const lifetimeMs = daysIn(days, 'The lifetime');
+    if (lifetimeMs && Date.now() + lifetimeMs > lastMs)
+      throw new MendlogError('BAD_REQUEST', `The token must expire by ${time(lastMs)}.`);
     const response = await api().tokens.create.mutate({
       name,
       ...grants,
       ...(chosen.has('observe') ? { observe: true } : {}),
       ...(chosen.has('operate') ? { operate: true } : {}),
       ...(prefix === '' ? {} : { prefix }),
-      ...(days === '' ? {} : { expiresAt: Date.now() + Number(days) * DAY_MS }),
+      ...(lifetimeMs && { expiresAt: Date.now() + lifetimeMs }),
     });
     setCreated(response);
   };
@@ -143,10 +182,7 @@ function CreateDialog({ onClose }: { onClose: () => void }) {
   return (
     <Dialog title="Create a token" onClose={onClose}>
       <div class="form tall">
-        <label>
-          Name
-          <input type="text" value={name} onInput={({ currentTarget }) => setName(currentTarget.value)} />
-        </label>
+        <Input label="Name" value={name} change={setName} />
         <fieldset>
           <legend>Permissions</legend>
           {[...PARTITION_OPERATIONS, ...CLUSTER_OPERATIONS].map((operation) => (
@@ -156,30 +192,29 @@ function CreateDialog({ onClose }: { onClose: () => void }) {
             </label>
           ))}
         </fieldset>
-        <label>
-          Partitions (orders* matches every name that starts with orders)
-          <input
-            type="text"
-            value={partitions}
-            onInput={({ currentTarget }) => setPartitions(currentTarget.value)}
-          />
-        </label>
-        <label>
-          Prefix (with tenant7. the token sees tenant7.orders as orders)
-          <input type="text" value={prefix} onInput={({ currentTarget }) => setPrefix(currentTarget.value)} />
-        </label>
-        <label>
-          Expires after (days; by default a year, or with your own token if that is sooner)
-          <input
-            type="number"
-            min="1"
-            max="3650"
-            value={days}
-            onInput={({ currentTarget }) => setDays(currentTarget.value)}
-          />
-        </label>
+        <Input
+          label="Partitions (orders* matches every name that starts with orders)"
+          value={partitions}
+          change={setPartitions}
+        />
+        <Input
+          label="Prefix (with tenant7. the token sees tenant7.orders as orders)"
+          value={prefix}
+          change={setPrefix}
+        />
+        <Input
+          label="Expires after (days; by default a year, or with your own token if that is sooner)"
+          inputMode="decimal"
+          value={days}
+          change={setDays}
+        />
         <div>
-          <Action label="Create" run={create} isOff={name === '' || chosen.size === 0} />
+          <Action
+            label="Create"
+            run={create}
+            isOff={name === '' || chosen.size === 0}
+            context={JSON.stringify([name, partitions, prefix, days, ...chosen])}
+          />
         </div>
       </div>
     </Dialog>

@@ -1,26 +1,33 @@
 /** The page of one partition: its options, administrative actions and records. */
 import { useState } from 'preact/hooks';
 import { api, type Responses } from '../api.ts';
-import { bytes, counted, duration, number } from '../format-numbers-and-times.ts';
+import { bytes, counted, number } from '../format-numbers-and-times.ts';
 import { PartitionProof } from '../healing/proof/proof-table.tsx';
 import { useLive } from '../live.ts';
-import { Action, Card, Dialog, FailureNote } from '../parts/basics.tsx';
+import { Action, Card, Dialog, FailureNote, Input } from '../parts/basics.tsx';
 import { Consumers } from '../parts/consumers.tsx';
 import { PartitionForm } from '../parts/partition-form.tsx';
 import { usePermissions } from '../permissions.ts';
+import { describeRetention } from '../retention.ts';
+import { countIn } from '../typed-numbers.ts';
 import { Records } from './records.tsx';
 
 type Details = Responses['partitions']['get'];
 
 export function PartitionPage({ name, loss }: { name: string; loss: string | undefined }) {
   const may = usePermissions();
-  const details = useLive(() => api().partitions.get.query({ partitionId: name }), 5000, name);
+  const details = useLive(async () => {
+    const found = await api().partitions.get.query({ partitionId: name });
+    return { ...found, kept: await describeRetention(found).catch(() => 'unknown') };
+  }, 3000);
   const [open, setOpen] = useState<'options' | 'trim' | 'drop'>();
   const close = () => {
     setOpen(undefined);
     details.refresh();
   };
-  const { value, failure } = details;
+  const { failure } = details;
+  const isDropped = failure?.code === 'NOT_FOUND' && details.value !== undefined;
+  const value = isDropped ? undefined : details.value;
   return (
     <>
       <p>
@@ -46,12 +53,16 @@ export function PartitionPage({ name, loss }: { name: string; loss: string | und
         }
       >
         <FailureNote failure={failure} />
-        {value && <Properties details={value} />}
+        {value && <Properties details={value} kept={value.kept} />}
         {value && <PartitionProof partitionId={name} loss={loss} />}
       </Card>
       <Consumers partition={name} />
       {may.partition('read', name) ? (
-        <Records key={name} partition={name} shownErrorCode={failure?.code} />
+        <Records
+          partition={name}
+          trimmedTo={isDropped ? Number.POSITIVE_INFINITY : (value?.trimmedTo ?? 0)}
+          shownErrorCode={failure?.code}
+        />
       ) : (
         <p class="note">Your token does not allow reading this partition.</p>
       )}
@@ -62,19 +73,14 @@ export function PartitionPage({ name, loss }: { name: string; loss: string | und
   );
 }
 
-function Properties({ details }: { details: Details }) {
-  const { records, bytes: size, primaries, consistency, retention = {}, waitFor, trimmedTo } = details;
-  const kept = [
-    retention.maxAgeMs === undefined ? '' : duration(retention.maxAgeMs),
-    retention.maxRecords === undefined ? '' : counted(retention.maxRecords, 'record'),
-    retention.maxBytes === undefined ? '' : bytes(retention.maxBytes),
-  ].filter((text) => text !== '');
+function Properties({ details, kept }: { details: Details; kept: string }) {
+  const { records, bytes: size, primaries, consistency, waitFor, trimmedTo } = details;
   const properties: readonly (readonly [string, string])[] = [
     ['Records', number(records)],
     ['Size', bytes(size)],
     ['Replicas', primaries.join(', ')],
     ['Consistency', consistency ?? 'cluster default'],
-    ['Retention', kept.length === 0 ? 'unlimited' : kept.join(', ')],
+    ['Retention', kept],
     ...(waitFor === undefined ? [] : [['Retention waits for', waitFor] as const]),
     ...(trimmedTo > 0 ? [['Trimmed up to', number(trimmedTo)] as const] : []),
   ];
@@ -98,24 +104,21 @@ interface ChangeProps {
 function TrimDialog({ details: { partitionId, head }, onClose }: ChangeProps) {
   const [to, setTo] = useState('');
   const trim = async () => {
-    await api().partitions.trim.mutate({ partitionId, to: Number(to) });
+    await api().partitions.trim.mutate({ partitionId, to: countIn(to, 'The last id') ?? 0 });
     onClose();
   };
   return (
     <Dialog title={`Trim ${partitionId}`} onClose={onClose}>
       <p>Permanently deletes the oldest records from all nodes.</p>
       <div class="form tall">
-        <label>
-          Last id to delete (the newest is {head})
-          <input
-            type="number"
-            min="1"
-            value={to}
-            onInput={({ currentTarget }) => setTo(currentTarget.value)}
-          />
-        </label>
+        <Input
+          label={`Last id to delete (the newest is ${head})`}
+          inputMode="numeric"
+          value={to}
+          change={setTo}
+        />
         <div>
-          <Action label="Trim" kind="danger" run={trim} isOff={to === ''} />
+          <Action label="Trim" kind="danger" run={trim} isOff={to.trim() === ''} context={to} />
         </div>
       </div>
     </Dialog>
@@ -133,10 +136,7 @@ function DropDialog({ details: { partitionId, records }, onClose }: ChangeProps)
     <Dialog title={`Drop ${partitionId}`} onClose={onClose}>
       <p>Permanently deletes {counted(records, 'record')} and all options from all nodes.</p>
       <div class="form tall">
-        <label>
-          Type the partition name to confirm
-          <input type="text" value={typed} onInput={({ currentTarget }) => setTyped(currentTarget.value)} />
-        </label>
+        <Input label="Type the partition name to confirm" value={typed} change={setTyped} />
         <div>
           <Action label="Drop partition" kind="danger" run={drop} isOff={typed !== partitionId} />
         </div>

@@ -1,82 +1,52 @@
 /** The Partitions page: a searchable, sortable list. */
 import { cursorPages } from '@mendlog/core';
-import { useEffect, useState } from 'preact/hooks';
-import { api, type Responses } from '../api.ts';
-import { type Failure, failureOf } from '../failure.ts';
+import { useState } from 'preact/hooks';
+import { api } from '../api.ts';
 import { bytes, counted, number } from '../format-numbers-and-times.ts';
 import { type Loss, lossIn } from '../losses.ts';
-import { Card, FailureNote, LastTime } from '../parts/basics.tsx';
+import { Card, FailureNote, Input, LastTime } from '../parts/basics.tsx';
 import { PartitionForm } from '../parts/partition-form.tsx';
 import { usePermissions } from '../permissions.ts';
+import { useQuery } from '../search/use-query.ts';
 
-type Totals = Responses['partitions']['list']['partitions'][number];
 type Column = 'partitionId' | 'records' | 'bytes' | 'storedBytes';
 
 const PAGE = 1000;
 const SHOWN_MAX = 200;
-
-/** Loads all partitions, page by page. */
-function usePartitions(epoch: number): {
-  partitions: readonly Totals[];
-  isComplete: boolean;
-  failure?: Failure;
-} {
-  const [state, setState] = useState<ReturnType<typeof usePartitions>>({ partitions: [], isComplete: false });
-  useEffect(() => {
-    let isOver = false;
-    const fetchAll = async () => {
-      const partitions: Totals[] = [];
-      for await (const page of cursorPages((cursor) =>
-        api().partitions.list.query({ limit: PAGE, cursor }),
-      )) {
-        partitions.push(...page.partitions);
-        if (isOver) return;
-        setState({ partitions: [...partitions], isComplete: page.next === undefined });
-      }
-    };
-    fetchAll().catch((thrown: unknown) => {
-      if (!isOver) setState((before) => ({ ...before, failure: failureOf(thrown) }));
-    });
-    return () => {
-      isOver = true;
-    };
-  }, [epoch]);
-  return state;
-}
 
 type FetchPage<Row> = (page: {
   limit: number;
   cursor: string | undefined;
 }) => Promise<{ partitions: readonly Row[]; next?: string | undefined }>;
 
-/**
- * Loads extra table columns for all partitions, as a map by partition name. Returns undefined while loading, after a
- * failure, or without `isAllowed`.
- */
-function useColumns<Row extends { partitionId: string }>(fetchPage: FetchPage<Row>, isAllowed = true) {
-  const [rows, setRows] = useState<ReadonlyMap<string, Row>>();
-  useEffect(() => {
-    const fetchAll = async () => {
-      const all = new Map<string, Row>();
-      for await (const page of cursorPages((cursor) => fetchPage({ limit: PAGE, cursor })))
-        for (const row of page.partitions) all.set(row.partitionId, row);
-      return all;
-    };
-    if (isAllowed) fetchAll().then(setRows, () => setRows(undefined));
-  }, [isAllowed]);
-  return rows;
+/** Loads a row for every partition, page by page, and again every `everyMs`. The result is a map by name. */
+function useByName<Row extends { partitionId: string }>(
+  fetchPage: FetchPage<Row> | undefined,
+  everyMs: number,
+) {
+  const fetchAll = async (signal: AbortSignal, from: FetchPage<Row>) => {
+    const all = new Map<string, Row>();
+    for await (const page of cursorPages((cursor) => from({ limit: PAGE, cursor }))) {
+      signal.throwIfAborted();
+      for (const row of page.partitions) all.set(row.partitionId, row);
+    }
+    return all;
+  };
+  return useQuery(fetchPage && ((_, signal) => fetchAll(signal, fetchPage)), [], everyMs);
 }
 
 export function PartitionsPage({ losses }: { losses: readonly Loss[] }) {
   const may = usePermissions();
-  const [epoch, setEpoch] = useState(0);
   const [wanted, setWanted] = useState('');
   const [column, setColumn] = useState<Column>('partitionId');
   const [isCreating, setIsCreating] = useState(false);
-  const { partitions, isComplete, failure } = usePartitions(epoch);
-  const stored = useColumns((page) => api().cluster.disks.query(page), may.cluster('observe'));
-  const proofs = useColumns((page) => api().proof.status.query({ ...page, order: 'name' }));
-  const found = partitions
+  const { value: partitions, failure } = useByName((page) => api().partitions.list.query(page), 2000);
+  const { value: stored } = useByName(
+    may.cluster('observe') ? (page) => api().cluster.disks.query(page) : undefined,
+    5000,
+  );
+  const { value: proofs } = useByName((page) => api().proof.status.query({ ...page, order: 'name' }), 5000);
+  const found = [...(partitions?.values() ?? [])]
     .map((totals) => ({ ...totals, storedBytes: stored?.get(totals.partitionId)?.storedBytes ?? 0 }))
     .filter(({ partitionId }) => partitionId.toLowerCase().includes(wanted.toLowerCase()));
   found.sort((a, b) =>
@@ -102,7 +72,7 @@ export function PartitionsPage({ losses }: { losses: readonly Loss[] }) {
     <Card
       title="Partitions"
       aside={
-        may.partition('administer', '') && (
+        may.somePartition('administer') && (
           <button type="button" onClick={() => setIsCreating(true)}>
             Create
           </button>
@@ -110,24 +80,14 @@ export function PartitionsPage({ losses }: { losses: readonly Loss[] }) {
       }
     >
       <div class="form">
-        <label>
-          Search
-          <input
-            type="search"
-            value={wanted}
-            placeholder="partition name"
-            onInput={({ currentTarget }) => setWanted(currentTarget.value)}
-          />
-        </label>
+        <Input label="Search" value={wanted} change={setWanted} />
       </div>
       <FailureNote failure={failure} />
       <p role="status" class="hint">
-        {found.length > SHOWN_MAX
-          ? `The first ${SHOWN_MAX} of ${counted(found.length, 'partition')}`
-          : counted(found.length, 'partition')}
-        {isComplete || failure ? '' : ', still loading'}
+        {found.length > SHOWN_MAX && `The first ${SHOWN_MAX} of `}
+        {partitions ? counted(found.length, 'partition') : !failure && 'Loading…'}
       </p>
-      {isComplete && partitions.length === 0 && <p>No partitions yet. The first write creates one.</p>}
+      {partitions?.size === 0 && <p>No partitions yet. The first write creates one.</p>}
       {found.length > 0 && (
         <div class="wide">
           <table>
@@ -152,7 +112,7 @@ export function PartitionsPage({ losses }: { losses: readonly Loss[] }) {
                     </th>
                     <td class="number">{number(records)}</td>
                     <td class="number">{bytes(size)}</td>
-                    {stored && <td class="number">{bytes(storedBytes)}</td>}
+                    {stored && <td class="number">{stored.has(partitionId) && bytes(storedBytes)}</td>}
                     <td class="whole">{primaries.join(', ')}</td>
                     <td>{verified(partitionId)}</td>
                     <td>{proofs && <LastTime at={proofs.get(partitionId)?.scrubbedAt ?? null} />}</td>
@@ -162,14 +122,7 @@ export function PartitionsPage({ losses }: { losses: readonly Loss[] }) {
           </table>
         </div>
       )}
-      {isCreating && (
-        <PartitionForm
-          onClose={() => {
-            setIsCreating(false);
-            setEpoch(epoch + 1);
-          }}
-        />
-      )}
+      {isCreating && <PartitionForm onClose={() => setIsCreating(false)} />}
     </Card>
   );
 }

@@ -3,35 +3,44 @@
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import { api } from '../api.ts';
 import { useLive } from '../live.ts';
-import { Card, FailureNote } from '../parts/basics.tsx';
+import { Card, FailureNote, Input } from '../parts/basics.tsx';
 import { useFeed } from '../records/feed.ts';
 import { FeedView } from '../records/feed-view.tsx';
 import { checkFilter, withTerm } from '../records/filter.ts';
+import { withoutTrimmed } from '../records/list.ts';
 import { Rows } from '../records/rows.tsx';
 import { scanSource, searchSource } from '../records/sources.ts';
 import { hashOf } from '../search/address.ts';
 import { QueryFailure, validityOf } from '../search/query-failure.tsx';
 
-/** The pause in typing after which the query runs. */
 const TYPING_MS = 400;
+
+/** Returns the text as it was at the last pause in typing. */
+function useSettled(typed: string): string {
+  const [settled, setSettled] = useState(typed);
+  useEffect(() => {
+    const timer = window.setTimeout(() => setSettled(typed), TYPING_MS);
+    return () => window.clearTimeout(timer);
+  }, [typed]);
+  return settled;
+}
 
 interface RecordsProps {
   readonly partition: string;
+  /** The highest ID that has been trimmed. Records up to it leave the list. */
+  readonly trimmedTo: number;
   /** Code of the error that the page already shows, so that it is not repeated. */
   readonly shownErrorCode: string | undefined;
 }
 
-export function Records({ partition, shownErrorCode }: RecordsProps) {
+export function Records({ partition, trimmedTo, shownErrorCode }: RecordsProps) {
   const [isPaused, setIsPaused] = useState(false);
   const [typed, setTyped] = useState('');
-  const [q, setQ] = useState('');
+  const q = useSettled(typed).trimEnd();
   const [until, setUntil] = useState<number>();
-  const [key, setKey] = useState('');
+  const [typedKey, setTypedKey] = useState('');
+  const key = useSettled(typedKey);
   const [epoch, setEpoch] = useState(0);
-  useEffect(() => {
-    const timer = window.setTimeout(() => setQ(typed.trimEnd()), TYPING_MS);
-    return () => window.clearTimeout(timer);
-  }, [typed]);
   const { terms, hint, failure: invalid } = useMemo(() => checkFilter(q), [q]);
   const source = useMemo(() => {
     if (q === '') return scanSource(partition, until);
@@ -73,21 +82,19 @@ export function Records({ partition, shownErrorCode }: RecordsProps) {
           <input
             type="datetime-local"
             step="1"
+            max="9999-12-31T00:00"
             onChange={({ currentTarget: { value } }) =>
               setUntil(value === '' ? undefined : Math.max(0, new Date(value).getTime()))
             }
           />
         </label>
-        <label>
-          Key
-          <input type="search" value={key} onChange={({ currentTarget }) => setKey(currentTarget.value)} />
-        </label>
+        <Input label="Key" value={typedKey} change={setTypedKey} />
       </div>
-      {key !== '' && <KeyLookup partition={partition} name={key} />}
+      {key !== '' && key === typedKey && <KeyLookup partition={partition} name={key} />}
       <QueryFailure query={q} failure={failure} />
       {source && (
         <FeedView
-          feed={feed}
+          feed={{ ...feed, list: withoutTrimmed(feed.list, trimmedTo) }}
           isFollowing={isFollowing}
           emptyText={
             q === ''
@@ -111,6 +118,6 @@ function KeyLookup({ partition, name }: { partition: string; name: string }) {
     `${partition} ${name}`,
   );
   if (found.failure?.code === 'NOT_FOUND') return <p class="note">No record has the key {name}.</p>;
-  if (found.value === undefined) return <FailureNote failure={found.failure} />;
+  if (found.failure || found.value === undefined) return <FailureNote failure={found.failure} />;
   return <Rows records={[found.value]} />;
 }

@@ -14,7 +14,7 @@ import { rememberQuery } from '../search/form/recent-queries.ts';
 import { SearchForm } from '../search/form/search-form.tsx';
 import { narrowed, parse, type Search } from '../search/query.ts';
 import { QueryFailure } from '../search/query-failure.tsx';
-import { Download } from '../search/results/download.tsx';
+import { DownloadRecords } from '../search/results/download.tsx';
 import { PatternsView } from '../search/results/patterns-view.tsx';
 import { RowsView } from '../search/results/rows-view.tsx';
 import { useRows } from '../search/results/use-rows.ts';
@@ -107,7 +107,7 @@ export function SearchPage({ parameters }: { parameters: string }) {
             title={title}
             aside={
               <span class="buttons">
-                <Download search={search} />
+                <DownloadRecords search={search} />
                 <button
                   type="button"
                   class="plain"
@@ -143,7 +143,8 @@ export function SearchPage({ parameters }: { parameters: string }) {
             ) : (
               <RowsView
                 {...{ search, rows, columns, isFollowing, onFilter, onColumn }}
-                isChart={view === 'chart'}
+                charted={view === 'chart' ? address.of : undefined}
+                onChart={(of) => go({ of })}
                 onPause={() => follow(false)}
                 onReload={reload}
               />

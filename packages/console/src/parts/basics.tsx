@@ -39,6 +39,24 @@ export function Choice({ label, value, options, change }: ChoiceProps) {
   );
 }
 
+interface InputProps {
+  readonly label: string;
+  readonly value: string;
+  readonly change: (value: string) => void;
+  /** For numbers. An input of the type `number` would report `7-14` as empty, which a form takes for no limit. */
+  readonly inputMode?: 'numeric' | 'decimal';
+}
+
+/** A text input. It reports every keystroke, because the next render resets it to `value`. */
+export function Input({ label, change, ...attributes }: InputProps) {
+  return (
+    <label>
+      {label}
+      <input type="text" {...attributes} onInput={({ currentTarget }) => change(currentTarget.value)} />
+    </label>
+  );
+}
+
 export function FailureNote({ failure }: { failure: Failure | undefined }) {
   if (failure === undefined) return null;
   return (
@@ -73,11 +91,14 @@ interface ActionProps {
   readonly run: () => Promise<unknown>;
   readonly kind?: 'plain' | 'danger';
   readonly isOff?: boolean;
+  /** What the outcome depends on, such as a form's inputs. An error is shown only until this or the label changes. */
+  readonly context?: string;
 }
 
 /** A button that is disabled while its action runs, and shows the error if it fails. */
-export function Action({ label, run, kind = 'plain', isOff = false }: ActionProps) {
+export function Action({ label, run, kind = 'plain', isOff = false, context }: ActionProps) {
   const [state, setState] = useState<{ isBusy: boolean; failure?: Failure }>({ isBusy: false });
+  useEffect(() => setState(({ isBusy }) => ({ isBusy })), [label, context]);
   const press = async () => {
     if (state.isBusy) return;
     setState({ isBusy: true });

@@ -1,81 +1,82 @@
 /** Creates a partition, or changes the options of one. */
 import { useState } from 'preact/hooks';
 import { api, type Responses } from '../api.ts';
-import { Action, Dialog } from './basics.tsx';
+import { effectsOf } from '../retention.ts';
+import { countIn, DAY_MS, daysIn } from '../typed-numbers.ts';
+import { Action, Choice, Dialog, Input } from './basics.tsx';
 
 type Details = Responses['partitions']['get'];
-type Consistency = NonNullable<Details['consistency']>;
 
-const LEVELS: readonly Consistency[] = ['ONE', 'TWO', 'THREE', 'QUORUM', 'ALL'];
-const DAY_MS = 24 * 3600 * 1000;
+const LEVELS = ['ONE', 'TWO', 'THREE', 'QUORUM', 'ALL'] as const;
+const DEFAULT_LEVEL = 'cluster default';
+const [DAYS, RECORDS] = ['Retention (days)', 'Retention (records)'];
 
-/** Parses a limit and multiplies it by `factor`. Returns undefined, meaning no limit, for an empty field. */
-function amount(text: string, factor = 1): number | undefined {
-  return text.trim() === '' ? undefined : Math.round(Number(text) * factor);
+function inputsOf({ partitionId = '', retention = {}, consistency }: Partial<Details> = {}) {
+  const { maxAgeMs, maxRecords = '' } = retention;
+  const days = maxAgeMs === undefined ? '' : Number((maxAgeMs / DAY_MS).toPrecision(8));
+  return {
+    name: partitionId,
+    days: `${days}`,
+    records: `${maxRecords}`,
+    level: `${consistency ?? DEFAULT_LEVEL}`,
+  };
 }
 
 export function PartitionForm({ details, onClose }: { details?: Details; onClose: () => void }) {
-  const { retention = {} } = details ?? {};
-  const [name, setName] = useState(details?.partitionId ?? '');
-  const [days, setDays] = useState(retention.maxAgeMs === undefined ? '' : `${retention.maxAgeMs / DAY_MS}`);
-  const [records, setRecords] = useState(`${retention.maxRecords ?? ''}`);
-  const [level, setLevel] = useState<Consistency | ''>(details?.consistency ?? '');
-  const save = async () => {
-    const limits = { maxAgeMs: amount(days, DAY_MS), maxRecords: amount(records) };
-    const { maxAgeMs = null, maxRecords = null } = limits;
-    const { create, update } = api().partitions;
-    await (details === undefined
-      ? create.mutate({
-          partitionId: name,
-          ...(level === '' ? {} : { consistency: level }),
-          ...((maxAgeMs ?? maxRecords) === null ? {} : { retention: limits }),
-        })
-      : update.mutate({
-          partitionId: name,
-          consistency: level || null,
-          retention: { maxAgeMs, maxRecords },
-        }));
+  const [opened] = useState(inputsOf(details));
+  const [inputs, setInputs] = useState(opened);
+  const [effects, setEffects] = useState<readonly string[]>([]);
+  const { name: partitionId, days, records, level } = inputs;
+  const consistency = LEVELS.find((one) => one === level);
+  const bind = (input: keyof typeof inputs) => ({
+    value: inputs[input],
+    change(text: string) {
+      setInputs({ ...inputs, [input]: text });
+      setEffects([]);
+    },
+  });
+  const create = async () => {
+    const retention = { maxAgeMs: daysIn(days, DAYS), maxRecords: countIn(records, RECORDS) };
+    const isLimited = (retention.maxAgeMs ?? retention.maxRecords) !== undefined;
+    await api().partitions.create.mutate({ partitionId, consistency, ...(isLimited && { retention }) });
     onClose();
   };
-  const limit = (label: string, value: string, change: (text: string) => void) => (
-    <label>
-      {label}
-      <input
-        type="number"
-        min="0"
-        value={value}
-        onInput={({ currentTarget }) => change(currentTarget.value)}
-      />
-    </label>
-  );
+  // Only what was edited is sent, because somebody else may have changed the other options meanwhile.
+  const update = async () => {
+    const retention = {
+      ...(days !== opened.days && { maxAgeMs: daysIn(days, DAYS) ?? null }),
+      ...(records !== opened.records && { maxRecords: countIn(records, RECORDS) ?? null }),
+    };
+    const found = effects.length > 0 ? [] : await effectsOf(partitionId, retention);
+    if (found.length > 0) return setEffects(found);
+    const edited = level !== opened.level && { consistency: consistency ?? null };
+    await api().partitions.update.mutate({ partitionId, retention, ...edited });
+    onClose();
+  };
   return (
-    <Dialog title={details === undefined ? 'Create a partition' : `Options of ${name}`} onClose={onClose}>
+    <Dialog title={details ? `Options of ${partitionId}` : 'Create a partition'} onClose={onClose}>
       <div class="form tall">
-        {details === undefined && (
-          <label>
-            Name
-            <input type="text" value={name} onInput={({ currentTarget }) => setName(currentTarget.value)} />
-          </label>
-        )}
-        {limit('Retention (days)', days, setDays)}
-        {limit('Retention (records)', records, setRecords)}
-        <label>
-          Consistency
-          <select
-            value={level}
-            onChange={({ currentTarget }) =>
-              setLevel(LEVELS.find((one) => one === currentTarget.value) ?? '')
-            }
-          >
-            <option value="">cluster default</option>
-            {LEVELS.map((one) => (
-              <option key={one}>{one}</option>
-            ))}
-          </select>
-        </label>
+        {!details && <Input label="Name" {...bind('name')} />}
+        <Input label={DAYS} inputMode="decimal" {...bind('days')} />
+        <Input label={RECORDS} inputMode="numeric" {...bind('records')} />
+        <p class="hint">Leave a limit empty for none.</p>
+        <Choice label="Consistency" options={[DEFAULT_LEVEL, ...LEVELS]} {...bind('level')} />
         <div>
-          <Action label={details === undefined ? 'Create' : 'Save'} run={save} isOff={name === ''} />
+          <Action
+            label={details ? 'Save' : 'Create'}
+            run={details ? update : create}
+            isOff={partitionId === '' || effects.length > 0}
+            context={JSON.stringify(inputs)}
+          />
         </div>
+        {effects.length > 0 && (
+          <div class="note severe" role="alert">
+            {effects.map((sentence) => (
+              <p key={sentence}>{sentence}</p>
+            ))}
+            <Action label="Change the retention" kind="danger" run={update} />
+          </div>
+        )}
       </div>
     </Dialog>
   );

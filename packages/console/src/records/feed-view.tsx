@@ -13,7 +13,7 @@ interface FeedViewProps extends RowOptions {
 
 export function FeedView({ feed, isFollowing, emptyText, onPause, onReload, ...options }: FeedViewProps) {
   const { list, isLoading, isLive, gap, failure } = feed;
-  const { records, hasOlder, hasNewer, hasLate } = list;
+  const { records, hasOlder, hasNewer, late = [] } = list;
   const loadOlder = () => {
     if (isLoading) return;
     onPause();
@@ -24,7 +24,6 @@ export function FeedView({ feed, isFollowing, emptyText, onPause, onReload, ...o
       ? emptyText
       : hasOlder && !hasNewer && `Showing the newest ${number(records.length)}.`,
     isFollowing && (isLive ? 'New records appear as they arrive.' : 'Checking for new records regularly.'),
-    hasLate && 'Some records arrived late and belong after the end of this list.',
   ];
   return (
     <>
@@ -43,6 +42,12 @@ export function FeedView({ feed, isFollowing, emptyText, onPause, onReload, ...o
             Back to the newest
           </button>
         </p>
+      )}
+      {late.length > 0 && (
+        <section class="note" aria-label="Late records">
+          These arrived last, but are dated before the end of the list:
+          <Rows records={late} {...options} />
+        </section>
       )}
       <Rows records={records} {...options} />
       {hasOlder && (

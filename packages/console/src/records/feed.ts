@@ -122,7 +122,7 @@ async function followOnce(source: Source, update: Update, signal: AbortSignal): 
   const first = await extended(NO_RECORDS, source, signal);
   const loadMs = performance.now() - startMs;
   const merged = withArrivals(first, list.records);
-  list = { ...merged, hasOlder: merged.hasOlder || list.hasOlder, hasLate: false };
+  list = { ...merged, hasOlder: merged.hasOlder || list.hasOlder, late: [] };
   let shown: RecordList | undefined;
   while (!signal.aborted) {
     if (list !== shown) update({ list, isLoading: false, isLive: tail.isLive(), failure: undefined });

@@ -23,11 +23,12 @@ export interface RecordList extends Page {
   readonly hasOlder: boolean;
   /** The newest records were dropped to make space for older ones. */
   readonly hasNewer?: boolean;
-  /** A record arrived that belongs after the end of the list. */
-  readonly hasLate?: boolean;
+  /** The records that arrived although they belong after the end of the list, the latest arrival first. */
+  readonly late?: readonly Entry[];
 }
 
 const FOLLOWED_MAX = 500;
+const LATE_MAX = 20;
 const LOADED_MAX = 2000;
 const CHARS_MAX = 32_000_000;
 
@@ -54,11 +55,21 @@ const newestFirst = (a: Entry, b: Entry) => compareHits(positionOf(a), positionO
 /** Adds records that arrived, in any order and possibly again. */
 export function withArrivals(list: RecordList, arrivals: readonly Entry[]): RecordList {
   const last = list.hasOlder ? list.records.at(-1) : undefined;
-  const inside = arrivals.filter((entry) => last === undefined || newestFirst(entry, last) <= 0);
-  const all = union(list.records, inside);
+  const isLate = (entry: Entry) => last !== undefined && newestFirst(entry, last) > 0;
+  const all = union(
+    list.records,
+    arrivals.filter((entry) => !isLate(entry)),
+  );
   const records = all.slice(0, fitting(all, FOLLOWED_MAX));
-  const hasLate = list.hasLate === true || inside.length < arrivals.length;
-  return records.length < all.length ? { records, hasOlder: true, hasLate } : { ...list, records, hasLate };
+  const late = union(list.late ?? [], arrivals.filter(isLate))
+    .sort((a, b) => b.id - a.id)
+    .slice(0, LATE_MAX);
+  return records.length < all.length ? { records, hasOlder: true, late } : { ...list, records, late };
+}
+
+export function withoutTrimmed(list: RecordList, trimmedTo: number): RecordList {
+  const isKept = ({ id }: Entry) => id > trimmedTo;
+  return { ...list, records: list.records.filter(isKept), late: list.late?.filter(isKept) ?? [] };
 }
 
 /** Adds the next page, which may overlap the list. */

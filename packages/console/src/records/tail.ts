@@ -3,7 +3,7 @@
  * server, and tRPC's own WebSocket link is large because it reconnects, which the feed does by starting over.
  */
 import type { TailEvent } from '@mendlog/node';
-import { token } from '../api.ts';
+import { authorization } from '../api.ts';
 
 /** The ping interval. A server that sends nothing for one to two intervals counts as disconnected. */
 const PING_MS = 4000;
@@ -50,8 +50,7 @@ export function openTail(
     signal.addEventListener('abort', close);
     socket.onclose = close;
     socket.onopen = () => {
-      const data = token.get() === '' ? {} : { authorization: `Bearer ${token.get()}` };
-      socket.send(JSON.stringify({ method: 'connectionParams', data }));
+      socket.send(JSON.stringify({ method: 'connectionParams', data: authorization() }));
       const params = { path: 'records.tail', input: { partitionId, query } };
       socket.send(JSON.stringify({ id: 0, method: 'subscription', params }));
     };

@@ -13,7 +13,7 @@ export interface Address {
   readonly follow: string;
   /** The selected tab: `patterns`, `chart`, or empty for the rows. */
   readonly view: string;
-  /** The field whose patterns are listed, or empty for messages and error texts. */
+  /** The field whose patterns are listed, or the value that is charted. Empty for the view's own choice. */
   readonly of: string;
   /** The consistency level: `ONE`, or empty for each partition's own level. */
   readonly consistency: string;

@@ -25,6 +25,7 @@ export interface ParsedQuery {
   /** The result's column names and wildcard patterns. Undefined if the result consists of whole records. */
   readonly columns: readonly string[] | undefined;
   readonly isPaged: boolean;
+  readonly isOldestFirst: boolean;
 }
 
 /**
@@ -39,13 +40,15 @@ export function parse(text: string): ParsedQuery {
   const pipeline = parsePipeline(text);
   const { columns, removed } = fieldUse(pipeline);
   const isRecord = !['_time', '_message', '_partition', '_version'].some((name) => hasField(removed, name));
+  const { paging } = planQuery(text);
   return {
     text,
     selection: splitPipeline(text).slice(0, selectingStages(pipeline.pipes)).join('|'),
     pipes: pipeline.pipes,
     terms: highlightTerms(pipeline.filter),
     columns: columns ?? (isRecord ? undefined : ['*']),
-    isPaged: planQuery(text).paging !== undefined,
+    isPaged: paging !== undefined,
+    isOldestFirst: paging?.isOldestFirst === true,
   };
 }
 

@@ -26,9 +26,12 @@ export function queriesUntil(signal: AbortSignal): RunQuery {
   };
 }
 
-/** Calls `load` whenever `inputs` change, and with `everyMs` repeatedly while the page is visible. */
+/**
+ * Calls `load` whenever `inputs` change, and with `everyMs` repeatedly while the page is visible. A `load` that follows
+ * something passes each state to `show`.
+ */
 export function useQuery<Value>(
-  load: ((run: RunQuery, signal: AbortSignal) => Promise<Value>) | undefined,
+  load: ((run: RunQuery, signal: AbortSignal, show: (value: Value) => void) => Promise<Value>) | undefined,
   inputs: readonly unknown[],
   everyMs?: number,
 ): Outcome<Value> {
@@ -42,7 +45,12 @@ export function useQuery<Value>(
     void (async () => {
       while (!signal.aborted) {
         const startMs = performance.now();
-        const outcome: Outcome<Value> = await load(queriesUntil(signal), signal).then(
+        let shownMs: number | undefined;
+        const show = (value: Value) => {
+          shownMs ??= performance.now();
+          if (!signal.aborted) setState({ key, value });
+        };
+        const outcome: Outcome<Value> = await load(queriesUntil(signal), signal, show).then(
           (value) => ({ value }),
           (thrown) => ({ failure: failureOf(thrown) }),
         );
@@ -50,7 +58,7 @@ export function useQuery<Value>(
         // A failed repetition leaves the last value on screen.
         setState((before) => ({ ...(before.key === key && outcome.failure && before), key, ...outcome }));
         if (!repeats || outcome.failure?.code === 'BAD_REQUEST') return;
-        await pause(Math.max(everyMs, PAUSE_FACTOR * (performance.now() - startMs)));
+        await pause(Math.max(everyMs, PAUSE_FACTOR * ((shownMs ?? performance.now()) - startMs)));
       }
     })();
     return () => stop.abort();

@@ -1,6 +1,6 @@
 /** Charts one column of a `stats` result: as lines if it is grouped by time, and otherwise as a bar per group. */
 import { addedFields, type Pipe, type QueryRow } from '@mendlog/query';
-import { useMemo, useState } from 'preact/hooks';
+import { useMemo } from 'preact/hooks';
 import { number } from '../../format-numbers-and-times.ts';
 import { excerpt } from '../../records/highlight.ts';
 import { groupLabel, linesOf, numberIn } from './series.ts';
@@ -8,9 +8,15 @@ import { TimeChart } from './time-chart.tsx';
 
 const BARS_MAX = 50;
 
-export function StatsChart({ pipes, rows }: { pipes: readonly Pipe[]; rows: readonly QueryRow[] }) {
+interface StatsChartProps {
+  readonly pipes: readonly Pipe[];
+  readonly rows: readonly QueryRow[];
+  readonly chosen: string;
+  readonly onChoose: (name: string) => void;
+}
+
+export function StatsChart({ pipes, rows, chosen, onChoose }: StatsChartProps) {
   const stats = pipes.findLast((pipe) => pipe.kind === 'stats');
-  const [chosen, setChosen] = useState('');
   const functions = useMemo(() => {
     if (stats === undefined) return [];
     // List first what a later pipe computes, such as a ratio, because that is the point of the query.
@@ -37,7 +43,7 @@ export function StatsChart({ pipes, rows }: { pipes: readonly Pipe[]; rows: read
       <p class="buttons hint">
         <label>
           Value{' '}
-          <select value={shown.name} onChange={({ currentTarget }) => setChosen(currentTarget.value)}>
+          <select value={shown.name} onChange={({ currentTarget }) => onChoose(currentTarget.value)}>
             {functions.map(({ name }) => (
               <option value={name}>{name}</option>
             ))}

@@ -1,5 +1,5 @@
 /** The inputs of a search. What is typed takes effect when the form is submitted. */
-import { useLayoutEffect, useState } from 'preact/hooks';
+import { useLayoutEffect, useMemo, useState } from 'preact/hooks';
 import type { Failure } from '../../failure.ts';
 import { instant } from '../../format-numbers-and-times.ts';
 import { type Address, timeOf } from '../address.ts';
@@ -24,22 +24,33 @@ interface SearchFormProps {
 }
 
 export function SearchForm({ address, shownFields, failure, onSubmit }: SearchFormProps) {
-  const [draft, setDraft] = useState(address);
-  useLayoutEffect(() => setDraft(address), [address]);
-  const edit = (change: Partial<Address>) => setDraft({ ...draft, ...change });
+  const { partition, query, from, to } = address;
+  const [edits, setEdits] = useState<Partial<Address>>({});
+  const draft = { ...address, ...edits };
+  const edit = (change: Partial<Address>) => setEdits({ ...edits, ...change });
   const [isCustomChosen, setIsCustomChosen] = useState(false);
-  useLayoutEffect(() => setIsCustomChosen(false), [address]);
+  // Edits survive a change that leaves the search as it is, such as a pause or a new column.
+  useLayoutEffect(() => {
+    setEdits({});
+    setIsCustomChosen(false);
+  }, [partition, query, from, to]);
   const isCustom = isCustomChosen || draft.to !== '' || !RANGES.has(draft.from);
+  const run = (change: Partial<Address>) => {
+    edit(change);
+    onSubmit({ ...draft, ...change });
+  };
   const choose = (range: string) => {
     setIsCustomChosen(range === CUSTOM);
-    if (range !== CUSTOM) onSubmit({ ...draft, from: range, to: '' });
+    if (range !== CUSTOM) run({ from: range, to: '' });
   };
   const submit = (event: Event) => {
     event.preventDefault();
-    onSubmit({ ...draft, partition: draft.partition.replace(/\s/g, '') });
+    run({ partition: draft.partition.replace(/\s/g, '') });
   };
+  // An age is shown as the time that it meant at first, or every render would move the input's text.
+  const shownMs = useMemo(() => Math.floor(Date.now() / 1000) * 1000, [from, to]);
   const timeInput = (label: string, end: 'from' | 'to') => {
-    const ms = timeOf(address[end], Date.now()) ?? Number.NaN;
+    const ms = timeOf(address[end], shownMs) ?? Number.NaN;
     return (
       <label>
         {label}
@@ -48,7 +59,7 @@ export function SearchForm({ address, shownFields, failure, onSubmit }: SearchFo
           type="datetime-local"
           step="1"
           max="9999-12-31T00:00"
-          defaultValue={Number.isNaN(ms) ? '' : instant(ms)}
+          defaultValue={Number.isNaN(ms) ? '' : instant(ms).replace('.000', '')}
           onInput={({ currentTarget: { value } }) => {
             setIsCustomChosen(true);
             edit({ [end]: value && new Date(value).toISOString() });
@@ -61,14 +72,14 @@ export function SearchForm({ address, shownFields, failure, onSubmit }: SearchFo
     <form class="form" noValidate onSubmit={submit}>
       <PartitionPicker
         value={draft.partition}
-        onInput={(partition) => edit({ partition })}
-        onPick={(partition) => onSubmit({ ...draft, partition })}
+        onInput={(text) => edit({ partition: text })}
+        onPick={(text) => run({ partition: text })}
       />
       <QueryBox
         draft={draft}
         shownFields={shownFields}
         failure={failure}
-        onInput={(query) => edit({ query })}
+        onInput={(text) => edit({ query: text })}
       />
       <label>
         Time range

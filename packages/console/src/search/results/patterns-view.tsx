@@ -61,7 +61,7 @@ export function PatternsView({ search, address, fieldNames, everyMs, onField }: 
           ))}
         </select>
       </label>
-      {value && <ResultTable rows={value.rows} columns={columns} renderCell={renderCell} />}
+      {value && <ResultTable list={{ rows: value.rows }} {...{ search, columns, renderCell }} />}
     </>
   );
 }

@@ -5,20 +5,20 @@ import { useMemo, useState } from 'preact/hooks';
 import { counted } from '../../format-numbers-and-times.ts';
 import { VirtualTable } from '../../parts/virtual-table.tsx';
 import { excerpt } from '../../records/highlight.ts';
-import { cellOf, csvOf, type Order, sorted } from '../cells.ts';
+import { cellOf, columnsOf, type Order, sorted } from '../cells.ts';
 import { Cell } from './cell.tsx';
-import { saveFile } from './download.tsx';
+import { DownloadCsv, type Table } from './download.tsx';
 
 const COLUMNS_MAX = 100;
 
-interface ResultTableProps {
-  readonly rows: readonly QueryRow[];
-  readonly columns: readonly string[];
+interface ResultTableProps extends Table {
   /** Replaces a cell, unless it returns undefined. */
   readonly renderCell?: (row: QueryRow, column: string) => ComponentChildren;
 }
 
-export function ResultTable({ rows: given, columns: all, renderCell }: ResultTableProps) {
+export function ResultTable({ renderCell, ...table }: ResultTableProps) {
+  const given = table.list.rows;
+  const all = useMemo(() => columnsOf(table.columns, given), [table.columns, given]);
   const columns = all.slice(0, COLUMNS_MAX);
   const [order, setOrder] = useState<Order>();
   const rows = useMemo(() => (order ? sorted(given, order) : given), [given, order]);
@@ -41,15 +41,12 @@ export function ResultTable({ rows: given, columns: all, renderCell }: ResultTab
       </th>
     );
   });
-  const save = () => saveFile('mendlog.csv', new Blob([csvOf(columns, rows)], { type: 'text/csv' }));
   return (
     <>
       <p class="buttons hint">
-        <button type="button" class="plain" onClick={save}>
-          Download CSV
-        </button>
         {counted(rows.length, 'row')}
         {all.length > COLUMNS_MAX && `, with the first ${COLUMNS_MAX} of ${counted(all.length, 'column')}`}
+        <DownloadCsv {...table} order={order} />
       </p>
       <VirtualTable label="Result" kind="result" head={head} items={rows}>
         {(row) => (

@@ -1,7 +1,6 @@
 /** The rows on screen: consecutive pages of one result. */
-import { type QueryRow, withTimesIn } from '@mendlog/query';
+import { withTimesIn } from '@mendlog/query';
 import { timeZone } from '../../format-numbers-and-times.ts';
-import { sorted } from '../cells.ts';
 import type { Search } from '../query.ts';
 import type { Result, RunQuery } from '../use-query.ts';
 
@@ -10,38 +9,29 @@ export interface RowList extends Result {
   readonly hasNewer?: boolean;
   /** Whether a result that cannot be paged, such as a sorted one, was cut off at PAGE_ROWS rows. */
   readonly isTruncated?: boolean;
+  /** The rows are in order of arrival, so `next` does not continue them. It only tells that there are more. */
+  readonly isByArrival?: boolean;
 }
 
-const FIRST_PAGE_ROWS = 200;
-const PAGE_ROWS = 1000;
+export const FIRST_PAGE_ROWS = 200;
+export const PAGE_ROWS = 1000;
 const LOADED_MAX = 20_000;
 const CHARS_MAX = 32_000_000;
 
 export async function firstPage(search: Search, run: RunQuery): Promise<RowList> {
-  const { scope, text: q, isPaged, pipes, columns } = search;
+  const { scope, text: q, isPaged, pipes } = search;
   if (isPaged) return await run({ ...scope, q, limit: FIRST_PAGE_ROWS });
   // Only the buckets are local. A date means the same as in the other views.
   if (pipes.some(({ kind }) => kind === 'stats'))
     return await run({ ...scope, q: withTimesIn('UTC', q), timeZone: timeZone() });
   const result = await run({ ...scope, q, limit: PAGE_ROWS + 1 });
-  const rows = result.rows.slice(0, PAGE_ROWS);
-  const [key, ...others] = pipes.flatMap((pipe) => (pipe.kind === 'sort' ? pipe.keys : []));
-  const isOldestFirst = !columns && key?.field === '_time' && !key.isDescending && others.length === 0;
-  return {
-    ...result,
-    rows: isOldestFirst ? oldestFirst(rows) : rows,
-    isTruncated: result.rows.length > PAGE_ROWS,
-  };
+  return { ...result, rows: result.rows.slice(0, PAGE_ROWS), isTruncated: result.rows.length > PAGE_ROWS };
 }
 
-/** Sorts rows by time, and rows of equal time in write order. The log lines of one request often have the same time. */
-function oldestFirst(rows: readonly QueryRow[]): QueryRow[] {
-  const counterOf = ({ _version }: QueryRow) => Number.parseInt(String(_version), 10);
-  const written = rows.toSorted((a, b) => counterOf(a) - counterOf(b));
-  return sorted(written, { column: '_time', isDescending: false });
-}
-
-export async function withNextPage(list: RowList, { scope, text }: Search, run: RunQuery): Promise<RowList> {
+export async function withNextPage(shown: RowList, search: Search, run: RunQuery): Promise<RowList> {
+  const { scope, text } = search;
+  const list = shown.isByArrival ? await firstPage(search, run) : shown;
+  if (list !== shown && list.next === undefined) return list;
   const page = await run({ ...scope, q: text, limit: PAGE_ROWS, cursor: list.next });
   const all = [...list.rows, ...page.rows];
   let chars = 0;

@@ -1,9 +1,8 @@
 /** The result of the query itself: records, a table or a chart, with notes on what it leaves out. */
-import { useMemo } from 'preact/hooks';
 import { number } from '../../format-numbers-and-times.ts';
-import { columnsOf } from '../cells.ts';
 import { StatsChart } from '../charts/stats-chart.tsx';
 import type { Search } from '../query.ts';
+import { DownloadCsv } from './download.tsx';
 import { LogTable } from './log-table.tsx';
 import { ResultTable } from './result-table.tsx';
 import { Summary } from './summary.tsx';
@@ -13,33 +12,50 @@ interface RowsViewProps {
   readonly search: Search;
   readonly rows: Rows;
   readonly columns: readonly string[];
-  readonly isChart: boolean;
+  /** The name of the value to chart, which may be empty. Undefined for a table. */
+  readonly charted: string | undefined;
   readonly isFollowing: boolean;
   readonly onFilter: (term: string) => void;
   readonly onColumn: (name: string) => void;
+  readonly onChart: (name: string) => void;
   readonly onPause: () => void;
   readonly onReload: () => void;
 }
 
-export function RowsView({ rows: loaded, isChart, isFollowing, onPause, onReload, ...table }: RowsViewProps) {
+export function RowsView({
+  rows: loaded,
+  charted,
+  isFollowing,
+  onChart,
+  onPause,
+  onReload,
+  ...table
+}: RowsViewProps) {
   const { search } = table;
   const { value: list, isLoading, loadOlder } = loaded;
-  const { rows = [], partitions = [], next, hasNewer, isTruncated } = list ?? {};
-  const columns = useMemo(() => search.columns && columnsOf(search.columns, rows), [search, rows]);
+  const { rows = [], partitions = [], next, hasNewer, isTruncated, isByArrival } = list ?? {};
+  const { columns, pipes, isOldestFirst } = search;
   const notes = [
-    partitions.length === 0
-      ? `No partition that you can read matches ${search.scope.partition}.`
-      : rows.length === 0 && 'No records match.',
-    next && !hasNewer && `Showing the newest ${number(rows.length)}.`,
+    rows.length === 0 &&
+      (partitions.length === 0
+        ? `No partition that you can read matches ${search.scope.partition}.`
+        : 'No records match.'),
+    next && !hasNewer && `Showing the ${isOldestFirst ? 'oldest' : 'newest'} ${number(rows.length)}.`,
     isTruncated && `Showing only the first ${number(rows.length)}. Narrow the search to see the others.`,
-    isFollowing && 'Checking for new records regularly.',
+    isByArrival && 'The latest arrival is at the top.',
+    isFollowing && !isByArrival && 'Repeating the search regularly.',
   ];
   const body = () => {
     if (columns === undefined) return <LogTable {...table} rows={rows} onOpen={onPause} />;
-    return isChart ? (
-      <StatsChart pipes={search.pipes} rows={rows} />
-    ) : (
-      <ResultTable rows={rows} columns={columns} />
+    const result = { search, columns, list: list ?? { rows } };
+    if (charted === undefined) return <ResultTable {...result} />;
+    return (
+      <>
+        <StatsChart pipes={pipes} rows={rows} chosen={charted} onChoose={onChart} />
+        <p class="buttons">
+          <DownloadCsv {...result} />
+        </p>
+      </>
     );
   };
   const pauseAndLoad = () => {
@@ -51,9 +67,9 @@ export function RowsView({ rows: loaded, isChart, isFollowing, onPause, onReload
       <Summary result={list} note={notes.filter(Boolean).join(' ')} />
       {hasNewer && (
         <p class="note buttons">
-          Newer records were unloaded to save memory.
+          {isOldestFirst ? 'Older' : 'Newer'} records were unloaded to save memory.
           <button type="button" class="plain" onClick={onReload}>
-            Back to the newest
+            Back to the {isOldestFirst ? 'oldest' : 'newest'}
           </button>
         </p>
       )}
@@ -61,7 +77,7 @@ export function RowsView({ rows: loaded, isChart, isFollowing, onPause, onReload
       {next && (
         // Not `disabled`, which would take the keyboard focus away.
         <button type="button" class="plain older" aria-disabled={isLoading} onClick={pauseAndLoad}>
-          Load older ones
+          Load {isOldestFirst ? 'newer' : 'older'} ones
         </button>
       )}
     </>

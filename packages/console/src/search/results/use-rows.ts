@@ -1,9 +1,8 @@
-/**
- * Loads the rows of a search. Following reloads the first page repeatedly, so that late records appear in time order.
- */
+/** Loads the rows of a search, and follows it. */
 import { useLayoutEffect, useState } from 'preact/hooks';
 import type { Search } from '../query.ts';
 import { type Outcome, useQuery } from '../use-query.ts';
+import { hasArrivals, withArrivals } from './arrivals.ts';
 import { firstPage, type RowList, withNextPage } from './row-list.ts';
 
 const FOLLOW_MS = 1000;
@@ -17,8 +16,20 @@ export interface Rows extends Outcome<RowList> {
 }
 
 export function useRows(search: Search | undefined, isFollowing: boolean): Rows {
-  const first = useQuery(
-    search && ((run) => firstPage(search, run)),
+  const first = useQuery<RowList>(
+    search &&
+      (async (run, signal, show) => {
+        const page = await firstPage(search, run);
+        if (!isFollowing || !hasArrivals(search, page)) return page;
+        show(page);
+        let list = page;
+        try {
+          for await (list of withArrivals(search, page, signal)) show(list);
+        } catch {
+          // The next attempt reloads the page, which reports an error that lasts.
+        }
+        return list;
+      }),
     [search],
     isFollowing ? FOLLOW_MS : undefined,
   );

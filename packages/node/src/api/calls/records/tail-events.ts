@@ -54,7 +54,7 @@ export interface TailRequest {
   readonly from: 'now' | 'start' | number;
   readonly query?: string | undefined;
   readonly lastEventId?: string | null | undefined;
-  /** Lets the query have pipes that work on single records, and adds each record's row. */
+  /** Lets the query have pipes that work on single records, and ages, and adds each record's row. */
   readonly wantsRows?: boolean;
 }
 
@@ -116,12 +116,15 @@ function selectorOf(
   { nodes, readingOptions }: TailSources,
 ): (frames: readonly Uint8Array[]) => TailRecord[] | Promise<TailRecord[]> {
   if (query === undefined) return (frames) => frames.map(tailRecordOf);
-  if (hasAges(wantsRows ? parsePipeline(query) : { filter: parseFilter(query), pipes: [] }))
+  const isAged = hasAges(wantsRows ? parsePipeline(query) : { filter: parseFilter(query), pipes: [] });
+  if (isAged && !wantsRows)
     throw new MendlogError('BAD_REQUEST', 'a tail takes no age such as _time:5m; start it at a time instead');
-  const plan = loadMatcher().compilePlan(planQuery(query));
+  const compiled = () => loadMatcher().compilePlan(planQuery(query, { nowMs: nodes.runtime.wallMs() }));
+  const first = compiled();
   const readingOf = cachedReadings(() => nodes.runtime.now(), readingOptions);
   return async (frames) => {
     const reading = await readingOf(partitionId);
+    const plan = isAged ? compiled() : first;
     const { positions, timesMs, nanos } = plan.on(partitionId, reading).match(packItems(partitionId, frames));
     return Array.from(positions, (position, i) => ({
       ...tailRecordOf(frames[position] as Uint8Array),

@@ -14,7 +14,7 @@ import { Parameters } from './parameters.js';
 import { LogsqlRequest } from './request.js';
 import { sendRows } from './rows.js';
 import { hits, statsQuery, statsQueryRange } from './series.js';
-import { sendTail } from './tail.js';
+import { sendArrivals, sendTail } from './tail.js';
 import { fieldNames, fieldValues, streamFieldNames, streamFieldValues, streams } from './values.js';
 
 const FORM_TYPE = 'application/x-www-form-urlencoded';
@@ -50,6 +50,8 @@ export const LOGSQL_API: Subtree = {
       await admitRequest(context, 'search.rows', search.rows.declared);
       const path = segments.join('/');
       if (path === 'buildinfo') return sendJson(response, 200, BUILD_INFO);
+      if (path === 'console/tail')
+        return await sendArrivals(exchange, new Parameters([...(await formOf(exchange))], Date.now()));
       const route = ROUTES.get(path.replace(/^logsql\//, ''));
       if (route === undefined || segments.length !== 2)
         throw new MendlogError(

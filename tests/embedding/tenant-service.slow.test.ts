@@ -20,12 +20,14 @@ async function startService(folder: string) {
   const port = await freeBasePort();
   const peers = Object.fromEntries(IDS.map((id, i) => [id, `http://127.0.0.1:${port + i}`]));
   const deliveries = join(folder, 'deliveries');
+  const errors = join(folder, 'errors');
   const running = new Map<string, ChildProcess>();
   const start = async (id: string) => {
     const options = {
       id,
       peers,
       deliveries,
+      errors,
       dataDir: join(folder, id),
       listen: new URL(peers[id] ?? '').host,
     };
@@ -43,12 +45,13 @@ async function startService(folder: string) {
     else child.disconnect();
     return (await once(child, 'exit'))[0];
   };
-  writeFileSync(deliveries, '');
+  for (const file of [deliveries, errors]) writeFileSync(file, '');
   await Promise.all(IDS.map(start));
   return {
     start,
     stop,
     urls: Object.values(peers),
+    errors: () => readFileSync(errors, 'utf8'),
     deliveries: () =>
       readFileSync(deliveries, 'utf8')
         .split('\n')
@@ -124,7 +127,8 @@ test('1,000 tenants: each event is handled once through a rolling deploy, and at
   await underLoad(() => untilWritten(4000));
   const byEvent = new Map<string, object[]>();
   for (const one of service.deliveries()) byEvent.set(one.event, [...(byEvent.get(one.event) ?? []), one]);
-  expect([...byEvent.values()].filter(({ length }) => length > 1)).toEqual([]);
+  const repeated = [...byEvent.values()].filter(({ length }) => length > 1);
+  expect(repeated, service.errors()).toEqual([]);
   const later = service.deliveries().slice(deployed);
   for (const id of IDS)
     expect(later.filter(({ worker }) => worker === id).length / later.length).toBeGreaterThan(0.2);

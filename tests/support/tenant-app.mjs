@@ -4,11 +4,13 @@ import { appendFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import { createNode } from '@mendlog/embedded';
 
-const { deliveries, ...options } = JSON.parse(process.argv[2]);
+const { deliveries, errors, ...options } = JSON.parse(process.argv[2]);
 const node = await createNode(options);
 await node.ready();
 const stop = new AbortController();
 once(process, 'disconnect').then(() => stop.abort());
+const onError = ({ message }, partition) =>
+  appendFileSync(errors, `${options.id} ${partition}: ${message}\n`);
 process.send('ready');
 await node.client().consume(
   'events.*',
@@ -21,6 +23,6 @@ await node.client().consume(
     );
   },
   // An instance that other tests starve for the default three seconds would count as crashed, and be replaced.
-  { signal: stop.signal, leaseMs: 10_000, onError() {}, onGap() {} },
+  { signal: stop.signal, leaseMs: 10_000, onError, onGap() {} },
 );
 await node.close();

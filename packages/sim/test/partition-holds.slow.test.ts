@@ -101,6 +101,19 @@ test.each(Object.keys(EVENTS))('holds: a cancellation outlasts %s, until all job
   }),
 );
 
+test('holds: a cancellation during a pause is reported although no job waits, and outlasts the pause', () =>
+  afterStopping('cancelJob', async ({ sim }) => {
+    await ask(sim, ({ cluster }) => cluster.pauseRepair());
+    const { jobs } = await ask(sim, ({ cluster }) => cluster.jobs({ status: 'PENDING' }));
+    for (const { id } of jobs) await ask(sim, ({ cluster }) => cluster.cancelJob(id));
+    const { nodes } = await ask(sim, (client) => client.health());
+    const [{ jobId } = expect.unreachable()] = nodes.flatMap(({ pausedJobs }) => pausedJobs?.first ?? []);
+    await ask(sim, ({ cluster }) => cluster.resumeRepair());
+    await expectHeld(sim, 'divergence');
+    await ask(sim, ({ cluster }) => cluster.resumeJob(jobId));
+    await expectReleased(sim);
+  }));
+
 test('holds: cancelling a paused job ends the pause five minutes later', () =>
   afterStopping('pauseJob', async ({ sim, jobId }) => {
     await ask(sim, ({ cluster }) => cluster.cancelJob(jobId));

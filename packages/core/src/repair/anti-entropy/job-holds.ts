@@ -113,25 +113,25 @@ export class JobHolds {
   reasonFor(job: Job, nowMs: number): string | undefined {
     if (job.status !== 'PENDING') return undefined;
     if (job.isPaused) return 'resume: the job is paused';
-    return job.reason === 'manual'
-      ? this.#pauseOf(job.partition, nowMs)
-      : this.onPartition(job.partition, nowMs);
+    return job.reason === 'manual' ? this.#pauseOf(job.partition) : this.onPartition(job.partition, nowMs);
   }
 
   /** Describes what a partition's automatic repair is waiting for. Returns undefined if the partition is not held. */
   onPartition(partition: string, nowMs: number): string | undefined {
     const leftMs = this.of(partition, nowMs)?.leftMs ?? 0;
-    if (leftMs === 0) return this.#pauseOf(partition, nowMs);
+    if (leftMs === 0) return this.#pauseOf(partition);
     return `resume, or ${Math.ceil(leftMs / 1000)} s: a job of this partition was cancelled`;
   }
 
-  #pauseOf(partition: string, nowMs: number): string | undefined {
-    const hold = this.of(partition, nowMs);
-    const jobId =
-      hold?.state === 'paused'
-        ? hold.jobId
-        : this.#jobs.openOf(partition).find(({ isPaused }) => isPaused)?.id;
-    return jobId && `resume: job ${jobId} of this partition is paused`;
+  isPaused(partition: string): boolean {
+    return (
+      this.#holds.get(partition)?.hold.state === 'paused' ||
+      this.#jobs.openOf(partition).some(({ isPaused }) => isPaused)
+    );
+  }
+
+  #pauseOf(partition: string): string | undefined {
+    return this.isPaused(partition) ? 'resume: another job of this partition is paused' : undefined;
   }
 }
 

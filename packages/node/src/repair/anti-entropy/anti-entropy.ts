@@ -57,13 +57,10 @@ export class AntiEntropy {
     const { runtime, store, peers, placement } = options;
     const [queue, running] = [this.#queue, this.#running];
     this.holds = new PartitionHolds(options, queue, (hold) => this.stopCopying(hold));
-    this.control = new JobControl({ runtime, store, peers, placement, queue, running, holds: this.holds });
+    const [holds, isPaused] = [this.holds, () => this.isPaused];
+    this.control = new JobControl({ runtime, store, peers, placement, queue, running, holds, isPaused });
     this.#runner = new JobRunner({ ...options, queue, running, visits, comparisons: this.#comparisons });
-    this.#schedule = new JobSchedule(
-      { ...options, isPaused: () => this.isPaused },
-      this.#queue,
-      this.#comparisons,
-    );
+    this.#schedule = new JobSchedule({ ...options, isPaused }, this.#queue, this.#comparisons);
   }
 
   /** Whether a job or a session is running, and so may have read records that it has yet to send. */
@@ -75,9 +72,12 @@ export class AntiEntropy {
     return this.#runner.isPaused;
   }
 
-  /** Pauses or resumes the starting of jobs. An operator's pause (repair-pause.ts) also stops transfers in flight. */
+  /**
+   * Pauses or resumes the starting of jobs. An operator's pause (repair-pause.ts) also stops transfers in flight. A
+   * resume ends the pause or, if there is none, the holds of cancelled jobs.
+   */
   setPaused(paused: boolean): void {
-    if (!paused) this.holds.liftCancellations();
+    if (!paused && !this.isPaused) this.holds.liftCancellations();
     this.#runner.setPaused(paused);
   }
 
@@ -181,10 +181,10 @@ export class AntiEntropy {
     );
   }
 
-  /** Queues a job for a divergence, unless an open job already covers all live replicas. */
+  /** Queues a job for a divergence, unless the partition is paused or an open job covers all live replicas. */
   async diverged(partition: string, differing: readonly string[]): Promise<void> {
     const alive = this.#queue.othersOf(partition).filter((nodeId) => this.#options.peers.isAlive(nodeId));
-    if (this.#queue.covers(partition, alive)) return;
+    if (this.#queue.holds.isPaused(partition) || this.#queue.covers(partition, alive)) return;
     // The replicas that are known to differ are visited first.
     const nodes = [...new Set([...differing, ...this.#options.placement.replicaSet(partition)])];
     await this.queueAtLeader(partition, 'divergence', { nodes });

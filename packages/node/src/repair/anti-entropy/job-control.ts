@@ -22,6 +22,8 @@ interface JobControlOptions extends CommonParts<'runtime' | 'store' | 'peers' | 
   readonly queue: JobQueue;
   readonly running: RunningJobs;
   readonly holds: PartitionHolds;
+  /** Whether all repair is paused on this node. */
+  readonly isPaused: () => boolean;
 }
 
 const JOBS_SHOWN_MAX = 10;
@@ -96,23 +98,24 @@ export class JobControl {
 
   /** The hold that a partition gets when this job is cancelled. Undefined if the partition stays as it is. */
   #holdAfterCancelling(job: Job): PartitionHold | undefined {
-    const { queue, holds } = this.#options;
+    const { queue, holds, isPaused } = this.#options;
     const known = holds.of(job.partition);
     if (known?.state === 'paused' && known.jobId !== job.id) return undefined;
     const paused = queue.jobs.openOf(job.partition).find(({ id, isPaused }) => isPaused && id !== job.id);
     if (paused !== undefined) return holds.next(paused, 'paused');
-    if (job.reason !== 'manual' || job.startedAtMs !== undefined) return holds.next(job, 'cancelled');
-    // Cancelling a manual job that never ran only withdraws the request, so automatic repair is not held back.
+    if (job.reason !== 'manual' || job.startedAtMs !== undefined || isPaused())
+      return holds.next(job, 'cancelled');
+    // Outside a pause, cancelling a manual job that never ran only withdraws the request.
     return known?.state === 'paused' ? holdEnded(known) : undefined;
   }
 
   /**
-   * Returns the paused holds whose job is gone, or is on a node that is down. This node reports
+   * Returns the active holds whose job is cancelled, gone, or on a node that is down. This node reports
    * and resumes them on that job's behalf.
    */
   #orphans(): PartitionHold[] {
     const { peers, queue, holds } = this.#options;
-    return holds.paused.filter(({ node, jobId }) =>
+    return holds.active.filter(({ node, jobId }) =>
       node === peers.self ? queue.jobs.get(jobId)?.status !== 'PENDING' : !peers.isAlive(node),
     );
   }

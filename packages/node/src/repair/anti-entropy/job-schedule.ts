@@ -50,8 +50,9 @@ export class JobSchedule {
         }
         try {
           const differing = await this.#comparisons.differingFrom(peerId);
+          const due = differing.filter((partition) => !this.#queue.holds.isPaused(partition));
           // Queued concurrently, so that one flush persists many jobs.
-          await Promise.all(differing.map((partition) => this.#queue.add(partition, 'scheduled')));
+          await Promise.all(due.map((partition) => this.#queue.add(partition, 'scheduled')));
         } catch (thrown) {
           reportUnlessCoded(this.#options.runtime, 'scheduled-comparison', thrown);
           log.warn('a scheduled comparison failed', { peer: peerId, error: toMendlogError(thrown).message });

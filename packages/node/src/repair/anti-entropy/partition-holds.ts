@@ -53,6 +53,10 @@ export class PartitionHolds {
     return this.#queue.holds.of(partition, this.#options.runtime.now());
   }
 
+  get active(): PartitionHold[] {
+    return this.#all().filter(isHolding);
+  }
+
   get paused(): PartitionHold[] {
     return this.#all().filter(({ state }) => state === 'paused');
   }

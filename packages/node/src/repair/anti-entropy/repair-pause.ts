@@ -25,7 +25,7 @@ export class RepairPause {
   constructor(options: RepairPauseOptions) {
     this.#options = options;
     options.peers.onHeartbeat((nodeId, { repairPause, holds = [] }) => {
-      // Adopt the pause state first. Resuming repair ends every hold that an operator created by cancelling a job, so
+      // Adopt the pause state first. Resuming repair may end every hold that an operator created by cancelling a job, so
       // in the other order it would also end the holds created after that resume.
       if (repairPause) this.adopt(repairPause);
       for (const hold of holds) options.antiEntropy.holds.adopt(hold);

@@ -135,7 +135,7 @@ export {
   incidentsOf,
   incidentWithin,
 } from './history/incidents.js';
-export { mergeEntries, withDepartures } from './history/merge-entries.js';
+export { mergeEntries, withDepartures, withOpenOutages } from './history/merge-entries.js';
 export { counted, listed } from './history/phrases.js';
 export { rangesOfBlocks, recordsIn, unacknowledged, withCorruption } from './loss/corrupt-records.js';
 export { judgeMissingWrites, type RecoveredStore, withoutComplete } from './loss/judge-missing-writes.js';

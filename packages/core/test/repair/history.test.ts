@@ -11,6 +11,7 @@ import {
   NOTHING_SHARED,
   type Observation,
   withDepartures,
+  withOpenOutages,
   withSharedDowntimes,
 } from '../../src/repair/index.js';
 
@@ -115,6 +116,38 @@ test('history: a restart cuts ongoing states short, and a shutdown of all nodes 
   const restarted = new HistoryLog('n1', 'd', n1.entries(600_000));
   expect(summaries({ n1: restarted })).toEqual(['n3 was down for at least 10 min.']);
   expect(restarted.unproven()).toEqual([['n3', 600_000]]);
+});
+
+test('history: an outage outlasts the restart of its observer, unless the node was seen since', () => {
+  const { n1, n3 } = threeLogs();
+  n1.holds(DOWN, 1000);
+  const restarted = new HistoryLog('n1', 'd', n1.entries(20_000));
+  const told = (...down: string[]) =>
+    incidentsOf(withOpenOutages(restarted.entries(90_000), down, 90_000)).map(({ summary }) => summary);
+  expect(told()).toEqual(['n3 was down for at least 19 s.']);
+  expect(told('n3')).toEqual(['n3 has been down for at least 89 s.']);
+  restarted.holds({ ...DOWN, startMs: 60_000, isPartial: true }, 90_000);
+  expect(told('n3')).toEqual(['n3 has been down for at least 89 s.']);
+  n3.downtime('stopped', 1000, 30_000);
+  restarted.adopt(n3.entries(30_000));
+  expect(told('n3')).toEqual(['n3 has been down for at least 30 s.', 'n3 was down for 29 s.']);
+});
+
+test('history: an incident of corruption does not count its records in two ways', () => {
+  const { n1 } = threeLogs();
+  const found = { kind: 'corruption-found', node: 'n1' } as const;
+  const replace = (records: number, atMs: number) =>
+    n1.event({ kind: 'corruption-repaired', node: 'n1', counts: counts(records) }, atMs);
+  n1.holds({ ...found, counts: counts(920) }, 0);
+  replace(512, 100);
+  n1.holds({ ...found, counts: counts(408) }, 200);
+  expect(summaries({ n1 })[0]).toMatch(/replaced 512 records .+ It still has 408 other corrupt records\.$/);
+  replace(408, 300);
+  n1.ends(found, 400);
+  expect(incidents({ n1 })[0]?.entries.map(({ summary }) => summary)).toEqual([
+    'n1 found corrupt records of logs.',
+    'n1 found corruption on its disk, and replaced 920 records of logs with intact copies.',
+  ]);
 });
 
 test.each<[Observation, string]>([

@@ -1,7 +1,16 @@
 /** Combines the entries of several nodes, which hold copies of one another's and may contradict one another. */
 
 import { isDowntime } from './downtimes.js';
-import { awaitingProof, endOf, type HistoryEntry, NO_COUNTS, NODE_LEFT, ofKind, shifted } from './entries.js';
+import {
+  awaitingProof,
+  endOf,
+  type HistoryEntry,
+  isProof,
+  NO_COUNTS,
+  NODE_LEFT,
+  ofKind,
+  shifted,
+} from './entries.js';
 
 /**
  * Merges the nodes' histories, keeping the newest revision of each entry. `responses` has the entries of each node that
@@ -35,6 +44,31 @@ export function mergeEntries(
   return entries.filter(
     (entry) =>
       entry.reason !== 'unreachable' || witnesses(entry.observer, entry) <= witnesses(entry.node, entry),
+  );
+}
+
+/**
+ * Continues the outages of the nodes that are `down` now. An observer that stops cuts its entry short, although the
+ * outage lasts until the node shows a sign of life.
+ */
+export function withOpenOutages(
+  entries: readonly HistoryEntry[],
+  down: readonly string[],
+  nowMs: number,
+): HistoryEntry[] {
+  const isOutage = ({ kind, isOngoing }: HistoryEntry): boolean => kind === 'node-down' && !isOngoing;
+  const showsAlive = (entry: HistoryEntry, node: string): boolean =>
+    entry.observer === node ||
+    (entry.node === node && (isProof(entry) || (isOutage(entry) && !entry.isPartial)));
+  const aliveMs = new Map(
+    down.map((node) => [node, Math.max(...entries.filter((entry) => showsAlive(entry, node)).map(endOf))]),
+  );
+  return entries.map((entry) =>
+    isOutage(entry) &&
+    entry.isPartial &&
+    entry.startMs >= (aliveMs.get(entry.node) ?? Number.POSITIVE_INFINITY)
+      ? { ...entry, isOngoing: true, durationMs: Math.max(entry.durationMs, nowMs - entry.startMs) }
+      : entry,
   );
 }
 

@@ -130,6 +130,9 @@ const CLAUSES: Record<EntryKind, (entries: Entries) => string> = {
 };
 
 export function entrySentence(entry: HistoryEntry): string {
+  // A finding ends with the count of the records that were left, which would contradict its incident's.
+  if (entry.kind === 'corruption-found' && !entry.isOngoing)
+    return `${entry.node} found corrupt records of ${partitions([entry])}.`;
   return `${CLAUSES[entry.kind]([entry])}.`;
 }
 
@@ -150,7 +153,8 @@ function corruptionClauses(entries: Entries): string[] {
   // After a restart the same records are found again, so only the last finding counts.
   const found = ofKind(entries, 'corruption-found').slice(-1);
   const hasReplaced = totalOf(ofKind(entries, 'corruption-repaired')) > 0;
-  return [replaced, hasReplaced && !isOngoing(found) ? '' : clause(found, 'corruption-found')];
+  if (!hasReplaced) return [replaced, clause(found, 'corruption-found')];
+  return [replaced, isOngoing(found) ? `It still has ${records(found, 'other corrupt record')}` : ''];
 }
 
 /** Whether a node stepped aside for a fault of its own. Otherwise, stepping aside is only a symptom of an outage. */

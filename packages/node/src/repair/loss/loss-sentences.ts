@@ -47,7 +47,7 @@ export function lossSummary(loss: LossFacts): string {
  * Returns advice on what to do about a loss, or an empty string unless the loss awaits an operator. No step may remove
  * an intact record, as a trim or the restore of a whole node would.
  */
-export function lossAdvice({ id, cause, status, setAside, missingFiles = [] }: LossFacts): string {
+export function lossAdvice({ id, cause, status, nodes, setAside, missingFiles = [] }: LossFacts): string {
   if (status !== 'lost') return '';
   const isCorrupt = cause === 'corrupt records';
   const putBack =
@@ -63,6 +63,8 @@ export function lossAdvice({ id, cause, status, setAside, missingFiles = [] }: L
     isCorrupt && REPLACE_CORRUPT,
     setAside.length > 0 &&
       `You can also run "mendlog salvage" on ${pathsOf(setAside)}, and import its exports under new names.`,
+    /^(corrupt|damaged) /.test(cause) &&
+      `Check the disk${nodes.length > 1 ? 's' : ''} of ${listed(nodes)} for errors.`,
     `To clear this report, run "mendlog losses acknowledge ${id}".`,
     isCorrupt &&
       'Reads that reach the lost records fail until you restore them, or give them up for good with "mendlog erase NAME --unreadable".',

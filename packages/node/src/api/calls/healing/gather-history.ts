@@ -6,6 +6,7 @@ import {
   incidentWithin,
   mergeEntries,
   withDepartures,
+  withOpenOutages,
   withSharedDowntimes,
 } from '@mendlog/core/repair';
 import type { CommonParts } from '../../../peers/common-parts.js';
@@ -16,7 +17,7 @@ import type { HistoryHandlers } from '../../../replica/peer-handlers/history-han
 import { askNodes, DEADLINE, type Missing } from './ask-nodes.js';
 import { clusterLosses } from './cluster-losses.js';
 import type { HealingHistory, HealingIncident, HealingLinks } from './history-shapes.js';
-import { lossIncidentWithin, withLosses } from './loss-incidents.js';
+import { isStatedBy, lossIncidentWithin, withLosses } from './loss-incidents.js';
 import type { healing } from './procedures.js';
 
 type HistoryParts = CommonParts<'peers' | 'clocks'>;
@@ -57,10 +58,9 @@ async function gatherHistory(
     (observer) => clocks.reportsAheadMs(observer),
   );
   const losses = mergeLosses([...responses].map(([node, held]) => [node, held.losses]));
-  // A loss of corrupt records is shown as one incident, so omit the `lost` entries in which each of its nodes reports
-  // the same records.
-  const stated = new Set(losses.flatMap(({ cause, nodes }) => (cause === 'corrupt records' ? nodes : [])));
-  const entries = merged.filter(({ reason, node }) => reason !== 'lost' || !stated.has(node));
+  const down = missing.filter(({ reason }) => reason === 'down').map(({ node }) => node);
+  const unstated = merged.filter((entry) => !losses.some((loss) => isStatedBy(loss, entry)));
+  const entries = withOpenOutages(unstated, down, clocks.commonMs());
   const incidents = incidentsOf(withDepartures(withSharedDowntimes(entries, peers.voters), peers.nodeIds));
   return {
     incidents: withLosses(incidents.map(dated), losses, clocks.commonMs()).filter(

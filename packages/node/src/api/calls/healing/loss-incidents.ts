@@ -1,5 +1,5 @@
 /** Adds the data losses that the nodes have recorded to the healing history, as incidents. */
-import { ENTRY_PARTITIONS_MAX } from '@mendlog/core/repair';
+import { ENTRY_PARTITIONS_MAX, type HistoryEntry } from '@mendlog/core/repair';
 import type { Loss } from '../../../protocol/loss-messages.js';
 import { lossWithin } from '../../../repair/loss/merge-losses.js';
 import type { HealingIncident } from './history-shapes.js';
@@ -11,6 +11,22 @@ const STATUSES: Record<Loss['status'], HealingIncident['status']> = {
   acknowledged: 'ended',
   ended: 'ended',
 };
+
+/**
+ * Whether an entry reports the same corrupt records as a loss, which is one incident with one count. That includes a
+ * finding that a restart cut short before the records were known to be lost.
+ */
+export function isStatedBy({ cause, nodes, partitions, foundAt }: Loss, entry: HistoryEntry): boolean {
+  if (cause !== 'corrupt records' || entry.kind !== 'corruption-found' || !nodes.includes(entry.node))
+    return false;
+  if (entry.reason === 'lost') return true;
+  const isLost = (name: string) => partitions.some(({ partitionId }) => partitionId === name);
+  return (
+    entry.isPartial &&
+    entry.startMs <= Date.parse(foundAt) &&
+    entry.partitions.some(({ partitionId }) => isLost(partitionId))
+  );
+}
 
 /**
  * Adds an incident for each loss, and sorts the result: unacknowledged losses first, then ongoing incidents, then the

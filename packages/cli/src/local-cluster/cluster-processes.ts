@@ -15,6 +15,8 @@ import { controlNodes } from './node-control.js';
 
 const HOST = '127.0.0.1';
 const START_TIMEOUT_MS = 20_000;
+/** How long a node that has begun to listen may take to be reported as up. */
+const CONNECTING_MS = 5000;
 const STOP_TIMEOUT_MS = 5000;
 const ERROR_TAIL_CHARS = 4000;
 const STORE_BYTES_MIN = 2 * 1024 * 1024;
@@ -38,6 +40,7 @@ export interface ClusterOptions {
 interface Running {
   readonly child: ChildProcess;
   readonly exited: Promise<void>;
+  startingUntilMs: number;
 }
 
 export class ClusterProcesses {
@@ -112,7 +115,13 @@ export class ClusterProcesses {
     };
     return {
       list: async () =>
-        this.isControlled ? NODE_IDS.map((node) => ({ node, isRunning: this.isRunning(node) })) : [],
+        this.isControlled
+          ? NODE_IDS.map((node) => ({
+              node,
+              isRunning: this.isRunning(node),
+              isStarting: performance.now() < (this.#running.get(node)?.startingUntilMs ?? 0),
+            }))
+          : [],
       kill: async (node) => await this.kill(idOf(node)),
       start: async (node) => {
         if (!this.isRunning(idOf(node))) await this.startNode(idOf(node));
@@ -156,7 +165,8 @@ export class ClusterProcesses {
         resolve();
       });
     });
-    this.#running.set(name, { child, exited });
+    const running = { child, exited, startingUntilMs: performance.now() + START_TIMEOUT_MS };
+    this.#running.set(name, running);
     await new Promise<void>((resolve, reject) => {
       const timer = setTimeout(() => reject(startFailure(name, 'startup timed out')), START_TIMEOUT_MS);
       child.stdout?.on('data', () => {
@@ -172,6 +182,7 @@ export class ClusterProcesses {
         );
       });
     });
+    running.startingUntilMs = performance.now() + CONNECTING_MS;
   }
 }
 

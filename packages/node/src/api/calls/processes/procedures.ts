@@ -4,7 +4,14 @@ import { NodeId, NoInput } from '../../../protocol/schemas.js';
 import { mutation, query } from '../json-call.js';
 
 const Processes = z.object({
-  processes: z.array(z.object({ node: NodeId, isRunning: z.boolean() })),
+  processes: z.array(
+    z.object({
+      node: NodeId,
+      isRunning: z.boolean(),
+      /** Whether the process has started so recently that the node may not be up yet. */
+      isStarting: z.boolean(),
+    }),
+  ),
 });
 export type Processes = z.infer<typeof Processes>;
 const OneNode = z.strictObject({ node: NodeId });

@@ -113,6 +113,7 @@ function problems({
   steppedAside,
   isSilent,
   upgradeAdvice,
+  refusal = upgradeAdvice,
   isOpen,
   corruptRecords,
   heldBack,
@@ -124,7 +125,7 @@ function problems({
 }: NodeHealth): string[] {
   const clock = clockAheadMs < 0 ? `${-clockAheadMs} ms behind` : `${clockAheadMs} ms ahead`;
   return [
-    ...(upgradeAdvice === undefined ? [] : [upgradeAdvice]),
+    ...(refusal === undefined ? [] : [refusal]),
     ...(isSilent ? ['does not answer in time'] : []),
     ...(disk === undefined ? [] : [`its disk refuses writes: ${disk}`]),
     ...(flushes === undefined ? [] : [`its disk is ${flushes}`]),

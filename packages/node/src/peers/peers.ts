@@ -107,6 +107,8 @@ interface Peer<Calls extends PeerCalls = PeerCalls> {
   alive: boolean;
   /** The error with which the peer rejects this node. */
   refusal: MendlogError | undefined;
+  /** Why the peer gave up its last start, if it has not been alive since. */
+  failedStart?: string | undefined;
   /** The last warning logged about the peer, to avoid repeating it with every heartbeat. */
   lastWarning: string;
 }
@@ -307,6 +309,20 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
     const peer = this.#peers.get(nodeId);
     const refusal = peer?.refusal ?? peer?.connection.refusal;
     return refusal?.details.refused === 'release' ? refusal.message : undefined;
+  }
+
+  /** Says, by peer, why it and this node do not accept each other. Undefined if there is no such peer. */
+  get refusalReasons(): Record<string, string> | undefined {
+    const reasons = [...this.#peers.values()].flatMap(({ id, refusal, failedStart }) => {
+      const reason = refusal?.message ?? failedStart;
+      return reason === undefined ? [] : [[id, reason] as const];
+    });
+    return reasons.length > 0 ? Object.fromEntries(reasons) : undefined;
+  }
+
+  noteFailedStart({ node, reason }: { readonly node: string; readonly reason: string }): void {
+    const peer = this.#peers.get(node);
+    if (peer?.alive === false) peer.failedStart = reason;
   }
 
   /** Whether a peer reports another process with this node's ID. No peer counts as alive while that lasts. */
@@ -527,7 +543,7 @@ export class Peers<Calls extends PeerCalls = PeerCalls> {
   }
 
   #setAlive(peer: Peer, alive: boolean): void {
-    if (alive) Object.assign(peer, { lastWarning: '', strayBeats: 0 });
+    if (alive) Object.assign(peer, { lastWarning: '', strayBeats: 0, failedStart: undefined });
     if (peer.alive === alive) return;
     peer.alive = alive;
     this.#options.log.info(alive ? 'peer is up' : 'peer is down', { peer: peer.id });

@@ -105,6 +105,8 @@ export interface NodeTotals extends z.infer<typeof NodeTotalsShape> {
   readonly losses?: readonly NodeLoss[] | undefined;
   /** The limits on consumers and tails that are reached or nearly so. */
   readonly limits?: readonly LimitWarning[] | undefined;
+  /** By peer, why it and the node do not accept each other. A gateway cannot tell by itself. */
+  readonly refusalReasons?: Readonly<Record<string, string>> | undefined;
 }
 
 export type RecoveryStatus = NonNullable<NodeTotals['withoutVote']>;

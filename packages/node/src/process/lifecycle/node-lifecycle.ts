@@ -110,6 +110,7 @@ export async function startNode<Server extends NodeServer>(
     ...(diskMonitor.poolProblem && { threadPool: diskMonitor.poolProblem }),
     steppedAside: diskMonitor.blamesPoolFor(fitness.aside) ? undefined : fitness.aside,
     ...lossTotals(replica.losses),
+    refusalReasons: replica.peers.refusalReasons,
     ...running.status(),
     limits: limitWarnings([...running.limits.latest, ...tailLimits()]),
     isIndexCorrupt: disk.isIndexCorrupt || undefined,

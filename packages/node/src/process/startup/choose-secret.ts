@@ -148,7 +148,7 @@ async function secretOfPeers(
   // One interpretation at a time, because a node logs a warning for each that it rejects.
   const attempts = urls.map(async (url): Promise<OpenedSecret> => {
     for (const by of [...allOf(secrets), ...allOf(previous)]) {
-      const { outcome, heartbeat } = await probeNode(url, connectionKey(kernel, by), PROBE_MS);
+      const { outcome, heartbeat } = await probeNode(url, connectionKey(kernel, by), { timeoutMs: PROBE_MS });
       if (outcome === 'rejected') continue;
       const hashSecret =
         heartbeat?.sealedSecret === undefined ? by : unsealSecret(heartbeat.sealedSecret, by);

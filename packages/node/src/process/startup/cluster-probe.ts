@@ -26,7 +26,7 @@ export async function expectSameCluster(
     store: storeHash(meta.storeId),
     stateMs: meta.restoredFrom?.madeAtMs,
   };
-  const probes = await Promise.all(peerUrls.map((url) => probeNode(url, key, PROBE_MS)));
+  const probes = await Promise.all(peerUrls.map((url) => probeNode(url, key, { timeoutMs: PROBE_MS })));
   const refusals = probes.flatMap(({ heartbeat }) => {
     if (heartbeat?.cluster === undefined) return [];
     const relation = clusterRelation(own, heartbeat.cluster);
@@ -34,7 +34,12 @@ export async function expectSameCluster(
       ? clusterMismatch(meta.nodeId, heartbeat.node, relation)
       : [];
   });
-  if (refusals.length >= majorityOf(peerUrls.length + 1)) throw refusals[0];
+  const [refusal] = refusals;
+  if (refusal === undefined || refusals.length < majorityOf(peerUrls.length + 1)) return;
+  // Otherwise the peers could only report this node as down.
+  const failedStart = { node: meta.nodeId, reason: refusal.message };
+  await Promise.all(peerUrls.map((url) => probeNode(url, key, { timeoutMs: PROBE_MS, failedStart })));
+  throw refusal;
 }
 
 function metaIfAny(dataDir: string): StoreMeta | undefined {

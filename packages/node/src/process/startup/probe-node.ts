@@ -10,7 +10,13 @@ export interface Probed {
   readonly heartbeat?: Heartbeat;
 }
 
-export function probeNode(url: string, key: ConnectionKey, timeoutMs: number): Promise<Probed> {
+type Request = Parameters<NodeCalls['peer']['heartbeat']['query']>[0];
+
+export function probeNode(
+  url: string,
+  key: ConnectionKey,
+  { timeoutMs, ...request }: Request & { timeoutMs: number },
+): Promise<Probed> {
   return new Promise((resolve) => {
     const end = (probed: Probed): void => {
       resolve(probed);
@@ -24,7 +30,7 @@ export function probeNode(url: string, key: ConnectionKey, timeoutMs: number): P
       url,
       ...key,
       onOpen: () =>
-        void connection.call.peer.heartbeat.query({}).then(
+        void connection.call.peer.heartbeat.query(request).then(
           (heartbeat) => end({ outcome: 'accepted', heartbeat }),
           () => end({ outcome: 'accepted' }),
         ),

@@ -53,6 +53,8 @@ export const statusCalls = {
       to: NodeId.optional(),
       store: HandshakeRequest.optional(),
       membership: EpochRequest.optional(),
+      /** From a node that does not start, because it belongs to another cluster. */
+      failedStart: z.object({ node: NodeId, reason: z.string().max(2000) }).optional(),
     }),
     { inAnyEpoch: true, priority: 'heartbeat' },
   ).returns<Heartbeat>(),

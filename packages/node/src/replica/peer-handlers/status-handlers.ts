@@ -54,9 +54,10 @@ export function statusHandlers(
   };
 
   return {
-    async heartbeat({ from, to, store: sender, membership }) {
+    async heartbeat({ from, to, store: sender, membership, failedStart }) {
       if (to !== undefined && to !== nodeId)
         throw new MendlogError('UNREACHABLE', `a heartbeat for ${to} has reached ${nodeId}`);
+      if (failedStart !== undefined) peers.noteFailedStart(failedStart);
       const { epoch = 0, state, url } = membership ?? {};
       if (sender !== undefined) follow(sender, state);
       // A sender in another epoch may have been removed. It learns that from the response.

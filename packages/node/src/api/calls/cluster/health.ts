@@ -55,7 +55,7 @@ export async function healthOf({
   const { view, voters } = peers;
   // A node outside the cluster has no connections, and knows only of itself.
   const nodeIds = view.standing === 'member' ? peers.nodeIds : [peers.self];
-  const nodes = await Promise.all(
+  const reports = await Promise.all(
     nodeIds.map(async (id): Promise<NodeHealth> => {
       const url = peers.urlOf(id);
       const upgradeAdvice = peers.upgradeAdviceFor(id);
@@ -63,17 +63,17 @@ export async function healthOf({
       const totals =
         id === peers.self && ownTotals !== undefined ? ownTotalsOf(ownTotals) : await totalsOf(peers, id);
       const clockAheadMs = clocks.aheadMs(id);
-      const links = linksOf(peers, id);
       return {
         id,
         url,
         status: 'UP',
         ...totals,
-        ...(links.length > 0 && { links }),
+        links: linksOf(peers, id),
         ...(clockAheadMs === 0 ? {} : { clockAheadMs }),
       };
     }),
   );
+  const nodes = withRefusals(reports);
   const out = nodes.filter(
     ({ status, withoutVote, flushes, threadPool, failingTasks, records }) =>
       status === 'DOWN' ||
@@ -103,13 +103,32 @@ export async function healthOf({
     ...(isPaused && { isRepairPaused: isPaused }),
     ...(losses.length > 0 && { losses }),
     ...(limits.length > 0 && { limits }),
-    nodes: nodes.map(({ losses: _, limits: __, ...node }) => node),
+    nodes: nodes.map(({ losses: _, limits: __, refusalReasons: ___, ...node }) => node),
   };
   if (!view.isServing) return { status: 'DOWN', ...report };
   // A joining node counts toward quorums only from the joint phase of the membership change on.
   const counted = out.filter(({ id }) => view.isJoint || voters.includes(id)).length;
   const quorumEverywhere = counted <= placement.replicationFactor - majorityOf(placement.replicationFactor);
   return { status: isHealthy ? 'UP' : quorumEverywhere ? 'DEGRADED' : 'DOWN', ...report };
+}
+
+/**
+ * Adds why nodes are refused, in place of the broken links to them. A gateway may still reach a node that most others
+ * refuse, but it counts as down.
+ */
+function withRefusals(nodes: readonly NodeHealth[]): NodeHealth[] {
+  const reasons = nodes.flatMap(({ refusalReasons = {} }) => Object.entries(refusalReasons));
+  const refusals = new Map<string, string | undefined>();
+  for (const { id, status, upgradeAdvice } of nodes) {
+    const own = reasons.filter(([peer]) => peer === id);
+    if (!upgradeAdvice && own.length >= (status === 'DOWN' ? 1 : majorityOf(nodes.length)))
+      refusals.set(id, own[0]?.[1]);
+  }
+  return nodes.map(({ links: all = [], ...node }) => {
+    const [refusal, links] = [refusals.get(node.id), all.filter(({ to }) => !refusals.has(to))];
+    if (refusal !== undefined) return { id: node.id, url: node.url, status: 'DOWN', refusal };
+    return { ...node, ...(links.length > 0 && { links }) };
+  });
 }
 
 /**

@@ -46,6 +46,8 @@ const HealthReport = z.object({
       isSilent: z.literal(true).optional(),
       /** Present if the node counts as down because its release is too old to be a peer. Says how to upgrade. */
       upgradeAdvice: z.string().optional(),
+      /** Present if the node counts as down because it is refused, as one of another cluster is. Says why. */
+      refusal: z.string().optional(),
     }),
   ),
   /** The background tasks that keep failing on the gateway that responds. */

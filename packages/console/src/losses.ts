@@ -1,6 +1,6 @@
 /** Describes the losses of data that await an operator. */
 import type { Responses } from './api.ts';
-import { number } from './format-numbers-and-times.ts';
+import { number, time } from './format-numbers-and-times.ts';
 
 type Health = Responses['cluster']['health'];
 export type Loss = NonNullable<Health['losses']>[number];
@@ -11,6 +11,13 @@ export function lossIn(losses: readonly Loss[], name: string): string | undefine
   if (ranges.some(({ records }) => records > 0)) return 'has lost data';
   const isPossible = ranges.length > 0 || losses.some(({ hasMorePartitions }) => hasMorePartitions);
   return isPossible ? 'may have lost data' : undefined;
+}
+
+/** Converts the UTC times in a sentence from a node, about a loss or a job, to the viewer's time zone. */
+export function withLocalTimes(text: string): string {
+  return text.replace(/(\d{4}-\d\d-\d\d)(?: (\d\d:\d\d:\d\d)(?: UTC)?|T([\d:.]+)Z)/g, (_, day, spoken, iso) =>
+    time(`${day}T${spoken ?? iso}Z`),
+  );
 }
 
 export function describeIds({ fromId, toId }: Loss['partitions'][number]): string {

@@ -1,4 +1,4 @@
-/** Polls the recent healing history, from which the list of problems takes outages and repaired corruption. */
+/** Polls the recent healing history, from which the list of problems takes outages and past corruption. */
 import { api } from './api.ts';
 import { useLive } from './live.ts';
 import type { Observation } from './problems.ts';
@@ -14,7 +14,12 @@ export function useObservations(isNeeded = true): readonly Observation[] {
       since: Date.now() - RECENT_MS,
       limit: INCIDENTS_MAX,
     });
-    return incidents.flatMap(({ entries }) => entries);
+    return incidents.flatMap(({ kind, loss, nodes, startedAt, entries }): Observation[] => {
+      if (kind !== 'corruption' || loss === undefined) return entries;
+      // A loss has no entries of its own.
+      const found = { startMs: Date.parse(startedAt), isOngoing: false, isPartial: false };
+      return nodes.map((node) => ({ kind: 'corruption-found', node, ...found }));
+    });
   };
   return useLive(fetchAll, 5000, `${isNeeded}`).value ?? [];
 }

@@ -2,9 +2,10 @@
 import type { Responses } from './api.ts';
 import { counted, few, listed, time } from './format-numbers-and-times.ts';
 import type { Incident } from './healing/history/incidents.ts';
+import { lacksOf, type Verification } from './healing/proof/verdict.ts';
+import { withLocalTimes } from './losses.ts';
 
 type Health = Responses['cluster']['health'];
-type Replicas = Responses['cluster']['replicas'];
 
 export interface Problem {
   readonly what: string;
@@ -13,14 +14,14 @@ export interface Problem {
   readonly delaysRepair?: boolean;
   readonly isOutage?: boolean;
   readonly isLoss?: boolean;
-  /** The fault is repaired, but its cause may remain. */
+  /** The fault is over, but its cause may remain. */
   readonly isRepaired?: boolean;
 }
 
 /** An entry of the healing history. */
 export type Observation = Pick<
   Incident['entries'][number],
-  'kind' | 'node' | 'observer' | 'startMs' | 'isOngoing' | 'isPartial'
+  'kind' | 'node' | 'startMs' | 'isOngoing' | 'isPartial'
 >;
 
 const DISK_WORDS: Readonly<Record<string, string>> = {
@@ -28,10 +29,6 @@ const DISK_WORDS: Readonly<Record<string, string>> = {
   quota: 'The disk quota of {} is used up.',
   failing: 'The disk of {} is rejecting writes.',
 };
-
-/** In-flight writes cause small differences, so a node counts as behind only above both thresholds. */
-const MISSING_MIN = 100;
-const MISSING_SHARE = 0.01;
 
 const STATUS_WORDS = { UP: 'All up', DEGRADED: 'Degraded', DOWN: 'Down' } as const;
 
@@ -48,13 +45,13 @@ export function badgeOf(health: Health | undefined): { kind: string; text: strin
 
 export function problemsOf(
   health: Health,
-  replicas: Replicas | undefined,
+  verification: Verification | undefined,
   history: readonly Observation[] = [],
 ): Problem[] {
   const { status, nodes, isRepairPaused } = health;
   const problems: Problem[] = [
     ...(health.losses ?? []).map(({ summary, advice }) => ({
-      what: summary,
+      what: withLocalTimes(summary),
       todo: advice,
       isSevere: true,
       isLoss: true,
@@ -66,16 +63,20 @@ export function problemsOf(
       isSevere: used >= max,
     })),
   ];
-  const down = nodes.filter((node) => node.status === 'DOWN' && !node.upgradeAdvice).map(({ id }) => id);
+  const down = nodes
+    .filter((node) => node.status === 'DOWN' && !node.upgradeAdvice && !node.refusal)
+    .map(({ id }) => id);
   if (status === 'DOWN')
     problems.push({
       what: 'Some partitions cannot be read or written.',
       todo: 'Too few of their replicas are up to form a quorum.',
       isSevere: true,
     });
-  for (const { id, upgradeAdvice } of nodes)
+  for (const { id, upgradeAdvice, refusal } of nodes)
     if (upgradeAdvice)
       problems.push({ what: `${id} counts as down.`, todo: `${upgradeAdvice}.`, isOutage: true });
+    else if (refusal)
+      problems.push({ what: `${id} is refused.`, todo: `Reason: ${refusal}.`, isOutage: true });
   if (down.length > 0) {
     problems.push({
       what: `${listed(down)} ${down.length === 1 ? 'is' : 'are'} down.`,
@@ -83,10 +84,10 @@ export function problemsOf(
       isOutage: true,
     });
   }
-  for (const [node, missing] of missingByNode(replicas))
+  for (const [node, missing] of lacksOf(verification?.partitions ?? [], verification?.differing))
     problems.push({
       what: `${node} is ${isRepairPaused ? 'behind' : 'catching up'}.`,
-      todo: `It is missing ${counted(missing, 'record')}, ${isRepairPaused ? 'and repair is paused' : 'which will be repaired automatically'}.`,
+      todo: `It is missing ${missing}, ${isRepairPaused ? 'and repair is paused' : 'which will be repaired automatically'}.`,
     });
   for (const node of nodes) {
     const { id, disk, clockAheadMs, withoutVote, isSilent, isOpen, corruptRecords, isIndexCorrupt } = node;
@@ -151,14 +152,11 @@ function sentence(text: string): string {
   return `${text.charAt(0).toUpperCase()}${text.slice(1)}.`;
 }
 
-/** Says since when the nodes are down, as far as the nodes that are up have seen it. */
+/** Says since when the nodes are down, as far as the other nodes have seen it. */
 function sinceWhen(down: readonly string[], history: readonly Observation[]): string {
   const sentences = down.map((id) => {
     const [first] = history
-      .filter(
-        ({ kind, node, observer, isOngoing }) =>
-          kind === 'node-down' && node === id && isOngoing && !down.includes(observer),
-      )
+      .filter(({ kind, node, isOngoing }) => kind === 'node-down' && node === id && isOngoing)
       .sort((a, b) => a.startMs - b.startMs);
     if (first === undefined) return '';
     return `${down.length === 1 ? 'It' : id} has been down since ${time(first.startMs)}${first.isPartial ? ' or earlier' : ''}. `;
@@ -180,15 +178,16 @@ function stateOfWrites({ status, nodes }: Health, down: readonly string[]): stri
   return `Writes still work, but may fail at ALL or in a partition with fewer than ${2 * down.length + 1} replicas.`;
 }
 
-/** Names the disks on which corruption was repaired, except those that have a problem for their current corruption. */
-function suspectDisksOf({ nodes }: Health, history: readonly Observation[]): Problem[] {
+/** Names the disks that had corruption, except those that have a problem for their current corruption or loss. */
+function suspectDisksOf({ nodes, losses = [] }: Health, history: readonly Observation[]): Problem[] {
   return nodes.flatMap(({ id, corruptRecords, isIndexCorrupt }) => {
-    const repairs = history.filter(({ kind, node }) => kind === 'corruption-repaired' && node === id);
-    if (repairs.length === 0 || corruptRecords !== undefined || isIndexCorrupt) return [];
-    const lastMs = repairs.reduce((latest, { startMs }) => Math.max(latest, startMs), 0);
+    const findings = history.filter(({ kind, node }) => kind.startsWith('corruption-') && node === id);
+    const isCurrent = corruptRecords || isIndexCorrupt || losses.some((loss) => loss.nodes.includes(id));
+    if (findings.length === 0 || isCurrent) return [];
+    const lastMs = findings.reduce((latest, { startMs }) => Math.max(latest, startMs), 0);
     return {
       what: `Check the disk of ${id}.`,
-      todo: `Corruption in its data directory was last repaired on ${time(lastMs)}. Look for errors in the system's log, and replace the disk if this recurs.`,
+      todo: `Corruption in its data directory was last found on ${time(lastMs)}. Look for errors in the system's log, and replace the disk if this recurs.`,
       isRepaired: true,
     };
   });
@@ -238,17 +237,4 @@ function partialFailuresOf({ id, flushes, threadPool, links = [] }: Health['node
       });
   }
   return problems;
-}
-
-/** Returns the nodes that are behind, counting only the partitions that differ most. */
-function missingByNode(replicas: Replicas | undefined): [node: string, records: number][] {
-  const sums = new Map<string, { missing: number; held: number }>();
-  for (const { records: most, replicas: partitionReplicas } of replicas?.partitions ?? [])
-    for (const { node, records, state } of partitionReplicas) {
-      const { missing, held } = sums.get(node) ?? { missing: 0, held: 0 };
-      sums.set(node, { missing: missing + (state === 'behind' ? most - records : 0), held: held + most });
-    }
-  return [...sums].flatMap(([node, { missing, held }]) =>
-    missing > MISSING_MIN && missing > MISSING_SHARE * held ? [[node, missing]] : [],
-  );
 }

@@ -13,7 +13,7 @@ import {
   verdictOf,
 } from '../src/healing/proof/verdict.ts';
 import { describeCost, toneOf, worstOf } from '../src/healing/trees/comparison.ts';
-import { type Loss, lossIn } from '../src/losses.ts';
+import { type Loss, lossIn, withLocalTimes } from '../src/losses.ts';
 import { badgeOf, type Observation, problemsOf } from '../src/problems.ts';
 
 const AT = '2026-01-05T12:00:00.000Z';
@@ -96,22 +96,34 @@ test('verdict: only a later proof of every partition overrides a difference', ()
   expect(proofs.map((proof) => isSuperseded(differing, proof))).toEqual([false, false, false, true]);
 });
 
+test('verdict: the others are said not to differ only if two of them hold a partition', () => {
+  const detail = (...down: string[]) =>
+    verdictOf({ status, verification: equal, down, isPaused: false }).detail;
+  expect(detail('c')).toContain('No difference');
+  expect(detail('b', 'c')).not.toContain('No difference');
+});
+
+test('problems: one missing record is a difference', () => {
+  const replicas = [{ node: 'b', records: 999_999, missing: 1 }];
+  const found = { ...differing, partitions: [{ partitionId: 'orders', isExact: true, replicas }] };
+  expect(problemsOf({ status: 'UP', nodes: [] }, found)).toMatchObject([
+    { what: 'b is catching up.', todo: expect.stringContaining('missing 1 record,') },
+  ]);
+});
+
+test("times: a node's sentences are shown in the viewer's time zone", () => {
+  expect(withLocalTimes(`between 2026-01-05 12:00:00 and 2026-01-05 12:00:01 UTC, at ${AT}`)).toBe(
+    `between ${time(AT)} and ${time(Date.parse(AT) + 1000)}, at ${time(AT)}`,
+  );
+});
+
 test('health: while repair is paused, nothing is promised, and a recovery names the node that it waits for', () => {
   const nodes = [
     node('a', { isRepairPaused: true }),
     node('b', { withoutVote: { partitions: 1, first: [], waitsFor: ['c'] } }),
     node('c', { status: 'DOWN' }),
   ];
-  const partitions = [
-    {
-      partitionId: 'orders',
-      records: 900,
-      replicas: [{ node: 'b', records: 100, state: 'behind' as const }],
-    },
-  ];
-  const said = JSON.stringify(
-    problemsOf({ status: 'DOWN', nodes, isRepairPaused: true }, { total: 1, differing: 1, partitions }),
-  );
+  const said = JSON.stringify(problemsOf({ status: 'DOWN', nodes, isRepairPaused: true }, differing));
   expect(said).toMatch(/Repair is paused on a\..+800 records, and repair is paused.+waiting for c/);
   expect(said).not.toContain('automatically');
   expect(badgeOf({ status: 'UP', nodes: [], isRepairPaused: true }).text).toBe('Repair paused');
@@ -121,7 +133,6 @@ test('health: while repair is paused, nothing is promised, and a recovery names 
 const observed = (kind: Observation['kind'], rest: Partial<Observation>): Observation => ({
   kind,
   node: 'c',
-  observer: 'a',
   startMs: 0,
   isOngoing: false,
   isPartial: false,
@@ -143,11 +154,11 @@ test('problems: an outage says since when, and promises writes only if the other
     return problemsOf({ status, nodes }, undefined, history).find(({ isOutage }) => isOutage)?.todo;
   };
   const earlier = observed('node-down', { startMs: 1000 });
-  const seen = observed('node-down', { startMs: 60_000, isOngoing: true, observer: 'b' });
+  const seen = observed('node-down', { startMs: 60_000, isOngoing: true });
   const afterRestart = observed('node-down', { startMs: 90_000, isOngoing: true, isPartial: true });
   const history = [earlier, afterRestart, seen];
   expect(said('DEGRADED', {}, history)).toContain(`down since ${time(60_000)}. Writes still work`);
-  expect(said('DOWN', { status: 'DOWN' }, history)).toContain(
+  expect(said('DOWN', { status: 'DOWN' }, [earlier, afterRestart])).toContain(
     `c has been down since ${time(90_000)} or earlier. Writes fail`,
   );
   expect(said('DEGRADED', {}, [earlier])).toMatch(/^Writes still work/);
@@ -244,7 +255,7 @@ test('timeline: brief restarts make way for repairs, long outages and open incid
     status: Incident['status'],
     kind: Incident['entries'][number]['kind'],
     durationMs = 3000,
-  ) => ({ status, entries: [{ kind, durationMs }] });
+  ) => ({ status, entries: [{ kind, node: 'a', durationMs }] });
   const brief = [incident('equal', 'node-down'), incident('ended', 'repair-paused')];
   const repaired = incident('equal', 'corruption-repaired');
   const others = [
@@ -252,6 +263,10 @@ test('timeline: brief restarts make way for repairs, long outages and open incid
     incident('ongoing', 'node-down'),
     incident('unverified', 'node-down'),
     incident('equal', 'node-down', 60_000),
+    {
+      status: 'equal' as const,
+      entries: [...'abc'].map((node) => ({ kind: 'node-down' as const, node, durationMs: 900 })),
+    },
   ];
   expect(minorOf([...brief, repaired, ...others])).toEqual(brief);
   expect(minorOf([...brief, repaired])).toEqual([]);

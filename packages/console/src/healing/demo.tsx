@@ -1,7 +1,7 @@
 /** The demo's buttons, which cause the faults that each repair mechanism fixes. Renders nothing outside the demo. */
 import type { DemoAction } from '@mendlog/node';
 import type { ComponentChildren } from 'preact';
-import { useState } from 'preact/hooks';
+import { useEffect, useState } from 'preact/hooks';
 import { api } from '../api.ts';
 import { counted } from '../format-numbers-and-times.ts';
 import { useLive } from '../live.ts';
@@ -31,20 +31,27 @@ function Controls({
   pause: ComponentChildren;
 }) {
   const { value, refresh } = useLive(() => api().processes.list.query(), 2000);
-  const [message, setMessage] = useState('');
+  const running = `${value?.processes.map(({ isRunning }) => isRunning)}`;
+  // A message holds only while the same nodes run, and writing has neither started nor stopped.
+  const contextOf = (writes: boolean) => `${running} ${writes}`;
+  const context = contextOf(isWriting);
+  const [message, setMessage] = useState<{ text: string; context: string }>();
+  useEffect(() => setMessage((last) => (last?.context === context ? last : undefined)), [context]);
   const [recipe, setRecipe] = useState(RECIPES[0]);
-  const act = (action: DemoAction) => async () => {
-    setMessage('');
-    setMessage((await api().processes.act.mutate(action)).message);
-    changed();
-  };
+  const act =
+    (action: DemoAction, writes = isWriting) =>
+    async () => {
+      setMessage(undefined);
+      setMessage({ text: (await api().processes.act.mutate(action)).message, context: contextOf(writes) });
+      changed();
+    };
   const dropHints = async () => {
     const { dropped } = await api().hints.drop.mutate({});
-    setMessage(
+    const text =
       dropped > 0
         ? `Dropped ${counted(dropped, 'hint')}.`
-        : 'No hints are waiting. Keep writing and kill a node first.',
-    );
+        : 'No hints are waiting. Keep writing and kill a node first.';
+    setMessage({ text, context });
   };
   return (
     <Card
@@ -70,17 +77,23 @@ function Controls({
       <div class="buttons demo">
         <Action
           label={isWriting ? 'Stop writing' : 'Keep writing'}
-          run={act({ action: isWriting ? 'stopWriting' : 'startWriting' })}
+          run={act({ action: isWriting ? 'stopWriting' : 'startWriting' }, !isWriting)}
+          context={running}
         />
         {value?.processes.map(({ node, isRunning }) => (
           <ProcessButton key={node} node={node} isRunning={isRunning} changed={refresh} />
         ))}
-        <Action label="Drop hints" kind="danger" run={dropHints} />
-        <Action label="Corrupt a block" kind="danger" run={act({ action: 'corrupt', node: 'node2' })} />
+        <Action label="Drop hints" kind="danger" run={dropHints} context={running} />
+        <Action
+          label="Corrupt a block"
+          kind="danger"
+          run={act({ action: 'corrupt', node: 'node2' })}
+          context={running}
+        />
         {pause}
-        <Action label="Read missed records" run={act({ action: 'read' })} />
+        <Action label="Read missed records" run={act({ action: 'read' })} context={running} />
       </div>
-      <p role="status">{message}</p>
+      <p role="status">{message?.text}</p>
     </Card>
   );
 }

@@ -1,6 +1,7 @@
 /** The Cluster page: current problems, node status and recent metrics. */
 import { api, type Responses } from '../api.ts';
 import { bytes, duration, number } from '../format-numbers-and-times.ts';
+import { useProof } from '../healing/proof/use-proof.ts';
 import { useLive } from '../live.ts';
 import { useObservations } from '../observations.ts';
 import { Card, FailureNote, Time } from '../parts/basics.tsx';
@@ -13,6 +14,7 @@ import { problemsOf } from '../problems.ts';
 
 type Health = Responses['cluster']['health'];
 type History = Responses['cluster']['history'];
+type Process = Responses['processes']['list']['processes'][number];
 type Point = History['nodes'][number]['points'][number];
 
 const PLOTS: readonly { title: string; unit: string; measure: (point: Point, seconds: number) => number }[] =
@@ -28,17 +30,17 @@ const PLOTS: readonly { title: string; unit: string; measure: (point: Point, sec
 /** `isStale` means that the health could not be fetched again, and is the last one known. */
 export function ClusterPage({ health, isStale }: { health: Health; isStale: boolean }) {
   const history = useLive(() => api().cluster.history.query(), 5000);
-  const processes = useLive(() => api().processes.list.query(), 1000);
-  const replicas = useLive(() => api().cluster.replicas.query(), 2000);
+  const supervised = useLive(() => api().processes.list.query(), 1000);
+  const { found, verdict } = useProof(health);
   const observations = useObservations();
-  const running = new Map((processes.value?.processes ?? []).map(({ node, isRunning }) => [node, isRunning]));
+  const processes = new Map((supervised.value?.processes ?? []).map((process) => [process.node, process]));
   return (
     <>
-      {!isStale && <ProblemNotes problems={problemsOf(health, replicas.value, observations)} />}
+      {!isStale && <ProblemNotes problems={problemsOf(health, found, observations)} verdict={verdict} />}
       <Move />
       <Card title={isStale ? 'Nodes, as last seen' : 'Nodes'}>
-        <Nodes health={health} history={history.value} running={running} changed={processes.refresh} />
-        {running.size > 0 && (
+        <Nodes health={health} history={history.value} processes={processes} changed={supervised.refresh} />
+        {processes.size > 0 && (
           <p class="hint">
             Kill a node, keep writing, and start it again. <a href="#/healing">Healing</a> shows how it
             catches up.
@@ -64,13 +66,13 @@ export function ClusterPage({ health, isStale }: { health: Health; isStale: bool
 interface NodesProps {
   readonly health: Health;
   readonly history: History | undefined;
-  readonly running: ReadonlyMap<string, boolean>;
+  readonly processes: ReadonlyMap<string, Process>;
   readonly changed: () => void;
 }
 
-function Nodes({ health, history, running, changed }: NodesProps) {
+function Nodes({ health, history, processes, changed }: NodesProps) {
   const may = usePermissions();
-  const isControlled = running.size > 0 && may.cluster('operate');
+  const isControlled = processes.size > 0 && may.cluster('operate');
   return (
     <div class="wide">
       <table>
@@ -100,17 +102,25 @@ function Nodes({ health, history, running, changed }: NodesProps) {
           </tr>
         </thead>
         <tbody>
-          {health.nodes.map(({ id, url, status, partitions, records }) => {
+          {health.nodes.map(({ id, url, status, refusal, partitions, records }) => {
             const own = history?.nodes.find(({ node }) => node === id);
             return (
               <tr key={id}>
                 <th scope="row">{id}</th>
                 <td>
-                  <State isUp={status === 'UP'} isRunning={running.get(id) ?? false} />
+                  <State
+                    isUp={status === 'UP'}
+                    isRefused={refusal !== undefined}
+                    process={processes.get(id)}
+                  />
                 </td>
                 {isControlled && (
                   <td>
-                    <ProcessButton node={id} isRunning={running.get(id) ?? false} changed={changed} />
+                    <ProcessButton
+                      node={id}
+                      isRunning={processes.get(id)?.isRunning ?? false}
+                      changed={changed}
+                    />
                   </td>
                 )}
                 <td class="number">{partitions === undefined ? '' : number(partitions)}</td>
@@ -132,10 +142,20 @@ function Nodes({ health, history, running, changed }: NodesProps) {
   );
 }
 
-/** Shows "starting" while the process is running but the node is not up yet. */
-function State({ isUp, isRunning }: { isUp: boolean; isRunning: boolean }) {
+function State({
+  isUp,
+  isRefused,
+  process,
+}: {
+  isUp: boolean;
+  isRefused: boolean;
+  process: Process | undefined;
+}) {
   if (isUp) return <span class="state up">up</span>;
-  return isRunning ? <span class="state">starting</span> : <span class="state down">down</span>;
+  if (process?.isStarting) return <span class="state">starting</span>;
+  return (
+    <span class="state down">{isRefused ? 'refused' : process?.isRunning ? 'not responding' : 'down'}</span>
+  );
 }
 
 function HistoryPlot({ title, unit, measure, history }: (typeof PLOTS)[number] & { history: History }) {

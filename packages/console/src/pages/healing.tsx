@@ -9,7 +9,7 @@ import { Network } from '../healing/network/network.tsx';
 import { Banner } from '../healing/proof/banner.tsx';
 import { ProofTable } from '../healing/proof/proof-table.tsx';
 import { useProof } from '../healing/proof/use-proof.ts';
-import { lossVerdictOf, type Verdict, verdictOf } from '../healing/proof/verdict.ts';
+import { lossVerdictOf } from '../healing/proof/verdict.ts';
 import type { Subject } from '../healing/trees/comparison.ts';
 import { Trees } from '../healing/trees/trees.tsx';
 import { useObservations } from '../observations.ts';
@@ -25,9 +25,9 @@ interface HealingProps {
 
 export function HealingPage({ health, refreshHealth, parameters }: HealingProps) {
   const may = usePermissions();
-  const down = health.nodes.filter((node) => node.status === 'DOWN').map(({ id }) => id);
   const isPaused = health.nodes.some((node) => node.isRepairPaused);
-  const { status, verification, findings, foundLosses, verify, failure } = useProof(health);
+  const { status, found, verdict, down, verify, failure } = useProof(health);
+  const { partitions: findings = [], losses: foundLosses = [] } = found ?? {};
   const reported = health.losses ?? [];
   const losses = reported.length > 0 ? reported : foundLosses;
   // Use both sources to match partitions by name: only a verification reports names without the token's prefix.
@@ -38,10 +38,6 @@ export function HealingPage({ health, refreshHealth, parameters }: HealingProps)
     if (partitionId) setRequested({ partitionId });
   }, [parameters]);
 
-  const unknown: Verdict = failure
-    ? { tone: 'warn', title: 'The state of the replicas is unknown', detail: failure.message }
-    : { tone: 'neutral', title: 'Comparing the replicas…', detail: '' };
-  const verdict = status && !failure ? verdictOf({ status, verification, down, isPaused }) : unknown;
   const pause = may.cluster('operate') && <PauseRepair isPaused={isPaused} changed={refreshHealth} />;
   const observations = useObservations(down.length > 0);
   const obstacles = problemsOf(health, undefined, observations).filter(
@@ -58,7 +54,7 @@ export function HealingPage({ health, refreshHealth, parameters }: HealingProps)
         {isPaused && pause}
       </Banner>
       {may.cluster('operate') && <Demo pause={pause} />}
-      {obstacles.length > 0 && <ProblemNotes problems={obstacles} />}
+      {obstacles.length > 0 && <ProblemNotes problems={obstacles} verdict={verdict} />}
       <div class="overview">
         {may.cluster('observe') && <Network nodes={health.nodes} losses={health.losses ?? []} />}
         <Timeline losses={allLosses} />

@@ -1,11 +1,19 @@
 /** The problems of the cluster, each with its remedy. */
+import { COMPARING, type Verdict } from '../healing/proof/verdict.ts';
 import type { Problem } from '../problems.ts';
 
-export function ProblemNotes({ problems }: { problems: readonly Problem[] }) {
+/** Without problems, it shows the `verdict` on the replicas. */
+export function ProblemNotes({ problems, verdict }: { problems: readonly Problem[]; verdict: Verdict }) {
+  const { tone, title, detail } = verdict;
+  const isGood = tone === 'good' || (tone === 'neutral' && title !== COMPARING);
+  const doubt = title === COMPARING ? title : `${title}. ${detail}`;
   return (
     <div role="status">
       {problems.every(({ isRepaired }) => isRepaired) && (
-        <p class="note good">All nodes are up, and every partition has its replicas.</p>
+        <p class={isGood ? 'note good' : 'note'}>
+          All nodes are up
+          {isGood ? ', and every partition has its replicas.' : `. ${doubt}`}
+        </p>
       )}
       {problems.map(({ what, todo, isSevere, isLoss }) => (
         <p key={what} class={isSevere ? 'note severe' : 'note'}>

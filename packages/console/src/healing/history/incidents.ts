@@ -1,7 +1,7 @@
 /** Labels, filters and lays out the incidents of the healing timeline. */
 import type { Responses } from '../../api.ts';
 import { few } from '../../format-numbers-and-times.ts';
-import { type Loss, lossIn } from '../../losses.ts';
+import { type Loss, lossIn, withLocalTimes } from '../../losses.ts';
 
 export type Incident = Responses['healing']['history']['incidents'][number];
 
@@ -37,7 +37,7 @@ export function outcomeOf(
   const isAffected = partitions.some((name) => lossIn(losses, name));
   const outcome = {
     ...OUTCOMES[isAffected && status === 'equal' ? 'ended' : status],
-    summary,
+    summary: withLocalTimes(summary),
     hasBar: !isAffected && status !== 'lost',
   };
   if (status === 'lost' && (loss ? losses.length > 0 : isAffected))
@@ -52,17 +52,18 @@ const BRIEF_MS = 60_000;
 const ROUTINE: readonly Entry['kind'][] = ['node-down', 'stepped-aside', 'repair-paused', 'replicas-equal'];
 
 /**
- * Returns the incidents to hide by default: brief restarts and pauses that needed no repair. Returns none unless they
- * could push other incidents out of view.
+ * Returns the incidents to hide by default: brief pauses and restarts of one node that needed no repair. Returns none
+ * unless they could push other incidents out of view.
  */
 export function minorOf<
-  One extends { status: Incident['status']; entries: readonly Pick<Entry, 'kind' | 'durationMs'>[] },
+  One extends { status: Incident['status']; entries: readonly Pick<Entry, 'kind' | 'node' | 'durationMs'>[] },
 >(incidents: readonly One[]): One[] {
   const minor = incidents.filter(
     ({ status, entries }) =>
       (status === 'equal' || status === 'ended') &&
       // Incidents of damage or data loss have no entries, and are never minor.
       entries.length > 0 &&
+      new Set(entries.flatMap(({ kind, node }) => (kind === 'node-down' ? node : []))).size < 2 &&
       entries.every(({ kind, durationMs }) => ROUTINE.includes(kind) && durationMs < BRIEF_MS),
   );
   return incidents.length > INCIDENTS_IN_VIEW && minor.length < incidents.length ? minor : [];

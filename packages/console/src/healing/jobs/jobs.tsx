@@ -4,7 +4,7 @@ import { useState } from 'preact/hooks';
 import { api } from '../../api.ts';
 import { few } from '../../format-numbers-and-times.ts';
 import { useLive } from '../../live.ts';
-import { type Loss, lossIn } from '../../losses.ts';
+import { type Loss, lossIn, withLocalTimes } from '../../losses.ts';
 import { Action, Card, FailureNote, Time } from '../../parts/basics.tsx';
 import { usePermissions } from '../../permissions.ts';
 import { describeProgress, isUnfinished, type Job, REASONS, rowsOf, stateOf } from './job-rows.ts';
@@ -89,7 +89,7 @@ function JobRow({ job, loss, changed }: JobRowProps) {
         {progress?.recordsTotal && (!loss || isUnfinished(job)) ? (
           <progress aria-label="Records repaired" max={progress.recordsTotal} value={job.recordsRepaired} />
         ) : null}
-        <div class="hint">{waitingFor ? `waiting for ${waitingFor}` : job.error}</div>
+        <div class="hint">{waitingFor ? `waiting for ${withLocalTimes(waitingFor)}` : job.error}</div>
       </div>
       {changed && isUnfinished(job) && (
         <span class="buttons">

@@ -2,12 +2,13 @@
 import { useState } from 'preact/hooks';
 import { api } from '../../api.ts';
 import { number } from '../../format-numbers-and-times.ts';
-import { describeIds, type Loss } from '../../losses.ts';
+import { describeIds, type Loss, withLocalTimes } from '../../losses.ts';
 import { Action, Dialog } from '../../parts/basics.tsx';
 import { usePermissions } from '../../permissions.ts';
 
 export function LossNotice({ loss, changed }: { loss: Loss; changed: () => void }) {
-  const { id, summary, advice } = loss;
+  const { id, advice } = loss;
+  const summary = withLocalTimes(loss.summary);
   const mayOperate = usePermissions().cluster('operate');
   const [isAsking, setIsAsking] = useState(false);
   const close = () => setIsAsking(false);

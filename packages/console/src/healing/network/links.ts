@@ -67,7 +67,7 @@ export function conditionOf(
   node: NodeHealth,
   losses: readonly Loss[] = [],
 ): { tone: 'good' | 'warn' | 'bad'; text: string } {
-  if (node.status === 'DOWN') return { tone: 'bad', text: 'down' };
+  if (node.status === 'DOWN') return { tone: 'bad', text: node.refusal ? 'refused' : 'down' };
   if (node.flushes === 'stalled') return { tone: 'bad', text: 'disk hung' };
   if (node.threadPool === 'stalled') return { tone: 'bad', text: 'thread pool full' };
   if (node.disk) return { tone: 'bad', text: node.disk === 'failing' ? 'disk failing' : 'disk full' };

@@ -2,10 +2,10 @@
  * Tracks whether the replicas are equal. It polls the times at which the nodes last verified each partition, which is
  * cheap, and requests a comparison of the replicas only while those times leave a doubt.
  */
-import { useRef, useState } from 'preact/hooks';
+import { useEffect, useRef, useState } from 'preact/hooks';
 import { api, type Responses } from '../../api.ts';
 import { useLive } from '../../live.ts';
-import { type Evidence, isSuperseded, type Verification } from './verdict.ts';
+import { COMPARING, isSuperseded, type Verdict, type Verification, verdictOf } from './verdict.ts';
 
 const ROWS_MAX = 10;
 /** The pause between automatic comparisons, per partition: 5,000 partitions are compared at most every 50 seconds. */
@@ -48,6 +48,9 @@ export function useProof(health: Health) {
   const isOutdated = last.trouble !== trouble;
   const found =
     isOutdated || (last.found && status && isSuperseded(last.found, status)) ? undefined : last.found;
+  // Forget a difference that is over, or the next doubt would show it again.
+  const isOver = !isOutdated && found === undefined && last.found?.isEqual === false;
+  useEffect(() => setLast((now) => (isOver && now === last ? { trouble } : now)), [isOver]);
   // Without the permission `observe`, the health report omits nodes and data losses. If the cluster is then unhealthy,
   // only a verification can show whether data was lost.
   const isUnexplained = health.status !== 'UP' && health.nodes.length === 0;
@@ -62,13 +65,13 @@ export function useProof(health: Health) {
     2000,
     `${isInDoubt} ${trouble}`,
   );
-  const verification: Evidence['verification'] = isOutdated ? 'pending' : found;
-  return {
-    status,
-    verification,
-    findings: found?.partitions ?? [],
-    foundLosses: found?.losses ?? [],
-    verify,
-    failure: poll.failure ?? check.failure,
-  };
+  const failure = poll.failure ?? check.failure;
+  const down = health.nodes.filter((node) => node.status === 'DOWN').map(({ id }) => id);
+  const isPaused = health.nodes.some((node) => node.isRepairPaused);
+  const unknown: Verdict = failure
+    ? { tone: 'warn', title: 'The state of the replicas is unknown', detail: failure.message }
+    : { tone: 'neutral', title: COMPARING, detail: '' };
+  const verification = isOutdated ? 'pending' : found;
+  const verdict = status && !failure ? verdictOf({ status, verification, down, isPaused }) : unknown;
+  return { status, found, verdict, down, verify, failure };
 }

@@ -17,6 +17,8 @@ export interface Evidence {
   readonly isPaused: boolean;
 }
 
+export const COMPARING = 'Comparing the replicas…';
+
 export interface Verdict {
   readonly tone: 'good' | 'warn' | 'bad' | 'neutral';
   readonly title: string;
@@ -57,7 +59,10 @@ export function verdictOf({ status, verification, down, isPaused }: Evidence): V
       isPaused ? 'Merkle repair waits until you resume it.' : last,
     );
   if (away.length > 0) {
-    const others = found ? 'No difference was found among the others.' : '';
+    const isCompared = status.partitions.some(
+      ({ replicas }) => replicas.filter((node) => !away.includes(node)).length > 1,
+    );
+    const others = found && isCompared ? 'No difference was found among the others.' : '';
     return verdict('warn', 'Not all replicas can be compared', unreachable, others, last);
   }
   if (found && !found.isEqual)
@@ -75,14 +80,13 @@ export function verdictOf({ status, verification, down, isPaused }: Evidence): V
       scrubbed,
     );
   const equalAt = found?.startedAt ?? (status.stale === 0 ? status.oldestVerifiedAt : null);
-  if (verification === 'pending' || equalAt === null)
-    return verdict('neutral', 'Comparing the replicas…', last);
+  if (verification === 'pending' || equalAt === null) return verdict('neutral', COMPARING, last);
   const verified = `${counted((found ?? status).total, 'partition')} verified as of ${time(equalAt)}.`;
   return verdict('good', 'All replicas are equal', verified, scrubbed);
 }
 
 function findingsOf({ partitions, nodes, differing }: Verification): string {
-  return describeFindings(partitions, { nodes, isComplete: partitions.length >= differing });
+  return describeFindings(partitions, { nodes, differing });
 }
 
 const PROBLEMS: Readonly<Record<Verification['nodes'][number]['problem'], string>> = {
@@ -94,18 +98,24 @@ const PROBLEMS: Readonly<Record<Verification['nodes'][number]['problem'], string
   'too busy': 'is too busy',
 };
 
+/** Says what each node lacks, such as `about 800 records`. `differing` also counts the partitions that are not listed. */
+export function lacksOf(findings: readonly Finding[], differing = 0): [node: string, records: string][] {
+  const lacking = new Map<string, number>();
+  for (const { node, missing } of findings.flatMap(({ replicas }) => replicas))
+    if (missing > 0) lacking.set(node, (lacking.get(node) ?? 0) + missing);
+  const bound =
+    findings.length < differing ? 'at least ' : findings.every(({ isExact }) => isExact) ? '' : 'about ';
+  return [...lacking].map(([node, missing]) => [node, `${bound}${counted(missing, 'record')}`]);
+}
+
 /** Summarizes the findings of a verification, such as `node3 lacks 800 records and node2 is down`. */
 export function describeFindings(
   findings: readonly Finding[],
-  { nodes = [], isComplete = true }: { nodes?: Verification['nodes']; isComplete?: boolean } = {},
+  { nodes = [], differing }: Partial<Pick<Verification, 'nodes' | 'differing'>> = {},
 ): string {
   const replicas = findings.flatMap((finding) => finding.replicas);
-  const lacking = new Map<string, number>();
-  for (const { node, missing } of replicas)
-    if (missing > 0) lacking.set(node, (lacking.get(node) ?? 0) + missing);
-  const bound = !isComplete ? 'at least ' : findings.every(({ isExact }) => isExact) ? '' : 'about ';
   const phrases = [
-    ...[...lacking].map(([node, missing]) => `${node} lacks ${bound}${counted(missing, 'record')}`),
+    ...lacksOf(findings, differing).map(([node, records]) => `${node} lacks ${records}`),
     ...[...nodes, ...replicas].flatMap(({ node, problem }) =>
       problem ? `${node} ${PROBLEMS[problem]}` : [],
     ),

@@ -89,6 +89,18 @@ describe('console truth', { timeout: 120_000 }, () => {
     await heading(page, 'All replicas are equal');
   });
 
+  test("Repair now on a node's console covers the partitions that other nodes lead", async () => {
+    await using cluster = await BareCluster.start(3);
+    const client = cluster.client('n1');
+    const names = counters(1, 12).map((i) => `logs-${i}`);
+    for (const name of names) await client.partition(name).append('one', { consistency: 'ALL' });
+    await using page = await open(cluster, 'healing');
+    await button(page, 'Repair now').click();
+    const queued = async () =>
+      new Set((await client.cluster.jobs()).jobs.map(({ partitionId }) => partitionId));
+    await expect.poll(queued, PATIENT).toEqual(new Set(names));
+  });
+
   test('writes in flight are no difference on Cluster', async () => {
     await using cluster = await BareCluster.start(3, DETECTING);
     await write(cluster);

@@ -31,7 +31,7 @@ export function Jobs({ pause, losses }: { pause: ComponentChildren; losses: read
       aside={
         mayOperate && (
           <span class="buttons">
-            <Action label="Repair now" run={() => api().antiEntropy.trigger.mutate({}).then(refresh)} />
+            <Action label="Repair now" run={() => api().jobs.trigger.mutate().then(refresh)} />
             {pause}
           </span>
         )

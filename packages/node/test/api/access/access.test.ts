@@ -122,6 +122,7 @@ const ALLOWED: Readonly<Record<string, readonly (Operation | 'any' | 'nobody')[]
   'jobs.list': ['observe', 'operate'],
   'jobs.pause': ['operate'],
   'jobs.resume': ['operate'],
+  'jobs.trigger': ['operate'],
   'jobs.cancel': ['operate'],
   'processes.list': ['observe', 'operate'],
   'processes.kill': ['operate'],

@@ -5,6 +5,7 @@ import type { Runtime } from '@mendlog/transport/runtime';
 import type { Peers } from '../../../peers/peers.js';
 import type { Handlers } from '../../../protocol/handler-types.js';
 import type { ClusterPause } from '../../../protocol/heartbeat-messages.js';
+import type { RequestCaller } from '../../../protocol/request-caller.js';
 import { isInterruption } from '../../../repair/copying/interruption.js';
 import type { Replica } from '../../../replica/replica-lifecycle.js';
 import type { AllResponses } from '../cluster-nodes.js';
@@ -15,6 +16,7 @@ import type { Jobs, JobsQuery, jobs, PauseResult } from './procedures.js';
 /** The jobs of one node, which may be this one. */
 interface NodeJobs {
   list(query: JobsQuery): Promise<Jobs>;
+  trigger(caller: RequestCaller): Promise<string[]>;
   pauseRepair(pause: ClusterPause): Promise<ClusterPause>;
   pauseJob(jobId: string, isPaused: boolean): Promise<void>;
   cancel(jobId: string): Promise<unknown>;
@@ -88,6 +90,10 @@ export function clusterJobs(
       const { responses, ...rest } = await onAll((node) => node.list(query));
       return { ...mergedPages(responses, query.limit), ...rest };
     },
+    async trigger(_, caller) {
+      const { responses, ...rest } = await onAll((node) => node.trigger(caller));
+      return { jobIds: responses.flat(), ...rest };
+    },
     pause: ({ jobId }) => setPaused(true, jobId),
     resume: ({ jobId }) => setPaused(false, jobId),
     async cancel({ jobId }) {
@@ -97,10 +103,11 @@ export function clusterJobs(
   };
 }
 
-function ownJobs({ antiEntropy, repairPause }: Replica): NodeJobs {
+function ownJobs({ antiEntropy, repairPause, verifier }: Replica): NodeJobs {
   const { control } = antiEntropy;
   return {
     list: async (query) => jobsPage(antiEntropy.list(), query),
+    trigger: async (caller) => antiEntropy.trigger(await verifier.partitions(caller), {}),
     pauseRepair: async (pause) => repairPause.adopt(pause),
     pauseJob: (jobId, isPaused) => (isPaused ? control.pause(jobId) : control.resume(jobId)),
     cancel: (jobId) => control.cancel(jobId),
@@ -112,6 +119,7 @@ function peerJobs(peers: Peers<ReplicaCalls>, nodeId: string): NodeJobs {
   const { antiEntropy, peer } = peers.connectionTo(nodeId).call;
   return {
     list: (query) => antiEntropy.jobs.query(query, PROMPTLY),
+    trigger: async () => (await antiEntropy.trigger.mutate({})).jobIds,
     pauseRepair: (pause) => peer.pauseRepair.mutate(pause, PROMPTLY),
     pauseJob: (jobId, isPaused) => peer.pauseJob.mutate({ jobId, isPaused }, PROMPTLY),
     cancel: (jobId) => antiEntropy.cancel.mutate({ jobId }, PROMPTLY),

@@ -103,6 +103,16 @@ export const jobs = {
     output: JobsPage,
   }),
 
+  trigger: mutation({
+    ...CONTROL,
+    at: 'POST /api/jobs/trigger',
+    summary: 'Queue a repair job for every partition, on all nodes',
+    input: NoInput,
+    output: z.object({ jobIds: z.array(z.string()), unreachable: Unreachable }),
+    status: 202,
+    errors: ['DISK_FULL', 'DISK_FAILED'],
+  }),
+
   pause: mutation({
     ...JOB_CONTROL,
     at: 'POST /api/jobs/pause',

@@ -109,6 +109,15 @@ test('history: an isolated node does not blame the others', () => {
   expect(summaries(logs)).toEqual(['n3 was unreachable from n1 and n2 for 20 s.']);
 });
 
+test('history: two nodes that wake from a freeze do not outvote the one that saw it', () => {
+  const logs = threeLogs();
+  for (const node of ['n2', 'n3'] as const) {
+    during(logs.n1, { ...DOWN, node, reason: 'unreachable' }, [0, 28_000]);
+    during(logs[node], { ...DOWN, node: 'n1', reason: 'unreachable' }, [27_000, 29_500]);
+  }
+  expect(summaries(logs)).toEqual(['n3', 'n2'].map((id) => `${id} was unreachable from n1 for 28 s.`));
+});
+
 test('history: a restart cuts ongoing states short, and a shutdown of all nodes is no incident', () => {
   const { n1 } = threeLogs();
   n1.holds(DOWN, 0);

@@ -32,19 +32,23 @@ export function mergeEntries(
     ofKind(entries, 'node-down').filter((entry) => !isDowntime(entry)),
     ({ node }) => node,
   );
-  const witnesses = (node: string, during: HistoryEntry): number =>
-    new Set(
-      outages
-        .get(node)
-        ?.filter((other) => other.startMs <= endOf(during) && endOf(other) >= during.startMs)
-        .map(({ observer }) => observer),
-    ).size;
+  const sightings = (node: string, during: HistoryEntry): HistoryEntry[] =>
+    outages.get(node)?.filter((other) => other.startMs <= endOf(during) && endOf(other) >= during.startMs) ??
+    [];
   // A node that is cut off sees all others as down. Drop such an entry if more observers have lost contact with its
   // observer than with the node that it is about.
-  return entries.filter(
-    (entry) =>
-      entry.reason !== 'unreachable' || witnesses(entry.observer, entry) <= witnesses(entry.node, entry),
-  );
+  return entries.filter((entry) => {
+    if (entry.reason !== 'unreachable') return true;
+    const [against, about] = [sightings(entry.observer, entry), sightings(entry.node, entry)];
+    const longestMs = Math.max(...[...against, ...about].map(({ durationMs }) => durationMs));
+    return witnessesIn(against, longestMs) <= witnessesIn(about, longestMs);
+  });
+}
+
+/** Counts the observers, except those that saw far less than the longest outage, as one does that wakes from a freeze. */
+function witnessesIn(sightings: readonly HistoryEntry[], longestMs: number): number {
+  const byObserver = [...Map.groupBy(sightings, ({ observer }) => observer).values()];
+  return byObserver.filter((own) => own.reduce((ms, one) => ms + one.durationMs, 0) >= longestMs / 4).length;
 }
 
 /**

@@ -149,7 +149,7 @@ export class ReplicaSelection<Ask extends { readonly node: string }, Response> {
     const others = missing.filter((node) => !full.includes(node));
     const hasFailure = others.some((node) => excluded.get(node) === 'failed');
     const why = hasFailure
-      ? 'did not respond or could not read the data (health lists corrupt records)'
+      ? 'did not respond or could not read the data (health shows which)'
       : `cannot be reached${withoutVote.length > 0 ? ' or are still recovering' : ''}`;
     const causes = [
       ...(others.length > 0 ? [`${others.join(', ')} ${why}`] : []),

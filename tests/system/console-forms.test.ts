@@ -1,6 +1,9 @@
 // The console's forms keep what is typed, send only what was changed, and ask before they delete or lock out.
 import { execFileSync } from 'node:child_process';
+import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { createClient } from '@mendlog/client';
 import { createNode } from '@mendlog/node';
@@ -255,6 +258,24 @@ describe('console: tokens', { timeout: 60_000 }, () => {
     await page.getByLabel('Access token').waitFor();
   });
 
+  test("a failure of an application's login hook signs nobody out", async () => {
+    let isFailing = false;
+    const handler = node.handler('/logs', {
+      authorize: () => (isFailing ? Promise.reject(new Error('no database')) : { name: 'ann', read: ['*'] }),
+    });
+    await using server = createServer((request, response) => handler(request, response));
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    await using page = await openFailing(
+      `http://127.0.0.1:${(server.address() as AddressInfo).port}/logs/#/search`,
+    );
+    await page.getByLabel('Query').fill('half a tho');
+    isFailing = true;
+    await page.getByText('UNAUTHORIZED').first().waitFor();
+    isFailing = false;
+    await page.getByText('All up').waitFor();
+    expect(await page.getByLabel('Query').inputValue()).toBe('half a tho');
+  });
+
   test('a shortened token is refused, and a team creates its own partitions and tokens', async () => {
     await using closed = await closedNode();
     const { token } = await closed.owner.createToken('team', { read: ['team*'], administer: ['team*'] });
@@ -267,7 +288,7 @@ describe('console: tokens', { timeout: 60_000 }, () => {
     await inDialog(page, 'Create').click();
     await page.getByText('Name: a partition name must have').waitFor();
     await page.getByLabel('Name').fill('team-a');
-    await inDialog(page, 'Create').click();
+    await page.keyboard.press('Enter');
     await page.getByRole('link', { name: 'team-a' }).waitFor();
 
     await page.getByRole('link', { name: 'Access' }).click();

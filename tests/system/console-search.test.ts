@@ -3,6 +3,7 @@ import { exec } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { promisify } from 'node:util';
 import { gzipSync } from 'node:zlib';
+import { createClient } from '@mendlog/client';
 import { createNode } from '@mendlog/node';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import type { BrowserContextOptions, Page } from 'playwright-core';
@@ -392,6 +393,38 @@ test.each(['', '_time:100y', '* | fields _message'])(
     await texts(page, '[data-index="0"]').toEqual([expect.stringContaining('done r7')]);
   },
 );
+
+test('search: following drops what is removed, and keeps the other rows of a table', async () => {
+  await using client = createClient({ nodes: [node.url] });
+  const removed = client.partition('removed');
+  await write('removed', entries(1, 3));
+  await using page = await search({ partition: 'removed', query: '* | fields _message', follow: '1' });
+  await page.getByText(FOLLOWING).waitFor();
+  const { version } = await removed.append('hunter2');
+  await texts(page, '.result td').toEqual([expect.stringContaining('hunter2'), ...entries(3, 1)]);
+  await removed.erase([version]);
+  await removed.trim(1);
+  await texts(page, '.result td').toEqual(entries(3, 2));
+});
+
+test('search: following makes up for the time in which the page was hidden', async () => {
+  await write('away', range(101, 400).map(request));
+  await using page = await search({ partition: 'away', follow: '1' });
+  await page.getByText(FOLLOWING).waitFor();
+  await write('away', [request(7)]);
+  await page.getByText('done r7', { exact: true }).waitFor();
+  const hide = (value: boolean) =>
+    page.evaluate((value) => {
+      Object.defineProperty(document, 'hidden', { value, configurable: true });
+      document.dispatchEvent(new Event('visibilitychange'));
+    }, value);
+  await Promise.all([page.waitForEvent('requestfailed', (one) => one.url().endsWith('/tail')), hide(true)]);
+  await write('away', [request(8)]);
+  await page.clock.setSystemTime(Date.now() + 60_000);
+  const [again] = await Promise.all([page.waitForRequest(/console\/tail/), hide(false)]);
+  expect(again.postData()).toMatch(/start_offset=[6-9]\d{4}ms/);
+  await texts(page, `:is([data-index="0"], [data-index="1"]) ${MESSAGES}`).toEqual(['done r8', 'done r7']);
+});
 
 test('console: it starts in a browser whose language Intl refuses', async () => {
   await using page = await search({ partition: 'api' });

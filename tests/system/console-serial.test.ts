@@ -23,6 +23,9 @@ test('console: a serial partition is listed, searched, trimmed and dropped', asy
   await page.getByRole('link', { name: NAME }).click();
   await expectIds(page, [3, 2, 1]);
   await button(page, 'Trim').click();
+  await page.getByLabel('Last id to delete').fill('300');
+  await page.getByRole('dialog').getByRole('button', { name: 'Trim' }).click();
+  await page.getByText('The last id must be at most 3.').waitFor();
   await page.getByLabel('Last id to delete').fill('1');
   await page.getByRole('dialog').getByRole('button', { name: 'Trim' }).click();
   await page.getByText('Trimmed up to').waitFor();

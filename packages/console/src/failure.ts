@@ -9,8 +9,11 @@ export interface Failure {
   /**
    * Details of the error. For an invalid query, `position` is the 1-based offset of the mistake. For a search that has
    * met lost records, `otherPartitions` are the names and patterns that can still be searched.
+   * `hookFailed` means that an application's `authorize` has thrown, which says nothing about the user.
    */
-  readonly details?: { readonly position?: unknown; readonly otherPartitions?: unknown } | undefined;
+  readonly details?:
+    | { readonly position?: unknown; readonly otherPartitions?: unknown; readonly hookFailed?: unknown }
+    | undefined;
 }
 
 /** The labels of the forms' inputs, by the names with which the cluster's messages start. */

@@ -56,9 +56,8 @@ function App() {
     setSession({ id: session.id + 1 });
   };
   const refuse = (why: string) => {
-    const refusal = token.get() === '' ? '' : why;
     start('');
-    setSession({ id: session.id + 1, refusal });
+    setSession({ id: session.id + 1, refusal: why });
   };
   if (session.refusal !== undefined) return <SignIn why={session.refusal} signIn={start} />;
   const signOut = token.get() !== '' && (
@@ -78,8 +77,11 @@ function Session({ signOut, refuse }: SessionProps) {
   const grants = useLive(fetchGrants, 30_000);
   const health = useLive(fetchHealth, 2000);
   const permissions = useMemo(() => permissionsOf(grants.value ?? {}), [grants.value]);
-  const refusal = [grants.failure, health.failure].find((failure) => failure?.code === 'UNAUTHORIZED');
-  useEffect(() => refusal && refuse(refusal.message), [refusal]);
+  const refusal = [grants.failure, health.failure].find(
+    (failure) => failure?.code === 'UNAUTHORIZED' && !failure.details?.hookFailed,
+  );
+  const isFirstVisit = token.get() === '' && grants.value === undefined;
+  useEffect(() => refusal && refuse(isFirstVisit ? '' : refusal.message), [refusal]);
   if (refusal) return null;
   if (grants.value === undefined)
     return (

@@ -200,11 +200,12 @@ function pausesOf({ nodes, isRepairPaused }: Health): Problem[] {
     nodes.flatMap(({ pausedJobs }) => pausedJobs?.first ?? []).map((job) => job.partitionId),
   );
   const isPartial = paused.length > 0 && paused.length < nodes.filter(({ status }) => status === 'UP').length;
-  const subject = paused.length === 0 && held.size > 0 ? `Repair of ${few([...held])}` : 'Repair';
+  const isHeld = paused.length === 0 && held.size > 0;
+  const subject = isHeld ? `Repair of ${few([...held])}` : 'Repair';
   return [
     {
       what: `${subject} is paused${isPartial ? ` on ${few(paused)}` : ''}.`,
-      todo: 'Hints and read repair continue. Other differences remain until it is resumed.',
+      todo: `Hints and read repair continue. Other differences remain until it is resumed.${isHeld ? ' After a cancellation, it resumes within five minutes, or when you press Repair now.' : ''}`,
       delaysRepair: true,
     },
   ];

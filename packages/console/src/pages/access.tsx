@@ -5,7 +5,7 @@ import { useState } from 'preact/hooks';
 import { api, token as ownToken, type Responses } from '../api.ts';
 import { counted, few, time } from '../format-numbers-and-times.ts';
 import { useLive } from '../live.ts';
-import { Action, Card, Dialog, FailureNote, Input, Time } from '../parts/basics.tsx';
+import { Action, Card, Dialog, FailureNote, Form, Input, Time } from '../parts/basics.tsx';
 import { DAY_MS, daysIn } from '../typed-numbers.ts';
 
 type Token = Responses['tokens']['list']['tokens'][number];
@@ -72,6 +72,12 @@ export function AccessPage() {
             </tbody>
           </table>
         </div>
+      )}
+      {ownToken.id() && (
+        <p class="hint">
+          These are your token and those issued from it. With the cluster secret,{' '}
+          <code>mendlog token list</code> shows all.
+        </p>
       )}
       {isCreating && <CreateDialog all={all} onClose={close} />}
       {revoking && <RevokeDialog token={revoking} all={all} onClose={close} />}
@@ -181,7 +187,7 @@ function CreateDialog({ all, onClose }: DialogProps) {
     );
   return (
     <Dialog title="Create a token" onClose={onClose}>
-      <div class="form tall">
+      <Form>
         <Input label="Name" value={name} change={setName} />
         <fieldset>
           <legend>Permissions</legend>
@@ -211,12 +217,13 @@ function CreateDialog({ all, onClose }: DialogProps) {
         <div>
           <Action
             label="Create"
+            type="submit"
             run={create}
             isOff={name === '' || chosen.size === 0}
             context={JSON.stringify([name, partitions, prefix, days, ...chosen])}
           />
         </div>
-      </div>
+      </Form>
     </Dialog>
   );
 }

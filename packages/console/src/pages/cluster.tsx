@@ -40,6 +40,9 @@ export function ClusterPage({ health, isStale }: { health: Health; isStale: bool
       <Move />
       <Card title={isStale ? 'Nodes, as last seen' : 'Nodes'}>
         <Nodes health={health} history={history.value} processes={processes} changed={supervised.refresh} />
+        {health.nodes.length === 0 && (
+          <p class="note">This node lists the nodes only while a majority of them can confirm your token.</p>
+        )}
         {processes.size > 0 && (
           <p class="hint">
             Kill a node, keep writing, and start it again. <a href="#/healing">Healing</a> shows how it

@@ -1,4 +1,5 @@
 /** The page of one partition: its options, administrative actions and records. */
+import { MendlogError } from '@mendlog/core';
 import { useState } from 'preact/hooks';
 import { api, type Responses } from '../api.ts';
 import { bytes, counted, number } from '../format-numbers-and-times.ts';
@@ -104,7 +105,9 @@ interface ChangeProps {
 function TrimDialog({ details: { partitionId, head }, onClose }: ChangeProps) {
   const [to, setTo] = useState('');
   const trim = async () => {
-    await api().partitions.trim.mutate({ partitionId, to: countIn(to, 'The last id') ?? 0 });
+    const last = countIn(to, 'The last id') ?? 0;
+    if (last > head) throw new MendlogError('BAD_REQUEST', `The last id must be at most ${head}.`);
+    await api().partitions.trim.mutate({ partitionId, to: last });
     onClose();
   };
   return (

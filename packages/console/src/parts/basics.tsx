@@ -57,6 +57,14 @@ export function Input({ label, change, ...attributes }: InputProps) {
   );
 }
 
+export function Form({ children }: { children: ComponentChildren }) {
+  return (
+    <form class="form tall" onSubmit={(event) => event.preventDefault()}>
+      {children}
+    </form>
+  );
+}
+
 export function FailureNote({ failure }: { failure: Failure | undefined }) {
   if (failure === undefined) return null;
   return (
@@ -91,12 +99,14 @@ interface ActionProps {
   readonly run: () => Promise<unknown>;
   readonly kind?: 'plain' | 'danger';
   readonly isOff?: boolean;
+  /** In a `Form`, Enter presses the button of the type `submit`. */
+  readonly type?: 'button' | 'submit';
   /** What the outcome depends on, such as a form's inputs. An error is shown only until this or the label changes. */
   readonly context?: string;
 }
 
 /** A button that is disabled while its action runs, and shows the error if it fails. */
-export function Action({ label, run, kind = 'plain', isOff = false, context }: ActionProps) {
+export function Action({ label, run, kind = 'plain', isOff = false, type = 'button', context }: ActionProps) {
   const [state, setState] = useState<{ isBusy: boolean; failure?: Failure }>({ isBusy: false });
   useEffect(() => setState(({ isBusy }) => ({ isBusy })), [label, context]);
   const press = async () => {
@@ -112,7 +122,7 @@ export function Action({ label, run, kind = 'plain', isOff = false, context }: A
   return (
     <>
       <button
-        type="button"
+        type={type}
         class={kind}
         disabled={isOff}
         // A disabled button would lose the keyboard focus.

@@ -3,7 +3,7 @@ import { useState } from 'preact/hooks';
 import { api, type Responses } from '../api.ts';
 import { effectsOf } from '../retention.ts';
 import { countIn, DAY_MS, daysIn } from '../typed-numbers.ts';
-import { Action, Choice, Dialog, Input } from './basics.tsx';
+import { Action, Choice, Dialog, Form, Input } from './basics.tsx';
 
 type Details = Responses['partitions']['get'];
 
@@ -55,7 +55,7 @@ export function PartitionForm({ details, onClose }: { details?: Details; onClose
   };
   return (
     <Dialog title={details ? `Options of ${partitionId}` : 'Create a partition'} onClose={onClose}>
-      <div class="form tall">
+      <Form>
         {!details && <Input label="Name" {...bind('name')} />}
         <Input label={DAYS} inputMode="decimal" {...bind('days')} />
         <Input label={RECORDS} inputMode="numeric" {...bind('records')} />
@@ -64,6 +64,7 @@ export function PartitionForm({ details, onClose }: { details?: Details; onClose
         <div>
           <Action
             label={details ? 'Save' : 'Create'}
+            type="submit"
             run={details ? update : create}
             isOff={partitionId === '' || effects.length > 0}
             context={JSON.stringify(inputs)}
@@ -77,7 +78,7 @@ export function PartitionForm({ details, onClose }: { details?: Details; onClose
             <Action label="Change the retention" kind="danger" run={update} />
           </div>
         )}
-      </div>
+      </Form>
     </Dialog>
   );
 }

@@ -16,7 +16,7 @@ export interface Outcome<Value> {
 }
 
 /** A repeated query pauses for this many times its own duration, if that is longer than its interval. */
-const PAUSE_FACTOR = 5;
+export const PAUSE_FACTOR = 5;
 
 export function queriesUntil(signal: AbortSignal): RunQuery {
   return async (input) => {

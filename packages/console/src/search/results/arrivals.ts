@@ -1,75 +1,129 @@
 /**
- * Follows a search by arrival: a new row goes to the top, whatever time it states. The stream starts a few seconds in
- * the past, so nothing falls between the first page and it.
+ * Follows a search by arrival: a new row goes to the top, whatever time it states. Below the arrivals is the first page
+ * of the search, which is reloaded regularly so that removed records disappear.
  */
-import { isAggregate, QUERY_LIMITS, type QueryRow } from '@mendlog/query';
+import {
+  fieldUse,
+  hasField,
+  isAggregate,
+  parsePipeline,
+  QUERY_LIMITS,
+  type QueryRow,
+  splitPipeline,
+} from '@mendlog/query';
 import { authorization } from '../../api.ts';
+import { failureOf } from '../../failure.ts';
 import type { Search } from '../query.ts';
-import { FIRST_PAGE_ROWS, type RowList } from './row-list.ts';
+import { PAUSE_FACTOR, type RunQuery } from '../use-query.ts';
+import { FIRST_PAGE_ROWS, firstPage, type RowList } from './row-list.ts';
+import { keyOf, storedRecord } from './stored-record.ts';
 
 interface Arrival {
   readonly id: number;
   readonly timeMs: number;
   readonly eventTimeMs: number;
-  /** Absent if a pipe has filtered the record out. */
-  readonly row?: QueryRow;
+  readonly row: QueryRow;
 }
 
+const KEY_FIELDS = ['_partition', '_version'];
+const RELOAD_MS = 4000;
 /** The server sends a line every two seconds. */
 const SILENCE_MS_MAX = 10_000;
 /** How far the rows may fall behind before it is quicker to start over from the newest. */
 const LAG_MS_MAX = 10_000;
+/** A stream starts this much earlier than needed, so that nothing falls between it and what is known. */
+const OVERLAP_MS = 5000;
+/** The longest interruption whose arrivals are made up for. */
+const REPLAY_MS_MAX = 3_600_000;
 
-/** Whether each record gives one row of its own, and the partitions can be tailed. Otherwise the search is repeated. */
-export function hasArrivals({ pipes, scope }: Search, { partitions }: RowList): boolean {
-  return (
-    !pipes.some((pipe) => isAggregate(pipe) || pipe.kind === 'context') &&
-    scope.consistency === undefined &&
-    partitions.length <= QUERY_LIMITS.followedMax
-  );
-}
+export class Arrivals {
+  /** The search, with each `fields` pipe extended by the fields that identify a row. */
+  readonly #search: Search;
+  #arrived: readonly Arrival[] = [];
+  #heardMs: number | undefined;
 
-/** Yields `first` with the rows that have arrived, until the stream ends or falls behind. Throws if it breaks. */
-export async function* withArrivals(
-  search: Search,
-  first: RowList,
-  signal: AbortSignal,
-): AsyncGenerator<RowList> {
-  let arrived: Arrival[] = [];
-  const partitions = new Set(first.partitions);
-  let isCut = false;
-  let delayMsMin = Number.POSITIVE_INFINITY;
-  for await (const batch of batchesOf(search, signal)) {
-    const matches = batch.filter(
-      ({ row, eventTimeMs }) => row && eventTimeMs >= (search.scope.fromTime ?? 0),
+  constructor(search: Search) {
+    const stages = splitPipeline(search.text).map((stage, i) =>
+      search.pipes[i - 1]?.kind === 'fields' ? `${stage}\n, ${KEY_FIELDS}` : stage,
     );
-    arrived = [...arrived, ...matches].sort((a, b) => b.timeMs - a.timeMs || b.id - a.id);
-    const fresh = arrived.flatMap(({ row }) => (row ? [row] : []));
-    for (const { _partition } of fresh) if (typeof _partition === 'string') partitions.add(_partition);
-    // A row without its version could be among the arrivals too.
-    const keys = new Set(fresh.map(keyOf));
-    const known = first.rows.filter((row) => keys.size === 0 || (row._version && !keys.has(keyOf(row))));
-    const rows = [...fresh, ...known];
-    isCut ||= rows.length > FIRST_PAGE_ROWS || rows.length < first.rows.length;
-    arrived = arrived.slice(0, FIRST_PAGE_ROWS);
-    const next = first.next ?? (isCut ? 'more' : undefined);
-    yield {
-      ...first,
-      partitions: [...partitions],
-      rows: rows.slice(0, FIRST_PAGE_ROWS),
-      next,
-      isByArrival: true,
-    };
-    // The lowest delay so far includes the offset between the clocks.
-    const delayMs = performance.now() - (batch.at(-1)?.timeMs ?? Number.NaN);
-    if (delayMs < delayMsMin) delayMsMin = delayMs;
-    if (delayMs - delayMsMin > LAG_MS_MAX) return;
+    this.#search = { ...search, text: stages.join('|') };
+  }
+
+  /** Whether each record gives one row of its own, which a tail can deliver. */
+  get isPossible(): boolean {
+    const { text, pipes, scope } = this.#search;
+    if (scope.consistency || pipes.some((pipe) => isAggregate(pipe) || pipe.kind === 'context')) return false;
+    const { removed } = fieldUse(parsePipeline(text));
+    return !KEY_FIELDS.some((name) => hasField(removed, name));
+  }
+
+  /** Shows the rows until the stream ends or falls behind, and resolves to the last. It can then be called again. */
+  async follow(run: RunQuery, signal: AbortSignal, show: (list: RowList) => void): Promise<RowList> {
+    let first = await this.#reload(run);
+    if (first.partitions.length > QUERY_LIMITS.followedMax) return first;
+    let loadedMs = performance.now();
+    let delayMsMin = Number.POSITIVE_INFINITY;
+    show(this.#above(first));
+    this.#heardMs ??= Date.now();
+    const awayMs = Math.min(Date.now() - this.#heardMs, REPLAY_MS_MAX);
+    try {
+      for await (const batch of batchesOf(this.#search, OVERLAP_MS + Math.max(0, awayMs), signal)) {
+        this.#add(batch);
+        if (performance.now() - loadedMs > Math.max(RELOAD_MS, PAUSE_FACTOR * first.tookMs)) {
+          first = await this.#reload(run);
+          loadedMs = performance.now();
+        }
+        show({ ...this.#above(first), isLive: true });
+        // The lowest delay so far includes the offset between the clocks.
+        const delayMs = performance.now() - (batch.at(-1)?.timeMs ?? Number.NaN);
+        if (delayMs < delayMsMin) delayMsMin = delayMs;
+        if (delayMs - delayMsMin > LAG_MS_MAX) break;
+      }
+    } catch {
+      // The next call reloads the page, which reports an error that lasts.
+    }
+    return this.#above(first);
+  }
+
+  #add(batch: readonly Arrival[]): void {
+    this.#heardMs = Date.now();
+    const matches = batch.filter(({ eventTimeMs }) => eventTimeMs >= (this.#search.scope.fromTime ?? 0));
+    const byKey = new Map([...matches, ...this.#arrived].map((one) => [keyOf(one.row), one]));
+    this.#arrived = [...byKey.values()]
+      .sort((a, b) => b.timeMs - a.timeMs || b.id - a.id)
+      .slice(0, FIRST_PAGE_ROWS);
+  }
+
+  /** Loads the first page, and forgets the arrivals that are neither on it nor still stored. */
+  async #reload(run: RunQuery): Promise<RowList> {
+    const first = await firstPage(this.#search, run);
+    const listed = new Set(first.rows.map(keyOf));
+    const exists = ({ row }: Arrival) =>
+      listed.has(keyOf(row)) ||
+      storedRecord(row, this.#search.scope).then(
+        ({ deleted }) => !deleted,
+        (thrown) => failureOf(thrown).code !== 'NOT_FOUND',
+      );
+    const arrived = this.#arrived;
+    const found = await Promise.all(arrived.map(exists));
+    const gone = new Set(arrived.filter((_, i) => !found[i]));
+    this.#arrived = this.#arrived.filter((one) => !gone.has(one));
+    return first;
+  }
+
+  #above(first: RowList): RowList {
+    const fresh = this.#arrived.map(({ row }) => row);
+    const rows = [...new Map([...fresh, ...first.rows].map((row) => [keyOf(row), row])).values()];
+    const next = first.next ?? (rows.length > FIRST_PAGE_ROWS ? 'more' : undefined);
+    return { ...first, rows: rows.slice(0, FIRST_PAGE_ROWS), next, isByArrival: true };
   }
 }
 
-const keyOf = ({ _partition, _version }: QueryRow) => `${_partition} ${_version}`;
-
-async function* batchesOf({ text, scope }: Search, signal: AbortSignal): AsyncGenerator<Arrival[]> {
+async function* batchesOf(
+  { text, scope }: Search,
+  offsetMs: number,
+  signal: AbortSignal,
+): AsyncGenerator<Arrival[]> {
   const silence = new AbortController();
   const watch = () => window.setTimeout(() => silence.abort(), SILENCE_MS_MAX);
   let timer = watch();
@@ -77,17 +131,21 @@ async function* batchesOf({ text, scope }: Search, signal: AbortSignal): AsyncGe
     const response = await fetch(new URL('select/console/tail', document.baseURI), {
       method: 'POST',
       headers: authorization(),
-      body: new URLSearchParams({ partition: scope.partition, q: text.trim() || '*' }),
+      body: new URLSearchParams({
+        partition: scope.partition,
+        q: text.trim() || '*',
+        start_offset: `${offsetMs}ms`,
+      }),
       signal: AbortSignal.any([signal, silence.signal]),
     });
     if (!response.ok || response.body === null) throw new Error(await response.text());
     let rest = '';
     for await (const chunk of response.body.pipeThrough(new TextDecoderStream())) {
       window.clearTimeout(timer);
-      timer = watch();
       const lines = (rest + chunk).split('\n');
       rest = lines.pop() ?? '';
       yield lines.flatMap((line) => JSON.parse(line));
+      timer = watch();
     }
   } finally {
     window.clearTimeout(timer);

@@ -18,7 +18,7 @@ import type { Search } from '../query.ts';
 import { traceLink } from '../trace.ts';
 import { useQuery } from '../use-query.ts';
 import { Cell } from './cell.tsx';
-import { storedRecord } from './stored-record.ts';
+import { keyOf, storedRecord } from './stored-record.ts';
 
 const IDS_MAX = 2;
 /** Fields that repeat a column, or say little about a single line. */
@@ -40,7 +40,6 @@ interface Line {
   readonly startsGroup?: boolean;
 }
 
-const keyOf = ({ _partition, _version }: QueryRow) => `${_partition} ${_version}`;
 const keyOfLine = ({ row }: Line) => keyOf(row);
 const ownFields = (row: QueryRow) => Object.entries(row).filter(([name]) => !BUILT_IN_FIELDS.includes(name));
 

@@ -11,6 +11,8 @@ export interface RowList extends Result {
   readonly isTruncated?: boolean;
   /** The rows are in order of arrival, so `next` does not continue them. It only tells that there are more. */
   readonly isByArrival?: boolean;
+  /** Arrivals are being received, and not only found by repeating the search. */
+  readonly isLive?: boolean;
 }
 
 export const FIRST_PAGE_ROWS = 200;

@@ -33,7 +33,7 @@ export function RowsView({
 }: RowsViewProps) {
   const { search } = table;
   const { value: list, isLoading, loadOlder } = loaded;
-  const { rows = [], partitions = [], next, hasNewer, isTruncated, isByArrival } = list ?? {};
+  const { rows = [], partitions = [], next, hasNewer, isTruncated, isLive } = list ?? {};
   const { columns, pipes, isOldestFirst } = search;
   const notes = [
     rows.length === 0 &&
@@ -42,8 +42,8 @@ export function RowsView({
         : 'No records match.'),
     next && !hasNewer && `Showing the ${isOldestFirst ? 'oldest' : 'newest'} ${number(rows.length)}.`,
     isTruncated && `Showing only the first ${number(rows.length)}. Narrow the search to see the others.`,
-    isByArrival && 'The latest arrival is at the top.',
-    isFollowing && !isByArrival && 'Repeating the search regularly.',
+    isLive && 'The latest arrival is at the top.',
+    isFollowing && !isLive && 'Repeating the search regularly.',
   ];
   const body = () => {
     if (columns === undefined) return <LogTable {...table} rows={rows} onOpen={onPause} />;

@@ -1,8 +1,9 @@
 /** Loads the rows of a search, and follows it. */
-import { useLayoutEffect, useState } from 'preact/hooks';
+import { useLayoutEffect, useMemo, useState } from 'preact/hooks';
+import { useIsVisible } from '../../live.ts';
 import type { Search } from '../query.ts';
 import { type Outcome, useQuery } from '../use-query.ts';
-import { hasArrivals, withArrivals } from './arrivals.ts';
+import { Arrivals } from './arrivals.ts';
 import { firstPage, type RowList, withNextPage } from './row-list.ts';
 
 const FOLLOW_MS = 1000;
@@ -16,20 +17,12 @@ export interface Rows extends Outcome<RowList> {
 }
 
 export function useRows(search: Search | undefined, isFollowing: boolean): Rows {
+  const arrivals = useMemo(() => search && new Arrivals(search), [search]);
+  // A stream takes one of the browser's six connections to the server, so a hidden page has none.
+  const isStreamed = useIsVisible() && isFollowing && arrivals?.isPossible;
   const first = useQuery<RowList>(
     search &&
-      (async (run, signal, show) => {
-        const page = await firstPage(search, run);
-        if (!isFollowing || !hasArrivals(search, page)) return page;
-        show(page);
-        let list = page;
-        try {
-          for await (list of withArrivals(search, page, signal)) show(list);
-        } catch {
-          // The next attempt reloads the page, which reports an error that lasts.
-        }
-        return list;
-      }),
+      ((run, signal, show) => (isStreamed ? arrivals.follow(run, signal, show) : firstPage(search, run))),
     [search],
     isFollowing ? FOLLOW_MS : undefined,
   );

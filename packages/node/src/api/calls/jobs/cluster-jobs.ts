@@ -33,7 +33,10 @@ export function clusterJobs(
   const jobsOf = (nodeId: string): NodeJobs =>
     replica !== undefined && nodeId === peers.self ? ownJobs(replica) : peerJobs(peers, nodeId);
 
-  async function onAll<Result>(send: (node: NodeJobs) => Promise<Result>): Promise<AllResponses<Result>> {
+  async function onAll<Result>(
+    send: (node: NodeJobs) => Promise<Result>,
+    isAbsence = isSilence,
+  ): Promise<AllResponses<Result>> {
     const responses: Result[] = [];
     const missing: string[] = [];
     await Promise.all(
@@ -41,7 +44,7 @@ export function clusterJobs(
         try {
           responses.push(await send(jobsOf(nodeId)));
         } catch (thrown) {
-          if (!isSilence(toMendlogError(thrown))) throw thrown;
+          if (!isAbsence(toMendlogError(thrown))) throw thrown;
           missing.push(nodeId);
         }
       }),
@@ -91,7 +94,11 @@ export function clusterJobs(
       return { ...mergedPages(responses, query.limit), ...rest };
     },
     async trigger(_, caller) {
-      const { responses, ...rest } = await onAll((node) => node.trigger(caller));
+      // A node whose disk cannot store a job does not keep the others from queueing theirs.
+      const { responses, ...rest } = await onAll(
+        (node) => node.trigger(caller),
+        (error) => isSilence(error) || error.code === 'DISK_FULL' || error.code === 'DISK_FAILED',
+      );
       return { jobIds: responses.flat(), ...rest };
     },
     pause: ({ jobId }) => setPaused(true, jobId),

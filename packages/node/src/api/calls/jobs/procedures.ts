@@ -110,7 +110,6 @@ export const jobs = {
     input: NoInput,
     output: z.object({ jobIds: z.array(z.string()), unreachable: Unreachable }),
     status: 202,
-    errors: ['DISK_FULL', 'DISK_FAILED'],
   }),
 
   pause: mutation({

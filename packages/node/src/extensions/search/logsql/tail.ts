@@ -33,8 +33,8 @@ export async function sendArrivals(exchange: Exchange, parameters: Parameters): 
     partition: parameters.required('partition'),
     from: startOf(parameters),
     heartbeat: '[]\n',
-    linesOf: (_, arrived) =>
-      `${JSON.stringify(arrived.map(({ id, timeMs, eventTimeMs, row }) => ({ id, timeMs, eventTimeMs, row })))}\n`,
+    linesOf: (partition, arrived) =>
+      `${JSON.stringify(arrived.flatMap(({ id, version, timeMs, eventTimeMs, row }) => (row ? [{ id, timeMs, eventTimeMs, row: { ...row, _partition: partition, _version: version } }] : [])))}\n`,
   });
 }
 

@@ -43,7 +43,7 @@ const compiledSources: Plugin = {
   name: 'compiled-sources',
   enforce: 'pre',
   resolveId(source, importer = '') {
-    if (process.env.VITEST_COMPILED === undefined || !source.startsWith('.')) return undefined;
+    if (!source.startsWith('.')) return undefined;
     const path = resolve(importer, '..', source).replaceAll(sep, '/');
     const compiled = path.replace(/(\/packages\/[^/]+)\/src\//, '$1/dist/');
     return compiled !== path && existsSync(compiled) ? compiled : undefined;
@@ -62,6 +62,9 @@ const storageSources: Plugin = {
     );
   },
 };
+
+// Vitest keys its cache of transformed modules by the plugins' names, so a plugin that is off must be absent.
+const plugins = process.env.VITEST_COMPILED ? [compiledSources, storageSources] : [storageSources];
 
 const tier = process.env.VITEST_TIER;
 const files = testFiles().filter((file) => tiersOf(file).some((one) => tier === undefined || one === tier));
@@ -83,19 +86,19 @@ const projects: TestProjectInlineConfiguration[] = [
   // The benchmarks run after all other files. They saturate every core, so a cluster beside them misses its timeouts.
   {
     test: { ...COMMON, name: 'benchmarks', include: benchmarks, sequence: { groupOrder: 1 } },
-    plugins: [compiledSources, storageSources],
+    plugins,
   },
   { test: { ...EXTERNAL, name: 'external', include: system, testTimeout: 180_000 } },
   { test: { ...COMMON, name: 'isolated', include: isolated }, plugins: [storageSources] },
   { test: { ...EXTERNAL, name: 'long', include: long, testTimeout: 600_000 } },
   {
     test: { ...COMMON, name: 'shared', include: shared, isolate: false },
-    plugins: [compiledSources, storageSources],
+    plugins,
   },
   // This file pauses nodes for just under a limit, so it runs alone: the load of another file would lengthen the pauses.
   {
     test: { ...COMMON, name: 'timed', include: timed, sequence: { groupOrder: 2 } },
-    plugins: [compiledSources, storageSources],
+    plugins,
   },
 ];
 

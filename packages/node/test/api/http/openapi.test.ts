@@ -1,14 +1,23 @@
 // Regression tests for differences between the OpenAPI document and the API's behaviour, which a request fuzzer has
 // found.
+
 import { parseRecordId } from '@mendlog/core';
+import { BALLOTS_PARTITION, ballotsOf, RULES_ENTRY } from '@mendlog/core/extensions';
 import { createGateway, createNode, type Jobs } from '@mendlog/node';
 import { soon } from '@mendlog/test-support/eventually';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { expect, test } from 'vitest';
 
+interface Schema {
+  readonly const?: string;
+  readonly pattern?: string;
+  readonly not?: { readonly anyOf: readonly Schema[] };
+  readonly properties?: Readonly<Record<string, Schema>>;
+}
+
 interface Operation {
-  readonly parameters?: readonly { readonly name: string; readonly schema: { readonly pattern?: string } }[];
-  readonly requestBody?: { readonly content: Readonly<Record<string, { readonly schema: object }>> };
+  readonly parameters?: readonly { readonly name: string; readonly schema: Schema }[];
+  readonly requestBody?: { readonly content: Readonly<Record<string, { readonly schema: Schema }>> };
   readonly responses: Readonly<Record<string, { readonly content: Readonly<Record<string, object>> }>>;
 }
 
@@ -125,11 +134,19 @@ test('openapi: no property of a request is read-only, which would tell clients t
   expect(bodies).not.toContain('"readOnly"');
 });
 
+const REGISTERS = [BALLOTS_PARTITION, ballotsOf('orders@serial')];
+
 test.each([
-  ['post /api/partitions', ['__mendlog.ballots', '__mendlog.retention']],
-  ['post /api/write', ['__mendlog.ballots']],
-  ['post /api/erase/{partitionId}', ['__mendlog.ballots']],
+  ['post /api/partitions', [...REGISTERS, RULES_ENTRY]],
+  ['post /api/write', REGISTERS],
+  ['post /api/erase/{partitionId}', REGISTERS],
 ])('openapi: %s excludes the internal partitions that it refuses', (name, refused) => {
   const { parameters, requestBody } = operationOf(name);
-  expect(JSON.stringify([parameters, requestBody])).toContain(JSON.stringify({ enum: refused }));
+  const schema =
+    requestBody?.content['application/json']?.schema.properties?.partitionId ?? parameters?.[0]?.schema;
+  const isExcluded = (partition: string) =>
+    schema?.not?.anyOf.some(
+      (one) => one.const === partition || (one.pattern && RegExp(one.pattern).test(partition)),
+    );
+  expect([...REGISTERS, RULES_ENTRY, 'orders', 'orders@serial'].filter(isExcluded)).toEqual(refused);
 });

@@ -207,6 +207,12 @@ test('LogsQL API: a tail follows new partitions, and ends with its token', async
   expect(await rows.ended).toBe('broken');
 });
 
+test('LogsQL API: a tail measures the age of a line when it arrives', async () => {
+  using rows = await tail({ query: '{partition="aged"} _time:>1h | fields n' });
+  await client.partition('aged').appendAll(['level=info n=1', '2020-01-01T00:00:00Z INFO n=2']);
+  expect(await rows.until(1)).toEqual([{ n: '2' }]);
+});
+
 test('LogsQL API: a mount serves it, and a tail does not hold up a shutdown', async () => {
   await using own = await BareCluster.start(1);
   await using server = createServer(own.node('n1').handler('/logs', { open: true })).listen(0, '127.0.0.1');
@@ -244,7 +250,6 @@ test.for<[string, object, string]>([
   ['stats_query_range', { query: '* | fields n | count()', step: '1h' }, '400 .*each step'],
   ['stats_query_range', { query: '* | count()', step: '1ms', start: '1h', end: 'now' }, '413 .*steps'],
   ['tail', { query: '* | limit 1' }, '400 .*cannot have the pipe'],
-  ['tail', { query: '{partition="api"} _time:>1h' }, '400 .*no age'],
 ])('LogsQL API: %s refuses %j', async ([route, parameters, error]) => {
   expect(await ask(route, parameters)).toMatch(new RegExp(`^${error}`));
 });

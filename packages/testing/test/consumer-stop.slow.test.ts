@@ -116,6 +116,39 @@ test('consume: after a stop, a failed commit does not end a request, and is trie
   expect(isAborted).toBe(false);
 });
 
+test.each([
+  { failures: 4, outcome: 'committed' },
+  { failures: Infinity, outcome: 'lost' },
+])(
+  'consume: the last commit is retried for a bounded time ($failures failures)',
+  async ({ failures, outcome }) => {
+    await using cluster = await startCluster({ nodes: 1 });
+    const { client } = cluster;
+    await client.partition('events').append(1);
+    const stopping = new AbortController();
+    const pool = poolOf(client);
+    const read = pool.read.bind(pool);
+    let leaseCalls = 0;
+    const ended = client.partition('events').consume(
+      'hooks',
+      async () => {
+        stopping.abort();
+        pool.read = (...call) =>
+          ++leaseCalls <= failures ? Promise.reject(new Error('lost')) : read(...call);
+      },
+      { signal: stopping.signal, onError() {} },
+    );
+    expect(
+      await ended.then(
+        () => 'committed',
+        ({ message }) => message,
+      ),
+    ).toContain(outcome);
+    pool.read = read;
+    expect(await client.consumers.list()).toMatchObject([{ position: outcome === 'committed' ? 1 : 0 }]);
+  },
+);
+
 test('close: waits for a handler only until the timeout, and then ends its request', async () => {
   await using cluster = await startCluster({ nodes: 1 });
   const client = createClient({ nodes: cluster.urls, timeoutMs: 1000 });

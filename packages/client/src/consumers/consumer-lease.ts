@@ -1,5 +1,6 @@
 /** A process's lease on a consumer: acquires and renews the lease, and commits cursors under it. */
 import { type Backoff, backoffMs, type ErrorCode, toMendlogError } from '@mendlog/core';
+import { CONSUMER_LEASE_MS } from '@mendlog/core/extensions';
 import { endCursor, type TailCursor } from '@mendlog/transport/tail';
 import type { NodePool } from '../connections/node-pool.js';
 import { tailNodesOf } from '../reads/tail-nodes.js';
@@ -42,8 +43,6 @@ interface Renewal {
 }
 
 const BACKOFF: Backoff = { firstMs: 50, maxMs: 1000 };
-/** The maximum number of attempts at the final commit of a consumer that is stopping. */
-const LAST_ATTEMPTS_MAX = 3;
 const PERMANENT: ReadonlySet<ErrorCode> = new Set([
   'UNAUTHORIZED',
   'FORBIDDEN',
@@ -178,17 +177,21 @@ export class ConsumerLease {
 
   /**
    * Commits any progress and releases the lease. If that fails, the lease is left to expire, and the call rejects only
-   * if handled records remain uncommitted.
+   * if handled records remain uncommitted. Those are retried for the length of a default lease, which outlasts the
+   * change of coordinator in a rolling deploy.
    */
   async release({ generation }: Term, commit: Progress | undefined, hasHandled: boolean): Promise<void> {
     const { runtime } = this.#pool;
+    const deadline = runtime.now() + CONSUMER_LEASE_MS;
     for (let failures = 1; ; failures++) {
       try {
         await this.#send({ generation, commit, release: true });
         return;
       } catch (thrown) {
         if (!hasHandled) return;
-        if (failures >= LAST_ATTEMPTS_MAX) throw thrown;
+        expectTransient(this.#pool, thrown);
+        // One attempt that times out may use up the time, so there is always a second.
+        if (failures > 1 && runtime.now() >= deadline) throw thrown;
         await runtime.pause(backoffMs(BACKOFF, failures, runtime.random()));
       }
     }

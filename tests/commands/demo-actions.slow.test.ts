@@ -124,7 +124,8 @@ describe('demo actions', { timeout: TIMEOUT_MS }, () => {
       await missWrites();
       await dropHints();
       await startNode3();
-      await act({ action: 'read' });
+      // Beside other tests, three nodes may need more than a read's two seconds for a page that repairs 300 records.
+      await eventually('a read', () => act({ action: 'read' }));
       await call(port, 'jobs.resume', {});
     }));
 

@@ -75,7 +75,10 @@ export class Parameters {
   get exactBounds(): string[] {
     return Object.entries({ start: '>=', end: '<' }).flatMap(([name, operator]) => {
       const ns = this.#timeNs(name) ?? 0n;
-      return ns % NS_PER_MS === 0n ? [] : `_time:${operator}${Temporal.Instant.fromEpochNanoseconds(ns)}`;
+      if (ns % NS_PER_MS === 0n) return [];
+      // Some builds of Node.js, such as that of conda-forge, have no Temporal.
+      const toMs = new Date(Number(ns / NS_PER_MS)).toISOString().slice(0, -1);
+      return `_time:${operator}${toMs}${String(ns % NS_PER_MS).padStart(6, '0')}Z`;
     });
   }
 

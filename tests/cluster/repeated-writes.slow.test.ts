@@ -5,7 +5,7 @@ import { BALLOTS_PARTITION } from '@mendlog/core/extensions';
 import { createNode } from '@mendlog/node';
 import { BareCluster } from '@mendlog/test-support/bare-cluster';
 import { eventually } from '@mendlog/test-support/eventually';
-import { increment, startCounting } from '@mendlog/test-support/partition-kinds';
+import { startCounting } from '@mendlog/test-support/partition-kinds';
 import { counters } from '@mendlog/test-support/records';
 import { loadRelease, PREVIOUS_RELEASE } from '@mendlog/test-support/releases';
 import { afterAll, afterEach, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
@@ -145,6 +145,9 @@ function refusePublications(name: string): Disposable {
   });
 }
 
+const NO_TALLY = { sum: 0, oldStage: 0 };
+type Tally = typeof NO_TALLY;
+
 test('upgrade: serial writes stay exact at every stage, and the shared registers are completed and removed', async () => {
   const upgraded = new Set<string | undefined>();
   const options = { reconciliation: { intervalMs: 500 }, retention: { intervalMs: 200 } };
@@ -181,8 +184,20 @@ test('upgrade: serial writes stay exact at every stage, and the shared registers
     stages++;
     const run = async (name: string) => {
       const partitions = [oldClient, newClient].map((client) => client.partition(name));
-      const sums = await Promise.all(partitions.map((partition) => increment(partition, 'shared')));
-      expect(new Set(sums)).toEqual(new Set([2 * stages - 1, 2 * stages]));
+      // The previous client's `modify` fails if the owner changes under it, so its step must be safe to repeat.
+      const addOnce = ({ sum, oldStage } = NO_TALLY) => ({
+        sum: sum + Number(oldStage < stages),
+        oldStage: stages,
+      });
+      await Promise.all([
+        eventually('the previous client to count', () =>
+          oldClient.partition<Tally>(name).modify('shared', addOnce),
+        ),
+        newClient
+          .partition<Tally>(name)
+          .modify('shared', (tally = NO_TALLY) => ({ ...tally, sum: tally.sum + 1 })),
+      ]);
+      expect(await newClient.partition(name).get('shared')).toMatchObject({ value: { sum: 2 * stages } });
       // The write of this stage is new. Those of all earlier stages are repeated.
       for (const stage of counters(1, stages))
         for (const partition of partitions) {

@@ -253,8 +253,10 @@ test.each(['SIGKILL', 'SIGSTOP'] as const)(
     await nodes.start();
     // The browser logs the failed requests as errors, which openPage() does not allow.
     await using page = await browser.newPage();
+    const layout = page.waitForResponse(/cluster\.layout/);
     await page.goto(`http://localhost:${basePort + 1}/#/cluster`);
     await page.getByText('All nodes are up').waitFor();
+    await (await layout).finished();
     nodes.signal('node1', signal);
     const note = page.getByText('Try the console of another node');
     await note.waitFor();

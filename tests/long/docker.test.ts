@@ -139,14 +139,16 @@ test('compose: a rolling upgrade from the previous release refuses no write (new
   const token = await machine.run(`${COMPOSE} exec -T gateway cat /secret/token`);
   const application = new Application(machine, GATEWAY, token);
 
-  dns.lagMs = 15_000;
   await application.writeDuring(async () => {
     for (const [i, id] of NODES.entries()) {
+      // A container may take longer to start than the lag, so the old answer stays until the node is seen to wait.
+      dns.lagMs = Infinity;
       addresses.set(id, `10.78.0.${111 + i}`);
       configure('mendlog:current');
       await machine.run(`${COMPOSE} up --detach --no-deps ${id}`);
       const probe = `${COMPOSE} exec -T ${id} mendlog probe --synced`;
       await machine.until(`${probe} 2>&1 || true`, /waiting for connections with/);
+      dns.lagMs = 15_000;
       await machine.until(probe);
     }
   });
@@ -193,7 +195,7 @@ test.each([
     docker run --detach --name node1 --env MENDLOG_ID=node1 --env MENDLOG_CLUSTER_SECRET=$(openssl rand -hex 32) \\
       --health-interval 1s ${network} ${options} mendlog:current ${command}`);
   await machine.until(`docker inspect --format '{{.State.Health.Status}}' node1`, /^healthy/);
-  expect(await machine.run('docker logs node1')).toBe(`node1 listens on ${url}`);
+  expect(await machine.until('docker logs node1', /listens on/)).toBe(`node1 listens on ${url}`);
   const { protocol, port } = new URL(url);
   for (const host of hosts)
     await machine.until(`${CURL} --cacert settings/crt ${protocol}//${host}:${port}/readyz`);

@@ -90,12 +90,18 @@ describe('helm (IPv4)', () => {
     await release.apply({ image: `${IMAGES}:previous`, gateway: GATEWAY }, { chart });
     const application = await release.application();
     await application.write();
-    cluster.dns.lagMs = 15_000;
+    // A pod may take longer to start than the lag, so the old answer stays until the first one is seen to wait.
+    cluster.dns.lagMs = Infinity;
+    const seeWaiting = async () => {
+      await untilProbed(
+        'mendlog-2',
+        '/readyz?synced=true',
+        /^waiting for connections with mendlog-0, mendlog-1/,
+      );
+      cluster.dns.lagMs = 15_000;
+    };
     await application.writeDuring(() =>
-      Promise.all([
-        release.apply({ image: `${IMAGES}:current` }),
-        untilProbed('mendlog-2', '/readyz?synced=true', /^waiting for connections with mendlog-0, mendlog-1/),
-      ]),
+      Promise.all([release.apply({ image: `${IMAGES}:current` }), seeWaiting()]),
     );
     expect(await machine.run(podField('mendlog-0', '.spec.containers[0].image'))).toBe(`${IMAGES}:current`);
     await application.expectRecords(release.urlOf('mendlog-gateway'));

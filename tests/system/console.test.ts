@@ -253,10 +253,16 @@ test.each(['SIGKILL', 'SIGSTOP'] as const)(
     await nodes.start();
     // The browser logs the failed requests as errors, which openPage() does not allow.
     await using page = await browser.newPage();
-    const layout = page.waitForResponse(/cluster\.layout/);
+    // The links come from the layout, which may follow the health in a streamed batch. So that arrives whole.
+    const layout = Promise.withResolvers<void>();
+    await page.route(
+      /cluster\.layout/,
+      async (route) => layout.resolve(route.fulfill({ response: await route.fetch() })),
+      { times: 1 },
+    );
     await page.goto(`http://localhost:${basePort + 1}/#/cluster`);
     await page.getByText('All nodes are up').waitFor();
-    await (await layout).finished();
+    await layout.promise;
     nodes.signal('node1', signal);
     const note = page.getByText('Try the console of another node');
     await note.waitFor();

@@ -1,16 +1,29 @@
 // `mendlog alert` as a process, with real nodes and a local webhook.
 import { createHash } from 'node:crypto';
-import { readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { globSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { mendlog, runMendlog, untilPrinted } from '@mendlog/test-support/command';
 import { eventually } from '@mendlog/test-support/eventually';
 import { temporaryFolder } from '@mendlog/test-support/temporary-folder';
 import { startWebhook } from '@mendlog/test-support/webhook';
 import { startCluster } from '@mendlog/testing';
-import { expect, test } from 'vitest';
+import { beforeEach, expect, test, vi } from 'vitest';
 
 const TIMEOUT_MS = 120_000;
 const headingOf = (text: string) => text.split('*')[1];
+const savedStates = () =>
+  globSync(`${process.env.XDG_STATE_HOME}/**/*.state`)
+    .map((path) => readFileSync(path, 'utf8'))
+    .join();
+
+beforeEach(() => {
+  const home = temporaryFolder();
+  vi.stubEnv('XDG_STATE_HOME', home.path);
+  return () => {
+    using _home = home;
+    vi.unstubAllEnvs();
+  };
+});
 
 test(
   'alert: each state change is posted once, even when a node or the majority is lost',
@@ -165,6 +178,47 @@ test(
       expect.stringMatching(/Firing.*1 match in 1s.*is late.*payment failed/s),
       expect.stringContaining('Resolved'),
     ]);
+  },
+  TIMEOUT_MS,
+);
+
+test(
+  'alert: by default, a restart posts nothing twice and misses nothing, and each cluster has its own state',
+  async () => {
+    await using cluster = await startCluster({ nodes: 1 });
+    await using other = await startCluster({ nodes: 1 });
+    using webhook = await startWebhook();
+    const args = ['alert', 'api', 'failed', '--every', '100ms', '--webhook', webhook.url];
+    const run = async ({ urls }: typeof cluster, state: string, posts: number) => {
+      await using alert = mendlog(args, { env: { MENDLOG_CLUSTER: urls[0] } });
+      await untilPrinted(alert, state, 'stdout');
+      await webhook.until(posts);
+      // The webhook has the post before the alert has the reply.
+      await eventually('the state to be saved', () => !savedStates().includes('"unsent":["'));
+      alert.kill('SIGKILL');
+      await alert.ended;
+    };
+    for (const { client } of [cluster, other]) await client.partition('api').put('job', 'failed');
+
+    await run(cluster, 'firing', 1);
+    await run(cluster, 'firing', 1);
+    await run(other, 'firing', 2);
+    await cluster.client.partition('api').put('job', 'done');
+    await run(cluster, 'ok', 3);
+    expect((await webhook.until(3)).map(headingOf)).toEqual(['Firing', 'Firing', 'Resolved']);
+  },
+  TIMEOUT_MS,
+);
+
+test(
+  'alert: without a directory for its state, it refuses to start',
+  async () => {
+    using webhook = await startWebhook();
+    const env = { XDG_STATE_HOME: import.meta.filename };
+    expect(await runMendlog(['alert', 'api', 'failed', '--webhook', webhook.url], { env })).toMatchObject({
+      status: 1,
+      stderr: expect.stringContaining('cannot write the --state directory'),
+    });
   },
   TIMEOUT_MS,
 );

@@ -4,7 +4,14 @@ import { warn } from '../terminal/standard-error.js';
 import { Checker, NO_PROGRESS } from './checker.js';
 import { ClusterCalls } from './cluster-calls.js';
 import { jsonLines, textLines, webhookBody } from './message.js';
-import { type AlertOptions, consoleUrlOf, intervalMsOf, ruleOf, webhookUrlOf } from './options.js';
+import {
+  type AlertOptions,
+  consoleUrlOf,
+  intervalMsOf,
+  ruleOf,
+  stateDirectoryOf,
+  webhookUrlOf,
+} from './options.js';
 import { StateFile } from './state-file.js';
 import { Webhook } from './webhook.js';
 
@@ -20,7 +27,8 @@ export async function runAlert(
   const webhookUrl = webhookUrlOf(options);
   const { once = false, json, timeout: timeoutMs, late: findsLateLines } = options;
 
-  using stateFile = options.state === undefined ? undefined : new StateFile(options.state, rule, webhookUrl);
+  const directory = stateDirectoryOf(options);
+  using stateFile = directory === undefined ? undefined : new StateFile(directory, rule, webhookUrl);
   const saved = stateFile?.load() ?? { progress: NO_PROGRESS, unsent: [] };
   let { progress } = saved;
   const save = (unsent: readonly string[]) => stateFile?.save({ progress, unsent });

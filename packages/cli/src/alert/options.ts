@@ -1,6 +1,10 @@
 /** Checks the options of `mendlog alert` before it starts. Each function throws BAD_CONFIG. */
 import { readFileSync } from 'node:fs';
+import { homedir } from 'node:os';
+import { join } from 'node:path';
 import { MendlogError, messageOf, textOf } from '@mendlog/core';
+import { sha256 } from '../common/locked-state.js';
+import { targetOf } from '../connection/connect-cluster.js';
 import { patternsOf } from '../search/partition-argument.js';
 import type { CheckOptions } from './cluster-calls.js';
 import { type AlertRule, expectFilter } from './rule.js';
@@ -37,6 +41,13 @@ export function ruleOf(names: string, query: string, options: AlertOptions): Ale
   if (forMs !== undefined && options.once && options.state === undefined)
     throw new MendlogError('BAD_CONFIG', '--for takes several checks: add --state, or remove --once');
   return { patterns: patternsOf(names, query), query: query.trim() || '*', overMs, above, below, forMs };
+}
+
+/** An alert that keeps posting always has a state, so that a restart neither loses nor repeats a message. */
+export function stateDirectoryOf(options: AlertOptions): string | undefined {
+  if (options.state !== undefined || options.once) return options.state;
+  const cluster = sha256(targetOf(options).urls.toSorted().join()).slice(0, 16);
+  return join(process.env.XDG_STATE_HOME || join(homedir(), '.local', 'state'), 'mendlog-alert', cluster);
 }
 
 export function intervalMsOf({

@@ -1,5 +1,5 @@
 /**
- * The file in which `mendlog alert --state` saves its progress and unsent messages. The file is named after a hash of
+ * The file in which `mendlog alert` saves its progress and unsent messages. The file is named after a hash of
  * the rule and the webhook, so alerts can share a directory, and an edited alert does not inherit a state that would
  * keep it silent.
  */

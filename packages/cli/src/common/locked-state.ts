@@ -32,7 +32,7 @@ export class LockedState<State extends object, Update = never> implements Dispos
       flushNames(directory);
       this.#lock = openSync(join(directory, `${parse(path).name}.lock`), 'a+');
     } catch (cause) {
-      throw outputFailure(`the state directory ${directory}`, cause);
+      throw outputFailure(`the --state directory ${directory}`, cause);
     }
     if (tryLockFile(this.#lock)) return;
     closeSync(this.#lock);

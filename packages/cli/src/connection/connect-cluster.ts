@@ -48,6 +48,10 @@ export async function connectCluster(
   signal: AbortSignal,
   clientOptions: Tuning = {},
 ): Promise<RunningCluster> {
+  return await connectTo(targetOf(options), signal, clientOptions);
+}
+
+export function targetOf(options: ClusterOptions): Target {
   const { secretFile, cluster } = options;
   const config = readConfig({ secretFile }, options.config);
   // An empty --cluster most likely comes from an unset shell variable: do not fall back to a different cluster.
@@ -58,16 +62,12 @@ export async function connectCluster(
     given.length > 0
       ? given.map(urlOf)
       : (config.peers && Object.values(config.peers)) || localUrls(config['ports.base']);
-  return await connectTo(
-    {
-      urls,
-      isNamed: given.length > 0,
-      secretFile: config.secretFile,
-      isSecretFlag: secretFile !== undefined,
-    },
-    signal,
-    clientOptions,
-  );
+  return {
+    urls,
+    isNamed: given.length > 0,
+    secretFile: config.secretFile,
+    isSecretFlag: secretFile !== undefined,
+  };
 }
 
 interface Target {

@@ -85,7 +85,7 @@ function addAlert(program: Command): void {
     .option('--below <n>', 'fire at fewer matches than this', integerFrom(1, Number.MAX_SAFE_INTEGER))
     .addOption(duration('--for <duration>', 'fire only when that has lasted this long'))
     .option('--no-late', 'do not report matches that arrive with a time outside the period')
-    .option('--state <dir>', 'remember what was checked and posted, for a restart')
+    .option('--state <dir>', 'where to remember what was checked and posted (default: in ~/.local/state)')
     .option('--webhook <url>', 'where to post, such as a Slack incoming webhook')
     .addOption(new Option('--webhook-file <file>', 'read that URL from a file').conflicts('webhook'))
     .addOption(

@@ -189,14 +189,25 @@ test('upgrade: serial writes stay exact at every stage, and the shared registers
         sum: sum + Number(oldStage < stages),
         oldStage: stages,
       });
-      await Promise.all([
-        eventually('the previous client to count', () =>
-          oldClient.partition<Tally>(name).modify('shared', addOnce),
-        ),
+      let isRepeated = false;
+      const countWithOld = (): Promise<{ value: Tally } | undefined> =>
+        oldClient
+          .partition<Tally>(name)
+          .modify('shared', addOnce)
+          .catch((error: Error) => {
+            if (!error.message.includes('outcome unknown')) throw error;
+            isRepeated = true;
+            return countWithOld();
+          });
+      const results = await Promise.all([
+        countWithOld(),
         newClient
           .partition<Tally>(name)
           .modify('shared', (tally = NO_TALLY) => ({ ...tally, sum: tally.sum + 1 })),
       ]);
+      const sums = new Set(results.map((result) => result?.value.sum));
+      // A repeated step may see the other client's write as well as its own.
+      if (!isRepeated) expect(sums).toEqual(new Set([2 * stages - 1, 2 * stages]));
       expect(await newClient.partition(name).get('shared')).toMatchObject({ value: { sum: 2 * stages } });
       // The write of this stage is new. Those of all earlier stages are repeated.
       for (const stage of counters(1, stages))

@@ -125,7 +125,12 @@ describe('demo actions', { timeout: TIMEOUT_MS }, () => {
       await dropHints();
       await startNode3();
       // Beside other tests, three nodes may need more than a read's two seconds for a page that repairs 300 records.
-      await eventually('a read', () => act({ action: 'read' }));
+      const outcome = await eventually(
+        'a read that does not time out',
+        () => act({ action: 'read' }).catch((error: Error) => error),
+        (seen) => !String(seen).includes('did not respond in time'),
+      );
+      expect(outcome).not.toBeInstanceOf(Error);
       await call(port, 'jobs.resume', {});
     }));
 

@@ -4,6 +4,8 @@ const SHORT = new Intl.NumberFormat('en', { notation: 'compact', maximumSignific
 const TIME = new Intl.DateTimeFormat('en-GB', { dateStyle: 'medium', timeStyle: 'medium' });
 const UNITS = ['B', 'KiB', 'MiB', 'GiB', 'TiB'];
 
+export const DAY_MS = 86_400_000;
+
 export const number = (value: number) => NUMBER.format(value);
 export const short = (value: number) => SHORT.format(value);
 export const time = (at: number | string) => TIME.format(new Date(at));

@@ -1,7 +1,6 @@
 /** Reads the numbers in forms. Empty text gives undefined, and anything else that is no such number throws. */
 import { MendlogError } from '@mendlog/core';
-
-export const DAY_MS = 24 * 3600 * 1000;
+import { DAY_MS } from './format-numbers-and-times.ts';
 
 export function countIn(text: string, label: string): number | undefined {
   return numberIn(text, /^\d{1,15}$/, `${label} must be a whole number above 0, such as 5000`);

@@ -3,10 +3,10 @@ import { MendlogError } from '@mendlog/core';
 import { CLUSTER_OPERATIONS, PARTITION_OPERATIONS } from '@mendlog/core/cluster';
 import { useState } from 'preact/hooks';
 import { api, token as ownToken, type Responses } from '../api.ts';
-import { counted, few, time } from '../format-numbers-and-times.ts';
+import { counted, DAY_MS, few, time } from '../format-numbers-and-times.ts';
 import { useLive } from '../live.ts';
 import { Action, Card, Dialog, FailureNote, Form, Input, Time } from '../parts/basics.tsx';
-import { DAY_MS, daysIn } from '../typed-numbers.ts';
+import { daysIn } from '../typed-numbers.ts';
 
 type Token = Responses['tokens']['list']['tokens'][number];
 

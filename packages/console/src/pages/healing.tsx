@@ -25,8 +25,7 @@ interface HealingProps {
 
 export function HealingPage({ health, refreshHealth, parameters }: HealingProps) {
   const may = usePermissions();
-  const isPaused = health.nodes.some((node) => node.isRepairPaused);
-  const { status, found, verdict, down, verify, failure } = useProof(health);
+  const { status, found, verdict, down, isPaused, verify, failure } = useProof(health);
   const { partitions: findings = [], losses: foundLosses = [] } = found ?? {};
   const reported = health.losses ?? [];
   const losses = reported.length > 0 ? reported : foundLosses;

@@ -1,8 +1,9 @@
 /** Creates a partition, or changes the options of one. */
 import { useState } from 'preact/hooks';
 import { api, type Responses } from '../api.ts';
+import { DAY_MS } from '../format-numbers-and-times.ts';
 import { effectsOf } from '../retention.ts';
-import { countIn, DAY_MS, daysIn } from '../typed-numbers.ts';
+import { countIn, daysIn } from '../typed-numbers.ts';
 import { Action, Choice, Dialog, Form, Input } from './basics.tsx';
 
 type Details = Responses['partitions']['get'];

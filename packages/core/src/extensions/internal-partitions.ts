@@ -6,8 +6,8 @@ import { IDEMPOTENCY_PARTITION } from './idempotency-keys.js';
 
 /** Holds the registers of all serial partitions in store format 14, and until all nodes of a cluster have left that. */
 export const BALLOTS_PARTITION = '__mendlog.ballots';
-/** Matches the names for which `holdsBallots()` is true. */
-export const BALLOTS_NAMES = /^__mendlog\.ballots(?:\.[^@]+)?$/;
+/** The names for which `holdsBallots()` is true, as a JSON schema for the OpenAPI document. */
+export const BALLOTS_NAMES = { pattern: '^__mendlog\\.ballots(?:\\.[^@]+)?$' };
 
 /** The companion that holds a serial partition's register. */
 export const ballotsOf = (partition: string): string => companionOf(partition, BALLOTS_PARTITION);

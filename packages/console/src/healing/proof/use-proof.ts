@@ -73,5 +73,5 @@ export function useProof(health: Health) {
     : { tone: 'neutral', title: COMPARING, detail: '' };
   const verification = isOutdated ? 'pending' : found;
   const verdict = status && !failure ? verdictOf({ status, verification, down, isPaused }) : unknown;
-  return { status, found, verdict, down, verify, failure };
+  return { status, found, verdict, down, isPaused, verify, failure };
 }

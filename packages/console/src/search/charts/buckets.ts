@@ -1,5 +1,6 @@
 /** Counts a search's matches by time and level, in about as many buckets as a histogram can show. */
 import { failureOf } from '../../failure.ts';
+import { DAY_MS } from '../../format-numbers-and-times.ts';
 import { LEVELS } from '../cells.ts';
 import type { Search } from '../query.ts';
 import type { RunQuery } from '../use-query.ts';
@@ -15,7 +16,6 @@ export interface Buckets {
 const BARS_MIN = 30;
 const BARS_MAX = 100;
 const HOUR_MS = 3_600_000;
-const DAY_MS = 24 * HOUR_MS;
 const WEEK_MS = 7 * DAY_MS;
 /** The possible bucket widths. Each is a multiple of the one before, so that buckets can be merged. */
 const STEPS_MS = [

@@ -4,12 +4,11 @@ import { useLayoutEffect, useRef } from 'preact/hooks';
 import uPlot from 'uplot';
 import type { Drawing } from './series.ts';
 import 'uplot/dist/uPlot.min.css';
-import { instant, short } from '../../format-numbers-and-times.ts';
+import { DAY_MS, instant, short } from '../../format-numbers-and-times.ts';
 
 const [TOP, RIGHT, BOTTOM, LEFT] = [8, 30, 42, 50];
 /** The area inside the axes, for an element that covers it. */
 export const PLOT_INSET = `${TOP}px ${RIGHT}px ${BOTTOM}px ${LEFT}px`;
-const DAY_MS = 86_400_000;
 const WHOLE_STEPS = Array.from({ length: 15 }, (_, power) =>
   [1, 2, 5].map((digit) => digit * 10 ** power),
 ).flat();

@@ -11,7 +11,7 @@ export const erasure = {
     at: 'POST /api/erase/:partitionId',
     summary: 'Erase appended records by version, so that no repair brings them back',
     needs: 'administer',
-    refusedPartitions: [{ pattern: BALLOTS_NAMES.source }],
+    refusedPartitions: [BALLOTS_NAMES],
     route: 'local',
     scope: 'custom',
     audit: ({ partitionId, versions, dryRun }) =>

@@ -27,7 +27,7 @@ const SMALL_BODY_BYTES = 16 * 1024;
 /** The call behind all log ingest routes. It accepts any input, because each log format has a parser of its own. */
 export const INGEST: Pick<Route, 'call' | 'declared' | 'refusedPartitions'> = {
   call: 'records.ingest',
-  refusedPartitions: [{ pattern: BALLOTS_NAMES.source }],
+  refusedPartitions: [BALLOTS_NAMES],
   declared: {
     ...policyOf('mutation', { needs: 'append', route: 'local', scope: 'custom' }),
     takesIdempotencyKey: true,

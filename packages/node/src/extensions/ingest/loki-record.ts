@@ -5,8 +5,9 @@
  */
 
 import { z } from 'zod';
+import { isoTimeOf } from '../../common/iso-time.js';
 import { type LogEvent, partitionFrom } from './events.js';
-import { fieldOf, isoTimeOf, member, objectJson } from './json-text.js';
+import { fieldOf, member, objectJson } from './json-text.js';
 
 export interface Stream {
   readonly partition: string;

@@ -3,8 +3,9 @@
  * decoder uses too. Functions throw for input that has another shape.
  */
 
+import { isoTimeOf } from '../../common/iso-time.js';
 import { decodeOne, type LogEvent, partitionFrom, type Rejection } from './events.js';
-import { fieldOf, isoTimeOf, member, numberJson, objectJson, stringOf } from './json-text.js';
+import { fieldOf, member, numberJson, objectJson, stringOf } from './json-text.js';
 import { INGEST_LIMITS } from './limits.js';
 import { pairsWarning, recordWarning } from './otlp-warnings.js';
 

@@ -51,7 +51,7 @@ const CHANGE = {
   scope: 'partition',
   audit: true,
   isCancellable: false,
-  refusedPartitions: [{ pattern: BALLOTS_NAMES.source }, { const: RULES_ENTRY }],
+  refusedPartitions: [BALLOTS_NAMES, { const: RULES_ENTRY }],
 } as const;
 
 /** The paths of the fields that have a value in `current`, and none in `given`. */

@@ -3,6 +3,7 @@
 import { MendlogError, type TimeWindow } from '@mendlog/core';
 import { ALL_TIME, amountOf, DURATION, NO_LIMIT, normalizeLogsql, QUERY_LIMITS, quote } from '@mendlog/query';
 import { z } from 'zod';
+import { isoTimeOf } from '../../../common/iso-time.js';
 
 const SIGNED_DURATION = new RegExp(`^-?${DURATION}$`);
 const RELATIVE_TIME = new RegExp(`^(?:now|now-|-|)((?<!now)${DURATION})?$`);
@@ -75,10 +76,7 @@ export class Parameters {
   get exactBounds(): string[] {
     return Object.entries({ start: '>=', end: '<' }).flatMap(([name, operator]) => {
       const ns = this.#timeNs(name) ?? 0n;
-      if (ns % NS_PER_MS === 0n) return [];
-      // Some builds of Node.js, such as that of conda-forge, have no Temporal.
-      const toMs = new Date(Number(ns / NS_PER_MS)).toISOString().slice(0, -1);
-      return `_time:${operator}${toMs}${String(ns % NS_PER_MS).padStart(6, '0')}Z`;
+      return ns % NS_PER_MS === 0n ? [] : `_time:${operator}${isoTimeOf(ns)}`;
     });
   }
 

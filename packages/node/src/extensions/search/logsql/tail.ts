@@ -33,8 +33,12 @@ export async function sendArrivals(exchange: Exchange, parameters: Parameters): 
     partition: parameters.required('partition'),
     from: startOf(parameters),
     heartbeat: '[]\n',
-    linesOf: (partition, arrived) =>
-      `${JSON.stringify(arrived.flatMap(({ id, version, timeMs, eventTimeMs, row }) => (row ? [{ id, timeMs, eventTimeMs, row: { ...row, _partition: partition, _version: version } }] : [])))}\n`,
+    linesOf: (_partition, arrived) => {
+      const matches = arrived.flatMap(({ id, version, timeMs, eventTimeMs, row }) =>
+        row ? { id, timeMs, eventTimeMs, row: { ...row, _partition, _version: version } } : [],
+      );
+      return `${JSON.stringify(matches)}\n`;
+    },
   });
 }
 

@@ -96,3 +96,33 @@ test('pino transport: lines wait for the same nodes and token', async () => {
   expect(await cluster.contents('logs', 'ALL')).toEqual(['own']);
   expect(readdirSync(stateDir, { recursive: true })).toHaveLength(3);
 });
+
+test("pino transport: a new token sends the lines of the one it replaces, once, but not another tenant's", async () => {
+  await using cluster = await BareCluster.start(3);
+  using folder = temporaryFolder();
+  const admin = cluster.client('n1');
+  const start = async (prefix?: string) => {
+    const { token, id } = await admin.createToken('app', { append: ['*'], ...(prefix && { prefix }) });
+    return { id, options: { nodes: Object.values(cluster.urls), stateDir: folder.path, token } };
+  };
+  const { write } = WriteBatcher.prototype;
+  const stored: Promise<unknown>[] = [];
+  const spy = vi.spyOn(WriteBatcher.prototype, 'write').mockImplementation(function (
+    this: WriteBatcher,
+    ...parameters
+  ) {
+    if (stored.length < 2) stored.push(write.apply(this, parameters));
+    return new Promise(() => {});
+  });
+  const old = await start('shop.');
+  await log({ ...old.options, flushTimeoutMs: 2000 });
+  spy.mockRestore();
+  expect(await Promise.all(stored)).toHaveLength(2);
+  await admin.revokeToken(old.id);
+
+  for (const prefix of ['bank.', undefined]) await log((await start(prefix)).options, ['"own"']);
+  await log((await start('shop.')).options, ['"d"']);
+  expect(await cluster.contents('shop.logs', 'ALL')).toEqual(['a', 'b', 'c', 'd']);
+  for (const name of ['bank.logs', 'logs']) expect(await cluster.contents(name, 'ALL')).toEqual(['own']);
+  expect(readdirSync(folder.path, { recursive: true })).toHaveLength(1);
+});

@@ -23,8 +23,11 @@ function scene() {
   });
   const warnings: string[] = [];
   const warn = (message: string) => void warnings.push(message);
-  const open = (destination = 'logs') =>
-    new Spool({ stateDir: folder.path, partition: 'app', destination, warn });
+  function open(destination = 'logs', tenant = destination): Spool {
+    const spool = new Spool({ stateDir: folder.path, partition: 'app', destination, warn });
+    if (tenant !== '') spool.setTenant(tenant);
+    return spool;
+  }
   const { directory } = open();
   const files = () => fs.readdirSync(directory).map((name) => join(directory, name));
   function age(ms: number): void {
@@ -56,6 +59,30 @@ test('spool: one process takes over a file, once its owner has released it or st
   expect([adopted(open('other')), adopted(third)]).toEqual([[], LINES]);
   third.remove('1');
   expect(files()).toEqual([]);
+});
+
+test('spool: lines stay with their tenant through a start that never reaches the cluster', () => {
+  const { open, warnings } = scene();
+  const first = open('token1', '');
+  first.append('1', LINES);
+  first.setTenant('shop');
+  first.release();
+  const offline = open('token1', '');
+  expect(adopted(offline)).toEqual(LINES);
+  offline.release();
+
+  const next = open('token2', '');
+  expect([adopted(next), next.awaitsTenant, warnings]).toEqual([[], true, []]);
+  next.setTenant('shop');
+  expect([adopted(next), warnings]).toEqual([LINES, []]);
+});
+
+test('spool: the lines of each other tenant are reported once', () => {
+  const { open, age, warnings } = scene();
+  for (const other of ['a', 'b']) for (const id of '12') open(other).append(other + id, LINES);
+  age(31_000);
+  const spool = open();
+  expect([adopted(spool), adopted(spool), new Set(warnings).size, warnings.length]).toEqual([[], [], 2, 2]);
 });
 
 test('spool: a corrupt or incomplete line is reported, and the others are kept', () => {
@@ -92,7 +119,7 @@ test('spool: the files of another destination are deleted after 30 days', () => 
   age(31 * 86_400_000);
   expect([adopted(open()), files().length]).toEqual([[], 0]);
   expect(warnings).toEqual([
-    expect.stringContaining('into mendlog append'),
+    expect.stringContaining('into mendlog append app '),
     expect.stringContaining('for 30 days'),
   ]);
 });

@@ -84,8 +84,10 @@ export default function pinoTransport(options: PinoTransportOptions = {}): Writa
   checkRange('bufferBytesMax', bufferBytesMax, Number.MAX_SAFE_INTEGER);
   checkRange('flushTimeoutMs', flushTimeoutMs, FLUSH_TIMEOUT_MS_MAX);
   // A token decides the cluster and the tenant. Only its ID is used, which is not secret.
-  const destination = String(token).split('_')[1] ?? [nodes].flat().sort().join();
-  const spool = new Spool({ stateDir, partition, destination, warn });
+  const tokenId = String(token).split('_')[1];
+  const cluster = [nodes].flat().sort().join();
+  const spool = new Spool({ stateDir, partition, destination: tokenId ?? cluster, warn });
+  if (tokenId === undefined) spool.setTenant(cluster);
   const client = createClientWithRetries(
     { nodes, token, secret, consistency },
     { backoff: BACKOFF, budgetAfter: (error) => shipper.budgetAfter(error) },
@@ -108,6 +110,12 @@ export default function pinoTransport(options: PinoTransportOptions = {}): Writa
     bufferBytesMax,
     flushTimeoutMs,
     isClusterStopped: () => options.flushTimeoutMs === undefined && poolOf(client).isClusterStopped,
+    async findTenant() {
+      const own = (await client.tokens()).find(({ id }) => id === tokenId);
+      // A token that an embedding application has accepted has no known prefix, so it shares no lines.
+      if (own === undefined) return String(tokenId);
+      return own.prefix === undefined ? cluster : `${cluster} ${own.prefix}`;
+    },
     warn,
   });
   const stream = build((lines) => consume(lines, shipper), {

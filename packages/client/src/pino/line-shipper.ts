@@ -31,6 +31,8 @@ export interface LineShipperOptions {
   readonly flushTimeoutMs: number;
   /** Returns whether the cluster was shut down on purpose, in which case a flush does not wait for it. */
   readonly isClusterStopped?: () => boolean;
+  /** Asks the cluster for the spool's tenant, if that is unknown. */
+  readonly findTenant?: () => Promise<string>;
   readonly warn: (message: string) => void;
 }
 
@@ -86,6 +88,7 @@ export class LineShipper {
   #isSaveDue = false;
   #renewal: Timer | undefined;
   #isShipping = false;
+  #isFindingTenant = false;
   #isClosed = false;
   #failure: MendlogError | undefined;
   #backpressureMs = 0;
@@ -148,19 +151,42 @@ export class LineShipper {
 
   /** Keeps this process's files, and takes over those that others have left. */
   #renew(): void {
-    const { spool, runtime, bufferBytesMax } = this.#options;
+    const { spool, runtime } = this.#options;
     spool.renew();
     this.#save();
+    this.#adopt();
+    void this.#findTenant();
+    this.#renewal = runtime.setTimeout(() => this.#renew(), RENEW_MS).unref();
+  }
+
+  #adopt(): void {
+    const { spool, bufferBytesMax } = this.#options;
     for (const { id, lines } of spool.adopt(() => this.#bufferBytes < bufferBytesMax))
       this.#schedule({ id, lines, isAdopted: true, unsaved: [] }, bytesOf(lines));
-    this.#renewal = runtime.setTimeout(() => this.#renew(), RENEW_MS).unref();
+  }
+
+  /** A failure is not reported, because the appends meet it too. The next renewal asks again. */
+  async #findTenant(): Promise<void> {
+    const { spool, findTenant } = this.#options;
+    if (findTenant === undefined || spool.hasTenant || this.#isFindingTenant) return;
+    this.#isFindingTenant = true;
+    const tenant = await findTenant().catch(() => undefined);
+    this.#isFindingTenant = false;
+    if (tenant === undefined || this.#isClosed) return this.#wake();
+    spool.setTenant(tenant);
+    this.#adopt();
+    this.#wake();
+  }
+
+  #wake(): void {
+    for (const check of this.#waiters) check();
   }
 
   /** Reports a failed send of the batch in flight, and returns the budget within which the client may retry it. */
   budgetAfter(error: MendlogError): AppendBudget {
     if (this.#isClosed) return { ...BUDGET, isExpired: true };
     this.#reportFailure(error);
-    for (const check of this.#waiters) check();
+    this.#wake();
     return BUDGET;
   }
 
@@ -189,10 +215,11 @@ export class LineShipper {
 
   /** Flushes, and leaves the lines that were not acknowledged to the next process. */
   async close(): Promise<void> {
-    const { warn, spool, runtime } = this.#options;
+    const { warn, spool, runtime, flushTimeoutMs } = this.#options;
     runtime.clearTimeout(this.#renewal);
     spool.renew();
-    await this.flush();
+    const isDone = () => this.#buffer.size === 0 && !(this.#isFindingTenant && spool.awaitsTenant);
+    await this.#until(() => isDone() || this.#isStopped, flushTimeoutMs);
     this.#isClosed = true;
     this.#save();
     spool.release();
@@ -238,7 +265,7 @@ export class LineShipper {
       const [batch] = this.#buffer;
       if (batch === undefined) break;
       await this.#send(batch);
-      for (const check of this.#waiters) check();
+      this.#wake();
       failures = this.#failure === undefined ? 0 : failures + 1;
       if (failures > 0) await runtime.pause(backoffMs(BACKOFF, failures, runtime.random()));
       else if (this.#dropped > this.#droppedReported && this.#mayWarn('total')) this.#reportDropped();

@@ -1,10 +1,11 @@
 /**
  * Keeps each batch of lines in a file until the cluster has acknowledged it, so that it outlives the process.
  *
- *   file name   v1.<partition and destination>.<first append key>.<host>-<process ID>-<random>[.released]
+ *   file name   v1.<partition><destination>[<tenant>].<first append key>.<host>-<process ID>-<random>[.released]
  *   line        <CRC-32 of the rest> <append key> <text>
  *
- * A process takes over an abandoned file by renaming it, which only one process can do. The lines keep their append
+ * A process may take over a file of its partition that has its destination or its tenant, so lines also outlive a token.
+ * It takes over an abandoned file by renaming it, which only one process can do. The lines keep their append
  * keys, so the cluster stores them once even if the former owner has sent them, or is still alive.
  */
 import { createHash } from 'node:crypto';
@@ -23,7 +24,7 @@ export interface Line {
 export interface SpoolOptions {
   readonly stateDir: string | undefined;
   readonly partition: string;
-  /** Identifies the cluster and tenant. Only a process with the same destination and partition takes over a file. */
+  /** The token's ID, or else the nodes: what is known of the tenant before the cluster has responded. */
   readonly destination: string;
   readonly warn: (message: string) => void;
 }
@@ -35,10 +36,11 @@ const LEASE_MS = 30_000;
 /** How long the files of a destination stay once no process uses it. */
 const UNUSED_DAYS_MAX = 30;
 const RELEASED = '.released';
-const FILE_NAME = /^v1\.(\w+)\.(\w+)\.((\w+)-(\d+)-\w+)(\.released)?$/;
+const FILE_NAME = /^v1\.(\w{24})(\w{24})(\w*)\.(\w+)\.((\w+)-(\d+)-\w+)(\.released)?$/;
 
 export class Spool {
   readonly directory: string;
+  readonly #name: string;
   readonly #partition: string;
   readonly #destination: string;
   readonly #warn: (message: string) => void;
@@ -46,15 +48,32 @@ export class Spool {
   readonly #owner = `${this.#host}-${process.pid}-${hexOf(systemRuntime.randomBytes(4))}`;
   /** The size of each file that this process owns, by its ID: the append key of its first line. */
   readonly #sizes = new Map<string, number>();
+  #tenant = '';
   #lastFailure: unknown;
-  #hasNamedOthers = false;
+  /** The other destinations that have left files for this partition, and whether each has been reported. */
+  readonly #others = new Map<string, boolean>();
 
   /** Throws BAD_CONFIG if there is no private directory to write to. */
   constructor({ stateDir, partition, destination, warn }: SpoolOptions) {
     this.directory = chooseDirectory(stateDir);
+    this.#name = partition;
     this.#partition = hashOf(partition);
-    this.#destination = this.#partition + hashOf(destination);
+    this.#destination = hashOf(destination);
     this.#warn = warn;
+  }
+
+  get hasTenant(): boolean {
+    return this.#tenant !== '';
+  }
+
+  /** Whether there are files that may turn out to be this tenant's. */
+  get awaitsTenant(): boolean {
+    return !this.hasTenant && this.#others.size > 0;
+  }
+
+  /** Says to which cluster and prefix the lines go. */
+  setTenant(tenant: string): void {
+    this.#renameAll(hashOf(tenant));
   }
 
   /** Adds lines to a file. If it throws, the next call overwrites what was written. */
@@ -94,18 +113,21 @@ export class Spool {
   *adopt(hasCapacity: () => boolean): Generator<{ readonly id: string; readonly lines: Line[] }> {
     const names = this.#try(() => fs.readdirSync(makePrivate(this.directory))) ?? [];
     for (const name of names.sort()) {
-      const [, destination, id, owner, host, pid, released] = FILE_NAME.exec(name) ?? [];
+      const [, partition, destination = '', tenant = '', id, owner, host, pid, released] =
+        FILE_NAME.exec(name) ?? [];
       if (id === undefined || owner === this.#owner || this.#sizes.has(id)) continue;
       const path = join(this.directory, name);
       const idleMs =
         systemRuntime.wallMs() - (this.#try(() => fs.statSync(path).mtimeMs) ?? Number.POSITIVE_INFINITY);
-      if (destination !== this.#destination) {
-        if (idleMs > UNUSED_DAYS_MAX * 86_400_000) this.#try(() => this.#expire(path));
-        else if (idleMs > LEASE_MS || released) this.#nameOnce(destination ?? '');
-        continue;
-      }
       const isAbandoned =
         released !== undefined || idleMs > LEASE_MS || (host === this.#host && !isRunning(Number(pid)));
+      const isOwn = destination === this.#destination || (tenant || destination) === this.#tenant;
+      if (partition !== this.#partition || !isOwn) {
+        if (idleMs > UNUSED_DAYS_MAX * 86_400_000) this.#try(() => this.#expire(path));
+        else if (partition === this.#partition && isAbandoned) this.#noteOther(destination);
+        continue;
+      }
+      if (!this.hasTenant && tenant !== '') this.#renameAll(tenant);
       const lines = isAbandoned && hasCapacity() ? this.#try(() => this.#take(id, path)) : undefined;
       if (lines !== undefined) yield { id, lines };
     }
@@ -125,14 +147,21 @@ export class Spool {
     }));
   }
 
-  /** Reports lines that a replaced token may have left. They are not sent, because they may be another tenant's. */
-  #nameOnce(destination: string): void {
-    if (this.#hasNamedOthers || !destination.startsWith(this.#partition)) return;
-    this.#hasNamedOthers = true;
-    const files = join(this.directory, `v1.${destination}.*`);
-    this.#warn(
-      `lines for this partition wait under another token or cluster; if they are yours, pipe cut -c43- ${files} into mendlog append --format json, and delete those files`,
-    );
+  /** Reports lines that are not sent, because they may be another tenant's. */
+  #noteOther(destination: string): void {
+    if (this.#others.get(destination)) return;
+    this.#others.set(destination, this.hasTenant);
+    const files = join(this.directory, `v1.${this.#partition}${destination}*`);
+    if (this.hasTenant)
+      this.#warn(
+        `lines for ${this.#name} wait under another tenant or cluster; if they are yours, pipe cut -c43- ${files} into mendlog append ${this.#name} --format json, and delete those files`,
+      );
+  }
+
+  #renameAll(tenant: string): void {
+    for (const id of this.#sizes.keys())
+      this.#try(() => fs.renameSync(this.#pathOf(id), this.#pathOf(id, tenant)));
+    this.#tenant = tenant;
   }
 
   #expire(path: string): void {
@@ -142,8 +171,8 @@ export class Spool {
     );
   }
 
-  #pathOf(id: string): string {
-    return join(this.directory, `v1.${this.#destination}.${id}.${this.#owner}`);
+  #pathOf(id: string, tenant = this.#tenant): string {
+    return join(this.directory, `v1.${this.#partition}${this.#destination}${tenant}.${id}.${this.#owner}`);
   }
 
   /** Runs a step whose failure loses no line. A file is missing if another process has taken it. */

@@ -183,14 +183,14 @@ test(
 );
 
 test(
-  'alert: by default, a restart posts nothing twice and misses nothing, and each cluster has its own state',
+  'alert: by default, a restart posts nothing twice and misses nothing, and each cluster and token has its own state',
   async () => {
     await using cluster = await startCluster({ nodes: 1 });
     await using other = await startCluster({ nodes: 1 });
     using webhook = await startWebhook();
     const args = ['alert', 'api', 'failed', '--every', '100ms', '--webhook', webhook.url];
-    const run = async ({ urls }: typeof cluster, state: string, posts: number) => {
-      await using alert = mendlog(args, { env: { MENDLOG_CLUSTER: urls[0] } });
+    const run = async ({ urls }: typeof cluster, state: string, posts: number, token = '') => {
+      await using alert = mendlog(args, { env: { MENDLOG_CLUSTER: urls[0], MENDLOG_TOKEN: token } });
       await untilPrinted(alert, state, 'stdout');
       await webhook.until(posts);
       // The webhook has the post before the alert has the reply.
@@ -203,21 +203,28 @@ test(
     await run(cluster, 'firing', 1);
     await run(cluster, 'firing', 1);
     await run(other, 'firing', 2);
+    await cluster.client.partition('acme.api').put('job', 'acme failed');
+    const { token } = await cluster.client.createToken('acme', { read: ['*'], prefix: 'acme.' });
+    await run(cluster, 'firing', 3, token);
     await cluster.client.partition('api').put('job', 'done');
-    await run(cluster, 'ok', 3);
-    expect((await webhook.until(3)).map(headingOf)).toEqual(['Firing', 'Firing', 'Resolved']);
+    await run(cluster, 'ok', 4);
+    const posts = await webhook.until(4);
+    expect(posts.map(headingOf)).toEqual(['Firing', 'Firing', 'Firing', 'Resolved']);
+    expect(posts[2]).toContain('acme failed');
   },
   TIMEOUT_MS,
 );
 
-test(
-  'alert: without a directory for its state, it refuses to start',
-  async () => {
+test.each([
+  [{ XDG_STATE_HOME: import.meta.filename }, 'cannot write the --state directory'],
+  [{ XDG_STATE_HOME: '', HOME: '', USERPROFILE: '' }, 'specify --state'],
+])(
+  'alert: without a directory for its state, it refuses to start (%#)',
+  async (env, message) => {
     using webhook = await startWebhook();
-    const env = { XDG_STATE_HOME: import.meta.filename };
     expect(await runMendlog(['alert', 'api', 'failed', '--webhook', webhook.url], { env })).toMatchObject({
       status: 1,
-      stderr: expect.stringContaining('cannot write the --state directory'),
+      stderr: expect.stringContaining(message),
     });
   },
   TIMEOUT_MS,

@@ -1,10 +1,11 @@
 /** Checks the options of `mendlog alert` before it starts. Each function throws BAD_CONFIG. */
 import { readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
-import { join } from 'node:path';
+import { isAbsolute, join } from 'node:path';
 import { MendlogError, messageOf, textOf } from '@mendlog/core';
 import { sha256 } from '../common/locked-state.js';
 import { targetOf } from '../connection/connect-cluster.js';
+import { environmentToken } from '../connection/token-variable.js';
 import { patternsOf } from '../search/partition-argument.js';
 import type { CheckOptions } from './cluster-calls.js';
 import { type AlertRule, expectFilter } from './rule.js';
@@ -46,8 +47,20 @@ export function ruleOf(names: string, query: string, options: AlertOptions): Ale
 /** An alert that keeps posting always has a state, so that a restart neither loses nor repeats a message. */
 export function stateDirectoryOf(options: AlertOptions): string | undefined {
   if (options.state !== undefined || options.once) return options.state;
-  const cluster = sha256(targetOf(options).urls.toSorted().join()).slice(0, 16);
-  return join(process.env.XDG_STATE_HOME || join(homedir(), '.local', 'state'), 'mendlog-alert', cluster);
+  const { urls, isSecretFlag } = targetOf(options);
+  // Tokens with different prefixes see different partitions under the same names.
+  const tokenId = isSecretFlag ? undefined : environmentToken()?.split('_')[1];
+  const source = sha256(JSON.stringify([urls.toSorted(), tokenId])).slice(0, 16);
+  return join(process.env.XDG_STATE_HOME || join(home(), '.local', 'state'), 'mendlog-alert', source);
+}
+
+function home(): string {
+  try {
+    if (isAbsolute(homedir())) return homedir();
+  } catch {
+    // A user ID without an account has none.
+  }
+  throw new MendlogError('BAD_CONFIG', "there is no home directory for the alert's state: specify --state");
 }
 
 export function intervalMsOf({

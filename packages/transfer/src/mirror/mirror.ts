@@ -5,7 +5,7 @@ import { checkedPatterns, poolOf } from '@mendlog/client/internal';
 import { checkNames, MendlogError, namesOf, toMendlogError } from '@mendlog/core';
 import { checkConsumerName, checkDeadLetter, deadLetterKey } from '@mendlog/core/extensions';
 import { sha256Of } from '../backup/chunks.js';
-import { S3_NAMES, type S3Options, S3Store } from '../stores/s3-store.js';
+import { endpointOf, S3_NAMES, type S3Options, S3Store } from '../stores/s3-store.js';
 import { ArchiveSink } from './archive-sink.js';
 import { type KafkaOptions, KafkaSink } from './kafka-sink.js';
 import { isNeverAccepted, type Sink, type SinkRecord } from './sink.js';
@@ -13,7 +13,7 @@ import { isNeverAccepted, type Sink, type SinkRecord } from './sink.js';
 export interface MirrorOptions {
   /** `kafka://host:port[,host:port...]/topic` or `s3://bucket/prefix`. */
   readonly to: string;
-  /** The name of the mirror's consumers. The default is derived from `to`, so that each target gets all records. */
+  /** The name of the mirror's consumers. The default is derived from `to` and any S3 endpoint, so that each target gets all records. */
   readonly name?: string | undefined;
   /** How long a batch waits for more records. Defaults to 0 for Kafka, and to 30,000 for S3. */
   readonly batchWaitMs?: number | undefined;
@@ -90,6 +90,11 @@ async function openSink({ to, kafka, s3 }: MirrorOptions): Promise<Sink> {
   throw new MendlogError('BAD_CONFIG', 'the target must be kafka://host:port/topic or s3://bucket/prefix');
 }
 
+function defaultNameOf({ to, s3 }: MirrorOptions): string {
+  const [scheme] = to.split(':');
+  return `${scheme}-${sha256Of((scheme === 's3' ? endpointOf(s3) : '') + to).slice(0, 8)}`;
+}
+
 class Mirror {
   readonly #client: Client;
   readonly #sink: Sink;
@@ -97,7 +102,7 @@ class Mirror {
   readonly #name: string;
 
   constructor(client: Client, sink: Sink, options: MirrorOptions) {
-    const { to, name = `${to.split(':')[0]}-${sha256Of(to).slice(0, 8)}` } = options;
+    const { name = defaultNameOf(options) } = options;
     checkConsumerName(name);
     this.#client = client;
     this.#sink = sink;

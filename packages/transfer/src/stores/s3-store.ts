@@ -42,6 +42,11 @@ const ATTEMPTS_MAX = 7;
 
 class BrokenDownload extends Error {}
 
+/** Returns the URL of a compatible service, or '' for S3 itself. */
+export function endpointOf({ endpoint }: S3Options = {}): string {
+  return endpoint ?? (process.env.AWS_ENDPOINT_URL_S3 || process.env.AWS_ENDPOINT_URL || '');
+}
+
 export class S3Store implements ObjectStore {
   readonly location: string;
   readonly #sdk: typeof Sdk;
@@ -58,8 +63,7 @@ export class S3Store implements ObjectStore {
 
   private constructor(location: string, sdk: typeof Sdk, options: S3Options) {
     const [, bucket = '', path = ''] = LOCATION.exec(location) ?? [];
-    const { AWS_ENDPOINT_URL, AWS_ENDPOINT_URL_S3 } = process.env;
-    const endpoint = options.endpoint ?? (AWS_ENDPOINT_URL_S3 || AWS_ENDPOINT_URL);
+    const endpoint = endpointOf(options);
     if (endpoint && !/^https?:\/\//i.test(endpoint))
       throw new MendlogError(
         'BAD_CONFIG',

@@ -1,6 +1,6 @@
 /** Serves a request to one of the routes that take logs in a sender's own format. */
 
-import { BALLOTS_NAMES } from '@mendlog/core/extensions';
+import { BALLOTS_NAMES, expectNotBallots } from '@mendlog/core/extensions';
 import type { WriteLevel } from '@mendlog/core/quorum';
 import { z } from 'zod';
 import { admitRequest, handleAdmitted } from '../../api/calls/call-pipeline.js';
@@ -52,6 +52,7 @@ export async function serveIngest(
     await admitRequest(context, INGEST.call, INGEST.declared);
     const { partitionId, consistency } = valid(protocol.input, input);
     const partition = partitionId ?? valid(Headers, request.headers)[PARTITION_HEADER];
+    if (partition !== undefined) expectNotBallots(partition);
     const report = await ingestBody(exchange, {
       consistency,
       ownEncoding: protocol.ownEncoding,

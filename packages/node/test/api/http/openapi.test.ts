@@ -150,3 +150,11 @@ test.each([
     );
   expect([...REGISTERS, RULES_ENTRY, 'orders', 'orders@serial'].filter(isExcluded)).toEqual(refused);
 });
+
+test('openapi: an ingest into an excluded partition is refused, even if it has no records', async () => {
+  using folder = temporaryFolder();
+  await using node = await createNode({ dataDir: folder.path });
+  const statusOf = async (name: string) =>
+    (await fetch(`${node.url}/api/ingest/${name}`, { method: 'POST' })).status;
+  expect(await Promise.all([...REGISTERS, 'orders'].map(statusOf))).toEqual([400, 400, 200]);
+});

@@ -1,4 +1,4 @@
-// One of three nodes is on a machine whose clock is wrong by days for a while, in either direction.
+// Nodes are on machines whose clocks are wrong by days for a while, in either direction.
 import { writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -89,4 +89,35 @@ test('clock jump: retention keeps recent records with any coordinator, and the s
   }
   for (const nodeId of NODE_IDS)
     expect(nodes.logOf(nodeId).match(/the clock of a node is wrong/g)).toHaveLength(2);
+});
+
+test('clock jump: a majority that is days ahead hides keys as expired, but retention removes nothing', async () => {
+  using folder = temporaryFolder();
+  const shiftFile = join(folder.path, 'shift');
+  writeFileSync(shiftFile, '0');
+  await using nodes = new Nodes(folder.path, await freeBasePort(), (nodeId) => ({
+    MENDLOG_RETENTION_INTERVAL_MS: '20',
+    ...(nodeId !== 'node2' && { NODE_OPTIONS: `--import ${SHIFTED_CLOCK}`, CLOCK_SHIFT_FILE: shiftFile }),
+  }));
+  await nodes.start();
+  await using client = createClient({ nodes: Object.values(nodes.urls) });
+  await client.createPartition('sessions', { retention: { maxAgeMs: 2 * DAY_MS, maxRecords: 2 } });
+  const sessions = client.partition('sessions');
+  const { id } = await sessions.append('first');
+  await sessions.put('ann', 'signed in');
+  const isFound = async () => (await sessions.get('ann')) !== undefined;
+
+  writeFileSync(shiftFile, String(3 * DAY_MS));
+  await eventually('the key to count as expired', isFound, (found) => !found);
+  // The trim by count shows that retention has run meanwhile.
+  await sessions.append('last');
+  const details = await eventually(
+    'a trim',
+    () => sessions.details(),
+    (seen) => Number(seen?.trimmedTo) > 0,
+  );
+  expect(details).toMatchObject({ trimmedTo: id, records: 2 });
+
+  writeFileSync(shiftFile, '0');
+  await eventually('the key to be found again', isFound);
 });

@@ -43,6 +43,11 @@ const SECOND_MS = 1000;
 const HOUR_MS = 3_600_000;
 /** The offsets of clock faults, ranging from a month's worth of clock drift to a wrong date. */
 const CLOCK_SHIFTS_MS = [5 * SECOND_MS, 2 * 60 * SECOND_MS, 4 * HOUR_MS, 72 * HOUR_MS];
+/**
+ * Only one node's clock is ever wrong by more than the retention period of a run. If a majority's were, keys would
+ * rightly count as expired (I43).
+ */
+const shiftMaxOf = (node: string): number => (node === 'node3' ? 72 : 12) * HOUR_MS;
 
 export function randomSchedule(seed: number, lengthMs: number, kinds: readonly FaultKind[]): Fault[] {
   const seeded = new Seeded(seed);
@@ -112,7 +117,7 @@ export function subjectOf(seeded: Seeded, kind: FaultKind): Omit<Fault, 'kind' |
     case 'throttle':
       return { nodes, bitsPerSecond: 1e6 * seeded.between(1, 10) };
     case 'clock':
-      return { nodes, shiftMs: seeded.of(CLOCK_SHIFTS_MS) * seeded.of([1, -1]) };
+      return { nodes, shiftMs: Math.min(seeded.of(CLOCK_SHIFTS_MS), shiftMaxOf(first)) * seeded.of([1, -1]) };
     case 'disk': {
       const refusal = {
         error: seeded.of(['EIO', 'ENOSPC', 'EDQUOT'] as const),

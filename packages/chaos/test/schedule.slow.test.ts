@@ -39,6 +39,12 @@ describe('schedule', () => {
     }
   });
 
+  test('schedule: the clock of one node only is wrong by days (seeds=200)', () => {
+    const faults = SEEDS.flatMap((seed) => randomSchedule(seed, MINUTE_MS, ['clock']));
+    const byDays = faults.filter(({ shiftMs = 0 }) => Math.abs(shiftMs) >= 24 * 60 * MINUTE_MS);
+    expect(new Set(byDays.flatMap(({ nodes }) => nodes)).size).toBe(1);
+  });
+
   test('schedule: over some seeds every kind occurs, and faults overlap (seeds=200)', () => {
     const all = SEEDS.map((seed) => randomSchedule(seed, MINUTE_MS, FAULT_KINDS));
     expect(new Set(all.flat().map(({ kind }) => kind))).toEqual(new Set(FAULT_KINDS));

@@ -36,6 +36,7 @@ describe('simulator', { timeout: 1_200_000 }, () => {
 
   test.for([
     ['an append is not settled on a node that is cut off (I24)', 'degraded', 910_748],
+    ['a replica is not blamed for noticing first that a node is cut off (I24)', 'degraded', 560_588_218],
     ['hints for a node that is gone do not keep another from leaving (I16)', 'serial', 11_000_724],
     ['a full disk that has missed a change fails no scan with its own error (I8)', 'serial', 11_001_589],
   ] as const)('simulator: %s', async ([, simulation, seed]) => {

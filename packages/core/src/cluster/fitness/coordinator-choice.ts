@@ -103,8 +103,9 @@ function handicapOf(nodeId: string, replicas: ReplicaSet, cluster: ClusterFitnes
   // Ignore a report from a node that itself lacks reliable links to a majority of these replicas.
   const isAvoidedBy = (other: string): boolean =>
     countsAsCut(other, nodeId, cluster) && hasMajority(cluster.conditionOf(other), replicas, isUnreliable);
+  // If the other node has lost its quorum, the rest may only seem to reach it, because they notice later.
   const isMissed = (other: string): boolean =>
-    countsAsCut(nodeId, other, cluster) &&
+    (cluster.hasLostQuorum?.(other) ? cluster.isCut(nodeId, other) : countsAsCut(nodeId, other, cluster)) &&
     isReachedByTheRest(
       other,
       replicas.filter((id) => id !== nodeId),

@@ -38,6 +38,22 @@ async function log(options: Parameters<typeof pinoTransport>[0], lines = LINES):
   await new Promise((resolve) => transport.on('close', resolve).end(`${lines.join('\n')}\n`));
 }
 
+/** Runs a program whose last line is never sent, and which gets no response. Resolves to the results of the other lines. */
+async function logUnanswered(options: Parameters<typeof pinoTransport>[0]): Promise<unknown[]> {
+  const { write } = WriteBatcher.prototype;
+  const stored: Promise<unknown>[] = [];
+  const spy = vi.spyOn(WriteBatcher.prototype, 'write').mockImplementation(function (
+    this: WriteBatcher,
+    ...parameters
+  ) {
+    if (stored.length < 2) stored.push(write.apply(this, parameters));
+    return new Promise(() => {});
+  });
+  await log({ ...options, flushTimeoutMs: 2000 });
+  spy.mockRestore();
+  return await Promise.all(stored);
+}
+
 test('pino transport: each line is stored once, although more responses are lost than append() tolerates (I9)', async () => {
   await using cluster = await BareCluster.start(3);
   const link = loseResponses(5);
@@ -63,19 +79,8 @@ test('pino transport: a line whose outcome was unknown at the exit keeps its rec
   await using cluster = await BareCluster.start(3);
   using folder = temporaryFolder();
   const options = { nodes: Object.values(cluster.urls), stateDir: folder.path };
-  const { write } = WriteBatcher.prototype;
-  const stored: Promise<unknown>[] = [];
-  const spy = vi.spyOn(WriteBatcher.prototype, 'write').mockImplementation(function (
-    this: WriteBatcher,
-    ...parameters
-  ) {
-    // The last line is never sent, and no response arrives.
-    if (stored.length < 2) stored.push(write.apply(this, parameters));
-    return new Promise(() => {});
-  });
-  await log({ ...options, flushTimeoutMs: 2000 });
-  spy.mockRestore();
-  expect(await Promise.all(stored)).toMatchObject([{ id: 1 }, { id: 2 }]);
+  const stored = await logUnanswered(options);
+  expect(stored).toMatchObject([{ id: 1 }, { id: 2 }]);
 
   await Promise.all([log(options, ['"d"']), log({ ...options, partition: 'other' }, ['"e"'])]);
   expect(await cluster.contents('logs', 'ALL')).toEqual(['a', 'b', 'c', 'd']);
@@ -105,19 +110,9 @@ test("pino transport: a new token sends the lines of the one it replaces, once, 
     const { token, id } = await admin.createToken('app', { append: ['*'], ...(prefix && { prefix }) });
     return { id, options: { nodes: Object.values(cluster.urls), stateDir: folder.path, token } };
   };
-  const { write } = WriteBatcher.prototype;
-  const stored: Promise<unknown>[] = [];
-  const spy = vi.spyOn(WriteBatcher.prototype, 'write').mockImplementation(function (
-    this: WriteBatcher,
-    ...parameters
-  ) {
-    if (stored.length < 2) stored.push(write.apply(this, parameters));
-    return new Promise(() => {});
-  });
   const old = await start('shop.');
-  await log({ ...old.options, flushTimeoutMs: 2000 });
-  spy.mockRestore();
-  expect(await Promise.all(stored)).toHaveLength(2);
+  const stored = await logUnanswered(old.options);
+  expect(stored).toHaveLength(2);
   await admin.revokeToken(old.id);
 
   for (const prefix of ['bank.', undefined]) await log((await start(prefix)).options, ['"own"']);
